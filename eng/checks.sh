@@ -11,7 +11,7 @@
 # shellcheck disable=SC2034 # check.sh reads these variables.
 
 # 0.6.0
-readonly LAST_RELEASE=361c4089
+readonly LAST_RELEASE=989e76d1
 
 # These run on virtual time, so they can use whatever CPU time the checks with real clusters leave.
 readonly BACKGROUND_CHECKS=(sweeps large-clusters planted-bugs more-seeds)

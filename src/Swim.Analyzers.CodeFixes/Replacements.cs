@@ -14,7 +14,7 @@ internal static class Replacements
     public static ExpressionSyntax? For(IOperation use)
     {
         if (use is IInvocationOperation { TargetMethod.Name: "ConfigureAwait", Syntax: InvocationExpressionSyntax call })
-            return OnOwnScheduler(use, call);
+            return FixConfigureAwait(use, call);
         if (use.Receiver() is IConditionalAccessInstanceOperation || ContextName.At(use) is not { } wf) return null;
         var text = (use.Member()?.ShortName(), use) switch
         {
@@ -24,7 +24,7 @@ internal static class Replacements
             ("TimeProvider.GetUtcNow" or "TimeProvider.GetLocalNow", IInvocationOperation { Parent: not IExpressionStatementOperation }) => $"{wf}.Now",
             ("Guid.NewGuid", IInvocationOperation) => $"{wf}.NewGuid()",
             ("Guid.NewGuid", _) => $"{wf}.NewGuid",
-            ("Task.Delay", IInvocationOperation) when IsEndless(use.Argument(0)) => null,
+            ("Task.Delay", IInvocationOperation) when IsInfinite(use.Argument(0)) => null,
             ("Task.Delay", IInvocationOperation) when use.Argument(1)?.Type?.Name != "TimeProvider" => Delay(use, wf),
             ("Thread.Sleep", IInvocationOperation) when CanAwait(use) => $"await {Delay(use, wf)}",
             _ => null,
@@ -34,21 +34,21 @@ internal static class Replacements
 
     private static string Delay(IOperation use, string wf)
     {
-        var length = use.Argument(0)!;
-        var time = length.Type?.SpecialType == SpecialType.System_Int32
-            ? $"{NameOf(use.SemanticModel!.Compilation.GetTypeByMetadataName("System.TimeSpan"), use)}.FromMilliseconds({length.Syntax})"
-            : length.Syntax.ToString();
+        var duration = use.Argument(0)!;
+        var time = duration.Type?.SpecialType == SpecialType.System_Int32
+            ? $"{NameOf(use.SemanticModel!.Compilation.GetTypeByMetadataName("System.TimeSpan"), use)}.FromMilliseconds({duration.Syntax})"
+            : duration.Syntax.ToString();
         return use.Argument(1) is { } token ? $"{wf}.DelayAsync({time}, {token.Syntax})" : $"{wf}.DelayAsync({time})";
     }
 
-    private static bool IsEndless(IOperation? time) =>
+    private static bool IsInfinite(IOperation? time) =>
         time?.ConstantValue.Value is Timeout.Infinite || time.Member()?.ShortName() == "Timeout.InfiniteTimeSpan";
 
     private static bool CanAwait(IOperation use) =>
         use.SemanticModel!.GetEnclosingSymbol(use.Syntax.SpanStart) is IMethodSymbol { IsAsync: true }
         && !use.Ancestors().OfType<ILockOperation>().Any();
 
-    private static ExpressionSyntax OnOwnScheduler(IOperation use, InvocationExpressionSyntax call)
+    private static ExpressionSyntax FixConfigureAwait(IOperation use, InvocationExpressionSyntax call)
     {
         var setting = use.Arguments().OrderBy(static argument => argument.Parameter?.Ordinal).Last().Value;
         if (!BannedMembers.PassesFalse(use))
@@ -64,6 +64,6 @@ internal static class Replacements
             : call.ReplaceNode(setting.Syntax, SyntaxFactory.ParseExpression("true"));
     }
 
-    private static string? NameOf(ITypeSymbol? type, IOperation place) =>
-        type?.ToMinimalDisplayString(place.SemanticModel!, place.Syntax.SpanStart);
+    private static string? NameOf(ITypeSymbol? type, IOperation position) =>
+        type?.ToMinimalDisplayString(position.SemanticModel!, position.Syntax.SpanStart);
 }

@@ -49,9 +49,9 @@ public sealed class WorkflowCodeFixes : CodeFixProvider
     {
         var cancel = context.CancellationToken;
         if (await document.GetSyntaxRootAsync(cancel).ConfigureAwait(false) is not { } original) return null;
-        var mistakes = diagnostics.Select(one => original.FindNode(one.Location.SourceSpan, getInnermostNodeForTie: true)).ToList();
+        var mistakes = diagnostics.Select(diagnostic => original.FindNode(diagnostic.Location.SourceSpan, getInnermostNodeForTie: true)).ToList();
         document = document.WithSyntaxRoot(original.TrackNodes(mistakes));
-        foreach (var mistake in mistakes.OrderBy(static one => one.Span.Length))
+        foreach (var mistake in mistakes.OrderBy(static violation => violation.Span.Length))
         {
             var model = (await document.GetSemanticModelAsync(cancel).ConfigureAwait(false))!;
             var root = await model.SyntaxTree.GetRootAsync(cancel).ConfigureAwait(false);

@@ -26,7 +26,7 @@ internal static class AbandonedWaits
     {
         // A timeout or a token can end the wait, and a computed event can differ each time, so those waits are accepted.
         if (wait.Arguments.Count(static argument => argument.ArgumentKind == ArgumentKind.Explicit) > 1) return false;
-        if (wait.Argument(0).Member() is not IFieldSymbol { IsStatic: true, IsReadOnly: true } name) return false;
+        if (wait.Argument(0).Member() is not IFieldSymbol { IsStatic: true, IsReadOnly: true } eventField) return false;
         if (Race.Of(wait) is not { } race) return false;
 
         var model = wait.SemanticModel!;
@@ -34,13 +34,13 @@ internal static class AbandonedWaits
         foreach (var statement in path)
         {
             if (race.UsesWait(statement)) return false;
-            if (!statement.Contains(wait.Syntax) && WaitsFor(name, statement, model)) return true;
+            if (!statement.Contains(wait.Syntax) && WaitsFor(eventField, statement, model)) return true;
             if (statement.DescendantNodesAndSelf().Any(IsExit)) return false;
         }
 
         // The wait is repeated if the enclosing loop runs again, which is certain only if losing the race doesn't change the loop's
         // condition.
-        var conditions = race.Block.DescendantNodes().OfType<IfStatementSyntax>().Select(static choice => choice.Condition);
+        var conditions = race.Block.DescendantNodes().OfType<IfStatementSyntax>().Select(static ifStatement => ifStatement.Condition);
         var written = path.Concat<SyntaxNode>(conditions).SelectMany(code => model.AnalyzeDataFlow(code).WrittenInside).ToList();
         return race.Block.Parent switch
         {
@@ -52,15 +52,15 @@ internal static class AbandonedWaits
         };
     }
 
-    private static bool WaitsFor(IFieldSymbol name, StatementSyntax statement, SemanticModel model) =>
+    private static bool WaitsFor(IFieldSymbol eventField, StatementSyntax statement, SemanticModel model) =>
         statement is ExpressionStatementSyntax or LocalDeclarationStatementSyntax or ReturnStatementSyntax
-        && model.GetOperation(statement).Descendants().Any(use => IsWait(use.Member()) && name.Is(use.Argument(0).Member()));
+        && model.GetOperation(statement).Descendants().Any(use => IsWait(use.Member()) && eventField.Is(use.Argument(0).Member()));
 
     private static bool IsExit(SyntaxNode node) => node.Kind() is SyntaxKind.ReturnStatement or SyntaxKind.BreakStatement
         or SyntaxKind.ThrowStatement or SyntaxKind.ThrowExpression or SyntaxKind.GotoStatement or SyntaxKind.YieldBreakStatement;
 
     private static bool IsUnchanged(ExpressionSyntax condition, List<ISymbol> written, SemanticModel model) =>
         condition.DescendantNodesAndSelf().OfType<IdentifierNameSyntax>()
-            .Select(name => model.GetSymbolInfo(name).Symbol)
+            .Select(identifier => model.GetSymbolInfo(identifier).Symbol)
             .All(symbol => symbol is ILocalSymbol or IParameterSymbol or IFieldSymbol { IsConst: true } && !written.Exists(symbol.Is));
 }

@@ -26,7 +26,7 @@ internal static class BannedMembers
     private const string Remove = "Remove it";
     private const string UseHandler = "Move it into a handler, and run that with wf.CallAsync";
 
-    private static readonly ILookup<string, Ban> ByType = new Ban[]
+    private static readonly ILookup<string, Ban> BansByType = new Ban[]
     {
         new(Rules.Clock, "System.DateTime", "Now UtcNow Today", "Use wf.Now.UtcDateTime"),
         new(Rules.Clock, "System.DateTimeOffset", "Now UtcNow", UseNow),
@@ -60,10 +60,10 @@ internal static class BannedMembers
         new(Rules.OtherThread, "System.Threading.ThreadPool", "*QueueUserWorkItem", CallDirectly),
         new(Rules.OtherThread, "System.Threading.Tasks.TaskScheduler", "Default", "Use TaskScheduler.Current", SchedulesTask),
         new(Rules.OtherThread, TokenSource, "CancelAsync", "Call Cancel()"),
-        new(Rules.OtherThread, Semaphore, "WaitAsync", WaitPlainly, static use => MayWait(use) && MayGiveUp(use)),
+        new(Rules.OtherThread, Semaphore, "WaitAsync", WaitPlainly, static use => MayWait(use) && HasTimeoutOrToken(use)),
 
         new(Rules.PoolCompletion, "System.Threading.Channels.ChannelReader", "ReadAllAsync", "Loop over WaitToReadAsync and TryRead"),
-        new(Rules.PoolCompletion, "System.Threading.Tasks.ValueTask", "AsTask", PoolCompletions.Wrap, IsOfChannel),
+        new(Rules.PoolCompletion, "System.Threading.Tasks.ValueTask", "AsTask", PoolCompletions.WrapRemedy, IsFromChannel),
         new(Rules.PoolCompletion, "System.Threading.Tasks.Dataflow.DataflowBlock", "*Async Post", "Use a channel, or wf.ForEachAsync"),
         new(Rules.PoolCompletion, "System.Threading.Tasks.ConcurrentExclusiveSchedulerPair", ".ctor", CallDirectly),
         new(Rules.PoolCompletion, "System.Threading.ThreadPool", "*RegisterWaitForSingleObject", UseHandler),
@@ -113,7 +113,7 @@ internal static class BannedMembers
     }.ToLookup(static ban => ban.Type);
 
     public static Ban? Find(ISymbol member, IOperation use) =>
-        member.ContainingType.SelfAndBases().SelectMany(static type => ByType[type.FullName()]).FirstOrDefault(ban => ban.Covers(member, use));
+        member.ContainingType.SelfAndBases().SelectMany(static type => BansByType[type.FullName()]).FirstOrDefault(ban => ban.AppliesTo(member, use));
 
     public static bool PassesFalse(IOperation use) => use.Arguments().Any(static argument => argument.Value.ConstantValue.Value is false);
 
@@ -123,7 +123,7 @@ internal static class BannedMembers
     // Only a static TimeProvider is banned, because an instance that the run created may get its time from the workflow context.
     private static bool IsOnStaticObject(IOperation use) => use.Receiver() is IMemberReferenceOperation { Member.IsStatic: true };
 
-    private static bool IsOfChannel(IOperation use) => use.Receiver().Member()?.ContainingType.Name is "ChannelReader" or "ChannelWriter";
+    private static bool IsFromChannel(IOperation use) => use.Receiver().Member()?.ContainingType.Name is "ChannelReader" or "ChannelWriter";
 
     private static bool SchedulesTask(IOperation use) => use.Parent is IArgumentOperation { Parameter.Name: "scheduler" };
 
@@ -138,7 +138,7 @@ internal static class BannedMembers
     public static bool MayWait(IOperation use) =>
         use.Argument(0)?.ConstantValue.Value is not 0 && use.Argument(0).Member()?.ShortName() != "TimeSpan.Zero";
 
-    private static bool MayGiveUp(IOperation use) => use.Arguments().Any(static argument =>
+    private static bool HasTimeoutOrToken(IOperation use) => use.Arguments().Any(static argument =>
         argument.Value is not (IDefaultValueOperation or IConversionOperation { Operand: IDefaultValueOperation })
         && argument.Value.ConstantValue.Value is not Timeout.Infinite
         && argument.Value.Member()?.ShortName() is not ("CancellationToken.None" or "Timeout.InfiniteTimeSpan"));

@@ -20,25 +20,25 @@ internal static class CallbackChecks
                 : null;
         }
 
-        if (name == Callbacks.WaitUntil && use is IInvocationOperation && IsInHandler())
+        if (name == CallbackIndex.WaitUntil && use is IInvocationOperation && IsInHandler())
             return Report(Rules.WaitInHandler, $"'{name}'", "Set a variable in the handler, and wait in the workflow method");
-        if (use is IInvocationOperation && (name == "SetStatus" || use.Type.FullName() == BannedMembers.Task) && WaitsEvaluating().Any())
+        if (use is IInvocationOperation && (name == "SetStatus" || use.Type.FullName() == BannedMembers.Task) && EnclosingConditionWaits().Any())
             return Report(Rules.ConditionWithEffect, $"'{name}'", "Call it before the wait or in a signal handler");
-        if (name == "Now" && WaitsEvaluating().Any(HasNoDeadline))
+        if (name == "Now" && EnclosingConditionWaits().Any(HasNoDeadline))
             return Report(Rules.TimeInCondition, "This condition", "Pass a timeout or a deadline to WaitUntilAsync");
-        return name == Callbacks.On && IsRepeated(use)
+        return name == CallbackIndex.On && IsRepeated(use)
             ? Report(Rules.RepeatedHandler, $"'{use.Argument(0).Member()!.Name}'", "Call On once, before the loop")
             : null;
 
-        bool IsInHandler() => scope.Callbacks.CallsTaking(use, member).Any(static call => call.TargetMethod.Name == Callbacks.On);
+        bool IsInHandler() => scope.Callbacks.CallsTaking(use, member).Any(static call => call.TargetMethod.Name == CallbackIndex.On);
 
         // A condition is synchronous, so a lambda inside it, such as the predicate of Any, runs as a part of it.
-        IEnumerable<IInvocationOperation> WaitsEvaluating() => use.Ancestors().OfType<IAnonymousFunctionOperation>().Prepend(use)
+        IEnumerable<IInvocationOperation> EnclosingConditionWaits() => use.Ancestors().OfType<IAnonymousFunctionOperation>().Prepend(use)
             .SelectMany(inner => scope.Callbacks.CallsTaking(inner, member))
-            .Where(static call => call.TargetMethod.Name == Callbacks.WaitUntil);
+            .Where(static call => call.TargetMethod.Name == CallbackIndex.WaitUntil);
 
-        Diagnostic Report(DiagnosticDescriptor rule, string what, string remedy) =>
-            Diagnostic.Create(rule, use.Syntax.GetLocation(), what, remedy);
+        Diagnostic Report(DiagnosticDescriptor rule, string subject, string remedy) =>
+            Diagnostic.Create(rule, use.Syntax.GetLocation(), subject, remedy);
     }
 
     // Detects a task that a synchronous function discards. That includes an expression lambda that returns a ValueTask, because it is
@@ -60,7 +60,7 @@ internal static class CallbackChecks
         var body = statement.Parent as IBlockOperation ?? (IOperation)statement;
         return body.Parent is ILoopOperation loop && loop.Body == body
             && body.ChildOperations.Last() is not (IReturnOperation or IBranchOperation { BranchKind: BranchKind.Break })
-            && !body.Descendants().Any(one =>
-                one is IBranchOperation { BranchKind: BranchKind.Continue } && one.Syntax.SpanStart < statement.Syntax.SpanStart);
+            && !body.Descendants().Any(operation =>
+                operation is IBranchOperation { BranchKind: BranchKind.Continue } && operation.Syntax.SpanStart < statement.Syntax.SpanStart);
     }
 }

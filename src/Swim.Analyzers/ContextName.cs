@@ -14,27 +14,27 @@ internal static class ContextName
     public static string? At(IOperation use)
     {
         var model = use.SemanticModel!;
-        var visible = model.LookupSymbols(use.Syntax.SpanStart).Where(IsContext).OrderBy(static one => one.Name, StringComparer.Ordinal).ToList();
+        var visible = model.LookupSymbols(use.Syntax.SpanStart).Where(IsContext).OrderBy(static symbol => symbol.Name, StringComparer.Ordinal).ToList();
         var found = Candidates(model.GetEnclosingSymbol(use.Syntax.SpanStart), visible, use.Syntax).FirstOrDefault();
         if (found is null) return null;
         return SyntaxFacts.GetKeywordKind(found.Name) == SyntaxKind.None ? found.Name : "@" + found.Name;
     }
 
-    private static IEnumerable<ISymbol> Candidates(ISymbol? owner, List<ISymbol> visible, SyntaxNode place)
+    private static IEnumerable<ISymbol> Candidates(ISymbol? owner, List<ISymbol> visible, SyntaxNode position)
     {
         var type = owner?.ContainingType;
-        var hasThis = !place.Ancestors().Any(static node => node is ConstructorInitializerSyntax);
+        var hasThis = !position.Ancestors().Any(static node => node is ConstructorInitializerSyntax);
         for (; owner is not (null or ITypeSymbol); owner = owner.ContainingSymbol)
         {
-            foreach (var parameter in visible.Where(one => owner.Is(one.ContainingSymbol))) yield return parameter;
+            foreach (var parameter in visible.Where(symbol => owner.Is(symbol.ContainingSymbol))) yield return parameter;
             if (owner.IsStatic) yield break;
             hasThis &= owner is IMethodSymbol;
         }
 
         // Members come first, because the compiler warns about a primary constructor parameter that is both stored and captured.
-        var own = visible.Where(one => type.SelfAndBases().Any(holder => holder.Is(one.ContainingType))).ToList();
-        foreach (var member in own.Where(one => hasThis && one is not IParameterSymbol)) yield return member;
-        foreach (var parameter in own.OfType<IParameterSymbol>()) yield return parameter;
+        var typeMembers = visible.Where(symbol => type.SelfAndBases().Any(declaringType => declaringType.Is(symbol.ContainingType))).ToList();
+        foreach (var member in typeMembers.Where(symbol => hasThis && symbol is not IParameterSymbol)) yield return member;
+        foreach (var parameter in typeMembers.OfType<IParameterSymbol>()) yield return parameter;
     }
 
     private static bool IsContext(ISymbol symbol)

@@ -19,10 +19,10 @@ internal static class MissingAttributes
         if (ParameterTaking(lambda) is not { } parameter || CallIn(lambda.Body) is not { } call) return;
         if (parameter.ContainingSymbol.ShortName() is "WorkflowContext.ContinueAs" or "EntityCalls.Entity")
         {
-            if (Has(call.TargetMethod, WorkflowScope.HandlerAttribute) || !MayHave(call, WorkflowScope.WorkflowAttribute))
+            if (HasAttribute(call.TargetMethod, WorkflowScope.HandlerAttribute) || !MayHaveAttribute(call, WorkflowScope.WorkflowAttribute))
                 Report(Rules.NoWorkflowMethod, RunRemedy);
         }
-        else if (!MayHave(call, WorkflowScope.HandlerAttribute) && !MayHave(call, WorkflowScope.WorkflowAttribute))
+        else if (!MayHaveAttribute(call, WorkflowScope.HandlerAttribute) && !MayHaveAttribute(call, WorkflowScope.WorkflowAttribute))
         {
             Report(Rules.MissingAttribute, Remedy);
         }
@@ -49,17 +49,17 @@ internal static class MissingAttributes
             ? CallIn(body.ChildOperations.FirstOrDefault())
             : body as IInvocationOperation;
 
-    private static bool MayHave(IInvocationOperation call, string attribute)
+    private static bool MayHaveAttribute(IInvocationOperation call, string attribute)
     {
         var method = call.TargetMethod;
 
         // The attribute may be on an implementation or an override in another project.
-        if (method.IsAbstract || method.IsVirtual || method.IsOverride || Has(method, attribute)) return true;
+        if (method.IsAbstract || method.IsVirtual || method.IsOverride || HasAttribute(method, attribute)) return true;
         if (method.IsStatic) return false;
         return call.Instance is not IParameterReferenceOperation { Type: INamedTypeSymbol type }
-            || type.AllInterfaces.SelectMany(contract => contract.GetMembers(method.Name)).Any(one => Has(one, attribute));
+            || type.AllInterfaces.SelectMany(contract => contract.GetMembers(method.Name)).Any(candidate => HasAttribute(candidate, attribute));
     }
 
-    private static bool Has(ISymbol method, string attribute) =>
-        method.GetAttributes().Any(one => one.AttributeClass.FullName() == attribute);
+    private static bool HasAttribute(ISymbol method, string attribute) =>
+        method.GetAttributes().Any(candidate => candidate.AttributeClass.FullName() == attribute);
 }

@@ -10,7 +10,7 @@ namespace Swim.Analyzers;
 /// </summary>
 internal static class PoolCompletions
 {
-    public const string Wrap = "Await the semaphore or channel in your own async method, and use that method's task";
+    public const string WrapRemedy = "Await the semaphore or channel in your own async method, and use that method's task";
 
     private const string AsyncOption = "RunContinuationsAsynchronously";
 
@@ -22,13 +22,13 @@ internal static class PoolCompletions
 
     private static string? RemedyForSource(IOperation task) => task.Member()?.ShortName() switch
     {
-        "SemaphoreSlim.WaitAsync" when BannedMembers.MayWait(task) => Wrap,
-        "ChannelReader.Completion" => Wrap,
+        "SemaphoreSlim.WaitAsync" when BannedMembers.MayWait(task) => WrapRemedy,
+        "ChannelReader.Completion" => WrapRemedy,
         "TaskCompletionSource.Task" when HasAsyncOption(task.Receiver()) => $"Create the TaskCompletionSource without {AsyncOption}",
         _ => null,
     };
 
     private static bool HasAsyncOption(IOperation? source) =>
         ((source as ILocalReferenceOperation)?.Local ?? source.Member()) is { Kind: not SymbolKind.Method } variable
-        && variable.DeclaringSyntaxReferences.Any(static one => one.GetSyntax().DescendantTokens().Any(token => token.Text == AsyncOption));
+        && variable.DeclaringSyntaxReferences.Any(static reference => reference.GetSyntax().DescendantTokens().Any(token => token.Text == AsyncOption));
 }

@@ -9,7 +9,7 @@ namespace Swim.Analyzers;
 /// Models an awaited <c>Task.WhenAny</c> from the point of view of one wait that takes part in it and starts in the same block.
 /// <c>AbandonedWaits</c> uses it to follow the code that runs if that wait loses.
 /// </summary>
-internal sealed class Race(BlockSyntax block, StatementSyntax start, SyntaxNode entry, List<ExpressionSyntax> rivals)
+internal sealed class Race(BlockSyntax block, StatementSyntax start, SyntaxNode waitArgument, List<ExpressionSyntax> otherArguments)
 {
     public BlockSyntax Block => block;
 
@@ -17,14 +17,14 @@ internal sealed class Race(BlockSyntax block, StatementSyntax start, SyntaxNode 
     public static Race? Of(IInvocationOperation wait)
     {
         if (wait.Syntax.FirstAncestorOrSelf<StatementSyntax>()?.Parent is not BlockSyntax block) return null;
-        var entry = wait.Syntax.Parent?.Parent is VariableDeclaratorSyntax variable
+        var waitArgument = wait.Syntax.Parent?.Parent is VariableDeclaratorSyntax variable
             ? Mentions(block, variable.Identifier.Text).FirstOrDefault()
             : wait.Syntax;
-        if (entry?.Parent?.Parent?.Parent is not InvocationExpressionSyntax { Parent: AwaitExpressionSyntax } call) return null;
+        if (waitArgument?.Parent?.Parent?.Parent is not InvocationExpressionSyntax { Parent: AwaitExpressionSyntax } call) return null;
         if (wait.SemanticModel!.GetOperation(call).Member()?.ShortName() != "Task.WhenAny") return null;
         if (call.FirstAncestorOrSelf<StatementSyntax>() is not { } start || start.Parent != block) return null;
         if (start is not (IfStatementSyntax or ExpressionStatementSyntax or LocalDeclarationStatementSyntax)) return null;
-        return new(block, start, entry, [.. call.ArgumentList.Arguments.Select(static one => one.Expression).Where(one => one != entry)]);
+        return new(block, start, waitArgument, [.. call.ArgumentList.Arguments.Select(static argument => argument.Expression).Where(argument => argument != waitArgument)]);
     }
 
     /// <summary>
@@ -32,18 +32,18 @@ internal sealed class Race(BlockSyntax block, StatementSyntax start, SyntaxNode 
     /// </summary>
     public IEnumerable<StatementSyntax> AfterLosing() => block.Statements.SkipWhile(statement => statement != start).SelectMany(Follow);
 
-    public bool UsesWait(StatementSyntax statement) => Mentions(statement, entry.ToString()).Any(name => name != entry);
+    public bool UsesWait(StatementSyntax statement) => Mentions(statement, waitArgument.ToString()).Any(name => name != waitArgument);
 
     private static IEnumerable<SyntaxNode> Mentions(SyntaxNode code, string variable) =>
         code.DescendantNodes().OfType<IdentifierNameSyntax>().Where(name => name.Identifier.Text == variable);
 
-    private static bool IsSame(SyntaxNode one, SyntaxNode other) => SyntaxFactory.AreEquivalent(one, other);
+    private static bool IsSame(SyntaxNode first, SyntaxNode other) => SyntaxFactory.AreEquivalent(first, other);
 
     private IEnumerable<StatementSyntax> Follow(StatementSyntax? statement) => statement switch
     {
         null => [],
         BlockSyntax inner => inner.Statements.SelectMany(Follow),
-        IfStatementSyntax choice when ValueAfterLosing(choice.Condition) is { } holds => Follow(holds ? choice.Statement : choice.Else?.Statement),
+        IfStatementSyntax ifStatement when ValueAfterLosing(ifStatement.Condition) is { } isTrue => Follow(isTrue ? ifStatement.Statement : ifStatement.Else?.Statement),
         _ => [statement],
     };
 
@@ -59,7 +59,7 @@ internal sealed class Race(BlockSyntax block, StatementSyntax start, SyntaxNode 
 
     private bool? HasWon(ExpressionSyntax task)
     {
-        if (IsSame(task, entry)) return false;
-        return rivals.Count == 1 && IsSame(task, rivals[0]) ? true : null;
+        if (IsSame(task, waitArgument)) return false;
+        return otherArguments.Count == 1 && IsSame(task, otherArguments[0]) ? true : null;
     }
 }

@@ -16,14 +16,14 @@ internal static class StaleRaces
         if (race.Member()?.ShortName() != "Task.WhenAny") return false;
         var origins = race.ChildOperations.SelectMany(TaskOrigins.Of).Distinct().ToList();
         var steps = origins.FindAll(origin => IsStep(origin, scope));
-        var pauses = Pauses(race, steps);
-        var held = steps.Concat(origins.Where(IsTaskFromElsewhere))
-            .Where(task => !steps.Exists(step => Replaces(step, task, race)) && pauses.Exists(pause => IsBetween(task, pause, race)))
+        var otherAwaits = FindOtherAwaits(race, steps);
+        var outstanding = steps.Concat(origins.Where(IsTaskFromElsewhere))
+            .Where(task => !steps.Exists(step => Replaces(step, task, race)) && otherAwaits.Exists(otherAwait => IsBetween(task, otherAwait, race)))
             .ToList();
 
         // A call or a relative delay that starts with the race can't have finished before it.
-        var contenders = held.Union(steps.Where(MayBeInPast)).ToList();
-        return held.Count > 0 && contenders.Select(VariableOf).Distinct().Count() > 1
+        var contenders = outstanding.Union(steps.Where(MayBeInPast)).ToList();
+        return outstanding.Count > 0 && contenders.Select(VariableOf).Distinct().Count() > 1
             && contenders.Intersect(steps).Any(static step => MayBeInPast(step) || NamesIn(step).Contains("DelayAsync"));
     }
 
@@ -33,7 +33,7 @@ internal static class StaleRaces
     // A helper method is treated as the steps that its own body mentions.
     private static IEnumerable<string> NamesIn(IOperation step) => step.Member()!.ContainingType.FullName() == WorkflowScope.ContextType
         ? [step.Member()!.Name]
-        : step.Member()!.DeclaringSyntaxReferences.SelectMany(static one => one.GetSyntax().DescendantTokens(), (_, token) => token.Text);
+        : step.Member()!.DeclaringSyntaxReferences.SelectMany(static reference => reference.GetSyntax().DescendantTokens(), (_, token) => token.Text);
 
     /// <summary>
     /// Returns true for a step that can represent an earlier event: a signal that has already arrived, or a deadline that has passed.
@@ -61,17 +61,17 @@ internal static class StaleRaces
 
     // Returns the other awaits during which time can pass. Awaiting a variable doesn't count, because that usually reads the winner's
     // result.
-    private static List<IAwaitOperation> Pauses(IOperation race, List<IOperation> steps) =>
+    private static List<IAwaitOperation> FindOtherAwaits(IOperation race, List<IOperation> steps) =>
     [
-        .. FunctionOf(race).Descendants().OfType<IAwaitOperation>().Where(pause => FunctionOf(pause) == FunctionOf(race)
-            && !pause.Syntax.Contains(race.Syntax) && !IsOnWayOut(pause, race)
-            && TaskOrigins.Of(pause.Operation).Except(steps).Any(static source => source is IInvocationOperation)),
+        .. FunctionOf(race).Descendants().OfType<IAwaitOperation>().Where(otherAwait => FunctionOf(otherAwait) == FunctionOf(race)
+            && !otherAwait.Syntax.Contains(race.Syntax) && !IsOnExitPath(otherAwait, race)
+            && TaskOrigins.Of(otherAwait.Operation).Except(steps).Any(static source => source is IInvocationOperation)),
     ];
 
     private static IOperation FunctionOf(IOperation code) =>
         code.Ancestors().First(static outer => outer is IAnonymousFunctionOperation or ILocalFunctionOperation or { Parent: null });
 
-    private static bool IsOnWayOut(IOperation pause, IOperation race) => pause.Ancestors()
+    private static bool IsOnExitPath(IOperation otherAwait, IOperation race) => otherAwait.Ancestors()
         .TakeWhile(outer => !outer.Syntax.Contains(race.Syntax))
         .Select(static outer => outer is IBlockOperation or ISwitchCaseOperation ? outer.ChildOperations.Last() : outer)
         .Any(last => last is IReturnOperation or IThrowOperation || BreaksOutOf(last, race));
@@ -83,11 +83,11 @@ internal static class StaleRaces
     /// <summary>
     /// Returns true if the await can run after the task has started and before the race, directly or in an earlier loop iteration.
     /// </summary>
-    private static bool IsBetween(IOperation task, IOperation pause, IOperation race)
+    private static bool IsBetween(IOperation task, IOperation otherAwait, IOperation race)
     {
-        var begun = StartOf(task);
-        var isKept = task.Consumer() is ICoalesceAssignmentOperation;
-        return (begun < pause.Syntax.SpanStart && pause.Syntax.SpanStart < race.Syntax.SpanStart) || race.Ancestors().Any(loop =>
-            loop is ILoopOperation && (isKept || begun < loop.Syntax.SpanStart) && loop.Syntax.Contains(pause.Syntax));
+        var startPosition = StartOf(task);
+        var survivesIterations = task.Consumer() is ICoalesceAssignmentOperation;
+        return (startPosition < otherAwait.Syntax.SpanStart && otherAwait.Syntax.SpanStart < race.Syntax.SpanStart) || race.Ancestors().Any(loop =>
+            loop is ILoopOperation && (survivesIterations || startPosition < loop.Syntax.SpanStart) && loop.Syntax.Contains(otherAwait.Syntax));
     }
 }

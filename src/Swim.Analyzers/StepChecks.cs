@@ -37,8 +37,8 @@ internal static class StepChecks
         }
     }
 
-    private static Diagnostic Report(DiagnosticDescriptor rule, IOperation at, string what, string remedy) =>
-        Diagnostic.Create(rule, at.Syntax.GetLocation(), what, remedy);
+    private static Diagnostic Report(DiagnosticDescriptor rule, IOperation location, string subject, string remedy) =>
+        Diagnostic.Create(rule, location.Syntax.GetLocation(), subject, remedy);
 
     private static bool IsDropped(IOperation task) => task.Consumer() switch
     {
@@ -47,21 +47,21 @@ internal static class StepChecks
         _ => false,
     };
 
-    private static bool Uses(IOperation code, ISymbol variable) => code.DescendantsAndSelf().Any(one =>
-        variable.Is((one as ILocalReferenceOperation)?.Local) || variable.Is((one as IParameterReferenceOperation)?.Parameter));
+    private static bool Uses(IOperation code, ISymbol variable) => code.DescendantsAndSelf().Any(operation =>
+        variable.Is((operation as ILocalReferenceOperation)?.Local) || variable.Is((operation as IParameterReferenceOperation)?.Parameter));
 
     private static bool IsInCleanup(IOperation step, ISymbol member)
     {
         foreach (var outer in step.Ancestors())
         {
             // The code handles cancellation explicitly.
-            if (outer is IConditionalOperation choice
-                && choice.Condition.DescendantsAndSelf().Any(static one => one.Member()?.Name == "IsCancellationRequested"))
+            if (outer is IConditionalOperation conditional
+                && conditional.Condition.DescendantsAndSelf().Any(static operation => operation.Member()?.Name == "IsCancellationRequested"))
             {
                 return false;
             }
 
-            if (outer.Parent is ITryOperation guarded && guarded.Finally == outer) return true;
+            if (outer.Parent is ITryOperation tryOperation && tryOperation.Finally == outer) return true;
         }
 
         return member.Name is "DisposeAsync" or "DisposeAsyncCore" or "System.IAsyncDisposable.DisposeAsync";
@@ -72,7 +72,7 @@ internal static class StepChecks
         "CallAsync" when LacksCleanup(step) => "Set Cleanup = true in its options",
         "DelayAsync" or "DelayUntilAsync" => "Use CleanupDelayAsync",
         "WaitForAsync" or "TryWaitForAsync" => "Move it into a child workflow, and call that with Cleanup = true",
-        Callbacks.WaitUntil => "Move it out of the cleanup code, or skip it if the run's CancellationToken is cancelled",
+        CallbackIndex.WaitUntil => "Move it out of the cleanup code, or skip it if the run's CancellationToken is cancelled",
         _ => null,
     };
 

@@ -28,21 +28,21 @@ internal static class TaskOrigins
     {
         ILocalReferenceOperation local => local.Local,
         IParameterReferenceOperation parameter => parameter.Parameter,
-        IFieldReferenceOperation { Instance: IInstanceReferenceOperation } own => own.Field,
+        IFieldReferenceOperation { Instance: IInstanceReferenceOperation } field => field.Field,
         _ => null,
     };
 
     private static IEnumerable<IOperation> SourcesOf(IOperation value) => value switch
     {
         _ when VariableIn(value) is { } variable =>
-            value.Ancestors().Last().Descendants().Select(one => ValueGivenTo(variable, one)).OfType<IOperation>(),
+            value.Ancestors().Last().Descendants().Select(operation => ValueAssignedTo(variable, operation)).OfType<IOperation>(),
         IInvocationOperation { TargetMethod.Name: "ToArray" } or IInvocationOperation { IsImplicit: true } => value.ChildOperations,
         IAwaitOperation or IAnonymousFunctionOperation { Symbol.IsAsync: true } => [],
         IInvocationOperation call when call.TargetMethod.ContainingType.FullName() != "System.Linq.Enumerable" => [],
         _ => value.ChildOperations,
     };
 
-    private static IOperation? ValueGivenTo(ISymbol variable, IOperation operation) => operation switch
+    private static IOperation? ValueAssignedTo(ISymbol variable, IOperation operation) => operation switch
     {
         IVariableDeclaratorOperation declared when variable.Is(declared.Symbol) => declared.Initializer,
         IAssignmentOperation assigned when Is(variable, assigned.Target) => assigned.Value,

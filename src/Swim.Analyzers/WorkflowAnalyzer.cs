@@ -54,7 +54,7 @@ public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
         }
         else if (scope.IsCallOfContext(use))
         {
-            foreach (var found in StepChecks.Check((IInvocationOperation)use, context.ContainingSymbol)) context.ReportDiagnostic(found);
+            foreach (var diagnostic in StepChecks.Check((IInvocationOperation)use, context.ContainingSymbol)) context.ReportDiagnostic(diagnostic);
         }
         else if (use is IInvocationOperation call && PoolCompletions.RemedyFor(call) is { } advice)
         {

@@ -15,15 +15,15 @@ internal sealed class WorkflowScope
     public const string HandlerAttribute = "Swim.Client.SwimTaskAttribute";
 
     private readonly INamedTypeSymbol _context;
-    private readonly ConcurrentDictionary<ISymbol, bool> _members = new(SymbolEqualityComparer.Default);
+    private readonly ConcurrentDictionary<ISymbol, bool> _isWorkflowCodeByMember = new(SymbolEqualityComparer.Default);
 
-    private WorkflowScope(INamedTypeSymbol context, Callbacks callbacks) => (_context, Callbacks) = (context, callbacks);
+    private WorkflowScope(INamedTypeSymbol context, CallbackIndex callbacks) => (_context, Callbacks) = (context, callbacks);
 
-    public Callbacks Callbacks { get; }
+    public CallbackIndex Callbacks { get; }
 
     /// <summary>Returns null if the compilation doesn't reference <c>Swim.Client</c>.</summary>
     public static WorkflowScope? Of(Compilation compilation) =>
-        compilation.GetTypeByMetadataName(ContextType) is { } context ? new(context, new Callbacks(compilation)) : null;
+        compilation.GetTypeByMetadataName(ContextType) is { } context ? new(context, new CallbackIndex(compilation)) : null;
 
     public static bool IsWorkflowMethod(ISymbol? member) => HasAttribute(member, WorkflowAttribute);
 
@@ -41,24 +41,24 @@ internal sealed class WorkflowScope
             symbol = function.ContainingSymbol;
         }
 
-        return symbol is IMethodSymbol or IFieldSymbol or IPropertySymbol && _members.GetOrAdd(symbol, ContainsMember);
+        return symbol is IMethodSymbol or IFieldSymbol or IPropertySymbol && _isWorkflowCodeByMember.GetOrAdd(symbol, ContainsMember);
     }
 
     /// <summary>Returns true if the operation, which is part of <c>member</c>, is executed as workflow code.</summary>
     public bool Evaluates(IOperation operation, ISymbol member) =>
-        Contains(operation.EnclosingFunction() ?? member) && !operation.Ancestors().Any(outer => OnlyNames(outer, operation));
+        Contains(operation.EnclosingFunction() ?? member) && !operation.Ancestors().Any(outer => IsUnevaluatedIn(outer, operation));
 
     private static bool HasAttribute(ISymbol? member, string name) => member is IMethodSymbol method
-        && DeclarationsOf(method).SelectMany(static one => one.GetAttributes()).Any(one => one.AttributeClass.FullName() == name);
+        && DeclarationsOf(method).SelectMany(static symbol => symbol.GetAttributes()).Any(symbol => symbol.AttributeClass.FullName() == name);
 
     private static IEnumerable<ISymbol> DeclarationsOf(IMethodSymbol method)
     {
         var type = method.ContainingType;
-        var contracts = type.AllInterfaces.SelectMany(static contract => contract.GetMembers());
+        var interfaceMembers = type.AllInterfaces.SelectMany(static contract => contract.GetMembers());
         for (var current = method; current is not null; current = current.OverriddenMethod)
         {
             yield return current;
-            foreach (var contract in contracts.Where(one => current.Is(type.FindImplementationForInterfaceMember(one))))
+            foreach (var contract in interfaceMembers.Where(symbol => current.Is(type.FindImplementationForInterfaceMember(symbol))))
                 yield return contract;
         }
     }
@@ -79,11 +79,11 @@ internal sealed class WorkflowScope
     /// </summary>
     private bool ServesOnlyWorkflows(INamedTypeSymbol type) =>
         type.InstanceConstructors.All(constructor => constructor.IsImplicitlyDeclared || TakesContext(constructor))
-        && !type.SelfAndBases().SelectMany(static one => one.GetMembers()).Any(static one => !one.IsStatic && HasAttribute(one, HandlerAttribute));
+        && !type.SelfAndBases().SelectMany(static symbol => symbol.GetMembers()).Any(static symbol => !symbol.IsStatic && HasAttribute(symbol, HandlerAttribute));
 
     // Returns true if the workflow doesn't execute the operation. A step's lambda only names its handler, although its arguments are
     // evaluated. Other expression trees may run anywhere.
-    private bool OnlyNames(IOperation outer, IOperation operation)
+    private bool IsUnevaluatedIn(IOperation outer, IOperation operation)
     {
         if (outer is INameOfOperation) return true;
         if (outer is not IAnonymousFunctionOperation || outer.Parent?.Type.FullName() != "System.Linq.Expressions.Expression") return false;

@@ -29,7 +29,7 @@ public sealed class WorkflowSuppressor : DiagnosticSuppressor
             if (diagnostic.Location.SourceTree is not { } tree) continue;
             var node = tree.GetRoot(context.CancellationToken).FindNode(diagnostic.Location.SourceSpan, getInnermostNodeForTie: true);
             if (!IsHarmful(diagnostic.Id, node, context.GetSemanticModel(tree), scope)) continue;
-            var reason = SupportedSuppressions.First(one => one.SuppressedDiagnosticId == diagnostic.Id);
+            var reason = SupportedSuppressions.First(descriptor => descriptor.SuppressedDiagnosticId == diagnostic.Id);
             context.ReportSuppression(Suppression.Create(reason, diagnostic));
         }
     }

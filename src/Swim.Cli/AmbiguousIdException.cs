@@ -3,11 +3,11 @@ using Swim.V1;
 namespace Swim.Cli;
 
 /// <summary>Thrown when an abbreviated workflow ID on the command line matches more than one workflow.</summary>
-/// <param name="given">The abbreviated ID that the user typed.</param>
+/// <param name="idPrefix">The abbreviated ID that the user typed.</param>
 /// <param name="candidates">The matching workflows, newest first.</param>
 /// <param name="hasMore">True if more workflows match than <c>candidates</c> contains.</param>
-public sealed class AmbiguousIdException(string given, IReadOnlyList<WorkflowSummary> candidates, bool hasMore)
-    : Exception($"'{given}' matches more than one workflow. Give more digits.")
+public sealed class AmbiguousIdException(string idPrefix, IReadOnlyList<WorkflowSummary> candidates, bool hasMore)
+    : Exception($"'{idPrefix}' matches more than one workflow. Give more digits.")
 {
     /// <summary>The error code that JSON output reports for this failure.</summary>
     public const string Code = "AMBIGUOUS_ID";

@@ -23,15 +23,15 @@ public static class CommandLine
     /// <summary>Parses the arguments, runs the selected command, and returns its <see cref="ExitCode"/>.</summary>
     public static async Task<int> RunAsync(IReadOnlyList<string> args, Terminal terminal, CancellationToken interrupted)
     {
-        terminal = terminal with { Out = new GuardedWriter(terminal.Out), Error = new GuardedWriter(terminal.Error) };
-        var root = Root(terminal);
+        terminal = terminal with { Out = new EscapingWriter(terminal.Out), Error = new EscapingWriter(terminal.Error) };
+        var root = CreateRoot(terminal);
         var parsed = Parse(root, args);
-        var faults = UsageFaults.In(parsed);
-        if (faults.Count > 0)
+        var errors = UsageErrors.Find(parsed);
+        if (errors.Count > 0)
         {
-            foreach (var fault in faults.Select(TokenMask.Apply))
-                await terminal.Error.WriteLineAsync($"swim: {Printable.Line(fault)}").ConfigureAwait(false);
-            await terminal.Error.WriteLineAsync($"See {UsageFaults.PathOf(parsed)} --help.").ConfigureAwait(false);
+            foreach (var error in errors.Select(TokenMask.Apply))
+                await terminal.Error.WriteLineAsync($"swim: {Printable.Line(error)}").ConfigureAwait(false);
+            await terminal.Error.WriteLineAsync($"See {UsageErrors.CommandPath(parsed)} --help.").ConfigureAwait(false);
             return ExitCode.BadInput;
         }
 
@@ -47,10 +47,10 @@ public static class CommandLine
     }
 
     /// <summary>Creates the root command, with all subcommands and their options.</summary>
-    public static RootCommand Root(Terminal terminal)
+    public static RootCommand CreateRoot(Terminal terminal)
     {
         var root = new RootCommand("Decentralized job and workflow engine. Runs nodes, submits workflows and manages the cluster.");
-        foreach (var version in root.Options.OfType<VersionOption>()) version.Action = new PrintVersion();
+        foreach (var version in root.Options.OfType<VersionOption>()) version.Action = new PrintVersionAction();
         var connection = new ConnectionOptions(terminal.Environment);
         connection.AddTo(root);
         var runner = new CommandRunner(terminal, connection);
@@ -111,7 +111,7 @@ public static class CommandLine
         root.Add(new ContextCommand(runner, connection, terminal).Create());
         root.Add(new LogCommand(runner, terminal).Create());
         root.Add(CompletionCommand.Create(runner, terminal));
-        root.Add(CompletionCommand.CreateAnswering(terminal, root));
+        root.Add(CompletionCommand.CreateHiddenComplete(terminal, root));
         return root;
     }
 
@@ -120,27 +120,27 @@ public static class CommandLine
     private static ParseResult Parse(RootCommand root, IReadOnlyList<string> args)
     {
         var parsed = root.Parse(args, Parser);
-        var words = args.TakeWhile(static word => word != "--").Select(word => Plain(word, parsed.CommandResult)).ToList();
-        words.AddRange(args.Skip(words.Count));
-        return words.SequenceEqual(args) ? parsed : root.Parse(words, Parser);
+        var normalized = args.TakeWhile(static argument => argument != "--").Select(argument => NormalizeSwitch(argument, parsed.CommandResult)).ToList();
+        normalized.AddRange(args.Skip(normalized.Count));
+        return normalized.SequenceEqual(args) ? parsed : root.Parse(normalized, Parser);
     }
 
     // Rewrites a switch such as --wait=yes to --wait=true. The parser accepts only true and false, and would treat "yes" as an argument.
-    private static string Plain(string word, CommandResult command) =>
-        word.Split('=', 2) is [var name, var value] && HasSwitch(command, name)
+    private static string NormalizeSwitch(string argument, CommandResult command) =>
+        argument.Split('=', 2) is [var name, var value] && HasSwitch(command, name)
         && SettingText.TryReadSwitch(SettingText.Clean(value), out var isOn)
             ? $"{name}={(isOn ? "true" : "false")}"
-            : word;
+            : argument;
 
     private static bool HasSwitch(CommandResult result, string name) =>
         result.Command.Options.Any(option => option.Name == name && option.ValueType == typeof(bool))
         || (result.Parent is CommandResult parent && HasSwitch(parent, name));
 
-    private sealed class PrintVersion : SynchronousCommandLineAction
+    private sealed class PrintVersionAction : SynchronousCommandLineAction
     {
         public override int Invoke(ParseResult parseResult)
         {
-            parseResult.InvocationConfiguration.Output.WriteLine(BuildFacts.Describe());
+            parseResult.InvocationConfiguration.Output.WriteLine(BuildInfo.Describe());
             return ExitCode.Ok;
         }
     }

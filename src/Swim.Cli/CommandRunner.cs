@@ -11,21 +11,21 @@ namespace Swim.Cli;
 /// <param name="Options">The options with which the client was created.</param>
 /// <param name="Terminal">The standard streams and the environment.</param>
 /// <param name="IsJson">True if the output must be JSON instead of text.</param>
-/// <param name="SameServers">
+/// <param name="ServerArguments">
 /// The arguments to append to a suggested follow-up command so that it connects to the same nodes. The string is empty or starts with a
 /// space.
 /// </param>
-public sealed record CommandRun(SwimClient Client, SwimClientOptions Options, Terminal Terminal, bool IsJson, string SameServers)
+public sealed record CommandRun(SwimClient Client, SwimClientOptions Options, Terminal Terminal, bool IsJson, string ServerArguments)
 {
     /// <summary>Waits for a call to complete, and shows a waiting indicator if the call is slow.</summary>
-    public Task<T> AskAsync<T>(Task<T> call) => Activity.ShowAsync(Terminal, $"Waiting for an answer from {string.Join(", ", Options.Servers)}", call);
+    public Task<T> WaitForReplyAsync<T>(Task<T> call) => WaitIndicator.ShowAsync(Terminal, $"Waiting for an answer from {string.Join(", ", Options.Servers)}", call);
 
-    /// <summary>Prints the message as JSON, or formats it with <paramref name="text"/> if the output format is text.</summary>
-    public void Print<T>(T message, Action<TextWriter, T> text)
+    /// <summary>Prints the message as JSON, or formats it with <paramref name="writeText"/> if the output format is text.</summary>
+    public void Print<T>(T message, Action<TextWriter, T> writeText)
         where T : Google.Protobuf.IMessage
     {
         if (IsJson) Terminal.Out.WriteLine(JsonText.Of(message));
-        else text(Terminal.Out, message);
+        else writeText(Terminal.Out, message);
     }
 }
 
@@ -41,50 +41,50 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
     /// Runs <paramref name="body"/> with a client. A long-running command, such as one that follows a workflow, has no timeout unless the
     /// user passes <c>--timeout</c>.
     /// </summary>
-    public Task<int> RunAsync(ParseResult parsed, bool follows, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
-        RunAsync(parsed, follows ? System.Threading.Timeout.InfiniteTimeSpan : DefaultTimeout, body, interrupted);
+    public Task<int> RunAsync(ParseResult parsed, bool isLongRunning, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
+        RunAsync(parsed, isLongRunning ? System.Threading.Timeout.InfiniteTimeSpan : DefaultTimeout, body, interrupted);
 
     /// <summary>Runs <paramref name="body"/> with a client, and with the given timeout unless the user passes <c>--timeout</c>.</summary>
-    public Task<int> RunAsync(ParseResult parsed, TimeSpan patience, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
-        RunAsync(parsed, limit => OptionsAsync(parsed, null, limit), patience, body, interrupted);
+    public Task<int> RunAsync(ParseResult parsed, TimeSpan defaultTimeout, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
+        RunAsync(parsed, deadline => CreateOptionsAsync(parsed, null, deadline), defaultTimeout, body, interrupted);
 
     /// <summary>
     /// Creates the client options for the given servers or, if they are null, for the servers that the command line selects.
     /// </summary>
-    internal Task<SwimClientOptions> OptionsAsync(ParseResult parsed, IReadOnlyList<ServerAddress>? servers, CancellationToken cancel) =>
-        new ClientSetup(parsed, connection, terminal).OptionsAsync(servers, cancel);
+    internal Task<SwimClientOptions> CreateOptionsAsync(ParseResult parsed, IReadOnlyList<ServerAddress>? servers, CancellationToken cancel) =>
+        new ClientSetup(parsed, connection, terminal).CreateOptionsAsync(servers, cancel);
 
     /// <summary>Runs a command that creates its own client options.</summary>
     internal Task<int> RunAsync(
-        ParseResult parsed, Func<CancellationToken, Task<SwimClientOptions>> setUp, TimeSpan patience,
+        ParseResult parsed, Func<CancellationToken, Task<SwimClientOptions>> createOptions, TimeSpan defaultTimeout,
         Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
-        ReportAsync(parsed, async isJson =>
+        RunAndReportErrorsAsync(parsed, async isJson =>
         {
-            var timeout = connection.Timeout(parsed) ?? patience;
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
-            limit.CancelAfter(timeout);
-            var options = await setUp(limit.Token).ConfigureAwait(false);
+            var timeout = connection.Timeout(parsed) ?? defaultTimeout;
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
+            deadline.CancelAfter(timeout);
+            var options = await createOptions(deadline.Token).ConfigureAwait(false);
             // A longer --timeout also extends the timeout of each call. A long-running command keeps the default call timeout, because that
             // is how it detects that its node hangs.
-            if (patience != Timeout.InfiniteTimeSpan && connection.Timeout(parsed) > options.CallTimeout)
+            if (defaultTimeout != Timeout.InfiniteTimeSpan && connection.Timeout(parsed) > options.CallTimeout)
                 options = options with { CallTimeout = timeout < SwimClientOptions.TimeMax ? timeout : SwimClientOptions.TimeMax };
             using var client = new SwimClient(options);
-            var run = new CommandRun(client, options, terminal, isJson, connection.SameServers(parsed));
+            var run = new CommandRun(client, options, terminal, isJson, connection.ServerArguments(parsed));
             try
             {
-                return await RunInTimeAsync(run, timeout, body, limit.Token, interrupted).ConfigureAwait(false);
+                return await RunWithTimeoutAsync(run, timeout, body, deadline.Token, interrupted).ConfigureAwait(false);
             }
             catch (SwimException failure) when (failure.Code == "UNREACHABLE")
             {
-                if (await HttpPort.FindAsync(options.Servers, limit.Token).ConfigureAwait(false) is not { } meant) throw;
-                throw new SwimException(failure.Status, failure.Code, meant, retryable: false, inner: failure);
+                if (await HttpPortDetector.FindHintAsync(options.Servers, deadline.Token).ConfigureAwait(false) is not { } portHint) throw;
+                throw new SwimException(failure.Status, failure.Code, portHint, retryable: false, inner: failure);
             }
         });
 
     /// <summary>Runs a command that doesn't contact a node. The body's argument is true if the output must be JSON.</summary>
-    public Task<int> RunHereAsync(ParseResult parsed, Func<bool, int> body) => ReportAsync(parsed, isJson => Task.FromResult(body(isJson)));
+    public Task<int> RunLocallyAsync(ParseResult parsed, Func<bool, int> body) => RunAndReportErrorsAsync(parsed, isJson => Task.FromResult(body(isJson)));
 
-    private async Task<int> ReportAsync(ParseResult parsed, Func<bool, Task<int>> body)
+    private async Task<int> RunAndReportErrorsAsync(ParseResult parsed, Func<bool, Task<int>> body)
     {
         var isJson = false;
         try
@@ -92,53 +92,53 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
             isJson = connection.IsJson(parsed);
             return await body(isJson).ConfigureAwait(false);
         }
-        catch (BadInputException fault)
+        catch (BadInputException exception)
         {
-            return Report(isJson ? JsonText.Error("INVALID_ARGUMENT", fault.Message) : $"swim: {Printable.Line(fault.Message)}", ExitCode.BadInput);
+            return ReportError(isJson ? JsonText.Error("INVALID_ARGUMENT", exception.Message) : $"swim: {Printable.Line(exception.Message)}", ExitCode.BadInput);
         }
-        catch (AmbiguousIdException fault)
+        catch (AmbiguousIdException exception)
         {
-            return Report(isJson ? JsonText.Of(fault) : CandidateLines(fault), ExitCode.BadInput);
+            return ReportError(isJson ? JsonText.Of(exception) : FormatCandidates(exception), ExitCode.BadInput);
         }
         catch (SwimException failure)
         {
-            return Report(isJson ? JsonText.Of(failure) : $"swim: {Printable.Line($"{failure.Code}: {failure.Message}")}", ExitCode.Of(failure));
+            return ReportError(isJson ? JsonText.Of(failure) : $"swim: {Printable.Line($"{failure.Code}: {failure.Message}")}", ExitCode.Of(failure));
         }
-        catch (Exception fault) when (OutputFault.Is(fault))
+        catch (Exception exception) when (OutputErrors.IsOutputError(exception))
         {
-            return Report(isJson ? JsonText.Error("OUTPUT_FAILED", OutputFault.Describe(fault)) : $"swim: {OutputFault.Describe(fault)}", ExitCode.Failed);
+            return ReportError(isJson ? JsonText.Error("OUTPUT_FAILED", OutputErrors.Describe(exception)) : $"swim: {OutputErrors.Describe(exception)}", ExitCode.Failed);
         }
     }
 
-    private async Task<int> RunInTimeAsync(
-        CommandRun run, TimeSpan timeout, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken limit,
+    private async Task<int> RunWithTimeoutAsync(
+        CommandRun run, TimeSpan timeout, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken deadline,
         CancellationToken interrupted)
     {
         try
         {
-            return await body(run, limit).ConfigureAwait(false);
+            return await body(run, deadline).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (interrupted.IsCancellationRequested)
         {
-            return Report(run.IsJson ? JsonText.Error("CANCELLED", "Interrupted.") : "swim: interrupted", ExitCode.Interrupted);
+            return ReportError(run.IsJson ? JsonText.Error("CANCELLED", "Interrupted.") : "swim: interrupted", ExitCode.Interrupted);
         }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {
             var message = $"Not done after {timeout.TotalSeconds} s. Increase --timeout, or check again later.";
-            return Report(run.IsJson ? JsonText.Error("DEADLINE_EXCEEDED", message) : $"swim: TIMEOUT: {message}", ExitCode.TimedOut);
+            return ReportError(run.IsJson ? JsonText.Error("DEADLINE_EXCEEDED", message) : $"swim: TIMEOUT: {message}", ExitCode.TimedOut);
         }
     }
 
-    private static string CandidateLines(AmbiguousIdException fault)
+    private static string FormatCandidates(AmbiguousIdException exception)
     {
         using var lines = new StringWriter();
-        lines.WriteLine($"swim: {Printable.Line(fault.Message)}");
-        ListText.Write(lines, fault.Candidates, hasWholeIds: true);
-        if (fault.HasMore) lines.WriteLine("and more");
+        lines.WriteLine($"swim: {Printable.Line(exception.Message)}");
+        ListText.Write(lines, exception.Candidates, showFullIds: true);
+        if (exception.HasMore) lines.WriteLine("and more");
         return lines.ToString().TrimEnd();
     }
 
-    private int Report(string line, int code)
+    private int ReportError(string line, int code)
     {
         terminal.Error.WriteLine(TokenMask.Apply(line));
         return code;

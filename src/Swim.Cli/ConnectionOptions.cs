@@ -53,7 +53,7 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
     };
 
     /// <summary>The file that stores the contexts, or null if the environment provides no location for it.</summary>
-    public ContextFile? File { get; } = ContextFile.Of(environment);
+    public ContextFile? File { get; } = ContextFile.Locate(environment);
 
     /// <summary>Adds the options to the root command, from which every subcommand inherits them.</summary>
     public void AddTo(RootCommand root)
@@ -88,17 +88,17 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
     /// Returns the arguments to append to another command so that it connects to the same servers. The string is empty if the servers
     /// weren't selected on the command line.
     /// </summary>
-    public string SameServers(ParseResult parsed) =>
+    public string ServerArguments(ParseResult parsed) =>
         parsed.GetValue(_server) is { } servers ? $" -s {servers}" : parsed.GetValue(_context) is { } context ? $" --context {context}" : "";
 
     /// <summary>
     /// Returns true if the addresses come directly from <c>--server</c> or <c>SWIM_SERVER</c>, rather than from a context.
     /// </summary>
-    internal bool NamesServers(ParseResult parsed) =>
-        parsed.GetValue(_server) is not null || (!NamesContext(parsed) && Variable(ServerVariable) is not null);
+    internal bool HasExplicitServers(ParseResult parsed) =>
+        parsed.GetValue(_server) is not null || (!HasContextOption(parsed) && Variable(ServerVariable) is not null);
 
     /// <summary>Returns true if the command line contains <c>--context</c>.</summary>
-    internal bool NamesContext(ParseResult parsed) => parsed.GetValue(_context) is not null;
+    internal bool HasContextOption(ParseResult parsed) => parsed.GetValue(_context) is not null;
 
     /// <summary>
     /// Returns the addresses to connect to. The order of precedence is <c>--server</c> or <c>--context</c>, <c>SWIM_SERVER</c>,
@@ -107,9 +107,9 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
     /// <exception cref="BadInputException">An address is invalid, the context doesn't exist, or both options are present.</exception>
     public IReadOnlyList<ServerAddress> Servers(ParseResult parsed)
     {
-        if (parsed.GetValue(_server) is { } given)
-            return parsed.GetValue(_context) is null ? Read("--server", given) : throw new BadInputException("--server and --context cannot be combined: give one.");
-        if (parsed.GetValue(_context) is null && Variable(ServerVariable) is { } text) return Read(ServerVariable, text);
+        if (parsed.GetValue(_server) is { } addresses)
+            return parsed.GetValue(_context) is null ? ParseServers("--server", addresses) : throw new BadInputException("--server and --context cannot be combined: give one.");
+        if (parsed.GetValue(_context) is null && Variable(ServerVariable) is { } text) return ParseServers(ServerVariable, text);
         return ContextName(parsed) is { } name ? Contexts()[name] : new SwimClientOptions().Servers;
     }
 
@@ -140,12 +140,12 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
     /// Parses comma-separated addresses. <paramref name="source"/> names the option or variable that they came from, for error messages.
     /// </summary>
     /// <exception cref="BadInputException">An address is invalid, or the list is empty.</exception>
-    public static IReadOnlyList<ServerAddress> Read(string source, string text)
+    public static IReadOnlyList<ServerAddress> ParseServers(string source, string text)
     {
-        if (ServerAddress.TryParseList(SettingText.Clean(text), out var servers, out var faulty)) return servers;
+        if (ServerAddress.TryParseList(SettingText.Clean(text), out var servers, out var invalidAddress)) return servers;
         if (string.IsNullOrWhiteSpace(text)) throw new BadInputException($"{source} is empty: write HOST or HOST:PORT, and commas between several.");
-        throw new BadInputException(faulty.StartsWith("https:", StringComparison.OrdinalIgnoreCase)
-            ? $"{source}: '{faulty}' asks for TLS, which comes with a token: write HOST:PORT, and use 'swim login'."
-            : $"{source}: '{faulty}' is not an address: write HOST or HOST:PORT, and commas between several.");
+        throw new BadInputException(invalidAddress.StartsWith("https:", StringComparison.OrdinalIgnoreCase)
+            ? $"{source}: '{invalidAddress}' asks for TLS, which comes with a token: write HOST:PORT, and use 'swim login'."
+            : $"{source}: '{invalidAddress}' is not an address: write HOST or HOST:PORT, and commas between several.");
     }
 }

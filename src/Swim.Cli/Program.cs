@@ -13,33 +13,33 @@ void Stop(PosixSignalContext signal)
 }
 
 // Some terminals report a size of zero.
-static ScreenSize SizeOfWindow() => new(Console.WindowWidth > 0 ? Console.WindowWidth : 80, Console.WindowHeight > 0 ? Console.WindowHeight : 24);
+static ScreenSize GetWindowSize() => new(Console.WindowWidth > 0 ? Console.WindowWidth : 80, Console.WindowHeight > 0 ? Console.WindowHeight : 24);
 
 using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
 using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
 using var quit = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, Stop);
 using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
 StandardWriters.Prepare();
-var variables = Variables.Of(Environment.GetEnvironmentVariables());
+var variables = EnvironmentVariables.CreateReader(Environment.GetEnvironmentVariables());
 var terminal = new Terminal(Console.OpenStandardInput, Console.Out, Console.Error, variables)
 {
-    OutScreen = Console.IsOutputRedirected ? null : Screen.Of(SizeOfWindow, variables),
-    ErrorScreen = Console.IsErrorRedirected ? null : Screen.Of(SizeOfWindow, variables),
-    OutClosed = OutputReader.Gone,
+    OutScreen = Console.IsOutputRedirected ? null : Screen.Detect(GetWindowSize, variables),
+    ErrorScreen = Console.IsErrorRedirected ? null : Screen.Detect(GetWindowSize, variables),
+    OutClosed = ClosedPipeDetector.StartWatching,
 };
 try
 {
     return await CommandLine.RunAsync(args, terminal, interrupted.Token);
 }
-catch (Exception fault) when (OutputFault.Is(fault))
+catch (Exception exception) when (OutputErrors.IsOutputError(exception))
 {
-    await Console.Error.WriteLineAsync($"swim: {OutputFault.Describe(fault)}");
+    await Console.Error.WriteLineAsync($"swim: {OutputErrors.Describe(exception)}");
     return ExitCode.Failed;
 }
 #pragma warning disable CA1031 // Any other exception is a bug, which is reported in one line.
-catch (Exception fault)
+catch (Exception exception)
 #pragma warning restore CA1031
 {
-    await Console.Error.WriteLineAsync(Printable.Line($"swim: internal error, please report it: {fault.GetType().Name}: {fault.Message}"));
+    await Console.Error.WriteLineAsync(Printable.Line($"swim: internal error, please report it: {exception.GetType().Name}: {exception.Message}"));
     return ExitCode.Failed;
 }

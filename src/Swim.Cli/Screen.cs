@@ -19,11 +19,11 @@ public sealed record Screen(Func<ScreenSize> Size, bool IsPlain, bool IsUnicode)
     /// Detects the capabilities from environment variables. The terminal is plain if NO_COLOR is not empty, or if TERM is <c>dumb</c> or
     /// missing. It supports Unicode if the locale is UTF-8, except on the Linux console, which has a font with few glyphs.
     /// </summary>
-    public static Screen Of(Func<ScreenSize> size, Func<string, string?> environment)
+    public static Screen Detect(Func<ScreenSize> size, Func<string, string?> environment)
     {
-        var kind = environment("TERM") ?? "";
-        var isPlain = kind is "" or "dumb" || !string.IsNullOrEmpty(environment("NO_COLOR"));
-        return new Screen(size, isPlain, kind != "linux" && IsUtf8(environment));
+        var term = environment("TERM") ?? "";
+        var isPlain = term is "" or "dumb" || !string.IsNullOrEmpty(environment("NO_COLOR"));
+        return new Screen(size, isPlain, term != "linux" && IsUtf8(environment));
     }
 
     // As POSIX specifies, the first variable that is set determines the locale.

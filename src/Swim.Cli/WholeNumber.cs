@@ -7,11 +7,11 @@ namespace Swim.Cli;
 internal static class WholeNumber
 {
     /// <summary>Returns the number. If the value isn't a valid integer, adds a parse error and returns 0.</summary>
-    public static int Read(ArgumentResult given)
+    public static int Read(ArgumentResult argument)
     {
-        var text = given.Tokens[0].Value;
+        var text = argument.Tokens[0].Value;
         if (int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)) return number;
-        given.AddError($"{((OptionResult)given.Parent!).IdentifierToken} '{text}' {(text.All(char.IsAsciiDigit) ? "is too large" : "is not a whole number: use digits only")}.");
+        argument.AddError($"{((OptionResult)argument.Parent!).IdentifierToken} '{text}' {(text.All(char.IsAsciiDigit) ? "is too large" : "is not a whole number: use digits only")}.");
         return 0;
     }
 }

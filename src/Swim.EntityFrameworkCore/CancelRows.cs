@@ -12,19 +12,19 @@ internal static class CancelRows
     public const string Name = "swim:cancel";
 
     public static Submission Write(string key, string @namespace) =>
-        new(new SubmitWorkflowRequest { Namespace = @namespace, IdempotencyKey = key, Format = OlderNodes.NewJson }) { Name = Name };
+        new(new SubmitWorkflowRequest { Namespace = @namespace, IdempotencyKey = key, Format = NodeCompatibility.NewJson }) { Name = Name };
 
-    public static bool IsCancel(SubmitWorkflowRequest request) => request is { Document.Length: 0, Format: OlderNodes.NewJson };
+    public static bool IsCancel(SubmitWorkflowRequest request) => request is { Document.Length: 0, Format: NodeCompatibility.NewJson };
 
     /// <summary>Returns the idempotency key for a row that was enqueued without a key.</summary>
-    public static string DrawnKeyOf(Guid row) => $"outbox-{row:N}";
+    public static string GeneratedKeyOf(Guid rowId) => $"outbox-{rowId:N}";
 
     /// <summary>
     /// Returns true if a cancellation by key can apply to the row's request. Such a request needs a call ID, which orders it relative to
     /// the cancellation even if the cancellation arrives first.
     /// </summary>
-    public static bool MayReach(SubmitWorkflowRequest request, Guid row) =>
-        request is { After.Length: 0, IdempotencyKey.Length: > 0 } && request.IdempotencyKey != DrawnKeyOf(row);
+    public static bool IsCancellableByKey(SubmitWorkflowRequest request, Guid rowId) =>
+        request is { After.Length: 0, IdempotencyKey.Length: > 0 } && request.IdempotencyKey != GeneratedKeyOf(rowId);
 
     public static CancelByKeyRequest Read(SubmitWorkflowRequest request) =>
         new() { Namespace = request.Namespace, Key = request.IdempotencyKey, CallId = request.CallId };

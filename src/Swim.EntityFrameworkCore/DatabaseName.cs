@@ -10,7 +10,7 @@ namespace Swim.EntityFrameworkCore;
 internal static class DatabaseName
 {
     // A provider may rewrite a connection string with different synonyms after its first use, so only the values are compared.
-    private static readonly string[][] Parts =
+    private static readonly string[][] KeywordSynonyms =
     [
         ["host", "server", "data source", "datasource", "filename", "address", "addr", "network address"],
         ["port"],
@@ -30,7 +30,7 @@ internal static class DatabaseName
             // A provider may use its own syntax. All its databases then get the same name.
         }
 
-        var place = Parts.Select(names => Array.Find(names, connection.ContainsKey)).OfType<string>().Select(name => connection[name]);
-        return string.Join('/', place.Append(db.Model.FindEntityType(typeof(SwimOutboxRow))?.GetSchemaQualifiedTableName()));
+        var location = KeywordSynonyms.Select(names => Array.Find(names, connection.ContainsKey)).OfType<string>().Select(name => connection[name]);
+        return string.Join('/', location.Append(db.Model.FindEntityType(typeof(SwimOutboxRow))?.GetSchemaQualifiedTableName()));
     }
 }

@@ -18,25 +18,25 @@ internal sealed class OutboxApplication : IHostedService, IDisposable
     private static readonly ConditionalWeakTable<OutboxApplication, List<Type>> Running = [];
 
     private readonly IServiceProvider _services;
-    private readonly List<Type> _contexts;
-    private readonly Lazy<ClusterWatch> _cluster;
+    private readonly List<Type> _contextTypes;
+    private readonly Lazy<ClusterViewCache> _cluster;
 
     public OutboxApplication(IServiceProvider services)
     {
         _services = services;
-        _contexts = [.. services.GetServices<OutboxSetup>().Select(static setup => setup.Context)];
-        _cluster = new Lazy<ClusterWatch>(() => new ClusterWatch(services));
-        Running.Add(this, _contexts);
+        _contextTypes = [.. services.GetServices<OutboxSetup>().Select(static setup => setup.Context)];
+        _cluster = new Lazy<ClusterViewCache>(() => new ClusterViewCache(services));
+        Running.Add(this, _contextTypes);
     }
 
     public RelayDirectory Relays { get; } = new();
 
-    public ClusterWatch Cluster => _cluster.Value;
+    public ClusterViewCache Cluster => _cluster.Value;
 
     public OutboxWriter Writer => field ??= new OutboxWriter(_services, Relays) { TagFor = TagFor };
 
     // A tool without a host would have to guess its environment, and no relay would take rows that have the wrong tag.
-    private bool KnowsItsPlace => Cluster.View.HasNode || _services.GetService<IHostEnvironment>() is not null;
+    private bool KnowsItsCluster => Cluster.View.HasNode || _services.GetService<IHostEnvironment>() is not null;
 
     /// <summary>
     /// Returns the writer of the running application that relays this type of context, or null. If there are several, the application that
@@ -44,9 +44,9 @@ internal sealed class OutboxApplication : IHostedService, IDisposable
     /// </summary>
     public static OutboxWriter? WriterFor(DbContext db)
     {
-        var all = Running.Where(one => one.Value.Exists(type => type.IsInstanceOfType(db))).Select(static one => one.Key).ToList();
+        var candidates = Running.Where(entry => entry.Value.Exists(type => type.IsInstanceOfType(db))).Select(static entry => entry.Key).ToList();
         var database = DatabaseName.Of(db);
-        return all.FindAll(one => one.Relays.Has(database)) is [var relaying] ? relaying.Writer : all.FirstOrDefault()?.Writer.Borrowed();
+        return candidates.FindAll(application => application.Relays.Contains(database)) is [var owner] ? owner.Writer : candidates.FirstOrDefault()?.Writer.ForUnrelatedContext();
     }
 
     // This is a hosted service only to be created early. A host creates all its services before it starts any, so even the first service
@@ -58,5 +58,5 @@ internal sealed class OutboxApplication : IHostedService, IDisposable
     public void Dispose() => Running.Remove(this);
 
     // Rows of a context without a relay get no tag, because another program relays them, and its cluster isn't known here.
-    private RowTag? TagFor(DbContext db) => KnowsItsPlace && _contexts.Exists(type => type.IsInstanceOfType(db)) ? Cluster.View.Tag : null;
+    private RowTag? TagFor(DbContext db) => KnowsItsCluster && _contextTypes.Exists(type => type.IsInstanceOfType(db)) ? Cluster.View.Tag : null;
 }

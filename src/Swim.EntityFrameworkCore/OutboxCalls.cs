@@ -93,7 +93,7 @@ public static class OutboxCalls
     public static Task<int> AdoptOutboxAsync(this DbContext db, string tag, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(tag);
-        return tag.Length == RowTag.Length && RowTag.Of(tag) is { Kind: not RowKind.Announcement } from
+        return tag.Length == RowTag.Length && RowTag.Parse(tag) is { Kind: not RowKind.Announcement } from
             ? OutboxWriter.Of(db).AdoptAsync(db, from, cancel)
             : throw new ArgumentException($"'{tag}' is no tag of rows with work. Copy it from the outbox's health check.", nameof(tag));
     }

@@ -2,8 +2,8 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Swim.Client;
-using Swim.Client.Chores;
 using Swim.Client.Enqueueing;
+using Swim.Client.Hosting;
 using Swim.EntityFrameworkCore.Relaying;
 using Swim.EntityFrameworkCore.Writing;
 
@@ -122,10 +122,10 @@ public static class OutboxRegistration
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
-        var known = services.Where(static service => service.ServiceType == typeof(OutboxSetup))
+        var existing = services.Where(static service => service.ServiceType == typeof(OutboxSetup))
             .Select(static service => (OutboxSetup)service.ImplementationInstance!)
             .FirstOrDefault(static setup => setup.Context == typeof(TContext));
-        configure((known ?? AddRelay<TContext>(services)).Options);
+        configure((existing ?? AddRelay<TContext>(services)).Options);
         return services;
     }
 
@@ -135,11 +135,11 @@ public static class OutboxRegistration
         ContextEvents.Listen();
         var setup = new OutboxSetup(typeof(TContext), new OutboxOptions());
         services.AddSwimClient().AddSingleton(setup).TryAddSingleton<OutboxApplication>();
-        services.AddHostedService(static all => all.GetRequiredService<OutboxApplication>());
-        services.AddSingleton<IAmbientOutbox>(all => new AmbientOutbox(setup, all.GetRequiredService<IServiceScopeFactory>()));
-        services.ConfigureDbContext<TContext>(RelayScopes.Quieten);
+        services.AddHostedService(static provider => provider.GetRequiredService<OutboxApplication>());
+        services.AddSingleton<IAmbientOutbox>(provider => new AmbientOutbox(setup, provider.GetRequiredService<IServiceScopeFactory>()));
+        services.ConfigureDbContext<TContext>(RelayScopes.LowerCommandLogLevel);
         ContextScopes.Track<TContext>(services);
-        ChoreService.Add<OutboxRelay<TContext>>(services, $"swim-outbox-{typeof(TContext).Name}");
+        PeriodicServiceHost.Add<OutboxRelay<TContext>>(services, $"swim-outbox-{typeof(TContext).Name}");
         return setup;
     }
 }

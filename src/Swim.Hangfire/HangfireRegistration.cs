@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Swim.Client;
-using Swim.Client.Chores;
+using Swim.Client.Hosting;
 using Swim.Client.Security;
 using Swim.Hangfire.Jobs;
 using Swim.Hangfire.Migration;
@@ -117,9 +117,9 @@ public static class HangfireRegistration
         services.AddSingleton(new ReservedPools(Tools.Pool, nameof(AddHangfireJobs)));
         services.AddSingleton<AllowList>().AddSingleton<SecureClient>().AddSingleton<TransactionOutbox>().AddSingleton<ClusterJobs>();
         services.AddSingleton<JobChanges>().AddSingleton<JobPipeline>().AddSingleton<RecurringSchedules>().AddSingleton<OldStorage>();
-        services.AddSingleton<SwimStorage>().AddSingleton<JobImport>().AddSingleton<RecurringImport>().AddSingleton<WayBack>();
+        services.AddSingleton<SwimStorage>().AddSingleton<JobImport>().AddSingleton<RecurringImport>().AddSingleton<ReverseMigration>();
         StorageSwitch.AddTo(services);
-        ChoreService.Add<MigrationChore>(services, "swim-hangfire");
+        PeriodicServiceHost.Add<MigrationService>(services, "swim-hangfire");
         return options;
     }
 

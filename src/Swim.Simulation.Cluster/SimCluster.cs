@@ -14,14 +14,14 @@ public class SimCluster
     private readonly SimNode[] _nodes;
 
     /// <summary>
-    /// Creates the machines without starting them. The network and the nodes derive their random numbers from <paramref name="chance"/>.
+    /// Creates the machines without starting them. The network and the nodes derive their random numbers from <paramref name="worldSeed"/>.
     /// </summary>
-    internal SimCluster(ulong seed, ulong chance, IReadOnlyList<NodeSetup> setups)
+    internal SimCluster(ulong seed, ulong worldSeed, IReadOnlyList<NodeSetup> setups)
     {
         Seed = seed;
         _nodes = [.. setups.Select(setup => new SimNode(setup))];
-        Network = new SimNetwork(Timeline, new Prng(StableHash.Of("network", chance)), _nodes);
-        World = new SimWorld(chance, Timeline, Network, setups);
+        Network = new SimNetwork(Timeline, new Prng(StableHash.Of("network", worldSeed)), _nodes);
+        World = new SimWorld(worldSeed, Timeline, Network, setups);
         foreach (var node in _nodes) node.Connect(World);
     }
 
@@ -47,10 +47,10 @@ public class SimCluster
     public NoticeCounts Notices => World.Notices;
 
     /// <summary>The time that a correct clock would show, in Unix milliseconds.</summary>
-    internal long TrueMs => MachineClock.TrueMs(Timeline.Ticks + Stepped.Ticks);
+    internal long TrueMs => MachineClock.TrueMs(Timeline.Ticks + TotalClockStep.Ticks);
 
     /// <summary>The total amount by which <c>StepClocks</c> has moved the correct time forward.</summary>
-    internal TimeSpan Stepped { get; private set; }
+    internal TimeSpan TotalClockStep { get; private set; }
 
     internal SimWorld World { get; }
 
@@ -63,13 +63,13 @@ public class SimCluster
     public void StartNode(int index, TimeSpan delay) => Post(EventKind.Start, index, delay, _nodes[index].Start);
 
     /// <summary>Schedules an external event, such as a fault, after <paramref name="delay"/>.</summary>
-    internal void Post(EventKind kind, int node, TimeSpan delay, Action happen) =>
-        Timeline.After(delay, new SimEvent(kind, node, null, default, happen));
+    internal void Post(EventKind kind, int node, TimeSpan delay, Action action) =>
+        Timeline.After(delay, new SimEvent(kind, node, null, default, action));
 
     /// <summary>Moves the correct time forward, together with the wall clocks of all nodes.</summary>
     internal void StepClocks(TimeSpan by)
     {
-        Stepped += by;
+        TotalClockStep += by;
         foreach (var node in _nodes) node.ClockStep += by;
     }
 }

@@ -21,7 +21,7 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     /// <summary>The time after which a waiting task's priority rises. It is short, so that this happens within a run.</summary>
     public static readonly TimeSpan Aging = TimeSpan.FromSeconds(4);
 
-    private readonly SortedDictionary<NodeId, int> _indexes = new(nodes.ToDictionary(node => node.Id, node => node.Index));
+    private readonly SortedDictionary<NodeId, int> _indexByNodeId = new(nodes.ToDictionary(node => node.Id, node => node.Index));
 
     /// <summary>The seed from which the nodes' random choices are derived.</summary>
     public ulong Seed => seed;
@@ -33,13 +33,13 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     public SimNetwork Network => network;
 
     /// <summary>The retention settings of all nodes.</summary>
-    public ForgettingOptions Forgetting { get; set; } = new();
+    public ForgettingOptions Retention { get; set; } = new();
 
     /// <summary>The number of writer IDs at which a bucket's causal context counts as full, on all nodes.</summary>
-    public int WritersFull { get; set; } = WriterCap.Full;
+    public int WritersFull { get; set; } = WriterCap.DefaultLimit;
 
     /// <summary>A hook that can override the settings of each node.</summary>
-    public Func<ReplicaSettings, ReplicaSettings> Settings { get; set; } = static drawn => drawn;
+    public Func<ReplicaSettings, ReplicaSettings> Settings { get; set; } = static settings => settings;
 
     /// <summary>The sizes of log files and checkpoints. By default they are minimal, so that even a short run produces many.</summary>
     public CellLogOptions LogSizes { get; set; } = new() { SegmentBytes = 8 << 10, CheckpointBytes = 2 << 10 };
@@ -52,7 +52,7 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     /// <summary>
     /// A hook that can rewrite each message that the node with the given index sends. Only the scenario with a lying member sets it.
     /// </summary>
-    public Func<int, PeerMessage, PeerMessage> OnWire { get; set; } = static (_, message) => message;
+    public Func<int, PeerMessage, PeerMessage> RewriteMessage { get; set; } = static (_, message) => message;
 
     /// <summary>
     /// A hook that returns a forged reply for a request that should never reach its node, or null. Only sabotage tests set it.
@@ -84,19 +84,19 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     public ProcessorCosts? Costs { get; set; }
 
     /// <summary>The options for archiving workflows to history files, or null if the scenario doesn't archive.</summary>
-    public SealingOptions? Sealing { get; set; }
+    public SealingOptions? Archiving { get; set; }
 
     /// <summary>While this is true, operations on history files are sometimes slow or fail.</summary>
-    public bool HasShakyHistory { get; set; }
+    public bool HasFlakyHistory { get; set; }
 
-    /// <summary>The periods in which <see cref="HasShakyHistory"/> delayed a read of a history file, in order of their start.</summary>
+    /// <summary>The periods in which <see cref="HasFlakyHistory"/> delayed a read of a history file, in order of their start.</summary>
     internal List<(TimeSpan From, TimeSpan To)> SlowHistoryReads { get; } = [];
 
     /// <summary>The number of upcoming reads of archive entries that will fail.</summary>
-    public int FailingPackReads { get; set; }
+    public int FailingArchiveReads { get; set; }
 
     /// <summary>The indexes of the machines that <see cref="NodeSetup.SeedName"/> resolves to.</summary>
-    public SortedSet<int> Listed { get; } = [];
+    public SortedSet<int> SeedIndexes { get; } = [];
 
     /// <summary>Returns the gRPC address of the node with this index.</summary>
     public string AddressOf(int index) => nodes[index].Meta.GrpcAddress;
@@ -105,13 +105,13 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     public NoticeCounts Notices { get; } = new();
 
     /// <summary>The observers that are notified of events.</summary>
-    public Observers Observers { get; } = new();
+    public CompositeObserver Observers { get; } = new();
 
     /// <summary>The replication factor of all nodes. Set it before any node starts.</summary>
     public int Replicas { get; set; } = 3;
 
     /// <summary>Returns a node's index, or -1 if the node is unknown.</summary>
-    public int IndexOf(NodeId node) => _indexes.GetValueOrDefault(node, -1);
+    public int IndexOf(NodeId node) => _indexByNodeId.GetValueOrDefault(node, -1);
 
     /// <summary>Returns the ID of the node with this index.</summary>
     public NodeId IdOf(int index) => nodes[index].Id;

@@ -84,8 +84,8 @@ public sealed class SwimReplay
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(@namespace);
-        var open = new OpenJournals(client, @namespace, IsIgnored, JournalsOnly);
-        var (runs, problems) = await CheckAsync(open.ReadAsync(cancel), replaysEnded: false).ConfigureAwait(false);
+        var open = new OpenJournalReader(client, @namespace, IsIgnored, JournalsOnly);
+        var (runs, problems) = await CheckAsync(open.ReadAsync(cancel), replaysFinished: false).ConfigureAwait(false);
         if (open.IsIncomplete)
         {
             problems.Add(new(null, NotChecked, "A part of the cluster could not be asked for its runs. Check again when its nodes are up."));
@@ -117,14 +117,14 @@ public sealed class SwimReplay
         ArgumentException.ThrowIfNullOrEmpty(path);
         if (new FileInfo(path).Length > FileBytesMax) throw new InvalidDataException($"{path} is larger than any journal.");
         var bytes = await File.ReadAllBytesAsync(path, cancel).ConfigureAwait(false);
-        var text = TextDecoding.Decode(bytes, out var fault) ?? throw new InvalidDataException($"{path} {fault}.");
+        var text = TextDecoding.Decode(bytes, out var error) ?? throw new InvalidDataException($"{path} {error}.");
         var journal = JournalText.Read(text, path);
         if (journal.Decisions.Count == 0 && string.IsNullOrEmpty(journal.Pending?.ArgumentsJson))
             return [new(journal.Run, NotChecked, $"{path} has nothing to replay. Write it again once the run has begun.")];
-        return (await CheckAsync(AsyncEnumerable.Repeat(journal, 1), replaysEnded: true).ConfigureAwait(false)).Problems;
+        return (await CheckAsync(AsyncEnumerable.Repeat(journal, 1), replaysFinished: true).ConfigureAwait(false)).Problems;
     }
 
-    private static Blockage Unknown(V1.JournalRun run) => new(
+    private static BlockReason UnknownMethod(V1.JournalRun run) => new(
         "UNKNOWN_METHOD",
         $"No workflow method has the name '{NameOf(run.Tool)}'. Add its class with AddWorkflows, or keep its former name in Aliases. "
         + "If another application serves it, put the name into Ignored.");
@@ -133,32 +133,32 @@ public sealed class SwimReplay
 
     private bool IsIgnored(string tool) => Ignored.Contains(tool) || Ignored.Contains(NameOf(tool));
 
-    private async Task<(int Runs, List<ReplayProblem> Problems)> CheckAsync(IAsyncEnumerable<V1.JournalFile> journals, bool replaysEnded)
+    private async Task<(int Runs, List<ReplayProblem> Problems)> CheckAsync(IAsyncEnumerable<V1.JournalFile> journals, bool replaysFinished)
     {
-        var program = _services.BuildServiceProvider();
-        await using var closing = program.ConfigureAwait(false);
-        var handlers = program.GetRequiredService<HandlerTable>();
+        var provider = _services.BuildServiceProvider();
+        await using var providerScope = provider.ConfigureAwait(false);
+        var handlers = provider.GetRequiredService<HandlerTable>();
         // A run may be replayed several times to find its path. Only the last replay matches the run, so only its trace is kept.
         var trace = new ReplayTrace();
         handlers.InspectOnly(_services, () => trace = new ReplayTrace());
         await handlers.CheckAsync().ConfigureAwait(false);
 
-        var runner = program.GetRequiredService<WorkflowRunner>();
-        var known = new KnownHandlers(handlers, program.GetServices<HandlerClass>());
+        var runner = provider.GetRequiredService<WorkflowRunner>();
+        var known = new KnownHandlers(handlers, provider.GetServices<HandlerClass>());
         var values = new ValueCheck(handlers.Json, AcceptUnreadMembers);
         var problems = new List<ReplayProblem>();
         var runs = 0;
         await foreach (var journal in journals.ConfigureAwait(false))
         {
             // A run stays unfinished after its method has returned, while its steps stop and its compensations run.
-            var hasEnded = journal.Decisions is [.., { Commands: [.., { Kind: Kind.Return or Kind.Fail or Kind.Cancelled }] }];
-            var needsMethod = replaysEnded || !hasEnded;
+            var hasFinished = journal.Decisions is [.., { Commands: [.., { Kind: Kind.Return or Kind.Fail or Kind.Cancelled }] }];
+            var needsMethod = replaysFinished || !hasFinished;
             if (needsMethod) runs++;
             trace = new ReplayTrace();
             var method = handlers.Find(journal.Run.Tool);
             var blockage = method is { Declared.IsWorkflow: true }
                 ? await runner.CheckAsync(journal, AcceptChangedDelays).ConfigureAwait(false)
-                : Unknown(journal.Run);
+                : UnknownMethod(journal.Run);
             if (blockage is not null && needsMethod)
             {
                 problems.Add(new(journal.Run, blockage.Code, blockage.Message));
@@ -166,10 +166,10 @@ public sealed class SwimReplay
             }
 
             var stored = new StoredDataCheck(journal, trace, known, values);
-            var found = (needsMethod ? stored.CheckReceived(method!) : []).Concat(hasEnded ? [] : stored.CheckOpen(method!, Ignored))
+            var found = (needsMethod ? stored.CheckReceived(method!) : []).Concat(hasFinished ? [] : stored.CheckOpen(method!, Ignored))
                 .Concat(stored.CheckTasks(isReplayed: blockage is null, Ignored));
-            problems.AddRange(found.DistinctBy(static one => one.Subject).Take(ProblemsPerRunMax)
-                .Select(one => new ReplayProblem(journal.Run, one.Code, one.Message)));
+            problems.AddRange(found.DistinctBy(static problem => problem.Subject).Take(ProblemsPerRunMax)
+                .Select(problem => new ReplayProblem(journal.Run, problem.Code, problem.Message)));
         }
 
         return (runs, problems);

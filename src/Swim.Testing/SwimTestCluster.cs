@@ -35,7 +35,7 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
     private readonly TestNodes _nodes;
 
     // The service provider that this instance created and must dispose, or null inside an application.
-    private readonly ServiceProvider? _own;
+    private readonly ServiceProvider? _ownedServices;
 
     /// <summary>Initializes a new instance of the <see cref="SwimTestCluster"/> class, and starts one simulated node.</summary>
     /// <param name="configure">A callback that registers the handlers, workflows and services to test.</param>
@@ -58,7 +58,7 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
         ArgumentNullException.ThrowIfNull(configure);
         var services = new ServiceCollection().AddLogging().AddMetrics();
         configure(services.AddSwimNode());
-        Services = _own = services.AddSingleton(this).AddSwimTestCluster(options).BuildServiceProvider();
+        Services = _ownedServices = services.AddSingleton(this).AddSwimTestCluster(options).BuildServiceProvider();
         _nodes = Services.GetRequiredService<TestNodes>();
         Task.Run(() => _nodes.StartAsync(CancellationToken.None)).GetAwaiter().GetResult();
     }
@@ -127,7 +127,7 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
     /// <param name="node">The zero-based index of the node.</param>
     /// <returns>The new client.</returns>
     /// <exception cref="ArgumentOutOfRangeException">There is no node with this index.</exception>
-    public SwimClient ClientOf(int node) => _nodes.ClientOf(Checked(node));
+    public SwimClient ClientOf(int node) => _nodes.ClientOf(ValidateNode(node));
 
     /// <summary>Waits until the cluster is idle.</summary>
     /// <returns>A task that completes when the cluster is idle.</returns>
@@ -137,7 +137,7 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
     /// By default, the clock doesn't skip ahead to delays, timeouts or occurrences of recurring jobs. Use <see cref="AdvanceAsync"/> to
     /// reach them.
     /// </remarks>
-    public Task SettleAsync() => _nodes.Driver.RestAsync(null);
+    public Task SettleAsync() => _nodes.Driver.WaitUntilIdleAsync(null);
 
     /// <summary>
     /// Advances the virtual clock, and processes each delay, timeout, retry and recurring job that becomes due, in order.
@@ -168,7 +168,7 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(time, AdvanceMax);
-        return _nodes.Driver.RestAsync(driver => driver.Pace.AdvanceExactly(time));
+        return _nodes.Driver.WaitUntilIdleAsync(driver => driver.Clock.AdvanceExactly(time));
     }
 
     /// <summary>Simulates a crash of a node, like <c>kill -9</c>. The data on the node's simulated disk is kept.</summary>
@@ -205,16 +205,16 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
     public Task PartitionAsync(params int[] side)
     {
         ArgumentNullException.ThrowIfNull(side);
-        var cutOff = side.Select(Checked).Distinct().ToList();
+        var cutOff = side.Select(ValidateNode).Distinct().ToList();
         return cutOff.Count > 0 && cutOff.Count < _nodes.Count
-            ? ActAsync(driver => driver.Machines.Cut(cutOff))
+            ? ActAsync(driver => driver.Cluster.Partition(cutOff))
             : throw new ArgumentException(
                 $"Name some of the {_nodes.Count} nodes, but not all. SwimTestOptions.Nodes sets how many there are.", nameof(side));
     }
 
     /// <summary>Removes all network partitions, and starts every node that has crashed.</summary>
     /// <returns>A task that completes when the cluster is idle.</returns>
-    public Task HealAsync() => ActAsync(static driver => driver.Machines.Heal());
+    public Task HealAsync() => ActAsync(static driver => driver.Cluster.Heal());
 
     /// <summary>Replaces a built-in HTTP or shell task with a stub. Without a stub, these tasks fail in a test cluster.</summary>
     /// <param name="tool">The task to replace: <c>http:get</c>, <c>http:post</c> or <c>shell:exec</c>.</param>
@@ -238,34 +238,34 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
     /// Stops a cluster that you created with a constructor. A cluster in an application stops with the application instead.
     /// </summary>
     /// <returns>A task that completes when the cluster has been disposed.</returns>
-    public ValueTask DisposeAsync() => _own?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public ValueTask DisposeAsync() => _ownedServices?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     /// <summary>
     /// Stops a cluster that you created with a constructor. A cluster in an application stops with the application instead.
     /// </summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
-    private int Checked(int node) => node >= 0 && node < _nodes.Count
+    private int ValidateNode(int node) => node >= 0 && node < _nodes.Count
         ? node
         : throw new ArgumentOutOfRangeException(nameof(node), node, $"The nodes are 0 to {_nodes.Count - 1}.");
 
-    private Task ActOnAsync(int node, Action<Machines, int> act)
+    private Task ActOnAsync(int node, Action<ClusterController, int> act)
     {
-        Checked(node);
-        return ActAsync(driver => act(driver.Machines, node));
+        ValidateNode(node);
+        return ActAsync(driver => act(driver.Cluster, node));
     }
 
     // Settling first lets work that was just submitted set its timers, so that the advance covers them.
     private async Task SettleAndAdvanceAsync(TimeSpan time)
     {
-        await _nodes.Driver.RestAsync(static driver => driver.Pace.HoldRetries()).ConfigureAwait(false);
-        await _nodes.Driver.RestAsync(driver => driver.Pace.PlanAdvance(time)).ConfigureAwait(false);
-        await _nodes.Driver.RestAsync(driver => driver.Pace.Advance(time)).ConfigureAwait(false);
+        await _nodes.Driver.WaitUntilIdleAsync(static driver => driver.Clock.HoldRetries()).ConfigureAwait(false);
+        await _nodes.Driver.WaitUntilIdleAsync(driver => driver.Clock.PlanAdvance(time)).ConfigureAwait(false);
+        await _nodes.Driver.WaitUntilIdleAsync(driver => driver.Clock.Advance(time)).ConfigureAwait(false);
     }
 
     private async Task ActAsync(Action<Driver> act)
     {
-        await _nodes.Driver.RestAsync(null).ConfigureAwait(false);
-        await _nodes.Driver.RestAsync(act).ConfigureAwait(false);
+        await _nodes.Driver.WaitUntilIdleAsync(null).ConfigureAwait(false);
+        await _nodes.Driver.WaitUntilIdleAsync(act).ConfigureAwait(false);
     }
 }

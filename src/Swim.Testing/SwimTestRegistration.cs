@@ -3,8 +3,8 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Swim.Client;
-using Swim.Client.Chores;
 using Swim.Client.Handlers;
+using Swim.Client.Hosting;
 using Swim.Node.Embedding;
 using Swim.Testing.Engine;
 
@@ -13,7 +13,7 @@ namespace Swim.Testing;
 /// <summary>Provides an extension method that runs an application on a <see cref="SwimTestCluster"/>.</summary>
 public static class SwimTestRegistration
 {
-    private static readonly Type[] Replaced = [typeof(EmbeddedNode), typeof(WorkerService), typeof(ChoreService)];
+    private static readonly Type[] ReplacedServices = [typeof(EmbeddedNode), typeof(WorkerService), typeof(PeriodicServiceHost)];
 
     /// <summary>Replaces the application's node, or the cluster that it connects to, with a <see cref="SwimTestCluster"/>.</summary>
     /// <param name="services">The application's service collection.</param>
@@ -51,18 +51,18 @@ public static class SwimTestRegistration
         // An application that is only a client gets an empty set of handlers.
         _ = new SwimBuilder(services);
         foreach (var service in services.Where(IsReplaced).ToList()) services.Remove(service);
-        services.RemoveAll<INodeLink>().RemoveAll<EmbeddedNode>().RemoveAll<IOwnNode>().RemoveAll<ILocalNodes>().RemoveAll<TestNodes>();
-        services.AddSingleton(all => new TestNodes(options, all)).AddHostedService(static all => all.GetRequiredService<TestNodes>());
-        services.AddSingleton<IOwnNode>(static all => all.GetRequiredService<TestNodes>());
-        services.AddSingleton<ILocalNodes>(static all => all.GetRequiredService<TestNodes>());
-        services.TryAddSingleton(static all => new SwimTestCluster(all));
+        services.RemoveAll<INodeLink>().RemoveAll<EmbeddedNode>().RemoveAll<IApplicationNode>().RemoveAll<ILocalNodes>().RemoveAll<TestNodes>();
+        services.AddSingleton(provider => new TestNodes(options, provider)).AddHostedService(static provider => provider.GetRequiredService<TestNodes>());
+        services.AddSingleton<IApplicationNode>(static provider => provider.GetRequiredService<TestNodes>());
+        services.AddSingleton<ILocalNodes>(static provider => provider.GetRequiredService<TestNodes>());
+        services.TryAddSingleton(static provider => new SwimTestCluster(provider));
         services.AddOptions<SwimClientOptions>().PostConfigure<TestNodes>(static (client, nodes) => nodes.Configure(client));
         return services.PostConfigure<HealthCheckServiceOptions>(ReplaceHealthCheck);
     }
 
     private static bool IsReplaced(ServiceDescriptor service) =>
         service is { IsKeyedService: false } && service.ServiceType == typeof(IHostedService)
-        && Replaced.Contains(service.ImplementationType ?? service.ImplementationFactory?.Method.ReturnType);
+        && ReplacedServices.Contains(service.ImplementationType ?? service.ImplementationFactory?.Method.ReturnType);
 
     private static void ReplaceHealthCheck(HealthCheckServiceOptions health)
     {

@@ -29,7 +29,7 @@ internal static class RestoreProcess
         using var stream = File.OpenRead(file);
         var backup = CheckedBackup.Of(stream, static _ => { });
         stream.Position = 0;
-        new RestoredDirectory(new NodeOptions { DataDirectory = data, Cluster = Cluster }).Write(stream, backup, static _ => { });
+        new DirectoryRestorer(new NodeOptions { DataDirectory = data, Cluster = Cluster }).Write(stream, backup, static _ => { });
         using var self = Process.GetCurrentProcess();
         Console.WriteLine(self.PeakWorkingSet64 >> 20);
     }

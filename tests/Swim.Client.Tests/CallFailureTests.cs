@@ -14,7 +14,7 @@ public sealed class CallFailureTests
         var described = CallFailure.Describe(failure, "n1:7400");
 
         Assert.Equal((CallFailure.Unreachable, true), (described.Code, described.Retryable));
-        Assert.True(CallFailure.IsOfThisServer(failure));
+        Assert.True(CallFailure.IsServerSpecific(failure));
         Assert.True(CallFailure.MayHaveArrived(failure));
     }
 }

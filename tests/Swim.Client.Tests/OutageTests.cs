@@ -81,7 +81,7 @@ public sealed class OutageTests : IDisposable
         await using var broken = await FakeNode.StartAsync();
         await using var remote = await FakeNode.StartAsync();
         using var channel = GrpcChannel.ForAddress(own.Address.Uri, new() { HttpHandler = new SocketsHttpHandler { UseProxy = false } });
-        var embedded = new Surroundings(null, new OwnNode(own.Address, channel.CreateCallInvoker()));
+        var embedded = new ClientEnvironment(null, new OwnNode(own.Address, channel.CreateCallInvoker()));
         using var client = new SwimClient(OptionsOf(own, broken, remote), _loggers, embedded);
         own.Answers.Get = broken.Answers.Get = static (_, _) => throw FakeNode.Refusal(StatusCode.Unavailable, "NOT_READY", "Not now.");
 
@@ -117,7 +117,7 @@ public sealed class OutageTests : IDisposable
 
         public SubmitLimits SubmitLimits => SubmitLimits.Default;
 
-        public string? WhyNoneAnswers => null;
+        public string? UnreachableAdvice => null;
 
         public CallInvoker? InvokerOf(ServerAddress server, SwimClientOptions options, CancellationToken closed) =>
             server == address ? invoker : null;

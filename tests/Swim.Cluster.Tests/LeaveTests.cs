@@ -73,7 +73,7 @@ public sealed class LeaveTests
         await using var cluster = await TestCluster.StartAsync(2, (_, options) => options with { Clock = timers });
         using var leaver = cluster.Client(1);
         // An empty node can leave so quickly that a first call would already get the final answer.
-        cluster[1].Parts.Departure.Want(leave: true);
+        cluster[1].Parts.Departure.SetLeaving(leave: true);
         Assert.Equal(TimeSpan.FromSeconds(5), await timers.FirstDelay.WaitAsync(TimeSpan.FromMinutes(1)));
 
         timers.Advance(TimeSpan.FromSeconds(4));

@@ -17,7 +17,7 @@ internal static class StablePlanners
             var members = cluster.RunningNodes.Count;
             foreach (var node in cluster.RunningNodes)
             {
-                var isStable = await node.Parts.State.LookAtRingAsync((ring, replica) => Tuple.Create(IsStable(ring, replica, members)));
+                var isStable = await node.Parts.State.InspectRingAsync((ring, replica) => Tuple.Create(IsStable(ring, replica, members)));
                 if (isStable is not { Item1: true }) return false;
             }
 

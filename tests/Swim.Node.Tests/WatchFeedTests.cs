@@ -20,9 +20,9 @@ public sealed class WatchFeedTests
         Assert.Equal(2, feed.Next(View(WorkflowState.Running, TaskState.Running, TaskState.Pending))!.Snapshot.Tasks.Count);
         var delta = feed.Next(View(WorkflowState.Running, TaskState.Succeeded, TaskState.Pending))!.Delta;
         Assert.Equal("t0", Assert.Single(delta.Tasks).Id);
-        Assert.False(feed.HasEnded);
+        Assert.False(feed.HasFinished);
         Assert.Equal("t1", Assert.Single(feed.Next(View(WorkflowState.Succeeded, TaskState.Succeeded, TaskState.Succeeded))!.Delta.Tasks).Id);
-        Assert.True(feed.HasEnded);
+        Assert.True(feed.HasFinished);
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class WatchFeedTests
         feed.Next(View(WorkflowState.Running, TaskState.Running, TaskState.Pending));
         var delta = feed.Next(View(WorkflowState.Failed, TaskState.Failed, TaskState.Skipped))!.Delta;
         Assert.Equal(["t0", "t1"], delta.Tasks.Select(static task => task.Id));
-        Assert.True(feed.HasEnded);
+        Assert.True(feed.HasFinished);
     }
 
     [Fact]

@@ -11,6 +11,8 @@ namespace Swim.Simulation;
 /// <summary>The command <c>swim-sim</c>. Exit codes: 0 every promise held in every run, 1 not so, 2 the command line is wrong.</summary>
 public static class Program
 {
+    private const string NoAssertionsFlag = "--no-assertions";
+
     /// <summary>Runs it.</summary>
     public static int Main(string[] args)
     {
@@ -19,6 +21,12 @@ public static class Program
             Console.Out.WriteLine(CommandLine.Usage);
             Console.Out.WriteLine(FleetCommand.Usage);
             return 0;
+        }
+
+        if (args.Contains(NoAssertionsFlag))
+        {
+            AppContext.SetSwitch(Assertions.SwitchName, false);
+            args = [.. args.Where(static argument => argument != NoAssertionsFlag)];
         }
 
         if (args.Contains(FleetCommand.Flag)) return FleetCommand.Run(args, Console.Out, Console.Error);

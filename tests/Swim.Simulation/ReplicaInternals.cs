@@ -7,5 +7,5 @@ namespace Swim.Simulation;
 internal static class ReplicaInternals
 {
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Parts")]
-    public static extern ReplicaParts Internals(this ReplicaView replica);
+    public static extern ReplicaComponents Internals(this ReplicaView replica);
 }

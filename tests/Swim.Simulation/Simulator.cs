@@ -103,7 +103,7 @@ public sealed class Simulator : SimCluster
     public void Heal()
     {
         HealedAt = Elapsed;
-        World.HasShakyHistory = false;
+        World.HasFlakyHistory = false;
         Network.Cuts.Clear();
         Network.PacketCuts.Clear();
         Network.Conditions = LinkConditions.Calm;
@@ -111,7 +111,7 @@ public sealed class Simulator : SimCluster
         foreach (var node in Nodes.Where(static node => !node.HasLeft))
         {
             (node.IsAbsent, node.SlowSyncMax) = (false, TimeSpan.Zero);
-            node.ClockStep = Stepped;
+            node.ClockStep = TotalClockStep;
             node.Fill(null);
             node.Start();
         }
@@ -126,13 +126,13 @@ public sealed class Simulator : SimCluster
         _evidence?.Disruptions.Look(this);
         Faults.Add(fault);
         Skew += fault.Skew;
-        fault.Befall(this);
+        fault.Inject(this);
         _evidence?.Disruptions.Sample(isAfterFault: true);
     }
 
     private static NodeSetup[] SetupsOf(ulong seed, int nodes)
     {
         Invariant.Holds(nodes is >= 1 and <= 5_000, "a simulated cluster has 1 to 5,000 nodes");
-        return [.. Enumerable.Range(0, nodes).Select(index => NodeSetup.Draw(seed, index, nodes))];
+        return [.. Enumerable.Range(0, nodes).Select(index => NodeSetup.Generate(seed, index, nodes))];
     }
 }

@@ -21,42 +21,42 @@ internal static class BackupCommand
         {
             Description = "Backup file, such as shop.swimb, or - for standard output. An existing file is replaced.",
         };
-        var skip = new Option<bool>("--skip-unreadable")
+        var skipOption = new Option<bool>("--skip-unreadable")
         {
             Description = "Skips finished workflows that no running node can read, instead of failing.",
         };
         command.Add(file);
-        command.Add(skip);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, async (run, limit) =>
+        command.Add(skipOption);
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: true, async (run, deadline) =>
         {
-            var (path, skips) = (parsed.GetRequiredValue(file), parsed.GetValue(skip));
-            if (path == "-") await WriteToOutputAsync(run, skips, limit).ConfigureAwait(false);
-            else Print(run, path, await WriteToFileAsync(run, path, skips, limit).ConfigureAwait(false));
+            var (path, skipUnreadable) = (parsed.GetRequiredValue(file), parsed.GetValue(skipOption));
+            if (path == "-") await WriteToOutputAsync(run, skipUnreadable, deadline).ConfigureAwait(false);
+            else Print(run, path, await WriteToFileAsync(run, path, skipUnreadable, deadline).ConfigureAwait(false));
             return ExitCode.Ok;
         }, cancel));
         return command;
     }
 
-    private static async Task WriteToOutputAsync(CommandRun run, bool skips, CancellationToken limit)
+    private static async Task WriteToOutputAsync(CommandRun run, bool skipUnreadable, CancellationToken deadline)
     {
         if (run.Terminal.OutScreen is not null) throw new BadInputException("A backup is not text. Name a file, or redirect standard output.");
         await using var output = run.Terminal.OutBytes();
         // The console stream silently discards writes to a closed pipe, so the closure has to be detected separately.
         var closed = run.Terminal.OutClosed();
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(limit, closed);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline, closed);
         try
         {
-            var (_, leftOut) = await DownloadAsync(run, output, skips, over.Token).ConfigureAwait(false);
+            var (_, skipped) = await DownloadAsync(run, output, skipUnreadable, linked.Token).ConfigureAwait(false);
             closed.ThrowIfCancellationRequested();
-            if (leftOut > 0) await run.Terminal.Error.WriteLineAsync(LeftOutText(leftOut)).ConfigureAwait(false);
+            if (skipped > 0) await run.Terminal.Error.WriteLineAsync(SkippedMessage(skipped)).ConfigureAwait(false);
         }
-        catch (OperationCanceledException stopped) when (!limit.IsCancellationRequested)
+        catch (OperationCanceledException cancellation) when (!deadline.IsCancellationRequested)
         {
-            throw new IOException("The reader of standard output has ended.", stopped);
+            throw new IOException("The reader of standard output has ended.", cancellation);
         }
     }
 
-    private static async Task<Written> WriteToFileAsync(CommandRun run, string path, bool skips, CancellationToken limit)
+    private static async Task<BackupResult> WriteToFileAsync(CommandRun run, string path, bool skipUnreadable, CancellationToken deadline)
     {
         if (path.Length == 0 || Directory.Exists(path)) throw new BadInputException($"'{path}' is not a file. Name one, such as shop.swimb.");
         // Renaming the finished file would replace the device.
@@ -66,20 +66,20 @@ internal static class BackupCommand
         var temporary = $"{path}.{Environment.ProcessId}.partial";
         try
         {
-            long workflows, leftOut;
+            long workflows, skipped;
             await using (var output = PrivateFile.Open(temporary, FileMode.Create))
             {
-                (workflows, leftOut) = await DownloadAsync(run, output, skips, limit).ConfigureAwait(false);
+                (workflows, skipped) = await DownloadAsync(run, output, skipUnreadable, deadline).ConfigureAwait(false);
                 PrivateFile.Sync(output);
             }
 
-            var file = ReadBack(temporary, run.Terminal, limit);
+            var file = ReadBack(temporary, run.Terminal, deadline);
             PrivateFile.Rename(temporary, path);
-            return new Written(file, workflows, leftOut);
+            return new BackupResult(file, workflows, skipped);
         }
-        catch (Exception fault) when (fault is DiskException || FileFault.Covers(fault))
+        catch (Exception exception) when (exception is DiskException || FileErrors.IsFileError(exception))
         {
-            throw new BadInputException($"{path} cannot be written: {(fault is DiskException ? fault.Message : FileFault.Describe(path, fault))}.");
+            throw new BadInputException($"{path} cannot be written: {(exception is DiskException ? exception.Message : FileErrors.Describe(path, exception))}.");
         }
         finally
         {
@@ -87,40 +87,40 @@ internal static class BackupCommand
         }
     }
 
-    private static async Task<(long Workflows, long LeftOut)> DownloadAsync(CommandRun run, Stream output, bool skips, CancellationToken limit)
+    private static async Task<(long Workflows, long Skipped)> DownloadAsync(CommandRun run, Stream output, bool skipUnreadable, CancellationToken deadline)
     {
         using var bar = new ProgressBar(run.Terminal, "Backing up");
-        return skips
-            ? await run.Client.BackupReadableAsync(output, bar, limit).ConfigureAwait(false)
-            : (await run.Client.BackupAsync(output, bar, limit).ConfigureAwait(false), 0);
+        return skipUnreadable
+            ? await run.Client.BackupReadableAsync(output, bar, deadline).ConfigureAwait(false)
+            : (await run.Client.BackupAsync(output, bar, deadline).ConfigureAwait(false), 0);
     }
 
-    private static string LeftOutText(long count) => FormattableString.Invariant($"{count} unreadable workflows were left out.");
+    private static string SkippedMessage(long count) => FormattableString.Invariant($"{count} unreadable workflows were left out.");
 
-    private static BackupFile ReadBack(string path, Terminal terminal, CancellationToken limit)
+    private static BackupFile ReadBack(string path, Terminal terminal, CancellationToken deadline)
     {
         try
         {
             using var written = File.OpenRead(path);
-            return BackupFile.Check(written, terminal, limit);
+            return BackupFile.Check(written, terminal, deadline);
         }
-        catch (BackupException fault)
+        catch (BackupException exception)
         {
-            throw new SwimException(StatusCode.DataLoss, "BACKUP_UNREADABLE", $"The backup was not kept. {fault.Message}", retryable: false);
+            throw new SwimException(StatusCode.DataLoss, "BACKUP_UNREADABLE", $"The backup was not kept. {exception.Message}", retryable: false);
         }
     }
 
-    private static void Print(CommandRun run, string path, Written written)
+    private static void Print(CommandRun run, string path, BackupResult written)
     {
-        var (file, workflows, leftOut) = written;
+        var (file, workflows, skipped) = written;
         var (json, table) = (file.ToJson(path), file.ToTable(path));
         json["workflows"] = workflows;
-        json["left_out"] = leftOut;
+        json["left_out"] = skipped;
         table.Add("workflows", workflows.ToString(CultureInfo.InvariantCulture));
-        if (leftOut > 0) table.Add("left out", FormattableString.Invariant($"{leftOut} unreadable workflows"));
+        if (skipped > 0) table.Add("left out", FormattableString.Invariant($"{skipped} unreadable workflows"));
         if (run.IsJson) run.Terminal.Out.WriteLine(json.ToJsonString());
         else table.WriteTo(run.Terminal.Out);
     }
 
-    private sealed record Written(BackupFile File, long Workflows, long LeftOut);
+    private sealed record BackupResult(BackupFile File, long Workflows, long Skipped);
 }

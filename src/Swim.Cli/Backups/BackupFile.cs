@@ -19,17 +19,17 @@ internal sealed record BackupFile(CheckedBackup Backup, string Sha256)
         using var bar = new ProgressBar(terminal, "Checking");
         using var hash = SHA256.Create();
         using var hashed = new CryptoStream(file, hash, CryptoStreamMode.Read, leaveOpen: true);
-        var backup = CheckedBackup.Of(hashed, Follow(bar, file.Length, cancel));
+        var backup = CheckedBackup.Of(hashed, CreateProgressCallback(bar, file.Length, cancel));
         return new BackupFile(backup, Convert.ToHexStringLower(hash.Hash!));
     }
 
     /// <summary>
     /// Returns a callback that takes the number of bytes read so far. It updates the progress bar, and throws if the command was cancelled.
     /// </summary>
-    public static Action<long> Follow(ProgressBar bar, long length, CancellationToken cancel) => read =>
+    public static Action<long> CreateProgressCallback(ProgressBar bar, long length, CancellationToken cancel) => bytesRead =>
     {
         cancel.ThrowIfCancellationRequested();
-        bar.Report((double)read / length);
+        bar.Report((double)bytesRead / length);
     };
 
     /// <summary>Returns the JSON properties that all backup commands print.</summary>
@@ -47,7 +47,7 @@ internal sealed record BackupFile(CheckedBackup Backup, string Sha256)
     {
         var table = new TextTable("file", $"{Printable.Line(path)}, {MemoryShares.Text(Backup.Bytes)}");
         table.Add("sha256", Sha256);
-        table.Add("backup of", $"{Backup.Head.Cluster} at {Moment.Text(Backup.Head.BegunMs)}");
+        table.Add("backup of", $"{Backup.Head.Cluster} at {UtcTimestamp.Text(Backup.Head.BegunMs)}");
         return table;
     }
 }

@@ -9,17 +9,17 @@ internal static class ClusterCommand
     public static Command Create(CommandRunner runner)
     {
         var resume = new Command("resume", "Lets a restored cluster start tasks, fire schedules and delete old workflows. It cannot be undone.");
-        resume.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        resume.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
-            run.Print(await run.AskAsync(run.Client.ResumeClusterAsync(limit)).ConfigureAwait(false), Write);
+            run.Print(await run.WaitForReplyAsync(run.Client.ResumeClusterAsync(deadline)).ConfigureAwait(false), Write);
             return ExitCode.Ok;
         }, cancel));
         return new Command("cluster", "Manages the cluster as a whole.") { resume };
     }
 
-    private static void Write(TextWriter text, ResumeClusterResponse answer)
+    private static void Write(TextWriter writer, ResumeClusterResponse response)
     {
-        text.WriteLine(answer.WasPaused ? "The cluster is resumed." : "The cluster is not paused.");
-        if (!answer.Durable) text.WriteLine("Only one node has stored that so far. The others follow when they can be reached.");
+        writer.WriteLine(response.WasPaused ? "The cluster is resumed." : "The cluster is not paused.");
+        if (!response.Durable) writer.WriteLine("Only one node has stored that so far. The others follow when they can be reached.");
     }
 }

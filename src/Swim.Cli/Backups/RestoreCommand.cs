@@ -33,7 +33,7 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
         {
             _file, _data, _cluster, _check, _restamp,
         };
-        command.SetAction((parsed, cancel) => runner.RunHereAsync(parsed, isJson => Run(parsed, isJson, cancel)));
+        command.SetAction((parsed, cancel) => runner.RunLocallyAsync(parsed, isJson => Run(parsed, isJson, cancel)));
         return command;
     }
 
@@ -47,14 +47,14 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
 
     private int Run(ParseResult parsed, bool isJson, CancellationToken cancel)
     {
-        var (path, node) = (parsed.GetRequiredValue(_file), parsed.GetValue(_check) ? null : NodeOf(parsed));
+        var (path, node) = (parsed.GetRequiredValue(_file), parsed.GetValue(_check) ? null : ReadNodeOptions(parsed));
         try
         {
-            var directory = node is null ? null : new RestoredDirectory(node) { TrustsClock = parsed.GetValue(_restamp) };
-            var (file, restored, need) = Restore(path, directory, cancel);
+            var directory = node is null ? null : new DirectoryRestorer(node) { TrustsClock = parsed.GetValue(_restamp) };
+            var (file, restored, requirement) = Restore(path, directory, cancel);
             var (json, table) = (file.ToJson(path), file.ToTable(path));
             if (restored is not null) Describe(restored, node!, json, table);
-            else Describe(need, json, table);
+            else Describe(requirement, json, table);
             if (isJson) terminal.Out.WriteLine(json.ToJsonString());
             else table.WriteTo(terminal.Out);
             return ExitCode.Ok;
@@ -66,49 +66,49 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
         }
     }
 
-    private NodeOptions NodeOf(ParseResult parsed)
+    private NodeOptions ReadNodeOptions(ParseResult parsed)
     {
         if (parsed.GetValue(_data) is not { } data || parsed.GetValue(_cluster) is not { } cluster)
             throw new BadInputException("Give --data DIR and --cluster NAME for the new cluster, or --check to check the file only.");
         // The values are cleaned in the same way as in `swim node`, which would otherwise arrive at different names.
         var node = new NodeOptions { DataDirectory = SettingText.Clean(data), Cluster = SettingText.Clean(cluster) };
-        return node.Validate().FirstOrDefault() is { } fault ? throw new BadInputException(fault) : node;
+        return node.Validate().FirstOrDefault() is { } error ? throw new BadInputException(error) : node;
     }
 
     // If `directory` is null, only verifies the file and measures its memory requirement.
-    private (BackupFile File, Restored? Restored, MemoryNeed? Need) Restore(
-        string path, RestoredDirectory? directory, CancellationToken cancel)
+    private (BackupFile File, Restored? Restored, MemoryRequirement? Need) Restore(
+        string path, DirectoryRestorer? directory, CancellationToken cancel)
     {
         try
         {
-            directory?.CheckIsFree();
+            directory?.ThrowIfNotEmpty();
             using var stream = Open(path);
             var file = BackupFile.Check(stream, terminal, cancel);
             if (directory is null) return (file, null, Measure(stream, cancel));
             return (file, TryWrite(directory, stream, file, cancel) ?? throw TooLarge(Measure(stream, cancel)), null);
         }
-        catch (BackupException fault)
+        catch (BackupException error)
         {
-            throw new BadInputException($"{path} cannot be restored. {fault.Message}");
+            throw new BadInputException($"{path} cannot be restored. {error.Message}");
         }
-        catch (DiskException fault)
+        catch (DiskException error)
         {
-            throw new BadInputException(fault.Message);
+            throw new BadInputException(error.Message);
         }
-        catch (Exception fault) when (FileFault.Covers(fault))
+        catch (Exception error) when (FileErrors.IsFileError(error))
         {
-            throw new BadInputException($"{path} cannot be read: {FileFault.Describe(path, fault)}.");
+            throw new BadInputException($"{path} cannot be read: {FileErrors.Describe(path, error)}.");
         }
     }
 
     // Returns null if the backup doesn't fit in memory.
-    private Restored? TryWrite(RestoredDirectory directory, FileStream stream, BackupFile file, CancellationToken cancel)
+    private Restored? TryWrite(DirectoryRestorer directory, FileStream stream, BackupFile file, CancellationToken cancel)
     {
         using var bar = new ProgressBar(terminal, "Restoring");
         stream.Position = 0;
         try
         {
-            return directory.Write(stream, file.Backup, BackupFile.Follow(bar, stream.Length, cancel));
+            return directory.Write(stream, file.Backup, BackupFile.CreateProgressCallback(bar, stream.Length, cancel));
         }
         catch (Exception failure) when (failure is OutOfMemoryException or BackupException { NeedsMoreMemory: true })
         {
@@ -117,13 +117,13 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
     }
 
     // Returns null if even a single bucket doesn't fit in memory.
-    private MemoryNeed? Measure(FileStream stream, CancellationToken cancel)
+    private MemoryRequirement? Measure(FileStream stream, CancellationToken cancel)
     {
         using var bar = new ProgressBar(terminal, "Measuring");
         stream.Position = 0;
         try
         {
-            return new MemoryEstimator(AvailableBytes).Measure(stream, BackupFile.Follow(bar, stream.Length, cancel));
+            return new MemoryEstimator(AvailableBytes).Measure(stream, BackupFile.CreateProgressCallback(bar, stream.Length, cancel));
         }
         catch (OutOfMemoryException)
         {
@@ -131,20 +131,20 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
         }
     }
 
-    private static BackupException TooLarge(MemoryNeed? need) => new(
-        $"It needs {NeedText(need?.MinimumBytes > AvailableBytes ? need : null)}. Run the command and the node with more memory.");
+    private static BackupException TooLarge(MemoryRequirement? requirement) => new(
+        $"It needs {DescribeRequirement(requirement?.MinimumBytes > AvailableBytes ? requirement : null)}. Run the command and the node with more memory.");
 
-    private static string NeedText(MemoryNeed? need) => need is null
+    private static string DescribeRequirement(MemoryRequirement? requirement) => requirement is null
         ? $"more than the {MemoryShares.Text(AvailableBytes)} of heap that this process has"
-        : $"a heap of {MemoryShares.Text(need.MinimumBytes)} ({MemoryShares.Text(need.RecommendedBytes)} to also accept new work); "
+        : $"a heap of {MemoryShares.Text(requirement.MinimumBytes)} ({MemoryShares.Text(requirement.RecommendedBytes)} to also accept new work); "
             + $"this process has {MemoryShares.Text(AvailableBytes)}";
 
-    private static void Describe(MemoryNeed? need, JsonObject json, TextTable table)
+    private static void Describe(MemoryRequirement? requirement, JsonObject json, TextTable table)
     {
-        json["memory_needed_bytes"] = need?.MinimumBytes;
-        json["memory_recommended_bytes"] = need?.RecommendedBytes;
+        json["memory_needed_bytes"] = requirement?.MinimumBytes;
+        json["memory_recommended_bytes"] = requirement?.RecommendedBytes;
         json["memory_available_bytes"] = AvailableBytes;
-        table.Add("needs", NeedText(need));
+        table.Add("needs", DescribeRequirement(requirement));
     }
 
     private static void Describe(Restored restored, NodeOptions node, JsonObject json, TextTable table)

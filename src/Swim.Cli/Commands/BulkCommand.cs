@@ -14,7 +14,7 @@ namespace Swim.Cli.Commands;
 internal sealed class BulkCommand(WorkflowFilter filter)
 {
     private const int CountMax = 100_000;
-    private const int AtOnce = 32;
+    private const int MaxConcurrency = 32;
     private const string NotWaiting = "NOT_WAITING";
 
     private static readonly WorkflowState[] Unsuccessful = [WorkflowState.Failed, WorkflowState.Partial, WorkflowState.Cancelled];
@@ -37,26 +37,26 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         command.Add(self._action.AcceptOnlyFromAmong("retry", "run-now", "cancel", "pause", "resume", "delete"));
         foreach (var option in new Option[] { self._confirm, self._yes, self._reason }) command.Add(option);
         command.SetAction(
-            (parsed, cancel) => runner.RunAsync(parsed, follows: true, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
+            (parsed, cancel) => runner.RunAsync(parsed, isLongRunning: true, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
         return command;
     }
 
     private async Task<int> RunAsync(CommandRun run, ParseResult parsed, CancellationToken cancel)
     {
-        filter.RefuseEmpty(parsed);
+        filter.RejectEmptyOptions(parsed);
         var action = parsed.GetRequiredValue(_action);
-        var list = await FindAsync(run, filter.Request(parsed, TimeProvider.System), action, cancel).ConfigureAwait(false);
-        var (previews, given) = (new BulkPreviews(action, run.Terminal.Environment), parsed.GetValue(_confirm));
-        var code = given ?? previews.CodeOf(list);
-        if (given is not null) list = Confirm(previews, given, list, run.Terminal.Error);
-        if (!run.IsJson) ListText.Write(run.Terminal.Out, list, hasWholeIds: true);
-        var acts = given is not null || parsed.GetValue(_yes);
-        if (!acts) previews.Save(list);
-        var outcome = new Outcome();
-        if (acts) await ActAsync(run.Client, list, action, parsed.GetValue(_reason) ?? "", outcome, cancel).ConfigureAwait(false);
-        if (run.IsJson) WriteJson(run.Terminal.Out, list, code, acts, outcome);
-        else if (acts) WriteResult(run.Terminal.Out, action, list.Count, outcome);
-        else await run.Terminal.Out.WriteLineAsync($"Nothing was done. To {action} these {list.Count}, add --confirm {code}")
+        var workflows = await FindAsync(run, filter.BuildRequest(parsed, TimeProvider.System), action, cancel).ConfigureAwait(false);
+        var (previews, confirmationCode) = (new BulkPreviews(action, run.Terminal.Environment), parsed.GetValue(_confirm));
+        var code = confirmationCode ?? previews.CodeOf(workflows);
+        if (confirmationCode is not null) workflows = Confirm(previews, confirmationCode, workflows, run.Terminal.Error);
+        if (!run.IsJson) ListText.Write(run.Terminal.Out, workflows, showFullIds: true);
+        var shouldApply = confirmationCode is not null || parsed.GetValue(_yes);
+        if (!shouldApply) previews.Save(workflows);
+        var outcome = new BulkOutcome();
+        if (shouldApply) await ApplyAsync(run.Client, workflows, action, parsed.GetValue(_reason) ?? "", outcome, cancel).ConfigureAwait(false);
+        if (run.IsJson) WriteJson(run.Terminal.Out, workflows, code, shouldApply, outcome);
+        else if (shouldApply) WriteResult(run.Terminal.Out, action, workflows.Count, outcome);
+        else await run.Terminal.Out.WriteLineAsync($"Nothing was done. To {action} these {workflows.Count}, add --confirm {code}")
             .ConfigureAwait(false);
         return outcome.Errors.Count == 0 ? ExitCode.Ok : ExitCode.Failed;
     }
@@ -64,17 +64,17 @@ internal sealed class BulkCommand(WorkflowFilter filter)
     private static async Task<List<WorkflowSummary>> FindAsync(
         CommandRun run, ListWorkflowsRequest request, string action, CancellationToken cancel)
     {
-        if (request.States.Count == 0) request.States.Add(StatesFor(action));
+        if (request.States.Count == 0) request.States.Add(DefaultStatesFor(action));
         if (action == "run-now" && request.Activities.Count == 0) request.Activities.Add(Delayed);
-        var list = await run.AskAsync(WorkflowPages.ReadAsync(run.Client, request, CountMax, cancel)).ConfigureAwait(false);
-        if (list.NextPageToken.Length > 0)
+        var response = await run.WaitForReplyAsync(WorkflowPages.ReadAsync(run.Client, request, CountMax, cancel)).ConfigureAwait(false);
+        if (response.NextPageToken.Length > 0)
             throw new BadInputException($"More than {CountMax} workflows match: narrow it with --since and --until.");
-        if (list.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {ListText.Unreached(list)}").ConfigureAwait(false);
-        return [.. list.Workflows.Where(workflow => Applies(action, workflow))];
+        if (response.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {ListText.DescribeUnreachable(response)}").ConfigureAwait(false);
+        return [.. response.Workflows.Where(workflow => IsApplicable(action, workflow))];
     }
 
     // A cancelled workflow is retried only if --state includes it explicitly.
-    private static WorkflowState[] StatesFor(string action) => action switch
+    private static WorkflowState[] DefaultStatesFor(string action) => action switch
     {
         "retry" => [WorkflowState.Failed, WorkflowState.Partial],
         "delete" => [WorkflowState.Succeeded, .. Unsuccessful],
@@ -82,40 +82,40 @@ internal sealed class BulkCommand(WorkflowFilter filter)
     };
 
     /// <summary>Returns true if the action makes sense for the workflow. Child workflows are never acted on directly.</summary>
-    private static bool Applies(string action, WorkflowSummary workflow) => workflow.ParentId.Length == 0 && action switch
+    private static bool IsApplicable(string action, WorkflowSummary workflow) => workflow.ParentId.Length == 0 && action switch
     {
         "retry" => Unsuccessful.Contains(workflow.State) || (workflow.State == WorkflowState.Running && workflow.TasksFailed > 0),
         "run-now" => workflow is { State: WorkflowState.Running, Paused: false } && Delayed.Contains(workflow.Activity),
         "pause" or "resume" => workflow.State == WorkflowState.Running && workflow.Paused == (action == "resume"),
-        _ => StatesFor(action).Contains(workflow.State),
+        _ => DefaultStatesFor(action).Contains(workflow.State),
     };
 
     private static List<WorkflowSummary> Confirm(BulkPreviews previews, string code, List<WorkflowSummary> matches, TextWriter error)
     {
-        var (confirmed, gone) = previews.Confirm(code, matches);
+        var (confirmed, noLongerMatching) = previews.Confirm(code, matches);
         if (matches.Count > confirmed.Count) error.WriteLine($"swim: left out {matches.Count - confirmed.Count} not in the preview");
-        if (gone > 0) error.WriteLine($"swim: left out {gone} no longer matching");
+        if (noLongerMatching > 0) error.WriteLine($"swim: left out {noLongerMatching} no longer matching");
         return confirmed;
     }
 
-    private static System.Threading.Tasks.Task ActAsync(
-        SwimClient client, List<WorkflowSummary> list, string action, string reason, Outcome outcome, CancellationToken cancel)
+    private static System.Threading.Tasks.Task ApplyAsync(
+        SwimClient client, List<WorkflowSummary> workflows, string action, string reason, BulkOutcome outcome, CancellationToken cancel)
     {
-        var groups = action == "retry" ? BulkOrder.RetryGroups(list, static one => one.WorkflowId) : list.Chunk(1);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancel };
-        return Parallel.ForEachAsync(groups, options, async (group, stop) =>
+        var groups = action == "retry" ? BulkOrder.RetryGroups(workflows, static workflow => workflow.WorkflowId) : workflows.Chunk(1);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency, CancellationToken = cancel };
+        return Parallel.ForEachAsync(groups, options, async (group, token) =>
         {
-            foreach (var one in group)
+            foreach (var workflow in group)
             {
                 try
                 {
-                    await CallAsync(client, action, new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId, Reason = reason }, stop)
+                    await CallAsync(client, action, new() { Namespace = workflow.Namespace, WorkflowId = workflow.WorkflowId, Reason = reason }, token)
                         .ConfigureAwait(false);
                 }
                 catch (SwimException failure)
                 {
-                    var lines = failure.Code is SwimErrorCodes.Outdated or NotWaiting ? outcome.Skipped : outcome.Errors;
-                    lock (lines) lines[one.WorkflowId] = $"{failure.Code}: {failure.Message}";
+                    var reasons = failure.Code is SwimErrorCodes.Outdated or NotWaiting ? outcome.Skipped : outcome.Errors;
+                    lock (reasons) reasons[workflow.WorkflowId] = $"{failure.Code}: {failure.Message}";
                 }
             }
         });
@@ -123,46 +123,46 @@ internal sealed class BulkCommand(WorkflowFilter filter)
 
     /// <summary>Calls the API for one workflow. The pause request only carries the namespace, ID and reason for all actions.</summary>
     private static System.Threading.Tasks.Task CallAsync(
-        SwimClient client, string action, PauseWorkflowRequest one, CancellationToken stop) =>
+        SwimClient client, string action, PauseWorkflowRequest request, CancellationToken token) =>
         action switch
         {
             "retry" => client.RetryAsync(
-                new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId, Reason = one.Reason, Bulk = true }, stop),
-            "run-now" => RunNowAsync(client, new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId, Reason = one.Reason }, stop),
-            "cancel" => client.CancelAsync(one.WorkflowId, one.Namespace, stop),
-            "pause" => client.PauseAsync(one, stop),
-            "resume" => client.ResumeAsync(one, stop),
-            _ => client.DeleteAsync(new() { Namespace = one.Namespace, WorkflowId = one.WorkflowId }, stop),
+                new() { Namespace = request.Namespace, WorkflowId = request.WorkflowId, Reason = request.Reason, Bulk = true }, token),
+            "run-now" => RunNowAsync(client, new() { Namespace = request.Namespace, WorkflowId = request.WorkflowId, Reason = request.Reason }, token),
+            "cancel" => client.CancelAsync(request.WorkflowId, request.Namespace, token),
+            "pause" => client.PauseAsync(request, token),
+            "resume" => client.ResumeAsync(request, token),
+            _ => client.DeleteAsync(new() { Namespace = request.Namespace, WorkflowId = request.WorkflowId }, token),
         };
 
-    private static async System.Threading.Tasks.Task RunNowAsync(SwimClient client, RescheduleWorkflowRequest one, CancellationToken stop)
+    private static async System.Threading.Tasks.Task RunNowAsync(SwimClient client, RescheduleWorkflowRequest request, CancellationToken token)
     {
-        if ((await client.RescheduleAsync(one, stop).ConfigureAwait(false)).Moved) return;
+        if ((await client.RescheduleAsync(request, token).ConfigureAwait(false)).Moved) return;
         throw new SwimException(StatusCode.FailedPrecondition, NotWaiting, "It no longer waits for a delay or a retry.", retryable: false);
     }
 
-    private static void WriteResult(TextWriter writer, string action, int count, Outcome outcome)
+    private static void WriteResult(TextWriter writer, string action, int count, BulkOutcome outcome)
     {
         var (failed, skipped) = (outcome.Errors.Count, outcome.Skipped.Count);
         foreach (var (id, error) in outcome.Skipped.Concat(outcome.Errors)) writer.WriteLine(Printable.Line($"{id}  {error}"));
         writer.WriteLine($"{action}: {count - failed - skipped} done, {failed} failed{(skipped > 0 ? $", {skipped} skipped" : "")}");
     }
 
-    private static void WriteJson(TextWriter writer, List<WorkflowSummary> list, string code, bool acted, Outcome outcome) =>
+    private static void WriteJson(TextWriter writer, List<WorkflowSummary> workflows, string code, bool acted, BulkOutcome outcome) =>
         writer.WriteLine(new JsonObject
         {
-            ["workflow_ids"] = new JsonArray([.. list.Select(static one => (JsonNode)one.WorkflowId)]),
+            ["workflow_ids"] = new JsonArray([.. workflows.Select(static workflow => (JsonNode)workflow.WorkflowId)]),
             ["confirm"] = code,
             ["acted"] = acted,
             ["errors"] = JsonOf(outcome.Errors),
             ["skipped"] = JsonOf(outcome.Skipped),
         }.ToJsonString());
 
-    private static JsonObject JsonOf(SortedDictionary<string, string> lines) =>
-        new(lines.Select(static one => KeyValuePair.Create(one.Key, (JsonNode?)one.Value)));
+    private static JsonObject JsonOf(SortedDictionary<string, string> reasons) =>
+        new(reasons.Select(static entry => KeyValuePair.Create(entry.Key, (JsonNode?)entry.Value)));
 
     /// <summary>The workflows on which the action had no effect, by ID, each with the reason.</summary>
-    private sealed class Outcome
+    private sealed class BulkOutcome
     {
         public SortedDictionary<string, string> Errors { get; } = new(StringComparer.Ordinal);
 

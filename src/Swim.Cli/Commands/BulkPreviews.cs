@@ -16,18 +16,18 @@ internal sealed class BulkPreviews(string action, Func<string, string?> environm
 
     private static readonly TimeSpan Retention = TimeSpan.FromDays(1);
 
-    private readonly string? _directory = CacheOf(environment) is { } cache ? Path.Combine(cache, "swim", "previews") : null;
+    private readonly string? _directory = FindCacheDirectory(environment) is { } cache ? Path.Combine(cache, "swim", "previews") : null;
 
-    public string CodeOf(List<WorkflowSummary> list) => CodeOf(IdsOf(list));
+    public string CodeOf(List<WorkflowSummary> workflows) => CodeOf(IdsOf(workflows));
 
-    public void Save(List<WorkflowSummary> list)
+    public void Save(List<WorkflowSummary> workflows)
     {
-        if (_directory is null || list.Count == 0) return;
+        if (_directory is null || workflows.Count == 0) return;
         try
         {
             var files = Directory.CreateDirectory(_directory).GetFiles();
             foreach (var file in files.Where(static file => DateTime.UtcNow - file.LastWriteTimeUtc > Retention)) file.Delete();
-            File.WriteAllLines(Path.Combine(_directory, CodeOf(list)), IdsOf(list));
+            File.WriteAllLines(Path.Combine(_directory, CodeOf(workflows)), IdsOf(workflows));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -36,32 +36,32 @@ internal sealed class BulkPreviews(string action, Func<string, string?> environm
     }
 
     /// <summary>Returns the matches that the preview listed, and the number of previewed workflows that no longer match.</summary>
-    public (List<WorkflowSummary> Confirmed, int Gone) Confirm(string code, List<WorkflowSummary> matches)
+    public (List<WorkflowSummary> Confirmed, int NoLongerMatching) Confirm(string code, List<WorkflowSummary> matches)
     {
         // Version 0.5 printed only the hash, of the IDs in list order. Such a code confirms a list that hasn't changed.
-        if (code == HashOf(matches.Select(static one => one.WorkflowId))) return (matches, 0);
+        if (code == HashOf(matches.Select(static workflow => workflow.WorkflowId))) return (matches, 0);
 
         if (code.Length <= HashDigits || !code.All(char.IsAsciiHexDigit)
             || !int.TryParse(code.AsSpan(HashDigits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var count))
             throw new BadInputException($"'{code}' is not a confirmation code, so nothing was done. List it again without --confirm.");
 
         // Without the cached file, the earliest matches are the best guess at the preview. The hash then verifies the guess.
-        var ids = Load(code) ?? IdsOf(matches.OrderBy(static one => Math.Max(one.CreatedUnixMs, one.FinishedUnixMs)).Take(count));
+        var ids = Load(code) ?? IdsOf(matches.OrderBy(static workflow => Math.Max(workflow.CreatedUnixMs, workflow.FinishedUnixMs)).Take(count));
         if (CodeOf(ids) != code)
             throw new BadInputException(
                 "The list has changed or the code is for another action, so nothing was done. List it again without --confirm.");
-        var confirmed = matches.IntersectBy(ids, static one => one.WorkflowId).ToList();
+        var confirmed = matches.IntersectBy(ids, static workflow => workflow.WorkflowId).ToList();
         return (confirmed, count - confirmed.Count);
     }
 
-    private static string[] IdsOf(IEnumerable<WorkflowSummary> list) =>
-        [.. list.Select(static one => one.WorkflowId).Order(StringComparer.Ordinal)];
+    private static string[] IdsOf(IEnumerable<WorkflowSummary> workflows) =>
+        [.. workflows.Select(static workflow => workflow.WorkflowId).Order(StringComparer.Ordinal)];
 
-    private static string? CacheOf(Func<string, string?> environment)
+    private static string? FindCacheDirectory(Func<string, string?> environment)
     {
-        return Rooted("XDG_CACHE_HOME") ?? Rooted("LOCALAPPDATA") ?? (Rooted("HOME") is { } home ? Path.Combine(home, ".cache") : null);
+        return AbsolutePathIn("XDG_CACHE_HOME") ?? AbsolutePathIn("LOCALAPPDATA") ?? (AbsolutePathIn("HOME") is { } home ? Path.Combine(home, ".cache") : null);
 
-        string? Rooted(string variable) => environment(variable) is { } path && Path.IsPathFullyQualified(path) ? path : null;
+        string? AbsolutePathIn(string variable) => environment(variable) is { } path && Path.IsPathFullyQualified(path) ? path : null;
     }
 
     private string CodeOf(string[] ids) => HashOf(ids) + ids.Length.ToString("x", CultureInfo.InvariantCulture);

@@ -33,50 +33,50 @@ internal static class CancelCommand
             else if (hasKey && Array.Find([keep, force], result.GetValue) is { } option)
                 result.AddError($"{option.Name} needs an ID. 'swim list --key' shows it.");
         });
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
-            if (parsed.GetValue(key) is { } given)
-                return await CancelKeyAsync(run, given, id.Namespace(parsed), limit).ConfigureAwait(false);
-            var workflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, limit).ConfigureAwait(false);
+            if (parsed.GetValue(key) is { } jobKey)
+                return await CancelKeyAsync(run, jobKey, id.Namespace(parsed), deadline).ConfigureAwait(false);
+            var workflowId = await id.ResolveAsync(run, parsed, requireCertainty: true, deadline).ConfigureAwait(false);
             var workflow = run.Client.Workflow(workflowId, id.Namespace(parsed));
-            var asking = (parsed.GetValue(force), parsed.GetValue(keep)) switch
+            var cancellation = (parsed.GetValue(force), parsed.GetValue(keep)) switch
             {
-                (true, var keeps) => StateAfterAsync(run, workflow.ForceCancelAsync(keeps, limit), workflow, limit),
-                (_, true) => StateAfterAsync(run, workflow.CancelKeepingEffectsAsync(limit), workflow, limit),
-                _ => CancelAsync(run, workflow, limit),
+                (true, var keepEffects) => GetStateAfterAsync(run, workflow.ForceCancelAsync(keepEffects, deadline), workflow, deadline),
+                (_, true) => GetStateAfterAsync(run, workflow.CancelKeepingEffectsAsync(deadline), workflow, deadline),
+                _ => CancelAsync(run, workflow, deadline),
             };
-            var (cancelledId, answer) = await run.AskAsync(asking).ConfigureAwait(false);
-            var line = ChainText.OutcomeLine(workflowId, cancelledId, $"is {StateWord.Of(answer.State)}");
-            run.Print(answer, (writer, _) => writer.WriteLine(line));
+            var (cancelledId, response) = await run.WaitForReplyAsync(cancellation).ConfigureAwait(false);
+            var line = ChainText.OutcomeLine(workflowId, cancelledId, $"is {EnumText.Of(response.State)}");
+            run.Print(response, (writer, _) => writer.WriteLine(line));
             return ExitCode.Ok;
         }, cancel));
         return command;
     }
 
-    private static async Task<int> CancelKeyAsync(CommandRun run, string key, string space, CancellationToken cancel)
+    private static async Task<int> CancelKeyAsync(CommandRun run, string key, string namespaceName, CancellationToken cancel)
     {
-        if (Submission.FaultInKey(key) is not null)
+        if (Submission.FindKeyError(key) is not null)
             throw new BadInputException("--key needs 1 to 255 bytes without control characters, so nothing was cancelled.");
-        var ids = await run.AskAsync(run.Client.CancelByKeyAsync(key, space, cancel)).ConfigureAwait(false);
+        var ids = await run.WaitForReplyAsync(run.Client.CancelByKeyAsync(key, namespaceName, cancel)).ConfigureAwait(false);
         if (ids.Count == 0 && !run.IsJson)
             await run.Terminal.Error.WriteLineAsync("swim: No open workflow has this key.").ConfigureAwait(false);
         run.Print(new V1.CancelByKeyResponse { WorkflowIds = { ids } }, static (writer, cancelled) =>
         {
-            foreach (var one in cancelled.WorkflowIds) writer.WriteLine(Printable.Line($"{one}  is being cancelled"));
+            foreach (var workflowId in cancelled.WorkflowIds) writer.WriteLine(Printable.Line($"{workflowId}  is being cancelled"));
         });
         return ExitCode.Ok;
     }
 
     // If the run has continued as a new run, the node cancels the newest run. These two methods return the ID of the cancelled run.
-    private static async Task<(string Id, V1.CancelWorkflowResponse Answer)> CancelAsync(
+    private static async Task<(string Id, V1.CancelWorkflowResponse Response)> CancelAsync(
         CommandRun run, WorkflowHandle workflow, CancellationToken cancel)
     {
-        var answer = await run.Client.CancelAsync(workflow.Id, workflow.Namespace, cancel).ConfigureAwait(false);
-        if (run.IsJson) return (workflow.Id, answer);
-        return (await ChainLookup.NewestIdAsync(run, workflow.Id, workflow.Namespace, cancel).ConfigureAwait(false), answer);
+        var response = await run.Client.CancelAsync(workflow.Id, workflow.Namespace, cancel).ConfigureAwait(false);
+        if (run.IsJson) return (workflow.Id, response);
+        return (await ChainLookup.NewestIdAsync(run, workflow.Id, workflow.Namespace, cancel).ConfigureAwait(false), response);
     }
 
-    private static async Task<(string Id, V1.CancelWorkflowResponse Answer)> StateAfterAsync(
+    private static async Task<(string Id, V1.CancelWorkflowResponse Response)> GetStateAfterAsync(
         CommandRun run, Task change, WorkflowHandle workflow, CancellationToken cancel)
     {
         await change.ConfigureAwait(false);

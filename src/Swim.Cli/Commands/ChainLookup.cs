@@ -27,8 +27,8 @@ internal static class ChainLookup
         CommandRun run, WorkflowChain? chain, string @namespace, CancellationToken cancel)
     {
         if (chain is not { PreviousId.Length: > 0, NextId.Length: > 0 }) return chain;
-        var ofFirst = await ReadAsync(run, chain.FirstId, @namespace, cancel).ConfigureAwait(false);
-        return ofFirst is null ? chain : new WorkflowChain(chain) { NewestId = ofFirst.NewestId };
+        var firstRunChain = await ReadAsync(run, chain.FirstId, @namespace, cancel).ConfigureAwait(false);
+        return firstRunChain is null ? chain : new WorkflowChain(chain) { NewestId = firstRunChain.NewestId };
     }
 
     private static async Task<WorkflowChain?> ReadAsync(CommandRun run, string id, string @namespace, CancellationToken cancel)
@@ -36,7 +36,7 @@ internal static class ChainLookup
         var request = new GetWorkflowRequest { Namespace = @namespace, WorkflowId = id, PageSize = 1 };
         try
         {
-            var page = await run.Client.Caller.PageAsync(request, TimeSpan.Zero, run.Options.ServerTimeout, cancel).ConfigureAwait(false);
+            var page = await run.Client.Caller.GetPageAsync(request, TimeSpan.Zero, run.Options.ServerTimeout, cancel).ConfigureAwait(false);
             return page.Chain;
         }
         catch (Exception failure) when (failure is SwimException or OperationCanceledException)

@@ -13,14 +13,14 @@ internal static class CompletionCommand
     public static Command Create(CommandRunner runner, Terminal terminal)
     {
         var command = new Command("completion", "Prints a completion script for a shell.");
-        var shell = new Argument<string>("SHELL") { Description = string.Join(", ", Scripts.Shells) + ".", CompletionSources = { _ => Scripts.Shells } };
+        var shell = new Argument<string>("SHELL") { Description = string.Join(", ", CompletionScripts.Shells) + ".", CompletionSources = { _ => CompletionScripts.Shells } };
         command.Add(shell);
-        command.SetAction(parsed => runner.RunHereAsync(parsed, _ =>
+        command.SetAction(parsed => runner.RunLocallyAsync(parsed, _ =>
         {
-            var given = parsed.GetRequiredValue(shell);
-            if (!Scripts.Shells.Contains(given))
-                throw new BadInputException($"There is no script for '{given}'. Use one of {string.Join(", ", Scripts.Shells)}.{NearestName.Suggest(given, Scripts.Shells)}");
-            terminal.Out.Write(Scripts.For(given));
+            var shellName = parsed.GetRequiredValue(shell);
+            if (!CompletionScripts.Shells.Contains(shellName))
+                throw new BadInputException($"There is no script for '{shellName}'. Use one of {string.Join(", ", CompletionScripts.Shells)}.{NearestName.Suggest(shellName, CompletionScripts.Shells)}");
+            terminal.Out.Write(CompletionScripts.For(shellName));
             return ExitCode.Ok;
         }));
         return command;
@@ -29,14 +29,14 @@ internal static class CompletionCommand
     /// <summary>
     /// Creates the hidden command that the scripts call. It prints one line for each candidate: the word, a tab and a description.
     /// </summary>
-    public static Command CreateAnswering(Terminal terminal, RootCommand root)
+    public static Command CreateHiddenComplete(Terminal terminal, RootCommand root)
     {
         var command = new Command("complete", "Prints the completions for a partial command line.") { Hidden = true };
         var line = new Argument<string>("LINE") { Description = "The line up to the cursor." };
         command.Add(line);
         command.SetAction(parsed =>
         {
-            foreach (var reply in Completer.Complete(root, ShellWords.Split(parsed.GetRequiredValue(line)))) terminal.Out.WriteLine($"{reply.Word}\t{reply.Description}");
+            foreach (var completion in Completer.Complete(root, ShellWords.Split(parsed.GetRequiredValue(line)))) terminal.Out.WriteLine($"{completion.Word}\t{completion.Description}");
             return ExitCode.Ok;
         });
         return command;

@@ -10,45 +10,45 @@ namespace Swim.Cli.Commands;
 /// failed workflows. It isn't a separate queue, because a copy of a task would get a new idempotency key and could repeat an effect such as
 /// a payment.
 /// </summary>
-internal sealed class DeadLettersCommand(SwimClient client, string space, int limit)
+internal sealed class DeadLettersCommand(SwimClient client, string namespaceName, int limit)
 {
-    private const int UsualLimit = 100, LimitMax = 100_000, PageSize = 200;
+    private const int DefaultLimit = 100, LimitMax = 100_000, PageSize = 200;
 
     private const string HowToReplay = "'swim retry ID' replays failed undos, and the tasks of a workflow that was not rolled back.";
 
-    private readonly DeadLetters _found = new();
-    private readonly HashSet<(string Workflow, string Task)> _unknown = [];
+    private readonly DeadLetters _result = new();
+    private readonly HashSet<(string Workflow, string Task)> _tasksWithUnknownEffect = [];
 
-    private bool IsFull => _found.Letters.Count >= limit;
+    private bool IsFull => _result.Letters.Count >= limit;
 
     public static Command Create(CommandRunner runner)
     {
         var command = new Command("dead-letters", "Lists permanently failed tasks and compensations, newest first.");
         var filter = new WorkflowFilter(command);
-        var most = new Option<int>("--limit")
+        var limitOption = new Option<int>("--limit")
         {
             Description = "Maximum number of entries.",
             HelpName = "N",
-            DefaultValueFactory = _ => UsualLimit,
+            DefaultValueFactory = _ => DefaultLimit,
         };
-        command.Add(most);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, patience) =>
+        command.Add(limitOption);
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
-            if (parsed.GetValue(most) is < 1 or > LimitMax) throw new BadInputException($"--limit must be 1 to {LimitMax}.");
-            var request = filter.Request(parsed, TimeProvider.System);
-            run.Print(await run.AskAsync(FindAllAsync(run.Client, request, parsed.GetValue(most), patience)).ConfigureAwait(false), Write);
+            if (parsed.GetValue(limitOption) is < 1 or > LimitMax) throw new BadInputException($"--limit must be 1 to {LimitMax}.");
+            var request = filter.BuildRequest(parsed, TimeProvider.System);
+            run.Print(await run.WaitForReplyAsync(FindAllAsync(run.Client, request, parsed.GetValue(limitOption), deadline)).ConfigureAwait(false), Write);
             return ExitCode.Ok;
         }, cancel));
         return command;
     }
 
-    private static void Write(TextWriter writer, DeadLetters found)
+    private static void Write(TextWriter writer, DeadLetters deadLetters)
     {
         var table = new TextTable("WORKFLOW", "NAME", "TASK", "STATE", "ERROR");
-        foreach (var one in found.Letters) table.Add(one.WorkflowId, one.Name, one.Task, one.State, RollbackText.ErrorOf(one.Error));
-        if (found.Letters.Count > 0) table.WriteTo(writer);
-        writer.WriteLine(found.Letters.Count == 0 ? "No dead letters." : HowToReplay);
-        if (found.Incomplete) writer.WriteLine("There may be more: see --limit, nodes that are down, and 'swim get' for large rollbacks.");
+        foreach (var letter in deadLetters.Letters) table.Add(letter.WorkflowId, letter.Name, letter.Task, letter.State, RollbackText.ErrorOf(letter.Error));
+        if (deadLetters.Letters.Count > 0) table.WriteTo(writer);
+        writer.WriteLine(deadLetters.Letters.Count == 0 ? "No dead letters." : HowToReplay);
+        if (deadLetters.Incomplete) writer.WriteLine("There may be more: see --limit, nodes that are down, and 'swim get' for large rollbacks.");
     }
 
     // A run that succeeded has dead letters only if it has a stray effect: a step that succeeded after its workflow method had stopped
@@ -65,8 +65,8 @@ internal sealed class DeadLettersCommand(SwimClient client, string space, int li
         var isIncomplete = failed.Incomplete || stray.Incomplete || letters.Count > limit;
         return new DeadLetters { Letters = { letters.Take(limit) }, Incomplete = isIncomplete };
 
-        Task<DeadLetters> SearchAsync(ListWorkflowsRequest asked) =>
-            new DeadLettersCommand(client, asked.Namespace, limit).FindAsync(asked, cancel);
+        Task<DeadLetters> SearchAsync(ListWorkflowsRequest query) =>
+            new DeadLettersCommand(client, query.Namespace, limit).FindAsync(query, cancel);
     }
 
     private async Task<DeadLetters> FindAsync(ListWorkflowsRequest request, CancellationToken cancel)
@@ -76,13 +76,13 @@ internal sealed class DeadLettersCommand(SwimClient client, string space, int li
             var page = await WorkflowPages.ReadAsync(client, request, PageSize, cancel).ConfigureAwait(false);
             foreach (var summary in page.Workflows.Where(HasLetters).TakeWhile(_ => !IsFull))
                 await AddAsync(summary, summary.WorkflowId, "", cancel).ConfigureAwait(false);
-            _found.Incomplete |= page.Incomplete || IsFull;
+            _result.Incomplete |= page.Incomplete || IsFull;
 
             // A page token that doesn't advance would cause an endless loop.
             request.PageToken = page.NextPageToken == request.PageToken ? "" : page.NextPageToken;
         }
         while (request.PageToken.Length > 0 && !IsFull);
-        return _found;
+        return _result;
     }
 
     private static bool HasLetters(WorkflowSummary summary) =>
@@ -90,42 +90,42 @@ internal sealed class DeadLettersCommand(SwimClient client, string space, int li
         || summary is { State: WorkflowState.Succeeded, Rollback.Owed: > 0 };
 
     // Adds the failures of a workflow and, recursively, of its children. Returns false if the workflow has no failed task.
-    private async Task<bool> AddAsync(WorkflowSummary top, string id, string path, CancellationToken cancel)
+    private async Task<bool> AddAsync(WorkflowSummary root, string id, string path, CancellationToken cancel)
     {
         if (await TryGetAsync(id, cancel).ConfigureAwait(false) is not { } workflow) return false;
-        if (workflow.Rollback is { } rollback) Add(top, rollback);
+        if (workflow.Rollback is { } rollback) Add(root, rollback);
         // A task that timed out is cancelled instead of failed, so it is recognized by its error code.
         var failed = workflow.Tasks.Where(static task => task.State == TaskState.Failed || task.Error?.Code == "TIMEOUT").ToList();
         foreach (var task in failed.TakeWhile(_ => !IsFull))
         {
-            var isToldByChild = task.ChildId.Length > 0
-                && await AddAsync(top, task.ChildId, $"{path}{task.Id}/", cancel).ConfigureAwait(false);
-            if (!isToldByChild) Add(top, path + task.Id, "FAILED", task.Error);
+            var isReportedByChild = task.ChildId.Length > 0
+                && await AddAsync(root, task.ChildId, $"{path}{task.Id}/", cancel).ConfigureAwait(false);
+            if (!isReportedByChild) Add(root, path + task.Id, "FAILED", task.Error);
         }
 
         return failed.Count > 0;
     }
 
-    private void Add(WorkflowSummary top, Rollback rollback)
+    private void Add(WorkflowSummary root, Rollback rollback)
     {
-        var open = rollback.Effects.Where(static one => one.State < EffectState.Waived).ToList();
-        foreach (var effect in open) Add(top, effect.Task, RollbackText.WordOf(effect.State), effect.Error);
-        _found.Incomplete |= open.Count < rollback.Failed + rollback.Owed + rollback.Unknown;
+        var unresolved = rollback.Effects.Where(static effect => effect.State < EffectState.Waived).ToList();
+        foreach (var effect in unresolved) Add(root, effect.Task, RollbackText.StateName(effect.State), effect.Error);
+        _result.Incomplete |= unresolved.Count < rollback.Failed + rollback.Owed + rollback.Unknown;
     }
 
-    private void Add(WorkflowSummary top, string task, string state, Error? error)
+    private void Add(WorkflowSummary root, string task, string state, Error? error)
     {
         // A task with an unknown effect was already listed with the rollback.
-        if (IsFull || (state == "FAILED" && _unknown.Contains((top.WorkflowId, task)))) return;
-        if (state == "UNKNOWN") _unknown.Add((top.WorkflowId, task));
-        _found.Letters.Add(new DeadLetter
+        if (IsFull || (state == "FAILED" && _tasksWithUnknownEffect.Contains((root.WorkflowId, task)))) return;
+        if (state == "UNKNOWN") _tasksWithUnknownEffect.Add((root.WorkflowId, task));
+        _result.Letters.Add(new DeadLetter
         {
-            WorkflowId = top.WorkflowId,
-            Name = top.Name,
+            WorkflowId = root.WorkflowId,
+            Name = root.Name,
             Task = task,
             State = state,
             Error = error,
-            FinishedUnixMs = top.FinishedUnixMs,
+            FinishedUnixMs = root.FinishedUnixMs,
         });
     }
 
@@ -134,9 +134,9 @@ internal sealed class DeadLettersCommand(SwimClient client, string space, int li
     {
         try
         {
-            return await client.GetAsync(id, space, cancel: cancel).ConfigureAwait(false);
+            return await client.GetAsync(id, namespaceName, cancel: cancel).ConfigureAwait(false);
         }
-        catch (SwimException gone) when (gone.Status == Grpc.Core.StatusCode.NotFound)
+        catch (SwimException exception) when (exception.Status == Grpc.Core.StatusCode.NotFound)
         {
             return null;
         }

@@ -15,16 +15,16 @@ internal static class DiscardCommand
         var eventId = new Argument<string>("EVENT_ID") { Description = "The ID of the signal, which 'swim get' shows." };
         command.Add(name);
         command.Add(eventId);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
             var request = new DiscardSignalRequest
             {
                 Namespace = id.Namespace(parsed),
                 Name = parsed.GetRequiredValue(name),
                 EventId = parsed.GetRequiredValue(eventId),
-                WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, limit).ConfigureAwait(false),
+                WorkflowId = await id.ResolveAsync(run, parsed, requireCertainty: true, deadline).ConfigureAwait(false),
             };
-            var response = await run.AskAsync(run.Client.DiscardSignalAsync(request, limit)).ConfigureAwait(false);
+            var response = await run.WaitForReplyAsync(run.Client.DiscardSignalAsync(request, deadline)).ConfigureAwait(false);
             var line = $"{request.WorkflowId}  discarded the signal '{request.Name}' with ID {request.EventId}";
             run.Print(response, (writer, _) => writer.WriteLine(Printable.Line(line)));
             return ExitCode.Ok;

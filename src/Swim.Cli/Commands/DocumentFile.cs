@@ -33,30 +33,30 @@ internal sealed class DocumentFile
     /// <summary>Reads the document's text from the file or from standard input.</summary>
     /// <exception cref="BadInputException">The document can't be read.</exception>
     public Task<string> ReadAsync(ParseResult parsed, Terminal terminal, CancellationToken cancel) =>
-        Name(parsed) == "-" ? TextAsync(terminal.In(), "Standard input", cancel) : ReadFileAsync(Name(parsed), cancel);
+        Name(parsed) == "-" ? ReadTextAsync(terminal.In(), "Standard input", cancel) : ReadFileAsync(Name(parsed), cancel);
 
     /// <summary>
     /// Reads the files that the document's <c>run</c> tasks refer to, recursively, and returns their text by path. A missing file is
     /// skipped, because the node reports it with its position in the document.
     /// </summary>
     /// <exception cref="BadInputException">A file can't be read, or the files are too large in total.</exception>
-    public async Task<Dictionary<string, string>> IncludedAsync(ParseResult parsed, string document, CancellationToken cancel)
+    public async Task<Dictionary<string, string>> ReadIncludedAsync(ParseResult parsed, string document, CancellationToken cancel)
     {
-        var found = new Dictionary<string, string>(StringComparer.Ordinal);
-        var named = new Queue<string>(WorkflowDocument.PathsIn(document, Format(parsed)).Select(static path => IncludedPath.Of("", path)));
-        var length = 0;
-        while (found.Count < IncludedMax && named.TryDequeue(out var path))
+        var documents = new Dictionary<string, string>(StringComparer.Ordinal);
+        var pendingPaths = new Queue<string>(WorkflowDocument.PathsIn(document, Format(parsed)).Select(static path => IncludedPath.Of("", path)));
+        var totalLength = 0;
+        while (documents.Count < IncludedMax && pendingPaths.TryDequeue(out var path))
         {
             var file = Path.Combine(Path.GetDirectoryName(Name(parsed)) ?? "", path);
-            if (found.ContainsKey(path) || !IsDocument(file)) continue;
-            var text = found[path] = await ReadFileAsync(file, cancel).ConfigureAwait(false);
-            if ((length += text.Length) > BytesMax)
+            if (documents.ContainsKey(path) || !IsDocument(file)) continue;
+            var text = documents[path] = await ReadFileAsync(file, cancel).ConfigureAwait(false);
+            if ((totalLength += text.Length) > BytesMax)
                 throw new BadInputException($"The documents that 'run' names have more than {BytesMax} bytes, the limit of every node.");
             foreach (var next in WorkflowDocument.PathsIn(text, WorkflowDocument.FormatOf(path)))
-                named.Enqueue(IncludedPath.Of(path, next));
+                pendingPaths.Enqueue(IncludedPath.Of(path, next));
         }
 
-        return found;
+        return documents;
     }
 
     // In other engines, 'run' names a program. The extension check avoids uploading such a file.
@@ -69,7 +69,7 @@ internal sealed class DocumentFile
     {
         "yaml" or "yml" => "yaml",
         "json" => "json",
-        { } given => throw new BadInputException($"--format '{given}' is not a format: use yaml or json."),
+        { } format => throw new BadInputException($"--format '{format}' is not a format: use yaml or json."),
         _ => WorkflowDocument.FormatOf(Name(parsed)),
     };
 
@@ -80,17 +80,17 @@ internal sealed class DocumentFile
         try
         {
             await using var stream = File.OpenRead(path);
-            return await TextAsync(stream, path, cancel).ConfigureAwait(false);
+            return await ReadTextAsync(stream, path, cancel).ConfigureAwait(false);
         }
-        catch (Exception fault) when (FileFault.Covers(fault))
+        catch (Exception exception) when (FileErrors.IsFileError(exception))
         {
-            throw new BadInputException($"{path} cannot be read: {FileFault.Describe(path, fault)}.");
+            throw new BadInputException($"{path} cannot be read: {FileErrors.Describe(path, exception)}.");
         }
     }
 
     /// <summary>Reads a stream as text. Error messages refer to the stream as <paramref name="name"/>.</summary>
     /// <exception cref="BadInputException">As for <see cref="ReadFileAsync"/>.</exception>
-    internal static async Task<string> TextAsync(Stream stream, string name, CancellationToken cancel)
+    internal static async Task<string> ReadTextAsync(Stream stream, string name, CancellationToken cancel)
     {
         using var bytes = new MemoryStream();
         var buffer = new byte[64 * 1024];
@@ -100,6 +100,6 @@ internal sealed class DocumentFile
             if (bytes.Length > BytesMax) throw new BadInputException($"{name} has more than {BytesMax} bytes, the limit of every node. Split it.");
         }
 
-        return TextDecoding.Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length), out var fault) ?? throw new BadInputException($"{name} {fault}.");
+        return TextDecoding.Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length), out var error) ?? throw new BadInputException($"{name} {error}.");
     }
 }

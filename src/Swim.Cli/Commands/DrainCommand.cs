@@ -12,7 +12,7 @@ internal sealed class DrainCommand
     private static readonly TimeSpan PollWait = TimeSpan.FromSeconds(5);
 
     // A node may respond before the wait is over, and polling again immediately would keep both sides busy.
-    private static readonly TimeSpan PauseBetween = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly Option<bool> _cancel = new("--cancel") { Description = "Cancels draining: the node accepts tasks again." };
     private readonly Option<bool> _wait = new("--wait") { Description = "Waits until no task is running on the node." };
@@ -29,7 +29,7 @@ internal sealed class DrainCommand
     {
         var command = new Command("drain", "Stops new tasks on one node. Running tasks finish, and the node keeps its data. Lasts until --cancel or a restart.");
         var self = new DrainCommand(command);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, parsed.GetValue(self._wait), (run, limit) => self.RunAsync(run, parsed, limit), cancel));
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, parsed.GetValue(self._wait), (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
         return command;
     }
 
@@ -37,23 +37,23 @@ internal sealed class DrainCommand
     {
         if (parsed.GetValue(_cancel) && parsed.GetValue(_wait)) throw new BadInputException("--cancel and --wait cannot be combined.");
         using var node = await _node.ConnectAsync(run, parsed, cancel).ConfigureAwait(false);
-        var answer = await run.AskAsync(node.DrainAsync(new DrainRequest { Cancel = parsed.GetValue(_cancel) }, cancel)).ConfigureAwait(false);
-        if (parsed.GetValue(_wait)) answer = await WaitAsync(run, node, answer, cancel).ConfigureAwait(false);
-        run.Print(answer, static (writer, shown) => writer.WriteLine((shown.Draining, shown.TasksRunning) switch
+        var response = await run.WaitForReplyAsync(node.DrainAsync(new DrainRequest { Cancel = parsed.GetValue(_cancel) }, cancel)).ConfigureAwait(false);
+        if (parsed.GetValue(_wait)) response = await WaitAsync(run, node, response, cancel).ConfigureAwait(false);
+        run.Print(response, static (writer, result) => writer.WriteLine((result.Draining, result.TasksRunning) switch
         {
             (false, _) => "accepts tasks",
             (_, 0) => "drained: no task is running",
             (_, 1) => "draining: 1 task is running",
-            _ => $"draining: {shown.TasksRunning} tasks are running",
+            _ => $"draining: {result.TasksRunning} tasks are running",
         }));
         return ExitCode.Ok;
     }
 
-    private static async Task<DrainResponse> WaitAsync(CommandRun run, SwimClient node, DrainResponse answer, CancellationToken cancel)
+    private static async Task<DrainResponse> WaitAsync(CommandRun run, SwimClient node, DrainResponse response, CancellationToken cancel)
     {
         try
         {
-            return await Activity.ShowAsync(run.Terminal, "Waiting until no task is running on the node", UntilIdleAsync(node, answer, cancel)).ConfigureAwait(false);
+            return await WaitIndicator.ShowAsync(run.Terminal, "Waiting until no task is running on the node", UntilIdleAsync(node, response, cancel)).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
@@ -63,15 +63,15 @@ internal sealed class DrainCommand
     }
 
     // Every poll requests draining again, so a node that restarts in the meantime is drained too.
-    private static async Task<DrainResponse> UntilIdleAsync(SwimClient node, DrainResponse answer, CancellationToken cancel)
+    private static async Task<DrainResponse> UntilIdleAsync(SwimClient node, DrainResponse response, CancellationToken cancel)
     {
         var request = new DrainRequest { WaitMs = (int)PollWait.TotalMilliseconds };
-        while (answer.TasksRunning > 0)
+        while (response.TasksRunning > 0)
         {
-            answer = await node.DrainAsync(request, cancel).ConfigureAwait(false);
-            if (answer.TasksRunning > 0) await Task.Delay(PauseBetween, cancel).ConfigureAwait(false);
+            response = await node.DrainAsync(request, cancel).ConfigureAwait(false);
+            if (response.TasksRunning > 0) await Task.Delay(PollDelay, cancel).ConfigureAwait(false);
         }
 
-        return answer;
+        return response;
     }
 }

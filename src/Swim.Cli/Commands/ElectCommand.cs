@@ -11,9 +11,9 @@ internal static class ElectCommand
         var command = new Command(
             "elect",
             "Recommends a node as the central scheduler: each member votes for its nearest. Changes nothing.");
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
-            run.Print(await run.AskAsync(run.Client.ElectAsync(limit)).ConfigureAwait(false), ElectionText.Write);
+            run.Print(await run.WaitForReplyAsync(run.Client.ElectAsync(deadline)).ConfigureAwait(false), ElectionText.Write);
             return ExitCode.Ok;
         }, cancel));
         return command;

@@ -15,30 +15,30 @@ internal static class ExplainCommand
         var id = new WorkflowIdArgument(command);
         var task = new Argument<string>("TASK") { Description = "Shows only this task, in any state.", Arity = ArgumentArity.ZeroOrOne, DefaultValueFactory = _ => "" };
         command.Add(task);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
-            var workflowId = await id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
-            var answer = await run.AskAsync(run.Client.ExplainAsync(workflowId, parsed.GetValue(task) ?? "", id.Namespace(parsed), limit)).ConfigureAwait(false);
+            var workflowId = await id.ResolveAsync(run, parsed, requireCertainty: false, deadline).ConfigureAwait(false);
+            var response = await run.WaitForReplyAsync(run.Client.ExplainAsync(workflowId, parsed.GetValue(task) ?? "", id.Namespace(parsed), deadline)).ConfigureAwait(false);
             var names = new NodeNames(run.Client);
-            if (!run.IsJson) await names.LearnAsync(limit).ConfigureAwait(false);
-            run.Print(answer, (writer, shown) => Write(writer, shown, names.Of));
-            if (run.IsJson || answer.State != WorkflowState.Succeeded) return ExitCode.Ok;
-            var chain = await ChainLookup.FindAsync(run, workflowId, id.Namespace(parsed), limit).ConfigureAwait(false);
+            if (!run.IsJson) await names.RefreshAsync(deadline).ConfigureAwait(false);
+            run.Print(response, (writer, result) => Write(writer, result, names.Of));
+            if (run.IsJson || response.State != WorkflowState.Succeeded) return ExitCode.Ok;
+            var chain = await ChainLookup.FindAsync(run, workflowId, id.Namespace(parsed), deadline).ConfigureAwait(false);
             ChainText.WriteLater(run.Terminal.Out, chain, command.Name, id.Namespace(parsed));
             return ExitCode.Ok;
         }, cancel));
         return command;
     }
 
-    private static void Write(TextWriter writer, ExplainWorkflowResponse answer, Func<string, string> nameOf)
+    private static void Write(TextWriter writer, ExplainWorkflowResponse response, Func<string, string> nameOf)
     {
-        var planner = answer.Planner.Length == 0 ? "no planner" : $"planned by {nameOf(answer.Planner)}";
-        var by = answer.AnsweredBy == answer.Planner ? "" : $", answered by {nameOf(answer.AnsweredBy)}";
-        writer.WriteLine(Printable.Line($"workflow {answer.WorkflowId}  {StateWord.Of(answer.State)}, {planner}{by}"));
-        if (answer.Tasks.Count == 0) writer.WriteLine("No task is waiting.");
-        foreach (var task in answer.Tasks) writer.WriteLine(Printable.Line($"{task.Task}  {StateWord.Of(task.State)}{Since(task)}: {task.Text}"));
-        if (answer.More > 0) writer.WriteLine(string.Create(CultureInfo.InvariantCulture, $"and {answer.More} more"));
+        var planner = response.Planner.Length == 0 ? "no planner" : $"planned by {nameOf(response.Planner)}";
+        var answeredBy = response.AnsweredBy == response.Planner ? "" : $", answered by {nameOf(response.AnsweredBy)}";
+        writer.WriteLine(Printable.Line($"workflow {response.WorkflowId}  {EnumText.Of(response.State)}, {planner}{answeredBy}"));
+        if (response.Tasks.Count == 0) writer.WriteLine("No task is waiting.");
+        foreach (var task in response.Tasks) writer.WriteLine(Printable.Line($"{task.Task}  {EnumText.Of(task.State)}{Since(task)}: {task.Text}"));
+        if (response.More > 0) writer.WriteLine(string.Create(CultureInfo.InvariantCulture, $"and {response.More} more"));
     }
 
-    private static string Since(TaskExplanation task) => task.SinceUnixMs == 0 ? "" : $" since {Moment.Text(task.SinceUnixMs)}";
+    private static string Since(TaskExplanation task) => task.SinceUnixMs == 0 ? "" : $" since {UtcTimestamp.Text(task.SinceUnixMs)}";
 }

@@ -11,7 +11,7 @@ internal sealed class GetCommand
     private readonly Command _command = new("get", "Shows a workflow: its tasks or steps, state and output.");
     private readonly WorkflowIdArgument _id;
     private readonly WideOption _wide = new();
-    private readonly StepChoice _steps = new();
+    private readonly StepListOptions _steps = new();
     private readonly Option<bool> _wait = new("--wait") { Description = "Waits for the workflow to finish; exit code 1 unless SUCCEEDED." };
     private readonly Option<string> _key = new("--key")
     {
@@ -29,14 +29,14 @@ internal sealed class GetCommand
     private GetCommand(CommandRunner runner)
     {
         _id = new WorkflowIdArgument(_command, isOptional: true);
-        Option[] options = [_key, _wait, _task, _input, _attempt, _wide.Option, _steps.One, .. _steps.OfList];
+        Option[] options = [_key, _wait, _task, _input, _attempt, _wide.Option, _steps.SingleStep, .. _steps.ListOptions];
         foreach (var option in options) _command.Add(option);
         _command.SetAction((parsed, cancel) =>
-            runner.RunAsync(parsed, parsed.GetValue(_wait), (run, limit) => ShowAsync(run, parsed, limit), cancel));
+            runner.RunAsync(parsed, parsed.GetValue(_wait), (run, deadline) => ShowAsync(run, parsed, deadline), cancel));
         _command.Validators.Add(result =>
         {
             var hasId = result.GetResult(_command.Arguments[0]) is { Tokens.Count: > 0 };
-            if (FaultIn(hasId, IsGiven) is { } fault) result.AddError(fault);
+            if (FindUsageError(hasId, IsGiven) is { } error) result.AddError(error);
 
             bool IsGiven(Option option) =>
                 option is Option<bool> flag ? result.GetValue(flag) : result.GetResult(option) is { Implicit: false };
@@ -45,49 +45,49 @@ internal sealed class GetCommand
 
     public static Command Create(CommandRunner runner) => new GetCommand(runner)._command;
 
-    private string? FaultIn(bool hasId, Func<Option, bool> has) =>
+    private string? FindUsageError(bool hasId, Func<Option, bool> has) =>
         hasId == has(_key) ? "Give the ID of a workflow or --key, but not both."
         : has(_wait) && has(_task) ? "--wait and --task cannot be combined. Wait first, then get the task."
         : has(_wait) && has(_input) ? "--wait and --input cannot be combined: the input is known from the start."
         : has(_attempt) && !(has(_input) && has(_task)) ? "--attempt needs --input and --task."
-        : has(_steps.One) && (has(_wait) || has(_task) || has(_input)) ? "--step cannot be combined with --wait, --task or --input."
-        : _steps.OfList.FirstOrDefault(has) is { } listing && (has(_steps.One) || has(_task) || has(_input))
-            ? $"{listing.Name} chooses from the list of steps, which --step, --task and --input do not show."
+        : has(_steps.SingleStep) && (has(_wait) || has(_task) || has(_input)) ? "--step cannot be combined with --wait, --task or --input."
+        : _steps.ListOptions.FirstOrDefault(has) is { } listOption && (has(_steps.SingleStep) || has(_task) || has(_input))
+            ? $"{listOption.Name} chooses from the list of steps, which --step, --task and --input do not show."
         : null;
 
-    private async Task<int> ShowAsync(CommandRun run, ParseResult parsed, CancellationToken limit)
+    private async Task<int> ShowAsync(CommandRun run, ParseResult parsed, CancellationToken deadline)
     {
-        var (space, task) = (_id.Namespace(parsed), parsed.GetValue(_task) ?? "");
+        var (namespaceName, task) = (_id.Namespace(parsed), parsed.GetValue(_task) ?? "");
         var id = parsed.GetValue(_key) is { } key
-            ? await run.AskAsync(JobCalls.FindIdAsync(run.Client, key, space, limit)).ConfigureAwait(false)
-            : await _id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
-        if (parsed.GetValue(_steps.One) is > 0 and var step)
+            ? await run.WaitForReplyAsync(JobCalls.FindIdAsync(run.Client, key, namespaceName, deadline)).ConfigureAwait(false)
+            : await _id.ResolveAsync(run, parsed, requireCertainty: false, deadline).ConfigureAwait(false);
+        if (parsed.GetValue(_steps.SingleStep) is > 0 and var step)
         {
-            var page = run.Client.ListStepsAsync(new() { Namespace = space, WorkflowId = id, Step = step }, limit);
-            var details = (await run.AskAsync(page).ConfigureAwait(false)).Steps[0];
-            run.Print(details, (writer, shown) => MethodText.WriteStep(writer, shown, space));
+            var page = run.Client.ListStepsAsync(new() { Namespace = namespaceName, WorkflowId = id, Step = step }, deadline);
+            var details = (await run.WaitForReplyAsync(page).ConfigureAwait(false)).Steps[0];
+            run.Print(details, (writer, message) => MethodText.WriteStep(writer, message, namespaceName));
         }
         else if (parsed.GetValue(_input))
         {
-            var request = new V1.GetInputRequest { Namespace = space, WorkflowId = id, TaskId = task, Attempt = parsed.GetValue(_attempt) };
-            var input = await run.AskAsync(run.Client.GetInputAsync(request, limit)).ConfigureAwait(false);
+            var request = new V1.GetInputRequest { Namespace = namespaceName, WorkflowId = id, TaskId = task, Attempt = parsed.GetValue(_attempt) };
+            var input = await run.WaitForReplyAsync(run.Client.GetInputAsync(request, deadline)).ConfigureAwait(false);
             run.Print(input, WorkflowText.WriteInput);
             // The headers go to standard error, so that standard output remains a single JSON value.
             if (!run.IsJson) WorkflowText.WriteHeaders(run.Terminal.Error, input);
         }
         else if (task.Length > 0)
         {
-            run.Print(await run.AskAsync(run.Client.GetTaskAsync(id, task, space, limit)).ConfigureAwait(false), WorkflowText.WriteTask);
+            run.Print(await run.WaitForReplyAsync(run.Client.GetTaskAsync(id, task, namespaceName, deadline)).ConfigureAwait(false), WorkflowText.WriteTask);
         }
         else
         {
-            var waits = parsed.GetValue(_wait);
-            var reading = waits ? WorkflowOutcome.EndAsync(run, id, space, limit) : run.AskAsync(run.Client.GetAsync(id, space, cancel: limit));
-            var workflow = await reading.ConfigureAwait(false);
-            workflow.Chain = await ChainLookup.WithNewestAsync(run, workflow.Chain, space, limit).ConfigureAwait(false);
-            await _steps.AddStepsAsync(run, parsed, workflow, limit).ConfigureAwait(false);
-            await WorkflowOutcome.ShowAsync(run, workflow, _wide.IsOn(run, parsed), limit).ConfigureAwait(false);
-            if (waits) return WorkflowOutcome.CodeOf(workflow);
+            var shouldWait = parsed.GetValue(_wait);
+            var workflowTask = shouldWait ? WorkflowOutcome.WaitUntilFinishedAsync(run, id, namespaceName, deadline) : run.WaitForReplyAsync(run.Client.GetAsync(id, namespaceName, cancel: deadline));
+            var workflow = await workflowTask.ConfigureAwait(false);
+            workflow.Chain = await ChainLookup.WithNewestAsync(run, workflow.Chain, namespaceName, deadline).ConfigureAwait(false);
+            await _steps.AddStepsAsync(run, parsed, workflow, deadline).ConfigureAwait(false);
+            await WorkflowOutcome.ShowAsync(run, workflow, _wide.IsOn(run, parsed), deadline).ConfigureAwait(false);
+            if (shouldWait) return WorkflowOutcome.ExitCodeOf(workflow);
         }
 
         return ExitCode.Ok;

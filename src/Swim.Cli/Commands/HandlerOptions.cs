@@ -24,9 +24,9 @@ internal sealed class HandlerOptions
     public Dictionary<string, string> Headers(ParseResult parsed)
     {
         var headers = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var given in parsed.GetValue(_headers) ?? [])
+        foreach (var text in parsed.GetValue(_headers) ?? [])
         {
-            foreach (var (name, value) in JsonPairs.Read(given) ?? [PairOf(given)]) headers[name] = value;
+            foreach (var (name, value) in JsonPairs.Read(text) ?? [ParsePair(text)]) headers[name] = value;
         }
 
         foreach (var name in headers.Keys.Where(static name => name.Contains('{', StringComparison.Ordinal)))
@@ -39,8 +39,8 @@ internal sealed class HandlerOptions
     }
 
     // A value may have equals signs of its own, so 'name: a=b' must not pass as the name 'name: a'.
-    private static (string Name, string Value) PairOf(string given) =>
-        given.Split('=', 2) is [var name, var value] && name.Trim().Length > 0 && !name.Contains(": ", StringComparison.Ordinal)
+    private static (string Name, string Value) ParsePair(string text) =>
+        text.Split('=', 2) is [var name, var value] && name.Trim().Length > 0 && !name.Contains(": ", StringComparison.Ordinal)
             ? (name.Trim(), value)
-            : throw new BadInputException($"--header '{given}' needs NAME=VALUE, such as tenant=acme, or a valid JSON object of strings.");
+            : throw new BadInputException($"--header '{text}' needs NAME=VALUE, such as tenant=acme, or a valid JSON object of strings.");
 }

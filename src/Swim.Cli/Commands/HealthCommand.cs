@@ -20,30 +20,30 @@ internal static class HealthCommand
         };
         command.Add(local);
         command.SetAction((parsed, cancel) => runner.RunAsync(
-            parsed, limit => runner.OptionsAsync(parsed, parsed.GetValue(local) ? [LocalNode.Find(terminal.Environment)] : null, limit),
-            CommandRunner.DefaultTimeout, AskAsync, cancel));
+            parsed, deadline => runner.CreateOptionsAsync(parsed, parsed.GetValue(local) ? [LocalNodeAddress.Find(terminal.Environment)] : null, deadline),
+            CommandRunner.DefaultTimeout, CheckAsync, cancel));
         return command;
     }
 
-    private static async Task<int> AskAsync(CommandRun run, CancellationToken limit)
+    private static async Task<int> CheckAsync(CommandRun run, CancellationToken deadline)
     {
-        var status = await run.AskAsync(StatusAsync(run, limit)).ConfigureAwait(false);
-        run.Print(status, static (text, node) => text.WriteLine(node.Ready ? "ready" : "not ready"));
+        var status = await run.WaitForReplyAsync(StatusAsync(run, deadline)).ConfigureAwait(false);
+        run.Print(status, static (writer, node) => writer.WriteLine(node.Ready ? "ready" : "not ready"));
         return status.Ready ? ExitCode.Ok : ExitCode.Unreachable;
     }
 
     // A node that requires authentication shows its status only to callers with read access, but its gRPC health check is open to everyone.
-    private static async Task<V1.GetStatusResponse> StatusAsync(CommandRun run, CancellationToken limit)
+    private static async Task<V1.GetStatusResponse> StatusAsync(CommandRun run, CancellationToken deadline)
     {
         try
         {
-            return await run.Client.StatusAsync(limit).ConfigureAwait(false);
+            return await run.Client.StatusAsync(deadline).ConfigureAwait(false);
         }
-        catch (SwimException refusal) when (refusal.Status is StatusCode.Unauthenticated or StatusCode.PermissionDenied)
+        catch (SwimException rejection) when (rejection.Status is StatusCode.Unauthenticated or StatusCode.PermissionDenied)
         {
-            using var caller = new Caller(run.Options, NullLoggerFactory.Instance);
-            var asking = caller.CallAsync(static (node, call) => new Health.HealthClient(node).CheckAsync(new(), call), default, limit);
-            return new() { Ready = (await asking.ConfigureAwait(false)).Status == HealthCheckResponse.Types.ServingStatus.Serving };
+            using var caller = new FailoverCaller(run.Options, NullLoggerFactory.Instance);
+            var healthCheck = caller.CallAsync(static (node, call) => new Health.HealthClient(node).CheckAsync(new(), call), default, deadline);
+            return new() { Ready = (await healthCheck.ConfigureAwait(false)).Status == HealthCheckResponse.Types.ServingStatus.Serving };
         }
     }
 }

@@ -15,19 +15,19 @@ internal static class HistoryCommand
         var id = new WorkflowIdArgument(command);
         var task = new Argument<string?>("TASK") { Description = "Shows only this task.", Arity = ArgumentArity.ZeroOrOne };
         command.Add(task);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: true, async (run, deadline) =>
         {
-            var workflowId = await id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
+            var workflowId = await id.ResolveAsync(run, parsed, requireCertainty: false, deadline).ConfigureAwait(false);
             var request =
                 new GetHistoryRequest { Namespace = id.Namespace(parsed), WorkflowId = workflowId, TaskId = parsed.GetValue(task) ?? "" };
-            var history = await run.AskAsync(ReadAsync(run.Client, request, limit)).ConfigureAwait(false);
+            var history = await run.WaitForReplyAsync(ReadAsync(run.Client, request, deadline)).ConfigureAwait(false);
             var names = new NodeNames(run.Client);
-            if (!run.IsJson) await names.LearnAsync(limit).ConfigureAwait(false);
-            var chain = run.IsJson ? null : await ChainLookup.FindAsync(run, workflowId, request.Namespace, limit).ConfigureAwait(false);
-            run.Print(history, (writer, shown) =>
+            if (!run.IsJson) await names.RefreshAsync(deadline).ConfigureAwait(false);
+            var chain = run.IsJson ? null : await ChainLookup.FindAsync(run, workflowId, request.Namespace, deadline).ConfigureAwait(false);
+            run.Print(history, (writer, result) =>
             {
                 ChainText.WriteEarlier(writer, chain);
-                Write(writer, shown, names.Of);
+                Write(writer, result, names.Of);
                 ChainText.WriteLater(writer, chain, command.Name, request.Namespace);
             });
             return ExitCode.Ok;
@@ -52,11 +52,11 @@ internal static class HistoryCommand
         var table = new TextTable("TIME", "TASK", "ATTEMPT", "WHO", "WHAT");
         foreach (var entry in history.Entries)
         {
-            var who = entry.Executor.Length > 0 ? nameOf(entry.Executor) : entry.By;
+            var actor = entry.Executor.Length > 0 ? nameOf(entry.Executor) : entry.By;
             var kind = entry.Kind == HistoryKind.RolledBack ? "rollback" : entry.Kind.ToString().ToLowerInvariant();
-            var what = $"{kind} {entry.Text}".TrimEnd();
+            var description = $"{kind} {entry.Text}".TrimEnd();
             table.Add(
-                Moment.Text(entry.UnixMs), OrDash(entry.Task), entry.Attempt == 0 ? "-" : $"{entry.Attempt}", OrDash(who), OrDash(what));
+                UtcTimestamp.Text(entry.UnixMs), OrDash(entry.Task), entry.Attempt == 0 ? "-" : $"{entry.Attempt}", OrDash(actor), OrDash(description));
         }
 
         table.WriteTo(writer);

@@ -31,28 +31,28 @@ internal sealed class InputOption
     /// <exception cref="BadInputException">The value can't be read or parsed.</exception>
     public async Task<string> ReadAsync(ParseResult parsed, Terminal terminal, CancellationToken cancel)
     {
-        if (parsed.GetValue(_input) is not { } given) return "";
-        if (!given.StartsWith('@')) return Inline(given);
-        return given == StandardInput
-            ? OfFile("Standard input", await DocumentFile.TextAsync(terminal.In(), "Standard input", cancel).ConfigureAwait(false))
-            : OfFile(given[1..], await DocumentFile.ReadFileAsync(given[1..], cancel).ConfigureAwait(false));
+        if (parsed.GetValue(_input) is not { } argument) return "";
+        if (!argument.StartsWith('@')) return ValidateInline(argument);
+        return argument == StandardInput
+            ? FileToJson("Standard input", await DocumentFile.ReadTextAsync(terminal.In(), "Standard input", cancel).ConfigureAwait(false))
+            : FileToJson(argument[1..], await DocumentFile.ReadFileAsync(argument[1..], cancel).ConfigureAwait(false));
     }
 
-    private string Inline(string given)
+    private string ValidateInline(string argument)
     {
-        if (string.IsNullOrWhiteSpace(given))
+        if (string.IsNullOrWhiteSpace(argument))
             throw new BadInputException($"{_input.Name} is empty: give a JSON value, or omit the option.");
-        if (JsonDocumentReader.Read(Encoding.UTF8.GetBytes(given)).Error is not { } error) return given;
-        if (File.Exists(given)) throw new BadInputException($"To read {_input.Name} from a file, write @{given}.");
-        var hint = given.Contains('"', StringComparison.Ordinal) ? "" : " Some shells remove the quotes: if so, put the value into a file and use @FILE.";
-        throw new BadInputException($"{_input.Name}, {Place(error)}{error.Message}{hint}");
+        if (JsonDocumentReader.Read(Encoding.UTF8.GetBytes(argument)).Error is not { } error) return argument;
+        if (File.Exists(argument)) throw new BadInputException($"To read {_input.Name} from a file, write @{argument}.");
+        var hint = argument.Contains('"', StringComparison.Ordinal) ? "" : " Some shells remove the quotes: if so, put the value into a file and use @FILE.";
+        throw new BadInputException($"{_input.Name}, {PositionPrefix(error)}{error.Message}{hint}");
     }
 
-    private static string OfFile(string name, string text)
+    private static string FileToJson(string name, string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);
         if (JsonDocumentReader.Read(bytes).Error is not { } error) return text;
-        if (MayBeYaml(name, text) is var isYaml and not false)
+        if (DetectYaml(name, text) is var isYaml and not false)
         {
             var yaml = YamlDocumentReader.Read(bytes);
             if (yaml.Root is { } root && (isYaml == true || root.Kind is DocumentKind.Map or DocumentKind.List)) return Encoding.UTF8.GetString(CanonicalJson.Write(root));
@@ -65,12 +65,12 @@ internal sealed class InputOption
     // Returns null if the format is uncertain. The text then counts as YAML only if it parses as a map or a list, because almost anything
     // is a valid YAML scalar, including a CSV file. Text that starts like JSON is never YAML, which would read an invalid value such as NaN
     // as a string.
-    private static bool? MayBeYaml(string name, string text) => Path.GetExtension(name).ToLowerInvariant() switch
+    private static bool? DetectYaml(string name, string text) => Path.GetExtension(name).ToLowerInvariant() switch
     {
         ".yaml" or ".yml" => true,
         ".json" => false,
         _ => text.AsSpan().TrimStart() is ['{' or '[' or '"', ..] ? false : null,
     };
 
-    private static string Place(DocumentError error) => error.Line == 0 ? "" : $"line {error.Line}, column {error.Column}: ";
+    private static string PositionPrefix(DocumentError error) => error.Line == 0 ? "" : $"line {error.Line}, column {error.Column}: ";
 }

@@ -17,13 +17,13 @@ internal static class JournalCommand
             Description = "Includes pending compensations and unreceived values. Reading the file then requires Swim.Testing 0.6.",
         };
         command.Add(pending);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: true, async (run, deadline) =>
         {
-            var workflowId = await id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
-            var journal = await run.AskAsync(JournalDownload.ReadAsync(run.Client, id.Namespace(parsed), workflowId, limit))
+            var workflowId = await id.ResolveAsync(run, parsed, requireCertainty: false, deadline).ConfigureAwait(false);
+            var journal = await run.WaitForReplyAsync(JournalDownloader.ReadAsync(run.Client, id.Namespace(parsed), workflowId, deadline))
                 .ConfigureAwait(false);
             if (parsed.GetValue(pending))
-                journal = await run.AskAsync(new PendingDownload(run.Client, journal, limit).AddAsync()).ConfigureAwait(false);
+                journal = await run.WaitForReplyAsync(new PendingWorkDownloader(run.Client, journal, deadline).AddAsync()).ConfigureAwait(false);
             await run.Terminal.Out.WriteLineAsync(JournalText.Write(journal, isIndented: !run.IsJson)).ConfigureAwait(false);
             return ExitCode.Ok;
         }, cancel));

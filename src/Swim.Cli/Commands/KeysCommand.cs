@@ -28,25 +28,25 @@ internal sealed class KeysCommand(CommandRunner runner, Terminal terminal)
     private Command List()
     {
         var command = new Command("list", "Lists the fingerprints of every member's keys. The first key encrypts.");
-        command.SetAction((parsed, cancel) => RunAsync(parsed, static (client, limit) => client.KeysAsync(limit), cancel));
+        command.SetAction((parsed, cancel) => RunAsync(parsed, static (client, deadline) => client.KeysAsync(deadline), cancel));
         return command;
     }
 
     private Command Install()
     {
         var command = new Command("install", "Adds a cluster key to every member. It is used only for decryption until 'swim keys use'.");
-        var added = new Argument<string>("FILE") { Description = "File with the new key." };
-        var current = new Option<string?>("--keys-file")
+        var newKeyFile = new Argument<string>("FILE") { Description = "File with the new key." };
+        var keysFile = new Option<string?>("--keys-file")
         {
             HelpName = "FILE",
             Description = $"The members' current keys file. Its first key encrypts the new key in transit. [${FileVariable}]",
         };
-        command.Add(added);
-        command.Add(current);
-        command.SetAction((parsed, cancel) => RunAsync(parsed, (client, limit) =>
+        command.Add(newKeyFile);
+        command.Add(keysFile);
+        command.SetAction((parsed, cancel) => RunAsync(parsed, (client, deadline) =>
         {
-            var parcel = Pack(parsed.GetRequiredValue(added), new LocalKeys(parsed, terminal.Environment).Path);
-            return client.InstallKeyAsync(new InstallKeyRequest { SealedKey = ByteString.CopyFrom(parcel.Bytes.Span), SealedWith = parcel.SealedWith }, limit);
+            var parcel = EncryptKey(parsed.GetRequiredValue(newKeyFile), new LocalKeys(parsed, terminal.Environment).Path);
+            return client.InstallKeyAsync(new InstallKeyRequest { SealedKey = ByteString.CopyFrom(parcel.Bytes.Span), SealedWith = parcel.SealedWith }, deadline);
         }, cancel));
         return command;
     }
@@ -62,7 +62,7 @@ internal sealed class KeysCommand(CommandRunner runner, Terminal terminal)
         command.Add(fingerprint);
         command.Add(force);
         command.SetAction((parsed, cancel) => RunAsync(
-            parsed, (client, limit) => client.UseKeyAsync(new UseKeyRequest { Fingerprint = parsed.GetRequiredValue(fingerprint), Force = parsed.GetValue(force) }, limit), cancel));
+            parsed, (client, deadline) => client.UseKeyAsync(new UseKeyRequest { Fingerprint = parsed.GetRequiredValue(fingerprint), Force = parsed.GetValue(force) }, deadline), cancel));
         return command;
     }
 
@@ -77,7 +77,7 @@ internal sealed class KeysCommand(CommandRunner runner, Terminal terminal)
         command.Add(fingerprint);
         command.Add(force);
         command.SetAction((parsed, cancel) => RunAsync(
-            parsed, (client, limit) => client.RemoveKeyAsync(new RemoveKeyRequest { Fingerprint = parsed.GetRequiredValue(fingerprint), Force = parsed.GetValue(force) }, limit), cancel));
+            parsed, (client, deadline) => client.RemoveKeyAsync(new RemoveKeyRequest { Fingerprint = parsed.GetRequiredValue(fingerprint), Force = parsed.GetValue(force) }, deadline), cancel));
         return command;
     }
 
@@ -87,18 +87,18 @@ internal sealed class KeysCommand(CommandRunner runner, Terminal terminal)
     };
 
     /// <summary>Encrypts the new key with the cluster's current key, so that the new key isn't sent in plain text.</summary>
-    private static KeyParcel Pack(string added, string? current)
+    private static KeyParcel EncryptKey(string newKeyFile, string? keysFile)
     {
-        if (string.IsNullOrEmpty(current)) throw new BadInputException($"Name the members' current keys file with --keys-file or {FileVariable}. Its first key encrypts the new one on the way.");
-        var faults = new List<string>();
-        return KeyParcel.Pack(added, current, faults) ?? throw new BadInputException(string.Join(' ', faults));
+        if (string.IsNullOrEmpty(keysFile)) throw new BadInputException($"Name the members' current keys file with --keys-file or {FileVariable}. Its first key encrypts the new one on the way.");
+        var errors = new List<string>();
+        return KeyParcel.Pack(newKeyFile, keysFile, errors) ?? throw new BadInputException(string.Join(' ', errors));
     }
 
     private Task<int> RunAsync(ParseResult parsed, Func<SwimClient, CancellationToken, Task<KeysResponse>> call, CancellationToken interrupted) =>
-        runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
-            var answer = await run.AskAsync(call(run.Client, limit)).ConfigureAwait(false);
-            run.Print(answer, KeysText.Write);
-            return answer.Complete || parsed.CommandResult.Command.Name == "list" ? ExitCode.Ok : ExitCode.Failed;
+            var response = await run.WaitForReplyAsync(call(run.Client, deadline)).ConfigureAwait(false);
+            run.Print(response, KeysText.Write);
+            return response.Complete || parsed.CommandResult.Command.Name == "list" ? ExitCode.Ok : ExitCode.Failed;
         }, interrupted);
 }

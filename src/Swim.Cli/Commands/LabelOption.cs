@@ -9,10 +9,10 @@ internal static class LabelOption
     public static Option<string[]> Create() =>
         new("--label") { Description = "Label for finding the workflow later. Repeatable.", HelpName = "NAME=VALUE" };
 
-    public static Dictionary<string, string> Read(string[]? given)
+    public static Dictionary<string, string> Read(string[]? values)
     {
         var labels = new Dictionary<string, string>();
-        foreach (var pair in (given ?? []).SelectMany(Checked).Select(static label => label.Split('=', 2)))
+        foreach (var pair in (values ?? []).SelectMany(Expand).Select(static label => label.Split('=', 2)))
             labels[pair[0]] = pair.Length == 2 ? pair[1] : throw new BadInputException($"--label '{pair[0]}' needs NAME=VALUE.");
         return labels;
     }
@@ -21,7 +21,7 @@ internal static class LabelOption
     /// Returns the NAME=VALUE labels in one option value, which may be a JSON object. Rejects an invalid name, and text that looks like a
     /// comma-separated list.
     /// </summary>
-    public static IEnumerable<string> Checked(string label)
+    public static IEnumerable<string> Expand(string label)
     {
         if (JsonPairs.Read(label) is { } pairs && pairs.TrueForAll(static pair => RunLabels.IsName(pair.Name)))
             return pairs.Select(static pair => $"{pair.Name}={pair.Value}");

@@ -12,7 +12,7 @@ namespace Swim.Cli.Commands;
 /// </summary>
 internal sealed class LeaveCommand
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan PollWait = TimeSpan.FromSeconds(1);
 
     private readonly Option<bool> _cancel = new("--cancel") { Description = "Cancels leaving: the node stays and accepts tasks again." };
@@ -30,7 +30,7 @@ internal sealed class LeaveCommand
             "leave",
             "Removes a running node permanently: it moves its data to the other nodes and exits. Waits up to a minute, or for --timeout.");
         var self = new LeaveCommand(command);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, Patience, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, DefaultTimeout, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
         return command;
     }
 
@@ -40,37 +40,37 @@ internal sealed class LeaveCommand
         // The node must be named explicitly, so that a user who only tries the command doesn't remove the default node permanently.
         if (!isCancel && !_node.IsNamed(run, parsed)) throw new BadInputException("Which node should leave? Give a NODE, or its address with --server.");
         using var node = await _node.ConnectAsync(run, parsed, cancel).ConfigureAwait(false);
-        var answer = await run.AskAsync(node.LeaveAsync(new LeaveRequest { Cancel = isCancel }, cancel)).ConfigureAwait(false);
-        if (!isCancel) answer = await WaitAsync(run, node, answer, cancel).ConfigureAwait(false);
-        run.Print(answer, static (writer, shown) => writer.WriteLine(shown.Left ? "left: its data was moved, and it exits" : "stays, and accepts tasks"));
+        var response = await run.WaitForReplyAsync(node.LeaveAsync(new LeaveRequest { Cancel = isCancel }, cancel)).ConfigureAwait(false);
+        if (!isCancel) response = await WaitAsync(run, node, response, cancel).ConfigureAwait(false);
+        run.Print(response, static (writer, result) => writer.WriteLine(result.Left ? "left: its data was moved, and it exits" : "stays, and accepts tasks"));
         return ExitCode.Ok;
     }
 
-    private static async Task<LeaveResponse> WaitAsync(CommandRun run, SwimClient node, LeaveResponse answer, CancellationToken cancel)
+    private static async Task<LeaveResponse> WaitAsync(CommandRun run, SwimClient node, LeaveResponse response, CancellationToken cancel)
     {
         try
         {
-            return await Activity.ShowAsync(run.Terminal, "Waiting until the node has moved its data", UntilLeftAsync()).ConfigureAwait(false);
+            return await WaitIndicator.ShowAsync(run.Terminal, "Waiting until the node has moved its data", UntilLeftAsync()).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
-            await run.Terminal.Error.WriteLineAsync($"The node continues leaving: {LeftOver(answer)}. To cancel, use --cancel").ConfigureAwait(false);
+            await run.Terminal.Error.WriteLineAsync($"The node continues leaving: {DescribeRemainingWork(response)}. To cancel, use --cancel").ConfigureAwait(false);
             throw;
         }
 
         async Task<LeaveResponse> UntilLeftAsync()
         {
-            while (!answer.Left) answer = await node.LeaveAsync(new LeaveRequest { WaitMs = (int)PollWait.TotalMilliseconds }, cancel).ConfigureAwait(false);
-            return answer;
+            while (!response.Left) response = await node.LeaveAsync(new LeaveRequest { WaitMs = (int)PollWait.TotalMilliseconds }, cancel).ConfigureAwait(false);
+            return response;
         }
     }
 
-    private static string LeftOver(LeaveResponse answer)
+    private static string DescribeRemainingWork(LeaveResponse response)
     {
-        if (answer is { TasksRunning: 0, Buckets: 0 }) return "its data was moved, but no other member has confirmed yet that it leaves";
-        var waits = answer.Waits.Select(static wait => string.Create(
-            CultureInfo.InvariantCulture, $"{wait.Buckets} for {Printable.Line(wait.Name.Length > 0 ? wait.Name : wait.NodeId)} ({StateWord.Of(wait.State)})"));
-        return string.Create(CultureInfo.InvariantCulture, $"{answer.TasksRunning} tasks are running, {answer.Buckets} buckets remain")
-            + (answer.Waits.Count > 0 ? $": {string.Join(", ", waits)}" : "");
+        if (response is { TasksRunning: 0, Buckets: 0 }) return "its data was moved, but no other member has confirmed yet that it leaves";
+        var waits = response.Waits.Select(static wait => string.Create(
+            CultureInfo.InvariantCulture, $"{wait.Buckets} for {Printable.Line(wait.Name.Length > 0 ? wait.Name : wait.NodeId)} ({EnumText.Of(wait.State)})"));
+        return string.Create(CultureInfo.InvariantCulture, $"{response.TasksRunning} tasks are running, {response.Buckets} buckets remain")
+            + (response.Waits.Count > 0 ? $": {string.Join(", ", waits)}" : "");
     }
 }

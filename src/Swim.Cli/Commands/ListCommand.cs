@@ -23,7 +23,7 @@ internal sealed class ListCommand(WorkflowFilter filter)
         var command = new Command("list", "Lists the workflows of a namespace, newest first, from all reachable nodes.");
         var self = new ListCommand(new WorkflowFilter(command));
         foreach (var option in new Option[] { self._children, self._wide.Option, self._limit, self._page }) command.Add(option);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
         return command;
     }
 
@@ -31,16 +31,16 @@ internal sealed class ListCommand(WorkflowFilter filter)
     {
         var limit = parsed.GetValue(_limit);
         if (limit is < 1 or > LimitMax) throw new BadInputException($"--limit {limit} is out of range: give 1 to {LimitMax}.");
-        var request = filter.Request(parsed, TimeProvider.System);
+        var request = filter.BuildRequest(parsed, TimeProvider.System);
         (request.PageToken, request.Children) = (parsed.GetValue(_page), parsed.GetValue(_children));
         var isOnScreen = run.Terminal.OutScreen is not null;
         request.Details = _wide.IsOn(run, parsed);
-        var list = await run.AskAsync(WorkflowPages.ReadAsync(run.Client, request, limit, cancel)).ConfigureAwait(false);
-        if (request.Details) run.Print(list, (writer, shown) => ListText.WriteWide(writer, shown.Workflows, hasWholeIds: !isOnScreen));
-        else run.Print(list, (writer, shown) => ListText.Write(writer, shown.Workflows, hasWholeIds: !isOnScreen));
+        var list = await run.WaitForReplyAsync(WorkflowPages.ReadAsync(run.Client, request, limit, cancel)).ConfigureAwait(false);
+        if (request.Details) run.Print(list, (writer, result) => ListText.WriteWide(writer, result.Workflows, showFullIds: !isOnScreen));
+        else run.Print(list, (writer, result) => ListText.Write(writer, result.Workflows, showFullIds: !isOnScreen));
         if (run.IsJson) return ExitCode.Ok;
         if (list.NextPageToken.Length > 0) await run.Terminal.Error.WriteLineAsync($"swim: there are more workflows; continue with --page {Printable.Line(list.NextPageToken)}").ConfigureAwait(false);
-        if (list.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {ListText.Unreached(list)}").ConfigureAwait(false);
+        if (list.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {ListText.DescribeUnreachable(list)}").ConfigureAwait(false);
         return ExitCode.Ok;
     }
 }

@@ -10,7 +10,7 @@ namespace Swim.Cli.Commands;
 /// </summary>
 internal static class LogsCommand
 {
-    private static readonly TimeSpan FollowPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     public static Command Create(CommandRunner runner)
     {
@@ -29,7 +29,7 @@ internal static class LogsCommand
         command.Add(task);
         command.Add(attempt);
         command.Add(follow);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, parsed.GetValue(follow), async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, parsed.GetValue(follow), async (run, deadline) =>
         {
             var request = new GetLogsRequest
             {
@@ -37,8 +37,8 @@ internal static class LogsCommand
                 TaskId = parsed.GetValue(task),
                 Attempt = parsed.GetValue(attempt)
             };
-            request.WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
-            await (parsed.GetValue(follow) ? FollowAsync(run, request, limit) : ShowAsync(run, request, limit)).ConfigureAwait(false);
+            request.WorkflowId = await id.ResolveAsync(run, parsed, requireCertainty: false, deadline).ConfigureAwait(false);
+            await (parsed.GetValue(follow) ? FollowAsync(run, request, deadline) : ShowAsync(run, request, deadline)).ConfigureAwait(false);
             return ExitCode.Ok;
         }, cancel));
         return command;
@@ -46,7 +46,7 @@ internal static class LogsCommand
 
     private static async Task ShowAsync(CommandRun run, GetLogsRequest request, CancellationToken cancel)
     {
-        var logs = await run.AskAsync(run.Client.LogsAsync(request, cancel)).ConfigureAwait(false);
+        var logs = await run.WaitForReplyAsync(run.Client.LogsAsync(request, cancel)).ConfigureAwait(false);
         if (IsMissing(logs)) throw NoSuchAttempt(logs);
         run.Print(logs, Write);
         if (!logs.Ended && !run.IsJson)
@@ -56,14 +56,14 @@ internal static class LogsCommand
     /// <summary>Polls for new entries. Without a specific attempt, continues with each retry until the task has finished.</summary>
     private static async Task FollowAsync(CommandRun run, GetLogsRequest request, CancellationToken cancel)
     {
-        for (var isOfTask = request.Attempt == 0; ;)
+        for (var followsAllAttempts = request.Attempt == 0; ;)
         {
             var logs = await run.Client.LogsAsync(request, cancel).ConfigureAwait(false);
-            if (logs.Ended && IsMissing(logs) && !isOfTask) throw NoSuchAttempt(logs);
+            if (logs.Ended && IsMissing(logs) && !followsAllAttempts) throw NoSuchAttempt(logs);
             if (!IsMissing(logs) && (logs.Ended || logs.Entries.Count > 0)) run.Print(logs, Write);
-            if (logs.Ended && (!isOfTask || (logs.TaskState >= TaskState.Succeeded && logs.Attempt >= logs.LatestAttempt))) return;
+            if (logs.Ended && (!followsAllAttempts || (logs.TaskState >= TaskState.Succeeded && logs.Attempt >= logs.LatestAttempt))) return;
             (request.Attempt, request.From) = logs.Ended ? (logs.Attempt + 1, 0) : (Math.Max(1, logs.Attempt), logs.Next);
-            if (!logs.Ended) await Task.Delay(FollowPause, cancel).ConfigureAwait(false);
+            if (!logs.Ended) await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
         }
     }
 
@@ -79,16 +79,16 @@ internal static class LogsCommand
         if (logs.Dropped > 0) writer.WriteLine($"({logs.Dropped} earlier entries are not kept)");
         foreach (var entry in logs.Entries)
         {
-            var head = $"{Moment.Text(entry.UnixMs)} {Printable.Line(entry.Level),-6}";
-            foreach (var line in Printable.Lines(entry.Text).Split('\n')) writer.WriteLine($"{head} {line}");
+            var prefix = $"{UtcTimestamp.Text(entry.UnixMs)} {Printable.Line(entry.Level),-6}";
+            foreach (var line in Printable.Lines(entry.Text).Split('\n')) writer.WriteLine($"{prefix} {line}");
         }
 
-        if (logs.Ended) writer.WriteLine(Printable.Line(EndOf(logs)));
+        if (logs.Ended) writer.WriteLine(Printable.Line(DescribeOutcome(logs)));
     }
 
-    private static string EndOf(GetLogsResponse logs) => logs switch
+    private static string DescribeOutcome(GetLogsResponse logs) => logs switch
     {
-        { Attempt: 0 } => $"never started: {StateWord.Of(logs.TaskState)}",
+        { Attempt: 0 } => $"never started: {EnumText.Of(logs.TaskState)}",
         { Error: { } error } => $"attempt {logs.Attempt} ended: {error.Code}: {error.Message}",
         { OutputJson.Length: > 0 } => $"attempt {logs.Attempt} succeeded: {logs.OutputJson}",
         { TaskState: TaskState.Succeeded } when logs.Attempt == logs.LatestAttempt => $"attempt {logs.Attempt} succeeded",

@@ -44,7 +44,7 @@ internal sealed class MergesCommand
             "Shows tasks that ran twice, as in a network partition, which result was kept and why, and which tasks used "
                 + "a replaced result. With an ID, shows one workflow.");
         var self = new MergesCommand(command);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
         return command;
     }
 
@@ -52,34 +52,34 @@ internal sealed class MergesCommand
     {
         var limit = parsed.GetValue(_limit);
         if (limit is < 1 or > LimitMax) throw new BadInputException($"--limit {limit} is out of range: give 1 to {LimitMax}.");
-        var sinceUnixMs = SinceOf(parsed.GetValue(_since));
-        var workflowId = await _id.ResolveAsync(run, parsed, mustBeSure: false, cancel).ConfigureAwait(false);
-        var space = _id.Namespace(parsed);
+        var sinceUnixMs = ParseSince(parsed.GetValue(_since));
+        var workflowId = await _id.ResolveAsync(run, parsed, requireCertainty: false, cancel).ConfigureAwait(false);
+        var namespaceName = _id.Namespace(parsed);
         var merges = workflowId.Length > 0
-            ? OfOne(await run.AskAsync(run.Client.GetAsync(workflowId, space, cancel: cancel)).ConfigureAwait(false), sinceUnixMs)
-            : await run.AskAsync(ReadAsync(run.Client, new ListMergesRequest { Namespace = space, SinceUnixMs = sinceUnixMs, PageToken = parsed.GetValue(_page) }, limit, cancel)).ConfigureAwait(false);
+            ? MergesOf(await run.WaitForReplyAsync(run.Client.GetAsync(workflowId, namespaceName, cancel: cancel)).ConfigureAwait(false), sinceUnixMs)
+            : await run.WaitForReplyAsync(ReadAsync(run.Client, new ListMergesRequest { Namespace = namespaceName, SinceUnixMs = sinceUnixMs, PageToken = parsed.GetValue(_page) }, limit, cancel)).ConfigureAwait(false);
         var names = new NodeNames(run.Client);
-        if (!run.IsJson) await names.LearnAsync(cancel).ConfigureAwait(false);
-        run.Print(merges, (writer, shown) => MergesText.Write(writer, shown, names.Of));
+        if (!run.IsJson) await names.RefreshAsync(cancel).ConfigureAwait(false);
+        run.Print(merges, (writer, result) => MergesText.Write(writer, result, names.Of));
         if (run.IsJson) return ExitCode.Ok;
         if (merges.NextPageToken.Length > 0) await run.Terminal.Error.WriteLineAsync($"swim: there are more workflows; continue with --page {Printable.Line(merges.NextPageToken)}").ConfigureAwait(false);
-        if (merges.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {ListText.Unreached(merges.BucketsUnreachable)}").ConfigureAwait(false);
+        if (merges.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {ListText.DescribeUnreachable(merges.BucketsUnreachable)}").ConfigureAwait(false);
         return ExitCode.Ok;
     }
 
-    private static long SinceOf(string? given)
+    private static long ParseSince(string? text)
     {
-        if (given is null) return 0;
-        if (!Duration.TryParse(given, out var time)) throw new BadInputException($"--since '{given}' is not a duration: use for example 30m or 24h, at most 7 days.");
-        return DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - (long)time.TotalMilliseconds;
+        if (text is null) return 0;
+        if (!Duration.TryParse(text, out var duration)) throw new BadInputException($"--since '{text}' is not a duration: use for example 30m or 24h, at most 7 days.");
+        return DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - (long)duration.TotalMilliseconds;
     }
 
-    private static ListMergesResponse OfOne(Workflow workflow, long sinceUnixMs)
+    private static ListMergesResponse MergesOf(Workflow workflow, long sinceUnixMs)
     {
-        var answer = new ListMergesResponse();
+        var response = new ListMergesResponse();
         if (workflow.Merges is { } merges && merges.LatestUnixMs >= sinceUnixMs)
-            answer.Workflows.Add(new WorkflowMerges { WorkflowId = workflow.WorkflowId, Name = workflow.Name, State = workflow.State, Namespace = workflow.Namespace, Merges = merges });
-        return answer;
+            response.Workflows.Add(new WorkflowMerges { WorkflowId = workflow.WorkflowId, Name = workflow.Name, State = workflow.State, Namespace = workflow.Namespace, Merges = merges });
+        return response;
     }
 
     private static async Task<ListMergesResponse> ReadAsync(SwimClient client, ListMergesRequest request, int limit, CancellationToken cancel)

@@ -11,15 +11,15 @@ internal static class MonitorCommand
         var command = new Command(
             "monitor",
             "Streams membership changes seen by one node, until Ctrl-C or that node stops. With -o json, prints one object per line.");
-        command.SetAction((parsed, interrupted) => runner.RunAsync(parsed, follows: true, async (run, limit) =>
+        command.SetAction((parsed, interrupted) => runner.RunAsync(parsed, isLongRunning: true, async (run, deadline) =>
         {
-            using var over = CancellationTokenSource.CreateLinkedTokenSource(limit, run.Terminal.OutClosed());
+            using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline, run.Terminal.OutClosed());
             try
             {
-                await foreach (var news in run.Client.WatchMembersAsync(over.Token).ConfigureAwait(false)) run.Print(news, MonitorText.Write);
+                await foreach (var update in run.Client.WatchMembersAsync(linked.Token).ConfigureAwait(false)) run.Print(update, MonitorText.Write);
                 await run.Terminal.Error.WriteLineAsync("swim: the node is stopping").ConfigureAwait(false);
             }
-            catch (OperationCanceledException) when (interrupted.IsCancellationRequested || !limit.IsCancellationRequested)
+            catch (OperationCanceledException) when (interrupted.IsCancellationRequested || !deadline.IsCancellationRequested)
             {
                 // Ctrl+C and a closed pipe are the normal ways to stop this command. Only a timeout is an error.
             }

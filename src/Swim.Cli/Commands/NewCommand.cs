@@ -14,7 +14,7 @@ internal static class NewCommand
     {
         var folder = new Argument<string>("DIR") { Description = "A new or empty directory.", DefaultValueFactory = static _ => "worker" };
         var worker = new Command("worker", "Creates a .NET worker with one task, and a workflow that uses it.") { folder };
-        worker.SetAction((parsed, _) => runner.RunHereAsync(parsed, isJson =>
+        worker.SetAction((parsed, _) => runner.RunLocallyAsync(parsed, isJson =>
         {
             var directory = parsed.GetRequiredValue(folder);
             Write(directory);
@@ -38,15 +38,15 @@ internal static class NewCommand
         {
             if (File.Exists(directory) || Directory.CreateDirectory(directory).EnumerateFileSystemInfos().Any())
                 throw new BadInputException($"{directory} exists and is not an empty directory. Name another.");
-            foreach (var name in Files) File.WriteAllText(Path.Combine(directory, name), TextOf(name));
+            foreach (var name in Files) File.WriteAllText(Path.Combine(directory, name), ReadTemplate(name));
         }
-        catch (Exception fault) when (FileFault.Covers(fault))
+        catch (Exception exception) when (FileErrors.IsFileError(exception))
         {
-            throw new BadInputException($"Cannot write to '{directory}': {FileFault.Describe("", fault)}.");
+            throw new BadInputException($"Cannot write to '{directory}': {FileErrors.Describe("", exception)}.");
         }
     }
 
-    private static string TextOf(string name)
+    private static string ReadTemplate(string name)
     {
         using var reader = new StreamReader(typeof(NewCommand).Assembly.GetManifestResourceStream(name)!);
         return reader.ReadToEnd().Replace("<ClientReference />", ClientReference(), StringComparison.Ordinal);
@@ -59,6 +59,6 @@ internal static class NewCommand
         var project = Path.GetFullPath("../../../../Swim.Client/Swim.Client.csproj", AppContext.BaseDirectory);
         return File.Exists(project)
             ? $"""<ProjectReference Include="{SecurityElement.Escape(project)}" />"""
-            : $"""<PackageReference Include="Swim.Client" Version="{BuildFacts.Version.Split('+')[0]}" />""";
+            : $"""<PackageReference Include="Swim.Client" Version="{BuildInfo.Version.Split('+')[0]}" />""";
     }
 }

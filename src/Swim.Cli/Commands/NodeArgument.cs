@@ -21,7 +21,7 @@ internal sealed class NodeArgument
     /// <summary>
     /// Returns true if the command line selects a node explicitly, by this argument, <c>--server</c> or <c>--context</c>.
     /// </summary>
-    public bool IsNamed(CommandRun run, ParseResult parsed) => parsed.GetValue(_node) is { Length: > 0 } || run.SameServers.Length > 0;
+    public bool IsNamed(CommandRun run, ParseResult parsed) => parsed.GetValue(_node) is { Length: > 0 } || run.ServerArguments.Length > 0;
 
     /// <summary>Creates a client that connects only to the selected node. The caller must dispose it.</summary>
     /// <exception cref="BadInputException">
@@ -29,10 +29,10 @@ internal sealed class NodeArgument
     /// </exception>
     public async Task<SwimClient> ConnectAsync(CommandRun run, ParseResult parsed, CancellationToken cancel)
     {
-        if (parsed.GetValue(_node) is { Length: > 0 } given)
+        if (parsed.GetValue(_node) is { Length: > 0 } nameOrId)
         {
-            var members = await run.AskAsync(run.Client.MembersAsync(cancel)).ConfigureAwait(false);
-            var member = MemberOf(given, members.Members);
+            var members = await run.WaitForReplyAsync(run.Client.MembersAsync(cancel)).ConfigureAwait(false);
+            var member = FindRunningMember(nameOrId, members.Members);
             return new SwimClient(run.Options with { Servers = [new ServerAddress(member.Host, member.GrpcPort)] });
         }
 
@@ -41,12 +41,12 @@ internal sealed class NodeArgument
             : throw new BadInputException($"Which node: {string.Join(", ", run.Options.Servers)}? Give a NODE, or a single --server.");
     }
 
-    private static Member MemberOf(string given, IReadOnlyCollection<Member> members)
+    private static Member FindRunningMember(string nameOrId, IReadOnlyCollection<Member> members)
     {
-        var member = NamedMember.Of(given, members);
+        var member = MemberLookup.Find(nameOrId, members);
         if (member.State is MemberState.Alive or MemberState.Suspect) return member;
-        var word = ShellText.Argument(given) == given ? given : member.NodeId;
+        var argument = ShellText.Argument(nameOrId) == nameOrId ? nameOrId : member.NodeId;
         throw new BadInputException(
-            $"Member {given} is {StateWord.Of(member.State)}. Start it again, or take it out with 'swim remove {word}'.");
+            $"Member {nameOrId} is {EnumText.Of(member.State)}. Start it again, or take it out with 'swim remove {argument}'.");
     }
 }

@@ -17,26 +17,26 @@ namespace Swim.Cli.Commands;
 internal static class NodeCommand
 {
     // The node warns if it hasn't joined after ten seconds.
-    private const int PollsAlone = 200;
-    private static readonly TimeSpan ReadyPoll = TimeSpan.FromMilliseconds(50);
+    private const int PollsBeforeWarning = 200;
+    private static readonly TimeSpan ReadyPollInterval = TimeSpan.FromMilliseconds(50);
 
     public static Command Create(Terminal terminal)
     {
         var command = new Command("node", "Runs a node until Ctrl-C or SIGTERM. Prints one line with its addresses when it is ready.");
-        var settings = NodeSettings.All.Select(setting => (Setting: setting, Option: OptionOf(setting))).ToList();
+        var settings = NodeSettings.All.Select(setting => (Setting: setting, Option: CreateOption(setting))).ToList();
         foreach (var (_, option) in settings) command.Add(option);
         command.SetAction((parsed, cancel) =>
         {
-            var given = settings
+            var values = settings
                 .Select(item => (item.Setting.Option, Text: TextOf(parsed.GetResult(item.Option), item.Setting)))
                 .Where(static item => item.Text is not null)
                 .ToDictionary(static item => item.Option, static item => item.Text!);
-            return RunAsync(given, terminal, cancel);
+            return RunAsync(values, terminal, cancel);
         });
         return command;
     }
 
-    private static Option<string?> OptionOf(NodeSetting setting) => new(setting.Option)
+    private static Option<string?> CreateOption(NodeSetting setting) => new(setting.Option)
     {
         Description = $"{setting.Help} [${setting.Variable}]",
         HelpName = setting.ValueName ?? "true|false",
@@ -45,33 +45,33 @@ internal static class NodeCommand
 
     // Returns null if the option is absent. A switch without a value returns an empty string, which turns it on. A switch with a blank
     // value, as in --allow-shell="$UNSET", counts as absent.
-    private static string? TextOf(OptionResult? given, NodeSetting setting) => given switch
+    private static string? TextOf(OptionResult? optionResult, NodeSetting setting) => optionResult switch
     {
         null or { Implicit: true } => null,
         { Tokens: [var token, ..] } => setting.ValueName is null && string.IsNullOrWhiteSpace(token.Value) ? null : token.Value,
         _ => "",
     };
 
-    private static async Task<int> RunAsync(Dictionary<string, string> given, Terminal terminal, CancellationToken cancel)
+    private static async Task<int> RunAsync(Dictionary<string, string> values, Terminal terminal, CancellationToken cancel)
     {
-        var faults = new List<string>();
-        var options = NodeSettings.Read(given, terminal.Environment, faults);
-        foreach (var fault in faults) await terminal.Error.WriteLineAsync($"swim node: {TokenMask.Apply(fault)}").ConfigureAwait(false);
-        if (faults.Count > 0) return ExitCode.BadInput;
+        var errors = new List<string>();
+        var options = NodeSettings.Read(values, terminal.Environment, errors);
+        foreach (var message in errors) await terminal.Error.WriteLineAsync($"swim node: {TokenMask.Apply(message)}").ConfigureAwait(false);
+        if (errors.Count > 0) return ExitCode.BadInput;
         using var traces = TraceExport.Start(terminal.Environment, terminal.Error);
         try
         {
             while (true)
             {
-                var node = await NodeStart.RunAsync(options, terminal.Error, cancel).ConfigureAwait(false);
+                var node = await NodeStarter.StartAsync(options, terminal.Error, cancel).ConfigureAwait(false);
                 options = node.Parts.Options;
-                LocalNode.Tell(options, node.GrpcPort);
-                if (await ServeAsync(node, options, terminal, cancel).ConfigureAwait(false) is { } exit) return exit;
+                LocalNodeAddress.Save(options, node.GrpcPort);
+                if (await ServeAsync(node, options, terminal, cancel).ConfigureAwait(false) is { } exitCode) return exitCode;
             }
         }
         catch (Exception failure) when (failure is DiskException or CorruptLogException or LogFormatException or IOException or SocketException or UnauthorizedAccessException)
         {
-            await terminal.Error.WriteLineAsync($"swim node: {FaultText(failure, options)}").ConfigureAwait(false);
+            await terminal.Error.WriteLineAsync($"swim node: {DescribeStartupFailure(failure, options)}").ConfigureAwait(false);
             return ExitCode.Failed;
         }
         catch (OutOfMemoryException)
@@ -86,7 +86,7 @@ internal static class NodeCommand
         }
     }
 
-    private static string FaultText(Exception failure, NodeOptions options)
+    private static string DescribeStartupFailure(Exception failure, NodeOptions options)
     {
         var error = (failure as SocketException ?? failure.InnerException as SocketException ?? failure.InnerException?.InnerException as SocketException)?.SocketErrorCode;
         if (error == SocketError.AddressNotAvailable) return $"--bind {options.Bind} is not an address of this machine: use one that is, or 0.0.0.0 for all.";
@@ -107,17 +107,17 @@ internal static class NodeCommand
     private static async Task<int?> ServeAsync(NodeHost node, NodeOptions options, Terminal terminal, CancellationToken cancel)
     {
         // The node can fail at any time, so both its completion and the stop signal are watched from the start.
-        var told = Task.Delay(Timeout.Infinite, cancel);
-        for (var poll = 1; !node.IsReady && !node.Completion.IsCompleted && !told.IsCompleted; poll++)
+        var stopRequested = Task.Delay(Timeout.Infinite, cancel);
+        for (var poll = 1; !node.IsReady && !node.Completion.IsCompleted && !stopRequested.IsCompleted; poll++)
         {
-            await Task.Delay(ReadyPoll, CancellationToken.None).ConfigureAwait(false);
-            if (poll == PollsAlone && options.Seeds.Count > 0)
-                await SayAloneAsync(node, options, terminal.Error, cancel).ConfigureAwait(false);
+            await Task.Delay(ReadyPollInterval, CancellationToken.None).ConfigureAwait(false);
+            if (poll == PollsBeforeWarning && options.Seeds.Count > 0)
+                await WarnNotJoinedAsync(node, options, terminal.Error, cancel).ConfigureAwait(false);
         }
 
-        if (node.IsReady && !told.IsCompleted) await SayReadyAsync(node, options, terminal.Out).ConfigureAwait(false);
-        if (node.IsReady) SayHowToJoin(node, terminal);
-        await Task.WhenAny(node.Completion, told).ConfigureAwait(false);
+        if (node.IsReady && !stopRequested.IsCompleted) await PrintReadyAsync(node, options, terminal.Out).ConfigureAwait(false);
+        if (node.IsReady) PrintJoinCommand(node, terminal);
+        await Task.WhenAny(node.Completion, stopRequested).ConfigureAwait(false);
         if (!node.Completion.IsCompleted)
             await Task.WhenAny(node.Completion, node.Faults.TryAsync("Draining", () => DrainAsync(node, options))).ConfigureAwait(false);
         if (!node.Completion.IsFaulted)
@@ -144,7 +144,7 @@ internal static class NodeCommand
         drain.OnStopSignal();
         if (options.Ephemeral)
         {
-            await node.Parts.Departure.LeaveAtEndAsync(options.LeaveTimeout, CancellationToken.None).ConfigureAwait(false);
+            await node.Parts.Departure.LeaveOnShutdownAsync(options.LeaveTimeout, CancellationToken.None).ConfigureAwait(false);
             return;
         }
 
@@ -153,39 +153,39 @@ internal static class NodeCommand
     }
 
     // The node itself retries silently, because its seeds may simply start later. This warning tells the user why it isn't ready.
-    private static async Task SayAloneAsync(NodeHost node, NodeOptions options, TextWriter error, CancellationToken cancel)
+    private static async Task WarnNotJoinedAsync(NodeHost node, NodeOptions options, TextWriter error, CancellationToken cancel)
     {
-        var known = node.Parts.Membership.Members.Members.Count;
-        var why = known > 1 && known < options.InitialMembers
-            ? $"--initial-members is {options.InitialMembers}, and only {known} members are known yet."
-            : await HttpPort.FindAsync([.. options.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port))], cancel)
+        var knownMembers = node.Parts.Membership.Members.Members.Count;
+        var reason = knownMembers > 1 && knownMembers < options.InitialMembers
+            ? $"--initial-members is {options.InitialMembers}, and only {knownMembers} members are known yet."
+            : await HttpPortDetector.FindHintAsync([.. options.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port))], cancel)
                 .ConfigureAwait(false)
             ?? $"no address in --seeds has answered yet: {string.Join(", ", options.Seeds)}. Each must be the gRPC address of another node.";
-        await error.WriteLineAsync($"swim node: {why} The node keeps trying.").ConfigureAwait(false);
+        await error.WriteLineAsync($"swim node: {reason} The node keeps trying.").ConfigureAwait(false);
     }
 
     // The command is printed only on an interactive terminal, so that the join token doesn't end up in a log.
-    private static void SayHowToJoin(NodeHost node, Terminal terminal)
+    private static void PrintJoinCommand(NodeHost node, Terminal terminal)
     {
         if (terminal.ErrorScreen is not null && node.Parts is { Options: { Tls: TlsMode.On, Seeds: [] }, Security: { } security })
             terminal.Error.WriteLine(
                 $"For an hour, others join with (later: swim token join)\n  swim node --join {security.NewJoinToken()}");
     }
 
-    private static async Task SayReadyAsync(NodeHost node, NodeOptions options, TextWriter output)
+    private static async Task PrintReadyAsync(NodeHost node, NodeOptions options, TextWriter output)
     {
         try
         {
             await output.WriteLineAsync(
-                $"ready node={node.Id} name={node.Name} cluster={options.Cluster} grpc={At(options, node.GrpcPort)} " +
-                $"http={At(options, node.HttpPort)} udp={At(options, node.UdpPort)}").ConfigureAwait(false);
+                $"ready node={node.Id} name={node.Name} cluster={options.Cluster} grpc={BoundAddress(options, node.GrpcPort)} " +
+                $"http={BoundAddress(options, node.HttpPort)} udp={BoundAddress(options, node.UdpPort)}").ConfigureAwait(false);
             await output.FlushAsync(CancellationToken.None).ConfigureAwait(false);
         }
-        catch (Exception fault) when (OutputFault.Is(fault))
+        catch (Exception exception) when (OutputErrors.IsOutputError(exception))
         {
             // The node keeps running even if standard output can't be written, such as on a full disk.
         }
     }
 
-    private static HostPort At(NodeOptions options, int port) => new(options.Bind, port);
+    private static HostPort BoundAddress(NodeOptions options, int port) => new(options.Bind, port);
 }

@@ -27,24 +27,24 @@ internal static class OperateCommands
 
     private static Command Create(
         Command command, CommandRunner runner, Option<string>? reason, bool followsChain,
-        Func<SwimClient, PauseWorkflowRequest, CancellationToken, Task<OperationResponse>> ask)
+        Func<SwimClient, PauseWorkflowRequest, CancellationToken, Task<OperationResponse>> call)
     {
         var id = new WorkflowIdArgument(command);
         if (reason is not null) command.Add(reason);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
             var request = new PauseWorkflowRequest
             {
                 Namespace = id.Namespace(parsed),
-                WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, limit).ConfigureAwait(false),
+                WorkflowId = await id.ResolveAsync(run, parsed, requireCertainty: true, deadline).ConfigureAwait(false),
                 Reason = reason is null ? "" : parsed.GetValue(reason) ?? "",
             };
-            var answer = await run.AskAsync(ask(run.Client, request, limit)).ConfigureAwait(false);
+            var response = await run.WaitForReplyAsync(call(run.Client, request, deadline)).ConfigureAwait(false);
             var affectedId = followsChain && !run.IsJson
-                ? await ChainLookup.NewestIdAsync(run, request.WorkflowId, request.Namespace, limit).ConfigureAwait(false)
+                ? await ChainLookup.NewestIdAsync(run, request.WorkflowId, request.Namespace, deadline).ConfigureAwait(false)
                 : request.WorkflowId;
             var line = ChainText.OutcomeLine(request.WorkflowId, affectedId, $"is {command.Name}d");
-            run.Print(answer, (writer, _) => writer.WriteLine(line));
+            run.Print(response, (writer, _) => writer.WriteLine(line));
             return ExitCode.Ok;
         }, cancel));
         return command;

@@ -11,6 +11,6 @@ internal static class PlainOption
     };
 
     /// <summary>Returns the terminal on which to draw a live view, or null if the output must be plain lines or JSON.</summary>
-    public static Screen? ScreenOf(CommandRun run, bool isPlain) =>
+    public static Screen? LiveScreen(CommandRun run, bool isPlain) =>
         !run.IsJson && !isPlain && run.Terminal.OutScreen is { IsPlain: false } screen ? screen : null;
 }

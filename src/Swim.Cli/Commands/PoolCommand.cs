@@ -41,7 +41,7 @@ internal sealed class PoolCommand(CommandRunner runner)
     {
         var reason = new Option<string?>("--reason") { Description = "A note that the dashboard shows.", HelpName = "TEXT" };
         var command = new Command("pause", "Pauses a pool or handler. Running jobs finish, and others wait.") { _name, reason, _namespace };
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
             var request = new PausePoolRequest
             {
@@ -49,7 +49,7 @@ internal sealed class PoolCommand(CommandRunner runner)
                 Name = parsed.GetRequiredValue(_name),
                 Reason = parsed.GetValue(reason) ?? "",
             };
-            var response = await run.AskAsync(run.Client.PausePoolAsync(request, limit)).ConfigureAwait(false);
+            var response = await run.WaitForReplyAsync(run.Client.PausePoolAsync(request, deadline)).ConfigureAwait(false);
             return Report(run, response, request.Name, request.Namespace, "paused");
         }, cancel));
         return command;
@@ -59,7 +59,7 @@ internal sealed class PoolCommand(CommandRunner runner)
     {
         var rate = new Option<string?>("--rate") { Description = "Rate limit, such as 100/min. Default: none.", HelpName = "N/TIME" };
         var command = new Command("resume", "Resumes a pool or handler, or changes its rate limit.") { _name, rate, _namespace };
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
             // An unset shell variable must not release a backlog at full speed.
             if (parsed.GetValue(rate)?.Trim() is "")
@@ -70,7 +70,7 @@ internal sealed class PoolCommand(CommandRunner runner)
                 Name = parsed.GetRequiredValue(_name),
                 Rate = parsed.GetValue(rate) ?? "",
             };
-            var response = await run.AskAsync(run.Client.ResumePoolAsync(request, limit)).ConfigureAwait(false);
+            var response = await run.WaitForReplyAsync(run.Client.ResumePoolAsync(request, deadline)).ConfigureAwait(false);
             return Report(run, response, request.Name, request.Namespace, request.Rate is "" ? "running" : $"limited to {request.Rate}");
         }, cancel));
         return command;
@@ -79,10 +79,10 @@ internal sealed class PoolCommand(CommandRunner runner)
     private Command List()
     {
         var command = new Command("list", "Lists the pools and handlers that are paused or throttled.") { _namespace };
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
             var request = new ListPausedPoolsRequest { Namespace = parsed.GetValue(_namespace) ?? "" };
-            run.Print(await run.AskAsync(run.Client.ListPausedPoolsAsync(request, limit)).ConfigureAwait(false), Write);
+            run.Print(await run.WaitForReplyAsync(run.Client.ListPausedPoolsAsync(request, deadline)).ConfigureAwait(false), Write);
             return ExitCode.Ok;
         }, cancel));
         return command;

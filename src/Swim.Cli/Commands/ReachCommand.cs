@@ -11,9 +11,9 @@ internal static class ReachCommand
         var command = new Command(
             "reach",
             "Shows how the connected node reaches each member: over UDP, over UDP through another member, or over gRPC.");
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
-            run.Print(await run.AskAsync(run.Client.ReachAsync(limit)).ConfigureAwait(false), ClusterText.Write);
+            run.Print(await run.WaitForReplyAsync(run.Client.ReachAsync(deadline)).ConfigureAwait(false), ClusterText.Write);
             return ExitCode.Ok;
         }, cancel));
         return command;

@@ -18,25 +18,25 @@ internal static class RemoveCommand
         var force = new Option<bool>("--force") { Description = "Proceeds even if most members are unreachable." };
         command.Add(node);
         command.Add(force);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
             var request = new RemoveMemberRequest { Member = parsed.GetValue(node), Force = parsed.GetValue(force) };
-            var answer = await run.AskAsync(run.Client.RemoveMemberAsync(request, limit)).ConfigureAwait(false);
-            run.Print(answer, Write);
+            var response = await run.WaitForReplyAsync(run.Client.RemoveMemberAsync(request, deadline)).ConfigureAwait(false);
+            run.Print(response, Write);
             return ExitCode.Ok;
         }, cancel));
         return command;
     }
 
-    private static void Write(TextWriter writer, RemoveMemberResponse answer)
+    private static void Write(TextWriter writer, RemoveMemberResponse response)
     {
-        var how = (answer.Existing, answer.Durable) switch
+        var outcome = (response.Existing, response.Durable) switch
         {
             (true, _) => "was already removed",
             (_, true) => "removed",
             _ => "removed, but stored on one disk only so far",
         };
-        writer.WriteLine(Printable.Line($"{answer.Name} ({answer.NodeId})  {how}"));
-        if (answer.Warning.Length > 0) writer.WriteLine(Printable.Line($"{answer.MembersReachable} of {answer.Members} members were reached. {answer.Warning}"));
+        writer.WriteLine(Printable.Line($"{response.Name} ({response.NodeId})  {outcome}"));
+        if (response.Warning.Length > 0) writer.WriteLine(Printable.Line($"{response.MembersReachable} of {response.Members} members were reached. {response.Warning}"));
     }
 }

@@ -20,7 +20,7 @@ internal static class ReplyWait
         var isNewId = signal.EventId.Length == 0;
         var request = new SignalWorkflowRequest(signal)
         {
-            EventId = isNewId ? run.Client.Surroundings.NewKey() : signal.EventId,
+            EventId = isNewId ? run.Client.Environment.NewKey() : signal.EventId,
             EventIdIsNew = isNewId,
             WaitMs = FirstWaitMs,
         };
@@ -34,17 +34,17 @@ internal static class ReplyWait
         var state = "The request may have been stored.";
         try
         {
-            var first = await run.AskAsync(run.Client.SignalAsync(request, cancel)).ConfigureAwait(false);
+            var first = await run.WaitForReplyAsync(run.Client.SignalAsync(request, cancel)).ConfigureAwait(false);
             if (first.Reply is not null) return first;
             request.WorkflowId = first.WorkflowId;
             state = "The request is stored, and the workflow may still handle it.";
-            var doing = $"Waiting for a reply from {ShortId.OfWorkflow(first.WorkflowId)}; Ctrl-C doesn't withdraw the request";
-            var last = await Activity.ShowAsync(run.Terminal, doing, run.Client.Signals.AskAsync(request, cancel)).ConfigureAwait(false);
+            var label = $"Waiting for a reply from {ShortId.OfWorkflow(first.WorkflowId)}; Ctrl-C doesn't withdraw the request";
+            var last = await WaitIndicator.ShowAsync(run.Terminal, label, run.Client.Signals.AskAsync(request, cancel)).ConfigureAwait(false);
             return new SignalWorkflowResponse(last) { Existing = first.Existing };
         }
         catch (Exception failure) when (IsOutcomeUnknown(failure))
         {
-            var advice = $"{state} To get the reply without sending a duplicate: {CommandOf(run, request, payloadArgument)}";
+            var advice = $"{state} To get the reply without sending a duplicate: {FormatRetryCommand(run, request, payloadArgument)}";
             await run.Terminal.Error.WriteLineAsync(Printable.Line(advice)).ConfigureAwait(false);
             throw;
         }
@@ -53,20 +53,20 @@ internal static class ReplyWait
     private static bool IsOutcomeUnknown(Exception failure) =>
         failure is OperationCanceledException || (failure is SwimException rejected && ExitCode.Of(rejected) != ExitCode.BadInput);
 
-    private static string CommandOf(CommandRun run, SignalWorkflowRequest request, string? payloadArgument)
+    private static string FormatRetryCommand(CommandRun run, SignalWorkflowRequest request, string? payloadArgument)
     {
         var payload = payloadArgument is null ? "" : $" {ShellOption.Option("payload", payloadArgument)}";
-        var scope = ShellText.NamespaceOption(request.Namespace) + run.SameServers;
+        var scope = ShellText.NamespaceOption(request.Namespace) + run.ServerArguments;
         var options = $" --wait {ShellOption.Option("key", request.EventId)}{payload}{scope}";
         return $"swim signal {request.WorkflowId} {ShellText.Argument(request.Name, options)}";
     }
 
     // As text, standard output has only the reply, so that it can be piped to a JSON parser.
-    private static int Print(CommandRun run, string namedId, SignalWorkflowResponse response)
+    private static int Print(CommandRun run, string requestedId, SignalWorkflowResponse response)
     {
         run.Print(response, (writer, _) =>
         {
-            if (response.WorkflowId != namedId)
+            if (response.WorkflowId != requestedId)
                 run.Terminal.Error.WriteLine(Printable.Line($"swim: A later run, {response.WorkflowId}, took the request."));
             if (response.Reply.Error is { } error) run.Terminal.Error.WriteLine(Printable.Line($"swim: {error.Code}: {error.Message}"));
             else writer.WriteLine(ControlCharacters.Escape(response.Reply.Json));

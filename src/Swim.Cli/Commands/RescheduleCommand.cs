@@ -17,33 +17,33 @@ internal static class RescheduleCommand
         var reason = OperateCommands.ReasonOption();
         command.Add(time);
         command.Add(reason);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
             var request = new RescheduleWorkflowRequest
             {
-                AtUnixMs = UnixMsOf(parsed.GetRequiredValue(time).Trim(), TimeProvider.System),
+                AtUnixMs = ParseTime(parsed.GetRequiredValue(time).Trim(), TimeProvider.System),
                 Namespace = id.Namespace(parsed),
-                WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, limit).ConfigureAwait(false),
+                WorkflowId = await id.ResolveAsync(run, parsed, requireCertainty: true, deadline).ConfigureAwait(false),
                 Reason = parsed.GetValue(reason) ?? "",
             };
             if (request.AtUnixMs > (TimeProvider.System.GetUtcNow() + WorkflowLimits.WaitMax).ToUnixTimeMilliseconds())
                 throw new BadInputException($"A workflow can be moved at most {WorkflowLimits.WaitMax.Days} days ahead.");
-            var answer = await run.AskAsync(run.Client.RescheduleAsync(request, limit)).ConfigureAwait(false);
-            run.Print(answer, (writer, _) => writer.WriteLine($"{request.WorkflowId}  {WordsOf(request, answer)}"));
-            return answer.Moved ? ExitCode.Ok : ExitCode.Failed;
+            var response = await run.WaitForReplyAsync(run.Client.RescheduleAsync(request, deadline)).ConfigureAwait(false);
+            run.Print(response, (writer, _) => writer.WriteLine($"{request.WorkflowId}  {DescribeOutcome(request, response)}"));
+            return response.Moved ? ExitCode.Ok : ExitCode.Failed;
         }, cancel));
         return command;
     }
 
-    private static string WordsOf(RescheduleWorkflowRequest request, RescheduleWorkflowResponse answer) =>
-        !answer.Moved ? "waits for no delay and no retry, so nothing has changed. "
+    private static string DescribeOutcome(RescheduleWorkflowRequest request, RescheduleWorkflowResponse response) =>
+        !response.Moved ? "waits for no delay and no retry, so nothing has changed. "
             + "A delay inside a workflow method can't be moved: let the method use TryWaitForAsync, and send it a signal"
         : request.AtUnixMs <= TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() ? "is due now"
-        : $"is due at {Moment.Text(request.AtUnixMs)}";
+        : $"is due at {UtcTimestamp.Text(request.AtUnixMs)}";
 
-    private static long UnixMsOf(string given, TimeProvider clock) =>
-        given.Equals("now", StringComparison.OrdinalIgnoreCase) ? 0
-        : DurationText.TryParse(given, out var delay) ? clock.GetUtcNow().ToUnixTimeMilliseconds() + (long)delay.TotalMilliseconds
-        : DateText.UnixMsOf(given)
-            ?? throw new BadInputException($"'{given}' is not a time: write now, 90m, 1d, 2027-01-31 or 2027-01-31T08:00+01:00.");
+    private static long ParseTime(string text, TimeProvider clock) =>
+        text.Equals("now", StringComparison.OrdinalIgnoreCase) ? 0
+        : DurationText.TryParse(text, out var delay) ? clock.GetUtcNow().ToUnixTimeMilliseconds() + (long)delay.TotalMilliseconds
+        : DateText.ParseUnixMs(text)
+            ?? throw new BadInputException($"'{text}' is not a time: write now, 90m, 1d, 2027-01-31 or 2027-01-31T08:00+01:00.");
 }

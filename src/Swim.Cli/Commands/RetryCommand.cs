@@ -29,23 +29,23 @@ internal sealed class RetryCommand(WorkflowIdArgument id)
         foreach (var option in new Option[] { self._failed, self._task, self._from, self._newKey, self._dryRun, self._reason })
             command.Add(option);
         command.SetAction(
-            (parsed, cancel) => runner.RunAsync(parsed, follows: false, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
+            (parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
         return command;
     }
 
     private async Task<int> RunAsync(CommandRun run, ParseResult parsed, CancellationToken cancel)
     {
-        var request = Request(parsed);
-        request.WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, cancel).ConfigureAwait(false);
-        var answer = await run.AskAsync(run.Client.RetryAsync(request, cancel)).ConfigureAwait(false);
-        run.Print(answer, (writer, shown) => Write(writer, request, shown));
+        var request = BuildRequest(parsed);
+        request.WorkflowId = await id.ResolveAsync(run, parsed, requireCertainty: true, cancel).ConfigureAwait(false);
+        var response = await run.WaitForReplyAsync(run.Client.RetryAsync(request, cancel)).ConfigureAwait(false);
+        run.Print(response, (writer, result) => Write(writer, request, result));
         return ExitCode.Ok;
     }
 
-    private RetryWorkflowRequest Request(ParseResult parsed)
+    private RetryWorkflowRequest BuildRequest(ParseResult parsed)
     {
         var (task, from) = (parsed.GetValue(_task), parsed.GetValue(_from));
-        if ((task ?? from) is "" || new[] { task is not null, from is not null, parsed.GetValue(_failed) }.Count(static given => given) > 1)
+        if ((task ?? from) is "" || new[] { task is not null, from is not null, parsed.GetValue(_failed) }.Count(static isSet => isSet) > 1)
             throw new BadInputException("Give one of --failed, --task TASK and --from TASK.");
         return new RetryWorkflowRequest
         {
@@ -58,13 +58,13 @@ internal sealed class RetryCommand(WorkflowIdArgument id)
         };
     }
 
-    private static void Write(TextWriter writer, RetryWorkflowRequest request, RetryWorkflowResponse answer)
+    private static void Write(TextWriter writer, RetryWorkflowRequest request, RetryWorkflowResponse response)
     {
-        var count = answer.TaskCount == 1 ? "1 task" : $"{answer.TaskCount} tasks";
+        var count = response.TaskCount == 1 ? "1 task" : $"{response.TaskCount} tasks";
         writer.WriteLine($"{request.WorkflowId}  {(request.DryRun ? "would reopen" : "reopened")} {count}");
-        foreach (var task in answer.Tasks) writer.WriteLine($"  {Printable.Line(task)}");
-        if (answer.Tasks.Count > 0 && answer.Tasks.Count < answer.TaskCount)
-            writer.WriteLine($"  and {answer.TaskCount - answer.Tasks.Count} more");
-        foreach (var warning in answer.Warnings) writer.WriteLine(Printable.Line($"warning: {warning}"));
+        foreach (var task in response.Tasks) writer.WriteLine($"  {Printable.Line(task)}");
+        if (response.Tasks.Count > 0 && response.Tasks.Count < response.TaskCount)
+            writer.WriteLine($"  and {response.TaskCount - response.Tasks.Count} more");
+        foreach (var warning in response.Warnings) writer.WriteLine(Printable.Line($"warning: {warning}"));
     }
 }

@@ -12,10 +12,10 @@ internal static class RingCommand
             "ring",
             "Shows the connected node's view of the consistent-hash ring. With an ID, shows the nodes that store that workflow.");
         var id = new WorkflowIdArgument(command, isOptional: true);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
-            var workflowId = await id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
-            run.Print(await run.AskAsync(run.Client.RingAsync(workflowId, limit)).ConfigureAwait(false), RingText.Write);
+            var workflowId = await id.ResolveAsync(run, parsed, requireCertainty: false, deadline).ConfigureAwait(false);
+            run.Print(await run.WaitForReplyAsync(run.Client.RingAsync(workflowId, deadline)).ConfigureAwait(false), RingText.Write);
             return ExitCode.Ok;
         }, cancel));
         return command;

@@ -21,7 +21,7 @@ internal static class RollbackCommands
             HelpName = "TASK",
         };
         command.Add(task);
-        return Complete(command, runner, id, "undos owed", parsed => parsed.GetValue(task), SwimRollbacks.RollbackAsync);
+        return Configure(command, runner, id, "undos owed", parsed => parsed.GetValue(task), SwimRollbacks.RollbackAsync);
     }
 
     public static Command Waive(CommandRunner runner)
@@ -30,32 +30,32 @@ internal static class RollbackCommands
         var id = new WorkflowIdArgument(command);
         var task = new Argument<string>("TASK") { Description = "The task as shown by 'swim get', or its effect's idempotency key." };
         command.Add(task);
-        return Complete(command, runner, id, "effects waived", parsed => parsed.GetValue(task), SwimRollbacks.WaiveAsync);
+        return Configure(command, runner, id, "effects waived", parsed => parsed.GetValue(task), SwimRollbacks.WaiveAsync);
     }
 
-    private static Command Complete(
-        Command command, CommandRunner runner, WorkflowIdArgument id, string counted, Func<ParseResult, string?> taskOf,
-        Func<SwimClient, RollbackWorkflowRequest, CancellationToken, Task<RollbackWorkflowResponse>> ask)
+    private static Command Configure(
+        Command command, CommandRunner runner, WorkflowIdArgument id, string countLabel, Func<ParseResult, string?> taskOf,
+        Func<SwimClient, RollbackWorkflowRequest, CancellationToken, Task<RollbackWorkflowResponse>> call)
     {
         var reason = OperateCommands.ReasonOption();
         command.Add(reason);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
             // An unset shell variable must not roll back the whole workflow.
-            if (taskOf(parsed) is { } given && string.IsNullOrWhiteSpace(given))
+            if (taskOf(parsed) is { } taskId && string.IsNullOrWhiteSpace(taskId))
                 throw new BadInputException("The task is empty, so nothing was done.");
             var request = new RollbackWorkflowRequest
             {
                 Namespace = id.Namespace(parsed),
-                WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, limit).ConfigureAwait(false),
+                WorkflowId = await id.ResolveAsync(run, parsed, requireCertainty: true, deadline).ConfigureAwait(false),
                 TaskId = taskOf(parsed) ?? "",
                 Reason = parsed.GetValue(reason) ?? "",
             };
-            var answer = await run.AskAsync(ask(run.Client, request, limit)).ConfigureAwait(false);
-            run.Print(answer, (writer, shown) =>
+            var response = await run.WaitForReplyAsync(call(run.Client, request, deadline)).ConfigureAwait(false);
+            run.Print(response, (writer, result) =>
             {
-                writer.WriteLine($"{request.WorkflowId}  {counted}: {shown.TaskCount}");
-                foreach (var path in shown.Tasks) writer.WriteLine($"  {Printable.Line(path)}");
+                writer.WriteLine($"{request.WorkflowId}  {countLabel}: {result.TaskCount}");
+                foreach (var path in result.Tasks) writer.WriteLine($"  {Printable.Line(path)}");
             });
             return ExitCode.Ok;
         }, cancel));

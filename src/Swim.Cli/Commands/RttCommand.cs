@@ -13,11 +13,11 @@ internal static class RttCommand
         var other = new Argument<string?>("OTHER") { Description = "A second member. The time between the two is estimated.", Arity = ArgumentArity.ZeroOrOne };
         command.Add(node);
         command.Add(other);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
-            var (one, two) = (parsed.GetValue(node) ?? "", parsed.GetValue(other) ?? "");
-            var (from, to) = two.Length == 0 ? ("", one) : (one, two);
-            run.Print(await run.AskAsync(run.Client.RttAsync(from, to, limit)).ConfigureAwait(false), RttText.Write);
+            var (first, second) = (parsed.GetValue(node) ?? "", parsed.GetValue(other) ?? "");
+            var (from, to) = second.Length == 0 ? ("", first) : (first, second);
+            run.Print(await run.WaitForReplyAsync(run.Client.RttAsync(from, to, deadline)).ConfigureAwait(false), RttText.Write);
             return ExitCode.Ok;
         }, cancel));
         return command;

@@ -22,19 +22,19 @@ internal static class SignalCommand
         };
         command.Add(key);
         command.Add(wait);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: parsed.GetValue(wait), async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: parsed.GetValue(wait), async (run, deadline) =>
         {
             var request = new SignalWorkflowRequest
             {
                 Namespace = id.Namespace(parsed),
                 Name = parsed.GetRequiredValue(name),
                 EventId = parsed.GetValue(key) ?? "",
-                PayloadJson = await payload.ReadAsync(parsed, run.Terminal, limit).ConfigureAwait(false),
-                WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, limit).ConfigureAwait(false),
+                PayloadJson = await payload.ReadAsync(parsed, run.Terminal, deadline).ConfigureAwait(false),
+                WorkflowId = await id.ResolveAsync(run, parsed, requireCertainty: true, deadline).ConfigureAwait(false),
             };
             return parsed.GetValue(wait)
-                ? await ReplyWait.RunAsync(run, request, payload.ArgumentOf(parsed), limit).ConfigureAwait(false)
-                : await SendAsync(run, request, limit).ConfigureAwait(false);
+                ? await ReplyWait.RunAsync(run, request, payload.ArgumentOf(parsed), deadline).ConfigureAwait(false)
+                : await SendAsync(run, request, deadline).ConfigureAwait(false);
         }, cancel));
         return command;
     }
@@ -53,22 +53,22 @@ internal static class SignalCommand
         var id = new WorkflowIdArgument(command);
         var key = KeyOption();
         command.Add(key);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
             var request = new SignalWorkflowRequest
             {
                 Namespace = id.Namespace(parsed),
                 Name = parsed.GetRequiredValue(name),
                 EventId = parsed.GetValue(key) ?? "",
-                PayloadJson = AnswerOf(!parsed.GetValue(reject), parsed.GetValue(comment) ?? ""),
-                WorkflowId = await id.ResolveAsync(run, parsed, mustBeSure: true, limit).ConfigureAwait(false),
+                PayloadJson = ApprovalPayload(!parsed.GetValue(reject), parsed.GetValue(comment) ?? ""),
+                WorkflowId = await id.ResolveAsync(run, parsed, requireCertainty: true, deadline).ConfigureAwait(false),
             };
-            return await SendAsync(run, request, limit).ConfigureAwait(false);
+            return await SendAsync(run, request, deadline).ConfigureAwait(false);
         }, cancel));
         return command;
     }
 
-    private static string AnswerOf(bool approved, string comment) =>
+    private static string ApprovalPayload(bool approved, string comment) =>
         new JsonObject { ["approved"] = approved, ["by"] = Environment.UserName, ["comment"] = comment }.ToJsonString();
 
     private static Option<string?> KeyOption() => new("--key")
@@ -79,11 +79,11 @@ internal static class SignalCommand
 
     private static async Task<int> SendAsync(CommandRun run, SignalWorkflowRequest request, CancellationToken cancel)
     {
-        var answer = await run.AskAsync(run.Client.SignalAsync(request, cancel)).ConfigureAwait(false);
+        var response = await run.WaitForReplyAsync(run.Client.SignalAsync(request, cancel)).ConfigureAwait(false);
         // An older node doesn't name the run that took the signal.
-        var receiver = answer.WorkflowId.Length > 0 ? answer.WorkflowId : request.WorkflowId;
-        var outcome = $"{(answer.Existing ? "already had" : "has")} the event '{request.Name}'";
-        run.Print(answer, (writer, _) => writer.WriteLine(ChainText.OutcomeLine(request.WorkflowId, receiver, outcome)));
+        var receiver = response.WorkflowId.Length > 0 ? response.WorkflowId : request.WorkflowId;
+        var outcome = $"{(response.Existing ? "already had" : "has")} the event '{request.Name}'";
+        run.Print(response, (writer, _) => writer.WriteLine(ChainText.OutcomeLine(request.WorkflowId, receiver, outcome)));
         return ExitCode.Ok;
     }
 }

@@ -9,9 +9,9 @@ internal static class StatusCommand
     public static Command Create(CommandRunner runner)
     {
         var command = new Command("status", "Shows the status of the connected node.");
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
-            run.Print(await run.AskAsync(run.Client.StatusAsync(limit)).ConfigureAwait(false), ClusterText.Write);
+            run.Print(await run.WaitForReplyAsync(run.Client.StatusAsync(deadline)).ConfigureAwait(false), ClusterText.Write);
             return ExitCode.Ok;
         }, cancel));
         return command;

@@ -10,28 +10,28 @@ internal static class SubmitCommand
     public static Command Create(CommandRunner runner)
     {
         var command = new Command("submit", "Submits a workflow and prints its ID.");
-        var document = new DocumentSource(command);
+        var submission = new SubmissionArguments(command);
         var wait = new Option<bool>("--wait")
         {
             Description = "Waits for the workflow to finish and prints the result; exit code 1 unless SUCCEEDED.",
         };
         command.Add(wait);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, parsed.GetValue(wait), async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, parsed.GetValue(wait), async (run, deadline) =>
         {
-            var request = await document.ReadAsync(run, parsed, limit).ConfigureAwait(false);
-            var submitted = await SubmitAsync(run, request, limit).ConfigureAwait(false);
+            var request = await submission.ReadAsync(run, parsed, deadline).ConfigureAwait(false);
+            var submitted = await SubmitAsync(run, request, deadline).ConfigureAwait(false);
             if (parsed.GetValue(wait))
             {
-                return await WorkflowOutcome.WaitAsync(run, submitted.WorkflowId, request.Namespace, isWide: false, limit)
+                return await WorkflowOutcome.WaitAsync(run, submitted.WorkflowId, request.Namespace, isWide: false, deadline)
                     .ConfigureAwait(false);
             }
 
             // Standard output contains only the ID, so that ID=$(swim submit ...) works.
             try
             {
-                run.Print(submitted, static (writer, answer) => writer.WriteLine(Printable.Line(answer.WorkflowId)));
+                run.Print(submitted, static (writer, response) => writer.WriteLine(Printable.Line(response.WorkflowId)));
             }
-            catch (Exception fault) when (OutputFault.Is(fault))
+            catch (Exception exception) when (OutputErrors.IsOutputError(exception))
             {
                 await run.Terminal.Error.WriteLineAsync(Printable.Line($"The workflow is stored: {submitted.WorkflowId}")).ConfigureAwait(false);
                 throw;
@@ -52,11 +52,11 @@ internal static class SubmitCommand
         if (submitted.Existing) await run.Terminal.Error.WriteLineAsync("swim: A workflow with this key already exists; nothing new was stored.").ConfigureAwait(false);
         foreach (var warning in submitted.Warnings)
             await run.Terminal.Error.WriteLineAsync(Printable.Line($"swim: warning: {warning}")).ConfigureAwait(false);
-        var asked = request.Ack == AckLevel.Unspecified ? AckLevel.K : request.Ack;
-        if (submitted.Acked < asked)
+        var requestedAck = request.Ack == AckLevel.Unspecified ? AckLevel.K : request.Ack;
+        if (submitted.Acked < requestedAck)
         {
             await run.Terminal.Error.WriteLineAsync(
-                $"swim: Stored with level {StateWord.Of(submitted.Acked)}; {StateWord.Of(asked)} was requested. Replication continues.").ConfigureAwait(false);
+                $"swim: Stored with level {EnumText.Of(submitted.Acked)}; {EnumText.Of(requestedAck)} was requested. Replication continues.").ConfigureAwait(false);
         }
 
         return submitted;
@@ -66,12 +66,12 @@ internal static class SubmitCommand
     {
         try
         {
-            return await run.AskAsync(run.Client.SubmitAsync(request, cancel)).ConfigureAwait(false);
+            return await run.WaitForReplyAsync(run.Client.SubmitAsync(request, cancel)).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
-            var next = request.IdempotencyKey.Length > 0 ? "submit it again with the same --key" : "check with 'swim list'";
-            await run.Terminal.Error.WriteLineAsync($"It is unknown whether the workflow was stored: {next}").ConfigureAwait(false);
+            var advice = request.IdempotencyKey.Length > 0 ? "submit it again with the same --key" : "check with 'swim list'";
+            await run.Terminal.Error.WriteLineAsync($"It is unknown whether the workflow was stored: {advice}").ConfigureAwait(false);
             throw;
         }
     }

@@ -11,19 +11,19 @@ namespace Swim.Cli.Commands;
 /// </summary>
 internal static class TraceExport
 {
-    private static readonly string[] Endpoints = ["OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT"];
+    private static readonly string[] EndpointVariables = ["OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT"];
 
     /// <summary>Starts the export, or returns null if none is configured. Disposing the result flushes the remaining spans.</summary>
     public static IDisposable? Start(Func<string, string?> environment, TextWriter warnings)
     {
-        if (Array.Find(Endpoints, name => !string.IsNullOrWhiteSpace(environment(name))) is not { } given) return null;
-        if (environment("OTEL_TRACES_EXPORTER") is [_, ..] chosen && !chosen.Contains("otlp", StringComparison.OrdinalIgnoreCase))
+        if (Array.Find(EndpointVariables, name => !string.IsNullOrWhiteSpace(environment(name))) is not { } variable) return null;
+        if (environment("OTEL_TRACES_EXPORTER") is [_, ..] exporters && !exporters.Contains("otlp", StringComparison.OrdinalIgnoreCase))
             return null;
-        if (Uri.TryCreate(environment(given), UriKind.Absolute, out var address) && address.Scheme is "http" or "https") return Build();
+        if (Uri.TryCreate(environment(variable), UriKind.Absolute, out var address) && address.Scheme is "http" or "https") return Build();
 
         // The SDK would fall back to its default address. This is only a warning, because a variable that is meant for other programs must
         // not keep a node from starting.
-        warnings.WriteLine($"swim node: no traces are sent, because {given} is no address such as http://collector:4317.");
+        warnings.WriteLine($"swim node: no traces are sent, because {variable} is no address such as http://collector:4317.");
         return null;
     }
 

@@ -28,61 +28,61 @@ internal static class UiCommand
             HelpName = "PORT",
             CustomParser = static given => WholeNumber.Read(given),
         };
-        var changes = new Option<bool>("--allow-changes") { Description = "Enables actions. By default, the dashboard is read-only." };
-        var command = new Command("ui", "Serves the dashboard to a browser on this machine, until Ctrl-C.") { port, changes };
+        var allowChangesOption = new Option<bool>("--allow-changes") { Description = "Enables actions. By default, the dashboard is read-only." };
+        var command = new Command("ui", "Serves the dashboard to a browser on this machine, until Ctrl-C.") { port, allowChangesOption };
         command.SetAction((parsed, cancel) => runner.RunAsync(
-            parsed, follows: true, (run, limit) => ServeAsync(run, parsed.GetValue(port) ?? 0, parsed.GetValue(changes), limit), cancel));
+            parsed, isLongRunning: true, (run, deadline) => ServeAsync(run, parsed.GetValue(port) ?? 0, parsed.GetValue(allowChangesOption), deadline), cancel));
         return command;
     }
 
-    private static async Task<int> ServeAsync(CommandRun run, int port, bool mayChange, CancellationToken end)
+    private static async Task<int> ServeAsync(CommandRun run, int port, bool allowChanges, CancellationToken stopping)
     {
         if (port is < 0 or > ushort.MaxValue) throw new BadInputException($"--port {port} is not a port: give 1 to 65535.");
-        await run.AskAsync(run.Client.StatusAsync(end)).ConfigureAwait(false);
+        await run.WaitForReplyAsync(run.Client.StatusAsync(stopping)).ConfigureAwait(false);
         var root = $"/{RandomNumberGenerator.GetHexString(32, lowercase: true)}";
-        using var web = Build(run, root, port, mayChange, end);
+        using var app = Build(run, root, port, allowChanges, stopping);
         try
         {
-            await web.StartAsync(end).ConfigureAwait(false);
+            await app.StartAsync(stopping).ConfigureAwait(false);
         }
-        catch (Exception fault) when (fault is IOException or System.Net.Sockets.SocketException)
+        catch (Exception exception) when (exception is IOException or System.Net.Sockets.SocketException)
         {
             throw new BadInputException(
-                $"--port {port} cannot be used: {fault.GetBaseException().Message}. Leave it out for any free port.");
+                $"--port {port} cannot be used: {exception.GetBaseException().Message}. Leave it out for any free port.");
         }
 
-        var url = $"{web.Urls.First()}{root}/";
+        var url = $"{app.Urls.First()}{root}/";
         await run.Terminal.Out.WriteLineAsync(run.IsJson ? new JsonObject { ["url"] = url }.ToJsonString() : url).ConfigureAwait(false);
-        await run.Terminal.Out.FlushAsync(end).ConfigureAwait(false);
-        await Task.Delay(Timeout.Infinite, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await run.Terminal.Out.FlushAsync(stopping).ConfigureAwait(false);
+        await Task.Delay(Timeout.Infinite, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return ExitCode.Ok;
     }
 
-    private static WebApplication Build(CommandRun run, string root, int port, bool mayChange, CancellationToken end)
+    private static WebApplication Build(CommandRun run, string root, int port, bool allowChanges, CancellationToken stopping)
     {
         var builder = WebHosting.Create();
         builder.Services.AddRoutingCore();
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, port));
-        var web = builder.Build();
-        web.Use(HttpFailures.InvokeAsync);
-        var group = web.MapGroup(root);
-        foreach (var route in new WebSite(http => Task.FromResult<Visitor?>(VisitorOf(http))).Routes) route.Map(group);
-        group.MapGet("/v1/workflows/{id}", http => WorkflowAsync(http, VisitorOf(http)));
-        return web;
+        var app = builder.Build();
+        app.Use(HttpFailures.InvokeAsync);
+        var group = app.MapGroup(root);
+        foreach (var route in new WebSite(http => Task.FromResult<Visitor?>(CreateVisitor(http))).Routes) route.Map(group);
+        group.MapGet("/v1/workflows/{id}", http => WriteWorkflowAsync(http, CreateVisitor(http)));
+        return app;
 
-        Visitor VisitorOf(HttpContext http)
+        Visitor CreateVisitor(HttpContext http)
         {
             var token = Credential.Of(run.Options)?.Token;
             var (name, grants) = token is null ? (Environment.UserName, Grants.All) : (token.Name, Grants.Of(token.Grants));
-            var invoker = new UiInvoker(run.Client, mayChange, http.RequestAborted);
-            return new Visitor(invoker, name, grants, () => run.Terminal.Clock.GetUtcNow().ToUnixTimeMilliseconds(), end)
+            var invoker = new UiInvoker(run.Client, allowChanges, http.RequestAborted);
+            return new Visitor(invoker, name, grants, () => run.Terminal.Clock.GetUtcNow().ToUnixTimeMilliseconds(), stopping)
             {
-                OnlyReads = !mayChange,
+                IsReadOnly = !allowChanges,
             };
         }
     }
 
-    private static async Task WorkflowAsync(HttpContext http, Visitor visitor)
+    private static async Task WriteWorkflowAsync(HttpContext http, Visitor visitor)
     {
         var request = new V1.GetWorkflowRequest
         {

@@ -10,10 +10,10 @@ namespace Swim.Cli.Commands;
 /// The gRPC invoker behind <c>swim ui</c>. It sends the dashboard's calls through a <c>SwimClient</c>, which fails over between its
 /// servers, and rejects calls that make changes unless they are allowed.
 /// </summary>
-internal sealed class UiInvoker(SwimClient client, bool mayChange, CancellationToken cancel) : CallInvoker
+internal sealed class UiInvoker(SwimClient client, bool allowChanges, CancellationToken cancel) : CallInvoker
 {
     // The timeout is short, because the user is waiting for a page to load.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) => new(
@@ -36,12 +36,12 @@ internal sealed class UiInvoker(SwimClient client, bool mayChange, CancellationT
         where TRequest : class
         where TResponse : class
     {
-        if (!mayChange && ApiMethods.RoleOf(method.Name) > Role.Read)
+        if (!allowChanges && ApiMethods.RoleOf(method.Name) > Role.Read)
             throw ApiErrors.Of(StatusCode.PermissionDenied, "PERMISSION_DENIED", "'swim ui' only reads. Start it with --allow-changes.");
         try
         {
             return await client.Caller
-                .CallAsync((invoker, call) => invoker.AsyncUnaryCall(method, null, call, request), TimeSpan.Zero, cancel, Patience)
+                .CallAsync((invoker, call) => invoker.AsyncUnaryCall(method, null, call, request), TimeSpan.Zero, cancel, CallTimeout)
                 .ConfigureAwait(false);
         }
         catch (SwimException failure)

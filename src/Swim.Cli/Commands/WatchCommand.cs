@@ -14,10 +14,10 @@ internal static class WatchCommand
         var id = new WorkflowIdArgument(command);
         var plain = PlainOption.Create();
         command.Add(plain);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: true, async (run, deadline) =>
         {
-            var workflowId = await id.ResolveAsync(run, parsed, mustBeSure: false, limit).ConfigureAwait(false);
-            return await WorkflowFollowing.FollowAsync(run, workflowId, id.Namespace(parsed), PlainOption.ScreenOf(run, parsed.GetValue(plain)), limit).ConfigureAwait(false);
+            var workflowId = await id.ResolveAsync(run, parsed, requireCertainty: false, deadline).ConfigureAwait(false);
+            return await WorkflowFollower.FollowAsync(run, workflowId, id.Namespace(parsed), PlainOption.LiveScreen(run, parsed.GetValue(plain)), deadline).ConfigureAwait(false);
         }, cancel));
         return command;
     }

@@ -13,20 +13,20 @@ internal static class WorkersCommand
     {
         var pool = new Argument<string?>("POOL") { Description = "Shows only this pool.", Arity = ArgumentArity.ZeroOrOne };
         var command = new Command("workers", "Lists the workers on all running nodes, and the tasks that they handle.") { pool };
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
-            run.Print(await run.AskAsync(run.Client.WorkersAsync(parsed.GetValue(pool) ?? "", limit)).ConfigureAwait(false), Write);
+            run.Print(await run.WaitForReplyAsync(run.Client.WorkersAsync(parsed.GetValue(pool) ?? "", deadline)).ConfigureAwait(false), Write);
             return ExitCode.Ok;
         }, cancel));
         return command;
     }
 
-    private static void Write(TextWriter writer, ListWorkersResponse answer)
+    private static void Write(TextWriter writer, ListWorkersResponse response)
     {
         var table = new TextTable("POOL", "NODE", "SLOTS", "WORKERS", "CAPABILITIES", "TASKS");
-        foreach (var group in answer.Groups)
+        foreach (var group in response.Groups)
             table.Add(group.Pool, group.NodeName, $"{group.Slots}", WorkersOf(group), ListOf(group.Capabilities), ListOf(group.Tasks));
-        if (answer.Groups.Count > 0) table.WriteTo(writer);
+        if (response.Groups.Count > 0) table.WriteTo(writer);
         else writer.WriteLine("No workers. 'swim new worker' writes a project for one.");
     }
 

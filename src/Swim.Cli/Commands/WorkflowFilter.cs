@@ -12,10 +12,10 @@ namespace Swim.Cli.Commands;
 internal sealed class WorkflowFilter
 {
     private static readonly Dictionary<string, WorkflowState> States =
-        Enum.GetValues<WorkflowState>().Where(static state => state != WorkflowState.Unspecified).ToDictionary(StateWord.Of);
+        Enum.GetValues<WorkflowState>().Where(static state => state != WorkflowState.Unspecified).ToDictionary(EnumText.Of);
 
     private static readonly Dictionary<string, WorkflowActivity> Activities =
-        Enum.GetValues<WorkflowActivity>().Where(static one => one != WorkflowActivity.Unspecified).ToDictionary(StateWord.Of);
+        Enum.GetValues<WorkflowActivity>().Where(static activity => activity != WorkflowActivity.Unspecified).ToDictionary(EnumText.Of);
 
     private readonly Option<string[]> _activities = new("--activity")
     {
@@ -29,7 +29,7 @@ internal sealed class WorkflowFilter
         new("--name") { Description = "Only workflows whose name starts with PREFIX.", HelpName = "PREFIX", DefaultValueFactory = _ => "" };
     private readonly Option<string> _id =
         new("--id") { Description = "Only workflows whose ID starts with DIGITS.", HelpName = "DIGITS", DefaultValueFactory = _ => "" };
-    private readonly Option<string> _space = NamespaceOption.Create();
+    private readonly Option<string> _namespace = NamespaceOption.Create();
     private readonly Option<bool> _failed = new("--failed") { Description = "Only workflows that are FAILED or PARTIAL." };
     private readonly Option<bool> _paused = new("--paused") { Description = "Only paused workflows." };
     private readonly Option<string[]> _labels =
@@ -38,36 +38,36 @@ internal sealed class WorkflowFilter
         new("--error") { Description = "Only workflows with this error code or text.", HelpName = "TEXT" };
     private readonly TimeRangeOptions _submitted = new("", "submitted");
     private readonly TimeRangeOptions _finished = new("finished-", "finished");
-    private readonly TimeRangeOptions _due = new("due-", "due", looksAhead: true);
+    private readonly TimeRangeOptions _due = new("due-", "due", isFuture: true);
 
     public WorkflowFilter(Command command)
     {
         _states.CompletionSources.Add([.. States.Keys]);
         _activities.CompletionSources.Add([.. Activities.Keys]);
-        Option[] options = [_states, _activities, _failed, _paused, _name, _id, _key, _labels, _error, .. Times, _space];
+        Option[] options = [_states, _activities, _failed, _paused, _name, _id, _key, _labels, _error, .. TimeOptions, _namespace];
         foreach (var option in options) command.Add(option);
     }
 
-    private Option[] Times => [_submitted.Since, _submitted.Until, _finished.Since, _finished.Until, _due.Since, _due.Until];
+    private Option[] TimeOptions => [_submitted.Since, _submitted.Until, _finished.Since, _finished.Until, _due.Since, _due.Until];
 
-    public static WorkflowState StateOf(string given) => States.TryGetValue(given.ToUpperInvariant(), out var state)
+    public static WorkflowState ParseState(string text) => States.TryGetValue(text.ToUpperInvariant(), out var state)
         ? state
         : throw new BadInputException(
-            $"--state '{given}' is not a state of a workflow: use {string.Join(", ", States.Keys)}.{NearestName.Suggest(given, States.Keys)}");
+            $"--state '{text}' is not a state of a workflow: use {string.Join(", ", States.Keys)}.{NearestName.Suggest(text, States.Keys)}");
 
     /// <summary>Throws if an option has an empty value, so that an unset shell variable doesn't select all workflows.</summary>
-    public void RefuseEmpty(ParseResult parsed)
+    public void RejectEmptyOptions(ParseResult parsed)
     {
-        Option[] options = [_states, _activities, _name, _id, _key, _labels, _error, .. Times, _space];
+        Option[] options = [_states, _activities, _name, _id, _key, _labels, _error, .. TimeOptions, _namespace];
         foreach (var option in options)
         {
-            if (parsed.GetResult(option) is { Implicit: false, Tokens: var given }
-                && (given.Count == 0 || given.Any(token => IsEmpty(option, token.Value))))
+            if (parsed.GetResult(option) is { Implicit: false, Tokens: var tokens }
+                && (tokens.Count == 0 || tokens.Any(token => IsEmpty(option, token.Value))))
                 throw new BadInputException($"{option.Name} is empty, so nothing was done. Give it a value, or leave it out.");
         }
     }
 
-    public ListWorkflowsRequest Request(ParseResult parsed, TimeProvider clock)
+    public ListWorkflowsRequest BuildRequest(ParseResult parsed, TimeProvider clock)
     {
         var (request, nowMs) = (Read(parsed), clock.GetUtcNow().ToUnixTimeMilliseconds());
         (request.SinceUnixMs, request.UntilUnixMs) = _submitted.Read(parsed, nowMs);
@@ -78,37 +78,37 @@ internal sealed class WorkflowFilter
 
     // A key, name or namespace may consist of spaces and commas, so only an empty string counts as empty for those options.
     private bool IsEmpty(Option option, string value) =>
-        option == _key || option == _name || option == _space ? value.Length == 0 : string.IsNullOrWhiteSpace(value.Replace(',', ' '));
+        option == _key || option == _name || option == _namespace ? value.Length == 0 : string.IsNullOrWhiteSpace(value.Replace(',', ' '));
 
     private ListWorkflowsRequest Read(ParseResult parsed) => new()
     {
-        Namespace = parsed.GetValue(_space),
+        Namespace = parsed.GetValue(_namespace),
         NamePrefix = parsed.GetValue(_name),
         IdPrefix = parsed.GetValue(_id),
-        States = { StatesOf(parsed).Distinct() },
-        Activities = { Listed(parsed, _activities).Select(ActivityOf).Distinct() },
+        States = { ReadStates(parsed).Distinct() },
+        Activities = { SplitValues(parsed, _activities).Select(ParseActivity).Distinct() },
         Key = parsed.GetValue(_key) ?? "",
         Paused = parsed.GetValue(_paused),
-        Labels = { (parsed.GetValue(_labels) ?? []).SelectMany(LabelOption.Checked) },
+        Labels = { (parsed.GetValue(_labels) ?? []).SelectMany(LabelOption.Expand) },
         Error = parsed.GetValue(_error) ?? "",
     };
 
-    private static IEnumerable<string> Listed(ParseResult parsed, Option<string[]> option) => (parsed.GetValue(option) ?? [])
-        .SelectMany(static given => given.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+    private static IEnumerable<string> SplitValues(ParseResult parsed, Option<string[]> option) => (parsed.GetValue(option) ?? [])
+        .SelectMany(static text => text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
 
-    private static WorkflowActivity ActivityOf(string given) => Activities.TryGetValue(given.ToUpperInvariant(), out var activity)
+    private static WorkflowActivity ParseActivity(string text) => Activities.TryGetValue(text.ToUpperInvariant(), out var activity)
         ? activity
         : throw new BadInputException(
-            $"--activity '{given}' is no activity: use {string.Join(", ", Activities.Keys)}.{NearestName.Suggest(given, Activities.Keys)}");
+            $"--activity '{text}' is no activity: use {string.Join(", ", Activities.Keys)}.{NearestName.Suggest(text, Activities.Keys)}");
 
-    private static WorkflowState StateOrAdviceOf(string given) =>
-        !States.ContainsKey(given.ToUpperInvariant()) && Activities.ContainsKey(given.ToUpperInvariant())
-            ? throw new BadInputException($"A {given} workflow has the state RUNNING: use --activity {given}.")
-            : StateOf(given);
+    private static WorkflowState ParseStateOrSuggestActivity(string text) =>
+        !States.ContainsKey(text.ToUpperInvariant()) && Activities.ContainsKey(text.ToUpperInvariant())
+            ? throw new BadInputException($"A {text} workflow has the state RUNNING: use --activity {text}.")
+            : ParseState(text);
 
-    private IEnumerable<WorkflowState> StatesOf(ParseResult parsed) => Listed(parsed, _states)
-        .Select(static given => given.Equals("paused", StringComparison.OrdinalIgnoreCase)
+    private IEnumerable<WorkflowState> ReadStates(ParseResult parsed) => SplitValues(parsed, _states)
+        .Select(static text => text.Equals("paused", StringComparison.OrdinalIgnoreCase)
             ? throw new BadInputException("A paused workflow has the state RUNNING: use --paused.")
-            : StateOrAdviceOf(given))
+            : ParseStateOrSuggestActivity(text))
         .Concat(parsed.GetValue(_failed) ? [WorkflowState.Failed, WorkflowState.Partial] : []);
 }

@@ -13,11 +13,11 @@ namespace Swim.Cli.Commands;
 internal sealed class WorkflowIdArgument
 {
     public const string Latest = "@latest";
-    private const int Digits = 32;
+    private const int IdLength = 32;
     private const int CandidatesMax = 10;
 
     private readonly Argument<string?> _id;
-    private readonly Option<string> _space = NamespaceOption.Create();
+    private readonly Option<string> _namespace = NamespaceOption.Create();
 
     public WorkflowIdArgument(Command command, bool isOptional = false)
     {
@@ -29,43 +29,43 @@ internal sealed class WorkflowIdArgument
             CompletionSources = { Latest },
         };
         command.Add(_id);
-        command.Add(_space);
+        command.Add(_namespace);
     }
 
     /// <summary>Returns the value of <c>--namespace</c>.</summary>
-    public string Namespace(ParseResult parsed) => parsed.GetValue(_space)!;
+    public string Namespace(ParseResult parsed) => parsed.GetValue(_namespace)!;
 
     /// <summary>
     /// Returns the full ID, or an empty string if the argument is optional and absent. Commands that make changes set
-    /// <paramref name="mustBeSure"/>, which rejects a prefix or <c>@latest</c> while some buckets are unreachable, because the intended
+    /// <paramref name="requireCertainty"/>, which rejects a prefix or <c>@latest</c> while some buckets are unreachable, because the intended
     /// workflow might be in one of those buckets.
     /// </summary>
     /// <exception cref="BadInputException">The value isn't an ID, a prefix or <c>@latest</c>.</exception>
     /// <exception cref="AmbiguousIdException">The prefix matches several workflows.</exception>
     /// <exception cref="SwimException">No workflow matches, or no node responded.</exception>
-    public Task<string> ResolveAsync(CommandRun run, ParseResult parsed, bool mustBeSure, CancellationToken cancel) =>
-        ResolveAsync(run, parsed.GetValue(_id) ?? "", Namespace(parsed), mustBeSure, cancel);
+    public Task<string> ResolveAsync(CommandRun run, ParseResult parsed, bool requireCertainty, CancellationToken cancel) =>
+        ResolveAsync(run, parsed.GetValue(_id) ?? "", Namespace(parsed), requireCertainty, cancel);
 
     /// <summary>Resolves an ID that was read from a different argument or option.</summary>
-    public static async Task<string> ResolveAsync(CommandRun run, string given, string space, bool mustBeSure, CancellationToken cancel)
+    public static async Task<string> ResolveAsync(CommandRun run, string text, string namespaceName, bool requireCertainty, CancellationToken cancel)
     {
-        var isHex = given.Length <= Digits && given.All(char.IsAsciiHexDigit);
-        if (isHex && given.Length is 0 or Digits) return given.ToLowerInvariant();
-        if (!isHex && given != Latest) throw new BadInputException($"'{given}' is not a workflow ID: give {Digits} hexadecimal digits, the first few of them, or {Latest}.");
-        var request = new ListWorkflowsRequest { Namespace = space, IdPrefix = isHex ? given.ToLowerInvariant() : "" };
-        var found = await run.AskAsync(WorkflowPages.ReadAsync(run.Client, request, isHex ? CandidatesMax : 1, cancel)).ConfigureAwait(false);
-        if (found.Workflows.Count > 1) throw new AmbiguousIdException(given, found.Workflows, found.NextPageToken.Length > 0);
-        if (found.Workflows.Count == 0 || (mustBeSure && found.Incomplete)) throw NotFound(given, found);
-        if (found.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {Unreached(found)}; {given} may mean another workflow there").ConfigureAwait(false);
-        return found.Workflows[0].WorkflowId;
+        var isHex = text.Length <= IdLength && text.All(char.IsAsciiHexDigit);
+        if (isHex && text.Length is 0 or IdLength) return text.ToLowerInvariant();
+        if (!isHex && text != Latest) throw new BadInputException($"'{text}' is not a workflow ID: give {IdLength} hexadecimal digits, the first few of them, or {Latest}.");
+        var request = new ListWorkflowsRequest { Namespace = namespaceName, IdPrefix = isHex ? text.ToLowerInvariant() : "" };
+        var matches = await run.WaitForReplyAsync(WorkflowPages.ReadAsync(run.Client, request, isHex ? CandidatesMax : 1, cancel)).ConfigureAwait(false);
+        if (matches.Workflows.Count > 1) throw new AmbiguousIdException(text, matches.Workflows, matches.NextPageToken.Length > 0);
+        if (matches.Workflows.Count == 0 || (requireCertainty && matches.Incomplete)) throw NotFound(text, matches);
+        if (matches.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {DescribeUnreachable(matches)}; {text} may mean another workflow there").ConfigureAwait(false);
+        return matches.Workflows[0].WorkflowId;
     }
 
-    private static SwimException NotFound(string given, ListWorkflowsResponse found)
+    private static SwimException NotFound(string text, ListWorkflowsResponse matches)
     {
-        var what = given == Latest ? "workflow" : $"workflow whose ID starts with '{given}'";
-        if (found.Incomplete) return new SwimException(StatusCode.Unavailable, "INCOMPLETE", $"{Unreached(found)}: try again later, or give the whole ID.", true);
-        return new SwimException(StatusCode.NotFound, "WORKFLOW_NOT_FOUND", $"This namespace has no {what}. 'swim list' shows its workflows.", false);
+        var description = text == Latest ? "workflow" : $"workflow whose ID starts with '{text}'";
+        if (matches.Incomplete) return new SwimException(StatusCode.Unavailable, "INCOMPLETE", $"{DescribeUnreachable(matches)}: try again later, or give the whole ID.", true);
+        return new SwimException(StatusCode.NotFound, "WORKFLOW_NOT_FOUND", $"This namespace has no {description}. 'swim list' shows its workflows.", false);
     }
 
-    private static string Unreached(ListWorkflowsResponse found) => ListText.Unreached(found);
+    private static string DescribeUnreachable(ListWorkflowsResponse matches) => ListText.DescribeUnreachable(matches);
 }

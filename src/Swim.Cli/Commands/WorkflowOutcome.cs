@@ -15,34 +15,34 @@ internal static class WorkflowOutcome
     /// <summary>Waits until the workflow finishes, prints it, and returns the exit code.</summary>
     public static async Task<int> WaitAsync(CommandRun run, string workflowId, string @namespace, bool isWide, CancellationToken cancel)
     {
-        var workflow = await EndAsync(run, workflowId, @namespace, cancel).ConfigureAwait(false);
+        var workflow = await WaitUntilFinishedAsync(run, workflowId, @namespace, cancel).ConfigureAwait(false);
         await ShowAsync(run, workflow, isWide, cancel).ConfigureAwait(false);
-        return CodeOf(workflow);
+        return ExitCodeOf(workflow);
     }
 
     /// <summary>Waits until the workflow finishes, and returns its final state.</summary>
-    public static Task<Workflow> EndAsync(CommandRun run, string workflowId, string @namespace, CancellationToken cancel) =>
-        StayingAsync(run, workflowId, @namespace, () =>
+    public static Task<Workflow> WaitUntilFinishedAsync(CommandRun run, string workflowId, string @namespace, CancellationToken cancel) =>
+        WithWatchHintAsync(run, workflowId, @namespace, () =>
         {
-            var doing = $"Waiting for the end of {ShortId.OfWorkflow(workflowId)}; Ctrl-C leaves it running";
-            return Activity.ShowAsync(run.Terminal, doing, run.Client.WaitAsync(workflowId, @namespace, cancel));
+            var label = $"Waiting for the end of {ShortId.OfWorkflow(workflowId)}; Ctrl-C leaves it running";
+            return WaitIndicator.ShowAsync(run.Terminal, label, run.Client.WaitAsync(workflowId, @namespace, cancel));
         });
 
     /// <summary>
     /// Runs code that follows a workflow. If the code is interrupted or fails, tells the user that the workflow keeps running, and how to
     /// follow it again.
     /// </summary>
-    public static async Task<T> StayingAsync<T>(CommandRun run, string workflowId, string @namespace, Func<Task<T>> body)
+    public static async Task<T> WithWatchHintAsync<T>(CommandRun run, string workflowId, string @namespace, Func<Task<T>> body)
     {
         try
         {
             return await body().ConfigureAwait(false);
         }
-        catch (Exception fault) when (fault is OperationCanceledException or SwimException { Status: not StatusCode.NotFound })
+        catch (Exception exception) when (exception is OperationCanceledException or SwimException { Status: not StatusCode.NotFound })
         {
-            var space = ShellText.NamespaceOption(@namespace);
+            var namespaceArgument = ShellText.NamespaceOption(@namespace);
             await run.Terminal.Error.WriteLineAsync(
-                Printable.Line($"The workflow continues. To follow it again: swim watch {workflowId}{space}{run.SameServers}")).ConfigureAwait(false);
+                Printable.Line($"The workflow continues. To follow it again: swim watch {workflowId}{namespaceArgument}{run.ServerArguments}")).ConfigureAwait(false);
             throw;
         }
     }
@@ -51,10 +51,10 @@ internal static class WorkflowOutcome
     public static async Task ShowAsync(CommandRun run, Workflow workflow, bool isWide, CancellationToken cancel)
     {
         var names = new NodeNames(run.Client);
-        if (!run.IsJson) await names.LearnAsync(cancel).ConfigureAwait(false);
-        run.Print(workflow, (writer, shown) => WorkflowText.Write(writer, shown, names.Of, isWide));
+        if (!run.IsJson) await names.RefreshAsync(cancel).ConfigureAwait(false);
+        run.Print(workflow, (writer, result) => WorkflowText.Write(writer, result, names.Of, isWide));
     }
 
     /// <summary>Returns 0 if the workflow succeeded, and 1 otherwise.</summary>
-    public static int CodeOf(Workflow workflow) => workflow.State == WorkflowState.Succeeded ? ExitCode.Ok : ExitCode.Failed;
+    public static int ExitCodeOf(Workflow workflow) => workflow.State == WorkflowState.Succeeded ? ExitCode.Ok : ExitCode.Failed;
 }

@@ -18,12 +18,12 @@ public sealed record ContextFile(string Path)
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
     /// <summary>Returns the file's location according to the environment variables, or null if they don't specify a directory.</summary>
-    public static ContextFile? Of(Func<string, string?> environment)
+    public static ContextFile? Locate(Func<string, string?> environment)
     {
         // The specification requires relative paths to be ignored.
-        if (environment("XDG_CONFIG_HOME") is { } given && System.IO.Path.IsPathRooted(given)) return At(given);
+        if (environment("XDG_CONFIG_HOME") is { } configHome && System.IO.Path.IsPathRooted(configHome)) return InDirectory(configHome);
         var variable = OperatingSystem.IsWindows() && !System.IO.Path.IsPathFullyQualified(environment("HOME") ?? "") ? "USERPROFILE" : "HOME";
-        return environment(variable) is { } home && System.IO.Path.IsPathRooted(home) ? At(System.IO.Path.Combine(home, ".config")) : null;
+        return environment(variable) is { } home && System.IO.Path.IsPathRooted(home) ? InDirectory(System.IO.Path.Combine(home, ".config")) : null;
     }
 
     /// <summary>Reads the contexts. The result is empty if the file doesn't exist.</summary>
@@ -36,18 +36,18 @@ public sealed record ContextFile(string Path)
             if (new FileInfo(Path).Length > BytesMax) throw new BadInputException($"{Path} has more than {BytesMax} bytes; it is not a contexts file.");
             return JsonNode.Parse(File.ReadAllText(Path)) is JsonObject root ? new ContextSet(root) : throw Malformed("it is not a JSON object");
         }
-        catch (JsonException fault)
+        catch (JsonException exception)
         {
-            throw Malformed($"line {fault.LineNumber + 1}, column {fault.BytePositionInLine + 1}");
+            throw Malformed($"line {exception.LineNumber + 1}, column {exception.BytePositionInLine + 1}");
         }
         // ContextSet throws this for invalid content. JsonObject throws it for a duplicate field, when the object is first accessed.
-        catch (ArgumentException fault)
+        catch (ArgumentException exception)
         {
-            throw Malformed(fault.ParamName is null ? fault.Message : "a field appears twice");
+            throw Malformed(exception.ParamName is null ? exception.Message : "a field appears twice");
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or SecurityException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or SecurityException)
         {
-            throw new BadInputException($"{Path} cannot be read: {FileFault.Describe(Path, fault)}");
+            throw new BadInputException($"{Path} cannot be read: {FileErrors.Describe(Path, exception)}");
         }
     }
 
@@ -60,27 +60,27 @@ public sealed record ContextFile(string Path)
             var path = new FileInfo(Path) is { LinkTarget: not null } link ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName : Path;
             var folder = System.IO.Path.GetDirectoryName(path)!;
             Directory.CreateDirectory(folder);
-            var beside = System.IO.Path.Combine(folder, $".{System.IO.Path.GetRandomFileName()}");
+            var temporaryPath = System.IO.Path.Combine(folder, $".{System.IO.Path.GetRandomFileName()}");
             try
             {
                 // The file is created with private permissions, because it may contain tokens.
-                PrivateFile.Open(beside, FileMode.CreateNew).Dispose();
-                File.WriteAllText(beside, contexts.Root.ToJsonString(Indented) + "\n");
-                HostPlatform.Current.Rename(beside, path);
+                PrivateFile.Open(temporaryPath, FileMode.CreateNew).Dispose();
+                File.WriteAllText(temporaryPath, contexts.Root.ToJsonString(Indented) + "\n");
+                HostPlatform.Current.Rename(temporaryPath, path);
             }
             finally
             {
                 // Removes a partial file after a failure such as a full disk.
-                File.Delete(beside);
+                File.Delete(temporaryPath);
             }
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or SecurityException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or SecurityException)
         {
-            throw new BadInputException($"{Path} cannot be written: {FileFault.Describe(Path, fault)}");
+            throw new BadInputException($"{Path} cannot be written: {FileErrors.Describe(Path, exception)}");
         }
     }
 
-    private static ContextFile At(string folder) => new(System.IO.Path.Combine(folder, "swim", "contexts.json"));
+    private static ContextFile InDirectory(string folder) => new(System.IO.Path.Combine(folder, "swim", "contexts.json"));
 
-    private BadInputException Malformed(string why) => new($"{Path} is not a valid contexts file ({why}). Correct or remove it.");
+    private BadInputException Malformed(string reason) => new($"{Path} is not a valid contexts file ({reason}). Correct or remove it.");
 }

@@ -21,10 +21,10 @@ public sealed class ContextSet
     public ContextSet(JsonObject root)
     {
         Root = root;
-        Current = root["current"] is null ? null : Text(root["current"], "current");
+        Current = root["current"] is null ? null : ReadString(root["current"], "current");
         if (root["contexts"] is not { } contexts) return;
         if (contexts is not JsonObject named) throw new ArgumentException("contexts is not an object");
-        foreach (var (name, context) in named.Take(ContextsMax)) _contexts[name] = Servers(name, context);
+        foreach (var (name, context) in named.Take(ContextsMax)) _contexts[name] = ParseServers(name, context);
     }
 
     /// <summary>The file's JSON, including fields that this version doesn't know.</summary>
@@ -46,7 +46,7 @@ public sealed class ContextSet
     /// <exception cref="BadInputException">The name is invalid, or there are too many addresses or contexts.</exception>
     public bool Set(string name, IReadOnlyList<ServerAddress> servers)
     {
-        if (!IsName(name)) throw new BadInputException($"'{name}' cannot be the name of a context: use up to {NameLengthMax} letters, digits, dots, dashes and underscores, and no dash at the start.");
+        if (!IsValidName(name)) throw new BadInputException($"'{name}' cannot be the name of a context: use up to {NameLengthMax} letters, digits, dots, dashes and underscores, and no dash at the start.");
         if (servers.Count is 0 or > ServersMax) throw new BadInputException($"A context can have 1 to {ServersMax} addresses, not {servers.Count}.");
         var isNew = !_contexts.ContainsKey(name);
         if (isNew && _contexts.Count == ContextsMax) throw new BadInputException($"There are already {ContextsMax} contexts. Remove one first.");
@@ -83,17 +83,17 @@ public sealed class ContextSet
         Root.Remove("current");
     }
 
-    internal static bool IsName(string name) =>
+    internal static bool IsValidName(string name) =>
         name.Length is > 0 and <= NameLengthMax && name[0] != '-' && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
 
-    private static IReadOnlyList<ServerAddress> Servers(string name, JsonNode? context)
+    private static IReadOnlyList<ServerAddress> ParseServers(string name, JsonNode? context)
     {
         var texts = (context as JsonObject)?["servers"] is JsonArray { Count: > 0 and <= ServersMax } array
-            ? array.Select(server => Text(server, name))
+            ? array.Select(server => ReadString(server, name))
             : throw new ArgumentException($"context {name} has no servers");
         return [.. texts.Select(text => ServerAddress.TryParse(text, out var address) ? address : throw new ArgumentException($"context {name}: '{text}' is not an address"))];
     }
 
-    private static string Text(JsonNode? node, string place) =>
-        node is JsonValue value && value.TryGetValue<string>(out var text) ? text : throw new ArgumentException($"{place} is not a string");
+    private static string ReadString(JsonNode? node, string fieldName) =>
+        node is JsonValue value && value.TryGetValue<string>(out var text) ? text : throw new ArgumentException($"{fieldName} is not a string");
 }

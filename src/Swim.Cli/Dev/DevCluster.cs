@@ -11,7 +11,7 @@ namespace Swim.Cli.Dev;
 /// </summary>
 internal sealed class DevCluster : IAsyncDisposable
 {
-    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     // With the default segment size, many nodes could fill a temporary directory that is backed by memory.
     private const int LogSegmentBytes = 8 << 20;
@@ -25,29 +25,29 @@ internal sealed class DevCluster : IAsyncDisposable
     public IReadOnlyList<NodeHost> Nodes => _nodes;
 
     /// <summary>Waits until a node fails, and returns its exception. A node that leaves the cluster doesn't count as a failure.</summary>
-    public async Task<Exception> FaultAsync()
+    public async Task<Exception> WaitForFailureAsync()
     {
         // The list never becomes empty, because the last node of a cluster can't leave.
         for (var running = _nodes.ConvertAll(static node => node.Completion); ;)
         {
-            var ended = await Task.WhenAny(running).ConfigureAwait(false);
-            if (ended.Exception?.InnerException is { } fault) return fault;
-            running.Remove(ended);
+            var completed = await Task.WhenAny(running).ConfigureAwait(false);
+            if (completed.Exception?.InnerException is { } exception) return exception;
+            running.Remove(completed);
         }
     }
 
     /// <summary>Starts the nodes. If one fails to start or the token is cancelled, the nodes that did start are stopped.</summary>
-    public static async Task<DevCluster> StartAsync(DevPlan plan, DevDirectory directory, int nodes, LogLevel level, CancellationToken cancel)
+    public static async Task<DevCluster> StartAsync(DevOptions devOptions, DevDirectory directory, int nodes, LogLevel level, CancellationToken cancel)
     {
         var cluster = new DevCluster();
         try
         {
             // The first node starts alone, because its port may be assigned dynamically and the other nodes need it as their seed. It also
             // warms up the JIT for them.
-            cluster._nodes.Add(await NodeHost.StartAsync(OptionsOf(0, []), cancel).ConfigureAwait(false));
-            if (plan.HasTls) LocalNode.Tell(cluster._nodes[0].Parts.Options, cluster._nodes[0].GrpcPort);
+            cluster._nodes.Add(await NodeHost.StartAsync(CreateOptions(0, []), cancel).ConfigureAwait(false));
+            if (devOptions.HasTls) LocalNodeAddress.Save(cluster._nodes[0].Parts.Options, cluster._nodes[0].GrpcPort);
             var first = new HostPort(IPAddress.Loopback.ToString(), cluster._nodes[0].GrpcPort);
-            await cluster.AddAsync([.. Enumerable.Range(1, nodes - 1).Select(node => OptionsOf(node, [first]))], cancel).ConfigureAwait(false);
+            await cluster.AddAsync([.. Enumerable.Range(1, nodes - 1).Select(node => CreateOptions(node, [first]))], cancel).ConfigureAwait(false);
             return cluster;
         }
         catch
@@ -56,22 +56,22 @@ internal sealed class DevCluster : IAsyncDisposable
             throw;
         }
 
-        NodeOptions OptionsOf(int node, IReadOnlyList<HostPort> seeds) => new()
+        NodeOptions CreateOptions(int node, IReadOnlyList<HostPort> seeds) => new()
         {
-            DataDirectory = directory.Of(node),
+            DataDirectory = directory.DataDirectoryOf(node),
             Cluster = directory.Cluster,
             Name = $"n{node + 1}",
             Bind = IPAddress.Loopback.ToString(),
-            GrpcPort = plan.PortOf(node),
-            HttpPort = plan.Port == 0 ? 0 : plan.PortOf(node) + 1,
-            UdpPort = plan.Port == 0 ? 0 : plan.PortOf(node) + 2,
+            GrpcPort = devOptions.PortOf(node),
+            HttpPort = devOptions.Port == 0 ? 0 : devOptions.PortOf(node) + 1,
+            UdpPort = devOptions.Port == 0 ? 0 : devOptions.PortOf(node) + 2,
             Seeds = seeds,
-            Tls = plan.HasTls ? TlsMode.On : TlsMode.Off,
+            Tls = devOptions.HasTls ? TlsMode.On : TlsMode.Off,
             Join = node == 0 ? null : cluster._nodes[0].Parts.Security?.NewJoinToken(),
-            AllowShell = plan.AllowShell,
-            Secrets = plan.Secrets,
-            PoolsFile = node == 0 ? plan.PoolsFile : null,
-            McpServersFile = node == 0 ? plan.McpServersFile : null,
+            AllowShell = devOptions.AllowShell,
+            Secrets = devOptions.Secrets,
+            PoolsFile = node == 0 ? devOptions.PoolsFile : null,
+            McpServersFile = node == 0 ? devOptions.McpServersFile : null,
             HttpAllow = [IPNetwork.Parse("127.0.0.0/8"), IPNetwork.Parse("::1/128")],
             LogSegmentBytes = LogSegmentBytes,
             // The nodes share the memory of one process.
@@ -81,9 +81,9 @@ internal sealed class DevCluster : IAsyncDisposable
     }
 
     /// <summary>Waits until every node sees all other nodes and is planning work, or until a node has stopped.</summary>
-    public async Task UntilReadyAsync(CancellationToken cancel)
+    public async Task WaitUntilReadyAsync(CancellationToken cancel)
     {
-        while (!_nodes.TrueForAll(node => node.PlansAmong == _nodes.Count) && !_nodes.Exists(static node => node.Completion.IsCompleted)) await Task.Delay(Poll, cancel).ConfigureAwait(false);
+        while (!_nodes.TrueForAll(node => node.PlansAmong == _nodes.Count) && !_nodes.Exists(static node => node.Completion.IsCompleted)) await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
     }
 
     /// <summary>Shuts the nodes down gracefully. A node that has failed is skipped, because it must not write anything more.</summary>
@@ -95,7 +95,7 @@ internal sealed class DevCluster : IAsyncDisposable
     /// </summary>
     private async Task AddAsync(IReadOnlyList<NodeOptions> options, CancellationToken cancel)
     {
-        var starts = options.Select(each => Task.Run(() => NodeHost.StartAsync(each, cancel), CancellationToken.None)).ToList();
+        var starts = options.Select(nodeOptions => Task.Run(() => NodeHost.StartAsync(nodeOptions, cancel), CancellationToken.None)).ToList();
         var all = Task.WhenAll(starts);
         await ((Task)all).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _nodes.AddRange(starts.Where(static start => start.IsCompletedSuccessfully).Select(static start => start.Result));

@@ -11,17 +11,17 @@ internal static class DevCommand
     {
         var nodes = new Option<int?>("--nodes")
         {
-            Description = $"Number of nodes, 1 to {DevPlan.NodesMax}. Default: the number stored in DIR, or {DevPlan.NodesDefault}.",
+            Description = $"Number of nodes, 1 to {DevOptions.NodesMax}. Default: the number stored in DIR, or {DevOptions.NodesDefault}.",
             HelpName = "N",
-            CustomParser = static given => WholeNumber.Read(given),
+            CustomParser = static argument => WholeNumber.Read(argument),
         };
         var port = new Option<int?>("--port")
         {
             Description =
                 "gRPC port of the first node; HTTP and UDP use the next two ports. Each additional node adds 10. 0 for any free ports.",
             HelpName = "PORT",
-            DefaultValueFactory = static _ => DevPlan.PortDefault,
-            CustomParser = static given => WholeNumber.Read(given),
+            DefaultValueFactory = static _ => DevOptions.PortDefault,
+            CustomParser = static argument => WholeNumber.Read(argument),
         };
         var data = new Option<string?>("--data")
         {
@@ -55,10 +55,10 @@ internal static class DevCommand
         };
         command.SetAction((parsed, cancel) =>
         {
-            var plan = new DevPlan(parsed.GetValue(nodes), parsed.GetValue(port) ?? DevPlan.PortDefault, parsed.GetValue(data), parsed.GetValue(shell), parsed.GetValue(level)!);
-            plan = plan with { PoolsFile = parsed.GetValue(pools), McpServersFile = parsed.GetValue(servers) };
-            plan = plan with { HasTls = parsed.GetValue(tls) == "on", Secrets = parsed.GetValue(secrets) };
-            return DevRun.RunAsync(plan, () => connection.IsJson(parsed), terminal, cancel);
+            var options = new DevOptions(parsed.GetValue(nodes), parsed.GetValue(port) ?? DevOptions.PortDefault, parsed.GetValue(data), parsed.GetValue(shell), parsed.GetValue(level)!);
+            options = options with { PoolsFile = parsed.GetValue(pools), McpServersFile = parsed.GetValue(servers) };
+            options = options with { HasTls = parsed.GetValue(tls) == "on", Secrets = parsed.GetValue(secrets) };
+            return DevRunner.RunAsync(options, () => connection.IsJson(parsed), terminal, cancel);
         });
         return command;
     }

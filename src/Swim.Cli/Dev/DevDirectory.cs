@@ -31,18 +31,18 @@ internal sealed class DevDirectory : IDisposable
     public string Cluster { get; private set; } = "";
 
     /// <summary>The number of nodes that have data in this directory from an earlier run.</summary>
-    public int NodesHeld => Enumerable.Range(1, DevPlan.NodesMax).LastOrDefault(number => Directory.Exists(NodePath(number)));
+    public int ExistingNodeCount => Enumerable.Range(1, DevOptions.NodesMax).LastOrDefault(number => Directory.Exists(NodePath(number)));
 
     /// <summary>Opens or creates the directory at <paramref name="path"/>. If the path is null, creates a temporary directory.</summary>
     /// <exception cref="BadInputException">The path contains files that don't belong to <c>swim dev</c>.</exception>
     /// <exception cref="DirectoryInUseException">Another process has the directory open.</exception>
     public static DevDirectory Open(string? path)
     {
-        if (path is not null) CheckIsOurs(path);
+        if (path is not null) EnsureUsable(path);
         var directory = new DevDirectory(path is null ? Directory.CreateTempSubdirectory("swim-dev-").FullName : System.IO.Path.GetFullPath(path), path is null);
         try
         {
-            directory.Cluster = directory.ReadOrMakeName();
+            directory.Cluster = directory.ReadOrCreateName();
             return directory;
         }
         catch
@@ -53,7 +53,7 @@ internal sealed class DevDirectory : IDisposable
     }
 
     /// <summary>Returns the data directory of the node with the given zero-based index.</summary>
-    public string Of(int node) => NodePath(node + 1);
+    public string DataDirectoryOf(int node) => NodePath(node + 1);
 
     /// <summary>Releases the lock, and deletes the directory if it is temporary.</summary>
     public void Dispose()
@@ -62,19 +62,19 @@ internal sealed class DevDirectory : IDisposable
         if (IsTemporary && Directory.Exists(Path)) Directory.Delete(Path, recursive: true);
     }
 
-    private static void CheckIsOurs(string path)
+    private static void EnsureUsable(string path)
     {
         if (path.Length == 0) throw new BadInputException("--data is empty: name a directory.");
         if (File.Exists(path)) throw new BadInputException($"--data {path} is a file: name a directory.");
         if (!Directory.Exists(path) || File.Exists(System.IO.Path.Combine(path, NameFile))) return;
         // The files that an interrupted first start leaves behind are acceptable.
-        var foreign = Directory.EnumerateFileSystemEntries(path).Select(System.IO.Path.GetFileName).FirstOrDefault(static name => name is not ("lock" or NameFile + ".tmp"));
-        if (foreign is not null) throw new BadInputException($"--data {path} is not empty and not a directory of 'swim dev' (it contains '{foreign}'): name an empty or new one.");
+        var unexpectedEntry = Directory.EnumerateFileSystemEntries(path).Select(System.IO.Path.GetFileName).FirstOrDefault(static name => name is not ("lock" or NameFile + ".tmp"));
+        if (unexpectedEntry is not null) throw new BadInputException($"--data {path} is not empty and not a directory of 'swim dev' (it contains '{unexpectedEntry}'): name an empty or new one.");
     }
 
     private string NodePath(int number) => System.IO.Path.Combine(Path, $"n{number}");
 
-    private string ReadOrMakeName()
+    private string ReadOrCreateName()
     {
         if (AtomicFile.TryRead(_disk, NameFile) is { } bytes)
         {

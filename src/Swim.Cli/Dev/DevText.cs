@@ -20,28 +20,28 @@ internal static class DevText
     private static string SetVariable => OperatingSystem.IsWindows() ? "$env:" : "export ";
 
     /// <summary>Returns the addresses and an example command as text.</summary>
-    public static string Ready(IReadOnlyList<NodeHost> nodes, DevDirectory directory, TimeSpan took, Func<string, string?> environment)
+    public static string Ready(IReadOnlyList<NodeHost> nodes, DevDirectory directory, TimeSpan startupTime, Func<string, string?> environment)
     {
         var lines = new List<string>
         {
-            string.Create(CultureInfo.InvariantCulture, $"ready: {nodes.Count} {(nodes.Count == 1 ? "node" : "nodes")} after {took.TotalSeconds:0.0} s, data in {directory.Path}{(directory.IsTemporary ? " until the end" : "")}"),
+            string.Create(CultureInfo.InvariantCulture, $"ready: {nodes.Count} {(nodes.Count == 1 ? "node" : "nodes")} after {startupTime.TotalSeconds:0.0} s, data in {directory.Path}{(directory.IsTemporary ? " until the end" : "")}"),
         };
         lines.AddRange(nodes.Select(static node => $"  {node.Name,-4} grpc {Address(node.GrpcPort),-16} http {Address(node.HttpPort)}"));
-        lines.Add($"in a browser: {PageOf(nodes[0])}");
-        if (nodes[0].Parts.Security is not null) lines.Add($"to be admin: {SetVariable}SWIM_DATA='{directory.Of(0)}'");
+        lines.Add($"in a browser: {DashboardUrl(nodes[0])}");
+        if (nodes[0].Parts.Security is not null) lines.Add($"to be admin: {SetVariable}SWIM_DATA='{directory.DataDirectoryOf(0)}'");
         lines.Add($"try: {FirstCommand(nodes, SettingText.Variable(environment, CommandVariable) ?? "swim")}");
         lines.Add("Ctrl-C stops the cluster.");
         return string.Join(Environment.NewLine, lines);
     }
 
     /// <summary>Returns the addresses as one line of JSON.</summary>
-    public static string ReadyJson(IReadOnlyList<NodeHost> nodes, DevDirectory directory, TimeSpan took) => new JsonObject
+    public static string ReadyJson(IReadOnlyList<NodeHost> nodes, DevDirectory directory, TimeSpan startupTime) => new JsonObject
     {
         ["ready"] = true,
-        ["ready_ms"] = (long)took.TotalMilliseconds,
+        ["ready_ms"] = (long)startupTime.TotalMilliseconds,
         ["data"] = directory.Path,
         ["temporary"] = directory.IsTemporary,
-        ["page"] = PageOf(nodes[0]),
+        ["page"] = DashboardUrl(nodes[0]),
         ["nodes"] = new JsonArray([.. nodes.Select(static node => (JsonNode)new JsonObject
         {
             ["name"] = node.Name,
@@ -51,7 +51,7 @@ internal static class DevText
         })]),
     }.ToJsonString(new JsonSerializerOptions());
 
-    private static string PageOf(NodeHost node) => $"{(node.Parts.Security is null ? "http" : "https")}://{Address(node.HttpPort)}/";
+    private static string DashboardUrl(NodeHost node) => $"{(node.Parts.Security is null ? "http" : "https")}://{Address(node.HttpPort)}/";
 
     // The example connects to the last node, to show that any node accepts workflows.
     private static string FirstCommand(IReadOnlyList<NodeHost> nodes, string command) =>

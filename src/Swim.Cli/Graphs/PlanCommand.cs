@@ -16,11 +16,11 @@ internal static class PlanCommand
     {
         var command = new Command("plan", "Shows a workflow document's execution plan, and which nodes could run each task. Runs nothing.");
         var document = new DocumentFile(command);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: false, async (run, limit) =>
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
-            if (await ReadAsync(run, document, parsed, limit).ConfigureAwait(false) is not { } definition) return ExitCode.BadInput;
-            var executors = await run.AskAsync(Executors.AskAsync(run.Client, limit)).ConfigureAwait(false);
-            Print(run, new Plan(executors).Of(definition), executors.Fault);
+            if (await ReadAsync(run, document, parsed, deadline).ConfigureAwait(false) is not { } definition) return ExitCode.BadInput;
+            var executors = await run.WaitForReplyAsync(AvailableExecutors.QueryAsync(run.Client, deadline)).ConfigureAwait(false);
+            Print(run, new PlanJson(executors).Build(definition), executors.Error);
             return ExitCode.Ok;
         }, cancel));
         return command;
@@ -34,25 +34,25 @@ internal static class PlanCommand
         CommandRun run, DocumentFile file, ParseResult parsed, CancellationToken cancel)
     {
         var text = await file.ReadAsync(parsed, run.Terminal, cancel).ConfigureAwait(false);
-        var included = await file.IncludedAsync(parsed, text, cancel).ConfigureAwait(false);
+        var included = await file.ReadIncludedAsync(parsed, text, cancel).ConfigureAwait(false);
         var options = new ReaderOptions { AllowShell = true, RetentionAbove = TimeSpan.Zero, IsServed = static _ => true };
-        var reading = WorkflowDocument.Read(text, file.Format(parsed), options, included);
-        var errors = reading.Errors.Select(error =>
+        var result = WorkflowDocument.Read(text, file.Format(parsed), options, included);
+        var errors = result.Errors.Select(error =>
             Printable.Line($"{file.Name(parsed)}{(error.Line == 0 ? "" : $":{error.Line}:{error.Column}")}: {error.Message}")).ToList();
         if (run.IsJson && errors.Count > 0) throw new BadInputException(string.Join('\n', errors));
         errors.ForEach(run.Terminal.Error.WriteLine);
-        return reading.Definition;
+        return result.Definition;
     }
 
-    private static void Print(CommandRun run, JsonObject plan, string? fault)
+    private static void Print(CommandRun run, JsonObject plan, string? clusterError)
     {
         if (run.IsJson)
         {
-            run.Terminal.Out.WriteLine(Plan.TextOf(new JsonObject { ["workflow"] = plan, ["cluster_error"] = fault ?? "" }));
+            run.Terminal.Out.WriteLine(PlanJson.TextOf(new JsonObject { ["workflow"] = plan, ["cluster_error"] = clusterError ?? "" }));
             return;
         }
 
         PlanText.Write(run.Terminal.Out, plan);
-        if (fault is not null) run.Terminal.Error.WriteLine(Printable.Line($"swim: The plan does not say who would run it. {fault}"));
+        if (clusterError is not null) run.Terminal.Error.WriteLine(Printable.Line($"swim: The plan does not say who would run it. {clusterError}"));
     }
 }

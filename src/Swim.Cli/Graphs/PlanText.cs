@@ -5,7 +5,7 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Cli.Graphs;
 
 /// <summary>
-/// Formats the JSON from <see cref="Plan"/> as text: one line for each task and for each of its settings, with child workflows indented.
+/// Formats the JSON from <see cref="PlanJson"/> as text: one line for each task and for each of its settings, with child workflows indented.
 /// </summary>
 internal static class PlanText
 {
@@ -25,7 +25,7 @@ internal static class PlanText
     public static IEnumerable<(string Name, string Text)> Settings(JsonObject plan) =>
         from outer in plan
         from field in outer.Key == "arguments" && ControlTools.Has($"{plan["tool"]}") ? outer.Value!.AsObject().ToArray() : [outer]
-        where field.Key is not ("id" or "tool" or "child" or "compensate" or "kind" or "name") && !Plan.Sections.Contains(field.Key)
+        where field.Key is not ("id" or "tool" or "child" or "compensate" or "kind" or "name") && !PlanJson.Sections.Contains(field.Key)
         let text = TextOf(field.Key, field.Value)
         where (field.Key, text) is not (("depends_on", "") or ("run_if", "all_succeeded"))
         select (field.Key, $"{field.Key}: {text}");
@@ -33,10 +33,10 @@ internal static class PlanText
     private static void WriteBody(TextWriter writer, JsonObject body, string indent)
     {
         WriteSettings(writer, body, indent);
-        foreach (var section in Plan.Sections.Where(body.ContainsKey))
+        foreach (var section in PlanJson.Sections.Where(body.ContainsKey))
         {
             writer.WriteLine($"{indent}{section}:");
-            foreach (var task in Plan.TasksOf(body, section)) WriteTask(writer, task, indent + "  ");
+            foreach (var task in PlanJson.TasksOf(body, section)) WriteTask(writer, task, indent + "  ");
         }
     }
 
@@ -45,7 +45,7 @@ internal static class PlanText
         var child = task["child"] as JsonObject;
         writer.WriteLine(indent + Printable.Line($"{task["id"]}  {task["tool"]}  {child?["name"]}").TrimEnd());
         WriteSettings(writer, task, indent + "  ");
-        if (task["compensate"] is JsonObject undo) WriteTask(writer, undo, indent + "  ");
+        if (task["compensate"] is JsonObject compensation) WriteTask(writer, compensation, indent + "  ");
         if (child is not null) WriteBody(writer, child, indent + "  ");
     }
 
@@ -56,17 +56,17 @@ internal static class PlanText
 
     private static string TextOf(string name, JsonNode? value) => name switch
     {
-        "depends_on" or "after_end_of" => Box.Some(Plan.Texts(value), NamedMax),
-        "runs_on" => Executors(value!),
-        "matrix" => string.Join(" x ", value!.AsArray().Select(static axis => $"{axis![0]} {Plan.TextOf(axis[1])}")),
-        _ => value is JsonValue ? value.ToString() : Plan.TextOf(value),
+        "depends_on" or "after_end_of" => DiagramBox.SummarizeNames(PlanJson.ReadStrings(value), NamedMax),
+        "runs_on" => DescribeExecutors(value!),
+        "matrix" => string.Join(" x ", value!.AsArray().Select(static axis => $"{axis![0]} {PlanJson.TextOf(axis[1])}")),
+        _ => value is JsonValue ? value.ToString() : PlanJson.TextOf(value),
     };
 
-    private static string Executors(JsonNode found)
+    private static string DescribeExecutors(JsonNode runsOn)
     {
-        var (count, workers) = ((int)found["node_count"]!, Plan.Texts(found["workers"]));
-        if (count == 0) return $"nobody now; it needs {found["missing"]}";
-        var nodes = count > NamedMax ? $"{count} nodes" : string.Join(", ", Plan.Texts(found["nodes"]));
-        return $"{nodes} (slots: {found["slots"]}){(workers.Count == 0 ? "" : "; workers ")}{string.Join(", ", workers)}";
+        var (count, workers) = ((int)runsOn["node_count"]!, PlanJson.ReadStrings(runsOn["workers"]));
+        if (count == 0) return $"nobody now; it needs {runsOn["missing"]}";
+        var nodes = count > NamedMax ? $"{count} nodes" : string.Join(", ", PlanJson.ReadStrings(runsOn["nodes"]));
+        return $"{nodes} (slots: {runsOn["slots"]}){(workers.Count == 0 ? "" : "; workers ")}{string.Join(", ", workers)}";
     }
 }

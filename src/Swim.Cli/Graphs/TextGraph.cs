@@ -11,17 +11,17 @@ internal static class TextGraph
 {
     private const int BarColumns = 20, NamedMax = 3, FactMax = 80;
 
-    public static void Write(TextWriter writer, Box root)
+    public static void Write(TextWriter writer, DiagramBox root)
     {
         writer.WriteLine(Printable.Line(string.Join("  ", root.Facts.Prepend($"{root.Id}  {root.State}".TrimEnd()))));
-        string[] ofRun = root.Time is null ? [] : ["STATE", "TIME"];
-        var table = new TextTable(["STEP, TASK", "AFTER", .. ofRun, "WHAT"]);
-        Add(table, root, "", root.Time?.ToMs);
+        string[] runColumns = root.Time is null ? [] : ["STATE", "TIME"];
+        var table = new TextTable(["STEP, TASK", "AFTER", .. runColumns, "WHAT"]);
+        AddRows(table, root, "", root.Time?.ToMs);
         table.WriteTo(writer);
     }
 
     /// <summary>Returns the graph as JSON.</summary>
-    public static JsonObject ToJson(Box box) => new()
+    public static JsonObject ToJson(DiagramBox box) => new()
     {
         ["id"] = box.Id,
         ["state"] = box.State,
@@ -32,24 +32,24 @@ internal static class TextGraph
         ["tasks"] = new JsonArray([.. box.Inner.Select(ToJson)]),
     };
 
-    private static void Add(TextTable table, Box outer, string indent, long? wholeMs)
+    private static void AddRows(TextTable table, DiagramBox outer, string indent, long? totalMs)
     {
-        var steps = new Steps(outer.Inner);
-        foreach (var (at, box) in outer.Inner.Index().OrderBy(box => steps[box.Index]))
+        var layers = new DependencyLayers(outer.Inner);
+        foreach (var (index, box) in outer.Inner.Index().OrderBy(box => layers[box.Index]))
         {
-            string[] ofRun = wholeMs is { } whole ? [box.State, Bar(box, Math.Max(1, whole))] : [];
+            string[] runColumns = totalMs is { } total ? [box.State, Bar(box, Math.Max(1, total))] : [];
             var facts = string.Join("; ", box.Facts.Select(static fact => Printable.Line(fact, FactMax)));
-            table.Add([$"{indent}{steps[at] + 1} {box.Id}", Box.Some(box.After, NamedMax), .. ofRun, facts]);
-            if (box.Inner.Count > 0) Add(table, box, indent + "| ", wholeMs);
+            table.Add([$"{indent}{layers[index] + 1} {box.Id}", DiagramBox.SummarizeNames(box.After, NamedMax), .. runColumns, facts]);
+            if (box.Inner.Count > 0) AddRows(table, box, indent + "| ", totalMs);
         }
     }
 
     // The bar is clamped, because clock skew between nodes can put a task outside its run's time span.
-    private static string Bar(Box box, long wholeMs)
+    private static string Bar(DiagramBox box, long totalMs)
     {
         if (box.Time is not var (fromMs, toMs)) return "";
-        var first = (int)Math.Clamp(fromMs * BarColumns / wholeMs, 0, BarColumns - 1);
-        var end = (int)Math.Clamp(toMs * BarColumns / wholeMs, first + 1, BarColumns);
+        var first = (int)Math.Clamp(fromMs * BarColumns / totalMs, 0, BarColumns - 1);
+        var end = (int)Math.Clamp(toMs * BarColumns / totalMs, first + 1, BarColumns);
         return new string('#', end - first).PadLeft(end, '.').PadRight(BarColumns, '.');
     }
 }

@@ -12,55 +12,55 @@ namespace Swim.Cli.Live;
 /// <param name="size">Returns the terminal's current size.</param>
 public sealed class FramePainter(TextWriter writer, Func<ScreenSize> size)
 {
-    private const string Begin = "\u001b[?2026h";
-    private const string End = "\u001b[?2026l";
+    private const string BeginSynchronized = "\u001b[?2026h";
+    private const string EndSynchronized = "\u001b[?2026l";
     private const string EraseLine = "\u001b[K";
     private const string EraseBelow = "\u001b[J";
 
-    private ScreenSize _drawnFor;
-    private string[] _drawn = [];
-    private int[] _widths = [];
+    private ScreenSize _lastSize;
+    private string[] _lastLines = [];
+    private int[] _lastWidths = [];
 
     /// <summary>Replaces the previous frame. Lines and columns that don't fit in the terminal are cut off.</summary>
     public void Paint(IReadOnlyList<StyledLine> frame)
     {
-        var now = size();
-        var columns = Math.Max(1, now.Columns - 1);
-        var lines = frame.Take(Math.Max(1, now.Rows - 1)).Select(line => line.ToText(columns, hasColour: true)).ToArray();
-        var isSameSize = now == _drawnFor;
-        if (isSameSize && lines.AsSpan().SequenceEqual(_drawn)) return;
-        var text = new StringBuilder(Begin).Append(Up(now));
+        var currentSize = size();
+        var columns = Math.Max(1, currentSize.Columns - 1);
+        var lines = frame.Take(Math.Max(1, currentSize.Rows - 1)).Select(line => line.ToText(columns, useColor: true)).ToArray();
+        var isSameSize = currentSize == _lastSize;
+        if (isSameSize && lines.AsSpan().SequenceEqual(_lastLines)) return;
+        var text = new StringBuilder(BeginSynchronized).Append(MoveToFrameStart(currentSize));
         for (var i = 0; i < lines.Length; i++)
         {
-            if (!isSameSize || i >= _drawn.Length || lines[i] != _drawn[i]) text.Append(lines[i]).Append(EraseLine);
+            if (!isSameSize || i >= _lastLines.Length || lines[i] != _lastLines[i]) text.Append(lines[i]).Append(EraseLine);
             text.Append("\r\n");
         }
 
-        Write(text.Append(lines.Length < _drawn.Length || !isSameSize ? EraseBelow : "").Append(End));
-        (_drawnFor, _drawn, _widths) = (now, lines, [.. frame.Take(lines.Length).Select(line => Math.Min(line.Width, columns))]);
+        Write(text.Append(lines.Length < _lastLines.Length || !isSameSize ? EraseBelow : "").Append(EndSynchronized));
+        (_lastSize, _lastLines, _lastWidths) = (currentSize, lines, [.. frame.Take(lines.Length).Select(line => Math.Min(line.Width, columns))]);
     }
 
     /// <summary>Erases the last frame, and leaves the cursor where its first line was.</summary>
     public void Erase()
     {
-        if (_drawn.Length == 0) return;
-        Write(new StringBuilder(Up(size())).Append(EraseBelow));
-        _drawn = [];
+        if (_lastLines.Length == 0) return;
+        Write(new StringBuilder(MoveToFrameStart(size())).Append(EraseBelow));
+        _lastLines = [];
     }
 
     // Returns the escape sequence that moves the cursor to the frame's first line. If the window has become narrower, the terminal has
     // wrapped the lines that no longer fit, so the frame takes more rows.
-    private string Up(ScreenSize now)
+    private string MoveToFrameStart(ScreenSize currentSize)
     {
-        if (_drawn.Length == 0) return "";
-        var columns = Math.Max(1, now.Columns);
-        var rows = now.Columns >= _drawnFor.Columns ? _drawn.Length : _widths.Sum(width => Math.Max(1, (width + columns - 1) / columns));
-        return $"\r\u001b[{Math.Min(rows, Math.Max(1, now.Rows - 1))}A";
+        if (_lastLines.Length == 0) return "";
+        var columns = Math.Max(1, currentSize.Columns);
+        var rows = currentSize.Columns >= _lastSize.Columns ? _lastLines.Length : _lastWidths.Sum(width => Math.Max(1, (width + columns - 1) / columns));
+        return $"\r\u001b[{Math.Min(rows, Math.Max(1, currentSize.Rows - 1))}A";
     }
 
     private void Write(StringBuilder text)
     {
-        GuardedWriter.Unguarded(writer).Write(text.ToString());
+        EscapingWriter.Unwrap(writer).Write(text.ToString());
         writer.Flush();
     }
 }

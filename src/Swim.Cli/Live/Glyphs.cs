@@ -107,7 +107,7 @@ public sealed record Glyphs
     public string SpinnerAt(long unixMs) => Spinner[(int)(Math.Max(0, unixMs) / SpinMs % Spinner.Length)].ToString();
 
     /// <summary>Returns the symbol and color for a task's state.</summary>
-    public (string Sign, Tint Tint) Of(TaskState state, long nowUnixMs) => state switch
+    public (string Symbol, Tint Tint) Of(TaskState state, long nowUnixMs) => state switch
     {
         TaskState.Claimed => (Claimed, Tint.Busy),
         TaskState.Running => (SpinnerAt(nowUnixMs), Tint.Busy),
@@ -120,7 +120,7 @@ public sealed record Glyphs
     };
 
     /// <summary>Returns the symbol and color for a workflow's state.</summary>
-    public (string Sign, Tint Tint) Of(WorkflowState state, long nowUnixMs) => state switch
+    public (string Symbol, Tint Tint) Of(WorkflowState state, long nowUnixMs) => state switch
     {
         WorkflowState.Succeeded => (Succeeded, Tint.Good),
         WorkflowState.Partial => (Partial, Tint.Warn),

@@ -15,15 +15,15 @@ public sealed class LiveView
     // Faster redraws wouldn't be noticeable. An update that arrives sooner is drawn with the next frame.
     private static readonly TimeSpan IntervalMin = TimeSpan.FromMilliseconds(30);
 
-    private readonly Lock _drawing = new();
+    private readonly Lock _lock = new();
     private readonly Terminal _terminal;
     private readonly Screen _screen;
     private readonly Func<string, string> _nameOf;
     private readonly FramePainter _painter;
-    private readonly string _waitingFor;
-    private readonly long _began;
+    private readonly string _shortId;
+    private readonly long _startedAtMs;
     private Workflow? _workflow;
-    private long _painted;
+    private long _lastPaintedAt;
 
     /// <summary>Creates a view, without drawing anything yet.</summary>
     /// <param name="terminal">The terminal on whose standard output the view is drawn.</param>
@@ -34,8 +34,8 @@ public sealed class LiveView
     {
         (_terminal, _screen, _nameOf) = (terminal, screen, nameOf);
         _painter = new FramePainter(terminal.Out, screen.Size);
-        _waitingFor = ShortId.OfWorkflow(workflowId);
-        _began = Now;
+        _shortId = ShortId.OfWorkflow(workflowId);
+        _startedAtMs = Now;
     }
 
     private long Now => _terminal.Clock.GetUtcNow().ToUnixTimeMilliseconds();
@@ -43,23 +43,23 @@ public sealed class LiveView
     /// <summary>Records the workflow's new state, and draws it unless a frame was drawn very recently.</summary>
     public void Show(Workflow workflow)
     {
-        lock (_drawing)
+        lock (_lock)
         {
             _workflow = workflow;
-            if (_painted == 0 || _terminal.Clock.GetElapsedTime(_painted) >= IntervalMin) Draw();
+            if (_lastPaintedAt == 0 || _terminal.Clock.GetElapsedTime(_lastPaintedAt) >= IntervalMin) Draw();
         }
     }
 
     /// <summary>Redraws the latest state.</summary>
     public void Tick()
     {
-        lock (_drawing) Draw();
+        lock (_lock) Draw();
     }
 
     /// <summary>Erases the "waiting" line if no state ever arrived. A frame that shows the workflow stays on the screen.</summary>
-    public void Leave()
+    public void Stop()
     {
-        lock (_drawing)
+        lock (_lock)
         {
             if (_workflow is null) _painter.Erase();
         }
@@ -68,24 +68,24 @@ public sealed class LiveView
     /// <summary>Replaces the last frame with the complete task tree of the finished workflow, as permanent output.</summary>
     public void Finish(Workflow workflow)
     {
-        lock (_drawing)
+        lock (_lock)
         {
             _painter.Erase();
             var columns = _screen.Size().Columns - 1;
-            var screen = GuardedWriter.Unguarded(_terminal.Out);
-            foreach (var line in WorkflowFrame.RenderEnd(workflow, Setting())) screen.WriteLine(line.ToText(columns, hasColour: true));
+            var screen = EscapingWriter.Unwrap(_terminal.Out);
+            foreach (var line in WorkflowFrame.RenderFinal(workflow, CreateContext())) screen.WriteLine(line.ToText(columns, useColor: true));
         }
     }
 
     private void Draw()
     {
-        _painted = _terminal.Clock.GetTimestamp();
-        _painter.Paint(_workflow is { } known ? WorkflowFrame.Render(known, Setting()) : [Waiting()]);
+        _lastPaintedAt = _terminal.Clock.GetTimestamp();
+        _painter.Paint(_workflow is { } workflow ? WorkflowFrame.Render(workflow, CreateContext()) : [WaitingLine()]);
     }
 
-    private StyledLine Waiting() => new StyledLine()
+    private StyledLine WaitingLine() => new StyledLine()
         .Add($"{Glyphs.Of(_screen).SpinnerAt(Now)} ", Tint.Busy)
-        .Add($"Waiting for the state of {_waitingFor}  {Elapsed.Text(Now - _began)}", Tint.Dim);
+        .Add($"Waiting for the state of {_shortId}  {Elapsed.Text(Now - _startedAtMs)}", Tint.Dim);
 
-    private FrameSetting Setting() => new(_screen.Size(), Glyphs.Of(_screen), Now, _nameOf);
+    private FrameContext CreateContext() => new(_screen.Size(), Glyphs.Of(_screen), Now, _nameOf);
 }

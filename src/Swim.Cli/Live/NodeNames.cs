@@ -10,51 +10,51 @@ namespace Swim.Cli.Live;
 /// </summary>
 internal sealed class NodeNames(SwimClient client)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(2);
 
-    private volatile Dictionary<string, string> _names = [];
-    private volatile bool _isUnknownAsked = true;
+    private volatile Dictionary<string, string> _namesById = [];
+    private volatile bool _needsRefresh = true;
 
     /// <summary>Returns the node's name, or its abbreviated ID if the name isn't known yet.</summary>
     public string Of(string nodeId)
     {
-        if (_names.TryGetValue(nodeId, out var name)) return name;
-        _isUnknownAsked = true;
+        if (_namesById.TryGetValue(nodeId, out var name)) return name;
+        _needsRefresh = true;
         return ShortId.OfNode(nodeId);
     }
 
     /// <summary>Returns true if the node's name is known.</summary>
-    public bool Knows(string nodeId) => _names.ContainsKey(nodeId);
+    public bool Contains(string nodeId) => _namesById.ContainsKey(nodeId);
 
     /// <summary>Fetches the names from the cluster once.</summary>
-    public async Task LearnAsync(CancellationToken cancel)
+    public async Task RefreshAsync(CancellationToken cancel)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(Patience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        timeout.CancelAfter(RequestTimeout);
         try
         {
-            var members = await client.MembersAsync(limit.Token).ConfigureAwait(false);
-            _names = members.Members.GroupBy(static member => member.NodeId).ToDictionary(static group => group.Key, static group => group.First().Name);
+            var members = await client.MembersAsync(timeout.Token).ConfigureAwait(false);
+            _namesById = members.Members.GroupBy(static member => member.NodeId).ToDictionary(static group => group.Key, static group => group.First().Name);
         }
-        catch (Exception fault) when (fault is SwimException or OperationCanceledException)
+        catch (Exception exception) when (exception is SwimException or OperationCanceledException)
         {
             // The output falls back to node IDs.
         }
     }
 
     /// <summary>Fetches the names again whenever an unknown node was looked up, until the token is cancelled.</summary>
-    public async Task KeepLearningAsync(CancellationToken cancel)
+    public async Task RefreshContinuouslyAsync(CancellationToken cancel)
     {
         while (!cancel.IsCancellationRequested)
         {
-            if (_isUnknownAsked)
+            if (_needsRefresh)
             {
-                _isUnknownAsked = false;
-                await LearnAsync(cancel).ConfigureAwait(false);
+                _needsRefresh = false;
+                await RefreshAsync(cancel).ConfigureAwait(false);
             }
 
-            await Task.Delay(Pause, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(RefreshInterval, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

@@ -30,7 +30,7 @@ public enum Tint
 /// </summary>
 public sealed class StyledLine
 {
-    private readonly List<(string Text, Tint Tint)> _pieces = [];
+    private readonly List<(string Text, Tint Tint)> _segments = [];
 
     /// <summary>The line's current width in columns.</summary>
     public int Width { get; private set; }
@@ -38,13 +38,13 @@ public sealed class StyledLine
     /// <summary>Appends a segment.</summary>
     public StyledLine Add(string text, Tint tint = Tint.None)
     {
-        _pieces.Add((text, tint));
+        _segments.Add((text, tint));
         Width += TextWidth.Of(text);
         return this;
     }
 
     /// <summary>Appends a segment only if all of it fits within the column limit, because a truncated number would be misleading.</summary>
-    public StyledLine AddWhole(string text, int columnsMax, Tint tint = Tint.None) => Width + TextWidth.Of(text) <= columnsMax ? Add(text, tint) : this;
+    public StyledLine AddIfFits(string text, int columnsMax, Tint tint = Tint.None) => Width + TextWidth.Of(text) <= columnsMax ? Add(text, tint) : this;
 
     /// <summary>Appends spaces up to a column, unless the line is already that wide.</summary>
     public StyledLine PadTo(int column) => column > Width ? Add(new string(' ', column - Width)) : this;
@@ -52,23 +52,23 @@ public sealed class StyledLine
     /// <summary>
     /// Returns the line, truncated to the column limit and without trailing spaces, optionally with ANSI color sequences.
     /// </summary>
-    public string ToText(int columnsMax, bool hasColour)
+    public string ToText(int columnsMax, bool useColor)
     {
         var text = new StringBuilder();
-        var left = columnsMax;
-        var end = _pieces.FindLastIndex(static piece => piece.Text.AsSpan().Trim().Length > 0);
-        for (var i = 0; i <= end && left > 0; i++)
+        var remaining = columnsMax;
+        var end = _segments.FindLastIndex(static segment => segment.Text.AsSpan().Trim().Length > 0);
+        for (var i = 0; i <= end && remaining > 0; i++)
         {
-            var shown = TextWidth.Cut(i == end ? _pieces[i].Text.TrimEnd() : _pieces[i].Text, left);
-            left -= TextWidth.Of(shown);
-            var code = hasColour ? CodeOf(_pieces[i].Tint) : "";
-            text.Append(code).Append(shown).Append(code.Length > 0 ? "\u001b[0m" : "");
+            var visible = TextWidth.Truncate(i == end ? _segments[i].Text.TrimEnd() : _segments[i].Text, remaining);
+            remaining -= TextWidth.Of(visible);
+            var code = useColor ? EscapeSequenceOf(_segments[i].Tint) : "";
+            text.Append(code).Append(visible).Append(code.Length > 0 ? "\u001b[0m" : "");
         }
 
         return text.ToString();
     }
 
-    private static string CodeOf(Tint tint) => tint switch
+    private static string EscapeSequenceOf(Tint tint) => tint switch
     {
         Tint.Dim => "\u001b[2m",
         Tint.Good => "\u001b[32m",

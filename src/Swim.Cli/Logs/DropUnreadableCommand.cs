@@ -30,7 +30,7 @@ internal sealed class DropUnreadableCommand(CommandRunner runner, Terminal termi
         {
             directory, onlyOwner,
         };
-        command.SetAction(parsed => runner.RunHereAsync(parsed, isJson =>
+        command.SetAction(parsed => runner.RunLocallyAsync(parsed, isJson =>
         {
             var workflows = Drop(parsed.GetRequiredValue(directory), parsed.GetValue(onlyOwner));
             terminal.Out.WriteLine(isJson
@@ -48,7 +48,7 @@ internal sealed class DropUnreadableCommand(CommandRunner runner, Terminal termi
         try
         {
             using var disk = LinuxDisk.OpenDirectory(directory);
-            if (isOnlyOwner || !Identity.KnowsOthers(disk)) return UnreadableRemoval.Run(disk, owner, new NodeOptions().Memory.Bytes);
+            if (isOnlyOwner || !NodeIdentity.KnowsOthers(disk)) return UnreadableEntryRemover.Run(disk, owner, new NodeOptions().Memory.Bytes);
             throw new BadInputException(
                 "This node has other members. Start it: it copies what it cannot read from the other owners. With --replicas 1, add --only-owner.");
         }

@@ -19,29 +19,29 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
     public Command Create()
     {
         var command = new Command("log", "Reads or converts the data directory of a stopped node.");
-        command.Add(Inspecting());
-        command.Add(Looking("verify", "Checks all files. Prints a line for each error; exit code 1 if there are any.", (isJson, look) =>
+        command.Add(CreateInspectCommand());
+        command.Add(CreateVerifyingCommand("verify", "Checks all files. Prints a line for each error; exit code 1 if there are any.", (isJson, inspection) =>
         {
-            if (isJson) terminal.Out.WriteLine(LogText.Json(look));
-            else LogText.WriteVerdict(terminal.Out, look);
-            return look.Faults.Count == 0 ? ExitCode.Ok : ExitCode.Failed;
+            if (isJson) terminal.Out.WriteLine(LogText.Json(inspection));
+            else LogText.WriteVerification(terminal.Out, inspection);
+            return inspection.Faults.Count == 0 ? ExitCode.Ok : ExitCode.Failed;
         }));
-        command.Add(Unsealer());
-        command.Add(new RestampCommand(runner, terminal, static directory => Look(directory, StoredBuckets.Verify)).Create(Directory()));
-        var drop = new DropUnreadableCommand(runner, terminal, static directory => Look(directory, static disk => LogInspection.Of(disk)));
-        command.Add(drop.Create(Directory()));
-        command.Add(new QuarantinedCommand(runner, terminal).Create(Directory()));
+        command.Add(CreateUnsealCommand());
+        command.Add(new RestampCommand(runner, terminal, static directory => Inspect(directory, StoredBuckets.Verify)).Create(DirectoryArgument()));
+        var drop = new DropUnreadableCommand(runner, terminal, static directory => Inspect(directory, static disk => LogInspection.Of(disk)));
+        command.Add(drop.Create(DirectoryArgument()));
+        command.Add(new QuarantinedCommand(runner, terminal).Create(DirectoryArgument()));
         return command;
     }
 
-    private Command Unsealer()
+    private Command CreateUnsealCommand()
     {
         var command = new Command("unseal", "Moves the history files back into the checkpoint, so that version 0.3.1 can start with them.");
-        var directory = Directory();
+        var directory = DirectoryArgument();
         command.Add(directory);
-        command.SetAction(parsed => runner.RunHereAsync(parsed, isJson =>
+        command.SetAction(parsed => runner.RunLocallyAsync(parsed, isJson =>
         {
-            var workflows = Unseal(parsed.GetRequiredValue(directory));
+            var workflows = Unarchive(parsed.GetRequiredValue(directory));
             terminal.Out.WriteLine(isJson
                 ? new JsonObject { ["workflows"] = workflows }.ToJsonString()
                 : FormattableString.Invariant($"{workflows} ended workflows were moved into the checkpoint. No history file is left."));
@@ -50,10 +50,10 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
         return command;
     }
 
-    private static long Unseal(string directory)
+    private static long Unarchive(string directory)
     {
-        var look = Look(directory, StoredBuckets.Verify);
-        if (look is not { Faults: [], Owner: { } owner })
+        var inspection = Inspect(directory, StoredBuckets.Verify);
+        if (inspection is not { Faults: [], Owner: { } owner })
             throw new BadInputException($"{directory} is damaged; 'swim log verify' shows where. Let the node mend it first.");
         try
         {
@@ -66,55 +66,55 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
         }
         catch (OutOfMemoryException failure)
         {
-            throw LackOfMemory.Of(directory, failure);
+            throw OutOfMemoryError.Create(directory, failure);
         }
     }
 
-    private Command Inspecting()
+    private Command CreateInspectCommand()
     {
         var command = new Command("inspect", "Lists the checkpoint and log files, with statistics.");
-        var directory = Directory();
+        var directory = DirectoryArgument();
         var buckets = new Option<bool>("--buckets")
         {
             Description = "Also shows each bucket's hash, which matches on nodes with the same data.",
         };
         command.Add(directory);
         command.Add(buckets);
-        command.SetAction(parsed => runner.RunHereAsync(parsed, isJson =>
+        command.SetAction(parsed => runner.RunLocallyAsync(parsed, isJson =>
         {
             IReadOnlyList<StoredBucket>? stored = null;
-            var look = Look(parsed.GetRequiredValue(directory), disk =>
+            var inspection = Inspect(parsed.GetRequiredValue(directory), disk =>
             {
                 if (!parsed.GetValue(buckets)) return LogInspection.Of(disk);
                 (var log, stored) = StoredBuckets.Of(disk);
                 return log;
             });
-            if (isJson) terminal.Out.WriteLine(LogText.Json(look, stored));
-            else LogText.Write(terminal.Out, look, stored);
+            if (isJson) terminal.Out.WriteLine(LogText.Json(inspection, stored));
+            else LogText.Write(terminal.Out, inspection, stored);
             return ExitCode.Ok;
         }));
         return command;
     }
 
-    private Command Looking(string name, string what, Func<bool, LogInspection, int> show)
+    private Command CreateVerifyingCommand(string name, string description, Func<bool, LogInspection, int> show)
     {
-        var command = new Command(name, what);
-        var directory = Directory();
+        var command = new Command(name, description);
+        var directory = DirectoryArgument();
         command.Add(directory);
-        command.SetAction(parsed => runner.RunHereAsync(parsed, isJson =>
-            show(isJson, Look(parsed.GetRequiredValue(directory), StoredBuckets.Verify))));
+        command.SetAction(parsed => runner.RunLocallyAsync(parsed, isJson =>
+            show(isJson, Inspect(parsed.GetRequiredValue(directory), StoredBuckets.Verify))));
         return command;
     }
 
-    private static Argument<string> Directory() => new("DIR") { Description = "Data directory of the node (--data of 'swim node')." };
+    private static Argument<string> DirectoryArgument() => new("DIR") { Description = "Data directory of the node (--data of 'swim node')." };
 
     /// <summary>Reads a data directory, and reports any failure as a <see cref="BadInputException"/>.</summary>
-    internal static LogInspection Look(string directory, Func<ReadOnlyDirectory, LogInspection> inspect)
+    internal static LogInspection Inspect(string directory, Func<ReadOnlyDirectory, LogInspection> inspect)
     {
         try
         {
-            var look = inspect(ReadOnlyDirectory.Open(directory));
-            return look.IsEmpty ? throw new BadInputException($"{directory} has no log. Name the data directory of a node.") : look;
+            var inspection = inspect(ReadOnlyDirectory.Open(directory));
+            return inspection.IsEmpty ? throw new BadInputException($"{directory} has no log. Name the data directory of a node.") : inspection;
         }
         catch (DirectoryInUseException)
         {
@@ -126,7 +126,7 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
         }
         catch (OutOfMemoryException failure)
         {
-            throw LackOfMemory.Of(directory, failure);
+            throw OutOfMemoryError.Create(directory, failure);
         }
     }
 }

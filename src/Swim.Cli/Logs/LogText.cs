@@ -10,35 +10,35 @@ namespace Swim.Cli.Logs;
 internal static class LogText
 {
     /// <summary>Writes the full report as text. <paramref name="buckets"/> is null unless the user passed <c>--buckets</c>.</summary>
-    public static void Write(TextWriter writer, LogInspection look, IReadOnlyList<StoredBucket>? buckets)
+    public static void Write(TextWriter writer, LogInspection inspection, IReadOnlyList<StoredBucket>? buckets)
     {
-        writer.WriteLine($"node: {look.Owner?.ToString() ?? "unknown"}");
-        writer.WriteLine(look.Checkpoint is { } its ? $"checkpoint: record {Text(its.Position)}, durable through {Text(its.Through)}" : "checkpoint: none");
+        writer.WriteLine($"node: {inspection.Owner?.ToString() ?? "unknown"}");
+        writer.WriteLine(inspection.Checkpoint is { } checkpoint ? $"checkpoint: record {FormatNumber(checkpoint.Position)}, durable through {FormatNumber(checkpoint.Through)}" : "checkpoint: none");
         var table = new TextTable("FILE", "FIRST", "RECORDS", "BUCKETS", "USED", "BYTES", "TORN", "DAMAGED");
-        foreach (var part in look.Checkpoint?.Parts ?? [])
-            table.Add(part.File, "", "", Text(part.Buckets), Text(part.Bytes), Text(part.Bytes), "", part.Damaged.Count == 0 ? "" : Text(part.Damaged.Count));
-        foreach (var file in look.Segments)
-            table.Add(file.File, Text(file.First), Text(file.Records), "", Text(file.Used), Text(file.Bytes), file.TornBytes == 0 ? "" : Text(file.TornBytes), "");
+        foreach (var part in inspection.Checkpoint?.Parts ?? [])
+            table.Add(part.File, "", "", FormatNumber(part.Buckets), FormatNumber(part.Bytes), FormatNumber(part.Bytes), "", part.Damaged.Count == 0 ? "" : FormatNumber(part.Damaged.Count));
+        foreach (var file in inspection.Segments)
+            table.Add(file.File, FormatNumber(file.First), FormatNumber(file.Records), "", FormatNumber(file.Used), FormatNumber(file.Bytes), file.TornBytes == 0 ? "" : FormatNumber(file.TornBytes), "");
         table.WriteTo(writer);
         if (buckets is not null) WriteBuckets(writer, buckets);
-        WriteFaults(writer, look);
+        WriteErrors(writer, inspection);
     }
 
     /// <summary>Writes the errors that were found, or a summary if there are none.</summary>
-    public static void WriteVerdict(TextWriter writer, LogInspection look)
+    public static void WriteVerification(TextWriter writer, LogInspection inspection)
     {
-        WriteFaults(writer, look);
-        var torn = look.Segments.Sum(static file => file.TornBytes);
-        if (torn > 0) writer.WriteLine($"the next start removes {Text(torn)} bytes of a write that a crash interrupted");
-        if (look.Faults.Count == 0) writer.WriteLine($"ok: records {Text(look.Segments.Sum(static file => file.Records))}, buckets of the checkpoint {Text(look.Checkpoint?.Parts.Sum(static part => part.Buckets) ?? 0)}");
+        WriteErrors(writer, inspection);
+        var torn = inspection.Segments.Sum(static file => file.TornBytes);
+        if (torn > 0) writer.WriteLine($"the next start removes {FormatNumber(torn)} bytes of a write that a crash interrupted");
+        if (inspection.Faults.Count == 0) writer.WriteLine($"ok: records {FormatNumber(inspection.Segments.Sum(static file => file.Records))}, buckets of the checkpoint {FormatNumber(inspection.Checkpoint?.Parts.Sum(static part => part.Buckets) ?? 0)}");
     }
 
     /// <summary>
     /// Returns the full report as one line of JSON. <paramref name="buckets"/> is null unless the user passed <c>--buckets</c>.
     /// </summary>
-    public static string Json(LogInspection look, IReadOnlyList<StoredBucket>? buckets = null)
+    public static string Json(LogInspection inspection, IReadOnlyList<StoredBucket>? buckets = null)
     {
-        var json = ToJson(look);
+        var json = ToJson(inspection);
         if (buckets is not null) json["buckets"] = new JsonArray([.. buckets.Select(ToJson)]);
         return json.ToJsonString();
     }
@@ -52,34 +52,34 @@ internal static class LogText
         ["context_sha256"] = bucket.ContextSha256,
     };
 
-    private static JsonObject ToJson(LogInspection look) => new()
+    private static JsonObject ToJson(LogInspection inspection) => new()
     {
-        ["ok"] = look.Faults.Count == 0,
-        ["node"] = look.Owner?.ToString(),
-        ["checkpoint"] = look.Checkpoint is not { } its ? null : new JsonObject
+        ["ok"] = inspection.Faults.Count == 0,
+        ["node"] = inspection.Owner?.ToString(),
+        ["checkpoint"] = inspection.Checkpoint is not { } checkpoint ? null : new JsonObject
         {
-            ["position"] = Text(its.Position),
-            ["through"] = Text(its.Through),
-            ["parts"] = new JsonArray([.. its.Parts.Select(static part => new JsonObject
+            ["position"] = FormatNumber(checkpoint.Position),
+            ["through"] = FormatNumber(checkpoint.Through),
+            ["parts"] = new JsonArray([.. checkpoint.Parts.Select(static part => new JsonObject
             {
                 ["file"] = part.File,
                 ["shard"] = part.Shard,
-                ["position"] = Text(part.Position),
-                ["bytes"] = Text(part.Bytes),
+                ["position"] = FormatNumber(part.Position),
+                ["bytes"] = FormatNumber(part.Bytes),
                 ["buckets"] = part.Buckets,
                 ["damaged_buckets"] = new JsonArray([.. part.Damaged.Select(static bucket => JsonValue.Create(bucket))]),
             })]),
         },
-        ["files"] = new JsonArray([.. look.Segments.Select(static file => new JsonObject
+        ["files"] = new JsonArray([.. inspection.Segments.Select(static file => new JsonObject
         {
             ["file"] = file.File,
-            ["first"] = Text(file.First),
-            ["records"] = Text(file.Records),
-            ["used_bytes"] = Text(file.Used),
-            ["bytes"] = Text(file.Bytes),
-            ["torn_bytes"] = Text(file.TornBytes),
+            ["first"] = FormatNumber(file.First),
+            ["records"] = FormatNumber(file.Records),
+            ["used_bytes"] = FormatNumber(file.Used),
+            ["bytes"] = FormatNumber(file.Bytes),
+            ["torn_bytes"] = FormatNumber(file.TornBytes),
         })]),
-        ["faults"] = new JsonArray([.. look.Faults.Select(static fault => new JsonObject
+        ["faults"] = new JsonArray([.. inspection.Faults.Select(static fault => new JsonObject
         {
             ["file"] = fault.File,
             ["message"] = fault.Message,
@@ -90,15 +90,15 @@ internal static class LogText
     private static void WriteBuckets(TextWriter writer, IReadOnlyList<StoredBucket> buckets)
     {
         var table = new TextTable("BUCKET", "CELLS", "TOMBSTONES", "SHA-256 OF THE CELLS", "SHA-256 OF THE CONTEXT");
-        foreach (var bucket in buckets) table.Add(Text(bucket.Number), Text(bucket.Cells), Text(bucket.Tombstones), bucket.CellsSha256, bucket.ContextSha256);
+        foreach (var bucket in buckets) table.Add(FormatNumber(bucket.Number), FormatNumber(bucket.Cells), FormatNumber(bucket.Tombstones), bucket.CellsSha256, bucket.ContextSha256);
         table.WriteTo(writer);
     }
 
-    private static void WriteFaults(TextWriter writer, LogInspection look)
+    private static void WriteErrors(TextWriter writer, LogInspection inspection)
     {
-        foreach (var fault in look.Faults)
+        foreach (var fault in inspection.Faults)
             writer.WriteLine(Printable.Line($"{fault.File}: {fault.Message}{(fault.RefusesStart ? " The node does not start with this file." : ". The node restores the data from other nodes at the next start; without other nodes, start it with --accept-log-damage.")}"));
     }
 
-    private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string FormatNumber(long number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -19,18 +19,18 @@ internal sealed class RestampCommand(CommandRunner runner, Terminal terminal, Fu
     public Command Create(Argument<string> directory)
     {
         var command = new Command("restamp", "Resets future timestamps to the current time, after a clock was ahead.") { directory };
-        command.SetAction(parsed => runner.RunHereAsync(parsed, isJson =>
+        command.SetAction(parsed => runner.RunLocallyAsync(parsed, isJson =>
         {
-            var done = Restamp(parsed.GetRequiredValue(directory));
-            terminal.Out.WriteLine(isJson ? new JsonObject { ["cells"] = done.Cells, ["ahead_ms"] = done.AheadMs }.ToJsonString() : Text(done));
+            var result = Restamp(parsed.GetRequiredValue(directory));
+            terminal.Out.WriteLine(isJson ? new JsonObject { ["cells"] = result.Cells, ["ahead_ms"] = result.AheadMs }.ToJsonString() : Text(result));
             return ExitCode.Ok;
         }));
         return command;
     }
 
-    private static string Text(Restamped done) => done.AheadMs == 0
+    private static string Text(Restamped result) => result.AheadMs == 0
         ? "No timestamp lies in the future. Nothing was changed."
-        : FormattableString.Invariant($"Timestamps were up to {done.AheadMs / 1_000} s in the future. {done.Cells} cells were stamped anew.");
+        : FormattableString.Invariant($"Timestamps were up to {result.AheadMs / 1_000} s in the future. {result.Cells} cells were stamped anew.");
 
     private Restamped Restamp(string directory)
     {
@@ -39,7 +39,7 @@ internal sealed class RestampCommand(CommandRunner runner, Terminal terminal, Fu
         try
         {
             using var disk = LinuxDisk.OpenDirectory(directory);
-            return new Restamping(disk, owner, new NodeOptions().Memory.Bytes).Run(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            return new Restamper(disk, owner, new NodeOptions().Memory.Bytes).Run(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         }
         catch (Exception failure) when (failure is DiskException or CorruptLogException)
         {
@@ -47,7 +47,7 @@ internal sealed class RestampCommand(CommandRunner runner, Terminal terminal, Fu
         }
         catch (OutOfMemoryException failure)
         {
-            throw LackOfMemory.Of(directory, failure);
+            throw OutOfMemoryError.Create(directory, failure);
         }
     }
 }

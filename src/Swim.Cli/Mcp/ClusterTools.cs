@@ -29,8 +29,8 @@ internal sealed class ClusterTools(SwimClient client, string @namespace)
         CancellationToken cancel = default)
     {
         var request = new ListWorkflowsRequest { Namespace = @namespace, NamePrefix = name ?? "", PageToken = page ?? "" };
-        if (!string.IsNullOrEmpty(state)) request.States.Add(WorkflowFilter.StateOf(state));
-        return AnswerAsync(WorkflowPages.ReadAsync(client, request, PageSize, cancel));
+        if (!string.IsNullOrEmpty(state)) request.States.Add(WorkflowFilter.ParseState(state));
+        return ToToolResultAsync(WorkflowPages.ReadAsync(client, request, PageSize, cancel));
     }
 
     [McpServerTool(ReadOnly = true), Description("Shows a workflow: its state, and the output or error of each task.")]
@@ -38,14 +38,14 @@ internal sealed class ClusterTools(SwimClient client, string @namespace)
         [Description(IdText)] string id,
         [Description("Waits up to 30 s for its end.")] bool wait = false,
         CancellationToken cancel = default) =>
-        AnswerAsync(client.GetAsync(id, @namespace, wait ? SwimClient.WaitMax : TimeSpan.Zero, cancel));
+        ToToolResultAsync(client.GetAsync(id, @namespace, wait ? SwimClient.WaitMax : TimeSpan.Zero, cancel));
 
     [McpServerTool(ReadOnly = true), Description("Says why tasks of a workflow do not run.")]
     public Task<CallToolResult> ExplainWorkflow(
         [Description(IdText)] string id,
         [Description("Only this task, in any state.")] string? task = null,
         CancellationToken cancel = default) =>
-        AnswerAsync(client.ExplainAsync(id, task ?? "", @namespace, cancel));
+        ToToolResultAsync(client.ExplainAsync(id, task ?? "", @namespace, cancel));
 
     [McpServerTool(ReadOnly = true), Description("Shows the log of a task.")]
     public Task<CallToolResult> GetLogs(
@@ -53,15 +53,15 @@ internal sealed class ClusterTools(SwimClient client, string @namespace)
         [Description("The task's ID.")] string task,
         [Description("Which attempt, from 1; 0 for the latest.")] int attempt = 0,
         CancellationToken cancel = default) =>
-        AnswerAsync(client.LogsAsync(new() { Namespace = @namespace, WorkflowId = id, TaskId = task, Attempt = attempt }, cancel));
+        ToToolResultAsync(client.LogsAsync(new() { Namespace = @namespace, WorkflowId = id, TaskId = task, Attempt = attempt }, cancel));
 
     [McpServerTool(ReadOnly = true), Description("Lists the pools of workers, their tasks, and the schemas of arguments.")]
     public Task<CallToolResult> ListWorkers([Description("Only this pool.")] string? pool = null, CancellationToken cancel = default) =>
-        AnswerAsync(client.WorkersAsync(pool ?? "", cancel));
+        ToToolResultAsync(client.WorkersAsync(pool ?? "", cancel));
 
     [McpServerTool(ReadOnly = true), Description("Checks a workflow without running it. Each problem has its line and column.")]
     public Task<CallToolResult> ValidateWorkflow([Description(DocumentText)] string document, CancellationToken cancel = default) =>
-        AnswerAsync(client.ValidateAsync(new() { Document = document }, cancel));
+        ToToolResultAsync(client.ValidateAsync(new() { Document = document }, cancel));
 
     [McpServerTool(ReadOnly = false), Description("Starts a workflow and answers its ID. get_workflow shows its result.")]
     public Task<CallToolResult> SubmitWorkflow(
@@ -69,15 +69,15 @@ internal sealed class ClusterTools(SwimClient client, string @namespace)
         [Description("What $INPUT stands for.")] JsonObject? input = null,
         [Description("An idempotency key: the same key returns the same workflow.")] string? key = null,
         CancellationToken cancel = default) =>
-        AnswerAsync(client.SubmitAsync(
+        ToToolResultAsync(client.SubmitAsync(
             new() { Namespace = @namespace, Document = document, InputJson = input?.ToJsonString() ?? "", IdempotencyKey = key ?? "" },
             cancel));
 
     [McpServerTool(ReadOnly = false, Idempotent = true), Description("Cancels a workflow. Its running tasks are stopped.")]
     public Task<CallToolResult> CancelWorkflow([Description(IdText)] string id, CancellationToken cancel = default) =>
-        AnswerAsync(client.CancelAsync(id, @namespace, cancel));
+        ToToolResultAsync(client.CancelAsync(id, @namespace, cancel));
 
-    private static async Task<CallToolResult> AnswerAsync<T>(Task<T> call)
+    private static async Task<CallToolResult> ToToolResultAsync<T>(Task<T> call)
         where T : IMessage
     {
         var json = JsonText.Of(await call.ConfigureAwait(false));

@@ -12,13 +12,13 @@ internal static class McpCommand
     public static Command Create(CommandRunner runner)
     {
         var submit = new Option<bool>("--allow-submit") { Description = "Also offers the tools that submit and cancel workflows." };
-        var space = NamespaceOption.Create();
+        var namespaceOption = NamespaceOption.Create();
         var command = new Command("mcp", "Serves the cluster to an MCP client on standard input and output. Read-only by default.")
         {
-            submit, space,
+            submit, namespaceOption,
         };
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, follows: true, (run, limit) =>
-            StdioServer.RunAsync(run, parsed.GetValue(space)!, parsed.GetValue(submit), limit), cancel));
+        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: true, (run, deadline) =>
+            StdioServer.RunAsync(run, parsed.GetValue(namespaceOption)!, parsed.GetValue(submit), deadline), cancel));
         return command;
     }
 }

@@ -27,7 +27,7 @@ internal static class StdioServer
     {
         var options = new McpServerOptions
         {
-            ServerInfo = new Implementation { Name = "swim", Version = BuildFacts.Version },
+            ServerInfo = new Implementation { Name = "swim", Version = BuildInfo.Version },
             ServerInstructions = Instructions,
             ToolCollection = [.. ToolsOf(new ClusterTools(run.Client, @namespace), maySubmit)],
         };
@@ -52,9 +52,9 @@ internal static class StdioServer
         {
             return await next(request, cancel).ConfigureAwait(false);
         }
-        catch (Exception fault) when (fault is SwimException or BadInputException or ArgumentException or JsonException)
+        catch (Exception exception) when (exception is SwimException or BadInputException or ArgumentException or JsonException)
         {
-            var text = fault is SwimException failure ? JsonText.Of(failure) : JsonText.Error("INVALID_ARGUMENT", fault.Message);
+            var text = exception is SwimException failure ? JsonText.Of(failure) : JsonText.Error("INVALID_ARGUMENT", exception.Message);
             return new CallToolResult { IsError = true, Content = [new TextContentBlock { Text = text }] };
         }
     };

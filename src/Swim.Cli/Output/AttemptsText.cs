@@ -14,9 +14,9 @@ internal static class AttemptsText
     /// <summary>
     /// Writes the last lines of the latest attempt of each failed task. If many tasks failed, only the first few are shown.
     /// </summary>
-    public static void WriteEnds(TextWriter writer, Workflow workflow)
+    public static void WriteFailedTaskOutput(TextWriter writer, Workflow workflow)
     {
-        var failed = workflow.Tasks.Where(static task => task.State == TaskState.Failed && task.Attempts.FirstOrDefault() is { } last && HasWritten(last)).ToList();
+        var failed = workflow.Tasks.Where(static task => task.State == TaskState.Failed && task.Attempts.FirstOrDefault() is { } last && HasOutput(last)).ToList();
         foreach (var task in failed.Take(TasksShownMax)) WriteStreams(writer, task.Id, task.Attempts[0], LinesShownMax);
         if (failed.Count <= TasksShownMax) return;
         var command = Printable.Line($"swim get {workflow.WorkflowId}{ShellText.NamespaceOption(workflow.Namespace)} --task TASK");
@@ -27,16 +27,16 @@ internal static class AttemptsText
     /// <summary>Writes all retained output of all attempts of one task, oldest attempt first.</summary>
     public static void WriteAll(TextWriter writer, V1.Task task)
     {
-        foreach (var attempt in task.Attempts.Where(HasWritten).Reverse())
+        foreach (var attempt in task.Attempts.Where(HasOutput).Reverse())
             WriteStreams(writer, string.Create(CultureInfo.InvariantCulture, $"attempt {attempt.Attempt}"), attempt, int.MaxValue);
     }
 
-    private static bool HasWritten(TaskAttempt attempt) => attempt.Stdout.Length > 0 || attempt.Stderr.Length > 0;
+    private static bool HasOutput(TaskAttempt attempt) => attempt.Stdout.Length > 0 || attempt.Stderr.Length > 0;
 
-    private static void WriteStreams(TextWriter writer, string who, TaskAttempt attempt, int linesMax)
+    private static void WriteStreams(TextWriter writer, string label, TaskAttempt attempt, int linesMax)
     {
-        WriteStream(writer, $"{who}, stdout:", attempt.Stdout, linesMax);
-        WriteStream(writer, $"{who}, stderr:", attempt.Stderr, linesMax);
+        WriteStream(writer, $"{label}, stdout:", attempt.Stdout, linesMax);
+        WriteStream(writer, $"{label}, stderr:", attempt.Stderr, linesMax);
     }
 
     private static void WriteStream(TextWriter writer, string title, string text, int linesMax)

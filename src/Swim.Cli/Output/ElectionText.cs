@@ -13,8 +13,8 @@ internal static class ElectionText
         foreach (var candidate in election.Candidates)
             table.Add(candidate.Name, candidate.NodeId, candidate.Votes.ToString(CultureInfo.InvariantCulture));
         table.WriteTo(writer);
-        foreach (var silent in election.Voters.Where(static voter => voter.Problem.Length > 0).GroupBy(static voter => voter.Problem))
-            Remark.Write(writer, silent.Select(static voter => voter.Name), $"no new vote. {Printable.Line(silent.Key)}");
+        foreach (var nonVoters in election.Voters.Where(static voter => voter.Problem.Length > 0).GroupBy(static voter => voter.Problem))
+            TableNote.Write(writer, nonVoters.Select(static voter => voter.Name), $"no new vote. {Printable.Line(nonVoters.Key)}");
         writer.WriteLine(election.Candidates is [var leader, ..]
             ? $"{Printable.Line(leader.Name)} leads. To make it the centre, restart it with --orchestrator centralized."
             : "No member that is up has a vote. Try again.");

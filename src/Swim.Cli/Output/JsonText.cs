@@ -20,15 +20,15 @@ public static class JsonText
 
     /// <summary>Formats a failed API call as <c>{"error":{"status","code","message","retryable","retry_after_ms"}}</c>.</summary>
     public static string Of(SwimException failure) => Error(
-        StateWord.Of(failure.Status), failure.Code, failure.Message, failure.Retryable, (long)failure.RetryAfter.TotalMilliseconds);
+        EnumText.Of(failure.Status), failure.Code, failure.Message, failure.Retryable, (long)failure.RetryAfter.TotalMilliseconds);
 
     /// <summary>
     /// Formats an ambiguous ID as an error with an additional <c>candidates</c> array, which has the summaries of the matching workflows.
     /// </summary>
-    public static string Of(AmbiguousIdException fault)
+    public static string Of(AmbiguousIdException exception)
     {
-        var error = JsonNode.Parse(Error("INVALID_ARGUMENT", AmbiguousIdException.Code, fault.Message, false, 0))!;
-        error["error"]!["candidates"] = new JsonArray([.. fault.Candidates.Select(candidate => JsonNode.Parse(Of(candidate)))]);
+        var error = JsonNode.Parse(Error("INVALID_ARGUMENT", AmbiguousIdException.Code, exception.Message, false, 0))!;
+        error["error"]!["candidates"] = new JsonArray([.. exception.Candidates.Select(candidate => JsonNode.Parse(Of(candidate)))]);
         return error.ToJsonString(Options);
     }
 

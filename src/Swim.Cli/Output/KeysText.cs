@@ -8,24 +8,24 @@ public static class KeysText
     private const string NoKeys = "NO_KEYS";
 
     /// <summary>Writes one line for each member, or a single notice if the cluster has no keys.</summary>
-    public static void Write(TextWriter writer, KeysResponse answer)
+    public static void Write(TextWriter writer, KeysResponse response)
     {
-        if (answer.Members.Any(static member => member.Code == NoKeys) && answer.Members.All(static member => member.Keys.Count == 0))
+        if (response.Members.Any(static member => member.Code == NoKeys) && response.Members.All(static member => member.Keys.Count == 0))
         {
             writer.WriteLine("There are no keys: membership packets are not encrypted. To encrypt them, start the nodes with --keys-file.");
             return;
         }
 
         var table = new TextTable("NAME", "NODE", "STATE", "SEALS WITH", "OPENS ALSO", "SAVED", "");
-        foreach (var member in answer.Members.OrderBy(static member => member.Name, StringComparer.Ordinal))
+        foreach (var member in response.Members.OrderBy(static member => member.Name, StringComparer.Ordinal))
         {
             table.Add(
-                member.Name, member.NodeId, StateWord.Of(member.State), member.Keys.FirstOrDefault("-"), member.Keys.Count > 1 ? string.Join(' ', member.Keys.Skip(1)) : "-",
+                member.Name, member.NodeId, EnumText.Of(member.State), member.Keys.FirstOrDefault("-"), member.Keys.Count > 1 ? string.Join(' ', member.Keys.Skip(1)) : "-",
                 member.Saved ? "yes" : "no", member.Done ? "" : $"{member.Code}: {member.Message}");
         }
 
         table.WriteTo(writer);
-        var lacking = answer.Members.Count(static member => !member.Done);
-        if (lacking > 0) writer.WriteLine($"{lacking} of {answer.Members.Count} members did not answer as expected. Repeat the command when they can.");
+        var failedCount = response.Members.Count(static member => !member.Done);
+        if (failedCount > 0) writer.WriteLine($"{failedCount} of {response.Members.Count} members did not answer as expected. Repeat the command when they can.");
     }
 }

@@ -10,21 +10,21 @@ public static class MemberText
     public static void Write(TextWriter writer, Member member)
     {
         var table = new TextTable("node", $"{Printable.Line(member.Name)} ({Printable.Line(member.NodeId)}){(member.Self ? ", the answering node" : "")}");
-        table.Add("state", StateWord.Of(member.State) + (member.Leaving ? ", leaving" : member.Draining ? ", accepts no new tasks" : "") + (member.Flapping ? $", {Remark.Flaps}" : ""));
-        table.Add("addresses", $"{member.Host}, gRPC {Text(member.GrpcPort)}, HTTP {Text(member.HttpPort)}, UDP {Text(member.UdpPort)}");
+        table.Add("state", EnumText.Of(member.State) + (member.Leaving ? ", leaving" : member.Draining ? ", accepts no new tasks" : "") + (member.Flapping ? $", {TableNote.Flapping}" : ""));
+        table.Add("addresses", $"{member.Host}, gRPC {FormatNumber(member.GrpcPort)}, HTTP {FormatNumber(member.HttpPort)}, UDP {FormatNumber(member.UdpPort)}");
         table.Add("zone", member.Zone.Length == 0 ? "-" : member.Zone);
-        table.Add("weight", Text(member.Weight));
-        if (member.CentreShare > 0) table.Add("centre", $"asks to plan {Text(member.CentreShare)} % of all workflows");
+        table.Add("weight", FormatNumber(member.Weight));
+        if (member.CentreShare > 0) table.Add("centre", $"asks to plan {FormatNumber(member.CentreShare)} % of all workflows");
         if (member.Ephemeral) table.Add("disk", "ephemeral: leaves when it stops");
-        table.Add("slots", Text(member.Slots));
+        table.Add("slots", FormatNumber(member.Slots));
         table.Add("can also run", member.Capabilities.Count == 0 ? "-" : string.Join(", ", member.Capabilities));
-        table.Add("epoch", $"{Text(member.Epoch)}, incarnation {Text(member.Incarnation)}");
-        table.Add("protocol", Text(member.ProtocolOldest) + (member.ProtocolNewest == member.ProtocolOldest ? "" : $" to {Text(member.ProtocolNewest)}"));
+        table.Add("epoch", $"{FormatNumber(member.Epoch)}, incarnation {FormatNumber(member.Incarnation)}");
+        table.Add("protocol", FormatNumber(member.ProtocolOldest) + (member.ProtocolNewest == member.ProtocolOldest ? "" : $" to {FormatNumber(member.ProtocolNewest)}"));
         table.Add("round trip", RttText.Of(member.RttUs));
         foreach (var (key, value) in member.Tags.OrderBy(static tag => tag.Key, StringComparer.Ordinal)) table.Add("tag", $"{key}={value}");
         table.WriteTo(writer);
     }
 
-    private static string Text<T>(T number)
+    private static string FormatNumber<T>(T number)
         where T : IFormattable => number.ToString(null, CultureInfo.InvariantCulture);
 }

@@ -15,7 +15,7 @@ public static class MergesText
         if (merges.Workflows.Count == 0) writer.WriteLine("Nothing ran twice.");
         foreach (var workflow in merges.Workflows)
         {
-            writer.WriteLine(Printable.Line($"workflow {workflow.WorkflowId}  {workflow.Name}  {StateWord.Of(workflow.State)}"));
+            writer.WriteLine(Printable.Line($"workflow {workflow.WorkflowId}  {workflow.Name}  {EnumText.Of(workflow.State)}"));
             Write(writer, workflow.Merges ?? new MergeReport(), nameOf);
         }
     }
@@ -34,8 +34,8 @@ public static class MergesText
     private static void WriteFork(TextWriter writer, ForkReport fork)
     {
         var table = new TextTable("FORKED", "STEP", "CALL", "SOURCE", "CHILD");
-        foreach (var (branch, step) in fork.Kept.Select(static one => ("kept", one)).Concat(fork.Lost.Select(static one => ("lost", one))))
-            table.Add(branch, step.Step == 0 ? "-" : Number(step.Step), step.Name, step.Source, step.ChildId);
+        foreach (var (branch, step) in fork.Kept.Select(static forkStep => ("kept", forkStep)).Concat(fork.Lost.Select(static forkStep => ("lost", forkStep))))
+            table.Add(branch, step.Step == 0 ? "-" : FormatNumber(step.Step), step.Name, step.Source, step.ChildId);
         foreach (var child in fork.ForkedChildren) table.Add("in a child", "-", "", "", child);
         table.WriteTo(writer);
         if (fork.More) writer.WriteLine("and more steps");
@@ -51,14 +51,14 @@ public static class MergesText
             {
                 var isWinner = ReferenceEquals(run, task.Runs[0]);
                 table.Add(
-                    isWinner ? Named(task.Task, task.Generation) : "", Number(run.Attempt), Executor(run, nameOf),
-                    $"{Moment.Text(run.CommittedUnixMs)} by {nameOf(run.CommittedBy)}",
-                    run.Succeeded ? $"result {run.ResultHash}" : run.ErrorCode, isWinner ? $"wins: {Why(task)}" : "");
+                    isWinner ? TaskLabel(task.Task, task.Generation) : "", FormatNumber(run.Attempt), Executor(run, nameOf),
+                    $"{UtcTimestamp.Text(run.CommittedUnixMs)} by {nameOf(run.CommittedBy)}",
+                    run.Succeeded ? $"result {run.ResultHash}" : run.ErrorCode, isWinner ? $"wins: {DescribeWinReason(task)}" : "");
             }
         }
 
         table.WriteTo(writer);
-        Cut(writer, merges.TaskCount - merges.Tasks.Count, "tasks that ran twice");
+        WriteOmittedCount(writer, merges.TaskCount - merges.Tasks.Count, "tasks that ran twice");
     }
 
     private static void WriteConsumers(TextWriter writer, MergeReport merges, Func<string, string> nameOf)
@@ -66,23 +66,23 @@ public static class MergesText
         if (merges.Consumers.Count == 0) return;
         var table = new TextTable("WAS GIVEN", "ATTEMPT", "NODE", "RESULTS THAT LOST", "AND");
         foreach (var consumer in merges.Consumers)
-            table.Add(Named(consumer.Task, consumer.Generation), Number(consumer.Attempt), consumer.Executor.Length == 0 ? "-" : nameOf(consumer.Executor), string.Join(", ", consumer.Inputs), StateWord.Of(consumer.Answer));
+            table.Add(TaskLabel(consumer.Task, consumer.Generation), FormatNumber(consumer.Attempt), consumer.Executor.Length == 0 ? "-" : nameOf(consumer.Executor), string.Join(", ", consumer.Inputs), EnumText.Of(consumer.Answer));
         table.WriteTo(writer);
-        Cut(writer, merges.ConsumerCount - merges.Consumers.Count, "attempts that used a replaced result");
+        WriteOmittedCount(writer, merges.ConsumerCount - merges.Consumers.Count, "attempts that used a replaced result");
     }
 
-    private static void Cut(TextWriter writer, int more, string of)
+    private static void WriteOmittedCount(TextWriter writer, int omitted, string description)
     {
-        if (more > 0) writer.WriteLine(string.Create(CultureInfo.InvariantCulture, $"and {more} more {of}"));
+        if (omitted > 0) writer.WriteLine(string.Create(CultureInfo.InvariantCulture, $"and {omitted} more {description}"));
     }
 
-    private static string Named(string task, int generation) => generation == 0 ? task : string.Create(CultureInfo.InvariantCulture, $"{task} (generation {generation})");
+    private static string TaskLabel(string task, int generation) => generation == 0 ? task : string.Create(CultureInfo.InvariantCulture, $"{task} (generation {generation})");
 
     private static string Executor(TaskRun run, Func<string, string> nameOf) =>
         run.Executor.Length == 0 ? "-"
         : run.StolenFrom.Length == 0 ? nameOf(run.Executor) : $"{nameOf(run.Executor)}, taken from {nameOf(run.StolenFrom)}";
 
-    private static string Number(int number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string FormatNumber(int number) => number.ToString(CultureInfo.InvariantCulture);
 
-    private static string Why(TaskMerge task) => StateWord.Of(task.Why) + (task.SameResult && task.Runs.Count(static run => run.Succeeded) > 1 ? ", same result" : "");
+    private static string DescribeWinReason(TaskMerge task) => EnumText.Of(task.Why) + (task.SameResult && task.Runs.Count(static run => run.Succeeded) > 1 ? ", same result" : "");
 }

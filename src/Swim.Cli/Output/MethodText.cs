@@ -23,9 +23,9 @@ internal static class MethodText
     }
 
     /// <summary>Writes one step with its values in full.</summary>
-    public static void WriteStep(TextWriter writer, StepDetails step, string space)
+    public static void WriteStep(TextWriter writer, StepDetails step, string namespaceName)
     {
-        WriteTable(writer, [step], space);
+        WriteTable(writer, [step], namespaceName);
         if (step.Arguments is { } arguments) writer.WriteLine(Printable.Line($"arguments {arguments.Json}"));
         var label = RequestSteps.IsRequest(step) ? "payload" : "result";
         if (step.Result is { } result) writer.WriteLine(Printable.Line($"{label} {result.Json}"));
@@ -36,35 +36,35 @@ internal static class MethodText
     public static string CountsOf(GetWorkflowStatusResponse status) =>
         Invariant($"{status.StepCount - status.OpenStepCount} of {status.StepCount} steps ended");
 
-    private static void WriteTable(TextWriter writer, IReadOnlyList<StepDetails> steps, string space)
+    private static void WriteTable(TextWriter writer, IReadOnlyList<StepDetails> steps, string namespaceName)
     {
         var table = new TextTable("STEP", "STATE", "ATTEMPT", "BEGAN", "TIME", "SOURCE", "CALL");
         foreach (var step in steps)
         {
             table.Add(
                 Invariant($"{step.Step}"),
-                StateWord.Of(step.State),
+                EnumText.Of(step.State),
                 step.Attempt == 0 ? "-" : Invariant($"{step.Attempt}"),
-                Moment.Text(step.StartedUnixMs),
+                UtcTimestamp.Text(step.StartedUnixMs),
                 step.FinishedUnixMs == 0 ? "-" : Elapsed.Text(Math.Max(0, step.FinishedUnixMs - step.StartedUnixMs)),
                 step.Source.Length == 0 ? "-" : step.Source,
                 CallOf(step));
         }
 
         table.WriteTo(writer);
-        var option = ShellText.NamespaceOption(space);
-        foreach (var step in steps.Where(StepWords.HasParts))
+        var option = ShellText.NamespaceOption(namespaceName);
+        foreach (var step in steps.Where(StepText.HasChildDetails))
             writer.WriteLine(Printable.Line(Invariant($"inside step {step.Step}: swim get {step.ChildId}{option}")));
     }
 
     private static string CallOf(StepDetails step)
     {
-        var arguments = RequestSteps.ArgumentsOf(step) is { } given ? $"({given.Summary})" : "";
-        var end = step.Error is { } error
+        var arguments = RequestSteps.ArgumentsOf(step) is { } values ? $"({values.Summary})" : "";
+        var outcome = step.Error is { } error
             ? Printable.Line($"{error.Code}: {error.Message}", MessageShownMax)
             : RequestSteps.ResultOf(step)?.Summary ?? "";
-        var outlook = StepWords.OutlookOf(step, Moment.Text);
-        return RequestSteps.NameOf(step) + arguments + (end.Length > 0 ? $" -> {end}" : "") + (outlook.Length > 0 ? $" ({outlook})" : "");
+        var nextEvent = StepText.DescribeWait(step, UtcTimestamp.Text);
+        return RequestSteps.NameOf(step) + arguments + (outcome.Length > 0 ? $" -> {outcome}" : "") + (nextEvent.Length > 0 ? $" ({nextEvent})" : "");
     }
 
     private static void WriteStatus(TextWriter writer, GetWorkflowStatusResponse status, bool hasContinued)
@@ -73,20 +73,20 @@ internal static class MethodText
         foreach (var step in status.OpenSteps.Take(OpenShownMax))
         {
             var source = step.Source.Length == 0 ? "" : $" ({step.Source})";
-            writer.WriteLine(Printable.Line(Invariant($"waits for step {step.Step}: {StepWords.NameOf(step)}{source}")));
+            writer.WriteLine(Printable.Line(Invariant($"waits for step {step.Step}: {StepText.NameOf(step)}{source}")));
         }
 
         if (status.OpenStepCount > OpenShownMax) writer.WriteLine(Invariant($"waits for {status.OpenStepCount - OpenShownMax} more"));
-        var fate = hasContinued ? "passed to the next run" : "not received";
-        if (status.UnreceivedEventCount > 0) writer.WriteLine(Printable.Line($"signals {fate}: {StepWords.UnreceivedOf(status)}"));
+        var signalStatus = hasContinued ? "passed to the next run" : "not received";
+        if (status.UnreceivedEventCount > 0) writer.WriteLine(Printable.Line($"signals {signalStatus}: {StepText.DescribeUnreceived(status)}"));
         foreach (var signal in status.UnreceivedEvents.Take(OpenShownMax))
-            writer.WriteLine(Printable.Line($"  {StepWords.NameOf(signal)}"));
+            writer.WriteLine(Printable.Line($"  {StepText.NameOf(signal)}"));
         foreach (var signal in status.DiscardedEvents.TakeLast(OpenShownMax))
-            writer.WriteLine(Printable.Line($"discarded signal {StepWords.NameOf(signal)}"));
+            writer.WriteLine(Printable.Line($"discarded signal {StepText.NameOf(signal)}"));
         if (status.BlockedCode.Length > 0) WriteError(writer, "blocked by", status.BlockedCode, status.BlockedMessage);
     }
 
     // Continuation lines are indented, so that a multiline message can't imitate the command's own output.
-    private static void WriteError(TextWriter writer, string lead, string code, string message) =>
-        writer.WriteLine(Printable.Lines($"{lead} {code}: {message}").TrimEnd().ReplaceLineEndings($"{writer.NewLine}  "));
+    private static void WriteError(TextWriter writer, string prefix, string code, string message) =>
+        writer.WriteLine(Printable.Lines($"{prefix} {code}: {message}").TrimEnd().ReplaceLineEndings($"{writer.NewLine}  "));
 }

@@ -15,25 +15,25 @@ public static class Printable
     /// </summary>
     public static string Line(string text, int lengthMax = int.MaxValue)
     {
-        var line = Shown(text, static rune => rune.Value is '\n' or '\r' or '\t' || IsLineEnd(rune) ? new Rune(' ') : rune);
+        var line = Sanitize(text, static rune => rune.Value is '\n' or '\r' or '\t' || IsLineEnd(rune) ? new Rune(' ') : rune);
         if (line.Length <= lengthMax) return line;
         var kept = char.IsHighSurrogate(line[lengthMax - 2]) ? lengthMax - 2 : lengthMax - 1;
         return string.Concat(line.AsSpan(0, kept), "…");
     }
 
     /// <summary>Returns the text with its line breaks and tabs preserved.</summary>
-    public static string Lines(string text) => Shown(text.Replace("\r\n", "\n", StringComparison.Ordinal), static rune => IsLineEnd(rune) ? new Rune('\n') : rune);
+    public static string Lines(string text) => Sanitize(text.Replace("\r\n", "\n", StringComparison.Ordinal), static rune => IsLineEnd(rune) ? new Rune('\n') : rune);
 
-    private static string Shown(string text, Func<Rune, Rune> replace)
+    private static string Sanitize(string text, Func<Rune, Rune> replace)
     {
-        var shown = new StringBuilder(text.Length);
+        var sanitized = new StringBuilder(text.Length);
         foreach (var rune in text.EnumerateRunes())
         {
             var kept = replace(rune);
-            shown.Append((kept == rune && ControlCharacters.Has(rune) ? Rune.ReplacementChar : kept).ToString());
+            sanitized.Append((kept == rune && ControlCharacters.Contains(rune) ? Rune.ReplacementChar : kept).ToString());
         }
 
-        return shown.ToString();
+        return sanitized.ToString();
     }
 
     private static bool IsLineEnd(Rune rune) => Rune.GetUnicodeCategory(rune) is UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;

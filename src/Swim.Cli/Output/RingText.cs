@@ -15,31 +15,31 @@ public static class RingText
     {
         if (ring.Bucket >= 0) WriteOwners(writer, ring);
         else WriteShares(writer, ring);
-        WriteRemarks(writer, ring);
-        writer.WriteLine($"ring {Printable.Line(ring.Fingerprint)}, {Text(ring.Buckets)} buckets, {Text(ring.Replicas)} owners each");
+        WriteNotes(writer, ring);
+        writer.WriteLine($"ring {Printable.Line(ring.Fingerprint)}, {FormatNumber(ring.Buckets)} buckets, {FormatNumber(ring.Replicas)} owners each");
     }
 
-    private static void WriteRemarks(TextWriter writer, GetRingResponse ring)
+    private static void WriteNotes(TextWriter writer, GetRingResponse ring)
     {
-        foreach (var member in ring.Members.Where(static member => member.CentreShare > 0)) About(writer, [member], AsCentre(ring, member));
+        foreach (var member in ring.Members.Where(static member => member.CentreShare > 0)) WriteNote(writer, [member], DescribeCentralRole(ring, member));
         var overloaded = ring.Members.Where(static member => member.BucketsEvenBound > 0 && member.BucketsHeld > member.BucketsEvenBound);
         if (ring.Centre.Length == 0)
-            About(writer, overloaded, "more than 1.10 times an even share, because replicas are spread over zones and no node stores one twice");
-        About(writer, ring.Members.Where(static member => member.Flapping), Remark.Flaps);
-        About(writer, ring.Members.Where(member => ring.OnOtherRings.Contains(member.NodeId)), "last reported a different ring");
+            WriteNote(writer, overloaded, "more than 1.10 times an even share, because replicas are spread over zones and no node stores one twice");
+        WriteNote(writer, ring.Members.Where(static member => member.Flapping), TableNote.Flapping);
+        WriteNote(writer, ring.Members.Where(member => ring.OnOtherRings.Contains(member.NodeId)), "last reported a different ring");
         if (ring.Changing) writer.WriteLine("members joined or left: the ring is about to change");
     }
 
-    private static string AsCentre(GetRingResponse ring, RingMember member)
+    private static string DescribeCentralRole(GetRingResponse ring, RingMember member)
     {
-        if (ring.Centre == member.NodeId) return $"the centre, first owner of {Text(member.CentreShare)} % of the buckets";
+        if (ring.Centre == member.NodeId) return $"the centre, first owner of {FormatNumber(member.CentreShare)} % of the buckets";
         if (ring.Changing) return "asks to be the centre";
         return ring.Centre.Length > 0
             ? "asks to be the centre, but a member with a lower ID does too"
             : "asks to be the centre, but a member is older than 0.4: upgrade or remove it";
     }
 
-    private static void About(TextWriter writer, IEnumerable<RingMember> members, string what) => Remark.Write(writer, members.Select(static member => member.Name), what);
+    private static void WriteNote(TextWriter writer, IEnumerable<RingMember> members, string note) => TableNote.Write(writer, members.Select(static member => member.Name), note);
 
     private static void WriteShares(TextWriter writer, GetRingResponse ring)
     {
@@ -47,8 +47,8 @@ public static class RingText
         foreach (var member in ring.Members.OrderBy(static member => member.Name, StringComparer.Ordinal))
         {
             table.Add(
-                member.Name, member.NodeId, StateWord.Of(member.State), member.Zone.Length == 0 ? "-" : member.Zone,
-                Text(member.BucketsFirst), Text(member.BucketsHeld), Text(member.BucketsPlanned), Text(member.Weight));
+                member.Name, member.NodeId, EnumText.Of(member.State), member.Zone.Length == 0 ? "-" : member.Zone,
+                FormatNumber(member.BucketsFirst), FormatNumber(member.BucketsHeld), FormatNumber(member.BucketsPlanned), FormatNumber(member.Weight));
         }
 
         table.WriteTo(writer);
@@ -60,11 +60,11 @@ public static class RingText
         foreach (var owner in ring.ActingOwners.Concat(ring.HomeOwners.Except(ring.ActingOwners)))
         {
             var member = ring.Members.FirstOrDefault(member => member.NodeId == owner);
-            table.Add(member?.Name ?? "?", owner, StateWord.Of(member?.State ?? MemberState.Unspecified), RoleOf(ring, owner));
+            table.Add(member?.Name ?? "?", owner, EnumText.Of(member?.State ?? MemberState.Unspecified), RoleOf(ring, owner));
         }
 
         table.WriteTo(writer);
-        writer.WriteLine($"bucket {Text(ring.Bucket)}");
+        writer.WriteLine($"bucket {FormatNumber(ring.Bucket)}");
     }
 
     private static string RoleOf(GetRingResponse ring, string owner) => (ring.HomeOwners.Contains(owner), ring.ActingOwners.IndexOf(owner)) switch
@@ -76,5 +76,5 @@ public static class RingText
         _ => "stand-in",
     };
 
-    private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string FormatNumber(int number) => number.ToString(CultureInfo.InvariantCulture);
 }

@@ -14,7 +14,7 @@ internal static class RollbackText
     {
         if (workflow.Rollback is not { } rollback) return;
         var table = new TextTable("EFFECT OF", "KEY", "STATE", "");
-        foreach (var effect in rollback.Effects) table.Add(effect.Task, effect.Key, WordOf(effect.State), ErrorOf(effect.Error));
+        foreach (var effect in rollback.Effects) table.Add(effect.Task, effect.Key, StateName(effect.State), ErrorOf(effect.Error));
         if (rollback.Effects.Count > 0) table.WriteTo(writer);
         writer.WriteLine(CountsOf(rollback));
         if (rollback.Failed == 0) return;
@@ -26,7 +26,7 @@ internal static class RollbackText
         ? ""
         : $"rollback: {rollback.Undone} undone, {rollback.Owed} owed, {rollback.Failed} failed, {rollback.Unknown} unknown";
 
-    public static string WordOf(EffectState state) => state == EffectState.Failed ? "UNDO_FAILED" : $"{state}".ToUpperInvariant();
+    public static string StateName(EffectState state) => state == EffectState.Failed ? "UNDO_FAILED" : $"{state}".ToUpperInvariant();
 
     public static string ErrorOf(Error? error) => error is null ? "" : Printable.Line($"{error.Code}: {error.Message}", MessageShownMax);
 }

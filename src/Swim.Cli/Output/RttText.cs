@@ -7,13 +7,13 @@ namespace Swim.Cli.Output;
 public static class RttText
 {
     /// <summary>Writes one line for each pair of members.</summary>
-    public static void Write(TextWriter writer, GetRttResponse answer)
+    public static void Write(TextWriter writer, GetRttResponse response)
     {
         var table = new TextTable("FROM", "TO", "NODE", "STATE", "ZONE", "FORETOLD", "OFF BY", "MEASURED");
-        foreach (var rtt in answer.Rtts.OrderBy(static rtt => rtt.Name, StringComparer.Ordinal))
+        foreach (var rtt in response.Rtts.OrderBy(static rtt => rtt.Name, StringComparer.Ordinal))
         {
             table.Add(
-                rtt.FromName, rtt.Name, rtt.NodeId, StateWord.Of(rtt.State), rtt.Zone.Length == 0 ? "-" : rtt.Zone, Of(rtt.EstimateUs),
+                rtt.FromName, rtt.Name, rtt.NodeId, EnumText.Of(rtt.State), rtt.Zone.Length == 0 ? "-" : rtt.Zone, Of(rtt.EstimateUs),
                 rtt.EstimateUs <= 0 ? "-" : string.Create(CultureInfo.InvariantCulture, $"{rtt.ErrorPercent} %"),
                 rtt.MeasuredUs < 0 ? "-" : string.Create(CultureInfo.InvariantCulture, $"{Of(rtt.MeasuredUs)}, {rtt.MeasuredAgoMs / 1_000} s ago"));
         }

@@ -9,25 +9,25 @@ public static class SourceExcerpt
     private const int ColumnsMin = 20;
 
     /// <summary>
-    /// Returns two lines that fit in <paramref name="columns"/> (at least 20), or no lines if the document has no such line. For a long
+    /// Returns two lines that fit in <paramref name="terminalWidth"/> (at least 20), or no lines if the document has no such line. For a long
     /// line, only the part around the position is shown.
     /// </summary>
     /// <param name="document">The document's text.</param>
     /// <param name="line">The one-based line number.</param>
     /// <param name="column">The one-based column, in UTF-16 code units. A column past the end of the line means the end.</param>
-    /// <param name="columns">The terminal's width.</param>
-    public static IReadOnlyList<string> Of(string document, int line, int column, int columns)
+    /// <param name="terminalWidth">The terminal's width.</param>
+    public static IReadOnlyList<string> Of(string document, int line, int column, int terminalWidth)
     {
         if (line < 1 || LineAt(document, line) is not { } text) return [];
         var number = line.ToString(CultureInfo.InvariantCulture);
-        var room = Math.Max(ColumnsMin, columns) - number.Length - 5;
-        var place = Math.Clamp(column - 1, 0, text.Length);
+        var availableWidth = Math.Max(ColumnsMin, terminalWidth) - number.Length - 5;
+        var position = Math.Clamp(column - 1, 0, text.Length);
         // The excerpt starts half of the available width before the position, counted in characters rather than columns.
-        var start = Math.Max(0, place - room / 2);
+        var start = Math.Max(0, position - availableWidth / 2);
         if (start > 0 && char.IsLowSurrogate(text[start])) start++;
-        var shown = TextWidth.Cut(Printable.Line(text[start..]), room);
-        var before = TextWidth.Of(Printable.Line(text[start..place]));
-        return [$"  {number} | {shown}".TrimEnd(), $"  {new string(' ', number.Length)} | {new string(' ', Math.Min(before, room - 1))}^"];
+        var visible = TextWidth.Truncate(Printable.Line(text[start..]), availableWidth);
+        var caretOffset = TextWidth.Of(Printable.Line(text[start..position]));
+        return [$"  {number} | {visible}".TrimEnd(), $"  {new string(' ', number.Length)} | {new string(' ', Math.Min(caretOffset, availableWidth - 1))}^"];
     }
 
     private static string? LineAt(string document, int line)

@@ -33,7 +33,7 @@ public static class WorkflowText
         ChainText.WriteEarlier(writer, workflow.Chain);
         var labels = string.Join(", ", workflow.Labels.Select(static label => $"{label.Key}={label.Value}"));
         if (labels.Length > 0) writer.WriteLine(Printable.Line($"labels {labels}"));
-        var tasks = isWide ? WrittenSteps.Of(workflow.Tasks) : workflow.Tasks;
+        var tasks = isWide ? AuthoredTasks.Of(workflow.Tasks) : workflow.Tasks;
         if (workflow.Method?.Status is null) WriteTasks(writer, tasks, nameOf);
         else MethodText.Write(writer, workflow);
         if (workflow.Merges is { } merges) MergesText.Write(writer, merges, nameOf);
@@ -43,22 +43,22 @@ public static class WorkflowText
     /// <summary>Writes a task's output. If it has none, writes its state and what its attempts printed.</summary>
     public static void WriteTask(TextWriter writer, V1.Task task)
     {
-        if (task.OutputJson.Length > 0) writer.WriteLine(Output(task.OutputJson));
+        if (task.OutputJson.Length > 0) writer.WriteLine(FormatValue(task.OutputJson));
         else
         {
-            writer.WriteLine(Printable.Line($"{task.Id} is {StateWord.Of(task.State)} and has no output. {ErrorOf(task)}".TrimEnd()));
+            writer.WriteLine(Printable.Line($"{task.Id} is {EnumText.Of(task.State)} and has no output. {DescribeStatus(task)}".TrimEnd()));
             AttemptsText.WriteAll(writer, task);
         }
     }
 
     /// <summary>Writes the arguments of a task, or the input of a workflow.</summary>
-    public static void WriteInput(TextWriter writer, GetInputResponse given) => writer.WriteLine(
-        given.ArgumentsJson + given.InputJson is { Length: > 0 } json ? Output(json) : "The workflow has no input.");
+    public static void WriteInput(TextWriter writer, GetInputResponse input) => writer.WriteLine(
+        input.ArgumentsJson + input.InputJson is { Length: > 0 } json ? FormatValue(json) : "The workflow has no input.");
 
     /// <summary>Writes a line for each header.</summary>
-    public static void WriteHeaders(TextWriter writer, GetInputResponse given)
+    public static void WriteHeaders(TextWriter writer, GetInputResponse input)
     {
-        foreach (var (name, value) in given.Headers.OrderBy(static header => header.Key, StringComparer.Ordinal))
+        foreach (var (name, value) in input.Headers.OrderBy(static header => header.Key, StringComparer.Ordinal))
             writer.WriteLine(Printable.Line($"header {name}={value}"));
     }
 
@@ -72,7 +72,7 @@ public static class WorkflowText
         {
             var attempt = task.Attempt == 0 ? "-" : task.Attempt.ToString(CultureInfo.InvariantCulture);
             var node = task.Executor.Length == 0 ? "-" : nameOf(task.Executor);
-            table.Add(task.Id, StateWord.Of(task.State), node, attempt, Time(task.StartedUnixMs, task.FinishedUnixMs), ErrorOf(task));
+            table.Add(task.Id, EnumText.Of(task.State), node, attempt, FormatDuration(task.StartedUnixMs, task.FinishedUnixMs), DescribeStatus(task));
         }
 
         table.WriteTo(writer);
@@ -81,40 +81,40 @@ public static class WorkflowText
     private static void WriteKeyAndActivity(TextWriter writer, Workflow workflow)
     {
         if (workflow.Key.Length > 0) writer.WriteLine(Printable.Line($"key {workflow.Key}"));
-        var due = workflow.DueUnixMs == 0 ? "" : $", due {Moment.Text(workflow.DueUnixMs)}";
-        if (workflow.Activity != WorkflowActivity.Unspecified) writer.WriteLine($"activity {StateWord.Of(workflow.Activity)}{due}");
+        var due = workflow.DueUnixMs == 0 ? "" : $", due {UtcTimestamp.Text(workflow.DueUnixMs)}";
+        if (workflow.Activity != WorkflowActivity.Unspecified) writer.WriteLine($"activity {EnumText.Of(workflow.Activity)}{due}");
     }
 
-    private static void WriteOutcome(TextWriter writer, Workflow workflow, IReadOnlyList<V1.Task> counted)
+    private static void WriteOutcome(TextWriter writer, Workflow workflow, IReadOnlyList<V1.Task> countedTasks)
     {
-        AttemptsText.WriteEnds(writer, workflow);
+        AttemptsText.WriteFailedTaskOutput(writer, workflow);
         foreach (var task in workflow.Tasks.Where(static task => task.ChildId.Length > 0))
             writer.WriteLine(Printable.Line($"inside {task.Id}: swim get {task.ChildId}{ShellText.NamespaceOption(workflow.Namespace)}"));
         RollbackText.Write(writer, workflow);
-        writer.WriteLine(Outcome(workflow, counted));
+        writer.WriteLine(DescribeOutcome(workflow, countedTasks));
         ChainText.WriteLater(writer, workflow.Chain, "get", workflow.Namespace);
-        var why = workflow.ParentId.Length > 0 ? "its parent follows" : "has the same idempotency key";
-        if (workflow.SupersededBy.Length > 0) writer.WriteLine($"superseded by {Printable.Line(workflow.SupersededBy)}, which {why}");
-        if (workflow.OutputJson.Length > 0) writer.WriteLine(Output(workflow.OutputJson));
+        var reason = workflow.ParentId.Length > 0 ? "its parent follows" : "has the same idempotency key";
+        if (workflow.SupersededBy.Length > 0) writer.WriteLine($"superseded by {Printable.Line(workflow.SupersededBy)}, which {reason}");
+        if (workflow.OutputJson.Length > 0) writer.WriteLine(FormatValue(workflow.OutputJson));
         if (workflow.OutputError.Length > 0) writer.WriteLine(Printable.Line($"no output: {workflow.OutputError}"));
     }
 
-    private static string Outcome(Workflow workflow, IReadOnlyList<V1.Task> counted)
+    private static string DescribeOutcome(Workflow workflow, IReadOnlyList<V1.Task> countedTasks)
     {
         var time = workflow.Paused ? ", paused"
-            : workflow.FinishedUnixMs == 0 ? "" : $" in {Time(workflow.CreatedUnixMs, workflow.FinishedUnixMs)}";
+            : workflow.FinishedUnixMs == 0 ? "" : $" in {FormatDuration(workflow.CreatedUnixMs, workflow.FinishedUnixMs)}";
         var layers = workflow.Layers == 1 ? "1 layer" : string.Create(CultureInfo.InvariantCulture, $"{workflow.Layers} layers");
-        var counts = workflow.Method?.Status is { } status ? MethodText.CountsOf(status) : $"{Counts(counted)}, {layers}";
-        return $"{StateWord.Of(workflow.State)}{time}: {counts}, durable {StateWord.Of(workflow.Durable)}";
+        var counts = workflow.Method?.Status is { } status ? MethodText.CountsOf(status) : $"{CountByState(countedTasks)}, {layers}";
+        return $"{EnumText.Of(workflow.State)}{time}: {counts}, durable {EnumText.Of(workflow.Durable)}";
     }
 
-    private static string Counts(IReadOnlyList<V1.Task> tasks) => string.Join(", ", tasks
+    private static string CountByState(IReadOnlyList<V1.Task> tasks) => string.Join(", ", tasks
         .GroupBy(task => task.State)
         .OrderBy(group => group.Key)
-        .Select(group => string.Create(CultureInfo.InvariantCulture, $"{group.Count()} {StateWord.Of(group.Key)}")));
+        .Select(group => string.Create(CultureInfo.InvariantCulture, $"{group.Count()} {EnumText.Of(group.Key)}")));
 
     // A string is shown without quotes or escapes, as its author intended. Any other value is shown as indented JSON.
-    private static string Output(string json)
+    private static string FormatValue(string json)
     {
         try
         {
@@ -129,11 +129,11 @@ public static class WorkflowText
         }
     }
 
-    private static string ErrorOf(V1.Task task) =>
+    private static string DescribeStatus(V1.Task task) =>
         task.Error is { } error ? Printable.Line($"{error.Code}: {error.Message}", MessageShownMax)
         : task.StaleInputs.Count > 0 ? Printable.Line($"used replaced results: {string.Join(", ", task.StaleInputs)}", MessageShownMax)
         : ProgressText.Of(task);
 
-    private static string Time(long startedMs, long finishedMs) =>
+    private static string FormatDuration(long startedMs, long finishedMs) =>
         startedMs == 0 || finishedMs == 0 ? "-" : string.Create(CultureInfo.InvariantCulture, $"{Math.Max(0, finishedMs - startedMs)} ms");
 }

@@ -21,7 +21,7 @@ internal static partial class Decompiler
     private static readonly string[] TemplateFields = ["concurrency", "rate", "fairness", "placement", "circuit_breaker"];
     private static readonly JsonSerializerOptions Compact = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     private static readonly JsonSerializerOptions Indented = new(Compact) { WriteIndented = true };
-    private static readonly ReaderOptions AnyCluster = ReaderOptions.Accepted with { IsStored = false, IsServed = static _ => true };
+    private static readonly ReaderOptions PermissiveOptions = ReaderOptions.Accepted with { IsStored = false, IsServed = static _ => true };
 
     /// <summary>Returns a JSON document, and whether it compiles to exactly the stored definition.</summary>
     public static (string Document, bool IsExact) Run(ReadOnlySpan<byte> canonical)
@@ -31,7 +31,7 @@ internal static partial class Decompiler
         RewriteBody(root, Scope.None);
         // Indentation could push a large document over the size limit.
         var document = root.ToJsonString(canonical.Length < 64 << 10 ? Indented : Compact);
-        var compiles = WorkflowDocument.Read(document, "json", AnyCluster).TryGet(out var compiled);
+        var compiles = WorkflowDocument.Read(document, "json", PermissiveOptions).TryGet(out var compiled);
         return (document, compiles && canonical.SequenceEqual(CanonicalWorkflow.Write(compiled!)));
     }
 
@@ -40,14 +40,14 @@ internal static partial class Decompiler
         var hasStages = KindOfFirstTask(body) == "stage";
         RewriteField(body, "aggregate", scope | Scope.Results);
         RewriteField(body, "fallback", scope | Scope.Results);
-        if ((string?)Take(body, "$type") == "each") scope |= Scope.Item;
+        if ((string?)Detach(body, "$type") == "each") scope |= Scope.Item;
         body.Remove("$level");
         body.Remove("saga");
         RewriteField(body, "output", scope);
         foreach (var task in TasksOf(body, "tasks")) RewriteTask(task, scope);
         foreach (var task in TasksOf(body, "on_failure").Concat(TasksOf(body, "finally")))
             RewriteTask(task, scope | Scope.Error | Scope.Expressions);
-        if (hasStages) body["stages"] = Take(body, "tasks");
+        if (hasStages) body["stages"] = Detach(body, "tasks");
     }
 
     private static void RewriteTask(JsonObject task, Scope scope)
@@ -57,16 +57,16 @@ internal static partial class Decompiler
         foreach (var field in TemplateFields) RewriteField(task, field, scope);
         if (task["compensate"] is JsonObject compensation) RewriteCompensation(compensation, scope);
         if (tool is ControlTools.Wait or ControlTools.Run) task.Remove("tool");
-        if (tool == ControlTools.Wait) task["wait_for"] = Take(task, "arguments");
-        if (Take(task, "$body") is JsonObject body) RewriteChild(task, body, scope);
+        if (tool == ControlTools.Wait) task["wait_for"] = Detach(task, "arguments");
+        if (Detach(task, "$body") is JsonObject body) RewriteChild(task, body, scope);
     }
 
     private static void RewriteChild(JsonObject task, JsonObject body, Scope scope)
     {
-        if (Take(task, "arguments") is JsonObject arguments) MoveFields(arguments, task);
+        if (Detach(task, "arguments") is JsonObject arguments) MoveFields(arguments, task);
         if (task["matrix"] is JsonArray axes)
             task["matrix"] = new JsonObject(axes.Select(static axis => KeyValuePair.Create((string)axis![0]!, axis[1]?.DeepClone())));
-        if (Take(task, "exclude") is { } exclusions) task["matrix"]!["exclude"] = exclusions;
+        if (Detach(task, "exclude") is { } exclusions) task["matrix"]!["exclude"] = exclusions;
 
         var kind = (string?)body["$type"];
         var rollsBackEach = KindOfFirstTask(body) == "saga";
@@ -87,7 +87,7 @@ internal static partial class Decompiler
 
     private static void InlineOnlyTask(JsonObject body)
     {
-        MoveFields(Take(body, "tasks")![0]!.AsObject(), body);
+        MoveFields(Detach(body, "tasks")![0]!.AsObject(), body);
         body.Remove("id");
     }
 
@@ -101,19 +101,19 @@ internal static partial class Decompiler
         JsonObject members => new JsonObject(members.Select(member => KeyValuePair.Create(member.Key, Rewritten(member.Value, scope)))),
         JsonArray items => new JsonArray([.. items.Select(item => Rewritten(item, scope))]),
         JsonValue scalar when scalar.TryGetValue(out string? text) && ValueTemplate.Parse(text, out _) is { } template =>
-            string.Concat(template.Parts.Select(part => part.Reference is null ? Escaped(part.Literal, scope) : Written(part.Reference))),
+            string.Concat(template.Parts.Select(part => part.Reference is null ? Escaped(part.Literal, scope) : FormatReference(part.Reference))),
         _ => value?.DeepClone(),
     };
 
     // The path stays in its stored form, which can't merge with the text that follows it.
-    private static string Written(ValueReference reference) => StoredVariables.Write(reference.Task, asWritten: true)
+    private static string FormatReference(ValueReference reference) => StoredVariables.Write(reference.Task, asWritten: true)
         + reference.ToString()[StoredVariables.Write(reference.Task, asWritten: false).Length..];
 
     // A doubled dollar sign is an escape only where a single one would have a meaning.
     private static string Escaped(string literal, Scope scope) => Marker().Replace(literal, match => match.Value[1..] switch
     {
         "{{" when !scope.HasFlag(Scope.Expressions) => match.Value,
-        var name when Scopes.Scoped.Contains(name) && scope.WhyNot(name) is not null => match.Value,
+        var name when ScopeRules.ScopedVariables.Contains(name) && scope.ValidateVariable(name) is not null => match.Value,
         _ => "$" + match.Value,
     });
 
@@ -121,11 +121,11 @@ internal static partial class Decompiler
 
     private static IEnumerable<JsonObject> TasksOf(JsonObject body, string list) => body[list]?.AsArray().OfType<JsonObject>() ?? [];
 
-    private static JsonNode? Take(JsonObject owner, string name) => owner.Remove(name, out var value) ? value : null;
+    private static JsonNode? Detach(JsonObject owner, string name) => owner.Remove(name, out var value) ? value : null;
 
     private static void MoveFields(JsonObject source, JsonObject target)
     {
-        foreach (var (name, _) in source.ToList()) target[name] = Take(source, name);
+        foreach (var (name, _) in source.ToList()) target[name] = Detach(source, name);
     }
 
     [GeneratedRegex(@"\$(?:\{\{|(?:OUTPUT|SECRET)\[|(?:INPUT|ITEM|INDEX|ERROR|RESULTS|GROUP|UNDO)(?![A-Za-z0-9_]))")]

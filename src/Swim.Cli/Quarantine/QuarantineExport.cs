@@ -31,7 +31,7 @@ internal sealed class QuarantineExport(string directory)
             ? ResubmitScript.OfWorkflow(cells.Id, submission)
             : ResubmitScript.OfSchedule(submission.Namespace, schedule, cells.IsPaused);
         // Resubmitting a Replace job would cancel a newer job with the same key.
-        var needsReview = !isExact || submission.Terms?.Policy == KeyPolicy.Replace;
+        var needsReview = !isExact || submission.Options?.Policy == KeyPolicy.Replace;
         if (needsReview) UnverifiedCount++;
         try
         {
@@ -43,7 +43,7 @@ internal sealed class QuarantineExport(string directory)
             if (!input.IsEmpty) Write(folder, ResubmitScript.InputFile, input.Span);
             return Write(folder, needsReview ? UnverifiedScript : "submit.sh", Encoding.UTF8.GetBytes(script));
         }
-        catch (Exception failure) when (FileFault.Covers(failure))
+        catch (Exception failure) when (FileErrors.IsFileError(failure))
         {
             throw new BadInputException($"The export to '{directory}' failed: {failure.Message}");
         }

@@ -45,15 +45,15 @@ internal sealed class QuarantineReader(Action<QuarantinedItem, WorkflowCells> on
     private LogInspection ReadLog(IDisk disk, string prefix, bool isRemoved)
     {
         var (store, log) = StoredBuckets.Read(new PrefixedDisk(disk, prefix));
-        Report(store.WorkflowBuckets.Where(static bucket => bucket.Forgotten.Aside.Count > 0).Select(RejectedPartOf), "rejected");
+        Report(store.WorkflowBuckets.Where(static bucket => bucket.Tombstones.QuarantinedCells.Count > 0).Select(RejectedPartOf), "rejected");
         if (isRemoved) Report(store.WorkflowBuckets, "removed");
         return log with { Faults = [.. log.Faults.Select(fault => fault with { File = prefix + fault.File })] };
     }
 
     private static Bucket RejectedPartOf(Bucket bucket)
     {
-        var rejected = new Bucket(bucket.Number, bucket.Commons);
-        foreach (var cell in bucket.Forgotten.Aside) rejected.Merge(cell);
+        var rejected = new Bucket(bucket.Number, bucket.Resources);
+        foreach (var cell in bucket.Tombstones.QuarantinedCells) rejected.Merge(cell);
         return rejected;
     }
 
@@ -61,16 +61,16 @@ internal sealed class QuarantineReader(Action<QuarantinedItem, WorkflowCells> on
     {
         foreach (var cells in buckets.SelectMany(static bucket => bucket.Workflows).Where(IsListed).OrderBy(static cells => cells.Created))
         {
-            cells.Home!.Budget.Renew();
+            cells.OwningBucket!.Budget.Reset();
             onFound(Describe(cells, reason), cells);
-            DerivedRun.Of(cells).Rest();
+            DerivedRun.Of(cells).Trim();
         }
     }
 
     // Child workflows are listed only if their top-level workflow is missing.
-    private static bool IsListed(WorkflowCells cells) => ScheduleClock.Has(cells.Id)
+    private static bool IsListed(WorkflowCells cells) => ScheduleClock.IsSchedule(cells.Id)
         ? StoredSchedule.Of(cells) is not null
-        : cells.Lineage is null || cells.Home!.Find(cells.RootId) is null;
+        : cells.Lineage is null || cells.OwningBucket!.Find(cells.RootId) is null;
 
     private static QuarantinedItem Describe(WorkflowCells cells, string reason)
     {

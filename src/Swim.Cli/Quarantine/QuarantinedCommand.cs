@@ -24,7 +24,7 @@ internal sealed class QuarantinedCommand(CommandRunner runner, Terminal terminal
     public Command Create(Argument<string> directory)
     {
         var command = new Command("quarantined", "Lists or exports quarantined work.") { directory, _export, _includeFinished };
-        command.SetAction(parsed => runner.RunHereAsync(parsed, isJson => Run(parsed, parsed.GetRequiredValue(directory), isJson)));
+        command.SetAction(parsed => runner.RunLocallyAsync(parsed, isJson => Run(parsed, parsed.GetRequiredValue(directory), isJson)));
         return command;
     }
 
@@ -38,7 +38,7 @@ internal sealed class QuarantinedCommand(CommandRunner runner, Terminal terminal
             var isWanted = item.State != QuarantinedItem.Incomplete && (includesFinished || !item.IsFinished);
             items.Add(isWanted ? item with { Script = export?.Add(cells) } : item);
         });
-        var faults = LogCommand.Look(directory, reader.Read).Faults;
+        var faults = LogCommand.Inspect(directory, reader.Read).Faults;
 
         if (isJson) items.ForEach(item => terminal.Out.WriteLine(ToJson(item).ToJsonString()));
         else WriteTable(items, export);
@@ -61,7 +61,7 @@ internal sealed class QuarantinedCommand(CommandRunner runner, Terminal terminal
         var table = new TextTable("ID", "STATE", "REASON", "SUBMITTED", "NAMESPACE", "NAME", "KEY");
         foreach (var item in items)
         {
-            var submitted = item.SubmittedMs > 0 ? Moment.Text(item.SubmittedMs) : "";
+            var submitted = item.SubmittedMs > 0 ? UtcTimestamp.Text(item.SubmittedMs) : "";
             table.Add(item.Id.ToString(), item.State, item.Reason, submitted, item.Namespace, item.Name, item.Key);
         }
 

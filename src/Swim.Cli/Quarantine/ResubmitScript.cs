@@ -28,31 +28,31 @@ internal static class ResubmitScript
     /// </remarks>
     public static string OfWorkflow(WorkflowId id, DefinitionValue submission)
     {
-        var firstRun = submission.Terms?.FirstRun;
-        var terms = firstRun is null
-            ? submission.Terms
-            : submission.Terms! with { After = null, EvenIfFailed = false, EvenIfCancelled = false };
-        var scope = Option("namespace", submission.Namespace);
+        var firstRun = submission.Options?.FirstRun;
+        var submissionOptions = firstRun is null
+            ? submission.Options
+            : submission.Options! with { After = null, EvenIfFailed = false, EvenIfCancelled = false };
+        var namespaceOption = Option("namespace", submission.Namespace);
         var key = Option("key", submission.Key.Length > 0 ? submission.Key : $"quarantined-{firstRun ?? id}");
-        string[] options = [scope, key, .. OptionsOf(submission.Input, terms)];
+        string[] options = [namespaceOption, key, .. OptionsOf(submission.Input, submissionOptions)];
         return Header
-            + ExitIfKnown(id, scope, $"Skipped {id}: the cluster already knows it.")
-            + (firstRun is { } first ? ExitIfKnown(first, scope, $"Skipped {id}: the cluster knows its first run, {first}.") : "")
+            + ExitIfKnown(id, namespaceOption, $"Skipped {id}: the cluster already knows it.")
+            + (firstRun is { } first ? ExitIfKnown(first, namespaceOption, $"Skipped {id}: the cluster knows its first run, {first}.") : "")
             + $"swim submit {DocumentFile} {string.Join(' ', options)} \"$@\"\n";
     }
 
     /// <summary>Returns the script for a schedule. The script fails instead of replacing a schedule that has the same name.</summary>
     public static string OfSchedule(string @namespace, StoredSchedule schedule, bool isPaused)
     {
-        var scope = Option("namespace", @namespace);
-        string[] options = [scope, .. OptionsOf(schedule.Timing), .. OptionsOf(schedule.Input, schedule.Terms)];
+        var namespaceOption = Option("namespace", @namespace);
+        string[] options = [namespaceOption, .. OptionsOf(schedule.Timing), .. OptionsOf(schedule.Input, schedule.Options)];
         return Header
             + $"swim schedule create {string.Join(' ', options)} \"$@\" -- {Quoted(schedule.Name)} {DocumentFile}\n"
-            + (isPaused ? $"swim schedule pause {scope} \"$@\" -- {Quoted(schedule.Name)}\n" : "");
+            + (isPaused ? $"swim schedule pause {namespaceOption} \"$@\" -- {Quoted(schedule.Name)}\n" : "");
     }
 
-    private static string ExitIfKnown(WorkflowId id, string scope, string message) =>
-        $"error=$(swim get {id} {scope} --output=json \"$@\" 2>&1 >/dev/null) || true\n"
+    private static string ExitIfKnown(WorkflowId id, string namespaceOption, string message) =>
+        $"error=$(swim get {id} {namespaceOption} --output=json \"$@\" 2>&1 >/dev/null) || true\n"
         + "case $error in\n"
         + "  *'\"code\":\"NOT_FOUND\"'*) ;;\n"
         + $"  '' | *'\"code\":\"COLLECTED\"'*) echo {Quoted(message)} >&2; exit 0 ;;\n"
@@ -69,16 +69,16 @@ internal static class ResubmitScript
         if (timing.WindowMs > 0) yield return Option("catch-up-window", FormattableString.Invariant($"{timing.WindowMs}ms"));
     }
 
-    private static IEnumerable<string> OptionsOf(Blob input, JobTerms? terms)
+    private static IEnumerable<string> OptionsOf(Blob input, SubmissionOptions? submissionOptions)
     {
         if (input.Length > 0) yield return Option("input", "@" + InputFile);
-        if (terms is null) yield break;
-        if (terms.IsReusable) yield return Option("if-key-exists", EnumName.Lower(terms.Policy));
-        if (!terms.Headers.IsEmpty) yield return Option("header", Encoding.UTF8.GetString(terms.Headers.Span));
-        if (terms.FailureHandler.Length > 0) yield return Option("failure-handler", terms.FailureHandler);
-        if (terms.After is { } parent) yield return Option("after", parent.ToString());
-        if (terms.EvenIfFailed) yield return "--even-if-failed";
-        if (terms.EvenIfCancelled) yield return "--even-if-cancelled";
-        if (terms.MaxDelayMs > 0) yield return Option("max-delay", FormattableString.Invariant($"{terms.MaxDelayMs}ms"));
+        if (submissionOptions is null) yield break;
+        if (submissionOptions.IsReusable) yield return Option("if-key-exists", EnumName.Lower(submissionOptions.Policy));
+        if (!submissionOptions.Headers.IsEmpty) yield return Option("header", Encoding.UTF8.GetString(submissionOptions.Headers.Span));
+        if (submissionOptions.FailureHandler.Length > 0) yield return Option("failure-handler", submissionOptions.FailureHandler);
+        if (submissionOptions.After is { } parent) yield return Option("after", parent.ToString());
+        if (submissionOptions.EvenIfFailed) yield return "--even-if-failed";
+        if (submissionOptions.EvenIfCancelled) yield return "--even-if-cancelled";
+        if (submissionOptions.MaxDelayMs > 0) yield return Option("max-delay", FormattableString.Invariant($"{submissionOptions.MaxDelayMs}ms"));
     }
 }

@@ -11,19 +11,19 @@ namespace Swim.Cli.Schedules;
 /// </summary>
 internal sealed class CreateScheduleCommand(Command command)
 {
-    private readonly ScheduleName _name = new(command);
+    private readonly ScheduleNameArgument _name = new(command);
     private readonly DocumentFile _document = new(command);
     private readonly InputOption _input = new(command);
     private readonly Option<string> _cron =
-        Text(command, "--cron", "CRON", "Cron expression, such as \"0 2 * * *\", \"@every 90s\" or @never. Required.");
-    private readonly Option<string> _dialect = Text(command, "--dialect", "NAME", "Cron dialect: hangfire or quartz.");
-    private readonly Option<string> _zone = Text(command, "--zone", "ZONE", "The time zone, such as Europe/Berlin. Default: UTC.");
-    private readonly Option<string> _jitter = Text(command, "--jitter", "TIME", "Maximum random delay added to each occurrence.");
+        AddStringOption(command, "--cron", "CRON", "Cron expression, such as \"0 2 * * *\", \"@every 90s\" or @never. Required.");
+    private readonly Option<string> _dialect = AddStringOption(command, "--dialect", "NAME", "Cron dialect: hangfire or quartz.");
+    private readonly Option<string> _zone = AddStringOption(command, "--zone", "ZONE", "The time zone, such as Europe/Berlin. Default: UTC.");
+    private readonly Option<string> _jitter = AddStringOption(command, "--jitter", "TIME", "Maximum random delay added to each occurrence.");
     private readonly Option<string> _overlap =
-        Text(command, "--overlap", "POLICY", "Overlap policy: skip (default), queue, cancel_running or allow.");
+        AddStringOption(command, "--overlap", "POLICY", "Overlap policy: skip (default), queue, cancel_running or allow.");
     private readonly Option<string> _catchUp =
-        Text(command, "--catch-up", "TICKS", "Missed occurrences to run: latest (default), all or none.");
-    private readonly Option<string> _window = Text(command, "--catch-up-window", "TIME", "Maximum age of a missed occurrence to run.");
+        AddStringOption(command, "--catch-up", "TICKS", "Missed occurrences to run: latest (default), all or none.");
+    private readonly Option<string> _window = AddStringOption(command, "--catch-up-window", "TIME", "Maximum age of a missed occurrence to run.");
     private readonly HandlerOptions _handlers = new(command);
     private readonly Option<string[]> _labels = LabelOption.Create();
     private readonly Option<bool> _replace = new("--replace") { Description = "Replaces an existing schedule with this name." };
@@ -37,28 +37,28 @@ internal sealed class CreateScheduleCommand(Command command)
         var create = new Command("create", "Creates a schedule and shows its next occurrences.");
         var self = new CreateScheduleCommand(create);
         foreach (var option in new Option[] { self._labels, self._replace, self._dryRun }) create.Add(option);
-        create.SetAction((parsed, cancel) => runner.RunAsync(parsed, false, (run, limit) => self.RunAsync(run, parsed, limit), cancel));
+        create.SetAction((parsed, cancel) => runner.RunAsync(parsed, false, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
         return create;
     }
 
     /// <summary>Adds a string option with an empty default value to the command.</summary>
-    public static Option<string> Text(Command command, string name, string value, string description)
+    public static Option<string> AddStringOption(Command command, string name, string helpName, string description)
     {
-        var option = new Option<string>(name) { Description = description, HelpName = value, DefaultValueFactory = static _ => "" };
+        var option = new Option<string>(name) { Description = description, HelpName = helpName, DefaultValueFactory = static _ => "" };
         command.Add(option);
         return option;
     }
 
     private async Task<int> RunAsync(CommandRun run, ParseResult parsed, CancellationToken cancel)
     {
-        var request = Request(parsed, _name.Read(parsed));
+        var request = BuildRequest(parsed, _name.Read(parsed));
         request.InputJson = await _input.ReadAsync(parsed, run.Terminal, cancel).ConfigureAwait(false);
         request.Document = await _document.ReadAsync(parsed, run.Terminal, cancel).ConfigureAwait(false);
-        request.Documents.Add(await _document.IncludedAsync(parsed, request.Document, cancel).ConfigureAwait(false));
-        var schedule = await run.AskAsync(run.Client.CreateScheduleAsync(new(request) { DryRun = true }, cancel)).ConfigureAwait(false);
+        request.Documents.Add(await _document.ReadIncludedAsync(parsed, request.Document, cancel).ConfigureAwait(false));
+        var schedule = await run.WaitForReplyAsync(run.Client.CreateScheduleAsync(new(request) { DryRun = true }, cancel)).ConfigureAwait(false);
         if (!run.IsJson) ScheduleText.Write(run.Terminal.Out, schedule);
         ScheduleText.WriteWarnings(run.Terminal.Error, schedule);
-        if (!request.DryRun) schedule = await run.AskAsync(run.Client.CreateScheduleAsync(request, cancel)).ConfigureAwait(false);
+        if (!request.DryRun) schedule = await run.WaitForReplyAsync(run.Client.CreateScheduleAsync(request, cancel)).ConfigureAwait(false);
         ScheduleText.WriteRemovedHeaders(run.Terminal.Error, schedule.ChangedHeaders.Except(request.Headers.Keys));
         run.Print(
             schedule, (writer, saved) => writer.WriteLine(request.DryRun ? "not saved" : saved.Paused ? "saved; it is paused" : "saved"));
@@ -66,7 +66,7 @@ internal sealed class CreateScheduleCommand(Command command)
     }
 
     // An unknown dialect is passed on, because the node's error message lists the dialects that it supports.
-    private string CronOf(ParseResult parsed)
+    private string ReadCron(ParseResult parsed)
     {
         var (name, cron) = (parsed.GetValue(_dialect)!, parsed.GetValue(_cron)!);
         return name.Equals("default", StringComparison.OrdinalIgnoreCase)
@@ -74,11 +74,11 @@ internal sealed class CreateScheduleCommand(Command command)
             : ScheduleSyntax.InDialect(ScheduleSyntax.DialectNamed(name) ?? name, cron);
     }
 
-    private CreateScheduleRequest Request(ParseResult parsed, ScheduleRequest named) => new()
+    private CreateScheduleRequest BuildRequest(ParseResult parsed, ScheduleRequest scheduleId) => new()
     {
-        Namespace = named.Namespace,
-        Name = named.Name,
-        Cron = CronOf(parsed),
+        Namespace = scheduleId.Namespace,
+        Name = scheduleId.Name,
+        Cron = ReadCron(parsed),
         TimeZone = parsed.GetValue(_zone),
         Jitter = parsed.GetValue(_jitter),
         Overlap = parsed.GetValue(_overlap),

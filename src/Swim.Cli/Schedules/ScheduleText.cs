@@ -27,11 +27,11 @@ internal static class ScheduleText
     public static void WriteList(TextWriter writer, ListSchedulesResponse list, bool isOnScreen)
     {
         var table = new TextTable(["NAME", "CRON", "ZONE", "NEXT", "WORKFLOW", .. OnScreen("LAST RUN"), ""]);
-        foreach (var one in list.Schedules.OrderBy(static one => one.Name, StringComparer.Ordinal))
+        foreach (var schedule in list.Schedules.OrderBy(static schedule => schedule.Name, StringComparer.Ordinal))
         {
-            var next = one.Paused ? "paused" : one.NextTicks.FirstOrDefault("-");
-            var lastRun = one.LastRunUnixMs == 0 ? "-" : Moment.Text(one.LastRunUnixMs);
-            table.Add([one.Name, one.Cron, one.TimeZone, next, one.WorkflowName, .. OnScreen(lastRun), one.Problem]);
+            var next = schedule.Paused ? "paused" : schedule.NextTicks.FirstOrDefault("-");
+            var lastRun = schedule.LastRunUnixMs == 0 ? "-" : UtcTimestamp.Text(schedule.LastRunUnixMs);
+            table.Add([schedule.Name, schedule.Cron, schedule.TimeZone, next, schedule.WorkflowName, .. OnScreen(lastRun), schedule.Problem]);
         }
 
         table.WriteTo(writer);
@@ -39,25 +39,25 @@ internal static class ScheduleText
         string[] OnScreen(string cell) => isOnScreen ? [cell] : [];
     }
 
-    private static IEnumerable<string> LinesOf(Schedule one)
+    private static IEnumerable<string> LinesOf(Schedule schedule)
     {
-        yield return $"schedule {one.Name}: {one.WorkflowName} at '{one.Cron}' in {one.TimeZone}{(one.Paused ? ", paused" : "")}";
-        if (one.Description.Length > 0) yield return $"runs {one.Description}";
-        yield return $"overlap {one.Overlap}, catch-up {one.CatchUp}{Time(" within", one.CatchUpWindowMs)}{Time(", jitter", one.JitterMs)}";
-        if (one.SavedBy.Length > 0) yield return $"saved by {one.SavedBy}";
-        if (one.LastTickUnixMs > 0) yield return $"last tick {Moment.Text(one.LastTickUnixMs)}; {one.Skipped} skipped so far";
-        else if (one.Skipped > 0) yield return $"{one.Skipped} skipped so far";
-        if (one.LastRunId.Length > 0) yield return $"last run {one.LastRunId}";
-        else if (one.LastWorkflowId.Length > 0) yield return $"last run {one.LastWorkflowId}";
-        if (one.LastRunUnixMs > 0) yield return $"last submitted {Moment.Text(one.LastRunUnixMs)}";
-        if (one.BackfillLeft > 0) yield return $"backfill: {one.BackfillLeft} ticks left";
-        if (one.Problem.Length > 0) yield return one.Problem;
-        foreach (var tick in one.NextTicks) yield return $"next {tick}{WeekdayOf(tick)}";
+        yield return $"schedule {schedule.Name}: {schedule.WorkflowName} at '{schedule.Cron}' in {schedule.TimeZone}{(schedule.Paused ? ", paused" : "")}";
+        if (schedule.Description.Length > 0) yield return $"runs {schedule.Description}";
+        yield return $"overlap {schedule.Overlap}, catch-up {schedule.CatchUp}{FormatDuration(" within", schedule.CatchUpWindowMs)}{FormatDuration(", jitter", schedule.JitterMs)}";
+        if (schedule.SavedBy.Length > 0) yield return $"saved by {schedule.SavedBy}";
+        if (schedule.LastTickUnixMs > 0) yield return $"last tick {UtcTimestamp.Text(schedule.LastTickUnixMs)}; {schedule.Skipped} skipped so far";
+        else if (schedule.Skipped > 0) yield return $"{schedule.Skipped} skipped so far";
+        if (schedule.LastRunId.Length > 0) yield return $"last run {schedule.LastRunId}";
+        else if (schedule.LastWorkflowId.Length > 0) yield return $"last run {schedule.LastWorkflowId}";
+        if (schedule.LastRunUnixMs > 0) yield return $"last submitted {UtcTimestamp.Text(schedule.LastRunUnixMs)}";
+        if (schedule.BackfillLeft > 0) yield return $"backfill: {schedule.BackfillLeft} ticks left";
+        if (schedule.Problem.Length > 0) yield return schedule.Problem;
+        foreach (var occurrence in schedule.NextTicks) yield return $"next {occurrence}{WeekdayOf(occurrence)}";
     }
 
     // The weekday is that of the schedule's time zone, because the occurrence has that zone's offset.
-    private static string WeekdayOf(string tick) =>
-        DateTimeOffset.TryParse(tick, CultureInfo.InvariantCulture, out var time) ? $" {time.DayOfWeek}" : "";
+    private static string WeekdayOf(string occurrence) =>
+        DateTimeOffset.TryParse(occurrence, CultureInfo.InvariantCulture, out var time) ? $" {time.DayOfWeek}" : "";
 
-    private static string Time(string what, long ms) => ms == 0 ? "" : $"{what} {Elapsed.Text(ms)}";
+    private static string FormatDuration(string label, long ms) => ms == 0 ? "" : $"{label} {Elapsed.Text(ms)}";
 }

@@ -12,9 +12,9 @@ internal static class SchemaCommand
     public static Command Create(CommandRunner runner, Terminal terminal)
     {
         var command = new Command("schema", "Prints the JSON Schema of workflow documents, for completion and validation in editors.");
-        command.SetAction((parsed, _) => runner.RunHereAsync(parsed, isJson =>
+        command.SetAction((parsed, _) => runner.RunLocallyAsync(parsed, isJson =>
         {
-            terminal.Out.WriteLine(isJson ? Plan.TextOf(WorkflowSchema.Create()) : Indented(WorkflowSchema.Create(), "\n"));
+            terminal.Out.WriteLine(isJson ? PlanJson.TextOf(WorkflowSchema.Create()) : Indented(WorkflowSchema.Create(), "\n"));
             return ExitCode.Ok;
         }));
         return command;
@@ -23,11 +23,11 @@ internal static class SchemaCommand
     // Indents JSON, but keeps short objects and arrays on one line.
     private static string Indented(JsonNode? value, string newLine)
     {
-        var (line, inner) = (Plan.TextOf(value), newLine + "  ");
+        var (line, inner) = (PlanJson.TextOf(value), newLine + "  ");
         if (value is JsonValue || line.Length <= OneLineMax) return line;
         var parts = value is JsonArray items
             ? items.Select(item => Indented(item, inner))
-            : value!.AsObject().Select(member => $"{Plan.TextOf(member.Key)}: {Indented(member.Value, inner)}");
+            : value!.AsObject().Select(member => $"{PlanJson.TextOf(member.Key)}: {Indented(member.Value, inner)}");
         return $"{line[0]}{inner}{string.Join("," + inner, parts)}{newLine}{line[^1]}";
     }
 }

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
-using static Swim.Cli.Schema.Shapes;
+using static Swim.Cli.Schema.SchemaBuilder;
 
 namespace Swim.Cli.Schema;
 
@@ -14,7 +14,7 @@ internal static class ToolSchema
     /// The pattern for the name of a pool, handler or capability. It allows any non-ASCII character, because not all validators support
     /// Unicode letter classes.
     /// </summary>
-    public const string Word = @"[A-Za-z0-9_.\u00aa-\uffff-]{1,64}";
+    public const string NamePattern = @"[A-Za-z0-9_.\u00aa-\uffff-]{1,64}";
 
     private static readonly Dictionary<string, string> Descriptions = new(StringComparer.Ordinal)
     {
@@ -37,35 +37,35 @@ internal static class ToolSchema
 
     public static JsonObject Name => AnyOf(
         Exactly([.. ToolCatalog.Names]),
-        Text($@"^({Word}:{Word}|mcp/{Word}:[^\s:]+)$").With("not", Text($"^({string.Join('|', OwnPools.Select(AnyCase))}):")));
+        Text($@"^({NamePattern}:{NamePattern}|mcp/{NamePattern}:[^\s:]+)$").With("not", Text($"^({string.Join('|', BuiltInPools.Select(AnyCase))}):")));
 
     /// <summary>One conditional rule for each built-in tool, which validates the arguments of the tasks that call it.</summary>
     public static IEnumerable<JsonObject> Arguments =>
-        ToolCatalog.Names.Select(static tool => If(Is(tool), Has("arguments", ShapeOf(ToolCatalog.Find(tool)!.Parameters))));
+        ToolCatalog.Names.Select(static tool => If(HasTool(tool), Has("arguments", SchemaOf(ToolCatalog.Find(tool)!.Parameters))));
 
-    private static IEnumerable<string> OwnPools => ToolCatalog.Names.Select(static tool => tool.Split(':')[0]).Distinct();
+    private static IEnumerable<string> BuiltInPools => ToolCatalog.Names.Select(static tool => tool.Split(':')[0]).Distinct();
 
     private static JsonObject NumberAsText => Text(@"^(\$|\s*-?[0-9][0-9.eE+-]*\s*$)");
 
-    public static JsonObject Is(string tool) => Has("tool", new JsonObject { ["const"] = tool });
+    public static JsonObject HasTool(string tool) => Has("tool", new JsonObject { ["const"] = tool });
 
-    private static JsonObject ShapeOf(IReadOnlyList<ToolParameter> all) => Of("object")
-        .With("properties", new JsonObject(all.Select(static one =>
-            KeyValuePair.Create(one.Name, (JsonNode?)ShapeOf(one.Type).With("description", Descriptions[one.Name])))))
-        .With("required", Array(all.Where(static one => one.IsRequired).Select(static one => one.Name)))
+    private static JsonObject SchemaOf(IReadOnlyList<ToolParameter> parameters) => OfType("object")
+        .With("properties", new JsonObject(parameters.Select(static parameter =>
+            KeyValuePair.Create(parameter.Name, (JsonNode?)SchemaOf(parameter.Type).With("description", Descriptions[parameter.Name])))))
+        .With("required", Array(parameters.Where(static parameter => parameter.IsRequired).Select(static parameter => parameter.Name)))
         .With("additionalProperties", false);
 
-    private static JsonObject ShapeOf(ArgumentType type) => type switch
+    private static JsonObject SchemaOf(ArgumentType type) => type switch
     {
-        ArgumentType.Text => Of("string", "number", "boolean"),
+        ArgumentType.Text => OfType("string", "number", "boolean"),
         ArgumentType.Address => Text($@"^\s*{AnyCase("https")}?:|\$|^$"),
-        ArgumentType.Boolean => Truth.Or(Reference),
-        ArgumentType.Number => Of("number").Or(NumberAsText),
-        ArgumentType.Milliseconds => Whole(0, (long)WorkflowLimits.TimeoutMax.TotalMilliseconds).Or(NumberAsText),
-        ArgumentType.List => Of("array").Or(Reference),
-        ArgumentType.NumberList => List(ShapeOf(ArgumentType.Number)).Or(Reference),
-        ArgumentType.TextList => List(ShapeOf(ArgumentType.Text)).With("minItems", 1).Or(Reference),
-        ArgumentType.TextMap => Of("object").With("additionalProperties", ShapeOf(ArgumentType.Text)).Or(Reference),
+        ArgumentType.Boolean => Bool.Or(Reference),
+        ArgumentType.Number => OfType("number").Or(NumberAsText),
+        ArgumentType.Milliseconds => Integer(0, (long)WorkflowLimits.TimeoutMax.TotalMilliseconds).Or(NumberAsText),
+        ArgumentType.List => OfType("array").Or(Reference),
+        ArgumentType.NumberList => List(SchemaOf(ArgumentType.Number)).Or(Reference),
+        ArgumentType.TextList => List(SchemaOf(ArgumentType.Text)).With("minItems", 1).Or(Reference),
+        ArgumentType.TextMap => OfType("object").With("additionalProperties", SchemaOf(ArgumentType.Text)).Or(Reference),
         _ => [],
     };
 }

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
-using static Swim.Cli.Schema.Shapes;
+using static Swim.Cli.Schema.SchemaBuilder;
 
 namespace Swim.Cli.Schema;
 
@@ -12,17 +12,17 @@ namespace Swim.Cli.Schema;
 internal static class WorkflowSchema
 {
     /// <summary>The pattern for a duration. Its units and range are validated only by the workflow reader.</summary>
-    public const string TimePattern = @"^\s*([0-9][0-9.]*\s*[A-Za-z:]|[Pp][Tt]?[0-9])";
+    public const string DurationPattern = @"^\s*([0-9][0-9.]*\s*[A-Za-z:]|[Pp][Tt]?[0-9])";
 
-    public static JsonObject Time => Text(TimePattern);
+    public static JsonObject Duration => Text(DurationPattern);
 
-    public static JsonObject Count => Whole(1, WorkflowLimits.TasksMax);
+    public static JsonObject Count => Integer(1, WorkflowLimits.TasksMax);
 
     public static JsonObject Tasks => ListOf("task");
 
-    private static JsonObject Labels => Of("object").With("maxProperties", RunLabels.CountMax)
+    private static JsonObject Labels => OfType("object").With("maxProperties", RunLabels.CountMax)
         .With("propertyNames", Text(@"^[A-Za-z0-9_./\u00aa-\uffff-]+$"))
-        .With("additionalProperties", Text(OneLine).Or(Of("number", "boolean")));
+        .With("additionalProperties", Text(OneLine).Or(OfType("number", "boolean")));
 
     private static JsonObject Workflow => Fields(
     [
@@ -31,27 +31,27 @@ internal static class WorkflowSchema
         ("tasks", Tasks, "The work. A task starts as soon as its dependencies allow."),
         ("stages", ListOf("stage"), "Takes the place of tasks. Stages run side by side unless one depends on another."),
         ("output", [], "The result of the workflow: any value, with references such as $OUTPUT[task]."),
-        ("timeout", Time, "After this time, such as 2h, open tasks are cancelled and the workflow fails."),
+        ("timeout", Duration, "After this time, such as 2h, open tasks are cancelled and the workflow fails."),
         ("on_failure", Tasks.Or(Text("^rollback$")), "Tasks that start when all others have ended, if one failed. They can read $ERROR."),
         ("finally", Tasks, "Tasks that start at the very end, always. They can read $ERROR."),
-        ("defaults", Fields(SettingsSchema.OfTask), "Settings for each task with a tool that lacks them."),
+        ("defaults", Fields(SettingsSchema.TaskSettings), "Settings for each task with a tool that lacks them."),
         ("error_handling", SettingsSchema.ErrorHandling, "Retries of tasks without their own retry."),
         ("max_concurrency", Count, "How many of its tasks may run at once. Default: any number."),
         ("consistency", Exactly("any", "majority"), "In a network partition both sides continue (any, the default), or the larger one."),
         ("on_winner_change", Exactly("accept", "rerun", "fail"), "What happens to a task that used a replaced result. Default: accept."),
-        ("retention", Time, "How long it is kept after its end, such as 30d. Default: --retention of the nodes."),
-        .. SettingsSchema.Shared,
+        ("retention", Duration, "How long it is kept after its end, such as 30d. Default: --retention of the nodes."),
+        .. SettingsSchema.WorkflowWideSettings,
     ]).Rules(Has("tasks", "stages"), AtMostOne("tasks", "stages"));
 
     private static JsonObject Stage => Fields(
     [
-        .. TaskSchema.Start,
+        .. TaskSchema.StartFields,
         ("tasks", Tasks, "Its tasks. Their IDs are unique over all stages."),
-        ("parallelism", Words("full", "limited", "sequential"), "How its tasks run. Default: full."),
+        ("parallelism", Keywords("full", "limited", "sequential"), "How its tasks run. Default: full."),
         ("max_concurrency", Count, "How many run at once, with parallelism: limited. Default: 10."),
-        ("on_partial_failure", Words<PartialFailure>(), "A failure fails it (abort), or gives null (continue) or its error (collect)."),
-        ("timeout", Time, "How long the stage may take, such as 10m."),
-    ]).Rules(Has("id"), Has("tasks"), If(Has("parallelism", Words("full", "sequential")), Lacks("max_concurrency")));
+        ("on_partial_failure", Keywords<PartialFailure>(), "A failure fails it (abort), or gives null (continue) or its error (collect)."),
+        ("timeout", Duration, "How long the stage may take, such as 10m."),
+    ]).Rules(Has("id"), Has("tasks"), If(Has("parallelism", Keywords("full", "sequential")), HasNone("max_concurrency")));
 
     public static JsonObject Create() => new JsonObject
     {
@@ -62,9 +62,9 @@ internal static class WorkflowSchema
 
     private static JsonObject Definitions()
     {
-        var all = new JsonObject { ["workflow"] = Workflow, ["stage"] = Stage, ["task"] = TaskSchema.Task };
-        foreach (var (name, shape) in TaskSchema.Definitions.Concat(SettingsSchema.Definitions)) all[name] = shape.Or(Of("null"));
-        return all;
+        var definitions = new JsonObject { ["workflow"] = Workflow, ["stage"] = Stage, ["task"] = TaskSchema.Task };
+        foreach (var (name, schema) in TaskSchema.Definitions.Concat(SettingsSchema.Definitions)) definitions[name] = schema.Or(OfType("null"));
+        return definitions;
     }
 
     private static JsonObject ListOf(string name) => List(Ref(name)).With("minItems", 1).With("maxItems", WorkflowLimits.TasksMax);

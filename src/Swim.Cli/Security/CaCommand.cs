@@ -23,10 +23,10 @@ internal static class CaCommand
         LocalKeys.AddOptions(command);
         command.SetAction((parsed, cancel) => new LocalKeys(parsed, terminal.Environment)
             is ({ Path: not null } or { CanBeRead: true }) and var keys
-            ? runner.RunHereAsync(parsed, isJson => Print(Authority.PemOf(keys.Ring.Keys.Select(static key => new Authority(key))), isJson))
+            ? runner.RunLocallyAsync(parsed, isJson => Print(Authority.PemOf(keys.Ring.Keys.Select(static key => new Authority(key))), isJson))
             : runner.RunAsync(
-                parsed, follows: false, async (run, limit) =>
-                    Print(await FetchAsync(run, limit).ConfigureAwait(false), run.IsJson), cancel));
+                parsed, isLongRunning: false, async (run, deadline) =>
+                    Print(await FetchAsync(run, deadline).ConfigureAwait(false), run.IsJson), cancel));
         return command;
 
         int Print(string pem, bool isJson)
@@ -36,7 +36,7 @@ internal static class CaCommand
         }
     }
 
-    private static async Task<string> FetchAsync(CommandRun run, CancellationToken limit)
+    private static async Task<string> FetchAsync(CommandRun run, CancellationToken deadline)
     {
         var token = Credential.Of(run.Options)?.Token
             ?? throw new BadInputException("This needs a token ('swim login', SWIM_TOKEN) or the cluster's keys (--data, --keys-file).");
@@ -46,8 +46,8 @@ internal static class CaCommand
             try
             {
                 using var stream =
-                    (SslStream)await TlsDial.For(token).ConnectAsync(new(server.Host, server.Port), limit).ConfigureAwait(false);
-                using var root = NodeProof.RootOf((X509Certificate2)stream.RemoteCertificate!);
+                    (SslStream)await TlsConnector.For(token).ConnectAsync(new(server.Host, server.Port), deadline).ConfigureAwait(false);
+                using var root = NodeCertificateCheck.RootOf((X509Certificate2)stream.RemoteCertificate!);
                 return root.ExportCertificatePem();
             }
             catch (Exception failure) when (failure is HandshakeException or SocketException)

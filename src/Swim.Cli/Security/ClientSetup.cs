@@ -18,40 +18,40 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
 
     /// <param name="servers">The servers to use, or null for the servers that the command line selects.</param>
     /// <param name="cancel">Cancels probing the servers for TLS.</param>
-    public async Task<SwimClientOptions> OptionsAsync(IReadOnlyList<ServerAddress>? servers, CancellationToken cancel)
+    public async Task<SwimClientOptions> CreateOptionsAsync(IReadOnlyList<ServerAddress>? servers, CancellationToken cancel)
     {
         var options = new SwimClientOptions { Servers = servers ?? connection.Servers(parsed), Token = "" };
-        var isElsewhere = servers is not null || connection.NamesServers(parsed);
-        var (saved, variable) = (Saved(), Credential.Of(terminal.Environment));
-        if (variable is not null && (saved is null || !connection.NamesContext(parsed))) return With(options, variable);
-        if (saved is null) return ByKeys(options);
+        var hasExplicitServers = servers is not null || connection.HasExplicitServers(parsed);
+        var (saved, variable) = (ReadSavedCredential(), Credential.Of(terminal.Environment));
+        if (variable is not null && (saved is null || !connection.HasContextOption(parsed))) return WithCredential(options, variable);
+        if (saved is null) return WithLocalKeys(options);
         // The saved token is dropped for local servers without TLS, so that a user who is logged in to one cluster can still use 'swim
         // dev'.
-        var isOpen = isElsewhere && options.Servers.All(IsLoopback) && await AreOpenAsync(options.Servers, cancel).ConfigureAwait(false);
-        return isOpen ? options : With(options, saved);
+        var needsNoToken = hasExplicitServers && options.Servers.All(IsLoopback) && await AreWithoutTlsAsync(options.Servers, cancel).ConfigureAwait(false);
+        return needsNoToken ? options : WithCredential(options, saved);
     }
 
     // A damaged context file is ignored here. If the addresses come from that file, the error has already been reported.
-    private Credential? Saved() => connection.ContextNames().Any() && connection.ContextName(parsed) is { } name
+    private Credential? ReadSavedCredential() => connection.ContextNames().Any() && connection.ContextName(parsed) is { } name
         && connection.Contexts().TokenOf(name) is { } token ? new Credential($"The token of the context '{name}'", () => token) : null;
 
-    private static SwimClientOptions With(SwimClientOptions options, Credential credential)
+    private static SwimClientOptions WithCredential(SwimClientOptions options, Credential credential)
     {
-        if (credential.Refresh() is { } fault) throw new BadInputException(fault);
+        if (credential.Refresh() is { } error) throw new BadInputException(error);
         options.TokenProvider = () => credential.Text;
-        return options with { Servers = options.ServersInUse };
+        return options with { Servers = options.EffectiveServers };
     }
 
     // Clear text stays allowed, because nodes without TLS may also have a keys file, to encrypt their UDP packets.
-    private SwimClientOptions ByKeys(SwimClientOptions options)
+    private SwimClientOptions WithLocalKeys(SwimClientOptions options)
     {
         if (!_keys.CanBeRead) return options;
-        var hasNode = ReferenceEquals(options.Servers, SwimClientOptions.ThisMachine) && File.Exists(_keys.Files.Contact);
-        if (hasNode) options.Servers = [LocalNode.Find(terminal.Environment)];
-        return options with { TokenProvider = _keys.AdminTokens(), OnClearText = Warn };
+        var hasLocalNode = ReferenceEquals(options.Servers, SwimClientOptions.DefaultServers) && File.Exists(_keys.Files.Contact);
+        if (hasLocalNode) options.Servers = [LocalNodeAddress.Find(terminal.Environment)];
+        return options with { TokenProvider = _keys.CreateAdminTokenProvider(), OnClearText = WarnAboutClearText };
     }
 
-    private void Warn(ServerAddress server)
+    private void WarnAboutClearText(ServerAddress server)
     {
         lock (_warned)
         {
@@ -63,11 +63,11 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
         server.Host == "localhost" || (IPAddress.TryParse(server.Host, out var address) && IPAddress.IsLoopback(address));
 
     // The first server that responds determines the result.
-    private static async Task<bool> AreOpenAsync(IReadOnlyList<ServerAddress> servers, CancellationToken cancel)
+    private static async Task<bool> AreWithoutTlsAsync(IReadOnlyList<ServerAddress> servers, CancellationToken cancel)
     {
-        await foreach (var look in Task.WhenEach(servers.Select(server => HasTlsAsync(server, cancel))).ConfigureAwait(false))
+        await foreach (var probe in Task.WhenEach(servers.Select(server => HasTlsAsync(server, cancel))).ConfigureAwait(false))
         {
-            if (await look.ConfigureAwait(false) is { } hasTls) return !hasTls;
+            if (await probe.ConfigureAwait(false) is { } hasTls) return !hasTls;
         }
 
         return false;
@@ -75,11 +75,11 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
 
     private static async Task<bool?> HasTlsAsync(ServerAddress server, CancellationToken cancel)
     {
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        late.CancelAfter(TlsDial.Patience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        timeout.CancelAfter(TlsConnector.Timeout);
         try
         {
-            return await TlsDial.HasTlsAsync(new DnsEndPoint(server.Host, server.Port), late.Token).ConfigureAwait(false);
+            return await TlsConnector.HasTlsAsync(new DnsEndPoint(server.Host, server.Port), timeout.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is SocketException or OperationCanceledException)
         {

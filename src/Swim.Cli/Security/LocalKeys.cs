@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using Swim.Client.Security;
 using Swim.Node.Configuration;
-using Swim.Node.Sealing;
+using Swim.Node.Encryption;
 using Swim.Node.Security.Joining;
 using Swim.Node.Trust;
 
@@ -18,15 +18,15 @@ internal sealed class LocalKeys(ParseResult parsed, Func<string, string?> enviro
     private readonly ulong _tokenId = ClusterToken.NewId();
 
     public SecurityFiles Files =>
-        new(Given(DataOption) ?? SettingText.Variable(environment, "SWIM_DATA") ?? new NodeOptions().DataDirectory);
+        new(OptionValue(DataOption) ?? SettingText.Variable(environment, "SWIM_DATA") ?? new NodeOptions().DataDirectory);
 
     /// <summary>The path of the specified keys file, or else of the data directory's keys file, or null if there is neither.</summary>
-    public string? Path => Named ?? (File.Exists(Files.Keys) ? Files.Keys : null);
+    public string? Path => ExplicitPath ?? (File.Exists(Files.Keys) ? Files.Keys : null);
 
     public bool CanBeRead =>
-        (Path is { } path ? KeysFile.TryRead(path, []) : KeysFile.TryParseList(KeysVariable, Listed ?? "", [])) is not null;
+        (Path is { } path ? KeysFile.TryRead(path, []) : KeysFile.TryParseList(KeysVariable, InlineKeys ?? "", [])) is not null;
 
-    public KeyRing Ring => Reported(() => (Path, Listed) switch
+    public KeyRing Ring => WithUserErrors(() => (Path, InlineKeys) switch
     {
         ({ } path, _) => KeysFile.Read(path),
         (_, { } keys) => KeysFile.ParseList(KeysVariable, keys),
@@ -35,11 +35,11 @@ internal sealed class LocalKeys(ParseResult parsed, Func<string, string?> enviro
     });
 
     /// <summary>The cluster's name and addresses as the local node last saved them, or null if there is no such file.</summary>
-    public Contact? Contact => Reported(() => Contact.Read(Files.Contact));
+    public ClusterContact? Contact => WithUserErrors(() => ClusterContact.Read(Files.Contact));
 
-    private string? Listed => SettingText.Variable(environment, KeysVariable);
+    private string? InlineKeys => SettingText.Variable(environment, KeysVariable);
 
-    private string? Named => Given(FileOption) ?? SettingText.Variable(environment, "SWIM_KEYS_FILE");
+    private string? ExplicitPath => OptionValue(FileOption) ?? SettingText.Variable(environment, "SWIM_KEYS_FILE");
 
     public static void AddOptions(Command command)
     {
@@ -51,29 +51,29 @@ internal sealed class LocalKeys(ParseResult parsed, Func<string, string?> enviro
     /// Returns a function that signs a new token for each call with the current primary key, because a command may outlast both a token and
     /// a key.
     /// </summary>
-    public Func<string> AdminTokens()
+    public Func<string> CreateAdminTokenProvider()
     {
         var signer = new Authority(Ring.Primary);
         return () =>
         {
             if (KeysFile.TryRead(Path ?? "", [])?.Primary is { } key && !key.Equals(signer.Key)) signer = new Authority(key);
-            var token = new ClusterToken(ClusterToken.User, _tokenId, DateTimeOffset.UtcNow + Authority.CertificateLife);
+            var token = new ClusterToken(ClusterToken.UserPrefix, _tokenId, DateTimeOffset.UtcNow + Authority.CertificateLifetime);
             return signer.Sign(token with { Name = $"keys:{Environment.UserName}", Grants = "admin" });
         };
     }
 
-    private string? Given(string option) => parsed.CommandResult.Children.OfType<OptionResult>()
-        .FirstOrDefault(given => given.Option.Name == option)?.Tokens is [{ Value.Length: > 0 } token] ? token.Value : null;
+    private string? OptionValue(string option) => parsed.CommandResult.Children.OfType<OptionResult>()
+        .FirstOrDefault(result => result.Option.Name == option)?.Tokens is [{ Value.Length: > 0 } token] ? token.Value : null;
 
-    private static T Reported<T>(Func<T> read)
+    private static T WithUserErrors<T>(Func<T> read)
     {
         try
         {
             return read();
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            throw new BadInputException(fault.Message);
+            throw new BadInputException(exception.Message);
         }
     }
 }

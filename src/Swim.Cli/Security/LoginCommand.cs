@@ -20,27 +20,27 @@ internal sealed class LoginCommand(CommandRunner runner, ConnectionOptions conne
     {
         var command = new Command("login", "Saves a token and its addresses as a context, and selects it.") { _token, _name };
         command.SetAction((parsed, cancel) => runner.RunAsync(
-            parsed, _ => Task.FromResult(OptionsOf(parsed)), CommandRunner.DefaultTimeout,
-            (run, limit) => SaveAsync(run, parsed, limit), cancel));
+            parsed, _ => Task.FromResult(CreateOptions(parsed)), CommandRunner.DefaultTimeout,
+            (run, deadline) => SaveAsync(run, parsed, deadline), cancel));
         return command;
     }
 
-    private SwimClientOptions OptionsOf(ParseResult parsed)
+    private SwimClientOptions CreateOptions(ParseResult parsed)
     {
-        var given = parsed.GetRequiredValue(_token);
-        var text = ClusterToken.Clean(given == "-" ? Credential.ReadFrom(terminal.In()) : given);
-        if (ClusterToken.FaultIn(text, ClusterToken.User) is { } fault) throw new BadInputException($"TOKEN {fault}");
-        var isNamed = connection.NamesServers(parsed) || connection.NamesContext(parsed);
-        var servers = !isNamed && ClusterToken.Read(text)!.Servers is { Count: > 0 } own ? own : connection.Servers(parsed);
+        var argument = parsed.GetRequiredValue(_token);
+        var text = ClusterToken.Clean(argument == "-" ? Credential.ReadFrom(terminal.In()) : argument);
+        if (ClusterToken.FindError(text, ClusterToken.UserPrefix) is { } error) throw new BadInputException($"TOKEN {error}");
+        var hasExplicitServers = connection.HasExplicitServers(parsed) || connection.HasContextOption(parsed);
+        var servers = !hasExplicitServers && ClusterToken.Read(text)!.Servers is { Count: > 0 } tokenServers ? tokenServers : connection.Servers(parsed);
         return new SwimClientOptions { Token = text, Servers = servers };
     }
 
-    private async Task<int> SaveAsync(CommandRun run, ParseResult parsed, CancellationToken limit)
+    private async Task<int> SaveAsync(CommandRun run, ParseResult parsed, CancellationToken deadline)
     {
         var file = connection.File ?? throw new BadInputException("There is no directory for contexts. Set XDG_CONFIG_HOME or HOME.");
-        var cluster = (await run.AskAsync(run.Client.StatusAsync(limit)).ConfigureAwait(false)).Cluster;
-        var name = parsed.GetValue(_name) ?? (connection.NamesContext(parsed) ? connection.ContextName(parsed) : null)
-            ?? (ContextSet.IsName(cluster) ? cluster : "swim");
+        var cluster = (await run.WaitForReplyAsync(run.Client.StatusAsync(deadline)).ConfigureAwait(false)).Cluster;
+        var name = parsed.GetValue(_name) ?? (connection.HasContextOption(parsed) ? connection.ContextName(parsed) : null)
+            ?? (ContextSet.IsValidName(cluster) ? cluster : "swim");
         var (contexts, token) = (file.Read(), ClusterToken.Read(run.Options.Token!)!);
         contexts.Set(name, run.Options.Servers);
         contexts.SetToken(name, run.Options.Token!);

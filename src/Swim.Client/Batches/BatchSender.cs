@@ -15,39 +15,39 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
 {
     private const int EntriesMax = 1_000;
     private const int BytesMax = 4 << 20;
-    private const int FailuresInARowMax = 16;
+    private const int ConsecutiveFailuresMax = 16;
 
     // A node responds to a batch call when its slowest entry has finished, and gives up on an entry after this time.
-    private static readonly TimeSpan SlowestEntry = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan EntryTimeout = TimeSpan.FromSeconds(5);
 
     // The failure that made this sender give up, or null. Once it is set, entries are no longer retried individually, because each would
     // meet the same failure after its own retry delays.
-    private volatile SwimException? _givenUp;
-    private int _failuresInARow;
+    private volatile SwimException? _abortCause;
+    private int _consecutiveFailures;
 
     /// <summary>Returns one result for each submission, in the same order. The submissions must already be finalized.</summary>
     public async Task<BatchResult[]> SendAsync(IReadOnlyList<Submission> submissions)
     {
         var results = new BatchResult[submissions.Count];
-        var requests = submissions.Select(static one => one.Request).ToList();
+        var requests = submissions.Select(static submission => submission.Request).ToList();
         // After a transient failure, later entries with the same job key aren't sent. Otherwise, submitting the batch again would let the
         // failed, older entry replace them.
         var blocked = new BlockedKeys();
-        foreach (var round in KeyOrder.RoundsOf(requests, OlderNodes.HasKeyRule))
+        foreach (var round in KeyOrder.RoundsOf(requests, NodeCompatibility.HasKeyRule))
         {
-            foreach (var at in round)
+            foreach (var index in round)
             {
-                if (blocked.FailureOf(requests[at]) is { } earlier) results[at] = new BatchResult(earlier);
+                if (blocked.FailureOf(requests[index]) is { } earlier) results[index] = new BatchResult(earlier);
             }
 
-            round.RemoveAll(at => results[at] is not null);
-            var ofRound = new List<BatchResult>(round.Count);
-            foreach (var part in PartsOf(round.ConvertAll(at => submissions[at])))
-                ofRound.AddRange(await SendPartAsync(part).ConfigureAwait(false));
-            foreach (var (at, result) in round.Zip(ofRound))
+            round.RemoveAll(index => results[index] is not null);
+            var roundResults = new List<BatchResult>(round.Count);
+            foreach (var chunk in SplitIntoChunks(round.ConvertAll(index => submissions[index])))
+                roundResults.AddRange(await SendChunkAsync(chunk).ConfigureAwait(false));
+            foreach (var (index, result) in round.Zip(roundResults))
             {
-                results[at] = result;
-                blocked.Note(requests[at], result.Error);
+                results[index] = result;
+                blocked.RecordResult(requests[index], result.Error);
             }
         }
 
@@ -55,42 +55,42 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
     }
 
     /// <summary>Splits the submissions into chunks that each fit into one batch call.</summary>
-    private static IEnumerable<List<Submission>> PartsOf(IReadOnlyList<Submission> submissions)
+    private static IEnumerable<List<Submission>> SplitIntoChunks(IReadOnlyList<Submission> submissions)
     {
-        var (part, bytes) = (new List<Submission>(), 0L);
+        var (chunk, bytes) = (new List<Submission>(), 0L);
         foreach (var submission in submissions)
         {
             var size = submission.Request.Size;
-            if (part.Count == EntriesMax || (part.Count > 0 && bytes + size > BytesMax))
+            if (chunk.Count == EntriesMax || (chunk.Count > 0 && bytes + size > BytesMax))
             {
-                yield return part;
-                (part, bytes) = ([], 0);
+                yield return chunk;
+                (chunk, bytes) = ([], 0);
             }
 
-            part.Add(submission);
+            chunk.Add(submission);
             bytes += size;
         }
 
-        if (part.Count > 0) yield return part;
+        if (chunk.Count > 0) yield return chunk;
     }
 
     /// <summary>Returns true if the entry got no response, or got an error that an individual submission may overcome.</summary>
-    private static bool IsOpen(Submission submission, BatchResult? result) => result switch
+    private static bool IsUnresolved(Submission submission, BatchResult? result) => result switch
     {
         null => true,
         { Error: { } error } =>
-            MayPassSoon(error) || error.Code == CallIds.OutOfOrder || (submission.HasBusinessKey && error.Holder is not null),
+            IsTransient(error) || error.Code == CallIds.OutOfOrder || (submission.HasBusinessKey && error.Holder is not null),
         _ => false,
     };
 
     // `CALL_AHEAD` means that this entry's call ID is in the future. That entry must wait, but the error says nothing about the others.
-    private static bool MayPassSoon(SwimException failure) => failure is { Retryable: true, Code: not CallIds.Ahead };
+    private static bool IsTransient(SwimException failure) => failure is { Retryable: true, Code: not CallIds.Ahead };
 
     private static BatchEntry EntryOf(Submission submission, SubmissionSpan span) =>
         new() { Request = submission.Request, Traceparent = span.Headers.Parent ?? "", Tracestate = span.Headers.State ?? "" };
 
     // Starting a span makes it the current one. This is undone, so that each span is a child of the caller's span, not of its predecessor.
-    private static SubmissionSpan SpanOf(Submission submission)
+    private static SubmissionSpan StartSpan(Submission submission)
     {
         var current = Activity.Current;
         var span = new SubmissionSpan(submission.Name, submission.Trace);
@@ -98,32 +98,32 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         return span;
     }
 
-    private async Task<BatchResult[]> SendPartAsync(List<Submission> part)
+    private async Task<BatchResult[]> SendChunkAsync(List<Submission> chunk)
     {
-        var results = part.Count == 1 ? new BatchResult?[1] : await SendTogetherAsync(part).ConfigureAwait(false);
-        var limit = new ParallelOptions
+        var results = chunk.Count == 1 ? new BatchResult?[1] : await SendTogetherAsync(chunk).ConfigureAwait(false);
+        var parallelism = new ParallelOptions
         {
-            MaxDegreeOfParallelism = client.Surroundings.SubmitLimits.Concurrency,
+            MaxDegreeOfParallelism = client.Environment.SubmitLimits.Concurrency,
             CancellationToken = cancel,
         };
-        var open = Enumerable.Range(0, part.Count).Where(at => IsOpen(part[at], results[at])).ToList();
+        var unresolved = Enumerable.Range(0, chunk.Count).Where(index => IsUnresolved(chunk[index], results[index])).ToList();
         await Parallel.ForEachAsync(
-            open, limit, async (at, _) => results[at] = await SendAloneAsync(part[at], results[at]).ConfigureAwait(false))
+            unresolved, parallelism, async (index, _) => results[index] = await SendIndividuallyAsync(chunk[index], results[index]).ConfigureAwait(false))
             .ConfigureAwait(false);
         return results!;
     }
 
     // Sends the chunk in one call. The result is null for each entry that got no response.
-    private async Task<BatchResult?[]> SendTogetherAsync(List<Submission> part)
+    private async Task<BatchResult?[]> SendTogetherAsync(List<Submission> chunk)
     {
-        var spans = part.ConvertAll(SpanOf);
+        var spans = chunk.ConvertAll(StartSpan);
         try
         {
-            var request = new SubmitWorkflowsRequest { Entries = { part.Zip(spans, EntryOf) } };
-            var answers = _givenUp?.Code is CallFailure.Unreachable or CallFailure.Timeout
+            var request = new SubmitWorkflowsRequest { Entries = { chunk.Zip(spans, EntryOf) } };
+            var answers = _abortCause?.Code is CallFailure.Unreachable or CallFailure.Timeout
                 ? null
                 : await CallAsync(request).ConfigureAwait(false);
-            return [.. part.Select((one, at) => answers?.ElementAtOrDefault(at) is { } answer ? ResultOf(one, answer, spans[at]) : null)];
+            return [.. chunk.Select((submission, index) => answers?.ElementAtOrDefault(index) is { } answer ? ResultOf(submission, answer, spans[index]) : null)];
         }
         finally
         {
@@ -136,17 +136,17 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
     {
         try
         {
-            var response = await client.Caller.CallAsync(Send, SlowestEntry, cancel).ConfigureAwait(false);
+            var response = await client.Caller.CallAsync(Send, EntryTimeout, cancel).ConfigureAwait(false);
             return response.Answers;
         }
         catch (SwimException failure)
         {
-            if (failure.Code == CallFailure.Unreachable) _givenUp = failure;
+            if (failure.Code == CallFailure.Unreachable) _abortCause = failure;
             return null;
         }
 
-        AsyncUnaryCall<SubmitWorkflowsResponse> Send(CallInvoker to, CallOptions call) =>
-            new V1.Workflows.WorkflowsClient(to).SubmitWorkflowsAsync(to is IAcceptsJobs ? request : request.ToWire(), call);
+        AsyncUnaryCall<SubmitWorkflowsResponse> Send(CallInvoker invoker, CallOptions call) =>
+            new V1.Workflows.WorkflowsClient(invoker).SubmitWorkflowsAsync(invoker is IAcceptsJobs ? request : request.ToWire(), call);
     }
 
     private BatchResult? ResultOf(Submission submission, BatchAnswer answer, SubmissionSpan span)
@@ -158,25 +158,25 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         }
 
         if (answer.Error is not { } error) return null;
-        var refusal = CallFailure.Describe((StatusCode)answer.Status, error);
-        refusal = OlderNodes.ExplainFormat(refusal, submission.Request.Format) ?? refusal;
-        span.Failed(refusal);
-        return new BatchResult(refusal);
+        var rejection = CallFailure.Describe((StatusCode)answer.Status, error);
+        rejection = NodeCompatibility.ExplainFormat(rejection, submission.Request.Format) ?? rejection;
+        span.Failed(rejection);
+        return new BatchResult(rejection);
     }
 
-    private async Task<BatchResult> SendAloneAsync(Submission submission, BatchResult? earlier)
+    private async Task<BatchResult> SendIndividuallyAsync(Submission submission, BatchResult? earlier)
     {
         // Even after giving up, an entry with a non-retryable error is sent, because the job that has taken its key must be looked up.
-        if (_givenUp is { } last && earlier is not { Error.Retryable: false }) return earlier ?? new BatchResult(last);
+        if (_abortCause is { } abortCause && earlier is not { Error.Retryable: false }) return earlier ?? new BatchResult(abortCause);
         try
         {
             var workflow = await submission.StartAsync(client, cancel).ConfigureAwait(false);
-            Volatile.Write(ref _failuresInARow, 0);
+            Volatile.Write(ref _consecutiveFailures, 0);
             return new BatchResult(workflow);
         }
         catch (SwimException failure)
         {
-            if (MayPassSoon(failure) && Interlocked.Increment(ref _failuresInARow) >= FailuresInARowMax) _givenUp = failure;
+            if (IsTransient(failure) && Interlocked.Increment(ref _consecutiveFailures) >= ConsecutiveFailuresMax) _abortCause = failure;
             return new BatchResult(failure);
         }
     }

@@ -65,10 +65,10 @@ public sealed class SwimBatch
         options ??= FlowOptions.Default;
         // The document must name the members as the input does. Any other change of its options would only change its ID.
         var naming = _client.Json.ForHandlers.Options.PropertyNamingPolicy;
-        if (naming != options.Json.PropertyNamingPolicy && naming == _client.Json.Chosen?.PropertyNamingPolicy)
+        if (naming != options.Json.PropertyNamingPolicy && naming == _client.Json.Configured?.PropertyNamingPolicy)
             options = options.For(_client.Json);
         var run = FlowRuns.Write(flow, input, options, _client.Json.ForHandlers, _client.Handlers, _client.Json.With(options.Json));
-        Add(_client.Surroundings.Hooks.Apply(run, _client.Handlers, _scope));
+        Add(_client.Environment.Hooks.Apply(run, _client.Handlers, _scope));
     }
 
     /// <summary>Adds a YAML or JSON workflow to the batch.</summary>
@@ -90,13 +90,13 @@ public sealed class SwimBatch
         if (_entries.Count > 0) _client.EnqueueWarnings.CheckTransaction(_entries[0].Name ?? "a document");
         foreach (var entry in _entries) _client.EnqueueWarnings.CheckKeys(entry);
         var results = new BatchResult[_entries.Count];
-        foreach (var (at, result) in _skipped) results[at] = result;
-        var open = Enumerable.Range(0, results.Length).Where(at => results[at] is null).ToList();
-        var sent = await new BatchSender(_client, cancel).SendAsync(open.ConvertAll(at => _entries[at])).ConfigureAwait(false);
-        foreach (var (at, result) in open.Zip(sent))
+        foreach (var (index, result) in _skipped) results[index] = result;
+        var unsent = Enumerable.Range(0, results.Length).Where(index => results[index] is null).ToList();
+        var sent = await new BatchSender(_client, cancel).SendAsync(unsent.ConvertAll(index => _entries[index])).ConfigureAwait(false);
+        foreach (var (index, result) in unsent.Zip(sent))
         {
-            results[at] = result;
-            if (result.Workflow is { IsExisting: true } && OlderNodes.HasKeyRule(_entries[at].Request)) _skipped[at] = result;
+            results[index] = result;
+            if (result.Workflow is { IsExisting: true } && NodeCompatibility.HasKeyRule(_entries[index].Request)) _skipped[index] = result;
         }
 
         return results;
@@ -104,10 +104,10 @@ public sealed class SwimBatch
 
     internal void Add(Submission submission)
     {
-        var entry = submission.Sealed(_client.Surroundings, isInBatch: true);
+        var entry = submission.Finalized(_client.Environment, isInBatch: true);
         entry.Request.WaitMs = 0;
         _entries.Add(entry);
     }
 
-    private void AddJob(LambdaExpression call, JobOptions? options) => Add(JobCalls.Write(_client, call, options, _scope));
+    private void AddJob(LambdaExpression call, JobOptions? options) => Add(JobCalls.CreateSubmission(_client, call, options, _scope));
 }

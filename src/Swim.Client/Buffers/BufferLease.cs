@@ -12,7 +12,7 @@ internal class BufferLease
     public BufferQuota.Reservation? Current => Volatile.Read(ref _reservation);
 
     /// <summary>Replaces the current reservation, and releases the previous one.</summary>
-    public void Keep(BufferQuota.Reservation reservation)
+    public void Replace(BufferQuota.Reservation reservation)
     {
         Interlocked.Exchange(ref _reservation, reservation)?.Dispose();
         if (_isClosed) Release();

@@ -72,12 +72,12 @@ internal sealed class BufferQuota(long limit)
         while (_waiters.First?.Value is var (reservation, bytes, granted) && Fits(bytes))
         {
             _waiters.RemoveFirst();
-            Count(reservation, bytes);
+            SetReservedBytes(reservation, bytes);
             granted.SetResult();
         }
     }
 
-    private void Count(Reservation reservation, long bytes)
+    private void SetReservedBytes(Reservation reservation, long bytes)
     {
         Interlocked.Add(ref _used, bytes - reservation.Bytes);
         MemoryBudget.Charge(bytes - reservation.Bytes);
@@ -101,7 +101,7 @@ internal sealed class BufferQuota(long limit)
         {
             lock (quota._lock)
             {
-                quota.Count(this, _isDisposed ? 0 : bytes);
+                quota.SetReservedBytes(this, _isDisposed ? 0 : bytes);
                 quota.GrantWaiters();
             }
         }

@@ -17,7 +17,7 @@ internal static class MemoryBudget
         get
         {
             var collections = GC.CollectionCount(0);
-            if (_heap is { } known && known.Collections == collections) return known;
+            if (_heap is { } cached && cached.Collections == collections) return cached;
             var info = GC.GetGCMemoryInfo();
             return _heap = new(collections, info.TotalAvailableMemoryBytes, info.HeapSizeBytes - info.FragmentedBytes);
         }

@@ -58,14 +58,14 @@ public sealed partial class SwimClient
         BackupRequest request, Stream destination, IProgress<double>? progress, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(destination);
-        var patience = new Patience(_options);
+        var outage = new OutageBudget(_options);
         BackupResponse? last = null;
         while (true)
         {
-            var began = _options.Clock.GetTimestamp();
+            var startedAt = _options.Clock.GetTimestamp();
             try
             {
-                using var stream = await _caller.OpenOnAnyAsync((to, call) => new Cluster.ClusterClient(to).Backup(request, call), cancel)
+                using var stream = await _caller.OpenOnAnyAsync((invoker, call) => new Cluster.ClusterClient(invoker).Backup(request, call), cancel)
                     .ConfigureAwait(false);
                 while (await stream.NextAsync(cancel).ConfigureAwait(false))
                 {
@@ -76,10 +76,10 @@ public sealed partial class SwimClient
 
                 return (last?.Workflows ?? 0, last?.LeftOut ?? 0);
             }
-            catch (SwimException failure) when (last is null && failure.Code == "NOT_READY" && patience.Endures(failure, began))
+            catch (SwimException failure) when (last is null && failure.Code == "NOT_READY" && outage.ShouldRetry(failure, startedAt))
             {
                 // Nothing has been written yet, so the backup can start over. The next try goes to the next server, if there is one.
-                await patience.PauseAsync(failure, cancel).ConfigureAwait(false);
+                await outage.PauseAsync(failure, cancel).ConfigureAwait(false);
             }
         }
     }

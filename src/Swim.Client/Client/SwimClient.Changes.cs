@@ -6,7 +6,7 @@ namespace Swim.Client;
 /// <content>Contains the methods that manage and inspect existing workflows.</content>
 public sealed partial class SwimClient
 {
-    internal SignalSender Signals => field ??= new(_caller, _options, Surroundings.NewKey, EnqueueWarnings);
+    internal SignalSender Signals => field ??= new(_caller, _options, Environment.NewKey, EnqueueWarnings);
 
     /// <summary>Sends a signal to a workflow. The signal is kept until the workflow waits for it.</summary>
     /// <remarks>
@@ -39,7 +39,7 @@ public sealed partial class SwimClient
     {
         ArgumentNullException.ThrowIfNull(request);
         return _caller.CallAsync(
-            (to, call) => new V1.Workflows.WorkflowsClient(to).DiscardSignalAsync(request, call), TimeSpan.Zero, cancel);
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).DiscardSignalAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Retries a failed job, or the failed tasks of a workflow and its child workflows.</summary>
@@ -57,9 +57,9 @@ public sealed partial class SwimClient
     public Task<RetryWorkflowResponse> RetryAsync(RetryWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.RequestId.Length == 0) request = new(request) { RequestId = Surroundings.NewKey() };
+        if (request.RequestId.Length == 0) request = new(request) { RequestId = Environment.NewKey() };
         return _caller.CallAsync(
-            (to, call) => new V1.Workflows.WorkflowsClient(to).RetryWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).RetryWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>
@@ -72,9 +72,9 @@ public sealed partial class SwimClient
     public Task<OperationResponse> PauseAsync(PauseWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.RequestId.Length == 0) request = new(request) { RequestId = Surroundings.NewKey() };
+        if (request.RequestId.Length == 0) request = new(request) { RequestId = Environment.NewKey() };
         return _caller.CallAsync(
-            (to, call) => new V1.Workflows.WorkflowsClient(to).PauseWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).PauseWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Resumes a paused workflow. This method doesn't undo a cancellation.</summary>
@@ -85,9 +85,9 @@ public sealed partial class SwimClient
     public Task<OperationResponse> ResumeAsync(PauseWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.RequestId.Length == 0) request = new(request) { RequestId = Surroundings.NewKey() };
+        if (request.RequestId.Length == 0) request = new(request) { RequestId = Environment.NewKey() };
         return _caller.CallAsync(
-            (to, call) => new V1.Workflows.WorkflowsClient(to).ResumeWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ResumeWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Permanently deletes a finished job or workflow, including its child workflows.</summary>
@@ -99,7 +99,7 @@ public sealed partial class SwimClient
     {
         ArgumentNullException.ThrowIfNull(request);
         return _caller.CallAsync(
-            (to, call) => new V1.Workflows.WorkflowsClient(to).DeleteWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).DeleteWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Gets one page of the history of a workflow and its child workflows, oldest entry first.</summary>
@@ -110,7 +110,7 @@ public sealed partial class SwimClient
     public Task<GetHistoryResponse> HistoryAsync(GetHistoryRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return _caller.CallAsync((to, call) => new V1.Workflows.WorkflowsClient(to).GetHistoryAsync(request, call), TimeSpan.Zero, cancel);
+        return _caller.CallAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).GetHistoryAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Gets one page of the steps in a run of a workflow method, in order.</summary>
@@ -121,8 +121,8 @@ public sealed partial class SwimClient
     public Task<ListStepsResponse> ListStepsAsync(ListStepsRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        var page = _caller.CallAsync((to, call) => new V1.Workflows.WorkflowsClient(to).ListStepsAsync(request, call), TimeSpan.Zero, cancel);
-        return OlderNodes.AwaitAsync(page, "workflow methods");
+        var page = _caller.CallAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ListStepsAsync(request, call), TimeSpan.Zero, cancel);
+        return NodeCompatibility.AwaitAsync(page, "workflow methods");
     }
 
     /// <summary>Gets the status of a run of a workflow method.</summary>
@@ -137,7 +137,7 @@ public sealed partial class SwimClient
     {
         ArgumentNullException.ThrowIfNull(request);
         var status = _caller.CallAsync(
-            (to, call) => new V1.Workflows.WorkflowsClient(to).GetWorkflowStatusAsync(request, call), TimeSpan.Zero, cancel);
-        return OlderNodes.AwaitAsync(status, "workflow methods");
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).GetWorkflowStatusAsync(request, call), TimeSpan.Zero, cancel);
+        return NodeCompatibility.AwaitAsync(status, "workflow methods");
     }
 }

@@ -21,11 +21,11 @@ public sealed partial class SwimClient
     /// <exception cref="SwimException">The cluster rejected the call or is unavailable.</exception>
     public async Task<IReadOnlyList<string>> CancelByKeyAsync(string key, string @namespace = "", CancellationToken cancel = default)
     {
-        Submission.CheckKeyOfCancel(key);
-        Surroundings.Hooks.OnCancelled(key);
+        Submission.ValidateKeyToCancel(key);
+        Environment.Hooks.OnCancelled(key);
         EnqueueWarnings.CheckTransaction("a cancellation");
         EnqueueWarnings.CheckKey("job key", "a cancellation", key);
-        var request = new CancelByKeyRequest { Namespace = @namespace, Key = key, CallId = CallIds.Draw(Surroundings), CallIsNew = true };
+        var request = new CancelByKeyRequest { Namespace = @namespace, Key = key, CallId = CallIds.Generate(Environment), CallIsNew = true };
         return [.. (await SendCancelAsync(request, cancel).ConfigureAwait(false)).WorkflowIds];
     }
 
@@ -43,10 +43,10 @@ public sealed partial class SwimClient
     public Task<RescheduleWorkflowResponse> RescheduleAsync(RescheduleWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (request.RequestId.Length == 0) request = new(request) { RequestId = Surroundings.NewKey() };
+        if (request.RequestId.Length == 0) request = new(request) { RequestId = Environment.NewKey() };
         var moved = _caller.CallAsync(
-            (to, call) => new V1.Workflows.WorkflowsClient(to).RescheduleWorkflowAsync(request, call), TimeSpan.Zero, cancel);
-        return OlderNodes.AwaitAsync(moved, "how to move a job");
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).RescheduleWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+        return NodeCompatibility.AwaitAsync(moved, "how to move a job");
     }
 
     /// <summary>
@@ -56,12 +56,12 @@ public sealed partial class SwimClient
     {
         var cancelled = CallIds.SendInOrderAsync(
             () => _caller.CallAsync(
-                (to, call) => new V1.Workflows.WorkflowsClient(to).CancelByKeyAsync(request, call), TimeSpan.Zero, cancel),
-            offered =>
+                (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).CancelByKeyAsync(request, call), TimeSpan.Zero, cancel),
+            offeredCallId =>
             {
-                request.CallId = offered;
+                request.CallId = offeredCallId;
                 request.CallIsNew = false;
             });
-        return OlderNodes.AwaitAsync(cancelled, "how to cancel by key");
+        return NodeCompatibility.AwaitAsync(cancelled, "how to cancel by key");
     }
 }

@@ -7,14 +7,14 @@ namespace Swim.Client;
 public sealed partial class SwimClient
 {
     internal Task<PoolChangeResponse> PausePoolAsync(PausePoolRequest request, CancellationToken cancel) => RequirePausingAsync(
-        _caller.CallAsync((to, call) => new Workers.WorkersClient(to).PausePoolAsync(request, call), TimeSpan.Zero, cancel));
+        _caller.CallAsync((invoker, call) => new Workers.WorkersClient(invoker).PausePoolAsync(request, call), TimeSpan.Zero, cancel));
 
     internal Task<PoolChangeResponse> ResumePoolAsync(ResumePoolRequest request, CancellationToken cancel) => RequirePausingAsync(
-        _caller.CallAsync((to, call) => new Workers.WorkersClient(to).ResumePoolAsync(request, call), TimeSpan.Zero, cancel));
+        _caller.CallAsync((invoker, call) => new Workers.WorkersClient(invoker).ResumePoolAsync(request, call), TimeSpan.Zero, cancel));
 
     internal Task<ListPausedPoolsResponse> ListPausedPoolsAsync(ListPausedPoolsRequest request, CancellationToken cancel) =>
         RequirePausingAsync(
-            _caller.CallAsync((to, call) => new Workers.WorkersClient(to).ListPausedPoolsAsync(request, call), TimeSpan.Zero, cancel));
+            _caller.CallAsync((invoker, call) => new Workers.WorkersClient(invoker).ListPausedPoolsAsync(request, call), TimeSpan.Zero, cancel));
 
-    private static Task<T> RequirePausingAsync<T>(Task<T> call) => OlderNodes.AwaitAsync(call, "how to pause a pool", "0.6");
+    private static Task<T> RequirePausingAsync<T>(Task<T> call) => NodeCompatibility.AwaitAsync(call, "how to pause a pool", "0.6");
 }

@@ -31,17 +31,17 @@ public sealed partial class SwimClient
         CreateScheduleRequest request, IEnumerable<string> explicitHeaders, CancellationToken cancel)
     {
         request = request.Clone();
-        OlderNodes.Guard(request);
-        if (!request.DryRun) Surroundings.Hooks.OnScheduleStarted(request.Name);
+        NodeCompatibility.GuardFormat(request);
+        if (!request.DryRun) Environment.Hooks.OnScheduleStarted(request.Name);
         try
         {
             var saved = await _caller.CallAsync(
-                (to, call) => new Schedules.SchedulesClient(to).CreateScheduleAsync(request, call), TimeSpan.Zero, cancel)
+                (invoker, call) => new Schedules.SchedulesClient(invoker).CreateScheduleAsync(request, call), TimeSpan.Zero, cancel)
                 .ConfigureAwait(false);
             if (!request.DryRun) _scheduleWarnings.Log(_caller.Log, request.Namespace, saved, explicitHeaders);
             return saved;
         }
-        catch (SwimException refusal) when (OlderNodes.Explain(refusal, request) is { } tooOld)
+        catch (SwimException rejection) when (NodeCompatibility.Explain(rejection, request) is { } tooOld)
         {
             throw tooOld;
         }
@@ -53,7 +53,7 @@ public sealed partial class SwimClient
     /// <returns>The schedule, including its last run and next occurrences.</returns>
     /// <exception cref="SwimException">The schedule doesn't exist, or the cluster is unavailable.</exception>
     public Task<Schedule> GetScheduleAsync(ScheduleRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((to, call) => new Schedules.SchedulesClient(to).GetScheduleAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync((invoker, call) => new Schedules.SchedulesClient(invoker).GetScheduleAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>Gets one page of the schedules in a namespace, newest first.</summary>
     /// <param name="request">The namespace and the paging options.</param>
@@ -61,15 +61,15 @@ public sealed partial class SwimClient
     /// <returns>A page of schedules. If <c>NextPageToken</c> isn't empty, pass it as <c>PageToken</c> to get the next page.</returns>
     /// <exception cref="SwimException">The request is invalid, or the cluster is unavailable.</exception>
     public Task<ListSchedulesResponse> ListSchedulesAsync(ListSchedulesRequest request, CancellationToken cancel = default) =>
-        OlderNodes.AwaitFilteredAsync(request, _caller.CallAsync(
-            (to, call) => new Schedules.SchedulesClient(to).ListSchedulesAsync(request, call), TimeSpan.Zero, cancel));
+        NodeCompatibility.AwaitFilteredAsync(request, _caller.CallAsync(
+            (invoker, call) => new Schedules.SchedulesClient(invoker).ListSchedulesAsync(request, call), TimeSpan.Zero, cancel));
 
     /// <summary>Changes only the cron expression of a schedule, and logs any warnings about it.</summary>
     internal async Task<Schedule> SetScheduleCronAsync(SetScheduleCronRequest request, CancellationToken cancel)
     {
         var saving = _caller.CallAsync(
-            (to, call) => new Schedules.SchedulesClient(to).SetScheduleCronAsync(request, call), TimeSpan.Zero, cancel);
-        var saved = await OlderNodes.AwaitAsync(saving, "how to change only a cron expression", "0.6").ConfigureAwait(false);
+            (invoker, call) => new Schedules.SchedulesClient(invoker).SetScheduleCronAsync(request, call), TimeSpan.Zero, cancel);
+        var saved = await NodeCompatibility.AwaitAsync(saving, "how to change only a cron expression", "0.6").ConfigureAwait(false);
         _scheduleWarnings.Log(_caller.Log, request.Namespace, saved, []);
         return saved;
     }
@@ -80,7 +80,7 @@ public sealed partial class SwimClient
     /// <returns>The updated schedule.</returns>
     /// <exception cref="SwimException">The schedule doesn't exist, or the cluster is unavailable.</exception>
     public Task<Schedule> PauseScheduleAsync(ScheduleRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((to, call) => new Schedules.SchedulesClient(to).PauseScheduleAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync((invoker, call) => new Schedules.SchedulesClient(invoker).PauseScheduleAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>Resumes a paused schedule from its next occurrence. Occurrences that fell within the pause don't run.</summary>
     /// <param name="request">The name and namespace of the schedule.</param>
@@ -88,7 +88,7 @@ public sealed partial class SwimClient
     /// <returns>The updated schedule.</returns>
     /// <exception cref="SwimException">The schedule doesn't exist, or the cluster is unavailable.</exception>
     public Task<Schedule> ResumeScheduleAsync(ScheduleRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((to, call) => new Schedules.SchedulesClient(to).ResumeScheduleAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync((invoker, call) => new Schedules.SchedulesClient(invoker).ResumeScheduleAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>Deletes a schedule. Existing runs are kept.</summary>
     /// <remarks>If a running application declares the schedule with <c>AddSchedule</c>, that application creates it again.</remarks>
@@ -99,7 +99,7 @@ public sealed partial class SwimClient
     /// The cluster is unavailable, or the schedule has never existed. At language level 5, an unknown name only results in a warning.
     /// </exception>
     public Task<Schedule> DeleteScheduleAsync(ScheduleRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((to, call) => new Schedules.SchedulesClient(to).DeleteScheduleAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync((invoker, call) => new Schedules.SchedulesClient(invoker).DeleteScheduleAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>Starts a backfill, which runs up to 10,000 past occurrences of a schedule in order.</summary>
     /// <remarks>
@@ -111,7 +111,7 @@ public sealed partial class SwimClient
     /// <returns>The schedule, with the number of remaining occurrences in <c>BackfillLeft</c>.</returns>
     /// <exception cref="SwimException">The schedule doesn't exist, the period is invalid, or the cluster is unavailable.</exception>
     public Task<Schedule> BackfillScheduleAsync(BackfillScheduleRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((to, call) => new Schedules.SchedulesClient(to).BackfillScheduleAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync((invoker, call) => new Schedules.SchedulesClient(invoker).BackfillScheduleAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>Starts one run of a schedule immediately.</summary>
     /// <remarks>
@@ -133,16 +133,16 @@ public sealed partial class SwimClient
     public Task<TriggerScheduleResponse> TriggerScheduleAsync(TriggerScheduleRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        Surroundings.Hooks.OnScheduleStarted(request.Name);
+        Environment.Hooks.OnScheduleStarted(request.Name);
         EnqueueWarnings.CheckTransaction("a run of a schedule");
-        if (request.RequestId.Length == 0) request = new(request) { RequestId = Surroundings.NewKey() };
+        if (request.RequestId.Length == 0) request = new(request) { RequestId = Environment.NewKey() };
         return _caller.CallAsync(
-            (to, call) => new Schedules.SchedulesClient(to).TriggerScheduleAsync(request, call), TimeSpan.Zero, cancel);
+            (invoker, call) => new Schedules.SchedulesClient(invoker).TriggerScheduleAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Lists the schedules that running applications declare in code for a namespace.</summary>
     internal Task<ListDeclarationsResponse> ListDeclarationsAsync(string @namespace, CancellationToken cancel) => _caller.CallAsync(
-        (to, call) => new Workers.WorkersClient(to).ListDeclarationsAsync(new() { Namespace = @namespace }, call), TimeSpan.Zero, cancel);
+        (invoker, call) => new Workers.WorkersClient(invoker).ListDeclarationsAsync(new() { Namespace = @namespace }, call), TimeSpan.Zero, cancel);
 
     /// <summary>Replaces all limits of a namespace. A submission that exceeds a limit fails with <c>NAMESPACE_LIMIT</c>.</summary>
     /// <param name="request">The namespace and its new limits. A limit that you don't set is removed.</param>
@@ -150,7 +150,7 @@ public sealed partial class SwimClient
     /// <returns>The namespace's new limits.</returns>
     /// <exception cref="SwimException">The name or a limit is invalid, or the cluster is unavailable.</exception>
     public Task<NamespaceStatus> SetNamespaceAsync(SetNamespaceRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((to, call) => new Namespaces.NamespacesClient(to).SetNamespaceAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync((invoker, call) => new Namespaces.NamespacesClient(invoker).SetNamespaceAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>Lists the namespaces that have limits.</summary>
     /// <param name="request">An empty request.</param>
@@ -158,5 +158,5 @@ public sealed partial class SwimClient
     /// <returns>The limits and current usage of each namespace, ordered by name.</returns>
     /// <exception cref="SwimException">The cluster rejected the call or is unavailable.</exception>
     public Task<ListNamespacesResponse> ListNamespacesAsync(ListNamespacesRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((to, call) => new Namespaces.NamespacesClient(to).ListNamespacesAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync((invoker, call) => new Namespaces.NamespacesClient(invoker).ListNamespacesAsync(request, call), TimeSpan.Zero, cancel);
 }

@@ -33,8 +33,8 @@ namespace Swim.Client;
 public sealed partial class SwimClient : IDisposable
 {
     private readonly SwimClientOptions _options;
-    private readonly Caller _caller;
-    private readonly Follower _follower;
+    private readonly FailoverCaller _caller;
+    private readonly WorkflowWatcher _watcher;
 
     /// <summary>
     /// Initializes a new instance of the <see cref="SwimClient"/> class. The client doesn't connect until its first call.
@@ -46,29 +46,29 @@ public sealed partial class SwimClient : IDisposable
     /// </param>
     /// <exception cref="ArgumentException"><paramref name="options"/> is invalid. The message lists all errors.</exception>
     public SwimClient(SwimClientOptions? options = null, ILoggerFactory? loggers = null)
-        : this(options, loggers, Surroundings.None)
+        : this(options, loggers, ClientEnvironment.None)
     {
     }
 
-    internal SwimClient(SwimClientOptions? options, ILoggerFactory? loggers, Surroundings surroundings)
+    internal SwimClient(SwimClientOptions? options, ILoggerFactory? loggers, ClientEnvironment environment)
     {
         options ??= new SwimClientOptions();
-        var faults = string.Join(" ", options.Validate());
-        if (faults.Length > 0) throw new ArgumentException(faults, nameof(options));
-        _options = options = options with { Servers = [.. options.ServersInUse] };
-        _caller = new Caller(options, loggers ?? NullLoggerFactory.Instance, surroundings.Nodes);
-        _follower = new Follower(_caller, options);
-        Json = new ClientJson(options.Json, _caller.Log) { OfOwnHandlers = surroundings.HandlerJson };
-        Handlers = surroundings.Handlers ?? HandlerLookup.Without(_caller.Log);
-        Surroundings = surroundings;
+        var errors = string.Join(" ", options.Validate());
+        if (errors.Length > 0) throw new ArgumentException(errors, nameof(options));
+        _options = options = options with { Servers = [.. options.EffectiveServers] };
+        _caller = new FailoverCaller(options, loggers ?? NullLoggerFactory.Instance, environment.Nodes);
+        _watcher = new WorkflowWatcher(_caller, options);
+        Json = new ClientJson(options.Json, _caller.Log) { LocalHandlerOptions = environment.HandlerJson };
+        Handlers = environment.Handlers ?? HandlerLookup.CreateEmpty(_caller.Log);
+        Environment = environment;
         EnqueueWarnings = new EnqueueWarnings(_caller.Log);
     }
 
     internal EnqueueWarnings EnqueueWarnings { get; }
 
-    internal Surroundings Surroundings { get; }
+    internal ClientEnvironment Environment { get; }
 
-    internal Caller Caller => _caller;
+    internal FailoverCaller Caller => _caller;
 
     /// <summary>Gets the longest wait that <see cref="GetAsync"/> accepts, which is 30 seconds.</summary>
     public static TimeSpan WaitMax { get; } = TimeSpan.FromSeconds(30);
@@ -118,7 +118,7 @@ public sealed partial class SwimClient : IDisposable
 
     internal async Task<WorkflowHandle> StartAsync(Submission submission, CancellationToken cancel)
     {
-        submission = submission.Sealed(Surroundings);
+        submission = submission.Finalized(Environment);
         return submission.HandleOf(this, await SendAsync(submission, cancel).ConfigureAwait(false));
     }
 
@@ -153,7 +153,7 @@ public sealed partial class SwimClient : IDisposable
     /// namespace is at capacity, or the cluster is unavailable. If no node responded, the workflow may have been stored.
     /// </exception>
     public async Task<SubmitWorkflowResponse> SubmitAsync(SubmitWorkflowRequest request, CancellationToken cancel = default) =>
-        await SendAsync(new Submission(request).Sealed(Surroundings), cancel).ConfigureAwait(false);
+        await SendAsync(new Submission(request).Finalized(Environment), cancel).ConfigureAwait(false);
 
     /// <summary>Creates a batch, which submits many jobs or workflows in few requests.</summary>
     /// <returns>An empty batch.</returns>
@@ -172,13 +172,13 @@ public sealed partial class SwimClient : IDisposable
             span.Succeeded(submitted.WorkflowId);
 
             // A generated key can only have been used by this call's own retries, so the workflow isn't a duplicate.
-            submitted.Existing &= !submission.HasDrawnKey;
+            submitted.Existing &= !submission.HasGeneratedKey;
             return submitted;
         }
         catch (SwimException failure)
         {
             span.Failed(failure);
-            if (OlderNodes.ExplainFormat(failure, request.Format) is { } tooOld) throw tooOld;
+            if (NodeCompatibility.ExplainFormat(failure, request.Format) is { } tooOld) throw tooOld;
             throw;
         }
     }
@@ -237,7 +237,7 @@ public sealed partial class SwimClient : IDisposable
     /// The workflow doesn't exist, or the cluster was unavailable for <see cref="SwimClientOptions.FollowPatience"/>.
     /// </exception>
     public Task<Workflow> WaitAsync(string workflowId, string @namespace = "", CancellationToken cancel = default) =>
-        _follower.WaitAsync(workflowId, @namespace, cancel);
+        _watcher.WaitAsync(workflowId, @namespace, cancel);
 
     /// <summary>Streams the state of a job or workflow until it finishes.</summary>
     /// <remarks>
@@ -252,7 +252,7 @@ public sealed partial class SwimClient : IDisposable
     /// The workflow doesn't exist, or the cluster was unavailable for <see cref="SwimClientOptions.FollowPatience"/>.
     /// </exception>
     public IAsyncEnumerable<Workflow> WatchAsync(string workflowId, string @namespace = "", CancellationToken cancel = default) =>
-        _follower.WatchAsync(workflowId, @namespace, cancel);
+        _watcher.WatchAsync(workflowId, @namespace, cancel);
 
     /// <summary>Submits a YAML or JSON workflow, and waits for it to finish.</summary>
     /// <remarks>
@@ -270,9 +270,9 @@ public sealed partial class SwimClient : IDisposable
     /// </exception>
     public async Task<Workflow> RunAsync(SubmitWorkflowRequest request, CancellationToken cancel = default)
     {
-        var submission = new Submission(request).Sealed(Surroundings);
-        submission.Request.WaitMs = Surroundings.SubmitLimits.WaitMs;
-        var submitted = await _follower.SubmitAsync(() => SendAsync(submission, cancel), cancel).ConfigureAwait(false);
+        var submission = new Submission(request).Finalized(Environment);
+        submission.Request.WaitMs = Environment.SubmitLimits.WaitMs;
+        var submitted = await _watcher.SubmitAsync(() => SendAsync(submission, cancel), cancel).ConfigureAwait(false);
         return submitted.Ended ?? await WaitAsync(submitted.WorkflowId, submission.Request.Namespace, cancel).ConfigureAwait(false);
     }
 
@@ -358,7 +358,7 @@ public sealed partial class SwimClient : IDisposable
     /// </code>
     /// </example>
     public Task<ListWorkflowsResponse> ListAsync(ListWorkflowsRequest request, CancellationToken cancel = default) =>
-        OlderNodes.AwaitFilteredAsync(request, _caller.CallAsync(
+        NodeCompatibility.AwaitFilteredAsync(request, _caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ListWorkflowsAsync(request, call), TimeSpan.Zero, cancel));
 
     /// <summary>
@@ -461,14 +461,14 @@ public sealed partial class SwimClient : IDisposable
 
     // The extra time for calls that the receiving node passes on to all other members. The node may need two rounds, the first to learn
     // what the members have, and it allows 5 seconds for each.
-    private static readonly TimeSpan KeyRounds = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FanOutWait = TimeSpan.FromSeconds(10);
 
     /// <summary>Lists the encryption keys that each member has for membership packets.</summary>
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>The key fingerprints of each member. The keys themselves are never returned.</returns>
     /// <exception cref="SwimException">The cluster rejected the call or is unavailable.</exception>
     public Task<KeysResponse> KeysAsync(CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).ListKeysAsync(new ListKeysRequest(), call), KeyRounds, cancel);
+        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).ListKeysAsync(new ListKeysRequest(), call), FanOutWait, cancel);
 
     /// <summary>Installs an encryption key for membership packets on all members that are up.</summary>
     /// <remarks>Members use the new key only for decryption until you call <see cref="UseKeyAsync"/>.</remarks>
@@ -480,7 +480,7 @@ public sealed partial class SwimClient : IDisposable
     /// (<c>KEY_NOT_SEALED</c>), or didn't respond.
     /// </exception>
     public Task<KeysResponse> InstallKeyAsync(InstallKeyRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).InstallKeyAsync(request, call), KeyRounds, cancel);
+        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).InstallKeyAsync(request, call), FanOutWait, cancel);
 
     /// <summary>Makes all members that are up encrypt membership packets with the specified key.</summary>
     /// <param name="request">The fingerprint of an installed encryption key.</param>
@@ -491,7 +491,7 @@ public sealed partial class SwimClient : IDisposable
     /// (<c>KEY_NOT_EVERYWHERE</c>), or the cluster is unavailable.
     /// </exception>
     public Task<KeysResponse> UseKeyAsync(UseKeyRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).UseKeyAsync(request, call), KeyRounds, cancel);
+        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).UseKeyAsync(request, call), FanOutWait, cancel);
 
     /// <summary>Removes an encryption key for membership packets from all members that are up.</summary>
     /// <param name="request">The fingerprint of the encryption key to remove.</param>
@@ -502,7 +502,7 @@ public sealed partial class SwimClient : IDisposable
     /// and <c>Force</c> isn't set (<c>MEMBER_SILENT</c>), or the cluster is unavailable.
     /// </exception>
     public Task<KeysResponse> RemoveKeyAsync(RemoveKeyRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).RemoveKeyAsync(request, call), KeyRounds, cancel);
+        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).RemoveKeyAsync(request, call), FanOutWait, cancel);
 
     /// <summary>Asks the members to vote for the node that is best placed to be a central scheduler.</summary>
     /// <remarks>The result is only a recommendation, and doesn't change the cluster. See docs/internals/central-scheduler.md.</remarks>
@@ -510,7 +510,7 @@ public sealed partial class SwimClient : IDisposable
     /// <returns>The result of the vote.</returns>
     /// <exception cref="SwimException">The cluster rejected the call or is unavailable.</exception>
     public Task<ElectResponse> ElectAsync(CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).ElectAsync(new ElectRequest(), call), KeyRounds, cancel);
+        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).ElectAsync(new ElectRequest(), call), FanOutWait, cancel);
 
     /// <summary>Permanently revokes an access token, so that every member rejects it.</summary>
     /// <param name="tokenId">The ID of the token to revoke.</param>

@@ -16,7 +16,7 @@ public sealed record SwimClientOptions
     /// if any, or <c>127.0.0.1:7400</c>.
     /// </summary>
     /// <remarks>The client tries the nodes in order, and then prefers the node that responded last.</remarks>
-    public IReadOnlyList<ServerAddress> Servers { get; set; } = ThisMachine;
+    public IReadOnlyList<ServerAddress> Servers { get; set; } = DefaultServers;
 
     /// <summary>Gets or sets the access token, which you create with <c>swim token user</c>.</summary>
     /// <remarks>
@@ -69,11 +69,11 @@ public sealed record SwimClientOptions
     internal TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>Gets the default value of <see cref="Servers"/>.</summary>
-    internal static IReadOnlyList<ServerAddress> ThisMachine { get; } = [new("127.0.0.1", ServerAddress.DefaultPort)];
+    internal static IReadOnlyList<ServerAddress> DefaultServers { get; } = [new("127.0.0.1", ServerAddress.DefaultPort)];
 
     /// <summary>Gets the servers to call: those that the application has set, or else those in the token, or else the default.</summary>
-    internal IReadOnlyList<ServerAddress> ServersInUse =>
-        ReferenceEquals(Servers, ThisMachine) && Credential.Of(this)?.Token.Servers is { Count: > 0 } named ? named : Servers;
+    internal IReadOnlyList<ServerAddress> EffectiveServers =>
+        ReferenceEquals(Servers, DefaultServers) && Credential.Of(this)?.Token.Servers is { Count: > 0 } tokenServers ? tokenServers : Servers;
 
     /// <summary>Gets or sets the total time limit for a call, including failover and retries. The default is 30 seconds.</summary>
     /// <remarks>
@@ -140,10 +140,10 @@ public sealed record SwimClientOptions
             if (!server.IsValid) yield return $"{nameof(Servers)} has '{server}', which is not an address: give a host and a port from 1 to 65535.";
         }
 
-        if (Credential.Of(this)?.Refresh() is { } fault) yield return fault;
+        if (Credential.Of(this)?.Refresh() is { } error) yield return error;
         if (RoundsMax < 1) yield return $"{nameof(RoundsMax)} ({RoundsMax}) must be 1 or more.";
         if (BackoffMax < BackoffMin) yield return $"{nameof(BackoffMax)} ({BackoffMax}) must not be less than {nameof(BackoffMin)} ({BackoffMin}).";
-        foreach (var (name, value, canBeZero) in Times())
+        foreach (var (name, value, canBeZero) in GetDurations())
         {
             if (value < TimeSpan.Zero || (value == TimeSpan.Zero && !canBeZero)) yield return $"{name} ({value}) must {(canBeZero ? "not be negative" : "be more than zero")}.";
             if (value > TimeMax) yield return $"{name} ({value}) must be at most {TimeMax}.";
@@ -153,12 +153,12 @@ public sealed record SwimClientOptions
     // Replaces the record's generated output, because options get logged and the token must not be.
     private bool PrintMembers(StringBuilder builder)
     {
-        var times = Times().Select(static time => $"{time.Name} = {time.Value}");
+        var times = GetDurations().Select(static time => $"{time.Name} = {time.Value}");
         builder.AppendJoin(", ", [$"Servers = {string.Join(' ', Servers ?? [])}", $"RoundsMax = {RoundsMax}", .. times]);
         return true;
     }
 
-    private (string Name, TimeSpan Value, bool CanBeZero)[] Times() =>
+    private (string Name, TimeSpan Value, bool CanBeZero)[] GetDurations() =>
     [
         (nameof(CallTimeout), CallTimeout, false),
         (nameof(ServerTimeout), ServerTimeout, false),

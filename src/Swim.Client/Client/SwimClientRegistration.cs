@@ -35,7 +35,7 @@ public static class SwimClientRegistration
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<SwimClientOptions>, OptionsValidation>());
         services.TryAddSingleton(static provider => new SwimClient(
             provider.GetRequiredService<IOptions<SwimClientOptions>>().Value, provider.GetService<ILoggerFactory>(),
-            Surroundings.Of(provider)));
+            ClientEnvironment.Of(provider)));
         services.TryAddScoped<ISwimJobs, SwimJobs>();
         return SwimHookRegistration.AddHooks(services);
     }
@@ -63,7 +63,7 @@ public static class SwimClientRegistration
     public static IServiceCollection AddSwimClient(this IServiceCollection services, IConfiguration section)
     {
         ArgumentNullException.ThrowIfNull(section);
-        services.AddSwimClient(options => ClientSettings.Apply(section, options));
+        services.AddSwimClient(options => ClientOptionsBinder.Apply(section, options));
         return services.AddSingleton<IValidateOptions<SwimClientOptions>>(new SettingsValidation(section));
     }
 
@@ -90,8 +90,8 @@ public static class SwimClientRegistration
         return services.AddSingleton(new HandlerClass(typeof(T), suffix, IsRemote: true));
     }
 
-    private static ValidateOptionsResult ResultOf(IEnumerable<string> faults) =>
-        faults.ToList() is { Count: > 0 } some ? ValidateOptionsResult.Fail(some) : ValidateOptionsResult.Success;
+    private static ValidateOptionsResult ResultOf(IEnumerable<string> errors) =>
+        errors.ToList() is { Count: > 0 } errorList ? ValidateOptionsResult.Fail(errorList) : ValidateOptionsResult.Success;
 
     private sealed class OptionsValidation : IValidateOptions<SwimClientOptions>
     {
@@ -101,6 +101,6 @@ public static class SwimClientRegistration
     // Binds the section again to find its errors, because a setting that can't be parsed leaves no trace in the options.
     private sealed class SettingsValidation(IConfiguration section) : IValidateOptions<SwimClientOptions>
     {
-        public ValidateOptionsResult Validate(string? name, SwimClientOptions options) => ResultOf(ClientSettings.Apply(section, new SwimClientOptions()));
+        public ValidateOptionsResult Validate(string? name, SwimClientOptions options) => ResultOf(ClientOptionsBinder.Apply(section, new SwimClientOptions()));
     }
 }

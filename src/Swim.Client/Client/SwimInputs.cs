@@ -8,7 +8,7 @@ namespace Swim.Client;
 /// <remarks>A reference to a secret is returned as the secret's name, not its value.</remarks>
 public static class SwimInputs
 {
-    private const string Reflection = "Deserializes the value by reflection. Instead, call GetInputAsync.";
+    private const string ReflectionWarning = "Deserializes the value by reflection. Instead, call GetInputAsync.";
 
     /// <summary>Gets a workflow's input and document, or the arguments of one attempt, as JSON.</summary>
     /// <param name="client">The client that sends the request.</param>
@@ -22,7 +22,7 @@ public static class SwimInputs
     {
         ArgumentNullException.ThrowIfNull(client);
         return client.Caller.CallAsync(
-            (to, call) => new V1.Workflows.WorkflowsClient(to).GetInputAsync(request, call), TimeSpan.Zero, cancel);
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).GetInputAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Gets and deserializes the input of a job or workflow. A job's input is an object that contains its arguments.</summary>
@@ -32,12 +32,12 @@ public static class SwimInputs
     /// <returns>The input, or the default value of <typeparamref name="T"/> if the workflow has no input.</returns>
     /// <exception cref="JsonException">The input can't be deserialized as <typeparamref name="T"/>.</exception>
     /// <exception cref="SwimException">The workflow doesn't exist, or the cluster is unavailable.</exception>
-    [RequiresUnreferencedCode(Reflection)]
-    [RequiresDynamicCode(Reflection)]
+    [RequiresUnreferencedCode(ReflectionWarning)]
+    [RequiresDynamicCode(ReflectionWarning)]
     public static async Task<T?> InputAsync<T>(this WorkflowHandle workflow, CancellationToken cancel = default)
     {
-        var given = await AskAsync(workflow, "", 0, cancel).ConfigureAwait(false);
-        return given.InputJson.Length == 0 ? default : workflow.Client.Json.ForHandlers.Read<T>(given.InputJson);
+        var response = await FetchInputAsync(workflow, "", 0, cancel).ConfigureAwait(false);
+        return response.InputJson.Length == 0 ? default : workflow.Client.Json.ForHandlers.Read<T>(response.InputJson);
     }
 
     /// <summary>Gets and deserializes the arguments that an attempt of a task received.</summary>
@@ -52,17 +52,17 @@ public static class SwimInputs
     /// <exception cref="SwimException">
     /// The workflow, task or attempt doesn't exist, the arguments aren't known yet, or the cluster is unavailable.
     /// </exception>
-    [RequiresUnreferencedCode(Reflection)]
-    [RequiresDynamicCode(Reflection)]
+    [RequiresUnreferencedCode(ReflectionWarning)]
+    [RequiresDynamicCode(ReflectionWarning)]
     public static async Task<T?> ArgumentsAsync<T>(
         this WorkflowHandle workflow, string task, int attempt = 0, CancellationToken cancel = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(task);
-        var given = await AskAsync(workflow, task, attempt, cancel).ConfigureAwait(false);
-        return workflow.Client.Json.ForHandlers.Read<T>(given.ArgumentsJson);
+        var response = await FetchInputAsync(workflow, task, attempt, cancel).ConfigureAwait(false);
+        return workflow.Client.Json.ForHandlers.Read<T>(response.ArgumentsJson);
     }
 
-    private static Task<GetInputResponse> AskAsync(WorkflowHandle workflow, string task, int attempt, CancellationToken cancel)
+    private static Task<GetInputResponse> FetchInputAsync(WorkflowHandle workflow, string task, int attempt, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(workflow);
         var request = new GetInputRequest { Namespace = workflow.Namespace, WorkflowId = workflow.Id, TaskId = task, Attempt = attempt };

@@ -26,9 +26,9 @@ public static class SwimRollbacks
     public static Task<RollbackWorkflowResponse> RollbackAsync(
         this SwimClient client, RollbackWorkflowRequest request, CancellationToken cancel = default)
     {
-        request = WithId(client, request);
+        request = WithRequestId(client, request);
         return client.Caller.CallAsync(
-            (to, call) => new V1.Workflows.WorkflowsClient(to).RollbackWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).RollbackWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>
@@ -48,9 +48,9 @@ public static class SwimRollbacks
     public static Task<RollbackWorkflowResponse> WaiveAsync(
         this SwimClient client, RollbackWorkflowRequest request, CancellationToken cancel = default)
     {
-        request = WithId(client, request);
+        request = WithRequestId(client, request);
         return client.Caller.CallAsync(
-            (to, call) => new V1.Workflows.WorkflowsClient(to).WaiveEffectsAsync(request, call), TimeSpan.Zero, cancel);
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).WaiveEffectsAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Starts a rollback, which runs the workflow's compensations, even if the workflow succeeded.</summary>
@@ -94,7 +94,7 @@ public static class SwimRollbacks
         var client = ClientOf(workflow);
         var request = new CancelWorkflowRequest { Namespace = workflow.Namespace, WorkflowId = workflow.Id };
         return client.Caller.CallAsync(
-            (to, call) => new V1.Workflows.WorkflowsClient(to).CancelKeepingEffectsAsync(request, call), TimeSpan.Zero, cancel);
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).CancelKeepingEffectsAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Terminates a run of a workflow method and its child workflows, even if the run is blocked.</summary>
@@ -112,8 +112,8 @@ public static class SwimRollbacks
         var caller = ClientOf(workflow).Caller;
         var request = new CancelWorkflowRequest { Namespace = workflow.Namespace, WorkflowId = workflow.Id, Force = true };
         return keepEffects
-            ? caller.CallAsync((to, call) => new V1.Workflows.WorkflowsClient(to).CancelKeepingEffectsAsync(request, call), TimeSpan.Zero, cancel)
-            : caller.CallAsync((to, call) => new V1.Workflows.WorkflowsClient(to).CancelWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+            ? caller.CallAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).CancelKeepingEffectsAsync(request, call), TimeSpan.Zero, cancel)
+            : caller.CallAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).CancelWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     private static SwimClient ClientOf(WorkflowHandle workflow) => workflow?.Client ?? throw new ArgumentNullException(nameof(workflow));
@@ -121,10 +121,10 @@ public static class SwimRollbacks
     private static RollbackWorkflowRequest RequestOf(WorkflowHandle workflow, string task, string reason) =>
         new() { Namespace = workflow.Namespace, WorkflowId = workflow.Id, TaskId = task, Reason = reason };
 
-    private static RollbackWorkflowRequest WithId(SwimClient client, RollbackWorkflowRequest request)
+    private static RollbackWorkflowRequest WithRequestId(SwimClient client, RollbackWorkflowRequest request)
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(request);
-        return request.RequestId.Length > 0 ? request : new(request) { RequestId = client.Surroundings.NewKey() };
+        return request.RequestId.Length > 0 ? request : new(request) { RequestId = client.Environment.NewKey() };
     }
 }

@@ -19,14 +19,14 @@ internal static class BaggageHeader
     {
         // Baggage belongs to one trace, and the runs of a schedule don't continue that trace.
         if (job.IsSchedule) job.Headers.Remove(Name);
-        else if (TextOf(Activity.Current?.Baggage ?? []) is { Length: > 0 } text) job.Headers[Name] = text;
+        else if (Format(Activity.Current?.Baggage ?? []) is { Length: > 0 } text) job.Headers[Name] = text;
     }
 
     public static async Task RestoreAsync(TaskContext task, Func<Task> next)
     {
         var text = task.Headers.GetValueOrDefault(Name, "");
         // An attempt has an activity only if something listens to Swim's activity source. Without one, the baggage needs its own.
-        using var own = text.Length > 0 && Activity.Current is null ? StartActivity(task) : null;
+        using var ownActivity = text.Length > 0 && Activity.Current is null ? StartActivity(task) : null;
         foreach (var entry in text.Split(',', StringSplitOptions.TrimEntries))
         {
             if (entry.Split(';')[0].Split('=', 2, StringSplitOptions.TrimEntries) is [{ Length: > 0 } key, var value])
@@ -43,7 +43,7 @@ internal static class BaggageHeader
         return activity.Start();
     }
 
-    private static string TextOf(IEnumerable<KeyValuePair<string, string?>> baggage)
+    private static string Format(IEnumerable<KeyValuePair<string, string?>> baggage)
     {
         var text = new StringBuilder();
         foreach (var (key, value) in baggage.DistinctBy(static entry => entry.Key).Where(static entry => entry.Value is not null))

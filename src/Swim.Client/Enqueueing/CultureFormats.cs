@@ -19,8 +19,8 @@ internal static class CultureFormats
     private const string NameKey = nameof(CultureInfo.Name);
     private const string CalendarKey = nameof(DateTimeFormatInfo.Calendar);
 
-    private static readonly ConditionalWeakTable<CultureInfo, string?> OfReadOnly = [];
-    private static readonly ConcurrentDictionary<Type, PropertyInfo[]> Settings = new();
+    private static readonly ConditionalWeakTable<CultureInfo, string?> DescriptionsOfReadOnlyCultures = [];
+    private static readonly ConcurrentDictionary<Type, PropertyInfo[]> SettingsByType = new();
 
     private static readonly JsonSerializerOptions Json = new()
     {
@@ -31,7 +31,7 @@ internal static class CultureFormats
     /// <summary>Returns the differences as JSON, or null if there are none.</summary>
     public static string? Describe(CultureInfo culture, CultureInfo stock) =>
         ReferenceEquals(culture, stock) ? null
-        : culture.IsReadOnly ? OfReadOnly.GetOrAdd(culture, Compare, stock)
+        : culture.IsReadOnly ? DescriptionsOfReadOnlyCultures.GetOrAdd(culture, Compare, stock)
         : Compare(culture, stock);
 
     /// <summary>
@@ -103,7 +103,7 @@ internal static class CultureFormats
         [culture.DateTimeFormat.Calendar, culture.DateTimeFormat, culture.NumberFormat, culture.TextInfo];
 
     // FullDateTimePattern comes last, because the setters of other patterns reset it.
-    private static PropertyInfo[] SettingsOf(object part) => Settings.GetOrAdd(part.GetType(), static type =>
+    private static PropertyInfo[] SettingsOf(object part) => SettingsByType.GetOrAdd(part.GetType(), static type =>
     [
         .. type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .Where(static property => property is { SetMethod.IsPublic: true, Name: not CalendarKey })

@@ -23,8 +23,8 @@ internal sealed class CultureHeaders
     // Limits the cultures that aren't predefined. The runtime caches every culture forever, and names can come from web requests.
     private const int CustomNamesMax = 256;
 
-    private readonly ConcurrentDictionary<string, CultureInfo> _customNames = new();
-    private readonly ConcurrentDictionary<string, bool> _warned = new();
+    private readonly ConcurrentDictionary<string, CultureInfo> _customCultures = new();
+    private readonly ConcurrentDictionary<string, bool> _warnedCultures = new();
 
     /// <summary>
     /// Returns the headers that may be dropped, in this order, if a job's headers exceed their limits. A header that names a culture other
@@ -71,8 +71,8 @@ internal sealed class CultureHeaders
 
     private CultureInfo? Find(string name)
     {
-        if ((_customNames.GetValueOrDefault(name) ?? Find(name, predefinedOnly: true)) is { } known) return known;
-        return _customNames.Count < CustomNamesMax && Find(name, predefinedOnly: false) is { } custom ? _customNames[name] = custom : null;
+        if ((_customCultures.GetValueOrDefault(name) ?? Find(name, predefinedOnly: true)) is { } known) return known;
+        return _customCultures.Count < CustomNamesMax && Find(name, predefinedOnly: false) is { } custom ? _customCultures[name] = custom : null;
     }
 
     private string? FormatsOf(CultureInfo culture) => Find(culture.Name) is { } stock ? CultureFormats.Describe(culture, stock) : null;
@@ -86,15 +86,15 @@ internal sealed class CultureHeaders
         else headers.Remove(formatsHeader);
     }
 
-    private CultureInfo Read(TaskContext task, string name, string? formats, CultureInfo own)
+    private CultureInfo Read(TaskContext task, string name, string? formats, CultureInfo current)
     {
         // The process's own instance may be of a derived class, which cannot be rebuilt from headers.
-        if (own.Name == name && FormatsOf(own) == formats) return own;
+        if (current.Name == name && FormatsOf(current) == formats) return current;
         if (Find(name) is not { } stock)
         {
             Warn(task, name, "which this process does not have. Such jobs run under the process's own culture. Install ICU, and turn "
                 + "InvariantGlobalization off.");
-            return own;
+            return current;
         }
 
         if (formats is null) return stock;
@@ -106,7 +106,7 @@ internal sealed class CultureHeaders
 
     private void Warn(TaskContext task, string name, string problem)
     {
-        if (_warned.Count < WarningsMax && _warned.TryAdd(name, true))
+        if (_warnedCultures.Count < WarningsMax && _warnedCultures.TryAdd(name, true))
             WorkerLog.Doubtful(task.Logger, $"{task.HandlerName} was enqueued under the culture '{name}', {problem}");
     }
 }

@@ -28,12 +28,12 @@ internal sealed record EnqueueCallback(Action<EnqueuedJob, IServiceProvider> Inv
 /// <param name="root">The application's root service provider, or null for a client that was created without dependency injection.</param>
 internal sealed class EnqueueHooks(IServiceProvider? root)
 {
-    private const string NoRoom = "the other headers leave no room for it. Pass large values as arguments";
+    private const string HeadersFullReason = "the other headers leave no room for it. Pass large values as arguments";
 
     private readonly List<EnqueueCallback> _callbacks = [.. root?.GetServices<EnqueueCallback>() ?? []];
     private readonly FailureHandler? _failureHandler = root?.GetService<FailureHandler>();
     private readonly AsyncLocal<CurrentAttempt?> _attempt = new();
-    private readonly ContinuationKeys _continuationKeys = new(root?.GetService<ILogger<SwimClient>>() ?? NullLogger<SwimClient>.Instance);
+    private readonly ContinuationKeyTracker _continuationKeys = new(root?.GetService<ILogger<SwimClient>>() ?? NullLogger<SwimClient>.Instance);
 
     private readonly EnqueueWarnings _warnings =
         new((root?.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimClient>());
@@ -86,7 +86,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         var request = submission.Request;
         if (_callbacks.Count == 0 && Attempt is not { Headers.Count: > 0 })
         {
-            if (submission.Headers is { } given) HeaderRules.AddChecked(request.Headers, given!, submission.Name ?? "");
+            if (submission.Headers is { } explicitHeaders) HeaderRules.ValidateAndCopy(request.Headers, explicitHeaders!, submission.Name ?? "");
         }
         else
         {
@@ -96,15 +96,15 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
                 Key = request.IdempotencyKey.Length > 0 ? request.IdempotencyKey : null,
                 Namespace = NameOf(request.Namespace),
             };
-            request.Headers.Add(HeadersOf(job, submission.Headers ?? HeaderRules.None, scope, inheritsScope));
+            request.Headers.Add(BuildHeaders(job, submission.Headers ?? HeaderRules.None, scope, inheritsScope));
         }
 
         // If work that descends from a report were reported too, one failure could cause an endless series of reports.
         if (Attempt is { IsPartOfReport: true }) AddIfItFits(request.Headers, ReportHeaders.Descendant, "1", submission.Name ?? "");
         else request.FailureHandler = FailureHandlerFor(submission.Name, request.Headers, handlers);
-        if (OlderNodes.HasKeyRule(request)) request.EnqueuedBy = _attempt.Value?.OriginFor(request.IdempotencyKey) ?? "";
+        if (NodeCompatibility.HasKeyRule(request)) request.EnqueuedBy = _attempt.Value?.OriginFor(request.IdempotencyKey) ?? "";
         if (request is { After.Length: > 0, IdempotencyKey.Length: > 0 }) _continuationKeys.OnEnqueued(request.IdempotencyKey);
-        OlderNodes.Guard(request);
+        NodeCompatibility.GuardFormat(request);
         return submission;
     }
 
@@ -114,7 +114,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         if (ExplicitScope is { } scope)
         {
             var key = request.IdempotencyKey.Length > 0 ? request.IdempotencyKey : null;
-            var headers = HeadersOf(new EnqueuedJob { Key = key, Namespace = NameOf(request.Namespace) }, request.Headers, scope);
+            var headers = BuildHeaders(new EnqueuedJob { Key = key, Namespace = NameOf(request.Namespace) }, request.Headers, scope);
             request.Headers.MergeFrom(headers);
         }
         else if (_callbacks.Count > 0 && request.Headers.Count == 0)
@@ -131,14 +131,14 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         CreateScheduleRequest request, HandlerLookup handlers, IServiceProvider? scope, IReadOnlyDictionary<string, string>? headers = null)
     {
         var schedule = new EnqueuedJob { Name = request.Name, Namespace = NameOf(request.Namespace), IsSchedule = true };
-        request.Headers.Add(HeadersOf(schedule, headers ?? HeaderRules.None, scope));
+        request.Headers.Add(BuildHeaders(schedule, headers ?? HeaderRules.None, scope));
         AddFailureHandler(request, handlers);
     }
 
     public void AddFailureHandler(CreateScheduleRequest request, HandlerLookup handlers)
     {
         request.FailureHandler = FailureHandlerFor(null, request.Headers, handlers);
-        OlderNodes.Guard(request);
+        NodeCompatibility.GuardFormat(request);
     }
 
     private static string NameOf(string @namespace) => @namespace.Length > 0 ? @namespace : DeclaredSchedules.DefaultNamespace;
@@ -160,47 +160,47 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     private void AddIfItFits(IDictionary<string, string> headers, string header, string value, string name)
     {
         headers[header] = value;
-        if (!HeaderRules.Fit(headers!) && headers.Remove(header)) _warnings.HeaderMissing(name, header, NoRoom);
+        if (!HeaderRules.AreWithinLimits(headers!) && headers.Remove(header)) _warnings.HeaderMissing(name, header, HeadersFullReason);
     }
 
-    private Dictionary<string, string> HeadersOf(
-        EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider? scope, bool inheritsScope = false)
+    private Dictionary<string, string> BuildHeaders(
+        EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders, IServiceProvider? scope, bool inheritsScope = false)
     {
         foreach (var (name, value) in Attempt?.Headers ?? HeaderRules.None) job.Headers[name] = value;
-        foreach (var (name, value) in given) job.Headers[name] = value;
-        if (_callbacks.Count > 0) RunCallbacks(job, given, ExplicitScope ?? scope, inheritsScope && ExplicitScope is null);
+        foreach (var (name, value) in explicitHeaders) job.Headers[name] = value;
+        if (_callbacks.Count > 0) RunCallbacks(job, explicitHeaders, ExplicitScope ?? scope, inheritsScope && ExplicitScope is null);
         // Headers from the call's options must win over the callbacks. Otherwise, a job for another tenant would run as the caller's
         // tenant.
-        foreach (var (name, value) in given) job.Headers[name] = value;
+        foreach (var (name, value) in explicitHeaders) job.Headers[name] = value;
         foreach (var header in CultureHeaders.OptionalIn(job.Headers))
         {
-            if (!HeaderRules.Fit(job.Headers) && job.Headers.Remove(header)) _warnings.HeaderMissing(SubjectOf(job), header, NoRoom);
+            if (!HeaderRules.AreWithinLimits(job.Headers) && job.Headers.Remove(header)) _warnings.HeaderMissing(SubjectOf(job), header, HeadersFullReason);
         }
 
-        return HeaderRules.Checked(job);
+        return HeaderRules.Validate(job);
     }
 
-    private void RunCallbacks(EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider? scope, bool inheritsScope)
+    private void RunCallbacks(EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders, IServiceProvider? scope, bool inheritsScope)
     {
         // A database context from a factory, or a service that a singleton holds, has only the root provider. Scoped services must not be
         // created there.
         if (scope is not null && scope.GetService<IServiceProvider>() != root)
         {
-            if (inheritsScope && OuterScope is { } around && around != scope) ChooseScope(job, given, scope, around).ApplyTo(job);
+            if (inheritsScope && OuterScope is { } outerScope && outerScope != scope) ChooseScope(job, explicitHeaders, scope, outerScope).ApplyTo(job);
             else _callbacks.ForEach(callback => callback.Invoke(job, scope));
-            if (ExplicitScope is null) WarnOfEmptyHeaders(job, given, scope);
+            if (ExplicitScope is null) WarnOfEmptyHeaders(job, explicitHeaders, scope);
             return;
         }
 
-        if (OuterScope is { } services) RunInGuessedScope(job, given, services, OuterScopeName);
-        else InEmptyScope(empty => RunInGuessedScope(job, given, empty, "a new, empty scope"));
+        if (OuterScope is { } services) RunInGuessedScope(job, explicitHeaders, services, OuterScopeName);
+        else InEmptyScope(empty => RunInGuessedScope(job, explicitHeaders, empty, "a new, empty scope"));
     }
 
-    private void WarnOfEmptyHeaders(EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider scope)
+    private void WarnOfEmptyHeaders(EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders, IServiceProvider scope)
     {
         foreach (var (header, value) in job.Headers)
         {
-            if (value is not null || given.ContainsKey(header) || OuterScope is not { } outer || outer == scope) continue;
+            if (value is not null || explicitHeaders.ContainsKey(header) || OuterScope is not { } outer || outer == scope) continue;
             if (Attempt?.Headers.ContainsKey(header) != false)
                 _warnings.HeaderMissing(SubjectOf(job), header, $"an inner scope doesn't inherit it from {OuterScopeName}. Set it there");
         }
@@ -208,49 +208,49 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
 
     // Applications open an inner scope to switch tenants, but also just to get a second database context. Only dry runs of the callbacks
     // can tell these cases apart.
-    private CallbackTrial ChooseScope(
-        EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider innerScope, IServiceProvider outerScope)
+    private CallbackDryRun ChooseScope(
+        EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders, IServiceProvider innerScope, IServiceProvider outerScope)
     {
         var empty = RunInEmptyScope();
         if (empty is { ScopedService: null, Error: null }) return empty;
         var inner = Run(innerScope);
         var outer = Run(outerScope);
         if (inner.Overrides(outer, empty, RunInEmptyScope())) return inner;
-        if (outer.ScopedService is { } service && inner.DifferencesFrom(outer).Except(given.Keys).Any())
+        if (outer.ScopedService is { } service && inner.DifferencesFrom(outer).Except(explicitHeaders.Keys).Any())
             _warnings.ScopeGuessed(SubjectOf(job), service, $"{OuterScopeName}, because the context's own scope looks empty");
         return outer;
 
-        CallbackTrial Run(IServiceProvider services) => CallbackTrial.Run(_callbacks, job, new GuessedScope(services, Singletons));
+        CallbackDryRun Run(IServiceProvider services) => CallbackDryRun.Run(_callbacks, job, new GuessedScope(services, Singletons));
 
-        CallbackTrial RunInEmptyScope()
+        CallbackDryRun RunInEmptyScope()
         {
-            CallbackTrial? trial = null;
-            InEmptyScope(services => trial = Run(services));
-            return trial!;
+            CallbackDryRun? dryRun = null;
+            InEmptyScope(services => dryRun = Run(services));
+            return dryRun!;
         }
     }
 
     private void InEmptyScope(Action<IServiceProvider> action)
     {
-        var own = root!.CreateAsyncScope();
+        var scope = root!.CreateAsyncScope();
         try
         {
-            action(own.ServiceProvider);
+            action(scope.ServiceProvider);
         }
         finally
         {
             // Dispose would throw for a service that is only IAsyncDisposable.
-            own.DisposeAsync().AsTask().GetAwaiter().GetResult();
+            scope.DisposeAsync().AsTask().GetAwaiter().GetResult();
         }
     }
 
-    private void RunInGuessedScope(EnqueuedJob job, IReadOnlyDictionary<string, string> given, IServiceProvider services, string source)
+    private void RunInGuessedScope(EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders, IServiceProvider services, string source)
     {
         var guessed = new GuessedScope(services, Singletons);
         _callbacks.ForEach(callback => callback.Invoke(job, guessed));
         // The guess has no effect if the call itself sets all of the application's headers.
-        var isOverridden = given.Count > 0 && job.Headers.Keys.All(
-            name => given.ContainsKey(name) || name == BaggageHeader.Name || name.StartsWith("swim-", StringComparison.Ordinal));
+        var isOverridden = explicitHeaders.Count > 0 && job.Headers.Keys.All(
+            name => explicitHeaders.ContainsKey(name) || name == BaggageHeader.Name || name.StartsWith("swim-", StringComparison.Ordinal));
         if (guessed.ScopedService is { } service && !isOverridden) _warnings.ScopeGuessed(SubjectOf(job), service, source);
     }
 }

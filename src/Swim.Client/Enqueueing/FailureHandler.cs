@@ -18,8 +18,8 @@ internal sealed record FailureHandler(HandlerCall Target)
         var handlers = call.Parameters[0];
         var failure = call.Parameters[1];
         if (call.Body is MethodCallExpression body && (body.Object is null || Lambdas.Unwrap(body.Object) == handlers)
-            && HandlerCall.Of(body) is { Inputs.All: [var only] } target
-            && only.ParameterType == typeof(JobFailure) && body.Arguments[only.Position] == failure)
+            && HandlerCall.Of(body) is { Inputs.All: [var input] } target
+            && input.ParameterType == typeof(JobFailure) && body.Arguments[input.Position] == failure)
         {
             return new FailureHandler(target);
         }

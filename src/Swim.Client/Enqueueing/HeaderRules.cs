@@ -18,34 +18,34 @@ internal static class HeaderRules
 
     /// <summary>Validates the job's headers, and returns those whose value isn't null.</summary>
     /// <exception cref="ArgumentException">A name is not valid, or the headers are too many or too large.</exception>
-    public static Dictionary<string, string> Checked(EnqueuedJob job)
+    public static Dictionary<string, string> Validate(EnqueuedJob enqueuedJob)
     {
         var headers = new Dictionary<string, string>();
-        AddChecked(headers, job.Headers, job.Name);
+        ValidateAndCopy(headers, enqueuedJob.Headers, enqueuedJob.Name);
         return headers;
     }
 
     /// <summary>Validates headers, and copies those whose value isn't null into <paramref name="headers"/>, which must be empty.</summary>
-    public static void AddChecked(IDictionary<string, string> headers, IEnumerable<KeyValuePair<string, string?>> given, string job)
+    public static void ValidateAndCopy(IDictionary<string, string> headers, IEnumerable<KeyValuePair<string, string?>> source, string jobName)
     {
         var bytes = 0L;
-        foreach (var (name, value) in given)
+        foreach (var (name, value) in source)
         {
             if (value is null) continue;
             if (name.Length is 0 or > NameLengthMax || name.Any(char.IsControl))
-                throw new ArgumentException($"The header '{name}' of {job} needs a name of 1 to {NameLengthMax} characters in one line.");
+                throw new ArgumentException($"The header '{name}' of {jobName} needs a name of 1 to {NameLengthMax} characters in one line.");
             headers[name] = value;
             bytes += BytesOf(new(name, value));
         }
 
         if (headers.Count <= CountMax && bytes <= BytesMax) return;
         throw new ArgumentException(
-            $"{job} has {headers.Count} header(s) of {bytes} bytes, the largest being '{headers.MaxBy(BytesOf).Key}'. The limit is "
+            $"{jobName} has {headers.Count} header(s) of {bytes} bytes, the largest being '{headers.MaxBy(BytesOf).Key}'. The limit is "
             + $"{CountMax} headers of {BytesMax} bytes together, including inherited ones. Pass large values as arguments.");
     }
 
     /// <summary>Returns whether the headers that have a value are within the limits.</summary>
-    public static bool Fit(IEnumerable<KeyValuePair<string, string?>> headers)
+    public static bool AreWithinLimits(IEnumerable<KeyValuePair<string, string?>> headers)
     {
         var sizes = headers.Where(static header => header.Value is not null).Select(static header => BytesOf(header!)).ToList();
         return sizes.Count <= CountMax && sizes.Sum() <= BytesMax;

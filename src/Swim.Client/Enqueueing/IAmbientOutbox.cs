@@ -21,8 +21,8 @@ internal interface IAmbientOutbox
 
     /// <summary>Deletes a row in the ambient transaction, if it still exists.</summary>
     /// <exception cref="NotSupportedException">The context wouldn't take part in the transaction.</exception>
-    void Remove(Guid row);
+    void Remove(Guid rowId);
 
     /// <summary>Returns the request in a row, or null. The rows of the ambient transaction are visible.</summary>
-    SubmitWorkflowRequest? Find(Guid row);
+    SubmitWorkflowRequest? Find(Guid rowId);
 }

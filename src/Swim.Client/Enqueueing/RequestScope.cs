@@ -10,24 +10,24 @@ namespace Swim.Client.Enqueueing;
 /// </summary>
 internal static class RequestScope
 {
-    private static readonly Type? Contract =
+    private static readonly Type? AccessorInterface =
         Type.GetType("Microsoft.AspNetCore.Http.IHttpContextAccessor, Microsoft.AspNetCore.Http.Abstractions");
 
-    private static readonly Type? Accessor = Type.GetType("Microsoft.AspNetCore.Http.HttpContextAccessor, Microsoft.AspNetCore.Http");
-    private static readonly PropertyInfo? Context = Contract?.GetProperty("HttpContext");
-    private static readonly PropertyInfo? Services = Context?.PropertyType.GetProperty("RequestServices");
+    private static readonly Type? AccessorClass = Type.GetType("Microsoft.AspNetCore.Http.HttpContextAccessor, Microsoft.AspNetCore.Http");
+    private static readonly PropertyInfo? HttpContextProperty = AccessorInterface?.GetProperty("HttpContext");
+    private static readonly PropertyInfo? RequestServicesProperty = HttpContextProperty?.PropertyType.GetProperty("RequestServices");
 
     /// <summary>
     /// Registers <c>IHttpContextAccessor</c>, as <c>AddHttpContextAccessor</c> does, if the application has ASP.NET Core.
     /// </summary>
     public static void AddTo(IServiceCollection services)
     {
-        if (Contract is not null && Accessor is not null) services.TryAddSingleton(Contract, Accessor);
+        if (AccessorInterface is not null && AccessorClass is not null) services.TryAddSingleton(AccessorInterface, AccessorClass);
     }
 
     /// <summary>Returns the services of the current request, or null outside a request.</summary>
     public static IServiceProvider? Find(IServiceProvider root) =>
-        Contract is not null && root.GetService(Contract) is { } accessor && Context?.GetValue(accessor) is { } request
-            ? Services?.GetValue(request) as IServiceProvider
+        AccessorInterface is not null && root.GetService(AccessorInterface) is { } accessor && HttpContextProperty?.GetValue(accessor) is { } request
+            ? RequestServicesProperty?.GetValue(request) as IServiceProvider
             : null;
 }

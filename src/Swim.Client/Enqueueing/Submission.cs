@@ -40,58 +40,58 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
     /// <summary>
     /// Gets whether the client generated the idempotency key. If so, the workflow is new even if a retry finds it already stored.
     /// </summary>
-    public bool HasDrawnKey { get; private init; }
+    public bool HasGeneratedKey { get; private init; }
 
     /// <summary>Gets whether the request was created for this submission, so that it can be modified without being cloned.</summary>
     public bool OwnsRequest { get; init; }
 
     // A finalized submission isn't cloned again, so a call ID that a node has offered stays in its request for all later tries.
-    private bool IsSealed { get; init; }
+    private bool IsFinalized { get; init; }
 
     /// <summary>
     /// Returns a submission with a private request that has an idempotency key and, if it needs one, a call ID. Every retry must send the
     /// same request, even if the caller modifies the original in the meantime.
     /// </summary>
-    public Submission Sealed(Surroundings surroundings, bool isInBatch = false)
+    public Submission Finalized(ClientEnvironment environment, bool isInBatch = false)
     {
         ArgumentNullException.ThrowIfNull(Request, "request");
-        if (IsSealed) return this;
+        if (IsFinalized) return this;
         var request = OwnsRequest ? Request : Request.Clone();
-        if (Name is null) surroundings.Hooks.ApplyToDocument(request);
-        var isDrawn = request.IdempotencyKey.Length == 0;
-        if (isDrawn && OlderNodes.HasKeyRule(request))
+        if (Name is null) environment.Hooks.ApplyToDocument(request);
+        var needsKey = request.IdempotencyKey.Length == 0;
+        if (needsKey && NodeCompatibility.HasKeyRule(request))
             throw new ArgumentException("IfKeyExists needs an IdempotencyKey. Set the key that it is about.");
-        if (isDrawn) request.IdempotencyKey = surroundings.NewKeyIn(request.Namespace, isInBatch && request.Job is not null);
-        if (OlderNodes.HasKeyRule(request) && request.CallId.Length == 0)
+        if (needsKey) request.IdempotencyKey = environment.NewKeyIn(request.Namespace, isInBatch && request.Job is not null);
+        if (NodeCompatibility.HasKeyRule(request) && request.CallId.Length == 0)
         {
-            request.CallId = CallIds.Draw(surroundings);
+            request.CallId = CallIds.Generate(environment);
             request.CallIsNew = true;
         }
 
-        OlderNodes.Guard(request);
-        return this with { Request = request, HasDrawnKey = HasDrawnKey || isDrawn, IsSealed = true };
+        NodeCompatibility.GuardFormat(request);
+        return this with { Request = request, HasGeneratedKey = HasGeneratedKey || needsKey, IsFinalized = true };
     }
 
     /// <summary>Creates the handle for a node's response to this submission.</summary>
     public WorkflowHandle HandleOf(SwimClient client, SubmitWorkflowResponse submitted) =>
         new(client, submitted.WorkflowId, Request.Namespace)
         {
-            IsExisting = submitted.Existing && !HasDrawnKey,
+            IsExisting = submitted.Existing && !HasGeneratedKey,
             Acked = submitted.Acked,
             Warnings = submitted.Warnings.Count == 0 ? Warnings : [.. Warnings, .. submitted.Warnings],
         };
 
     /// <summary>Returns an error message if the text isn't a valid job key. Returns null if it is valid or null.</summary>
-    public static string? FaultInKey(string? key) => key is null
+    public static string? FindKeyError(string? key) => key is null
         || (Encoding.UTF8.GetByteCount(key) is > 0 and <= KeyBytesMax && !key.Any(char.IsControl))
             ? null
             : $"Key must have 1 to {KeyBytesMax} bytes and no control characters, or be null.";
 
     /// <exception cref="ArgumentException">No job can have this key.</exception>
-    public static void CheckKeyOfCancel(string key)
+    public static void ValidateKeyToCancel(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        if (FaultInKey(key) is null) return;
+        if (FindKeyError(key) is null) return;
         throw new ArgumentException($"A key has 1 to {KeyBytesMax} bytes and no control characters. Pass the Key of the job.", nameof(key));
     }
 
@@ -105,39 +105,39 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         {
             return await client.StartAsync(this, cancel).ConfigureAwait(false);
         }
-        catch (SwimException taken) when (taken.Code == "KEY_TAKEN" && HolderOf(taken) is { } holder)
+        catch (SwimException keyTaken) when (keyTaken.Code == "KEY_TAKEN" && HolderOf(keyTaken) is { } holder)
         {
             // A deleted run has no name left to compare. Its tombstone is as durable as the run was.
-            var run = await HeadOfAsync(client, holder, cancel).ConfigureAwait(false);
+            var run = await GetOverviewAsync(client, holder, cancel).ConfigureAwait(false);
             if (run is not null && run.Name != Name && !Aliases.Contains(run.Name))
-                throw TakenByOther(Request.IdempotencyKey, Name, run, taken);
+                throw CreateKeyTakenError(Request.IdempotencyKey, Name, run, keyTaken);
             return new WorkflowHandle(client, holder, Request.Namespace) { IsExisting = true, Acked = run?.Durable ?? AckLevel.K };
         }
     }
 
     // Returns the ID of the workflow that has the key. Nodes before version 0.4 report that ID only in the message.
-    private static string? HolderOf(SwimException taken) =>
-        taken.Holder ?? (WorkflowId().Match(taken.Message) is { Success: true } id ? id.Value : null);
+    private static string? HolderOf(SwimException keyTaken) =>
+        keyTaken.Holder ?? (WorkflowIdPattern().Match(keyTaken.Message) is { Success: true } id ? id.Value : null);
 
     [GeneratedRegex("[0-9a-f]{32}")]
-    private static partial Regex WorkflowId();
+    private static partial Regex WorkflowIdPattern();
 
     /// <summary>Reads a workflow in the request's namespace with only its first task. Returns null if it was deleted.</summary>
-    public async Task<Workflow?> HeadOfAsync(SwimClient client, string id, CancellationToken cancel)
+    public async Task<Workflow?> GetOverviewAsync(SwimClient client, string id, CancellationToken cancel)
     {
         var request = new GetWorkflowRequest { Namespace = Request.Namespace, WorkflowId = id, PageSize = 1 };
         try
         {
-            return await client.Caller.PageAsync(request, TimeSpan.Zero, null, cancel).ConfigureAwait(false);
+            return await client.Caller.GetPageAsync(request, TimeSpan.Zero, null, cancel).ConfigureAwait(false);
         }
-        catch (SwimException gone) when (gone.Code == CallFailure.Collected)
+        catch (SwimException deleted) when (deleted.Code == CallFailure.Collected)
         {
             return null;
         }
     }
 
     /// <summary>Creates the error for a job key that belongs to a different handler or flow.</summary>
-    public static SwimException TakenByOther(string key, string? name, Workflow run, SwimException? inner)
+    public static SwimException CreateKeyTakenError(string key, string? name, Workflow run, SwimException? inner)
     {
         var message = $"The key '{key}' belongs to workflow {run.WorkflowId}, which is '{run.Name}' and not '{name}'. "
             + "Keys are shared in a namespace: give each kind of work its own prefix.";

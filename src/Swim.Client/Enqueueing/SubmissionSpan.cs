@@ -16,13 +16,13 @@ internal sealed class SubmissionSpan : IDisposable
     private readonly TraceHeaders _headers;
 
     /// <summary>
-    /// Starts the span as a child of <paramref name="earlier"/> if that has a trace, and otherwise of the current activity.
+    /// Starts the span as a child of <paramref name="savedTrace"/> if that has a trace, and otherwise of the current activity.
     /// </summary>
-    public SubmissionSpan(string? name, TraceHeaders earlier)
+    public SubmissionSpan(string? name, TraceHeaders savedTrace)
     {
-        var parent = ActivityContext.TryParse(earlier.Parent, earlier.State, isRemote: true, out var context) ? context : default;
+        var parent = ActivityContext.TryParse(savedTrace.Parent, savedTrace.State, isRemote: true, out var context) ? context : default;
         if (Source.HasListeners()) _span = Source.StartActivity(name is null ? "submit" : $"submit {name}", ActivityKind.Producer, parent);
-        _headers = _span is null && parent != default ? earlier : TraceHeaders.Current;
+        _headers = _span is null && parent != default ? savedTrace : TraceHeaders.Current;
     }
 
     /// <summary>Gets the trace context that the workflow continues.</summary>

@@ -1,9 +1,9 @@
 using System.Linq.Expressions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Swim.Client.Chores;
 using Swim.Client.Enqueueing;
 using Swim.Client.Handlers;
+using Swim.Client.Hosting;
 using Swim.Client.Jobs;
 
 namespace Swim.Client;
@@ -178,7 +178,7 @@ public static class SwimHookRegistration
         where TTasks : class
     {
         With(swim, services => AddFailureHandler(services, call));
-        ChoreService.Add<FailureReportMonitor>(swim.Services, "swim-failure-reports");
+        PeriodicServiceHost.Add<FailureReportMonitor>(swim.Services, "swim-failure-reports");
         return typeof(TTasks).IsAbstract ? swim : swim.AddTasks<TTasks>();
     }
 
@@ -186,8 +186,8 @@ public static class SwimHookRegistration
     {
         ArgumentNullException.ThrowIfNull(services);
         var handler = FailureHandler.Read(call);
-        var known = services.FirstOrDefault(static service => service.ServiceType == typeof(FailureHandler))?.ImplementationInstance;
-        if (known is FailureHandler other && other != handler)
+        var registered = services.FirstOrDefault(static service => service.ServiceType == typeof(FailureHandler))?.ImplementationInstance;
+        if (registered is FailureHandler other && other != handler)
         {
             throw new InvalidOperationException(
                 $"A program has one failure handler, and {other.Target} is that already. Let it do the work of {handler.Target} too.");

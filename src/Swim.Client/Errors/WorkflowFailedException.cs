@@ -12,7 +12,7 @@ public sealed class WorkflowFailedException : Exception
     /// <summary>Initializes a new instance of the <see cref="WorkflowFailedException"/> class.</summary>
     /// <param name="workflow">The workflow that finished without succeeding.</param>
     public WorkflowFailedException(Workflow workflow)
-        : base(MessageOf(workflow) + OfRollback(workflow.Rollback)) => (Workflow, FailedTask) = (workflow, FirstFailed(workflow));
+        : base(MessageOf(workflow) + DescribeRollback(workflow.Rollback)) => (Workflow, FailedTask) = (workflow, FirstFailed(workflow));
 
     /// <summary>Gets the finished workflow, including the outputs of the tasks that succeeded.</summary>
     public Workflow Workflow { get; }
@@ -37,7 +37,7 @@ public sealed class WorkflowFailedException : Exception
         return workflow.Tasks.Where(static task => task.State == TaskState.Failed).MinBy(static task => task.FinishedUnixMs);
     }
 
-    private static string OfRollback(Rollback? rollback) => rollback switch
+    private static string DescribeRollback(Rollback? rollback) => rollback switch
     {
         null => "",
         { Failed: > 0, Effects: [{ Error: { } error } first, ..] } =>
@@ -48,10 +48,10 @@ public sealed class WorkflowFailedException : Exception
     private static string MessageOf(Workflow workflow)
     {
         var first = FirstFailed(workflow);
-        var ended = $"Workflow {workflow.WorkflowId} ({workflow.Name}) ended {CallFailure.NameOf(workflow.State)}";
-        if (first is null) return $"{ended}.";
-        var others = workflow.Tasks.Count(static task => task.State == TaskState.Failed) - 1;
-        var error = first.Error is { } known ? $"{known.Code}: {known.Message}" : "no reason given";
-        return $"{ended}: task '{first.Id}' failed in attempt {first.Attempt}: {error}{(others > 0 ? $" (and {others} more)" : "")}";
+        var outcome = $"Workflow {workflow.WorkflowId} ({workflow.Name}) ended {CallFailure.NameOf(workflow.State)}";
+        if (first is null) return $"{outcome}.";
+        var otherFailures = workflow.Tasks.Count(static task => task.State == TaskState.Failed) - 1;
+        var error = first.Error is { } taskError ? $"{taskError.Code}: {taskError.Message}" : "no reason given";
+        return $"{outcome}: task '{first.Id}' failed in attempt {first.Attempt}: {error}{(otherFailures > 0 ? $" (and {otherFailures} more)" : "")}";
     }
 }

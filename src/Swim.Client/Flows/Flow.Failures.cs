@@ -32,7 +32,7 @@ public static partial class Flow
     public static FlowStep<TIn, TOut> Undo<TIn, TOut, TIgnored>(this FlowStep<TIn, TOut> step, FlowStep<TOut, TIgnored> undo)
     {
         ArgumentNullException.ThrowIfNull(step);
-        var call = UndoCall(step.Call, undo?.Call);
+        var call = ValidateUndo(step.Call, undo?.Call);
         return new(step.Call with { Undo = (_, output, options) => call.WriteUndo<TOut>(output, options) });
     }
 
@@ -55,7 +55,7 @@ public static partial class Flow
         this FlowStep<TIn, TOut> step, FlowStep<FlowUndo<TIn, TOut>, TIgnored> undo, FlowIfUnknown ifUnknown)
     {
         ArgumentNullException.ThrowIfNull(step);
-        var (call, passesInput) = (UndoCall(step.Call, undo?.Call), step.Call.PassesInput);
+        var (call, passesInput) = (ValidateUndo(step.Call, undo?.Call), step.Call.PassesInput);
         return new(step.Call with
         {
             Undo = (input, output, options) =>
@@ -63,15 +63,15 @@ public static partial class Flow
                 var json = options.Json;
 
                 // A step that didn't succeed has no output, so the compensation then receives the output type's default value.
-                var none = Contract.DefaultOf(typeof(TOut), json)?.ToJsonString();
-                var given = new Contract(typeof(FlowUndo<TIn, TOut>), json).Build(
+                var defaultOutput = MemberMapper.DefaultOf(typeof(TOut), json)?.ToJsonString();
+                var undoInput = new MemberMapper(typeof(FlowUndo<TIn, TOut>), json).Build(
                     (nameof(FlowUndo<,>.Input), input),
-                    (nameof(FlowUndo<,>.Output), passesInput || none is null || output is not Wire.Computed { Text: var text }
+                    (nameof(FlowUndo<,>.Output), passesInput || defaultOutput is null || output is not FlowValue.Computed { Text: var text }
                         ? output
-                        : new Wire.Computed(() => $"($UNDO.succeeded ? {text()} : {none})")),
-                    (nameof(FlowUndo<,>.Key), new Wire.Computed(static () => "$UNDO.key")),
-                    (nameof(FlowUndo<,>.HasSucceeded), new Wire.Computed(static () => "$UNDO.succeeded")));
-                return call.WriteUndo<FlowUndo<TIn, TOut>>(given, options).With("if_unknown", Spelling.Of<FlowIfUnknown>(ifUnknown));
+                        : new FlowValue.Computed(() => $"($UNDO.succeeded ? {text()} : {defaultOutput})")),
+                    (nameof(FlowUndo<,>.Key), new FlowValue.Computed(static () => "$UNDO.key")),
+                    (nameof(FlowUndo<,>.HasSucceeded), new FlowValue.Computed(static () => "$UNDO.succeeded")));
+                return call.WriteUndo<FlowUndo<TIn, TOut>>(undoInput, options).With("if_unknown", DocumentSyntax.Of<FlowIfUnknown>(ifUnknown));
             },
         });
     }
@@ -170,8 +170,8 @@ public static partial class Flow
         ArgumentOutOfRangeException.ThrowIfLessThan(failures ?? 1, 1, nameof(failures));
         ArgumentOutOfRangeException.ThrowIfLessThan(successes ?? 1, 1, nameof(successes));
         ArgumentOutOfRangeException.ThrowIfLessThan(reset ?? TimeSpan.MaxValue, TimeSpan.FromMilliseconds(1), nameof(reset));
-        var breaker = new JsonObject().With("category", category is null ? null : Spelling.AsText(category))
-            .With("failures", failures).With("successes", successes).With("reset", reset is { } time ? Spelling.Duration(time) : null);
+        var breaker = new JsonObject().With("category", category is null ? null : DocumentSyntax.AsLiteral(category))
+            .With("failures", failures).With("successes", successes).With("reset", reset is { } time ? DocumentSyntax.Duration(time) : null);
         return new(step.Call with { Breaker = breaker });
     }
 
@@ -195,7 +195,7 @@ public static partial class Flow
         return new(call with { Concurrency = limits.SetItem(limits.Count - 1, limits[^1] with { IsAdaptive = true }) });
     }
 
-    private static ToolCall UndoCall(ToolCall step, ToolCall? undo)
+    private static ToolCall ValidateUndo(ToolCall step, ToolCall? undo)
     {
         ArgumentNullException.ThrowIfNull(undo);
         if (step.Undo is not null) throw new ArgumentException($"{step.Tool} has an undo already, and can have only one.", nameof(step));

@@ -38,7 +38,7 @@ public static partial class Flow
         ArgumentNullException.ThrowIfNull(step);
         ArgumentOutOfRangeException.ThrowIfLessThan(max, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(max, LimitMax);
-        return new(step.Call with { Concurrency = step.Call.Concurrency.Add(new StepLimit(max, Subjects.Read(by))) });
+        return new(step.Call with { Concurrency = step.Call.Concurrency.Add(new StepLimit(max, SubjectNames.Read(by))) });
     }
 
     /// <summary>Adds a cluster-wide rate limit for the step's handler.</summary>
@@ -62,6 +62,6 @@ public static partial class Flow
         if (period <= TimeSpan.Zero || period > TimeSpan.FromDays(1) || period.Ticks % TimeSpan.TicksPerSecond != 0)
             throw new ArgumentOutOfRangeException(nameof(period), period, "The period of a rate has whole seconds, from one to a day.");
         var rate = FormattableString.Invariant($"{max}/{period.TotalSeconds}s");
-        return new(step.Call with { Rates = step.Call.Rates.Add(new StepLimit(rate, Subjects.Read(by))) });
+        return new(step.Call with { Rates = step.Call.Rates.Add(new StepLimit(rate, SubjectNames.Read(by))) });
     }
 }

@@ -43,13 +43,13 @@ public static partial class Flow
     /// }
     /// </code>
     /// </example>
-    public static FlowStep<TIn, TOut> Step<TTasks, TIn, TOut>(Expression<Func<TTasks, TIn, TOut>> call) => new(CallIn(call));
+    public static FlowStep<TIn, TOut> Step<TTasks, TIn, TOut>(Expression<Func<TTasks, TIn, TOut>> call) => new(ReadCall(call));
 
     /// <inheritdoc cref="Step{TTasks, TIn, TOut}(Expression{Func{TTasks, TIn, TOut}})"/>
-    public static FlowStep<TIn, TOut> Step<TTasks, TIn, TOut>(Expression<Func<TTasks, TIn, Task<TOut>>> call) => new(CallIn(call));
+    public static FlowStep<TIn, TOut> Step<TTasks, TIn, TOut>(Expression<Func<TTasks, TIn, Task<TOut>>> call) => new(ReadCall(call));
 
     /// <inheritdoc cref="Step{TTasks, TIn, TOut}(Expression{Func{TTasks, TIn, TOut}})"/>
-    public static FlowStep<TIn, TOut> Step<TTasks, TIn, TOut>(Expression<Func<TTasks, TIn, ValueTask<TOut>>> call) => new(CallIn(call));
+    public static FlowStep<TIn, TOut> Step<TTasks, TIn, TOut>(Expression<Func<TTasks, TIn, ValueTask<TOut>>> call) => new(ReadCall(call));
 
     /// <summary>Creates a step that runs a handler that has no result.</summary>
     /// <typeparam name="TTasks">The class or interface that declares the handler.</typeparam>
@@ -63,27 +63,27 @@ public static partial class Flow
     /// The lambda isn't a single call to a method with one <see cref="SwimTaskAttribute"/>, or an argument isn't supported.
     /// </exception>
     public static FlowStep<TIn, TIn> Step<TTasks, TIn>(Expression<Action<TTasks, TIn>> call) =>
-        new(CallIn(call) with { PassesInput = true });
+        new(ReadCall(call) with { PassesInput = true });
 
     /// <inheritdoc cref="Step{TTasks, TIn}(Expression{Action{TTasks, TIn}})"/>
     public static FlowStep<TIn, TIn> Step<TTasks, TIn>(Expression<Func<TTasks, TIn, Task>> call) =>
-        new(CallIn(call) with { PassesInput = true });
+        new(ReadCall(call) with { PassesInput = true });
 
     /// <inheritdoc cref="Step{TTasks, TIn}(Expression{Action{TTasks, TIn}})"/>
     public static FlowStep<TIn, TIn> Step<TTasks, TIn>(Expression<Func<TTasks, TIn, ValueTask>> call) =>
-        new(CallIn(call) with { PassesInput = true });
+        new(ReadCall(call) with { PassesInput = true });
 
-    private static ToolCall CallIn(LambdaExpression call)
+    private static ToolCall ReadCall(LambdaExpression call)
     {
         ArgumentNullException.ThrowIfNull(call);
         if (call.Body is not MethodCallExpression body)
             throw new ArgumentException($"'{call.Body}' must be a call of a method that has one [SwimTask].", nameof(call));
         var target = HandlerCall.Of(body, isStep: true);
-        var given = target.Inputs.All.Select(parameter => body.Arguments[parameter.Position]).ToList();
-        if (given.Find(input => Lambdas.Uses(input, call.Parameters[0])) is { } late)
-            throw new ArgumentException($"'{late}' cannot be an argument: only the step's input and constants can.", nameof(call));
-        var values = given.Zip(
-            target.Inputs.All, (input, to) => (input.Type, Selector.ReadArgument(input, call.Parameters[1], to.ParameterType)));
+        var arguments = target.Inputs.All.Select(parameter => body.Arguments[parameter.Position]).ToList();
+        if (arguments.Find(input => Lambdas.Uses(input, call.Parameters[0])) is { } invalid)
+            throw new ArgumentException($"'{invalid}' cannot be an argument: only the step's input and constants can.", nameof(call));
+        var values = arguments.Zip(
+            target.Inputs.All, (input, parameter) => (input.Type, SelectorReader.ReadArgument(input, call.Parameters[1], parameter.ParameterType)));
         return new ToolCall(target.Task?.Name ?? $"{target}") { Target = target, Arguments = new(target.Inputs, [.. values]) };
     }
 }

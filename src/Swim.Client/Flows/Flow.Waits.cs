@@ -19,8 +19,8 @@ public static partial class Flow
     {
         ArgumentNullException.ThrowIfNull(flow);
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, Spelling.WaitMax);
-        return flow.Then(new Flow<TOut, TOut>((input, _) => PassAfter(input, "delay", Wire.Of(Spelling.Duration(delay)))));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, DocumentSyntax.WaitMax);
+        return flow.Then(new Flow<TOut, TOut>((input, _) => AddWait(input, "delay", FlowValue.Of(DocumentSyntax.Duration(delay)))));
     }
 
     /// <summary>Adds a delay that lasts until a time in the flow's output.</summary>
@@ -33,8 +33,8 @@ public static partial class Flow
     public static Flow<TIn, TOut> DelayUntil<TIn, TOut>(this Flow<TIn, TOut> flow, Expression<Func<TOut, DateTimeOffset>> time)
     {
         ArgumentNullException.ThrowIfNull(flow);
-        var shape = Selector.Read(time);
-        return flow.Then(new Flow<TOut, TOut>((input, json) => PassAfter(input, "time", shape([input.Value], json))));
+        var projection = SelectorReader.Read(time);
+        return flow.Then(new Flow<TOut, TOut>((input, json) => AddWait(input, "time", projection([input.Value], json))));
     }
 
     /// <summary>Adds a wait for a signal. The wait survives restarts, and uses no thread or execution slot.</summary>
@@ -62,7 +62,7 @@ public static partial class Flow
         return flow.Then(new Flow<TOut, TEvent>((input, json) =>
         {
             var awaited = eventOf(input, json);
-            return new PlannedTask(Spelling.NameOf(@event.Name), input.After, _ => awaited.Write()) { Event = awaited }.Output;
+            return new PlannedTask(DocumentSyntax.TaskIdPrefixOf(@event.Name), input.Dependencies, _ => awaited.Write()) { Event = awaited }.Output;
         }));
     }
 
@@ -142,16 +142,16 @@ public static partial class Flow
         Expression<Func<TOut, object>>? by = null)
     {
         ArgumentNullException.ThrowIfNull(flow);
-        var (eventOf, shape) = (EventOf(@event, timeout, by), Selector.Read(combine));
+        var (eventOf, projection) = (EventOf(@event, timeout, by), SelectorReader.Read(combine));
         return flow.Then(new Flow<TOut, Either<TNext, TOut>>((input, json) =>
         {
             var awaited = eventOf(input, json);
             // With the `until` field, a payload that is a rejection completes the wait like any other payload, instead of failing it.
             var wait = new PlannedTask("event", [], _ => awaited.Write().With("until", "true"));
-            var came = new Port(shape([input.Value, wait.Output.Value], json), [wait]).AsCase<TNext, TOut>(isLeft: true, json);
-            var missed = input.AsCase<TNext, TOut>(isLeft: false, json);
-            var name = Spelling.NameOf(@event.Name);
-            return new PlannedTask(name, input.After, document => document.AddBody([], came).With("fallback", missed.Value.Write()))
+            var received = new FlowPort(projection([input.Value, wait.Output.Value], json), [wait]).AsEither<TNext, TOut>(isLeft: true, json);
+            var timedOut = input.AsEither<TNext, TOut>(isLeft: false, json);
+            var name = DocumentSyntax.TaskIdPrefixOf(@event.Name);
+            return new PlannedTask(name, input.Dependencies, document => document.AddBody([], received).With("fallback", timedOut.Value.Write()))
             {
                 Event = awaited,
             }.Output;
@@ -161,16 +161,16 @@ public static partial class Flow
     /// <summary>
     /// Adds a task that waits for a delay or a time. The returned port passes the input on unchanged when that task finishes.
     /// </summary>
-    private static Port PassAfter(Port input, string field, Wire value) => new(
-        input.Value, [new PlannedTask("delay", input.After, _ => new() { ["wait_for"] = new JsonObject { [field] = value.Write() } })]);
+    private static FlowPort AddWait(FlowPort input, string field, FlowValue value) => new(
+        input.Value, [new PlannedTask("delay", input.Dependencies, _ => new() { ["wait_for"] = new JsonObject { [field] = value.Write() } })]);
 
-    private static Func<Port, JsonSerializerOptions, AwaitedEvent> EventOf<TEvent>(
+    private static Func<FlowPort, JsonSerializerOptions, AwaitedEvent> EventOf<TEvent>(
         SwimEvent<TEvent> @event, TimeSpan? timeout, LambdaExpression? by)
     {
         ArgumentNullException.ThrowIfNull(@event);
-        ArgumentOutOfRangeException.ThrowIfLessThan(timeout ?? Spelling.WaitMax, TimeSpan.FromMilliseconds(1), nameof(timeout));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout ?? Spelling.WaitMax, Spelling.WaitMax, nameof(timeout));
-        var subject = Subjects.Read(by);
+        ArgumentOutOfRangeException.ThrowIfLessThan(timeout ?? DocumentSyntax.WaitMax, TimeSpan.FromMilliseconds(1), nameof(timeout));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(timeout ?? DocumentSyntax.WaitMax, DocumentSyntax.WaitMax, nameof(timeout));
+        var subject = SubjectNames.Read(by);
         return (input, json) => new AwaitedEvent(@event.Name, subject?.Invoke([input.Value], json), timeout, @event.IsApproval);
     }
 }

@@ -41,7 +41,7 @@ public static partial class Flow
         return new((input, json) =>
         {
             var output = decide.Call.Apply<TIn, TOut>(input, json);
-            output.After[0].MayReturnFlow = true;
+            output.Dependencies[0].MayReturnFlow = true;
             return output;
         });
     }
@@ -51,14 +51,14 @@ public static partial class Flow
     /// <typeparam name="TRight">The type of the right value.</typeparam>
     /// <returns>A flow that returns its input as the left value.</returns>
     public static Flow<TLeft, Either<TLeft, TRight>> Left<TLeft, TRight>() =>
-        new(static (input, json) => input.AsCase<TLeft, TRight>(isLeft: true, json));
+        new(static (input, json) => input.AsEither<TLeft, TRight>(isLeft: true, json));
 
     /// <summary>Creates a flow that wraps its input in an <see cref="Either{TLeft, TRight}"/>.</summary>
     /// <typeparam name="TLeft">The type of the left value.</typeparam>
     /// <typeparam name="TRight">The type of the right value.</typeparam>
     /// <returns>A flow that returns its input as the right value.</returns>
     public static Flow<TRight, Either<TLeft, TRight>> Right<TLeft, TRight>() =>
-        new(static (input, json) => input.AsCase<TLeft, TRight>(isLeft: false, json));
+        new(static (input, json) => input.AsEither<TLeft, TRight>(isLeft: false, json));
 
     /// <summary>Creates a flow that branches on an <see cref="Either{TLeft, TRight}"/>.</summary>
     /// <typeparam name="TLeft">The type of the left value.</typeparam>
@@ -71,7 +71,7 @@ public static partial class Flow
     {
         ArgumentNullException.ThrowIfNull(left);
         ArgumentNullException.ThrowIfNull(right);
-        return new((input, json) => Branches.OfEither<TLeft, TRight>(input, left.Term, right.Term, json));
+        return new((input, json) => BranchCompiler.CompileEither<TLeft, TRight>(input, left.Untyped, right.Untyped, json));
     }
 
     /// <summary>Swaps the two values of the pair that a flow returns.</summary>
@@ -86,7 +86,7 @@ public static partial class Flow
         return flow.Then(new Flow<(TFirst, TSecond), (TSecond, TFirst)>(static (pair, json) =>
         {
             var (first, second) = pair.Split<TFirst, TSecond>(json);
-            return Port.Pair<TSecond, TFirst>(second, first, json);
+            return FlowPort.Pair<TSecond, TFirst>(second, first, json);
         }));
     }
 
@@ -156,7 +156,7 @@ public static partial class Flow
     {
         ArgumentNullException.ThrowIfNull(flow);
         ArgumentNullException.ThrowIfNull(cleanUp);
-        return new(flow, cleanUp.Term);
+        return new(flow, cleanUp.Untyped);
     }
 
     private static LoopBody LoopOf<TIn, TList, TItem, TOut>(Flow<TIn, TList> flow, Flow<TItem, TOut> each, int? maxConcurrency)
@@ -164,7 +164,7 @@ public static partial class Flow
         ArgumentNullException.ThrowIfNull(flow);
         ArgumentNullException.ThrowIfNull(each);
         ArgumentOutOfRangeException.ThrowIfLessThan(maxConcurrency ?? 1, 1, nameof(maxConcurrency));
-        return new LoopBody(each.Term, maxConcurrency);
+        return new LoopBody(each.Untyped, maxConcurrency);
     }
 
     private static JsonNode? ToleranceOf(int? tolerate, int? toleratePercent)

@@ -13,20 +13,20 @@ namespace Swim.Client.Flows;
 /// </remarks>
 public class Flow<TIn, TOut>
 {
-    private readonly Term _term;
-    private readonly IReadOnlyList<Term> _cleanUps = [];
+    private readonly UntypedFlow _untyped;
+    private readonly IReadOnlyList<UntypedFlow> _cleanUps = [];
 
-    internal Flow(Term term) => _term = term;
+    internal Flow(UntypedFlow untyped) => _untyped = untyped;
 
-    internal Flow(Func<Port, JsonSerializerOptions, Port> apply) => _term = new Term(apply);
+    internal Flow(Func<FlowPort, JsonSerializerOptions, FlowPort> apply) => _untyped = new UntypedFlow(apply);
 
-    internal Flow(Flow<TIn, TOut> flow, Term cleanUp) => (_term, _cleanUps) = (flow._term, [.. flow._cleanUps, cleanUp]);
+    internal Flow(Flow<TIn, TOut> flow, UntypedFlow cleanUp) => (_untyped, _cleanUps) = (flow._untyped, [.. flow._cleanUps, cleanUp]);
 
     /// <summary>
     /// Gets the untyped flow, for use in a larger flow. It throws if this flow has cleanup steps, because they would run at the end of the
     /// whole workflow instead of where they are written.
     /// </summary>
-    internal Term Term => _cleanUps.Count == 0 ? _term : throw new InvalidOperationException(
+    internal UntypedFlow Untyped => _cleanUps.Count == 0 ? _untyped : throw new InvalidOperationException(
         "A flow with Finally cannot be a part of another: its clean-up runs when the workflow ends. Call Finally on the whole flow.");
 
     /// <summary>Adds a flow that runs after this flow succeeds.</summary>
@@ -36,7 +36,7 @@ public class Flow<TIn, TOut>
     public Flow<TIn, TNext> Then<TNext>(Flow<TOut, TNext> next)
     {
         ArgumentNullException.ThrowIfNull(next);
-        return new(new Term(Term, next.Term));
+        return new(new UntypedFlow(Untyped, next.Untyped));
     }
 
     /// <summary>Runs this flow and another flow in parallel, with the same input.</summary>
@@ -46,7 +46,7 @@ public class Flow<TIn, TOut>
     public Flow<TIn, (TOut, TOther)> Zip<TOther>(Flow<TIn, TOther> other)
     {
         ArgumentNullException.ThrowIfNull(other);
-        return new((input, json) => Port.Pair<TOut, TOther>(Term.Apply(input, json), other.Term.Apply(input, json), json));
+        return new((input, json) => FlowPort.Pair<TOut, TOther>(Untyped.Apply(input, json), other.Untyped.Apply(input, json), json));
     }
 
     /// <summary>Runs this flow and another flow in parallel with the same input, and combines their outputs.</summary>
@@ -58,11 +58,11 @@ public class Flow<TIn, TOut>
     /// <exception cref="ArgumentException">The lambda calculates a value from a parameter. Move the calculation to a handler.</exception>
     public Flow<TIn, TNext> Zip<TOther, TNext>(Flow<TIn, TOther> other, Expression<Func<TOut, TOther, TNext>> combine)
     {
-        var shape = Selector.Read(combine);
+        var projection = SelectorReader.Read(combine);
         return Zip(other).Then(new Flow<(TOut, TOther), TNext>((pair, json) =>
         {
             var (first, second) = pair.Split<TOut, TOther>(json);
-            return new Port(shape([first.Value, second.Value], json), pair.After);
+            return new FlowPort(projection([first.Value, second.Value], json), pair.Dependencies);
         }));
     }
 
@@ -78,7 +78,7 @@ public class Flow<TIn, TOut>
         return new((pair, json) =>
         {
             var (first, second) = pair.Split<TIn, TOtherIn>(json);
-            return Port.Pair<TOut, TOtherOut>(Term.Apply(first, json), other.Term.Apply(second, json), json);
+            return FlowPort.Pair<TOut, TOtherOut>(Untyped.Apply(first, json), other.Untyped.Apply(second, json), json);
         });
     }
 
@@ -92,8 +92,8 @@ public class Flow<TIn, TOut>
     /// <exception cref="ArgumentException">The lambda calculates a value from a parameter. Move the calculation to a handler.</exception>
     public Flow<TIn, TNext> Select<TNext>(Expression<Func<TOut, TNext>> selector)
     {
-        var shape = Selector.Read(selector);
-        return Then(new Flow<TOut, TNext>((input, json) => new Port(shape([input.Value], json), input.After)));
+        var projection = SelectorReader.Read(selector);
+        return Then(new Flow<TOut, TNext>((input, json) => new FlowPort(projection([input.Value], json), input.Dependencies)));
     }
 
     /// <summary>Passes this flow's output to one of two flows, depending on a condition.</summary>
@@ -107,9 +107,9 @@ public class Flow<TIn, TOut>
     {
         ArgumentNullException.ThrowIfNull(then);
         ArgumentNullException.ThrowIfNull(otherwise);
-        var shape = Selector.Read(condition);
+        var projection = SelectorReader.Read(condition);
         return Then(new Flow<TOut, TNext>((input, json) =>
-            Branches.Of(shape([input.Value], json), (then.Term, input), (otherwise.Term, input), json)));
+            BranchCompiler.Compile(projection([input.Value], json), (then.Untyped, input), (otherwise.Untyped, input), json)));
     }
 
     /// <summary>Passes this flow's output to a handler that chooses the next steps at run time.</summary>
@@ -124,5 +124,5 @@ public class Flow<TIn, TOut>
     /// <exception cref="InvalidOperationException">
     /// A value can't be passed between steps as JSON. The message identifies the value.
     /// </exception>
-    public string ToDocument(FlowOptions? options = null) => FlowDocument.Write(_term, _cleanUps, options ?? FlowOptions.Default);
+    public string ToDocument(FlowOptions? options = null) => FlowDocument.Write(_untyped, _cleanUps, options ?? FlowOptions.Default);
 }

@@ -12,12 +12,12 @@ namespace Swim.Client.Flows;
 /// </example>
 public sealed record FlowOptions
 {
-    private const string UsualName = "flow";
+    private const string DefaultName = "flow";
 
-    private static readonly JsonSerializerOptions UsualJson = ValueJson.Complete(new SwimWorkerOptions().Json);
+    private static readonly JsonSerializerOptions DefaultJson = ValueJson.Complete(new SwimWorkerOptions().Json);
 
     /// <summary>Gets the workflow's name. The default is <c>flow</c>.</summary>
-    public string Name { get; init; } = UsualName;
+    public string Name { get; init; } = DefaultName;
 
     /// <summary>Gets a job key, such as <c>order-7</c>, that prevents duplicate runs. There is no key by default.</summary>
     /// <remarks>
@@ -68,7 +68,7 @@ public sealed record FlowOptions
     /// <remarks>
     /// By default, the flow uses <see cref="SwimClientOptions.Json"/> if that is set, and otherwise the default options for handlers.
     /// </remarks>
-    public JsonSerializerOptions Json { get; init => field = value.IsReadOnly ? value : ValueJson.Complete(value); } = UsualJson;
+    public JsonSerializerOptions Json { get; init => field = value.IsReadOnly ? value : ValueJson.Complete(value); } = DefaultJson;
 
     /// <summary>
     /// Gets a value indicating whether a step can receive <see langword="null"/> when its only parameter is a nullable record.
@@ -88,11 +88,11 @@ public sealed record FlowOptions
     internal Action<string>? OnWarning { get; init; }
 
     /// <summary>Gets an error message if the key options are invalid, or null.</summary>
-    internal string? FaultInKey => this switch
+    internal string? KeyError => this switch
     {
         { Key: not null, IdempotencyKey.Length: > 0 } => "Set Key or IdempotencyKey, not both.",
-        { Key: not null, Name: UsualName } => "A flow with a Key needs a Name, which tells its runs from others that have such keys.",
-        _ => Submission.FaultInKey(Key),
+        { Key: not null, Name: DefaultName } => "A flow with a Key needs a Name, which tells its runs from others that have such keys.",
+        _ => Submission.FindKeyError(Key),
     };
 
     /// <summary>Returns a copy of these options for a run that an application with the specified handlers starts.</summary>
@@ -101,5 +101,5 @@ public sealed record FlowOptions
 
     /// <summary>Returns these options with the client's JSON options, unless they have their own.</summary>
     internal FlowOptions For(ClientJson client) =>
-        ReferenceEquals(Json, UsualJson) && client.Chosen is { } chosen ? this with { Json = chosen } : this;
+        ReferenceEquals(Json, DefaultJson) && client.Configured is { } clientOptions ? this with { Json = clientOptions } : this;
 }

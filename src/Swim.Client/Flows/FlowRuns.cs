@@ -34,7 +34,7 @@ public static class FlowRuns
         ArgumentNullException.ThrowIfNull(flow);
         options = (options ?? FlowOptions.Default).For(client.Json);
         var json = client.Json.With(options.Json);
-        var submission = client.Surroundings.Hooks.Apply(Write(flow, input, options, json, client.Handlers), client.Handlers);
+        var submission = client.Environment.Hooks.Apply(Write(flow, input, options, json, client.Handlers), client.Handlers);
         return new FlowHandle<TOut>(await submission.StartAsync(client, cancel).ConfigureAwait(false), json);
     }
 
@@ -108,7 +108,7 @@ public static class FlowRuns
     }
 
     internal static string PayloadOf<T>(SwimClient client, T payload, FlowOptions? options = null) =>
-        WithPlainVerdict(client.Json.With((options ?? FlowOptions.Default).For(client.Json).Json).Write(payload, typeof(T)));
+        WithLowercaseApproved(client.Json.With((options ?? FlowOptions.Default).For(client.Json).Json).Write(payload, typeof(T)));
 
     /// <summary>
     /// Compiles a flow and serializes its input into a submission. <c>constants</c>, if given, serializes the constants in the flow's
@@ -117,7 +117,7 @@ public static class FlowRuns
     internal static Submission Write<TIn, TOut>(
         Flow<TIn, TOut> flow, TIn input, FlowOptions options, ValueJson json, HandlerLookup handlers, ValueJson? constants = null)
     {
-        if (options.FaultInKey is { } fault) throw new ArgumentException(fault, nameof(options));
+        if (options.KeyError is { } error) throw new ArgumentException(error, nameof(options));
         // This throws if the output type can't be serialized, so that the error comes before anything runs.
         options.Json.GetTypeInfo(typeof(TOut));
         var warnings = new List<string>();
@@ -141,12 +141,12 @@ public static class FlowRuns
     }
 
     // Copies a member such as `Approved` to `approved`, because nodes before version 0.4 recognize a rejection only by the lowercase name.
-    private static string WithPlainVerdict(string payload)
+    private static string WithLowercaseApproved(string payload)
     {
-        const string Verdict = "approved";
-        if (JsonNode.Parse(payload) is not JsonObject members || members.ContainsKey(Verdict)) return payload;
-        var given = members.FirstOrDefault(static member => member.Key.Equals(Verdict, StringComparison.OrdinalIgnoreCase));
-        return given.Value is null ? payload : Spelling.TextOf(members.With(Verdict, given.Value.DeepClone()));
+        const string Approved = "approved";
+        if (JsonNode.Parse(payload) is not JsonObject members || members.ContainsKey(Approved)) return payload;
+        var approval = members.FirstOrDefault(static member => member.Key.Equals(Approved, StringComparison.OrdinalIgnoreCase));
+        return approval.Value is null ? payload : DocumentSyntax.TextOf(members.With(Approved, approval.Value.DeepClone()));
     }
 }
 

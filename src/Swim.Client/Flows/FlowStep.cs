@@ -18,7 +18,7 @@ public sealed class FlowStep<TIn, TOut> : Flow<TIn, TOut>
     /// <exception cref="ArgumentException">
     /// The step calls an interface method, and only the implementing class declares the name.
     /// </exception>
-    public string Tool => Call.BoundIn(FlowOptions.Default).Tool;
+    public string Tool => Call.Resolve(FlowOptions.Default).Tool;
 
     internal ToolCall Call { get; }
 

@@ -52,7 +52,7 @@ public sealed class SwimEvent<T>
     /// <param name="subject">The value that identifies the wait. In a typed flow, this is the value that <c>by</c> selects.</param>
     /// <returns>An event with the same options, whose name ends with a slash and the subject.</returns>
     public SwimEvent<T> For(string subject) =>
-        new(Name + Subjects.Separator + subject) { IsApproval = IsApproval, DiscardUnreadable = DiscardUnreadable };
+        new(Name + SubjectNames.Separator + subject) { IsApproval = IsApproval, DiscardUnreadable = DiscardUnreadable };
 
     /// <inheritdoc cref="For(string)"/>
     public SwimEvent<T> For(long subject) => For(subject.ToString(CultureInfo.InvariantCulture));

@@ -20,7 +20,7 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
 
     /// <summary>Returns a value for each of the handler's inputs.</summary>
     /// <exception cref="TaskFailedException">The arguments don't match the handler's parameters.</exception>
-    public object?[] Read(IgnoredArguments ignored)
+    public object?[] Read(IgnoredArgumentLog ignored)
     {
         if (handler.Inputs.All.Count == 0 && task.ArgumentsJson is "" or "{}") return [];
         using var document = JsonDocument.Parse(task.ArgumentsJson.Length > 0 ? task.ArgumentsJson : "{}", AnyDepth);
@@ -33,24 +33,24 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
     private void WarnOfNestedMembers(JsonElement arguments)
     {
         if (task.ArgumentsJson.LastIndexOf('{') <= 0) return;
-        var top = handler.Inputs.RecordFor(json.Options) is { } record ? NameOf(record) : handler.Declared.Name;
-        var nested = UnreadArguments.Find(handler, arguments, json).Where(one => one.Owner != top || Find(arguments, one.Name) is null);
+        var topLevelOwner = handler.Inputs.RecordFor(json.Options) is { } record ? NameOf(record) : handler.Declared.Name;
+        var nested = UnreadArguments.Find(handler, arguments, json).Where(member => member.Owner != topLevelOwner || Find(arguments, member.Name) is null);
         json.Unread.Warn(nested, $"the arguments of {task.Tool}");
     }
 
-    private object?[] Read(JsonElement arguments, IgnoredArguments ignored)
+    private object?[] Read(JsonElement arguments, IgnoredArgumentLog ignored)
     {
         var record = handler.Inputs.RecordFor(json.Options);
         if (record is not null && arguments.GetPropertyCount() == 1 && arguments.TryGetProperty(HandlerInputs.WholeValue, out var whole))
             return [Read(handler.Inputs.All[0], whole)];
         ignored.WarnOf(handler, arguments);
         if (record is not null) return [ReadRecord(record)];
-        var names = handler.Inputs.NamesIn(json.Options).Plain;
+        var names = handler.Inputs.NamesIn(json.Options).Names;
         var values = new object?[names.Length];
-        for (var at = 0; at < values.Length; at++)
+        for (var index = 0; index < values.Length; index++)
         {
-            var parameter = handler.Inputs.All[at];
-            values[at] = arguments.TryGetProperty(names[at], out var exact) ? Read(parameter, exact) : ReadByName(parameter, arguments);
+            var parameter = handler.Inputs.All[index];
+            values[index] = arguments.TryGetProperty(names[index], out var exact) ? Read(parameter, exact) : ReadByName(parameter, arguments);
         }
 
         return values;
@@ -59,8 +59,8 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
     private static string NameOf(Type type) => TypeNames.Of(Nullable.GetUnderlyingType(type) ?? type);
 
     private static object? DefaultOf(ParameterInfo parameter) =>
-        parameter.DefaultValue is { } value && Nullable.GetUnderlyingType(parameter.ParameterType) is { IsEnum: true } choice
-            ? Enum.ToObject(choice, value)
+        parameter.DefaultValue is { } value && Nullable.GetUnderlyingType(parameter.ParameterType) is { IsEnum: true } enumType
+            ? Enum.ToObject(enumType, value)
             : parameter.DefaultValue;
 
     private object? ReadRecord(Type type)
@@ -70,31 +70,31 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
         {
             return RecordJson() is { } record ? json.Read(record, type) : null;
         }
-        catch (Exception fault) when (fault is JsonException or NotSupportedException)
+        catch (Exception exception) when (exception is JsonException or NotSupportedException)
         {
-            throw Unfit(WhyNot(contract, fault), contract.Properties.Select(static one => (one.Name, one.PropertyType)), fault);
+            throw CreateMismatchError(DescribeMismatch(contract, exception), contract.Properties.Select(static property => (property.Name, property.PropertyType)), exception);
         }
     }
 
     // Returns the record's JSON without the null marker, or null if the marker says that the record is null.
     private string? RecordJson()
     {
-        if (!task.ArgumentsJson.Contains(HandlerInputs.NullMark, StringComparison.Ordinal)) return task.ArgumentsJson;
+        if (!task.ArgumentsJson.Contains(HandlerInputs.NullMarker, StringComparison.Ordinal)) return task.ArgumentsJson;
         var arguments = JsonNode.Parse(task.ArgumentsJson)!.AsObject();
-        var mark = arguments[HandlerInputs.NullMark]?.GetValueKind();
-        if (mark is not (JsonValueKind.True or JsonValueKind.False) || !HandlerInputs.IsNullable(handler.Inputs.All[0]))
+        var nullMarker = arguments[HandlerInputs.NullMarker]?.GetValueKind();
+        if (nullMarker is not (JsonValueKind.True or JsonValueKind.False) || !HandlerInputs.IsNullable(handler.Inputs.All[0]))
             return task.ArgumentsJson;
-        arguments.Remove(HandlerInputs.NullMark);
-        return mark == JsonValueKind.True ? null : arguments.ToJsonString();
+        arguments.Remove(HandlerInputs.NullMarker);
+        return nullMarker == JsonValueKind.True ? null : arguments.ToJsonString();
     }
 
-    private string WhyNot(JsonTypeInfo input, Exception fault)
+    private string DescribeMismatch(JsonTypeInfo input, Exception exception)
     {
-        if (fault is JsonException { Path: { Length: > 1 } path })
+        if (exception is JsonException { Path: { Length: > 1 } path })
             return $"the argument '{path.TrimStart('$', '.')}' does not fit {NameOf(input.Type)}";
         using var arguments = JsonDocument.Parse(task.ArgumentsJson);
-        var given = arguments.RootElement.EnumerateObject().Select(static one => one.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        return input.Properties.FirstOrDefault(property => property.IsRequired && !given.Contains(property.Name)) is { } missing
+        var names = arguments.RootElement.EnumerateObject().Select(static argument => argument.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        return input.Properties.FirstOrDefault(property => property.IsRequired && !names.Contains(property.Name)) is { } missing
             ? $"the argument '{missing.Name}' is missing"
             : $"the arguments do not fit {NameOf(input.Type)}";
     }
@@ -102,21 +102,21 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
     private object? ReadByName(ParameterInfo parameter, JsonElement arguments)
     {
         var name = HandlerInputs.NameOf(parameter, json.Options);
-        var given = Find(arguments, name) ?? handler.Inputs.NamesOf(parameter, json.Options)
+        var argument = Find(arguments, name) ?? handler.Inputs.NamesOf(parameter, json.Options)
             .Select(other => Find(arguments, other)).FirstOrDefault(static found => found is not null);
-        return given is { } value ? Read(parameter, value) : InPlaceOf(parameter, name);
+        return argument is { } value ? Read(parameter, value) : ValueForMissing(parameter, name);
     }
 
-    private object? Read(ParameterInfo parameter, JsonElement given)
+    private object? Read(ParameterInfo parameter, JsonElement argument)
     {
         try
         {
-            return json.Read(given, parameter.ParameterType);
+            return json.Read(argument, parameter.ParameterType);
         }
-        catch (Exception fault) when (fault is JsonException or NotSupportedException)
+        catch (Exception exception) when (exception is JsonException or NotSupportedException)
         {
             var name = HandlerInputs.NameOf(parameter, json.Options);
-            throw Unfit($"the argument '{name}' does not fit {NameOf(parameter.ParameterType)}", Parameters(), fault);
+            throw CreateMismatchError($"the argument '{name}' does not fit {NameOf(parameter.ParameterType)}", Parameters(), exception);
         }
     }
 
@@ -124,18 +124,18 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
     {
         if (arguments.TryGetProperty(name, out var exact)) return exact;
         if (!json.Options.PropertyNameCaseInsensitive) return null;
-        return arguments.EnumerateObject().Where(one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-            .Select(static one => (JsonElement?)one.Value).FirstOrDefault();
+        return arguments.EnumerateObject().Where(argument => argument.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+            .Select(static argument => (JsonElement?)argument.Value).FirstOrDefault();
     }
 
     // Returns the value for an absent argument. As in a record's constructor, a parameter is required unless it has a default value or is
     // nullable.
-    private object? InPlaceOf(ParameterInfo parameter, string name)
+    private object? ValueForMissing(ParameterInfo parameter, string name)
     {
         if (parameter.HasDefaultValue) return DefaultOf(parameter);
         return new NullabilityInfoContext().Create(parameter).WriteState != NullabilityState.NotNull
             ? null
-            : throw Unfit($"the argument '{name}' is missing", Parameters(), null);
+            : throw CreateMismatchError($"the argument '{name}' is missing", Parameters(), null);
     }
 
     private IEnumerable<(string Name, Type Type)> Parameters() =>
@@ -143,10 +143,10 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
 
     // The error is retryable for jobs and for steps of workflow methods, because during a rollout, another version of the handler may be
     // able to read the arguments.
-    private TaskFailedException Unfit(string why, IEnumerable<(string Name, Type Type)> takes, Exception? cause)
+    private TaskFailedException CreateMismatchError(string reason, IEnumerable<(string Name, Type Type)> expected, Exception? cause)
     {
-        var list = string.Join(", ", takes.Select(static one => $"{one.Name} ({NameOf(one.Type)})"));
-        return new TaskFailedException("INVALID_ARGUMENT", $"{task.Tool}: {why}.{(list.Length == 0 ? "" : $" It takes {list}.")}", cause)
+        var list = string.Join(", ", expected.Select(static parameter => $"{parameter.Name} ({NameOf(parameter.Type)})"));
+        return new TaskFailedException("INVALID_ARGUMENT", $"{task.Tool}: {reason}.{(list.Length == 0 ? "" : $" It takes {list}.")}", cause)
         {
             Retryable = handler.Settings.RetryInvalidArguments || task.TaskId is Jobs.JobDocument.TaskId or StepDocument.TaskId,
         };

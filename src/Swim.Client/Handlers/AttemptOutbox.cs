@@ -16,25 +16,25 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
 {
     private const int TextLengthMax = 8 * 1024;
     private const int LogLengthMax = 80 * 1024;
-    private const int EntryLength = 16;
+    private const int EntryOverhead = 16;
 
     /// <summary>The minimum time between two sends of log entries or progress.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan SendInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _lock = new();
     private readonly Queue<AttemptLog> _log = new();
 
     // The latest message of each kind, with the outcome last. Sent messages are kept, so that they can be sent again after a reconnect.
     private readonly List<(WorkerMessage Message, bool IsSent)> _latest = new(1);
-    private readonly long _begun = Stopwatch.GetTimestamp();
-    private WorkerMessage? _end;
-    private TaskCompletionSource<JournalPage>? _page;
-    private TimeSpan _quietUntil;
+    private readonly long _startedAt = Stopwatch.GetTimestamp();
+    private WorkerMessage? _outcome;
+    private TaskCompletionSource<JournalPage>? _pendingPage;
+    private TimeSpan _nextSendTime;
     private TimeSpan _progressAt;
     private double _extendedToMs;
     private int _logLength;
-    private long _dropped;
-    private bool _isAwake;
+    private long _droppedEntries;
+    private bool _isWakeScheduled;
 
     /// <summary>Gets a function that reads the journal directly if there is no connection, as in a test cluster.</summary>
     public Func<ReadJournal, Task<JournalPage>>? Journal { get; init; }
@@ -49,19 +49,19 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
     /// </summary>
     public BufferLease? Result { get; init; }
 
-    public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_begun);
+    public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_startedAt);
 
     public TimeSpan SinceProgress => Elapsed - _progressAt;
 
     /// <summary>
     /// Truncates text to the length that a node reads. An oversized message would close the stream that all attempts share.
     /// </summary>
-    public static string Cut(string text) => text.Length <= TextLengthMax ? text : text[..TextLengthMax];
+    public static string Truncate(string text) => text.Length <= TextLengthMax ? text : text[..TextLengthMax];
 
     public void Progress(double fraction, string message) =>
-        Keep(new WorkerMessage { Progress = new AttemptProgress { Fraction = fraction, Message = Cut(message) } });
+        PutProgress(new WorkerMessage { Progress = new AttemptProgress { Fraction = fraction, Message = Truncate(message) } });
 
-    public void Checkpoint(string json) => Keep(new WorkerMessage { CheckpointJson = json });
+    public void Checkpoint(string json) => PutProgress(new WorkerMessage { CheckpointJson = json });
 
     public void Extend(TimeSpan time)
     {
@@ -70,19 +70,19 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
             _extendedToMs = Math.Max(_extendedToMs, Elapsed.TotalMilliseconds + time.TotalMilliseconds);
 
             // This is a placeholder. `Complete` fills in the remaining time when the message is sent.
-            Keep(new WorkerMessage { ExtendMs = 0 });
+            PutProgress(new WorkerMessage { ExtendMs = 0 });
         }
     }
 
     public void Log(string level, string text)
     {
-        var entry = new AttemptLog { Level = level, Text = Cut(text) };
+        var entry = new AttemptLog { Level = level, Text = Truncate(text) };
         lock (_lock)
         {
-            if (_end is not null) return;
+            if (_outcome is not null) return;
             _log.Enqueue(entry);
-            _logLength += EntryLength + entry.Text.Length;
-            for (; _logLength > LogLengthMax; _dropped++) _logLength -= EntryLength + _log.Dequeue().Text.Length;
+            _logLength += EntryOverhead + entry.Text.Length;
+            for (; _logLength > LogLengthMax; _droppedEntries++) _logLength -= EntryOverhead + _log.Dequeue().Text.Length;
             WakeSoon();
         }
     }
@@ -94,7 +94,7 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
         var page = new TaskCompletionSource<JournalPage>(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_lock)
         {
-            _page = page;
+            _pendingPage = page;
             Put(new WorkerMessage { ReadJournal = read });
         }
 
@@ -106,21 +106,21 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
     {
         lock (_lock)
         {
-            _latest.RemoveAll(static one => one.Message.ReadJournal is not null);
-            _page?.SetResult(page);
-            _page = null;
+            _latest.RemoveAll(static latest => latest.Message.ReadJournal is not null);
+            _pendingPage?.SetResult(page);
+            _pendingPage = null;
         }
     }
 
     /// <summary>Queues the attempt's outcome. Later log entries and progress are ignored.</summary>
-    public void End(WorkerMessage end)
+    public void End(WorkerMessage outcome)
     {
-        lock (_lock) Put(_end = end);
+        lock (_lock) Put(_outcome = outcome);
         wake(this);
     }
 
     /// <summary>Queues the latest messages again for a new connection, whose node knows nothing about the attempt.</summary>
-    public void Repeat()
+    public void ResendAll()
     {
         lock (_lock) MarkAll(isSent: false);
         wake(this);
@@ -131,14 +131,14 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
     {
         lock (_lock)
         {
-            List<WorkerMessage> messages = _log.Count > 0 || _dropped > 0 ? [.. TakeLog()] : new(_latest.Count);
+            List<WorkerMessage> messages = _log.Count > 0 || _droppedEntries > 0 ? [.. TakeLog()] : new(_latest.Count);
             foreach (var (message, isSent) in _latest)
             {
                 if (!isSent) messages.Add(message);
             }
 
             MarkAll(isSent: true);
-            (_isAwake, _quietUntil) = (false, Elapsed + Pause);
+            (_isWakeScheduled, _nextSendTime) = (false, Elapsed + SendInterval);
             foreach (var message in messages) Complete(message);
             return messages;
         }
@@ -152,30 +152,30 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
 
     private IEnumerable<WorkerMessage> TakeLog()
     {
-        if (_dropped > 0)
-            yield return new WorkerMessage { Log = new AttemptLog { Level = "warn", Text = $"{_dropped} entries were dropped." } };
+        if (_droppedEntries > 0)
+            yield return new WorkerMessage { Log = new AttemptLog { Level = "warn", Text = $"{_droppedEntries} entries were dropped." } };
         while (_log.TryDequeue(out var entry)) yield return new WorkerMessage { Log = entry };
-        (_logLength, _dropped) = (0, 0);
+        (_logLength, _droppedEntries) = (0, 0);
     }
 
     private void MarkAll(bool isSent)
     {
-        for (var at = 0; at < _latest.Count; at++) _latest[at] = (_latest[at].Message, isSent);
+        for (var index = 0; index < _latest.Count; index++) _latest[index] = (_latest[index].Message, isSent);
     }
 
     private void Put(WorkerMessage message)
     {
-        var at = 0;
-        while (at < _latest.Count && _latest[at].Message.KindCase != message.KindCase) at++;
-        if (at == _latest.Count) _latest.Add((message, false));
-        else _latest[at] = (message, false);
+        var index = 0;
+        while (index < _latest.Count && _latest[index].Message.KindCase != message.KindCase) index++;
+        if (index == _latest.Count) _latest.Add((message, false));
+        else _latest[index] = (message, false);
     }
 
-    private void Keep(WorkerMessage message)
+    private void PutProgress(WorkerMessage message)
     {
         lock (_lock)
         {
-            if (_end is not null) return;
+            if (_outcome is not null) return;
             _progressAt = Elapsed;
             Put(message);
             WakeSoon();
@@ -184,9 +184,9 @@ internal sealed class AttemptOutbox(string token, Action<AttemptOutbox> wake)
 
     private void WakeSoon()
     {
-        if (_isAwake) return;
-        _isAwake = true;
-        _ = WakeAsync(_quietUntil - Elapsed);
+        if (_isWakeScheduled) return;
+        _isWakeScheduled = true;
+        _ = WakeAsync(_nextSendTime - Elapsed);
     }
 
     private async Task WakeAsync(TimeSpan after)

@@ -18,33 +18,33 @@ namespace Swim.Client.Handlers;
 /// the handler, and serializes the result. It converts the handler's result or exception into the outcome message for the node.
 /// </summary>
 internal sealed class AttemptRunner(
-    HandlerTable handlers, IServiceScopeFactory scopes, ILoggerFactory loggers, AttemptLogs logs, AttemptTelemetry telemetry,
+    HandlerTable handlers, IServiceScopeFactory scopes, ILoggerFactory loggers, AttemptLogProvider logs, AttemptTelemetry telemetry,
     EnqueueHooks hooks, WorkflowRunner workflows, IHostApplicationLifetime? application = null, FailureReportMonitor? reports = null)
 {
-    private const int OutputBytesMax = LargeResults.BytesMax;
+    private const int OutputBytesMax = LargeResultLimiter.BytesMax;
 
     private static readonly Func<ILogger, string, string, int, string, IDisposable?> LogScope =
         LoggerMessage.DefineScope<string, string, int, string>("Workflow {Workflow}, task {Task}, attempt {Attempt}, node {Node}");
 
     private readonly ILogger _log = loggers.CreateLogger("Swim.Tasks");
-    private readonly IgnoredArguments _ignored = new(handlers.Json, loggers.CreateLogger("Swim.Tasks"));
-    private readonly LargeResults _results = new(MemoryBudget.HeapLimit);
+    private readonly IgnoredArgumentLog _ignoredArguments = new(handlers.Json, loggers.CreateLogger("Swim.Tasks"));
+    private readonly LargeResultLimiter _largeResults = new(MemoryBudget.HeapLimit);
     private readonly ValueJson _json = new(handlers.Json, loggers.CreateLogger("Swim.Tasks"));
 
     private bool IsApplicationStopping => application?.ApplicationStopping.IsCancellationRequested == true;
 
     public async Task<WorkerMessage> RunAsync(Assignment task, string node, AttemptOutbox outbox, CancellationToken stop)
     {
-        var begun = Stopwatch.GetTimestamp();
+        var startedAt = Stopwatch.GetTimestamp();
         using var span = telemetry.Begin(task);
-        var end = await RunInSpanAsync(task, node, outbox, span, stop).ConfigureAwait(false);
-        telemetry.End(task, span, begun, end);
-        if (reports is not null && IsPartOfReport(task)) reports.OnAttemptEnded(task, end, IsReport(task));
-        return end;
+        var outcome = await RunInSpanAsync(task, node, outbox, span, stop).ConfigureAwait(false);
+        telemetry.End(task, span, startedAt, outcome);
+        if (reports is not null && IsPartOfReport(task)) reports.OnAttemptEnded(task, outcome, IsReport(task));
+        return outcome;
     }
 
     private bool IsReport(Assignment task) =>
-        task.TaskId == JobDocument.TaskId && handlers.Find(task.Tool)?.Inputs.All is [var only] && only.ParameterType == typeof(JobFailure);
+        task.TaskId == JobDocument.TaskId && handlers.Find(task.Tool)?.Inputs.All is [var input] && input.ParameterType == typeof(JobFailure);
 
     private bool IsPartOfReport(Assignment task) => task.Headers.ContainsKey(ReportHeaders.Descendant) || IsReport(task);
 
@@ -55,7 +55,7 @@ internal sealed class AttemptRunner(
             "TIMEOUT" => (nameof(SwimTaskAttribute.Timeout), task.TimeoutMs),
             "HEARTBEAT_TIMEOUT" => (
                 nameof(SwimTaskAttribute.HeartbeatTimeout),
-                HandlerRules.MillisecondsOf(handlers[task.Tool].Settings.HeartbeatTimeout) ?? 0),
+                HandlerValidator.MillisecondsOf(handlers[task.Tool].Settings.HeartbeatTimeout) ?? 0),
             _ => ("", 0),
         };
         if (timeoutMs > 0) WorkerLog.ReturnedAfterTimeout(_log, task.Attempt, task.Tool, setting, TimeSpan.FromMilliseconds(timeoutMs));
@@ -70,31 +70,31 @@ internal sealed class AttemptRunner(
         using var scope = LogScope(_log, task.WorkflowId, task.TaskId, task.Attempt, node);
         try
         {
-            if (workflows.Takes(task)) return await workflows.DecideAsync(task, outbox.ReadJournalAsync, stop).ConfigureAwait(false);
-            var end = await CallAsync(task, outbox, stop).ConfigureAwait(false);
+            if (workflows.Handles(task)) return await workflows.DecideAsync(task, outbox.ReadJournalAsync, stop).ConfigureAwait(false);
+            var outcome = await CallAsync(task, outbox, stop).ConfigureAwait(false);
             if (stop.IsCancellationRequested) WarnOfLateReturn(task, outbox.CancelReason);
-            return end;
+            return outcome;
         }
         catch (TaskSnoozedException snooze)
         {
-            return EndOf(snooze);
+            return OutcomeOf(snooze);
         }
-        catch (Exception fault)
+        catch (Exception exception)
         {
-            outbox.RanOutOfMemory = OutOfMemory.Caused(fault);
+            outbox.RanOutOfMemory = OutOfMemory.Caused(exception);
 
             // A handler's exception must fail only its attempt, never the worker.
-            var end = EndOf(task, fault, stop.IsCancellationRequested);
-            if (end.Failure is not null) span?.AddException(fault);
-            return end;
+            var outcome = OutcomeOf(task, exception, stop.IsCancellationRequested);
+            if (outcome.Failure is not null) span?.AddException(exception);
+            return outcome;
         }
     }
 
-    private static TaskFailedException Permanent(string code, string message, Exception? cause = null) =>
+    private static TaskFailedException PermanentFailure(string code, string message, Exception? cause = null) =>
         new(code, message, cause) { Retryable = false };
 
     // A node before version 0.5 doesn't know the `Snooze` flag, and treats this as a failure with a retry delay.
-    private static WorkerMessage EndOf(TaskSnoozedException snooze) => new()
+    private static WorkerMessage OutcomeOf(TaskSnoozedException snooze) => new()
     {
         Failure = new AttemptFailure
         {
@@ -108,41 +108,41 @@ internal sealed class AttemptRunner(
     // Decides whether an exception during shutdown is an interruption instead of a failure. A handler's services stop before its token is
     // cancelled, so until then, only a `TaskFailedException` is a real failure. After that, only a rejected result is, because that handler
     // has returned and must not run again.
-    private static bool IsInterruption(TaskFailedException? own, bool isStopped) =>
-        own is null || (isStopped && own.Code is not ("RESULT_TOO_LARGE" or "INVALID_RESULT" or "INVALID_WORKFLOW"));
+    private static bool IsInterruption(TaskFailedException? explicitFailure, bool isStopped) =>
+        explicitFailure is null || (isStopped && explicitFailure.Code is not ("RESULT_TOO_LARGE" or "INVALID_RESULT" or "INVALID_WORKFLOW"));
 
     // The token decides whether the attempt was stopped, not the exception's type. Libraries react to a cancelled token with their own
     // exceptions, and an `HttpClient` timeout looks like a cancellation but isn't one.
-    private WorkerMessage EndOf(Assignment task, Exception fault, bool isStopped)
+    private WorkerMessage OutcomeOf(Assignment task, Exception exception, bool isStopped)
     {
-        var own = fault as TaskFailedException;
-        if (IsApplicationStopping && IsInterruption(own, isStopped))
+        var explicitFailure = exception as TaskFailedException;
+        if (IsApplicationStopping && IsInterruption(explicitFailure, isStopped))
         {
-            if (!isStopped || fault is not OperationCanceledException) WorkerLog.Interrupted(_log, task.Attempt, task.Tool, fault);
+            if (!isStopped || exception is not OperationCanceledException) WorkerLog.Interrupted(_log, task.Attempt, task.Tool, exception);
             return new WorkerMessage { Stopped = true };
         }
 
-        if (!isStopped || fault is not OperationCanceledException) WorkerLog.AttemptFailed(_log, task.Attempt, task.Tool, fault);
-        if (isStopped && own is null) return new WorkerMessage { Stopped = true };
+        if (!isStopped || exception is not OperationCanceledException) WorkerLog.AttemptFailed(_log, task.Attempt, task.Tool, exception);
+        if (isStopped && explicitFailure is null) return new WorkerMessage { Stopped = true };
         logs.HintIfBypassed(_log, LogLevel.Warning);
         var failure = new AttemptFailure
         {
-            Code = AttemptOutbox.Cut(own?.Code ?? fault.GetType().Name),
-            Message = AttemptOutbox.Cut(fault.Message),
-            Permanent = own is { Retryable: false },
-            RetryAfterMs = (long)(own?.RetryAfter.TotalMilliseconds ?? 0),
+            Code = AttemptOutbox.Truncate(explicitFailure?.Code ?? exception.GetType().Name),
+            Message = AttemptOutbox.Truncate(exception.Message),
+            Permanent = explicitFailure is { Retryable: false },
+            RetryAfterMs = (long)(explicitFailure?.RetryAfter.TotalMilliseconds ?? 0),
         };
         return new WorkerMessage { Failure = failure };
     }
 
-    private async ValueTask<WorkerMessage> EndOfAsync(Assignment task, ITaskResult result, TaskContext context)
+    private async ValueTask<WorkerMessage> OutcomeOfAsync(Assignment task, ITaskResult result, TaskContext context)
     {
         var (value, type) = result.Content;
-        var json = type == typeof(void) ? "" : await WriteAsync(task, value, type, context).ConfigureAwait(false);
+        var json = type == typeof(void) ? "" : await SerializeResultAsync(task, value, type, context).ConfigureAwait(false);
         if (DocumentOf(task, result) is not { } document) return new WorkerMessage { OutputJson = json };
         var child = new ChildWorkflow { Document = document, InputJson = json };
         // An oversized message would close the stream that all attempts share.
-        return child.CalculateSize() <= OutputBytesMax ? new WorkerMessage { Workflow = child } : throw Permanent(
+        return child.CalculateSize() <= OutputBytesMax ? new WorkerMessage { Workflow = child } : throw PermanentFailure(
             "RESULT_TOO_LARGE", $"The workflow and its input have {child.CalculateSize()} bytes, and {OutputBytesMax} are allowed.");
     }
 
@@ -152,10 +152,10 @@ internal sealed class AttemptRunner(
         {
             return result.DocumentFor(new FlowOptions { Json = handlers.Json }.For(handlers.Lookup) with { OnWarning = _json.WarnOfFlow });
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             // The getters of the flow's constants may throw anything. The handler has already had its effect, so it must not run again.
-            throw Permanent("INVALID_WORKFLOW", $"The flow that {task.Tool} returned is not valid: {fault.Message}", fault);
+            throw PermanentFailure("INVALID_WORKFLOW", $"The flow that {task.Tool} returned is not valid: {exception.Message}", exception);
         }
     }
 
@@ -167,47 +167,47 @@ internal sealed class AttemptRunner(
         {
             var context = ContextOf(task, scope.ServiceProvider, outbox, stop);
             using var current = hooks.Enter(context);
-            return await CallFromAsync(0, task, context).ConfigureAwait(false);
+            return await CallPipelineAsync(0, task, context).ConfigureAwait(false);
         }
         finally
         {
-            await CloseAsync(scope, task).ConfigureAwait(false);
+            await DisposeScopeAsync(scope, task).ConfigureAwait(false);
         }
     }
 
-    private ValueTask<WorkerMessage> CallFromAsync(int layer, Assignment task, TaskContext context) =>
+    private ValueTask<WorkerMessage> CallPipelineAsync(int layer, Assignment task, TaskContext context) =>
         layer < handlers.Middleware.Count ? new(CallMiddlewareAsync(layer, task, context)) : CallHandlerAsync(task, context);
 
     private Task<WorkerMessage> CallMiddlewareAsync(int layer, Assignment task, TaskContext context) =>
-        handlers.Middleware[layer].RunAsync(context, () => CallFromAsync(layer + 1, task, context).AsTask());
+        handlers.Middleware[layer].RunAsync(context, () => CallPipelineAsync(layer + 1, task, context).AsTask());
 
     // The result is serialized inside the middleware, because the body of an iterator or a query runs only then.
     private async ValueTask<WorkerMessage> CallHandlerAsync(Assignment task, TaskContext context)
     {
         var handler = handlers[task.Tool];
-        var inputs = new ArgumentReader(handler, task, _json).Read(_ignored);
-        for (var at = 0; at < inputs.Length; at++)
+        var inputs = new ArgumentReader(handler, task, _json).Read(_ignoredArguments);
+        for (var index = 0; index < inputs.Length; index++)
         {
-            if (inputs[at] is JobFailure failure)
-                inputs[at] = failure.WithSource(FailureArguments.InCluster(scopes, task.Namespace, failure.Id, _json));
+            if (inputs[index] is JobFailure failure)
+                inputs[index] = failure.WithSource(FailureArguments.InCluster(scopes, task.Namespace, failure.Id, _json));
         }
 
         var output = await handler.CallAsync(inputs, context).ConfigureAwait(false);
         return output is ITaskResult result
-            ? await EndOfAsync(task, result, context).ConfigureAwait(false)
-            : new() { OutputJson = await WriteAsync(task, output, handler.Output!, context).ConfigureAwait(false) };
+            ? await OutcomeOfAsync(task, result, context).ConfigureAwait(false)
+            : new() { OutputJson = await SerializeResultAsync(task, output, handler.Output!, context).ConfigureAwait(false) };
     }
 
     // The handler has already had its effect, so an exception from disposing a service doesn't change the outcome.
-    private async ValueTask CloseAsync(AsyncServiceScope scope, Assignment task)
+    private async ValueTask DisposeScopeAsync(AsyncServiceScope scope, Assignment task)
     {
         try
         {
             await scope.DisposeAsync().ConfigureAwait(false);
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            WorkerLog.NotDisposed(_log, task.Tool, fault);
+            WorkerLog.NotDisposed(_log, task.Tool, exception);
         }
     }
 
@@ -219,7 +219,7 @@ internal sealed class AttemptRunner(
         WorkflowId = task.WorkflowId,
         TaskId = task.TaskId,
         HandlerName = task.Tool,
-        HandlerType = handlers.Find(task.Tool)?.Source?.Class,
+        HandlerType = handlers.Find(task.Tool)?.Source?.ConcreteType,
         HandlerMethod = handlers.Find(task.Tool)?.Source?.Implementation,
         Headers = ReportHeaders.Strip(task.Headers),
         IsFailureReport = IsReport(task),
@@ -240,43 +240,43 @@ internal sealed class AttemptRunner(
     // then run again.
     private TimeSpan TimeLeftOf(Assignment task, AttemptOutbox outbox)
     {
-        var left = task.TimeoutMs > 0 ? TimeSpan.FromMilliseconds(task.TimeoutMs) - outbox.Elapsed : TimeSpan.MaxValue;
-        if (handlers[task.Tool].Settings.HeartbeatTimeout is not { } timeout) return left;
-        var untilHeartbeat = TimeSpan.FromMilliseconds(HandlerRules.MillisecondsOf(timeout) ?? 0) - outbox.SinceProgress;
-        return untilHeartbeat < left ? untilHeartbeat : left;
+        var remaining = task.TimeoutMs > 0 ? TimeSpan.FromMilliseconds(task.TimeoutMs) - outbox.Elapsed : TimeSpan.MaxValue;
+        if (handlers[task.Tool].Settings.HeartbeatTimeout is not { } timeout) return remaining;
+        var untilHeartbeat = TimeSpan.FromMilliseconds(HandlerValidator.MillisecondsOf(timeout) ?? 0) - outbox.SinceProgress;
+        return untilHeartbeat < remaining ? untilHeartbeat : remaining;
     }
 
-    private async ValueTask<string> WriteAsync(Assignment task, object? output, Type type, TaskContext context)
+    private async ValueTask<string> SerializeResultAsync(Assignment task, object? output, Type type, TaskContext context)
     {
         if (output is null) return "null";
         if (_json.IsSmallScalar(output, type)) return _json.Write(output, type);
         var (lease, stop) = (context.Outbox!.Result, context.CancellationToken);
-        if (lease is not null) await _results.EnterAsync(task, output, lease, TimeLeftOf(task, context.Outbox), stop).ConfigureAwait(false);
+        if (lease is not null) await _largeResults.ReserveAsync(task, output, lease, TimeLeftOf(task, context.Outbox), stop).ConfigureAwait(false);
         using var json = new ResultBuffer(OutputBytesMax);
-        var trail = WriteTrail.Begin();
+        var tracker = SerializationTracker.Begin();
         try
         {
             var writing = _json.WriteAsync(json, output, type, stop);
             // An asynchronous sequence can take arbitrarily long, and must not hold up other results.
             if (!writing.IsCompleted) lease?.Release();
             await writing.ConfigureAwait(false);
-            if (lease is not null) _results.OnSerialized(task, json.Length, lease);
+            if (lease is not null) _largeResults.OnSerialized(task, json.Length, lease);
             return _json.TextOf(json.ToArray());
         }
         catch (IOException) when (json.IsFull)
         {
             lease?.Release();
             var message = $"The result has more than {OutputBytesMax} bytes: store it elsewhere and return a reference.";
-            throw Permanent("RESULT_TOO_LARGE", message);
+            throw PermanentFailure("RESULT_TOO_LARGE", message);
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             lease?.Release();
             // An iterator or a query is part of the handler although it runs only now, so its exception is an ordinary failure.
-            if (trail.OfSequence(fault) is { } own) ExceptionDispatchInfo.Throw(own);
+            if (tracker.FindSequenceException(exception) is { } handlerException) ExceptionDispatchInfo.Throw(handlerException);
             // Getters may throw anything. The handler has had its effect, so it must not run again.
             var message = $"{task.Tool} returned a {output.GetType().Name}, which cannot be written as JSON. 'swim logs' shows why.";
-            throw Permanent("INVALID_RESULT", message, fault);
+            throw PermanentFailure("INVALID_RESULT", message, exception);
         }
     }
 }

@@ -12,7 +12,7 @@ internal sealed class AttemptTelemetry : IDisposable
 {
     public const string Name = "Swim";
 
-    private static readonly double[] Bounds =
+    private static readonly double[] DurationBuckets =
         [0.001, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 120, 300, 600, 1_800, 3_600, 7_200, 21_600, 43_200, 86_400, 259_200, 604_800];
 
     private readonly ActivitySource _source = new(Name);
@@ -22,7 +22,7 @@ internal sealed class AttemptTelemetry : IDisposable
     public AttemptTelemetry(IMeterFactory meters)
     {
         var meter = meters.Create(Name);
-        var advice = new InstrumentAdvice<double> { HistogramBucketBoundaries = Bounds };
+        var advice = new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationBuckets };
         _duration = meter.CreateHistogram("swim.handler.duration", "s", "How long attempts took.", advice: advice);
         _running = meter.CreateUpDownCounter<long>("swim.handler.running", "{attempt}", "Attempts that run.");
     }
@@ -31,25 +31,25 @@ internal sealed class AttemptTelemetry : IDisposable
     public Activity? Begin(Assignment task)
     {
         var span = StartSpan(task);
-        _running.Add(1, ToolOf(task));
+        _running.Add(1, ToolTagOf(task));
         return span;
     }
 
-    /// <summary>Records an attempt's outcome and duration. <paramref name="begun"/> is a <see cref="Stopwatch"/> timestamp.</summary>
-    public void End(Assignment task, Activity? span, long begun, WorkerMessage end)
+    /// <summary>Records an attempt's outcome and duration. <paramref name="startedAt"/> is a <see cref="Stopwatch"/> timestamp.</summary>
+    public void End(Assignment task, Activity? span, long startedAt, WorkerMessage outcome)
     {
-        var tool = ToolOf(task);
+        var tool = ToolTagOf(task);
         _running.Add(-1, tool);
-        _duration.Record(Stopwatch.GetElapsedTime(begun).TotalSeconds, tool, new("swim.outcome", OutcomeOf(end)));
-        if (end.Failure is { Snooze: false } failure)
+        _duration.Record(Stopwatch.GetElapsedTime(startedAt).TotalSeconds, tool, new("swim.outcome", OutcomeNameOf(outcome)));
+        if (outcome.Failure is { Snooze: false } failure)
             span?.SetStatus(ActivityStatusCode.Error, failure.Message).SetTag("error.type", failure.Code);
     }
 
     public void Dispose() => _source.Dispose();
 
-    private static KeyValuePair<string, object?> ToolOf(Assignment task) => new("swim.tool", task.Tool);
+    private static KeyValuePair<string, object?> ToolTagOf(Assignment task) => new("swim.tool", task.Tool);
 
-    private static string OutcomeOf(WorkerMessage end) => end switch
+    private static string OutcomeNameOf(WorkerMessage outcome) => outcome switch
     {
         { HasOutputJson: true } or { Workflow: not null } or { Decided: not null } => "succeeded",
         { Stopped: true } => "stopped",

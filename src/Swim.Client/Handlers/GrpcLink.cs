@@ -16,7 +16,7 @@ internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink,
     // The list is shuffled, so that workers with the same list spread over the nodes. gRPC's logging is off, because the worker logs each
     // failure itself.
     private readonly ServerPool _pool =
-        new([.. options.Value.ServersInUse.Shuffle()], Credential.Of(options.Value), NullLoggerFactory.Instance);
+        new([.. options.Value.EffectiveServers.Shuffle()], Credential.Of(options.Value), NullLoggerFactory.Instance);
 
     public bool IsRemote => true;
 
@@ -26,54 +26,54 @@ internal sealed class GrpcLink(IOptions<SwimClientOptions> options) : INodeLink,
         var server = _pool.Current;
         try
         {
-            return await TalkAsync(server, outgoing, onMessage, cancel).ConfigureAwait(false);
+            return await RunStreamAsync(server, outgoing, onMessage, cancel).ConfigureAwait(false);
         }
         finally
         {
-            _pool.Leave(server);
+            _pool.MoveOnFrom(server);
         }
     }
 
     public void Dispose() => _pool.Dispose();
 
-    private async Task<string> TalkAsync(
+    private async Task<string> RunStreamAsync(
         int server, IAsyncEnumerable<WorkerMessage> outgoing, Action<NodeMessage> onMessage, CancellationToken cancel)
     {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        using var call = new Workers.WorkersClient(_pool.InvokerOf(server)).Connect(cancellationToken: over.Token);
-        var writing = WriteAsync(outgoing, call.RequestStream, over);
+        using var connectionEnded = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        using var call = new Workers.WorkersClient(_pool.InvokerOf(server)).Connect(cancellationToken: connectionEnded.Token);
+        var writing = WriteAsync(outgoing, call.RequestStream, connectionEnded);
         try
         {
             return await ReadAsync(call.ResponseStream, onMessage, _pool.AddressOf(server)).ConfigureAwait(false);
         }
         finally
         {
-            await over.CancelAsync().ConfigureAwait(false);
+            await connectionEnded.CancelAsync().ConfigureAwait(false);
             await writing.ConfigureAwait(false);
         }
     }
 
     // Throws only if producing a message fails. If the stream fails, `ReadAsync` reports the reason.
     private static async Task WriteAsync(
-        IAsyncEnumerable<WorkerMessage> outgoing, IClientStreamWriter<WorkerMessage> stream, CancellationTokenSource over)
+        IAsyncEnumerable<WorkerMessage> outgoing, IClientStreamWriter<WorkerMessage> stream, CancellationTokenSource connectionEnded)
     {
         try
         {
-            await foreach (var message in outgoing.WithCancellation(over.Token).ConfigureAwait(false))
+            await foreach (var message in outgoing.WithCancellation(connectionEnded.Token).ConfigureAwait(false))
             {
-                var sending = stream.WriteAsync(message, over.Token);
+                var sending = stream.WriteAsync(message, connectionEnded.Token);
                 await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 if (!sending.IsCompletedSuccessfully) return;
             }
         }
-        catch (OperationCanceledException) when (over.IsCancellationRequested)
+        catch (OperationCanceledException) when (connectionEnded.IsCancellationRequested)
         {
             // The connection has ended.
         }
         catch
         {
             // Close the connection. Otherwise, the worker would keep receiving tasks without ever reporting results.
-            await over.CancelAsync().ConfigureAwait(false);
+            await connectionEnded.CancelAsync().ConfigureAwait(false);
             throw;
         }
     }

@@ -14,13 +14,13 @@ namespace Swim.Client.Handlers;
 internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo method, Func<IServiceProvider, object?> target)
 {
     private readonly Type[] _parameters = [.. method.GetParameters().Select(static parameter => parameter.ParameterType)];
-    private readonly MethodInfo? _asTask = IsOf(method.ReturnType, typeof(ValueTask), typeof(ValueTask<>))
+    private readonly MethodInfo? _asTask = MatchesType(method.ReturnType, typeof(ValueTask), typeof(ValueTask<>))
         ? method.ReturnType.GetMethod("AsTask")
         : null;
 
-    private readonly bool _isTask = IsOf(method.ReturnType, typeof(Task), typeof(Task<>));
-    private readonly Type? _awaited = method.ReturnType.GenericTypeArguments.FirstOrDefault();
-    private PropertyInfo? _result;
+    private readonly bool _isTask = MatchesType(method.ReturnType, typeof(Task), typeof(Task<>));
+    private readonly Type? _taskResultType = method.ReturnType.GenericTypeArguments.FirstOrDefault();
+    private PropertyInfo? _resultProperty;
     private int _version;
 
     /// <summary>Gets the handler's names and its directly declared settings. Reading them creates no service.</summary>
@@ -45,20 +45,20 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     /// <summary>
     /// Gets the type of the task's output, without any <c>Task</c> or <c>TaskResult</c> wrapper, or null if there is no output.
     /// </summary>
-    public Type? Output => typeof(ITaskResult).IsAssignableFrom(Returned) ? Returned.GenericTypeArguments[0] : Returned;
+    public Type? Output => typeof(ITaskResult).IsAssignableFrom(ResultType) ? ResultType.GenericTypeArguments[0] : ResultType;
 
-    public Type? Returned => IsAwaited ? _awaited : method.ReturnType == typeof(void) ? null : method.ReturnType;
+    public Type? ResultType => IsAsync ? _taskResultType : method.ReturnType == typeof(void) ? null : method.ReturnType;
 
-    public bool IsAwaited => _asTask is not null || _isTask;
+    public bool IsAsync => _asTask is not null || _isTask;
 
     /// <summary>Creates a handler for a delegate. The parameter names and defaults come from the method behind the delegate.</summary>
     public static Handler Of(SwimTaskAttribute task, Delegate lambda)
     {
         var invoke = lambda.GetType().GetMethod(nameof(Action.Invoke))!;
-        var (declared, written) = (invoke.GetParameters(), lambda.Method.GetParameters());
+        var (declared, actual) = (invoke.GetParameters(), lambda.Method.GetParameters());
         return new Handler(task, $"AddTask(\"{task.Name}\")", invoke, _ => lambda)
         {
-            Inputs = new HandlerInputs(IsSameSignature(declared, written) ? written : declared),
+            Inputs = new HandlerInputs(IsSameSignature(declared, actual) ? actual : declared),
         };
     }
 
@@ -66,31 +66,31 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     public async ValueTask<object?> CallAsync(object?[] inputs, TaskContext context)
     {
         // A synchronous handler gets its own thread. If it blocked a thread pool thread, it could delay heartbeats.
-        if (!IsAwaited) return await OnOwnThreadAsync(inputs, context).ConfigureAwait(false);
+        if (!IsAsync) return await OnOwnThreadAsync(inputs, context).ConfigureAwait(false);
         var running = AsTask(Invoke(inputs, context));
         await running.ConfigureAwait(false);
         return ResultOf(running);
     }
 
     /// <summary>Starts a workflow method on the calling thread.</summary>
-    public Task BeginOn(object instance, object?[] inputs, CancellationToken cancel) => AsTask(Invoke(instance, inputs, null, cancel));
+    public Task StartOn(object instance, object?[] inputs, CancellationToken cancel) => AsTask(Invoke(instance, inputs, null, cancel));
 
     /// <summary>Returns the output of a call that has succeeded.</summary>
-    public object? ResultOf(Task ended)
+    public object? ResultOf(Task completed)
     {
-        if (_awaited is null) return null;
-        _result ??= (_asTask ?? method).ReturnType.GetProperty(nameof(Task<>.Result))!;
-        return _result.GetValue(ended);
+        if (_taskResultType is null) return null;
+        _resultProperty ??= (_asTask ?? method).ReturnType.GetProperty(nameof(Task<>.Result))!;
+        return _resultProperty.GetValue(completed);
     }
 
-    private static bool IsOf(Type type, Type plain, Type generic) =>
+    private static bool MatchesType(Type type, Type plain, Type generic) =>
         type.IsGenericType ? type.GetGenericTypeDefinition() == generic : type == plain;
 
-    private static bool IsSameSignature(ParameterInfo[] one, ParameterInfo[] other) =>
-        one.Select(static parameter => parameter.ParameterType).SequenceEqual(other.Select(static parameter => parameter.ParameterType));
+    private static bool IsSameSignature(ParameterInfo[] first, ParameterInfo[] second) =>
+        first.Select(static parameter => parameter.ParameterType).SequenceEqual(second.Select(static parameter => parameter.ParameterType));
 
     private Task<object?> OnOwnThreadAsync(object?[] inputs, TaskContext context) =>
-        HandlerThreads.Shared.RunAsync(() => Invoke(inputs, context));
+        HandlerThreadScheduler.Shared.RunAsync(() => Invoke(inputs, context));
 
     private Task AsTask(object? returned) => (Task)(_asTask?.Invoke(returned, null) ?? returned)!;
 
@@ -101,10 +101,10 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     {
         var next = 0;
         var arguments = new object?[_parameters.Length];
-        for (var at = 0; at < arguments.Length; at++)
+        for (var index = 0; index < arguments.Length; index++)
         {
-            var type = _parameters[at];
-            arguments[at] = type == typeof(TaskContext) ? context : type == typeof(CancellationToken) ? cancel : inputs[next++];
+            var type = _parameters[index];
+            arguments[index] = type == typeof(TaskContext) ? context : type == typeof(CancellationToken) ? cancel : inputs[next++];
         }
 
         return method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, arguments, null);

@@ -13,7 +13,7 @@ namespace Swim.Client.Handlers;
 internal sealed class HandlerInputs(IEnumerable<ParameterInfo> parameters)
 {
     /// <summary>The name of an extra argument that is true if the single record is null, which its properties can't express.</summary>
-    public const string NullMark = "swim-null";
+    public const string NullMarker = "swim-null";
 
     /// <summary>The name of the only argument when the single record is passed whole, because its members can't be the arguments.</summary>
     public const string WholeValue = "swim-value";
@@ -26,7 +26,7 @@ internal sealed class HandlerInputs(IEnumerable<ParameterInfo> parameters)
     public IReadOnlyList<ParameterInfo> All { get; } = [.. parameters.Where(static parameter => IsInput(parameter.ParameterType))];
 
     /// <summary>Returns true if arguments with these names would be mistaken for the null marker or for a whole value.</summary>
-    public static bool AreReserved(IReadOnlyCollection<string> names) => names.Contains(NullMark) || names.SequenceEqual([WholeValue]);
+    public static bool AreReserved(IReadOnlyCollection<string> names) => names.Contains(NullMarker) || names.SequenceEqual([WholeValue]);
 
     /// <summary>Returns false for the parameter types that the worker supplies itself.</summary>
     public static bool IsInput(Type type) => type != typeof(TaskContext) && type != typeof(CancellationToken);
@@ -45,21 +45,21 @@ internal sealed class HandlerInputs(IEnumerable<ParameterInfo> parameters)
     /// <summary>Returns the JSON names of all arguments. The result is cached for the most recent options.</summary>
     public ArgumentNames NamesIn(JsonSerializerOptions json)
     {
-        if (_names is { } known && known.Json == json) return known;
+        if (_names is { } cached && cached.Json == json) return cached;
         var names = new string[All.Count];
-        for (var at = 0; at < names.Length; at++) names[at] = NameOf(All[at], json);
+        for (var index = 0; index < names.Length; index++) names[index] = NameOf(All[index], json);
         return _names = new ArgumentNames(json, names);
     }
 
     public bool HasNamesOf(HandlerInputs other) =>
-        All.Select(static one => one.Name).SequenceEqual(other.All.Select(static one => one.Name), StringComparer.OrdinalIgnoreCase);
+        All.Select(static input => input.Name).SequenceEqual(other.All.Select(static input => input.Name), StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
     /// Returns the JSON name of a parameter's argument, followed by the names that the parameter has only in <c>Contracts</c>.
     /// </summary>
     public IEnumerable<string> NamesOf(ParameterInfo parameter, JsonSerializerOptions json) => Contracts
-        .Select(contract => contract.GetParameters()[parameter.Position]).Where(other => All.All(own => own.Name != other.Name))
-        .Prepend(parameter).Select(one => NameOf(one, json));
+        .Select(contract => contract.GetParameters()[parameter.Position]).Where(other => All.All(input => input.Name != other.Name))
+        .Prepend(parameter).Select(input => NameOf(input, json));
 
     // These types are serialized as a string or a number, unless the application has its own converter for them.
     private static bool IsScalar(Type type, JsonSerializerOptions json) =>
@@ -72,8 +72,8 @@ internal sealed class HandlerInputs(IEnumerable<ParameterInfo> parameters)
     /// </summary>
     private static bool IsValue(Type type, JsonSerializerOptions json)
     {
-        var plain = Nullable.GetUnderlyingType(type) ?? type;
-        return Type.GetTypeCode(plain) != TypeCode.Object || (plain.IsValueType && plain.Namespace == nameof(System))
-            || json.GetTypeInfo(type).Kind == JsonTypeInfoKind.Enumerable || IsScalar(plain, json);
+        var underlying = Nullable.GetUnderlyingType(type) ?? type;
+        return Type.GetTypeCode(underlying) != TypeCode.Object || (underlying.IsValueType && underlying.Namespace == nameof(System))
+            || json.GetTypeInfo(type).Kind == JsonTypeInfoKind.Enumerable || IsScalar(underlying, json);
     }
 }

@@ -34,23 +34,23 @@ internal sealed record HandlerKey(string Name, int? Input = null, string? Member
         var members = MembersOf(inputs, json);
         // The parameter of a record's constructor may differ from its property in case.
         var member = members.GetValueOrDefault(by)
-            ?? members.FirstOrDefault(one => one.Key.Equals(by, StringComparison.OrdinalIgnoreCase)).Value;
+            ?? members.FirstOrDefault(entry => entry.Key.Equals(by, StringComparison.OrdinalIgnoreCase)).Value;
         return member is null ? null : new(name, 0, member);
     }
 
     /// <summary>Returns the names that such a setting can use, for an error message.</summary>
     public static IEnumerable<string> ChoicesFor(HandlerInputs inputs, JsonSerializerOptions json) =>
-        inputs.All.Select(static one => one.Name!).Concat(MembersOf(inputs, json).Keys);
+        inputs.All.Select(static input => input.Name!).Concat(MembersOf(inputs, json).Keys);
 
     /// <exception cref="ArgumentException">The key is too long for a document.</exception>
     public string Write(InputValue valueOf)
     {
         var key = this switch
         {
-            { Input: { } input } => $"{Name}{Subjects.Separator}{TextOf(Pick(valueOf(input, isWhole: Member is null)))}",
+            { Input: { } input } => $"{Name}{SubjectNames.Separator}{TextOf(SelectMember(valueOf(input, isWhole: Member is null)))}",
             // The expression mentions `$RUN`, because a node would otherwise treat the braces as plain text.
             { Header: { } header } =>
-                Name + Subjects.Separator + Spelling.Embed($"true ? default($HEADERS[{Spelling.Quote(header)}], null) : $RUN"),
+                Name + SubjectNames.Separator + DocumentSyntax.Embed($"true ? default($HEADERS[{DocumentSyntax.Quote(header)}], null) : $RUN"),
             _ => Name,
         };
         return key.Length <= KeyLengthMax ? key : throw new ArgumentException(
@@ -73,34 +73,34 @@ internal sealed record HandlerKey(string Name, int? Input = null, string? Member
     }
 
     // A constant other than a string is written as an expression, so that the node formats it exactly like a value from the input.
-    private static string TextOf(Wire value) => value switch
+    private static string TextOf(FlowValue value) => value switch
     {
-        Wire.Constant { Value: null } => "null",
-        Wire.Computed => value.Write()!.GetValue<string>(),
-        Wire.Constant { Value: var text } when text.GetValueKind() == JsonValueKind.String => value.Write()!.GetValue<string>(),
-        _ => Spelling.Embed($"true ? {ExpressionOf(value)} : $RUN"),
+        FlowValue.Constant { Value: null } => "null",
+        FlowValue.Computed => value.Write()!.GetValue<string>(),
+        FlowValue.Constant { Value: var text } when text.GetValueKind() == JsonValueKind.String => value.Write()!.GetValue<string>(),
+        _ => DocumentSyntax.Embed($"true ? {ExpressionOf(value)} : $RUN"),
     };
 
-    private static string ExpressionOf(Wire value) => value switch
+    private static string ExpressionOf(FlowValue value) => value switch
     {
-        Wire.Computed computed => $"({computed.Text()})",
-        Wire.Items list => $"[{string.Join(',', list.InOrder.Select(ExpressionOf))}]",
-        Wire.Members map =>
-            "{" + string.Join(',', map.ByName.Select(static one => $"{Spelling.Quote(one.Key)}:{ExpressionOf(one.Value)}")) + " }",
-        _ => $"json({Spelling.Quote(((Wire.Constant)value).Value?.ToJsonString() ?? "null")})",
+        FlowValue.Computed computed => $"({computed.Text()})",
+        FlowValue.Items list => $"[{string.Join(',', list.InOrder.Select(ExpressionOf))}]",
+        FlowValue.Members map =>
+            "{" + string.Join(',', map.ByName.Select(static member => $"{DocumentSyntax.Quote(member.Key)}:{ExpressionOf(member.Value)}")) + " }",
+        _ => $"json({DocumentSyntax.Quote(((FlowValue.Constant)value).Value?.ToJsonString() ?? "null")})",
     };
 
     // A member that is absent counts as null, and so does a member of a record that is null.
-    private Wire Pick(Wire input) => input switch
+    private FlowValue SelectMember(FlowValue input) => input switch
     {
         _ when Member is null => input,
-        Wire.Computed whole => new Wire.Computed(() => $"default(default({whole.Text()}, {{}})[{Spelling.Quote(Member)}], null)"),
-        Wire.Members known when known.ByName.TryGetValue(Member, out var value) => value,
-        _ => new Wire.Constant(null),
+        FlowValue.Computed whole => new FlowValue.Computed(() => $"default(default({whole.Text()}, {{}})[{DocumentSyntax.Quote(Member)}], null)"),
+        FlowValue.Members built when built.ByName.TryGetValue(Member, out var value) => value,
+        _ => new FlowValue.Constant(null),
     };
 }
 
 /// <summary>
 /// Returns the symbolic value of one of a handler's inputs. <c>isWhole</c> is false if the caller needs only one of its members.
 /// </summary>
-internal delegate Wire InputValue(int index, bool isWhole);
+internal delegate FlowValue InputValue(int index, bool isWhole);

@@ -22,7 +22,7 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
     /// <exception cref="ArgumentException">A setting is invalid.</exception>
     public static HandlerLimit? Of(SwimTaskAttribute task, HandlerInputs inputs, JsonSerializerOptions json)
     {
-        if (FaultIn(task) is { } fault) throw Wrong(task, fault);
+        if (FindError(task) is { } error) throw InvalidLimit(task, error);
         if (!task.HasLimit && !task.HasStartRules) return null;
         return new HandlerLimit(
             task,
@@ -34,23 +34,23 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
         HandlerKey KeyOf(string name, string setting, string? by, int? input)
         {
             if (HandlerKey.Find(name, by, input, inputs, json) is { } key) return key;
-            var known = string.Join(", ", HandlerKey.ChoicesFor(inputs, json));
-            throw Wrong(task, $"{setting} '{by}' is no parameter of the handler, and no property of its only record that JSON has. "
-                + (known.Length == 0 ? "Remove it." : $"Name one of these: {known}.") + " For a header, write 'header:NAME'.");
+            var choices = string.Join(", ", HandlerKey.ChoicesFor(inputs, json));
+            throw InvalidLimit(task, $"{setting} '{by}' is no parameter of the handler, and no property of its only record that JSON has. "
+                + (choices.Length == 0 ? "Remove it." : $"Name one of these: {choices}.") + " For a header, write 'header:NAME'.");
         }
     }
 
     /// <summary>Returns an error message if the handler's limits are invalid, or null.</summary>
-    public static string? FaultIn(Handler handler, JsonSerializerOptions json)
+    public static string? FindError(Handler handler, JsonSerializerOptions json)
     {
         try
         {
             Of(handler.Settings, handler.Inputs, json);
             return null;
         }
-        catch (Exception fault) when (fault is ArgumentException or InvalidOperationException or NotSupportedException)
+        catch (Exception error) when (error is ArgumentException or InvalidOperationException or NotSupportedException)
         {
-            return $"{handler.Origin}: {fault.Message}";
+            return $"{handler.Origin}: {error.Message}";
         }
     }
 
@@ -58,12 +58,12 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
     /// Returns an error for each <c>LimitGroup</c> whose handlers disagree. Limits with different periods or keys would silently not be
     /// shared.
     /// </summary>
-    public static IEnumerable<string> FaultsInGroups(IEnumerable<SwimTaskAttribute> tasks) =>
+    public static IEnumerable<string> FindGroupErrors(IEnumerable<SwimTaskAttribute> tasks) =>
         from task in tasks
         where task.LimitGroup is not null
-        group task by task.LimitGroup into same
-        where same.DistinctBy(static one => (one.Concurrency, one.ConcurrencyBy is null, RateOf(one.Rate), one.RateBy is null)).Count() > 1
-        select $"The handlers of LimitGroup '{same.Key}' have different limits: {string.Join(", ", same.Select(static one => one.Name))}. "
+        group task by task.LimitGroup into members
+        where members.DistinctBy(static member => (member.Concurrency, member.ConcurrencyBy is null, NormalizeRate(member.Rate), member.RateBy is null)).Count() > 1
+        select $"The handlers of LimitGroup '{members.Key}' have different limits: {string.Join(", ", members.Select(static member => member.Name))}. "
             + "Give them the same Concurrency and Rate, and set ConcurrencyBy and RateBy on all of them or on none.";
 
     /// <summary>Returns an entry for the task's <c>concurrency</c> field, or null if the handler has no concurrency limit.</summary>
@@ -76,43 +76,43 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
     public void AddStartRules(JsonObject fields, InputValue valueOf, bool isUndo = false)
     {
         if (rate?.Write(valueOf) is { } key)
-            (fields["rate"] ??= new JsonArray()).AsArray().Add(new JsonObject { ["key"] = key, ["max"] = RateOf(task.Rate) });
+            (fields["rate"] ??= new JsonArray()).AsArray().Add(new JsonObject { ["key"] = key, ["max"] = NormalizeRate(task.Rate) });
         fields.With("fairness", fairness?.Write(valueOf));
         // Nodes reject a circuit breaker on a compensation, because a compensation must never wait for one.
         if (isUndo || task.CircuitBreaker is not { } category) return;
         fields["circuit_breaker"] ??= new JsonObject { ["category"] = category }
             .With("failures", task.BreakAfter > 0 ? task.BreakAfter : null)
-            .With("reset", PeriodOf(task.BreakFor) is { } reset ? Spelling.Duration(reset) : null);
+            .With("reset", ParsePeriod(task.BreakFor) is { } reset ? DocumentSyntax.Duration(reset) : null);
     }
 
-    private static string? FaultIn(SwimTaskAttribute task) => task switch
+    private static string? FindError(SwimTaskAttribute task) => task switch
     {
         { Concurrency: 0, ConcurrencyBy: not null } => "ConcurrencyBy needs a limit: add Concurrency = 1.",
         { Concurrency: < 0 or > CountMax } => $"Concurrency ({task.Concurrency}) must be 1 to {CountMax}.",
         { Rate: null, RateBy: not null } => "RateBy needs a limit: add one such as Rate = \"100/min\".",
-        { Rate: { } text } when RateOf(text) is null =>
+        { Rate: { } text } when NormalizeRate(text) is null =>
             $"Rate ('{text}') must be 1 to {CountMax} attempts per period of whole seconds up to a day, such as 100/min or 5/10s.",
         { LimitGroup: not null, HasLimit: false, HasRate: false } => "LimitGroup needs a limit: add Concurrency or Rate.",
         { LimitGroup: { } name } when !WorkerTool.IsName(name) => $"LimitGroup ('{name}') must have {WorkerTool.NameRule}.",
         { CircuitBreaker: null, HasBreaker: true } => "BreakAfter and BreakFor need a name in CircuitBreaker.",
         { CircuitBreaker: { } name } when !WorkerTool.IsName(name) => $"CircuitBreaker ('{name}') must have {WorkerTool.NameRule}.",
         { BreakAfter: < 0 or > BreakAfterMax } => $"BreakAfter ({task.BreakAfter}) must be 1 to {BreakAfterMax}.",
-        { BreakFor: { } text } when PeriodOf(text) is null => $"BreakFor ('{text}') must be a duration from 1ms to 1d.",
+        { BreakFor: { } text } when ParsePeriod(text) is null => $"BreakFor ('{text}') must be a duration from 1ms to 1d.",
         _ => null,
     };
 
     /// <summary>Converts a rate such as <c>100/min</c> into the form <c>100/60s</c>. Returns null if the rate is invalid.</summary>
-    private static string? RateOf(string? text)
+    private static string? NormalizeRate(string? text)
     {
         if (text?.ToLowerInvariant().Split(["/", " per "], StringSplitOptions.TrimEntries) is not [var count, [_, ..] time]) return null;
         if (!int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var max) || max is < 1 or > CountMax) return null;
-        return PeriodOf(char.IsAsciiDigit(time[0]) ? time : $"1{time}") is { } period && period.Ticks % TimeSpan.TicksPerSecond == 0
+        return ParsePeriod(char.IsAsciiDigit(time[0]) ? time : $"1{time}") is { } period && period.Ticks % TimeSpan.TicksPerSecond == 0
             ? FormattableString.Invariant($"{max}/{period.TotalSeconds}s")
             : null;
     }
 
-    private static TimeSpan? PeriodOf(string? text) =>
+    private static TimeSpan? ParsePeriod(string? text) =>
         text is not null && DurationReader.TryRead(text, out var time) && time.TotalMilliseconds >= 1 && time <= PeriodMax ? time : null;
 
-    private static ArgumentException Wrong(SwimTaskAttribute task, string why) => new($"The limit of '{task.Name}' is not valid. {why}");
+    private static ArgumentException InvalidLimit(SwimTaskAttribute task, string reason) => new($"The limit of '{task.Name}' is not valid. {reason}");
 }

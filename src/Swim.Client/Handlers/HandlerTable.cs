@@ -23,31 +23,31 @@ internal sealed class HandlerTable
     private readonly IServiceScopeFactory _scopes;
     private readonly IServiceProviderIsService? _container;
     private readonly ILogger _log;
-    private readonly ServiceClasses _services;
+    private readonly ServiceClassResolver _serviceClasses;
     private readonly List<HandlerClass> _classes;
     private readonly ILookup<string, Handler> _byName;
 
     // The handlers with an inherited name that aren't served, each with the reason for a warning or an error.
-    private readonly List<(ClassHandler Handler, string Why)> _leftOut = [];
+    private readonly List<(ClassHandler Handler, string Reason)> _excluded = [];
 
     public HandlerTable(
-        IEnumerable<HandlerClass> classes, IEnumerable<Handler> lambdas, IOptions<SwimWorkerOptions> options, IServiceProvider program)
+        IEnumerable<HandlerClass> classes, IEnumerable<Handler> lambdas, IOptions<SwimWorkerOptions> options, IServiceProvider services)
     {
         _options = options.Value;
-        _scopes = program.GetRequiredService<IServiceScopeFactory>();
-        _container = program.GetService<IServiceProviderIsService>();
-        _log = HandlerLookup.LogOf(program.GetService<ILoggerFactory>());
-        _services = new ServiceClasses(_scopes) { MayCreate = false };
-        Middleware = [.. program.GetServices<Middleware>()];
+        _scopes = services.GetRequiredService<IServiceScopeFactory>();
+        _container = services.GetService<IServiceProviderIsService>();
+        _log = HandlerLookup.LogOf(services.GetService<ILoggerFactory>());
+        _serviceClasses = new ServiceClassResolver(_scopes) { MayCreate = false };
+        Middleware = [.. services.GetServices<Middleware>()];
         Json = ValueJson.Complete(_options.Json);
 
-        var scanned = program.GetServices<AssemblyScan>().SelectMany(scan => scan.Resolve(classes, _container));
-        var byRemote = classes.Concat(scanned).Distinct().ToLookup(static one => one.IsRemote);
+        var scanned = services.GetServices<AssemblyScan>().SelectMany(scan => scan.Resolve(classes, _container));
+        var byRemote = classes.Concat(scanned).Distinct().ToLookup(static registration => registration.IsRemote);
         _classes = [.. byRemote[false]];
-        var served = Served([.. _classes.SelectMany(one => one.Handlers(_services)).Select(static one => one.ToHandler()), .. lambdas]);
-        var remote = byRemote[true].SelectMany(one => one.Handlers(_services));
+        var served = SelectServed([.. _classes.SelectMany(item => item.GetHandlers(_serviceClasses)).Select(static item => item.ToHandler()), .. lambdas]);
+        var remote = byRemote[true].SelectMany(registration => registration.GetHandlers(_serviceClasses));
         _byName = ByName(served);
-        Lookup = new HandlerLookup([.. served.Select(static one => one.Source).OfType<ClassHandler>(), .. remote], _services, _log)
+        Lookup = new HandlerLookup([.. served.Select(static handler => handler.Source).OfType<ClassHandler>(), .. remote], _serviceClasses, _log)
         {
             ServedNames = [.. Names],
         };
@@ -65,7 +65,7 @@ internal sealed class HandlerTable
 
     public int Count => _byName.Count;
 
-    public IEnumerable<string> Names => _byName.Select(static same => same.Key).Order(StringComparer.Ordinal);
+    public IEnumerable<string> Names => _byName.Select(static sameName => sameName.Key).Order(StringComparer.Ordinal);
 
     public Handler this[string name] => _byName[name].Single();
 
@@ -74,7 +74,7 @@ internal sealed class HandlerTable
     /// <summary>
     /// Creates the first message of a connection, which lists the worker's pools, its handlers and the tokens of its current attempts.
     /// </summary>
-    public V1.WorkerHello Hello(string workerId, IEnumerable<string> tokens) => new()
+    public V1.WorkerHello CreateHello(string workerId, IEnumerable<string> tokens) => new()
     {
         WorkerId = workerId,
         Tokens = { tokens },
@@ -90,10 +90,10 @@ internal sealed class HandlerTable
     public void InspectOnly(IEnumerable<ServiceDescriptor> services, Func<ReplayTrace> startTrace)
     {
         StartTrace = startTrace;
-        foreach (var service in services.Where(static one => !one.IsKeyedService).Reverse().DistinctBy(static one => one.ServiceType))
+        foreach (var service in services.Where(static descriptor => !descriptor.IsKeyedService).Reverse().DistinctBy(static descriptor => descriptor.ServiceType))
         {
             var type = service.ServiceType.IsSealed ? service.ServiceType : service.ImplementationType;
-            if (type is not null) _services.NoteClass(service.ServiceType, type);
+            if (type is not null) _serviceClasses.RecordClass(service.ServiceType, type);
         }
     }
 
@@ -102,35 +102,35 @@ internal sealed class HandlerTable
     /// </summary>
     public async Task CheckAsync()
     {
-        var faults = _options.Validate().Concat(_byName.SelectMany(FaultsIn)).ToList();
+        var errors = _options.Validate().Concat(_byName.SelectMany(FindErrors)).ToList();
         if (Count > HandlersMax || Names.Where(WorkerTool.Is).DistinctBy(WorkerTool.PoolOf).Count() > PoolsMax)
-            faults.Add($"A program can have {HandlersMax} handlers in {PoolsMax} pools.");
-        foreach (var one in _classes)
+            errors.Add($"A program can have {HandlersMax} handlers in {PoolsMax} pools.");
+        foreach (var registration in _classes)
         {
-            if (await FaultInAsync(one).ConfigureAwait(false) is { } fault) faults.Add(fault);
+            if (await CheckClassAsync(registration).ConfigureAwait(false) is { } error) errors.Add(error);
         }
 
         // The limits are checked last, because the classes behind interfaces can have limits too, and are known only once they have been
         // created.
-        faults.AddRange(_byName.SelectMany(static same => same).Select(handler => HandlerLimit.FaultIn(handler, Json)).OfType<string>());
-        faults.AddRange(HandlerLimit.FaultsInGroups(_byName.SelectMany(static same => same).Select(static handler => handler.Settings)));
-        if (faults.Count > 0)
-            throw new InvalidOperationException(string.Join("\n- ", faults.Distinct().Prepend("The task handlers cannot start:")));
-        _services.MayCreate = true;
-        foreach (var warning in Warnings().Distinct()) WorkerLog.Doubtful(_log, warning);
+        errors.AddRange(_byName.SelectMany(static sameName => sameName).Select(handler => HandlerLimit.FindError(handler, Json)).OfType<string>());
+        errors.AddRange(HandlerLimit.FindGroupErrors(_byName.SelectMany(static sameName => sameName).Select(static handler => handler.Settings)));
+        if (errors.Count > 0)
+            throw new InvalidOperationException(string.Join("\n- ", errors.Distinct().Prepend("The task handlers cannot start:")));
+        _serviceClasses.MayCreate = true;
+        foreach (var warning in FindWarnings().Distinct()) WorkerLog.Doubtful(_log, warning);
     }
 
     private static ILookup<string, Handler> ByName(List<Handler> all) => all
         .SelectMany(static handler => handler.Declared.Names, static (handler, name) => (Name: name ?? "", Handler: handler))
-        .ToLookup(static one => one.Name, static one => one.Handler);
+        .ToLookup(static entry => entry.Name, static entry => entry.Handler);
 
-    private static string? Conflict(string? name, IEnumerable<Handler> handlers)
+    private static string? DescribeConflict(string? name, IEnumerable<Handler> handlers)
     {
-        if (handlers.ToList() is not [var first, .., var last] same) return null;
-        var remedy = last.Source?.Owner is { } owner && owner != first.Source?.Owner && !owner.IsOfWorkflows
+        if (handlers.ToList() is not [var first, .., var last] sameName) return null;
+        var remedy = last.Source?.Owner is { } owner && owner != first.Source?.Owner && !owner.IsWorkflowClass
             ? $"register each class under names of its own, as in AddTasks<{owner.Name}>(\"suffix\")"
             : "give each a name of its own";
-        return $"{string.Join(" and ", same.Select(static handler => handler.Origin))} handle '{name}': {remedy}.";
+        return $"{string.Join(" and ", sameName.Select(static handler => handler.Origin))} handle '{name}': {remedy}.";
     }
 
     private static V1.WorkerTask TaskOf(string name, SwimTaskAttribute task) => new()
@@ -138,8 +138,8 @@ internal sealed class HandlerTable
         Name = name.Split(':')[1],
         Attempts = task.Attempts,
         Version = task.Version,
-        TimeoutMs = HandlerRules.MillisecondsOf(task.Timeout)!.Value,
-        HeartbeatTimeoutMs = HandlerRules.MillisecondsOf(task.HeartbeatTimeout)!.Value,
+        TimeoutMs = HandlerValidator.MillisecondsOf(task.Timeout)!.Value,
+        HeartbeatTimeoutMs = HandlerValidator.MillisecondsOf(task.HeartbeatTimeout)!.Value,
     };
 
     private V1.WorkerPool PoolOf(IGrouping<string, string> names) => new()
@@ -155,76 +155,76 @@ internal sealed class HandlerTable
     /// Removes the handlers that the application doesn't serve: names that belong to another application, and inherited names that are
     /// invalid or conflict with another handler.
     /// </summary>
-    private List<Handler> Served(List<Handler> all)
+    private List<Handler> SelectServed(List<Handler> all)
     {
         // A class with its own handler attributes may implement an interface only to forward its calls to another application.
-        foreach (var foreign in all.Select(static handler => handler.Source).Where(static one => one is { IsForeign: true }))
+        foreach (var foreign in all.Select(static handler => handler.Source).Where(static source => source is { IsForeign: true }))
         {
-            var contract = TypeNames.Of(foreign!.Mark.Method.DeclaringType!);
-            _leftOut.Add((foreign, $"If {foreign.Origin} should run it, call AddTasks<{contract}>()."));
+            var contract = TypeNames.Of(foreign!.Annotation.Method.DeclaringType!);
+            _excluded.Add((foreign, $"If {foreign.Origin} should run it, call AddTasks<{contract}>()."));
         }
 
         all = all.FindAll(static handler => handler.Source is not { IsForeign: true });
         var byName = ByName(all);
         foreach (var implied in all.Where(static handler => handler.Source is { IsImplied: true }))
         {
-            var why = implied.Declared.Names.Select(name => Conflict(name, byName[name ?? ""])).Concat(FaultsIn(implied));
-            if (why.OfType<string>().FirstOrDefault() is { } first) _leftOut.Add((implied.Source!, first));
+            var errors = implied.Declared.Names.Select(name => DescribeConflict(name, byName[name ?? ""])).Concat(FindErrors(implied));
+            if (errors.OfType<string>().FirstOrDefault() is { } first) _excluded.Add((implied.Source!, first));
         }
 
-        return all.FindAll(handler => !_leftOut.Exists(one => one.Handler == handler.Source));
+        return all.FindAll(handler => !_excluded.Exists(excluded => excluded.Handler == handler.Source));
     }
 
-    private IEnumerable<string> FaultsIn(Handler handler) =>
-        HandlerRules.FaultsIn(handler, Json, type => _container?.IsService(type) == true).Concat(WorkflowRules.FaultsIn(handler));
+    private IEnumerable<string> FindErrors(Handler handler) =>
+        HandlerValidator.FindErrors(handler, Json, type => _container?.IsService(type) == true).Concat(WorkflowMethodValidator.FindErrors(handler));
 
-    private IEnumerable<string> FaultsIn(IGrouping<string, Handler> same) =>
-        same.SelectMany(FaultsIn).Append(Conflict(same.Key, same)).OfType<string>();
+    private IEnumerable<string> FindErrors(IGrouping<string, Handler> sameName) =>
+        sameName.SelectMany(FindErrors).Append(DescribeConflict(sameName.Key, sameName)).OfType<string>();
 
-    private IEnumerable<string> Warnings() =>
+    private IEnumerable<string> FindWarnings() =>
     [
-        .. _leftOut.Where(one => (one.Handler.IsNearest || one.Handler.IsForeign) && !_byName.Contains(one.Handler.Declared.Name))
-            .Select(static one => $"'{one.Handler.Declared.Name}' is not served here. {one.Why}"),
-        .. OfClasses().SelectMany(handler => ContractWarnings.Of(handler, _services)),
-        .. _byName.SelectMany(static same => same).SelectMany(handler => HandlerRules.WarningsOf(handler, Json)),
+        .. _excluded.Where(excluded => (excluded.Handler.IsNearest || excluded.Handler.IsForeign) && !_byName.Contains(excluded.Handler.Declared.Name))
+            .Select(static excluded => $"'{excluded.Handler.Declared.Name}' is not served here. {excluded.Reason}"),
+        .. GetClassHandlers().SelectMany(handler => ContractWarnings.Find(handler, _serviceClasses)),
+        .. _byName.SelectMany(static sameName => sameName).SelectMany(handler => HandlerValidator.FindWarnings(handler, Json)),
         .. _options.Pools.WarningsFor([.. Names.Select(WorkerTool.PoolOf).Distinct()]),
     ];
 
-    private IEnumerable<ClassHandler> OfClasses() =>
-        _byName.SelectMany(static same => same).Select(static handler => handler.Source).OfType<ClassHandler>().Distinct();
+    private IEnumerable<ClassHandler> GetClassHandlers() =>
+        _byName.SelectMany(static sameName => sameName).Select(static handler => handler.Source).OfType<ClassHandler>().Distinct();
 
-    private string WhyEmpty(HandlerClass one)
+    private string DescribeEmptyClass(HandlerClass registration)
     {
-        if (one.IsOfWorkflows) return $"{one.Name} has no method with [SwimWorkflow]. Add handlers with AddTasks.";
-        var remedy = (one with { IsOfWorkflows = true }).Handlers(_services).Any() ? " Add workflow methods with AddWorkflows."
-            : one.Type.IsAbstract ? " Mark its own methods, or add the class that has the marks."
+        if (registration.IsWorkflowClass) return $"{registration.Name} has no method with [SwimWorkflow]. Add handlers with AddTasks.";
+        var remedy = (registration with { IsWorkflowClass = true }).GetHandlers(_serviceClasses).Any() ? " Add workflow methods with AddWorkflows."
+            : registration.Type.IsAbstract ? " Mark its own methods, or add the class that has the marks."
             : "";
-        return $"{one.Name} has no method with [SwimTask].{remedy}";
+        return $"{registration.Name} has no method with [SwimTask].{remedy}";
     }
 
     /// <summary>Checks that a registered class has handlers and can be created. Returns an error message, or null.</summary>
-    private async Task<string?> FaultInAsync(HandlerClass one)
+    private async Task<string?> CheckClassAsync(HandlerClass registration)
     {
-        var served = OfClasses().Where(handler => handler.Owner == one).ToList();
-        if (served.Count == 0) return _leftOut.Find(left => left.Handler.Owner == one).Why ?? WhyEmpty(one);
-        if (one.IsOfWorkflows) return WorkflowRules.FaultIn(one.Type);
+        var served = GetClassHandlers().Where(handler => handler.Owner == registration).ToList();
+        if (served.Count == 0) return _excluded.Find(excluded => excluded.Handler.Owner == registration).Reason ?? DescribeEmptyClass(registration);
+        if (registration.IsWorkflowClass) return WorkflowMethodValidator.FindClassError(registration.Type);
         if (served.TrueForAll(static handler => handler.Method.IsStatic)) return null;
-        if (StartTrace is not null && _services.Noted(one.Type) is not null) return null;
+        if (StartTrace is not null && _serviceClasses.FindRecorded(registration.Type) is not null) return null;
         try
         {
             var scope = _scopes.CreateAsyncScope();
-            await using (scope.ConfigureAwait(false)) _services.Note(one.Type, scope.ServiceProvider.GetRequiredService(one.Type));
+            await using (scope.ConfigureAwait(false)) _serviceClasses.Record(registration.Type, scope.ServiceProvider.GetRequiredService(registration.Type));
             return null;
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception error) when (error is not OutOfMemoryException)
         {
             // A constructor may throw anything.
-            if (StartTrace is null && !Middleware.Any(static layer => layer.IsOfApplication))
-                return $"{one.Name} cannot be created: {fault.Message}";
-            _services.NoteNeedsMiddleware(one.Type);
-            var unread = one.Type.IsAbstract ? $" Only the settings and limits on {one.Name} itself count, not those on its class." : "";
+            if (StartTrace is null && !Middleware.Any(static layer => layer.IsFromApplication))
+                return $"{registration.Name} cannot be created: {error.Message}";
+            _serviceClasses.RecordNeedsMiddleware(registration.Type);
+            var ignoredSettingsHint = registration.Type.IsAbstract ? $" Only the settings and limits on {registration.Name} itself count, not those on its class." : "";
             WorkerLog.Doubtful(
-                _log, $"{one.Name} cannot be created at the start, so middleware must supply what it lacks: {fault.Message}{unread}");
+                _log, $"{registration.Name} cannot be created at the start, so middleware must supply what it lacks: {error.Message}{ignoredSettingsHint}");
             return null;
         }
     }

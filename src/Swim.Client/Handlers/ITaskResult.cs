@@ -18,7 +18,7 @@ internal interface ITaskResult
 /// <summary>
 /// Makes serialization fail for a <c>TaskResult</c> that is nested in another value. Its workflow would otherwise silently never run.
 /// </summary>
-internal sealed class NestedResultRefusal : JsonConverterFactory
+internal sealed class NestedResultGuard : JsonConverterFactory
 {
     public override bool CanConvert(Type typeToConvert) => true;
 

@@ -9,7 +9,7 @@ internal sealed record Middleware(Func<TaskContext, Func<Task>, Task> Invoke)
     /// <summary>
     /// Gets whether the application added this middleware, rather than Swim. Such middleware may set up what a handler's constructor needs.
     /// </summary>
-    public bool IsOfApplication { get; init; }
+    public bool IsFromApplication { get; init; }
 
     /// <summary>
     /// Runs the <paramref name="rest"/> of the attempt inside this middleware. The middleware can fail the attempt, but can't make it
@@ -19,7 +19,7 @@ internal sealed record Middleware(Func<TaskContext, Func<Task>, Task> Invoke)
     public async Task<T> RunAsync<T>(TaskContext context, Func<Task<T>> rest)
     {
         var next = new Next<T>(rest);
-        Task<T>? begun;
+        Task<T>? started;
         try
         {
             await (Invoke(context, next.Call) ?? Task.CompletedTask).ConfigureAwait(false);
@@ -28,11 +28,11 @@ internal sealed record Middleware(Func<TaskContext, Func<Task>, Task> Invoke)
         {
             // Wait for a handler that the middleware started without awaiting it, because it still needs its scope, its slot and its
             // concurrency keys.
-            begun = next.Close();
-            if (begun is not null) await ((Task)begun).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            started = next.Close();
+            if (started is not null) await ((Task)started).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        return begun is not null ? await begun.ConfigureAwait(false) : throw new TaskFailedException(
+        return started is not null ? await started.ConfigureAwait(false) : throw new TaskFailedException(
             "HANDLER_NOT_CALLED",
             "A middleware returned without calling next(), so the handler has not run. To refuse a task, throw TaskFailedException.");
     }
@@ -42,7 +42,7 @@ internal sealed record Middleware(Func<TaskContext, Func<Task>, Task> Invoke)
     /// </summary>
     private sealed class Next<T>(Func<Task<T>> rest)
     {
-        private readonly TaskCompletionSource<Task<T>> _begun = new();
+        private readonly TaskCompletionSource<Task<T>> _started = new();
         private int _isUsed;
 
         public Task<T> Call()
@@ -54,11 +54,11 @@ internal sealed record Middleware(Func<TaskContext, Func<Task>, Task> Invoke)
             }
 
             var running = rest();
-            _begun.SetResult(running);
+            _started.SetResult(running);
             return running;
         }
 
         /// <summary>Rejects further calls. Returns the task of the call that was made, or null if there was none.</summary>
-        public Task<T>? Close() => Interlocked.Exchange(ref _isUsed, 1) == 1 ? _begun.Task.Unwrap() : null;
+        public Task<T>? Close() => Interlocked.Exchange(ref _isUsed, 1) == 1 ? _started.Task.Unwrap() : null;
     }
 }

@@ -8,5 +8,5 @@ namespace Swim.Client.Handlers;
 /// </summary>
 internal sealed class PoolConfiguration(IConfiguration? configuration = null) : IPostConfigureOptions<SwimWorkerOptions>
 {
-    public void PostConfigure(string? name, SwimWorkerOptions options) => options.Pools.Complete(configuration);
+    public void PostConfigure(string? name, SwimWorkerOptions options) => options.Pools.ApplyConfiguration(configuration);
 }

@@ -19,7 +19,7 @@ internal sealed class RunningAttempt(AttemptOutbox outbox, string tool, ILogger 
 
     // The timer for the lease. It is separate from `_stop`, because an exception from a handler's callback on a timer thread would end the
     // process.
-    private CancellationTokenSource? _lease;
+    private CancellationTokenSource? _leaseTimer;
     private volatile bool _hasEnded;
 
     public AttemptOutbox Outbox => outbox;
@@ -28,11 +28,11 @@ internal sealed class RunningAttempt(AttemptOutbox outbox, string tool, ILogger 
 
     public CancellationToken Stopping => _stop.Token;
 
-    public void End(WorkerMessage end)
+    public void End(WorkerMessage outcome)
     {
         _hasEnded = true;
-        _lease?.CancelAfter(Timeout.Infinite);
-        outbox.End(end);
+        _leaseTimer?.CancelAfter(Timeout.Infinite);
+        outbox.End(outcome);
     }
 
     /// <summary>
@@ -52,12 +52,12 @@ internal sealed class RunningAttempt(AttemptOutbox outbox, string tool, ILogger 
     /// </summary>
     public void StopAt(long unixMs)
     {
-        var leftMs = Math.Min(unixMs - DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), int.MaxValue);
-        if (leftMs > 0) (_lease ??= NewLease()).CancelAfter((int)leftMs);
+        var remainingMs = Math.Min(unixMs - DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), int.MaxValue);
+        if (remainingMs > 0) (_leaseTimer ??= CreateLeaseTimer()).CancelAfter((int)remainingMs);
         else Stop();
     }
 
-    private CancellationTokenSource NewLease()
+    private CancellationTokenSource CreateLeaseTimer()
     {
         var lease = new CancellationTokenSource();
         lease.Token.UnsafeRegister(_ => Stop(), null);
@@ -70,9 +70,9 @@ internal sealed class RunningAttempt(AttemptOutbox outbox, string tool, ILogger 
         {
             await _stop.CancelAsync().ConfigureAwait(false);
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            WorkerLog.CallbackFailed(log, tool, fault);
+            WorkerLog.CallbackFailed(log, tool, exception);
         }
     }
 }

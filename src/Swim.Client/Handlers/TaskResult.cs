@@ -17,7 +17,7 @@ namespace Swim.Client;
 /// }
 /// </code>
 /// </example>
-[JsonConverter(typeof(NestedResultRefusal))]
+[JsonConverter(typeof(NestedResultGuard))]
 public sealed class TaskResult<T> : ITaskResult
 {
     private readonly Func<FlowOptions, string>? _document;

@@ -9,13 +9,13 @@ internal static class ThreadReserve
 {
     // An attempt can block several threads, because its handler may also wait for work that it has started.
     private const int ThreadsPerAttempt = 4;
-    private const int StepMin = 8;
-    private const int IdleLooksMax = 100;
+    private const int IncrementMin = 8;
+    private const int IdleChecksMax = 100;
 
     // Threads that each complete more work items than this between two checks are busy, not blocked. More threads wouldn't help.
     private const int ItemsOfBusyThread = 10;
 
-    private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
     private static readonly Lock Gate = new();
 
     private static int _attempts;
@@ -24,7 +24,7 @@ internal static class ThreadReserve
 
     // The application's own minimum thread count, and the value that this class has raised it to. It is null while the minimum isn't
     // raised.
-    private static (int Own, int Raised)? _minimum;
+    private static (int Original, int Raised)? _minimum;
 
     /// <summary>Records that an attempt has started, and starts the monitor thread if necessary.</summary>
     public static void Enter()
@@ -60,20 +60,20 @@ internal static class ThreadReserve
 
     private static void WatchUntilIdle()
     {
-        for (var idleLooks = 0; ;)
+        for (var idleChecks = 0; ;)
         {
             var completed = ThreadPool.CompletedWorkItemCount;
             var paused = GC.GetTotalPauseDuration();
             Probe();
-            Thread.Sleep(LookPeriod);
+            Thread.Sleep(CheckInterval);
             var isStarved = _isProbeWaiting && ThreadPool.CompletedWorkItemCount - completed < ItemsOfBusyThread * ThreadPool.ThreadCount;
             // A full heap also stalls the pool, with one garbage collection after another. Starting a thread then can abort the process.
-            isStarved &= GC.GetTotalPauseDuration() - paused < LookPeriod / 2;
+            isStarved &= GC.GetTotalPauseDuration() - paused < CheckInterval / 2;
             lock (Gate)
             {
                 Adjust(isStarved);
-                idleLooks = _attempts == 0 ? idleLooks + 1 : 0;
-                _isWatching = idleLooks < IdleLooksMax;
+                idleChecks = _attempts == 0 ? idleChecks + 1 : 0;
+                _isWatching = idleChecks < IdleChecksMax;
                 if (!_isWatching) return;
             }
         }
@@ -92,14 +92,14 @@ internal static class ThreadReserve
     // Raising the minimum works because the pool starts threads without delay until it has that many.
     private static void Adjust(bool isStarved)
     {
-        ThreadPool.GetMinThreads(out var present, out var ports);
-        ThreadPool.GetMaxThreads(out var most, out _);
-        var own = _minimum is { } known && known.Raised == present ? known.Own : present;
+        ThreadPool.GetMinThreads(out var current, out var ioThreads);
+        ThreadPool.GetMaxThreads(out var maximum, out _);
+        var original = _minimum is { } saved && saved.Raised == current ? saved.Original : current;
         var threads = ThreadPool.ThreadCount;
-        var wanted = isStarved ? Math.Max(present, threads + Math.Max(StepMin, threads / 2)) : present;
+        var wanted = isStarved ? Math.Max(current, threads + Math.Max(IncrementMin, threads / 2)) : current;
         // The minimum falls again as handlers return.
-        var allowed = _attempts == 0 ? own : own + StepMin + (ThreadsPerAttempt * _attempts);
-        var next = Math.Min(wanted, Math.Min(allowed, most));
-        if (next == present || ThreadPool.SetMinThreads(next, ports)) _minimum = next == own ? null : (own, next);
+        var allowed = _attempts == 0 ? original : original + IncrementMin + (ThreadsPerAttempt * _attempts);
+        var next = Math.Min(wanted, Math.Min(allowed, maximum));
+        if (next == current || ThreadPool.SetMinThreads(next, ioThreads)) _minimum = next == original ? null : (original, next);
     }
 }

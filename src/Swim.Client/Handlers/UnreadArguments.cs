@@ -15,19 +15,19 @@ internal static class UnreadArguments
 
     public static IEnumerable<UnreadMember> Find(Handler handler, JsonElement arguments, ValueJson json)
     {
-        var search = new UnreadMembers(json);
+        var finder = new UnreadMemberFinder(json);
         if (handler.Inputs.RecordFor(json.Options) is { } record)
         {
             var isWhole = arguments.TryGetProperty(HandlerInputs.WholeValue, out var whole) && arguments.GetPropertyCount() == 1;
-            search.Visit(isWhole ? whole : arguments, record);
+            finder.Visit(isWhole ? whole : arguments, record);
         }
         else
         {
-            var targets = handler.Inputs.All.Select(one => new UnreadMembers.Target(
-                [.. handler.Inputs.NamesOf(one, json.Options)], one.ParameterType, IsOptional(one)));
-            search.VisitMembers(arguments.EnumerateObject(), handler.Declared.Name, [.. targets]);
+            var targets = handler.Inputs.All.Select(parameter => new UnreadMemberFinder.Target(
+                [.. handler.Inputs.NamesOf(parameter, json.Options)], parameter.ParameterType, IsOptional(parameter)));
+            finder.VisitMembers(arguments.EnumerateObject(), handler.Declared.Name, [.. targets]);
         }
 
-        return search.Found.Where(static member => member.Name != HandlerInputs.NullMark);
+        return finder.Found.Where(static member => member.Name != HandlerInputs.NullMarker);
     }
 }

@@ -12,32 +12,32 @@ namespace Swim.Client.Handlers;
 /// </summary>
 internal sealed class WorkerService(
     HandlerTable handlers, DeclaredSchedules schedules, WorkerState state, INodeLink link, IOptions<SwimWorkerOptions> options,
-    AttemptLogs logs)
+    AttemptLogProvider logs)
     : BackgroundService, IHostedLifecycleService
 {
     private const int TickMs = 250;
 
     // A node pings every second, so a connection that is silent for this long is considered dead.
-    private const int SilenceMs = 4_000;
+    private const int SilenceTimeoutMs = 4_000;
 
     private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1));
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     // How long the drain waits for the host to call `StopAsync`. The web server stops first, and its requests may be waiting for tasks, so
     // the worker keeps taking them. The wait is limited, because the web server might use up the whole shutdown timeout.
-    private static readonly TimeSpan TurnPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StopCallTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly TaskCompletionSource _turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _stopCalled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _drained = Task.CompletedTask;
 
     /// <summary>The lease from the last ping: how long attempts may keep running without contact with a node.</summary>
     private long _leaseMs = long.MaxValue;
-    private long _heard = Stopwatch.GetTimestamp();
+    private long _lastMessageAt = Stopwatch.GetTimestamp();
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
-        if (BuildTime.IsNow) return;
+        if (BuildTime.IsGeneratingOpenApi) return;
         // An embedded node has already run these checks before it joined its cluster.
         if (link.IsRemote) await handlers.CheckAsync().ConfigureAwait(false);
         if (link.IsRemote) schedules.Check();
@@ -61,7 +61,7 @@ internal sealed class WorkerService(
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
-        _turn.TrySetResult();
+        _stopCalled.TrySetResult();
         try
         {
             await _drained.ConfigureAwait(false);
@@ -84,7 +84,7 @@ internal sealed class WorkerService(
                 {
                     await StayConnectedAsync(stoppingToken).ConfigureAwait(false);
                 }
-                catch (Exception fault) when (OutOfMemory.Caused(fault))
+                catch (Exception exception) when (OutOfMemory.Caused(exception))
                 {
                     state.OnDisconnected();
                     OutOfMemory.Pause();
@@ -101,49 +101,49 @@ internal sealed class WorkerService(
     {
         for (var failures = 0; !stopping.IsCancellationRequested;)
         {
-            var (reason, fault) = await ConnectAsync(stopping).ConfigureAwait(false);
+            var (reason, exception) = await ConnectAsync(stopping).ConfigureAwait(false);
             failures = state.Ping is null ? failures + 1 : 1;
             state.OnDisconnected();
 
             // During an outage, only the 1st, 2nd, 4th and so on consecutive failure is logged above the Debug level.
-            var isNews = int.IsPow2(failures) && !stopping.IsCancellationRequested;
-            if (fault is not null) WorkerLog.LinkFailed(state.Log, isNews ? LogLevel.Error : LogLevel.Debug, fault);
-            else WorkerLog.Disconnected(state.Log, isNews && link.IsRemote ? LogLevel.Warning : LogLevel.Debug, reason);
+            var isProminent = int.IsPow2(failures) && !stopping.IsCancellationRequested;
+            if (exception is not null) WorkerLog.LinkFailed(state.Log, isProminent ? LogLevel.Error : LogLevel.Debug, exception);
+            else WorkerLog.Disconnected(state.Log, isProminent && link.IsRemote ? LogLevel.Warning : LogLevel.Debug, reason);
             await Task.Delay(Backoff.After(failures, TimeSpan.Zero), stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private async Task<(string Reason, Exception? Fault)> ConnectAsync(CancellationToken stopping)
+    private async Task<(string Reason, Exception? Exception)> ConnectAsync(CancellationToken stopping)
     {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        using var connectionEnded = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         try
         {
-            var connection = OpenAsync(over.Token);
-            if (link.IsRemote && await IsSilentAsync(connection).ConfigureAwait(false)) await over.CancelAsync().ConfigureAwait(false);
+            var connection = OpenAsync(connectionEnded.Token);
+            if (link.IsRemote && await IsSilentAsync(connection).ConfigureAwait(false)) await connectionEnded.CancelAsync().ConfigureAwait(false);
             return (await connection.ConfigureAwait(false), null);
         }
-        catch (Exception fault)
+        catch (Exception exception)
         {
             // A link runs application code, such as a token provider. An exception from that code must end only this connection.
-            await over.CancelAsync().ConfigureAwait(false);
-            return ("", fault);
+            await connectionEnded.CancelAsync().ConfigureAwait(false);
+            return ("", exception);
         }
     }
 
     // This async wrapper turns a synchronous exception into a failed task, so that `IsSilentAsync` still runs and checks the lease.
-    private async Task<string> OpenAsync(CancellationToken over) =>
-        await link.ConnectAsync(state.OutgoingAsync(CancellationToken.None), OnMessage, over).ConfigureAwait(false);
+    private async Task<string> OpenAsync(CancellationToken connectionEnded) =>
+        await link.ConnectAsync(state.OutgoingAsync(CancellationToken.None), OnMessage, connectionEnded).ConfigureAwait(false);
 
     // Returns true if the node has stopped sending, or false if the connection has ended. It also stops all attempts when their lease
     // expires. Silence is counted in ticks, not elapsed time, so that a process that was suspended first reads what has arrived.
     private async Task<bool> IsSilentAsync(Task connection)
     {
-        for (var silentMs = 0; silentMs < SilenceMs;)
+        for (var silentMs = 0; silentMs < SilenceTimeoutMs;)
         {
-            var heard = Volatile.Read(ref _heard);
+            var lastMessageAt = Volatile.Read(ref _lastMessageAt);
             await Task.WhenAny(connection, Task.Delay(TickMs)).ConfigureAwait(false);
-            silentMs = heard == Volatile.Read(ref _heard) ? silentMs + TickMs : 0;
-            if (state.Ping is null && silentMs > 0 && Stopwatch.GetElapsedTime(heard).TotalMilliseconds >= Volatile.Read(ref _leaseMs))
+            silentMs = lastMessageAt == Volatile.Read(ref _lastMessageAt) ? silentMs + TickMs : 0;
+            if (state.Ping is null && silentMs > 0 && Stopwatch.GetElapsedTime(lastMessageAt).TotalMilliseconds >= Volatile.Read(ref _leaseMs))
                 state.StopAll("no node has answered, and their lease has ended.");
             if (connection.IsCompleted) return false;
         }
@@ -153,7 +153,7 @@ internal sealed class WorkerService(
 
     private void OnMessage(V1.NodeMessage message)
     {
-        Volatile.Write(ref _heard, Stopwatch.GetTimestamp());
+        Volatile.Write(ref _lastMessageAt, Stopwatch.GetTimestamp());
         if (message.Ping is { } ping) Volatile.Write(ref _leaseMs, ping.LeaseMs);
         if (message.Ping is { SupportsTotalSlots: false } && state.Ping is null && options.Value.TotalSlots is not null)
             WorkerLog.TotalSlotsIgnored(state.Log, message.Ping.Node);
@@ -162,17 +162,17 @@ internal sealed class WorkerService(
 
     private async Task DrainAsync(CancellationToken cancel)
     {
-        await Task.WhenAny(_turn.Task, Task.Delay(TurnPatience, cancel)).ConfigureAwait(false);
+        await Task.WhenAny(_stopCalled.Task, Task.Delay(StopCallTimeout, cancel)).ConfigureAwait(false);
         state.Drain();
-        await UntilDrainedAsync(options.Value.DrainTimeout, cancel).ConfigureAwait(false);
+        await WaitUntilDrainedAsync(options.Value.DrainTimeout, cancel).ConfigureAwait(false);
         state.StopAll("the application stops.");
-        await UntilDrainedAsync(StopGrace, cancel).ConfigureAwait(false);
+        await WaitUntilDrainedAsync(StopGrace, cancel).ConfigureAwait(false);
     }
 
-    private async Task UntilDrainedAsync(TimeSpan patience, CancellationToken cancel)
+    private async Task WaitUntilDrainedAsync(TimeSpan timeout, CancellationToken cancel)
     {
-        var begun = Stopwatch.GetTimestamp();
-        while (!state.IsDrained && Stopwatch.GetElapsedTime(begun) < patience && !cancel.IsCancellationRequested)
-            await Task.Delay(LookPeriod, CancellationToken.None).ConfigureAwait(false);
+        var startedAt = Stopwatch.GetTimestamp();
+        while (!state.IsDrained && Stopwatch.GetElapsedTime(startedAt) < timeout && !cancel.IsCancellationRequested)
+            await Task.Delay(PollInterval, CancellationToken.None).ConfigureAwait(false);
     }
 }

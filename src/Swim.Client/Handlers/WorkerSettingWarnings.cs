@@ -33,17 +33,17 @@ internal sealed partial class WorkerSettingWarnings(
     {
         _ when string.IsNullOrWhiteSpace(setting.Value) && !setting.GetChildren().Any() => true,
         "POOLS" or "JSON" => true,
-        "SLOTS" => Holds<int>(setting, worker.Slots),
-        "TOTALSLOTS" => Holds(setting, worker.TotalSlots),
-        "DRAINTIMEOUT" => Holds<TimeSpan>(setting, worker.DrainTimeout),
-        "PLATFORMSTOPTIMEOUT" => Holds(setting, worker.PlatformStopTimeout),
+        "SLOTS" => HasValue<int>(setting, worker.Slots),
+        "TOTALSLOTS" => HasValue(setting, worker.TotalSlots),
+        "DRAINTIMEOUT" => HasValue<TimeSpan>(setting, worker.DrainTimeout),
+        "PLATFORMSTOPTIMEOUT" => HasValue(setting, worker.PlatformStopTimeout),
         "HEALTHFAILURESTATUS" => Enum.TryParse<HealthStatus>(setting.Value, true, out var status) && status == worker.HealthFailureStatus,
         "APPLICATION" => setting.Value == worker.Application,
         "CAPABILITIES" => setting.GetChildren().DefaultIfEmpty(setting).All(item => worker.Capabilities.Contains(item.Value)),
         _ => false,
     };
 
-    private static bool Holds<T>(IConfigurationSection setting, T? value)
+    private static bool HasValue<T>(IConfigurationSection setting, T? value)
         where T : struct, IParsable<T> => T.TryParse(setting.Value, CultureInfo.InvariantCulture, out var parsed) && parsed.Equals(value);
 
     [LoggerMessage(2135, LogLevel.Warning,

@@ -17,21 +17,21 @@ internal delegate Task<WorkerMessage> RunAttempt(Assignment task, string node, A
 /// messages to send. Attempts outlive connections: each stays here until a node releases it, and its messages are sent again after a
 /// reconnect.
 /// </summary>
-internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello> hello, RunAttempt runAsync, ILogger log) : IHealthCheck
+internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello> createHello, RunAttempt runAsync, ILogger log) : IHealthCheck
 {
     private readonly ConcurrentDictionary<string, RunningAttempt> _attempts = new();
 
     /// <summary>
     /// The current connection's send queue, or null. An item takes its messages only when it is read, so they are up to date.
     /// </summary>
-    private volatile ChannelWriter<Func<List<WorkerMessage>>>? _toSend;
+    private volatile ChannelWriter<Func<List<WorkerMessage>>>? _sendQueue;
     private volatile WorkerPing? _ping;
     private volatile TaskCompletionSource _accepted = new();
     private volatile bool _isDraining;
     private Action<AttemptOutbox>? _wake;
 
     public WorkerState(HandlerTable handlers, AttemptRunner runner, DeclaredSchedules schedules, ILoggerFactory loggers)
-        : this((id, tokens) => schedules.AddTo(handlers.Hello(id, tokens)), runner.RunAsync, loggers.CreateLogger("Swim.Worker"))
+        : this((id, tokens) => schedules.AddTo(handlers.CreateHello(id, tokens)), runner.RunAsync, loggers.CreateLogger("Swim.Worker"))
     {
     }
 
@@ -57,15 +57,15 @@ internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello>
     public async IAsyncEnumerable<WorkerMessage> OutgoingAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {
         // The queue is bounded in practice, because each attempt is in it a few times at most.
-        var toSend = Channel.CreateUnbounded<Func<List<WorkerMessage>>>(new UnboundedChannelOptions { SingleReader = true });
-        (_toSend, _accepted) = (toSend.Writer, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var sendQueue = Channel.CreateUnbounded<Func<List<WorkerMessage>>>(new UnboundedChannelOptions { SingleReader = true });
+        (_sendQueue, _accepted) = (sendQueue.Writer, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
         if (_isDraining) Drain();
         // Running attempts go first, so that their deadline extensions don't wait behind large results.
-        foreach (var attempt in _attempts.Values.OrderBy(static attempt => attempt.HasEnded)) attempt.Outbox.Repeat();
-        yield return new WorkerMessage { Hello = hello(Id, _attempts.Keys) };
+        foreach (var attempt in _attempts.Values.OrderBy(static attempt => attempt.HasEnded)) attempt.Outbox.ResendAll();
+        yield return new WorkerMessage { Hello = createHello(Id, _attempts.Keys) };
         // Wait for the first ping. Log entries are sent only once, and would be lost on a connection that the node rejects.
         await _accepted.Task.WaitAsync(cancel).ConfigureAwait(false);
-        await foreach (var take in toSend.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
+        await foreach (var take in sendQueue.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
         {
             foreach (var message in take()) yield return message;
         }
@@ -84,13 +84,13 @@ internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello>
         if (message.Release) attempt.Outbox.Result!.Close();
     }
 
-    public void OnDisconnected() => (_ping, _toSend) = (null, null);
+    public void OnDisconnected() => (_ping, _sendQueue) = (null, null);
 
     /// <summary>Asks the node to assign no new tasks.</summary>
     public void Drain()
     {
         _isDraining = true;
-        _toSend?.TryWrite(static () => [new WorkerMessage { Drain = true }]);
+        _sendQueue?.TryWrite(static () => [new WorkerMessage { Drain = true }]);
     }
 
     /// <summary>Cancels all running attempts. Their outcomes are reported as usual.</summary>
@@ -111,12 +111,12 @@ internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello>
         if (_ping is null) WorkerLog.Connected(Log, ping.Node);
         _ping = ping;
         _accepted.TrySetResult();
-        _toSend?.TryWrite(static () => [new WorkerMessage { Heartbeat = true }]);
+        _sendQueue?.TryWrite(static () => [new WorkerMessage { Heartbeat = true }]);
     }
 
     private void Start(string token, Assignment task)
     {
-        var outbox = new AttemptOutbox(token, _wake ??= ready => _toSend?.TryWrite(ready.Take)) { Result = new() };
+        var outbox = new AttemptOutbox(token, _wake ??= ready => _sendQueue?.TryWrite(ready.Take)) { Result = new() };
         var attempt = new RunningAttempt(outbox, task.Tool, Log);
         if (!_attempts.TryAdd(token, attempt)) return;
         _ = RunAsync(attempt, task, _ping?.Node ?? "");
@@ -124,7 +124,7 @@ internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello>
 
     private async Task RunAsync(RunningAttempt attempt, Assignment task, string node)
     {
-        WorkerMessage? end = null;
+        WorkerMessage? outcome = null;
         Exception? crash = null;
         try
         {
@@ -133,24 +133,24 @@ internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello>
 
             // A handler must not run on the thread that reads the connection.
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            end = await runAsync(task, node, attempt.Outbox, attempt.Stopping).ConfigureAwait(false);
+            outcome = await runAsync(task, node, attempt.Outbox, attempt.Stopping).ConfigureAwait(false);
         }
-        catch (Exception fault)
+        catch (Exception exception)
         {
             // The runner throws only if memory runs out, or if one of the application's loggers or listeners throws.
-            crash = fault;
+            crash = exception;
         }
 
         ThreadReserve.Leave();
-        while (!TryEnd(attempt, end, crash)) OutOfMemory.Pause();
+        while (!TryEnd(attempt, outcome, crash)) OutOfMemory.Pause();
     }
 
-    private static bool TryEnd(RunningAttempt attempt, WorkerMessage? end, Exception? crash)
+    private static bool TryEnd(RunningAttempt attempt, WorkerMessage? outcome, Exception? crash)
     {
         try
         {
             var code = crash is OutOfMemoryException ? nameof(OutOfMemoryException) : "TOOL_CRASHED";
-            attempt.End(end ?? new WorkerMessage { Failure = new() { Code = code, Message = AttemptOutbox.Cut(crash!.Message) } });
+            attempt.End(outcome ?? new WorkerMessage { Failure = new() { Code = code, Message = AttemptOutbox.Truncate(crash!.Message) } });
             return true;
         }
         catch (OutOfMemoryException)

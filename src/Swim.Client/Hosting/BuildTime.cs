@@ -11,5 +11,5 @@ internal static class BuildTime
     private const string Generator = "GetDocument.Insider";
 
     /// <summary>Gets whether this is such a run, in which Swim must not join a cluster or take work.</summary>
-    public static bool IsNow => Assembly.GetEntryAssembly()?.GetName().Name == Generator;
+    public static bool IsGeneratingOpenApi => Assembly.GetEntryAssembly()?.GetName().Name == Generator;
 }

@@ -21,7 +21,7 @@ internal static class DedicatedThread
         {
             return work();
         }
-        catch (Exception fault) when (OutOfMemory.Caused(fault))
+        catch (Exception exception) when (OutOfMemory.Caused(exception))
         {
             OutOfMemory.Pause();
             throw;

@@ -16,8 +16,8 @@ internal interface IMemberStore
     /// <summary>Reads the list of a scope. Returns null if none is stored.</summary>
     Task<StoredMembers?> ReadAsync(string scope, CancellationToken cancel);
 
-    /// <summary>Replaces the list that was <paramref name="read"/>. Returns false if another node has written it since.</summary>
-    Task<bool> TryWriteAsync(string scope, StoredMembers? read, string text, CancellationToken cancel);
+    /// <summary>Replaces the list that was <paramref name="expected"/>. Returns false if another node has written it since.</summary>
+    Task<bool> TryWriteAsync(string scope, StoredMembers? expected, string text, CancellationToken cancel);
 }
 
 /// <summary>Holds a stored member list and its version, for optimistic concurrency. Each write generates a new version.</summary>

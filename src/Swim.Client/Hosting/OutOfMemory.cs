@@ -20,11 +20,11 @@ internal static class OutOfMemory
     {
         var pauses = 0;
         do Thread.Sleep(PauseMs);
-        while (++pauses < PausesMax && !HasRoom());
+        while (++pauses < PausesMax && !HasFreeMemory());
     }
 
     // The runtime's statistics count garbage as used, so only an allocation can tell.
-    private static bool HasRoom()
+    private static bool HasFreeMemory()
     {
         try
         {

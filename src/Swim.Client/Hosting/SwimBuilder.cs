@@ -33,9 +33,9 @@ public sealed class SwimBuilder
         services.AddOptions<SwimWorkerOptions>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IPostConfigureOptions<SwimWorkerOptions>, PoolConfiguration>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IPostConfigureOptions<SwimWorkerOptions>, PlatformShutdown>());
-        services.TryAddSingleton<AttemptLogs>();
+        services.TryAddSingleton<AttemptLogProvider>();
         services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<ILoggerProvider, AttemptLogs>(static all => all.GetRequiredService<AttemptLogs>()));
+            ServiceDescriptor.Singleton<ILoggerProvider, AttemptLogProvider>(static all => all.GetRequiredService<AttemptLogProvider>()));
         services.TryAddSingleton<HandlerTable>();
         services.TryAddSingleton<AttemptTelemetry>();
         services.TryAddSingleton<WorkflowRunner>();
@@ -126,7 +126,7 @@ public sealed class SwimBuilder
     public SwimBuilder AddWorkflows<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.All)] T>()
         where T : class
     {
-        Services.AddSingleton(new HandlerClass(typeof(T)) { IsOfWorkflows = true });
+        Services.AddSingleton(new HandlerClass(typeof(T)) { IsWorkflowClass = true });
         return this;
     }
 
@@ -180,7 +180,7 @@ public sealed class SwimBuilder
     public SwimBuilder Use(Func<TaskContext, Func<Task>, Task> middleware)
     {
         ArgumentNullException.ThrowIfNull(middleware);
-        Services.AddSingleton(new Middleware(middleware) { IsOfApplication = true });
+        Services.AddSingleton(new Middleware(middleware) { IsFromApplication = true });
         return this;
     }
 

@@ -14,7 +14,7 @@ public sealed class SwimPools
 
     // The comparer ignores case, because configuration keys do.
     private readonly Dictionary<string, SwimPoolOptions> _byName = new(StringComparer.OrdinalIgnoreCase);
-    private readonly List<string> _faults = [];
+    private readonly List<string> _errors = [];
 
     internal SwimPools()
     {
@@ -35,19 +35,19 @@ public sealed class SwimPools
     internal int? SlotsOf(string pool) => _byName.GetValueOrDefault(pool)?.Slots;
 
     /// <summary>Reads the slots of each pool from configuration, unless they were set in code.</summary>
-    internal void Complete(IConfiguration? configuration)
+    internal void ApplyConfiguration(IConfiguration? configuration)
     {
         foreach (var pool in configuration?.GetSection(Section).GetChildren() ?? [])
         {
             var text = pool[nameof(SwimPoolOptions.Slots)];
             if (string.IsNullOrWhiteSpace(text) || SlotsOf(pool.Key) is not null) continue;
-            if (int.TryParse(text, CultureInfo.InvariantCulture, out var slots) && AreSlots(slots)) this[pool.Key].Slots = slots;
-            else _faults.Add($"{pool.Path}:Slots ('{text}') must be a number from 1 to 10000.");
+            if (int.TryParse(text, CultureInfo.InvariantCulture, out var slots) && IsValidSlotCount(slots)) this[pool.Key].Slots = slots;
+            else _errors.Add($"{pool.Path}:Slots ('{text}') must be a number from 1 to 10000.");
         }
     }
 
-    internal IEnumerable<string> Validate() => _byName.Where(static pool => pool.Value.Slots is { } slots && !AreSlots(slots))
-        .Select(static pool => $"Pools[\"{pool.Key}\"].Slots ({pool.Value.Slots}) must be 1 to 10000.").Concat(_faults);
+    internal IEnumerable<string> Validate() => _byName.Where(static pool => pool.Value.Slots is { } slots && !IsValidSlotCount(slots))
+        .Select(static pool => $"Pools[\"{pool.Key}\"].Slots ({pool.Value.Slots}) must be 1 to 10000.").Concat(_errors);
 
     /// <summary>
     /// Returns a warning for each configured pool that has no handlers. That isn't an error, because applications may share a
@@ -57,5 +57,5 @@ public sealed class SwimPools
         from name in _byName.Keys.Except(served, StringComparer.OrdinalIgnoreCase)
         select $"There are options for the pool '{name}', but this program has handlers only in these: {string.Join(", ", served)}.";
 
-    private static bool AreSlots(int count) => count is >= 1 and <= 10_000;
+    private static bool IsValidSlotCount(int count) => count is >= 1 and <= 10_000;
 }

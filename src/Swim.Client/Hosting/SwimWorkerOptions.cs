@@ -108,7 +108,7 @@ public sealed class SwimWorkerOptions
     {
         if (Slots is < 1 or > 10_000) yield return $"{nameof(Slots)} ({Slots}) must be 1 to 10000.";
         if (TotalSlots is < 1 or > 10_000) yield return $"{nameof(TotalSlots)} ({TotalSlots}) must be 1 to 10000, or null for no limit.";
-        foreach (var fault in Pools.Validate()) yield return fault;
+        foreach (var error in Pools.Validate()) yield return error;
         if (DrainTimeout < TimeSpan.Zero || DrainTimeout > SwimClientOptions.TimeMax)
             yield return $"{nameof(DrainTimeout)} ({DrainTimeout}) must be from zero to one day.";
         if (PlatformStopTimeout < TimeSpan.FromSeconds(1) || PlatformStopTimeout > SwimClientOptions.TimeMax)

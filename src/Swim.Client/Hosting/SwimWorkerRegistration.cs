@@ -48,11 +48,11 @@ public static class SwimWorkerRegistration
     internal static bool TryAddLink<T>(IServiceCollection services)
         where T : class, INodeLink
     {
-        var known = services.FirstOrDefault(static service => service.ServiceType == typeof(INodeLink));
-        if (known is null) services.AddSingleton<INodeLink, T>();
-        else if (known.ImplementationType != typeof(T))
+        var registered = services.FirstOrDefault(static service => service.ServiceType == typeof(INodeLink));
+        if (registered is null) services.AddSingleton<INodeLink, T>();
+        else if (registered.ImplementationType != typeof(T))
             throw new InvalidOperationException("Call AddSwimNode or AddSwimWorker, not both: a node runs its handlers itself.");
-        return known is null;
+        return registered is null;
     }
 
     private static void UseConnectionString(SwimClientOptions options, IServiceProvider services)
@@ -67,8 +67,8 @@ public static class SwimWorkerRegistration
     }
 
     private static IReadOnlyList<ServerAddress> Parse(string text, string source) =>
-        ServerAddress.TryParseList(text, out var all, out var faulty)
-        ? all
+        ServerAddress.TryParseList(text, out var addresses, out var invalid)
+        ? addresses
         : throw new OptionsValidationException(
-            Name, typeof(SwimClientOptions), [$"{source} has '{faulty}', which is not an address: write HOST or HOST:PORT."]);
+            Name, typeof(SwimClientOptions), [$"{source} has '{invalid}', which is not an address: write HOST or HOST:PORT."]);
 }

@@ -46,7 +46,7 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
 
     public const int CountMax = 1_000;
 
-    private readonly List<string> _faults = [];
+    private readonly List<string> _errors = [];
     private readonly ILogger _log = loggers.CreateLogger(ScheduleLog.Category);
 
     public string Application { get; } = services.GetRequiredService<IOptions<SwimWorkerOptions>>().Value.Application
@@ -56,7 +56,7 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
     {
         get
         {
-            lock (_faults) return field ??= Read();
+            lock (_errors) return field ??= Read();
         }
     }
 
@@ -67,18 +67,18 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
     }
 
     /// <summary>
-    /// Throws one exception that lists all errors. An embedded node passes <paramref name="whyNot"/> to validate cron expressions and time
+    /// Throws one exception that lists all errors. An embedded node passes <paramref name="findError"/> to validate cron expressions and time
     /// zones, which a client can't do.
     /// </summary>
-    public void Check(Func<CreateScheduleRequest, string?>? whyNot = null)
+    public void Check(Func<CreateScheduleRequest, string?>? findError = null)
     {
-        var ofNode =
+        var nodeErrors =
             from request in All.Select(static schedule => schedule.Request).OfType<CreateScheduleRequest>()
-            let fault = whyNot?.Invoke(request)
-            where fault is not null
-            select $"'{request.Name}': {fault}";
-        List<string> faults = [.. ofNode, .. _faults];
-        if (faults.Count > 0) throw new InvalidOperationException(string.Join("\n- ", faults.Prepend("The schedules cannot be declared:")));
+            let error = findError?.Invoke(request)
+            where error is not null
+            select $"'{request.Name}': {error}";
+        List<string> errors = [.. nodeErrors, .. _errors];
+        if (errors.Count > 0) throw new InvalidOperationException(string.Join("\n- ", errors.Prepend("The schedules cannot be declared:")));
     }
 
     // The order of labels and headers must not affect the hash.
@@ -97,37 +97,37 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
     private List<DeclaredSchedule> Read()
     {
         var json = new ValueJson(handlers.Json, loggers.CreateLogger<SwimClient>());
-        var all = services.GetServices<ScheduleInCode>().Select(one => Read(one, json)).OfType<DeclaredSchedule>()
-            .DistinctBy(static one => one.Declaration).ToList();
-        foreach (var same in all.GroupBy(static one => (one.Declaration.Namespace, one.Declaration.Name)).Where(same => same.Count() > 1))
-            _faults.Add($"'{same.Key.Name}' is declared in {same.Count()} ways: keep one AddSchedule or RemoveSchedule.");
-        if (all.Count > CountMax) _faults.Add($"An application can declare {CountMax} schedules. Save more with SetScheduleAsync.");
+        var all = services.GetServices<ScheduleInCode>().Select(inCode => Read(inCode, json)).OfType<DeclaredSchedule>()
+            .DistinctBy(static declared => declared.Declaration).ToList();
+        foreach (var duplicates in all.GroupBy(static declared => (declared.Declaration.Namespace, declared.Declaration.Name)).Where(duplicates => duplicates.Count() > 1))
+            _errors.Add($"'{duplicates.Key.Name}' is declared in {duplicates.Count()} ways: keep one AddSchedule or RemoveSchedule.");
+        if (all.Count > CountMax) _errors.Add($"An application can declare {CountMax} schedules. Save more with SetScheduleAsync.");
         return all;
     }
 
     private DeclaredSchedule? Read(ScheduleInCode schedule, ValueJson json)
     {
-        var space = string.IsNullOrEmpty(schedule.Namespace) ? DefaultNamespace : schedule.Namespace;
-        var declaration = new ScheduleDeclaration { Application = Application, Namespace = space, Name = schedule.Name };
+        var namespaceName = string.IsNullOrEmpty(schedule.Namespace) ? DefaultNamespace : schedule.Namespace;
+        var declaration = new ScheduleDeclaration { Application = Application, Namespace = namespaceName, Name = schedule.Name };
         if (!ScheduleSyntax.IsName(schedule.Name))
-            _faults.Add($"'{schedule.Name}' cannot be the name of a schedule: use {ScheduleSyntax.NameRule}.");
+            _errors.Add($"'{schedule.Name}' cannot be the name of a schedule: use {ScheduleSyntax.NameRule}.");
         try
         {
             var request = schedule.Write?.Invoke(json, handlers.Lookup);
-            if (request is not null) HeaderRules.AddChecked(request.Headers, schedule.Headers!, schedule.Name);
+            if (request is not null) HeaderRules.ValidateAndCopy(request.Headers, schedule.Headers!, schedule.Name);
             if (request is not null) services.GetRequiredService<EnqueueHooks>().AddFailureHandler(request, handlers.Lookup);
-            if ((VaryingArguments.FindIn(schedule.Call) ?? VaryingArguments.FindIn(request?.InputJson ?? "")) is { } source)
+            if ((VaryingArgumentFinder.FindIn(schedule.Call) ?? VaryingArgumentFinder.FindIn(request?.InputJson ?? "")) is { } source)
                 ScheduleLog.Varies(_log, schedule.Name, source);
-            return Complete(declaration, request);
+            return CreateDeclared(declaration, request);
         }
-        catch (Exception fault) when (fault is ArgumentException or InvalidOperationException or NotSupportedException)
+        catch (Exception error) when (error is ArgumentException or InvalidOperationException or NotSupportedException)
         {
-            _faults.Add($"'{schedule.Name}': {fault.Message}");
+            _errors.Add($"'{schedule.Name}': {error.Message}");
             return null;
         }
     }
 
-    private DeclaredSchedule Complete(ScheduleDeclaration declaration, CreateScheduleRequest? request)
+    private DeclaredSchedule CreateDeclared(ScheduleDeclaration declaration, CreateScheduleRequest? request)
     {
         declaration.Removes = request is null;
         if (request is null) return new DeclaredSchedule(declaration, null);

@@ -26,8 +26,8 @@ internal sealed record EncodedJob(string Template, string? ConcurrencyKey, byte[
         {
             if (ConcurrencyKey is not { } key) return Template;
             // The last match is the placeholder, because the application's text occurs only before it.
-            var at = Template.LastIndexOf(KeyPlaceholder, StringComparison.Ordinal);
-            return Template.Remove(at, KeyPlaceholder.Length).Insert(at, Spelling.Escape(Spelling.AsText(key)));
+            var index = Template.LastIndexOf(KeyPlaceholder, StringComparison.Ordinal);
+            return Template.Remove(index, KeyPlaceholder.Length).Insert(index, DocumentSyntax.Escape(DocumentSyntax.AsLiteral(key)));
         }
     }
 }

@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Swim.Client.Chores;
 using Swim.Client.Enqueueing;
+using Swim.Client.Hosting;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
 
@@ -13,13 +13,13 @@ namespace Swim.Client.Jobs;
 /// Reports degraded health when a failure report, or a job that one has enqueued, fails. A failure report is the job that calls the
 /// application's failure handler. These failures aren't reported to that handler, so they would otherwise go unnoticed.
 /// </summary>
-internal sealed partial class FailureReportMonitor(IServiceProvider services, FailureHandler handler, ILoggerFactory loggers) : Chore
+internal sealed partial class FailureReportMonitor(IServiceProvider services, FailureHandler handler, ILoggerFactory loggers) : PeriodicService
 {
     private const int WatchedMax = 64;
 
     private static readonly TimeSpan SearchInterval = TimeSpan.FromMinutes(10);
 
-    private readonly ConcurrentDictionary<(string Namespace, string Id), Watched> _watched = new();
+    private readonly ConcurrentDictionary<(string Namespace, string Id), WatchedJob> _watched = new();
     private readonly ILogger _log = loggers.CreateLogger("Swim.Tasks");
     private DateTimeOffset _nextSearch;
 
@@ -37,10 +37,10 @@ internal sealed partial class FailureReportMonitor(IServiceProvider services, Fa
     /// Records the outcome of an attempt of a report or a descendant. The job is then polled, because only the cluster knows whether a
     /// failed attempt was the last.
     /// </summary>
-    public void OnAttemptEnded(Assignment task, WorkerMessage end, bool isReport)
+    public void OnAttemptEnded(Assignment task, WorkerMessage outcome, bool isReport)
     {
         var job = (task.Namespace, task.WorkflowId);
-        if (end.Failure is { Snooze: false } || end.Stopped) Watch(job, new(task.Tool, IsProblem: isReport && !end.Stopped));
+        if (outcome.Failure is { Snooze: false } || outcome.Stopped) Watch(job, new(task.Tool, IsProblem: isReport && !outcome.Stopped));
         else if (task.TaskId == JobDocument.TaskId) _watched.TryRemove(job, out _);
     }
 
@@ -48,9 +48,9 @@ internal sealed partial class FailureReportMonitor(IServiceProvider services, Fa
     {
         try
         {
-            foreach (var (job, known) in _watched.ToArray().OrderBy(static entry => entry.Key.Id, StringComparer.Ordinal))
-                await RefreshAsync(job, known, cancel).ConfigureAwait(false);
-            if (Client.Surroundings.Time.GetUtcNow() >= _nextSearch) await SearchAsync(cancel).ConfigureAwait(false);
+            foreach (var (job, watched) in _watched.ToArray().OrderBy(static entry => entry.Key.Id, StringComparer.Ordinal))
+                await RefreshAsync(job, watched, cancel).ConfigureAwait(false);
+            if (Client.Environment.Time.GetUtcNow() >= _nextSearch) await SearchAsync(cancel).ConfigureAwait(false);
         }
         catch (Exception error) when (error is SwimException or ArgumentException)
         {
@@ -73,13 +73,13 @@ internal sealed partial class FailureReportMonitor(IServiceProvider services, Fa
         + "let the failure handler enqueue a job that has them")]
     private static partial void LogSettingsIgnored(ILogger log, string name);
 
-    private async Task RefreshAsync((string Namespace, string Id) job, Watched known, CancellationToken cancel)
+    private async Task RefreshAsync((string Namespace, string Id) job, WatchedJob watched, CancellationToken cancel)
     {
         try
         {
             var request = new GetWorkflowRequest { Namespace = job.Namespace, WorkflowId = job.Id, PageSize = 1 };
-            var state = (await Client.Caller.PageAsync(request, TimeSpan.Zero, null, cancel).ConfigureAwait(false)).State;
-            if (state is WorkflowState.Failed or WorkflowState.Partial) OnFailed(job, known.Name);
+            var state = (await Client.Caller.GetPageAsync(request, TimeSpan.Zero, null, cancel).ConfigureAwait(false)).State;
+            if (state is WorkflowState.Failed or WorkflowState.Partial) OnFailed(job, watched.Name);
             if (state is WorkflowState.Succeeded or WorkflowState.Cancelled) _watched.TryRemove(job, out _);
         }
         catch (SwimException error) when (error.Status is StatusCode.NotFound or StatusCode.PermissionDenied)
@@ -94,7 +94,7 @@ internal sealed partial class FailureReportMonitor(IServiceProvider services, Fa
         var settings = handler.SettingsIn(Client.Handlers);
         var name = settings.Name;
         if (_nextSearch == default && (settings.HasAttempts || settings.Timeout is not null)) LogSettingsIgnored(_log, name);
-        _nextSearch = Client.Surroundings.Time.GetUtcNow() + SearchInterval;
+        _nextSearch = Client.Environment.Time.GetUtcNow() + SearchInterval;
         var request = new ListWorkflowsRequest { NamePrefix = name, States = { WorkflowState.Failed }, PageSize = WatchedMax };
         var failed = await Client.ListAsync(request, cancel).ConfigureAwait(false);
         foreach (var report in failed.Workflows.Where(run => run.Name == name))
@@ -107,7 +107,7 @@ internal sealed partial class FailureReportMonitor(IServiceProvider services, Fa
         if (Watch(job, new(name, IsProblem: true, IsLogged: true))) LogUndelivered(_log, name, job.Id);
     }
 
-    private bool Watch((string Namespace, string Id) job, Watched state)
+    private bool Watch((string Namespace, string Id) job, WatchedJob state)
     {
         // Known problems have extra capacity, so that jobs that may still succeed can't crowd them out.
         if (!_watched.ContainsKey(job) && _watched.Count >= (state.IsProblem ? 2 * WatchedMax : WatchedMax)) return false;
@@ -115,5 +115,5 @@ internal sealed partial class FailureReportMonitor(IServiceProvider services, Fa
         return true;
     }
 
-    private sealed record Watched(string Name, bool IsProblem, bool IsLogged = false);
+    private sealed record WatchedJob(string Name, bool IsProblem, bool IsLogged = false);
 }

@@ -21,11 +21,11 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     // A node's limit on the arguments of one task.
     private const int BytesMax = 2 << 20;
 
-    private const int FormLengthMax = 1_024;
+    private const int CacheKeyLengthMax = 1_024;
 
-    private const string TickTime = "$RUN.scheduled_time";
+    private const string OccurrenceTime = "$RUN.scheduled_time";
 
-    private static readonly string Tick = Spelling.Embed(TickTime);
+    private static readonly string OccurrenceReference = DocumentSyntax.Embed(OccurrenceTime);
 
     private static readonly string[] OnlyWhole = [HandlerInputs.WholeValue];
 
@@ -44,7 +44,7 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     /// Gets a cache key that is equal for two calls of a handler only if their <see cref="References"/> are equal. It is null in rare
     /// cases, which aren't cached.
     /// </summary>
-    public string? Form { get; private init; }
+    public string? CacheKey { get; private init; }
 
     private static ReadOnlySpan<byte> WhiteSpace => " \t\r\n"u8;
 
@@ -59,28 +59,28 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     /// <exception cref="ArgumentException">A value can't be passed as JSON, or the values are too large in total.</exception>
     public static JobArguments Of(HandlerBinding call, IReadOnlyList<object?> values, ValueJson json, string? reserved)
     {
-        var arguments = call.Inputs.All is [var only] && TakesRecord(call, only, json)
+        var arguments = call.Inputs.All is [var parameter] && TakesRecord(call, parameter, json)
             ? OfRecord(call, values[0], json, reserved)
             : ByName(call, values, json);
         // Check the size now, because a node would store the job and fail it only when it is due.
-        if (arguments.Input.Length <= BytesMax || LeastBytesOf(arguments.Input) <= BytesMax) return arguments;
+        if (arguments.Input.Length <= BytesMax || MinimumSizeOf(arguments.Input) <= BytesMax) return arguments;
         throw new ArgumentException(
             $"The arguments of {call.Task.Name} take more than {BytesMax >> 20} MiB as JSON. Pass an ID, and load the rest in the handler.",
             nameof(call));
     }
 
-    public static string ReferenceTo(string name) => IsPlain(name) ? $"$INPUT.{name}" : Spelling.Embed(PathTo(name));
+    public static string ReferenceTo(string name) => IsPlain(name) ? $"$INPUT.{name}" : DocumentSyntax.Embed(PathTo(name));
 
     /// <summary>
     /// Returns the expression by which the document refers to one of the handler's inputs, for the key of a limit. Unless a whole record is
     /// needed, it uses the same references as the arguments, so a node that can run the job can resolve it. <paramref name="reserved"/> is
     /// a member of the input that isn't an argument.
     /// </summary>
-    public Wire ValueOf(int input, bool isWhole, string reserved)
+    public FlowValue ValueOf(int input, bool isWhole, string reserved)
     {
-        if (Names is null && isWhole) return new Wire.Computed(() => $"$INPUT.transformMap(k, v, k != '{reserved}', v)");
-        if (Names is null) return new Wire.Members(References.ToDictionary(static one => one.Key, static Wire (one) => MemberOf(one.Key)));
-        return References[Names[input]]!.GetValue<string>() == Tick ? new Wire.Computed(static () => TickTime) : MemberOf(Names[input]);
+        if (Names is null && isWhole) return new FlowValue.Computed(() => $"$INPUT.transformMap(k, v, k != '{reserved}', v)");
+        if (Names is null) return new FlowValue.Members(References.ToDictionary(static reference => reference.Key, static FlowValue (reference) => MemberOf(reference.Key)));
+        return References[Names[input]]!.GetValue<string>() == OccurrenceReference ? new FlowValue.Computed(static () => OccurrenceTime) : MemberOf(Names[input]);
     }
 
     /// <summary>Returns the input with an additional member that isn't an argument. The member's name must need no escaping.</summary>
@@ -92,12 +92,12 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
 
     private static bool IsPlain(string name) => name.Length > 0 && name.All(char.IsAsciiLetter);
 
-    private static string PathTo(string name) => $"$INPUT[{Spelling.Quote(name)}]";
+    private static string PathTo(string name) => $"$INPUT[{DocumentSyntax.Quote(name)}]";
 
-    private static Wire.Computed MemberOf(string name) => new(() => IsPlain(name) ? ReferenceTo(name) : PathTo(name), IsPlain(name));
+    private static FlowValue.Computed MemberOf(string name) => new(() => IsPlain(name) ? ReferenceTo(name) : PathTo(name), IsPlain(name));
 
     // Returns a lower bound for the size that a node counts, which excludes white space and unnecessary escapes.
-    private static long LeastBytesOf(byte[] json)
+    private static long MinimumSizeOf(byte[] json)
     {
         var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = int.MaxValue });
         var bytes = 0L;
@@ -123,16 +123,16 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     {
         var names = call.Inputs.NamesIn(json.Options);
         var written = new List<(byte[], byte[])>(values.Count);
-        for (var at = 0; at < values.Count; at++)
+        for (var index = 0; index < values.Count; index++)
         {
-            if (values[at] != JobCall.Tick) written.Add((names.Prefixes[at], Write(call, call.Inputs.All[at], values[at], json)));
+            if (values[index] != JobCall.OccurrencePlaceholder) written.Add((names.Prefixes[index], Write(call, call.Inputs.All[index], values[index], json)));
         }
 
-        var hasTick = written.Count < values.Count;
-        var arguments = new JobArguments(ObjectOf(written), names.Plain) { Names = names.Plain, Form = hasTick ? null : "" };
-        for (var at = 0; at < values.Count; at++)
+        var hasOccurrence = written.Count < values.Count;
+        var arguments = new JobArguments(ObjectOf(written), names.Names) { Names = names.Names, CacheKey = hasOccurrence ? null : "" };
+        for (var index = 0; index < values.Count; index++)
         {
-            if (values[at] == JobCall.Tick) arguments.References[names.Plain[at]] = Tick;
+            if (values[index] == JobCall.OccurrencePlaceholder) arguments.References[names.Names[index]] = OccurrenceReference;
         }
 
         return arguments;
@@ -144,13 +144,13 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     private static byte[] ObjectOf(List<(byte[] Prefix, byte[] Value)> members)
     {
         var json = new byte[Math.Max(2, members.Sum(static member => member.Prefix.Length + member.Value.Length + 1) + 1)];
-        var at = 0;
+        var index = 0;
         foreach (var (prefix, value) in members)
         {
-            json[at++] = (byte)',';
-            prefix.CopyTo(json, at);
-            value.CopyTo(json, at + prefix.Length);
-            at += prefix.Length + value.Length;
+            json[index++] = (byte)',';
+            prefix.CopyTo(json, index);
+            value.CopyTo(json, index + prefix.Length);
+            index += prefix.Length + value.Length;
         }
 
         (json[0], json[^1]) = ((byte)'{', (byte)'}');
@@ -160,10 +160,10 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     private static JobArguments OfRecord(HandlerBinding call, object? value, ValueJson json, string? reserved)
     {
         const string Whole = HandlerInputs.WholeValue;
-        if (value == JobCall.Tick) return OfWhole(ObjectOf([]), Tick);
+        if (value == JobCall.OccurrencePlaceholder) return OfWhole(ObjectOf([]), OccurrenceReference);
         var input = Write(call, call.Inputs.All[0], value, json);
-        return RecordMembers.Of(input, reserved) is { } names
-            ? new JobArguments(input, names) { Form = FormOf(names) }
+        return RecordMembers.FindNames(input, reserved) is { } names
+            ? new JobArguments(input, names) { CacheKey = CacheKeyOf(names) }
             : OfWhole(ObjectOf([(ArgumentNames.PrefixOf(Whole), input)]), $"$INPUT.{Whole}");
     }
 
@@ -171,8 +171,8 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
         new(input, OnlyWhole) { Names = OnlyWhole, References = new JsonObject { [HandlerInputs.WholeValue] = reference } };
 
     // Returns null if the key is too long, or if a name contains a comma, which would make the key ambiguous.
-    private static string? FormOf(List<string> names) =>
-        string.Join(",", names) is { Length: <= FormLengthMax } form && form.AsSpan().Count(',') == names.Count - 1 ? form : null;
+    private static string? CacheKeyOf(List<string> names) =>
+        string.Join(",", names) is { Length: <= CacheKeyLengthMax } key && key.AsSpan().Count(',') == names.Count - 1 ? key : null;
 
     private static byte[] Write(HandlerBinding call, ParameterInfo parameter, object? value, ValueJson json)
     {
@@ -181,33 +181,33 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
         {
             written = json.WriteUtf8(value, parameter.ParameterType);
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             // Getters may throw anything.
-            throw Unwritable(call, parameter, fault);
+            throw CreateSerializationError(call, parameter, exception);
         }
 
-        if (json.WhyUnreadable(written, parameter.ParameterType) is not { } why) return written;
-        var message = $"The argument '{parameter.Name}' of {call.Task.Name} cannot be read back. {why}";
+        if (json.FindUnreadableReason(written, parameter.ParameterType) is not { } reason) return written;
+        var message = $"The argument '{parameter.Name}' of {call.Task.Name} cannot be read back. {reason}";
         if (call.IsLocal) throw new ArgumentException(message, nameof(call));
         // This is only a warning, because a handler in another application may have other types or converters.
         json.Warn(message);
         return written;
     }
 
-    private static bool TakesRecord(HandlerBinding call, ParameterInfo only, ValueJson json)
+    private static bool TakesRecord(HandlerBinding call, ParameterInfo parameter, ValueJson json)
     {
         try
         {
             return call.Inputs.RecordFor(json.Options) is not null;
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            throw Unwritable(call, only, fault);
+            throw CreateSerializationError(call, parameter, exception);
         }
     }
 
-    private static ArgumentException Unwritable(HandlerBinding call, ParameterInfo parameter, Exception fault) => new(
+    private static ArgumentException CreateSerializationError(HandlerBinding call, ParameterInfo parameter, Exception exception) => new(
         $"The argument '{parameter.Name}' of {call.Task.Name} cannot be written as JSON. Pass an ID or a record of plain values, "
-        + $"and load the rest in the handler. {fault.Message}", nameof(call), fault);
+        + $"and load the rest in the handler. {exception.Message}", nameof(call), exception);
 }

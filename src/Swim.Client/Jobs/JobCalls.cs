@@ -121,7 +121,7 @@ public static class JobCalls
         {
             return client.Workflow(await FindIdAsync(client, key, @namespace, cancel).ConfigureAwait(false), @namespace);
         }
-        catch (SwimException unknown) when (unknown.Status == StatusCode.NotFound)
+        catch (SwimException notFound) when (notFound.Status == StatusCode.NotFound)
         {
             return null;
         }
@@ -131,23 +131,23 @@ public static class JobCalls
     internal static async Task<string> FindIdAsync(SwimClient client, string key, string @namespace, CancellationToken cancel)
     {
         var request = new V1.FindWorkflowRequest { Namespace = @namespace, Key = key };
-        var found = await client.Caller.CallAsync(
-            (to, call) => new V1.Workflows.WorkflowsClient(to).FindWorkflowAsync(request, call), TimeSpan.Zero, cancel)
+        var response = await client.Caller.CallAsync(
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).FindWorkflowAsync(request, call), TimeSpan.Zero, cancel)
             .ConfigureAwait(false);
-        return found.WorkflowId;
+        return response.WorkflowId;
     }
 
     /// <summary>Creates the submission for a job. This runs the <c>OnEnqueue</c> callbacks.</summary>
-    internal static Submission Write(SwimClient client, LambdaExpression call, JobOptions? options, IServiceProvider? scope = null)
+    internal static Submission CreateSubmission(SwimClient client, LambdaExpression call, JobOptions? options, IServiceProvider? scope = null)
     {
         var job = JobDocument.Encode(JobCall.Read(call), options ?? JobOptions.Default, client.Json.ForHandlers, client.Handlers);
-        return client.Surroundings.Hooks.Apply(job, client.Handlers, scope);
+        return client.Environment.Hooks.Apply(job, client.Handlers, scope);
     }
 
     private static Task<WorkflowHandle> StartAsync(SwimClient client, LambdaExpression call, JobOptions? options, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(client);
-        return Write(client, call, options).StartAsync(client, cancel);
+        return CreateSubmission(client, call, options).StartAsync(client, cancel);
     }
 
     private static async Task<FlowHandle<TOut>> StartAsync<TOut>(

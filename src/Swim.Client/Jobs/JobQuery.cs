@@ -73,7 +73,7 @@ public sealed record JobQuery
     }
 
     // In a request, zero means that there is no filter.
-    private static long UnixMsOf(DateTimeOffset? time) => time is { } given ? Math.Max(1, given.ToUnixTimeMilliseconds()) : 0;
+    private static long UnixMsOf(DateTimeOffset? time) => time is { } value ? Math.Max(1, value.ToUnixTimeMilliseconds()) : 0;
 
     private static (WorkflowState[] States, WorkflowActivity[] Activities) FilterOf(JobState? state) => state switch
     {

@@ -12,7 +12,7 @@ internal static class JobRelations
     private const int IdLength = 32;
 
     /// <summary>Returns an error message if these options are invalid, or null.</summary>
-    public static string? FaultIn(JobOptions options) => options switch
+    public static string? FindOptionsError(JobOptions options) => options switch
     {
         { IfKeyExists: var rule } when !Enum.IsDefined(rule) => $"IfKeyExists ({rule}) is no KeyRule. Use one of its named values.",
         { IfKeyExists: not KeyRule.Once, Key: null } => $"IfKeyExists = {options.IfKeyExists} needs a Key. Set the key that it is about.",
@@ -22,8 +22,8 @@ internal static class JobRelations
         { EvenIfCancelled: true, After: null } => "EvenIfCancelled needs After. Set that to the Id of the job to wait for.",
         { MaxDelay: not null, IfKeyExists: not KeyRule.Replace } =>
             "MaxDelay limits a debounce. Set Key, and IfKeyExists = KeyRule.Replace.",
-        { MaxDelay: { } max } when max.TotalMilliseconds < 1 || max > Spelling.WaitMax =>
-            $"MaxDelay ({max}) must be from 1 ms to {Spelling.WaitMax.Days} days.",
+        { MaxDelay: { } max } when max.TotalMilliseconds < 1 || max > DocumentSyntax.WaitMax =>
+            $"MaxDelay ({max}) must be from 1 ms to {DocumentSyntax.WaitMax.Days} days.",
         { After: { } id } when !IsId(id) =>
             $"After ('{id}') must be the Id of a job, which has {IdLength} hexadecimal digits. To get that for a key, call FindAsync.",
         _ => null,
@@ -44,7 +44,7 @@ internal static class JobRelations
             KeyRule.Replace => IfKeyExists.Replace,
             _ => IfKeyExists.Unspecified,
         };
-        if (OlderNodes.HasKeyRule(request)) request.Aliases.Add(aliases);
-        OlderNodes.Guard(request);
+        if (NodeCompatibility.HasKeyRule(request)) request.Aliases.Add(aliases);
+        NodeCompatibility.GuardFormat(request);
     }
 }

@@ -59,11 +59,11 @@ public sealed record JobStatus(string Id, string Name, JobState State)
         WorkflowActivity.Retrying => JobState.Retrying,
         WorkflowActivity.Scheduled => JobState.Scheduled,
         // If the node reports no activity, the state is derived from the tasks.
-        WorkflowActivity.Unspecified when run.Tasks.Any(IsAtWork) => JobState.Running,
+        WorkflowActivity.Unspecified when run.Tasks.Any(IsExecuting) => JobState.Running,
         _ => JobState.Waiting,
     };
 
-    private static bool IsAtWork(V1.Task task) => task is { State: TaskState.Claimed or TaskState.Running, Tool: not WaitTool };
+    private static bool IsExecuting(V1.Task task) => task is { State: TaskState.Claimed or TaskState.Running, Tool: not WaitTool };
 
     private static Error? ErrorOf(Workflow run, TaskState state) =>
         run.Tasks.FirstOrDefault(task => task.State == state && task.Error is not null)?.Error;

@@ -18,7 +18,7 @@ internal static class RecordMembers
     private const int OperationSteps = 5;
 
     /// <summary>Returns the names of the members, or null if the value must be passed whole.</summary>
-    public static List<string>? Of(byte[] json, string? reserved)
+    public static List<string>? FindNames(byte[] json, string? reserved)
     {
         using var written = JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = int.MaxValue });
         if (written.RootElement.ValueKind != JsonValueKind.Object) return null;
@@ -37,7 +37,7 @@ internal static class RecordMembers
         var steps = 0L;
         foreach (var member in written.RootElement.EnumerateObject().Where(static member => !member.Name.All(char.IsAsciiLetter)))
         {
-            var expression = Encoding.UTF8.GetByteCount(JobArguments.ReferenceTo(member.Name)) - Spelling.Embed("").Length;
+            var expression = Encoding.UTF8.GetByteCount(JobArguments.ReferenceTo(member.Name)) - DocumentSyntax.Embed("").Length;
             if (expression > ExpressionBytesMax || steps > StepsMax) return null;
             // A node charges an expression for its text, its operations, a search through all members, and parsing a number.
             steps += expression + OperationSteps + (names.Count * (2L + (member.Name.Length / 8)) / 8) + StepsToRead(member.Value);

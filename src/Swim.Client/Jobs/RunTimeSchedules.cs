@@ -99,31 +99,31 @@ public static class RunTimeSchedules
         this SwimClient client, string name, string @namespace = "", CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(client);
-        var named = Named(name, @namespace);
-        var change = new ScheduleChange(name, null, later => RemoveAsync(client, named, later));
-        return await CallOrHoldAsync(client, () => RemoveAsync(client, named, cancel), change, cancel).ConfigureAwait(false);
+        var identity = IdentityOf(name, @namespace);
+        var change = new ScheduleChange(name, null, laterCancel => RemoveAsync(client, identity, laterCancel));
+        return await CallOrHoldAsync(client, () => RemoveAsync(client, identity, cancel), change, cancel).ConfigureAwait(false);
     }
 
     internal static async Task<Schedule> SetAsync(
         SwimClient client, ScheduleInCode schedule, IServiceProvider? scope, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(client);
-        var named = Named(schedule.Name, schedule.Namespace);
+        var identity = IdentityOf(schedule.Name, schedule.Namespace);
         var request = schedule.Write!(client.Json.ForHandlers, client.Handlers);
-        request.Namespace = named.Namespace;
-        request.Name = named.Name;
+        request.Namespace = identity.Namespace;
+        request.Name = identity.Name;
         if (request.Labels.ContainsKey(DeclaredSchedules.Label))
             throw new ArgumentException($"The label '{DeclaredSchedules.Label}' marks the schedules of AddSchedule. Choose another label.");
-        client.Surroundings.Hooks.Apply(request, client.Handlers, scope, schedule.Headers);
+        client.Environment.Hooks.Apply(request, client.Handlers, scope, schedule.Headers);
         var change = new ScheduleChange(
-            named.Name, request, later => SaveAsync(client, schedule, Rebind(client, schedule, request), later));
+            identity.Name, request, laterCancel => SaveAsync(client, schedule, Rebind(client, schedule, request), laterCancel));
         return await CallOrHoldAsync(client, () => SaveAsync(client, schedule, request, cancel), change, cancel).ConfigureAwait(false)
             ?? new Schedule { Name = request.Name, Cron = request.Cron, TimeZone = request.TimeZone };
     }
 
     private static async Task<T?> CallOrHoldAsync<T>(
         SwimClient client, Func<Task<T>> callAsync, ScheduleChange change, CancellationToken cancel) =>
-        client.Surroundings.Nodes?.EarlySchedules is { } early
+        client.Environment.Nodes?.EarlySchedules is { } early
             ? await early.CallOrHoldAsync(callAsync, change, cancel).ConfigureAwait(false)
             : await callAsync().ConfigureAwait(false);
 
@@ -136,31 +136,31 @@ public static class RunTimeSchedules
         return current.InputJson == request.InputJson ? new(request) { Document = current.Document } : request;
     }
 
-    private static async Task<bool> RemoveAsync(SwimClient client, ScheduleRequest named, CancellationToken cancel)
+    private static async Task<bool> RemoveAsync(SwimClient client, ScheduleRequest identity, CancellationToken cancel)
     {
-        if (await FindUndeclaredAsync(client, named, cancel).ConfigureAwait(false) is null) return false;
-        await client.DeleteScheduleAsync(named, cancel).ConfigureAwait(false);
+        if (await FindUndeclaredAsync(client, identity, cancel).ConfigureAwait(false) is null) return false;
+        await client.DeleteScheduleAsync(identity, cancel).ConfigureAwait(false);
         return true;
     }
 
     private static async Task<Schedule> SaveAsync(
         SwimClient client, ScheduleInCode schedule, CreateScheduleRequest request, CancellationToken cancel)
     {
-        var named = Named(request.Name, request.Namespace);
-        if (await FindUndeclaredAsync(client, named, cancel).ConfigureAwait(false) is null)
-            await RefuseIfDeclaredAsync(client, named, cancel).ConfigureAwait(false);
+        var identity = IdentityOf(request.Name, request.Namespace);
+        if (await FindUndeclaredAsync(client, identity, cancel).ConfigureAwait(false) is null)
+            await ThrowIfDeclaredAsync(client, identity, cancel).ConfigureAwait(false);
         try
         {
             // Try to create it first. Creating an identical schedule writes nothing, whereas every replacement is written to disk.
             return await client.CreateScheduleAsync(request, cancel).ConfigureAwait(false);
         }
-        catch (SwimException other) when (other.Status == StatusCode.AlreadyExists)
+        catch (SwimException conflict) when (conflict.Status == StatusCode.AlreadyExists)
         {
             return await client.SaveScheduleAsync(new(request) { Replace = true }, schedule.Headers.Keys, cancel).ConfigureAwait(false);
         }
     }
 
-    private static ScheduleRequest Named(string name, string @namespace)
+    private static ScheduleRequest IdentityOf(string name, string @namespace)
     {
         ArgumentNullException.ThrowIfNull(name);
         return ScheduleSyntax.IsName(name)
@@ -169,14 +169,14 @@ public static class RunTimeSchedules
     }
 
     /// <summary>Returns the stored schedule, or null. Throws if an application declares the schedule in code.</summary>
-    internal static async Task<Schedule?> FindUndeclaredAsync(SwimClient client, ScheduleRequest named, CancellationToken cancel)
+    internal static async Task<Schedule?> FindUndeclaredAsync(SwimClient client, ScheduleRequest identity, CancellationToken cancel)
     {
         try
         {
-            var stored = await client.GetScheduleAsync(named, cancel).ConfigureAwait(false);
-            return stored.Labels.TryGetValue(DeclaredSchedules.Label, out var owner) ? throw Declared(named.Name, owner) : stored;
+            var stored = await client.GetScheduleAsync(identity, cancel).ConfigureAwait(false);
+            return stored.Labels.TryGetValue(DeclaredSchedules.Label, out var owner) ? throw CreateDeclaredError(identity.Name, owner) : stored;
         }
-        catch (SwimException unknown) when (unknown.Status == StatusCode.NotFound)
+        catch (SwimException notFound) when (notFound.Status == StatusCode.NotFound)
         {
             return null;
         }
@@ -184,13 +184,13 @@ public static class RunTimeSchedules
 
     // The declarations are checked too, because an application may not have saved its schedule yet, or may declare that it is to be
     // removed.
-    private static async Task RefuseIfDeclaredAsync(SwimClient client, ScheduleRequest named, CancellationToken cancel)
+    private static async Task ThrowIfDeclaredAsync(SwimClient client, ScheduleRequest identity, CancellationToken cancel)
     {
-        var all = await client.ListDeclarationsAsync(named.Namespace, cancel).ConfigureAwait(false);
-        if (all.Schedules.FirstOrDefault(one => one.Name == named.Name) is { } declared) throw Declared(named.Name, declared.Application);
+        var declarations = await client.ListDeclarationsAsync(identity.Namespace, cancel).ConfigureAwait(false);
+        if (declarations.Schedules.FirstOrDefault(declaration => declaration.Name == identity.Name) is { } declared) throw CreateDeclaredError(identity.Name, declared.Application);
     }
 
-    private static SwimException Declared(string name, string application) => new(
+    private static SwimException CreateDeclaredError(string name, string application) => new(
         StatusCode.FailedPrecondition, "SCHEDULE_DECLARED",
         $"The schedule '{name}' belongs to the code of the application '{application}', which would undo this change. Choose another "
         + "name, or remove its AddSchedule or RemoveSchedule there and then call DeleteScheduleAsync.", retryable: false);

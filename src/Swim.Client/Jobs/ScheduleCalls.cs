@@ -96,9 +96,9 @@ public static class ScheduleCalls
             throw new ArgumentException("Attempts is for jobs. In a flow, give the steps WithRetry.", nameof(options));
         if ((options.Backoff ?? options.MaxBackoff) is not null)
             throw new ArgumentException("Backoff and MaxBackoff are for jobs. In a flow, give the steps WithRetry.", nameof(options));
-        var ofFlow = new FlowOptions { Name = name, Timeout = options.Timeout, Priority = options.Priority };
-        return InCode(
-            name, cron, options, (json, lookup) => FlowRuns.Write(flow, input, ofFlow with { Json = json.Options }, json, lookup));
+        var flowOptions = new FlowOptions { Name = name, Timeout = options.Timeout, Priority = options.Priority };
+        return CreateSchedule(
+            name, cron, options, (json, lookup) => FlowRuns.Write(flow, input, flowOptions with { Json = json.Options }, json, lookup));
     }
 
     internal static ScheduleInCode OfJob(string name, string cron, LambdaExpression lambda, ScheduleOptions options)
@@ -112,12 +112,12 @@ public static class ScheduleCalls
             Timeout = options.Timeout,
             Priority = options.Priority,
         };
-        var schedule = InCode(
+        var schedule = CreateSchedule(
             name, cron, options, (json, lookup) => JobDocument.Write(call, job, json, lookup, JobDocument.ScheduledAttempts));
         return schedule with { Call = lambda };
     }
 
-    private static ScheduleInCode InCode(string name, string cron, ScheduleOptions options, Func<ValueJson, HandlerLookup, Submission> run)
+    private static ScheduleInCode CreateSchedule(string name, string cron, ScheduleOptions options, Func<ValueJson, HandlerLookup, Submission> createSubmission)
     {
         ArgumentNullException.ThrowIfNull(cron);
         var expression = options.Dialect switch
@@ -127,7 +127,7 @@ public static class ScheduleCalls
             CronDialect.Quartz => ScheduleSyntax.InDialect(ScheduleSyntax.Quartz, cron),
             _ => throw new ArgumentException($"{options.Dialect} is not a CronDialect.", nameof(options)),
         };
-        return new ScheduleInCode(options.Namespace, name, (json, lookup) => RequestOf(expression, options, run(json, lookup).Request))
+        return new ScheduleInCode(options.Namespace, name, (json, lookup) => RequestOf(expression, options, createSubmission(json, lookup).Request))
         {
             Headers = options.Headers?.ToDictionary() ?? [],
         };
@@ -145,10 +145,10 @@ public static class ScheduleCalls
     {
         Cron = cron,
         TimeZone = options.Zone,
-        Jitter = options.Jitter is { } jitter ? Spelling.Duration(jitter) : "",
-        Overlap = Spelling.Of<ScheduleOverlap>(options.Overlap),
-        CatchUp = Spelling.Of<ScheduleCatchUp>(options.CatchUp),
-        CatchUpWindow = options.CatchUpWindow is { } window ? Spelling.Duration(window) : "",
+        Jitter = options.Jitter is { } jitter ? DocumentSyntax.Duration(jitter) : "",
+        Overlap = DocumentSyntax.Of<ScheduleOverlap>(options.Overlap),
+        CatchUp = DocumentSyntax.Of<ScheduleCatchUp>(options.CatchUp),
+        CatchUpWindow = options.CatchUpWindow is { } window ? DocumentSyntax.Duration(window) : "",
         Document = run.Document,
         Format = run.Format,
         InputJson = run.InputJson,

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Swim.Client.Chores;
+using Swim.Client.Hosting;
 
 namespace Swim.Client.Jobs;
 
@@ -9,15 +9,15 @@ namespace Swim.Client.Jobs;
 /// <c>swim-schedules</c> health check. A failure never stops the application, because instances that start together may find no node ready
 /// yet.
 /// </summary>
-internal sealed class ScheduleKeeper : Chore
+internal sealed class ScheduleKeeper : PeriodicService
 {
     /// <summary>How long a problem must last before it is reported, because a rollout can take this long.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromHours(1);
+    public static readonly TimeSpan WarningDelay = TimeSpan.FromHours(1);
 
     private static readonly Backoff Backoff = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromMinutes(1));
 
-    private readonly List<KeptSchedule> _schedules;
-    private readonly OrphanSearch _orphans;
+    private readonly List<ScheduleReconciler> _reconcilers;
+    private readonly OrphanScheduleFinder _orphans;
     private readonly EarlySchedules? _early;
     private volatile string? _problem;
     private int _failures;
@@ -25,33 +25,33 @@ internal sealed class ScheduleKeeper : Chore
     public ScheduleKeeper(DeclaredSchedules declared, SwimClient client, ILoggerFactory loggers)
     {
         var log = loggers.CreateLogger(ScheduleLog.Category);
-        _schedules = [.. declared.All.Select(schedule => new KeptSchedule(schedule, client, log))];
-        _orphans = new OrphanSearch(declared, client, log);
-        _early = client.Surroundings.Nodes?.EarlySchedules;
+        _reconcilers = [.. declared.All.Select(schedule => new ScheduleReconciler(schedule, client, log))];
+        _orphans = new OrphanScheduleFinder(declared, client, log);
+        _early = client.Environment.Nodes?.EarlySchedules;
         // Run again when membership changes, because an instance that declared a schedule differently may have stopped.
-        client.Surroundings.Nodes?.OnMembersChanged(Wake);
+        client.Environment.Nodes?.OnMembersChanged(Wake);
     }
 
     public override TimeSpan Period => TimeSpan.FromMinutes(1);
 
     protected override string? Problem => _early?.Problem ?? _problem;
 
-    public static void AddTo(IServiceCollection services) => ChoreService.Add<ScheduleKeeper>(services, "swim-schedules");
+    public static void AddTo(IServiceCollection services) => PeriodicServiceHost.Add<ScheduleKeeper>(services, "swim-schedules");
 
     public override async Task<TimeSpan?> RunAsync(CancellationToken cancel)
     {
-        var isWorthRepeating = _early is not null && !await _early.TrySaveAsync(cancel).ConfigureAwait(false);
-        foreach (var schedule in _schedules)
+        var shouldRetry = _early is not null && !await _early.TrySaveAsync(cancel).ConfigureAwait(false);
+        foreach (var schedule in _reconcilers)
         {
-            isWorthRepeating |= !await schedule.TryKeepAsync(cancel).ConfigureAwait(false);
-            Tell();
+            shouldRetry |= !await schedule.TryReconcileAsync(cancel).ConfigureAwait(false);
+            UpdateProblem();
         }
 
         await _orphans.SearchIfDueAsync(cancel).ConfigureAwait(false);
-        Tell();
-        _failures = isWorthRepeating ? _failures + 1 : 0;
-        return isWorthRepeating ? Backoff.After(_failures, TimeSpan.Zero) : null;
+        UpdateProblem();
+        _failures = shouldRetry ? _failures + 1 : 0;
+        return shouldRetry ? Backoff.After(_failures, TimeSpan.Zero) : null;
     }
 
-    private void Tell() => _problem = _schedules.Find(static schedule => schedule.Problem is not null)?.Problem ?? _orphans.Problem;
+    private void UpdateProblem() => _problem = _reconcilers.Find(static schedule => schedule.Problem is not null)?.Problem ?? _orphans.Problem;
 }

@@ -11,7 +11,7 @@ internal sealed class BlockedKeys
 {
     private readonly Dictionary<(string Namespace, string Key), SwimException> _failures = [];
 
-    public void Note(SubmitWorkflowRequest request, SwimException? failure)
+    public void RecordResult(SubmitWorkflowRequest request, SwimException? failure)
     {
         if (failure is { Retryable: true, Code: not CallIds.Ahead } or { Status: StatusCode.DeadlineExceeded })
             _failures.TryAdd(KeyOrder.KeyOf(request), failure);

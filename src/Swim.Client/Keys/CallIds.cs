@@ -15,7 +15,7 @@ internal static class CallIds
     /// <summary>The warning in the response to a <c>Replace</c> call that was stored with the arguments of a newer one.</summary>
     public const string OvertakenWarning = "A newer Replace call with this key arrived first, so this job has that call's arguments.";
 
-    private const int RepeatsMax = 3;
+    private const int RetriesMax = 3;
 
     // IDs keep rising after the clock is set back, but only by this much ahead of it. Nodes accept no call from further ahead, so such IDs
     // would keep outbox rows waiting.
@@ -29,30 +29,30 @@ internal static class CallIds
     /// <summary>
     /// Returns a new call ID: 16 hexadecimal digits of Unix microseconds, which increase within the process, followed by 16 random digits.
     /// </summary>
-    public static string Draw(Surroundings surroundings) => TextOf(NextUs(surroundings.Time), surroundings.NewGuid());
+    public static string Generate(ClientEnvironment environment) => Format(NextUs(environment.Time), environment.NewGuid());
 
     /// <summary>Returns the call ID for a time and a GUID. The same arguments always give the same ID.</summary>
-    public static string Of(long unixMs, Guid random) => TextOf(Math.Clamp(unixMs, 1, UnixMsMax) * 1_000, random);
+    public static string Of(long unixMs, Guid random) => Format(Math.Clamp(unixMs, 1, UnixMsMax) * 1_000, random);
 
     /// <summary>
     /// Makes a call. If a node rejects its ID and offers another, passes that ID to <paramref name="accept"/> and repeats the call.
     /// </summary>
     public static async Task<T> SendInOrderAsync<T>(Func<Task<T>> send, Action<string> accept)
     {
-        for (var repeats = 0; ; repeats++)
+        for (var retries = 0; ; retries++)
         {
             try
             {
                 return await send().ConfigureAwait(false);
             }
-            catch (SwimException refusal) when (repeats < RepeatsMax && refusal is { Code: OutOfOrder, OfferedCallId: { } offered })
+            catch (SwimException rejection) when (retries < RetriesMax && rejection is { Code: OutOfOrder, OfferedCallId: { } offered })
             {
                 accept(offered);
             }
         }
     }
 
-    private static string TextOf(long unixUs, Guid random)
+    private static string Format(long unixUs, Guid random)
     {
         Span<byte> bytes = stackalloc byte[16];
         random.TryWriteBytes(bytes);

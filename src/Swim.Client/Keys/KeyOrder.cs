@@ -20,13 +20,13 @@ internal static class KeyOrder
         var positions = Enumerable.Range(0, requests.Count).ToList();
         var keys = requests.Where(needsOrder).Select(KeyOf).ToHashSet();
         if (keys.Count == 0) return [positions];
-        var rounds = new int[requests.Count];
-        foreach (var same in positions.Where(at => keys.Contains(KeyOf(requests[at]))).GroupBy(at => KeyOf(requests[at])))
+        var roundByIndex = new int[requests.Count];
+        foreach (var sameKey in positions.Where(index => keys.Contains(KeyOf(requests[index]))).GroupBy(index => KeyOf(requests[index])))
         {
-            foreach (var (round, at) in same.OrderBy(at => rank?.Invoke(requests[at]), StringComparer.Ordinal).Index()) rounds[at] = round;
+            foreach (var (round, index) in sameKey.OrderBy(index => rank?.Invoke(requests[index]), StringComparer.Ordinal).Index()) roundByIndex[index] = round;
         }
 
-        return [.. positions.GroupBy(at => rounds[at]).OrderBy(static round => round.Key).Select(static round => round.ToList())];
+        return [.. positions.GroupBy(index => roundByIndex[index]).OrderBy(static round => round.Key).Select(static round => round.ToList())];
     }
 
     public static (string Namespace, string Key) KeyOf(SubmitWorkflowRequest request) =>

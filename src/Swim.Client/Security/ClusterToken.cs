@@ -13,10 +13,10 @@ namespace Swim.Client.Security;
 /// </summary>
 internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expires)
 {
-    public const string Join = "swimj_", User = "swimu_";
+    public const string JoinPrefix = "swimj_", UserPrefix = "swimu_";
     public const int TextBytesMax = byte.MaxValue;
     private const int LengthMax = 1_500, PrefixLength = 6;
-    private const int KeyAt = 1, PinAt = 9, EndAt = 41, IdAt = 45, TextsAt = 53, MacBytes = 16, CheckBytes = 4;
+    private const int KeyOffset = 1, PinOffset = 9, ExpiryOffset = 41, IdOffset = 45, TextsOffset = 53, MacBytes = 16, ChecksumBytes = 4;
     private const byte Format = 1;
 
     /// <summary>Gets the fingerprint of the cluster key that signed the token.</summary>
@@ -49,16 +49,16 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
 
     /// <summary>Removes the quotes, white space and byte order marks that email, editors and terminals add.</summary>
     public static string Clean(string text) =>
-        string.Concat(text.Where(static unit => !char.IsWhiteSpace(unit) && unit is not ('"' or '\'' or '\uFEFF')));
+        string.Concat(text.Where(static character => !char.IsWhiteSpace(character) && character is not ('"' or '\'' or '\uFEFF')));
 
     /// <summary>
     /// Returns null if the text is a token with this prefix. Otherwise, returns an error text that continues a sentence. The error never
     /// quotes the token, which is a secret.
     /// </summary>
-    public static string? FaultIn(string text, string prefix) => Read(text) switch
+    public static string? FindError(string text, string prefix) => Read(text) switch
     {
         { } token when token.Prefix == prefix => null,
-        { Prefix: Join } => "is a join token, which is for 'swim node --join': ask for one of 'swim token user'.",
+        { Prefix: JoinPrefix } => "is a join token, which is for 'swim node --join': ask for one of 'swim token user'.",
         { } => "is a user token: ask for one of 'swim token join'.",
         _ when text.StartsWith(prefix, StringComparison.Ordinal) => "is cut off or mistyped: copy the whole token again.",
         _ => $"is not a token: one begins with {prefix}.",
@@ -67,13 +67,13 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
     /// <summary>Parses a token without verifying its signature. Returns null if the text isn't a complete token.</summary>
     public static ClusterToken? Read(string text)
     {
-        if (BytesOf(text) is not { } bytes) return null;
-        if (TextsOf(bytes.AsSpan(TextsAt..^MacBytes)) is not [var cluster, var addresses, var name, var grants]) return null;
-        var expires = DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadUInt32BigEndian(bytes.AsSpan(EndAt)));
-        return new ClusterToken(text[..PrefixLength], BinaryPrimitives.ReadUInt64BigEndian(bytes.AsSpan(IdAt)), expires)
+        if (Decode(text) is not { } bytes) return null;
+        if (ReadStrings(bytes.AsSpan(TextsOffset..^MacBytes)) is not [var cluster, var addresses, var name, var grants]) return null;
+        var expires = DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadUInt32BigEndian(bytes.AsSpan(ExpiryOffset)));
+        return new ClusterToken(text[..PrefixLength], BinaryPrimitives.ReadUInt64BigEndian(bytes.AsSpan(IdOffset)), expires)
         {
-            Key = Convert.ToHexStringLower(bytes.AsSpan(KeyAt..PinAt)),
-            Pin = Convert.ToHexStringLower(bytes.AsSpan(PinAt..EndAt)),
+            Key = Convert.ToHexStringLower(bytes.AsSpan(KeyOffset..PinOffset)),
+            Pin = Convert.ToHexStringLower(bytes.AsSpan(PinOffset..ExpiryOffset)),
             Cluster = cluster,
             Addresses = addresses,
             Name = name,
@@ -85,13 +85,13 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
     /// <summary>Signs the token, and returns it as text. Each string field must have at most <see cref="TextBytesMax"/> bytes.</summary>
     public string Sign(byte[] key)
     {
-        byte[] head = [Format, .. Convert.FromHexString(Key), .. Convert.FromHexString(Pin), .. new byte[TextsAt - EndAt]];
-        BinaryPrimitives.WriteUInt32BigEndian(head.AsSpan(EndAt), checked((uint)Expires.ToUnixTimeSeconds()));
-        BinaryPrimitives.WriteUInt64BigEndian(head.AsSpan(IdAt), Id);
+        byte[] head = [Format, .. Convert.FromHexString(Key), .. Convert.FromHexString(Pin), .. new byte[TextsOffset - ExpiryOffset]];
+        BinaryPrimitives.WriteUInt32BigEndian(head.AsSpan(ExpiryOffset), checked((uint)Expires.ToUnixTimeSeconds()));
+        BinaryPrimitives.WriteUInt64BigEndian(head.AsSpan(IdOffset), Id);
         var texts = new[] { Cluster, Addresses, Name, Grants }.Select(Encoding.UTF8.GetBytes);
         byte[] body = [.. head, .. texts.SelectMany(static text => text.Prepend(checked((byte)text.Length)))];
         byte[] signed = [.. body, .. MacOf(key, body)];
-        return Prefix + Base64Url.EncodeToString([.. signed, .. CheckOf(signed)]);
+        return Prefix + Base64Url.EncodeToString([.. signed, .. ChecksumOf(signed)]);
     }
 
     /// <summary>Verifies the signature of a token that <c>Read</c> has parsed.</summary>
@@ -101,19 +101,19 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
     private static byte[] MacOf(byte[] key, ReadOnlySpan<byte> body) => HMACSHA256.HashData(key, body)[..MacBytes];
 
     // The checksum detects a token that was copied incorrectly. It provides no security.
-    private static byte[] CheckOf(ReadOnlySpan<byte> signed) => SHA256.HashData(signed)[..CheckBytes];
+    private static byte[] ChecksumOf(ReadOnlySpan<byte> signed) => SHA256.HashData(signed)[..ChecksumBytes];
 
-    private static byte[]? BytesOf(string text)
+    private static byte[]? Decode(string text)
     {
-        if (text.Length is < PrefixLength or > LengthMax || text[..PrefixLength] is not (Join or User)) return null;
+        if (text.Length is < PrefixLength or > LengthMax || text[..PrefixLength] is not (JoinPrefix or UserPrefix)) return null;
         var bytes = new byte[text.Length];
         var status = Base64Url.DecodeFromChars(text.AsSpan(PrefixLength), bytes, out _, out var length);
-        if (status != System.Buffers.OperationStatus.Done || length < TextsAt + MacBytes + CheckBytes || bytes[0] != Format) return null;
-        var signed = bytes[..(length - CheckBytes)];
-        return bytes.AsSpan(signed.Length, CheckBytes).SequenceEqual(CheckOf(signed)) ? signed : null;
+        if (status != System.Buffers.OperationStatus.Done || length < TextsOffset + MacBytes + ChecksumBytes || bytes[0] != Format) return null;
+        var signed = bytes[..(length - ChecksumBytes)];
+        return bytes.AsSpan(signed.Length, ChecksumBytes).SequenceEqual(ChecksumOf(signed)) ? signed : null;
     }
 
-    private static List<string>? TextsOf(ReadOnlySpan<byte> rest)
+    private static List<string>? ReadStrings(ReadOnlySpan<byte> rest)
     {
         var texts = new List<string>();
         for (; rest.Length > 0; rest = rest[(1 + rest[0])..])

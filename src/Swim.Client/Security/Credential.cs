@@ -10,7 +10,7 @@ internal sealed class Credential(string source, Func<string> read)
 {
     public const string Variable = "SWIM_TOKEN", FileVariable = "SWIM_TOKEN_FILE";
     private const int FileLengthMax = 4_096;
-    private volatile Reading? _last;
+    private volatile LoadedToken? _last;
 
     /// <summary>Gets the current token, parsed.</summary>
     public ClusterToken Token => Current.Token;
@@ -19,8 +19,8 @@ internal sealed class Credential(string source, Func<string> read)
     public string Text => Current.Text;
 
     // Falls back to the last valid token, because a file may be briefly empty or missing while it is being replaced.
-    private Reading Current => Refresh() is var fault && _last is { } last
-        ? last : throw new SwimException(StatusCode.Unauthenticated, "TOKEN_INVALID", fault!, false);
+    private LoadedToken Current => Refresh() is var error && _last is { } last
+        ? last : throw new SwimException(StatusCode.Unauthenticated, "TOKEN_INVALID", error!, false);
 
     /// <summary>Returns the credential that the options select, or null if the client has no token.</summary>
     public static Credential? Of(SwimClientOptions options) => options switch
@@ -50,16 +50,16 @@ internal sealed class Credential(string source, Func<string> read)
     {
         try
         {
-            var given = read();
-            if (given == _last?.Given) return null;
-            var text = ClusterToken.Clean(given);
-            if (ClusterToken.FaultIn(text, ClusterToken.User) is { } fault) return $"{source} {fault}";
-            _last = new Reading(given, text, ClusterToken.Read(text)!);
+            var raw = read();
+            if (raw == _last?.Raw) return null;
+            var text = ClusterToken.Clean(raw);
+            if (ClusterToken.FindError(text, ClusterToken.UserPrefix) is { } error) return $"{source} {error}";
+            _last = new LoadedToken(raw, text, ClusterToken.Read(text)!);
             return null;
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return $"{source} cannot be read: {fault.Message}";
+            return $"{source} cannot be read: {error.Message}";
         }
     }
 
@@ -70,5 +70,5 @@ internal sealed class Credential(string source, Func<string> read)
     private static Credential OfFile(string source, string path) => new($"The file in {source}", () =>
         ClusterToken.Read(path) is null ? ReadFrom(File.OpenRead(path)) : throw new IOException("that is a token, not a path."));
 
-    private sealed record Reading(string Given, string Text, ClusterToken Token);
+    private sealed record LoadedToken(string Raw, string Text, ClusterToken Token);
 }

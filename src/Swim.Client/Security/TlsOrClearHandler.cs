@@ -23,15 +23,15 @@ internal sealed class TlsOrClearHandler : HttpMessageHandler
         var (wasClear, token) = (_isClear, request.Headers.Authorization);
         try
         {
-            return await ByAsync(wasClear).ConfigureAwait(false);
+            return await SendInModeAsync(wasClear).ConfigureAwait(false);
         }
-        catch (HttpRequestException fault) when (fault.InnerException is HasTlsException or HandshakeException { HasCertificate: false })
+        catch (HttpRequestException exception) when (exception.InnerException is HasTlsException or HandshakeException { HasCertificate: false })
         {
             // Retry in the other mode. No connection was opened, so no part of the request has been sent.
-            return await ByAsync(_isClear = !wasClear).ConfigureAwait(false);
+            return await SendInModeAsync(_isClear = !wasClear).ConfigureAwait(false);
         }
 
-        Task<HttpResponseMessage> ByAsync(bool isClear)
+        Task<HttpResponseMessage> SendInModeAsync(bool isClear)
         {
             request.Headers.Authorization = isClear ? null : token;
             return (isClear ? _clear : _tls).SendAsync(request, cancellationToken);
@@ -47,8 +47,8 @@ internal sealed class TlsOrClearHandler : HttpMessageHandler
 
     private async ValueTask<Stream> ConnectClearAsync(DnsEndPoint target, CancellationToken cancel)
     {
-        if (await TlsDial.HasTlsAsync(target, cancel).ConfigureAwait(false)) throw new HasTlsException();
-        var connection = await TlsDial.ConnectTcpAsync(target, cancel).ConfigureAwait(false);
+        if (await TlsConnector.HasTlsAsync(target, cancel).ConfigureAwait(false)) throw new HasTlsException();
+        var connection = await TlsConnector.ConnectTcpAsync(target, cancel).ConfigureAwait(false);
         _onClearText();
         return connection;
     }

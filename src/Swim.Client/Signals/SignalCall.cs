@@ -7,7 +7,7 @@ namespace Swim.Client.Signals;
 /// Sends one signal or request to a workflow. If the run has continued as a new run, the node redirects the call, and this class follows.
 /// It keeps one event ID and never goes back to an earlier run, so exactly one run receives the signal. See docs/internals/entities.md.
 /// </summary>
-internal sealed class SignalCall(Caller caller, SwimClientOptions options, SignalWorkflowRequest request)
+internal sealed class SignalCall(FailoverCaller caller, SwimClientOptions options, SignalWorkflowRequest request)
 {
     // This is short, so that a request soon fails over from a node that has stopped responding.
     private const int ReplyWaitMs = 5_000;
@@ -27,20 +27,20 @@ internal sealed class SignalCall(Caller caller, SwimClientOptions options, Signa
     public async Task<SignalWorkflowResponse> AskAsync(CancellationToken cancel)
     {
         request.WaitMs = ReplyWaitMs;
-        var patience = new Patience(options);
+        var outage = new OutageBudget(options);
         while (true)
         {
-            var began = options.Clock.GetTimestamp();
+            var startedAt = options.Clock.GetTimestamp();
             try
             {
-                var response = await FollowAsync(patience.CallTimeout, cancel).ConfigureAwait(false);
+                var response = await FollowAsync(outage.CallTimeout, cancel).ConfigureAwait(false);
                 if (response.Reply is not null) return response;
                 request.WorkflowId = response.WorkflowId;
-                patience.Answered();
+                outage.OnResponse();
             }
-            catch (SwimException failure) when (patience.Endures(failure, began))
+            catch (SwimException failure) when (outage.ShouldRetry(failure, startedAt))
             {
-                await patience.PauseAsync(failure, cancel).ConfigureAwait(false);
+                await outage.PauseAsync(failure, cancel).ConfigureAwait(false);
             }
         }
     }
@@ -55,9 +55,9 @@ internal sealed class SignalCall(Caller caller, SwimClientOptions options, Signa
             {
                 var response = await caller.CallAsync(Send, wait, cancel, timeout).ConfigureAwait(false);
                 if (request.WaitMs == 0 || response.WorkflowId.Length > 0) return response;
-                throw OlderNodes.TooOld("requests, so it stored this one as a signal", null, "0.6");
+                throw NodeCompatibility.TooOld("requests, so it stored this one as a signal", null, "0.6");
             }
-            catch (SwimException ended) when (ended.Successor is { } successor)
+            catch (SwimException redirect) when (redirect.Successor is { } successor)
             {
                 request.WorkflowId = successor;
                 _tries--;
@@ -66,9 +66,9 @@ internal sealed class SignalCall(Caller caller, SwimClientOptions options, Signa
     }
 
     // The message is copied, because a node in this process may still be reading it after its call has timed out.
-    private AsyncUnaryCall<SignalWorkflowResponse> Send(CallInvoker to, CallOptions call)
+    private AsyncUnaryCall<SignalWorkflowResponse> Send(CallInvoker invoker, CallOptions call)
     {
         _tries++;
-        return new V1.Workflows.WorkflowsClient(to).SignalWorkflowAsync(request.Clone(), call);
+        return new V1.Workflows.WorkflowsClient(invoker).SignalWorkflowAsync(request.Clone(), call);
     }
 }

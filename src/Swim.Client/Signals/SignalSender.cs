@@ -8,7 +8,7 @@ namespace Swim.Client.Signals;
 /// Sends a client's signals and requests. It generates an event ID if the caller gave none, so that retries are deduplicated, and sends
 /// each as a <see cref="SignalCall"/>.
 /// </summary>
-internal sealed class SignalSender(Caller caller, SwimClientOptions options, Func<string> newEventId, EnqueueWarnings warnings)
+internal sealed class SignalSender(FailoverCaller caller, SwimClientOptions options, Func<string> newEventId, EnqueueWarnings warnings)
 {
     /// <inheritdoc cref="SignalCall.SendAsync"/>
     public Task<SignalWorkflowResponse> SendAsync(SignalWorkflowRequest request, CancellationToken cancel) =>

@@ -74,6 +74,6 @@ internal sealed class SignalTarget(SwimClient client, string @namespace, Func<Ca
     }
 
     /// <summary>Returns the event ID that the application has passed, or throws if it is empty.</summary>
-    public static string? Checked(string? eventId) =>
+    public static string? ValidateEventId(string? eventId) =>
         eventId is "" ? throw new ArgumentException("An event ID can't be empty. Pass null to generate one.", nameof(eventId)) : eventId;
 }

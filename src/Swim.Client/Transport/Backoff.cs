@@ -20,9 +20,9 @@ internal readonly record struct Backoff(TimeSpan Min, TimeSpan Max)
     /// <summary>
     /// Returns a random delay for the number of consecutive failures, or the delay that the server requested if that is longer.
     /// </summary>
-    public TimeSpan After(int failures, TimeSpan asked)
+    public TimeSpan After(int failures, TimeSpan requested)
     {
         var pause = After(failures, Random.Shared.NextDouble());
-        return asked > pause ? asked : pause;
+        return requested > pause ? requested : pause;
     }
 }

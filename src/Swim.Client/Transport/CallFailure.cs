@@ -27,12 +27,12 @@ internal static class CallFailure
     private const string ErrorTrailer = "swim-error-bin";
 
     /// <summary>Returns true if another node might succeed, because this one is unreachable, unavailable, overloaded or too slow.</summary>
-    public static bool IsOfThisServer(RpcException failure) =>
+    public static bool IsServerSpecific(RpcException failure) =>
         failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded || IsBrokenConnection(failure)
         || ErrorOf(failure)?.Code is Busy or QueueFull or "RATE_LIMITED";
 
     /// <summary>Returns true if a node has rejected the request, and would reject it again.</summary>
-    public static bool IsPermanentRefusal(RpcException failure) => ErrorOf(failure) is { Retryable: false };
+    public static bool IsPermanentRejection(RpcException failure) => ErrorOf(failure) is { Retryable: false };
 
     /// <summary>Returns true if the connection broke during the call, so that the server may have processed the request.</summary>
     public static bool MayHaveArrived(RpcException failure) =>
@@ -41,22 +41,22 @@ internal static class CallFailure
     /// <summary>
     /// Returns true if only a member that is down could respond. The call then isn't retried, because it shouldn't wait for a restart.
     /// </summary>
-    public static bool AwaitsMember(SwimException failure) => failure.Code == "NO_REPLICA_REACHABLE" && failure.RetryAfter > TimeSpan.Zero;
+    public static bool NeedsMemberThatIsDown(SwimException failure) => failure.Code == "NO_REPLICA_REACHABLE" && failure.RetryAfter > TimeSpan.Zero;
 
     /// <summary>
     /// Returns the more informative of two failures of one call. A server's own error ranks above a timeout, which ranks above an
     /// unreachable server.
     /// </summary>
-    public static SwimException MoreTelling(SwimException? one, SwimException other)
+    public static SwimException MoreInformative(SwimException? earlier, SwimException later)
     {
-        return one is null || Rank(one) < Rank(other) ? other : one;
+        return earlier is null || Rank(earlier) < Rank(later) ? later : earlier;
         static int Rank(SwimException failure) => failure.Code switch { Unreachable => 0, Timeout => 1, _ => 2 };
     }
 
     /// <summary>Returns a timeout error that also quotes the rejection of an earlier try, which is the likely cause.</summary>
-    public static SwimException After(SwimException refusal, SwimException timeout)
+    public static SwimException TimeoutAfterRejection(SwimException rejection, SwimException timeout)
     {
-        var message = $"{timeout.Message} An earlier try was refused with {refusal.Code}: {refusal.Message}";
+        var message = $"{timeout.Message} An earlier try was refused with {rejection.Code}: {rejection.Message}";
         return new SwimException(StatusCode.DeadlineExceeded, Timeout, message, true, inner: timeout.InnerException)
         {
             MayHaveArrived = timeout.MayHaveArrived,
@@ -88,8 +88,8 @@ internal static class CallFailure
     /// <summary>Converts an error that a node has returned into an exception.</summary>
     public static SwimException Describe(StatusCode status, Error error, Exception? inner = null)
     {
-        var after = TimeSpan.FromMilliseconds(Math.Clamp(error.RetryAfterMs, 0, int.MaxValue));
-        return new SwimException(status, error.Code, error.Message, error.Retryable, after, inner)
+        var retryAfter = TimeSpan.FromMilliseconds(Math.Clamp(error.RetryAfterMs, 0, int.MaxValue));
+        return new SwimException(status, error.Code, error.Message, error.Retryable, retryAfter, inner)
         {
             Holder = error.HasHolder ? error.Holder : null,
             Successor = error.HasSuccessor ? error.Successor : null,
@@ -107,9 +107,9 @@ internal static class CallFailure
     // A status from the server has no inner exception, so a network exception means that the connection failed, before or during the call.
     // A connect timeout shows up only as `Cancelled`. Callers have already ruled out a cancellation by the application.
     private static bool IsBrokenConnection(RpcException failure) => failure.StatusCode == StatusCode.Cancelled
-        || (failure.StatusCode != StatusCode.DeadlineExceeded && CausesOf(failure).Any(IsOfNetwork));
+        || (failure.StatusCode != StatusCode.DeadlineExceeded && CausesOf(failure).Any(IsNetworkError));
 
-    private static bool IsOfNetwork(Exception cause) => cause is HttpRequestException or SocketException || IsCutConnection(cause);
+    private static bool IsNetworkError(Exception cause) => cause is HttpRequestException or SocketException || IsCutConnection(cause);
 
     // If the server closes the connection just as a response begins, HttpClient disposes of that response while gRPC is reading it.
     private static bool IsCutConnection(Exception cause) => cause is IOException or ObjectDisposedException;

@@ -13,7 +13,7 @@ internal sealed class Failback(TimeProvider clock)
 
     private readonly Lock _lock = new();
     private volatile int _delaySeconds;
-    private long _since;
+    private long _delayStartedAt;
 
     /// <summary>
     /// Returns the server for one step of a trial: first the embedded node, and then the others, starting with the current server.
@@ -25,9 +25,9 @@ internal sealed class Failback(TimeProvider clock)
     {
         lock (_lock)
         {
-            if (clock.GetElapsedTime(_since).TotalSeconds < _delaySeconds) return false;
+            if (clock.GetElapsedTime(_delayStartedAt).TotalSeconds < _delaySeconds) return false;
             _delaySeconds = Math.Min(2 * _delaySeconds, DelaySecondsMax);
-            _since = clock.GetTimestamp();
+            _delayStartedAt = clock.GetTimestamp();
             return true;
         }
     }
@@ -37,7 +37,7 @@ internal sealed class Failback(TimeProvider clock)
         lock (_lock)
         {
             _delaySeconds = Math.Max(_delaySeconds, 1);
-            _since = clock.GetTimestamp();
+            _delayStartedAt = clock.GetTimestamp();
         }
     }
 

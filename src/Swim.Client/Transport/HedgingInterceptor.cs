@@ -78,7 +78,7 @@ internal sealed class HedgingInterceptor(CallInvoker server, SwimClientOptions o
 
     // A transient failure such as BUSY, or an error from a proxy, says nothing about the original, which may still succeed.
     private static bool IsFinal(Task response) => response.IsCompletedSuccessfully
-        || (response.Exception?.InnerException is RpcException failure && CallFailure.IsPermanentRefusal(failure));
+        || (response.Exception?.InnerException is RpcException failure && CallFailure.IsPermanentRejection(failure));
 
     private async Task WaitAtMostAsync(Task task, TimeSpan timeout) =>
         await task.WaitAsync(timeout, options.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

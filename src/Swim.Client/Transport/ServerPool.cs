@@ -65,7 +65,7 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
     public void Prefer(int server) => Volatile.Write(ref _current, server);
 
     /// <summary>Moves on to the next server after a failure, unless another call has already moved on.</summary>
-    public void Leave(int server) => Interlocked.CompareExchange(ref _current, (server + 1) % Count, server);
+    public void MoveOnFrom(int server) => Interlocked.CompareExchange(ref _current, (server + 1) % Count, server);
 
     /// <summary>Throws if the client is disposed, which is then the real reason why a call in progress has failed.</summary>
     public void ThrowIfDisposed()
@@ -91,22 +91,22 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
     {
         var channel = GrpcChannel.ForAddress(server.Uri, new GrpcChannelOptions
         {
-            HttpHandler = OnClearText is { } tell ? new TlsOrClearHandler(NewHandler(), NewHandler(), () => tell(server)) : NewHandler(),
+            HttpHandler = OnClearText is { } onClearText ? new TlsOrClearHandler(NewHandler(), NewHandler(), () => onClearText(server)) : NewHandler(),
             DisposeHttpClient = true,
             InitialReconnectBackoff = TimeSpan.FromMilliseconds(200),
             MaxReconnectBackoff = TimeSpan.FromSeconds(1),
             MaxReceiveMessageSize = 64 * 1024 * 1024,
-            LoggerFactory = new DebugLevelLoggers(loggers),
+            LoggerFactory = new DebugLevelLoggerFactory(loggers),
         });
         return new Channel(channel, credential is null ? channel.CreateCallInvoker() : channel.Intercept(credential.AddTo));
     }
 
     private SocketsHttpHandler NewHandler() => new()
     {
-        ConnectTimeout = credential is null ? ConnectTimeout : TlsDial.Patience,
+        ConnectTimeout = credential is null ? ConnectTimeout : TlsConnector.Timeout,
         ConnectCallback = (context, cancel) => credential is null
-            ? EachAddress.ConnectAsync(context.DnsEndPoint, ConnectTimeout, cancel)
-            : TlsDial.For(credential.Token).ConnectAsync(context.DnsEndPoint, cancel),
+            ? MultiAddressConnector.ConnectAsync(context.DnsEndPoint, ConnectTimeout, cancel)
+            : TlsConnector.For(credential.Token).ConnectAsync(context.DnsEndPoint, cancel),
         // Ignore `http_proxy`, because web proxies don't forward HTTP/2 in clear text.
         UseProxy = false,
         // A server allows 100 concurrent calls on one connection. Further calls would queue behind long-running ones.

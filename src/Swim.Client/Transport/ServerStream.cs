@@ -10,11 +10,11 @@ internal sealed class ServerStream<T>(AsyncServerStreamingCall<T> call, Func<Rpc
     : IDisposable
 {
     // A server that rejects a stream does so within this time.
-    private static readonly TimeSpan Standing = TimeSpan.FromSeconds(1);
-    private long _accepted;
+    private static readonly TimeSpan EstablishedAfter = TimeSpan.FromSeconds(1);
+    private long _acceptedAt;
 
     /// <summary>Gets whether the server accepted the stream and has kept it open for a while, even if it has sent no message.</summary>
-    public bool HasStood => _accepted != 0 && clock.GetElapsedTime(_accepted) >= Standing;
+    public bool IsEstablished => _acceptedAt != 0 && clock.GetElapsedTime(_acceptedAt) >= EstablishedAfter;
 
     /// <summary>Called for each message. Response headers alone don't show that the server works, since a rejection has them too.</summary>
     public Action? OnMessage { get; init; }
@@ -29,7 +29,7 @@ internal sealed class ServerStream<T>(AsyncServerStreamingCall<T> call, Func<Rpc
         try
         {
             await call.ResponseHeadersAsync.WaitAsync(timeout, cancel).ConfigureAwait(false);
-            _accepted = clock.GetTimestamp();
+            _acceptedAt = clock.GetTimestamp();
         }
         catch (RpcException failure)
         {

@@ -15,23 +15,23 @@ namespace Swim.Client.Values;
 /// </summary>
 internal sealed class CollectionReaders : JsonConverterFactory
 {
-    private static readonly Dictionary<Type, MethodInfo> ByCollection = typeof(Makers)
-        .GetMethods(BindingFlags.Public | BindingFlags.Static).ToDictionary(static make => make.ReturnType.GetGenericTypeDefinition());
+    private static readonly Dictionary<Type, MethodInfo> FactoriesByCollection = typeof(Factories)
+        .GetMethods(BindingFlags.Public | BindingFlags.Static).ToDictionary(static factory => factory.ReturnType.GetGenericTypeDefinition());
 
-    public static bool Has(Type type) => type.IsGenericType && ByCollection.ContainsKey(type.GetGenericTypeDefinition());
+    public static bool Has(Type type) => type.IsGenericType && FactoriesByCollection.ContainsKey(type.GetGenericTypeDefinition());
 
     public override bool CanConvert(Type typeToConvert) => Has(typeToConvert);
 
     public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options)
     {
-        var make = ByCollection[typeToConvert.GetGenericTypeDefinition()].MakeGenericMethod(typeToConvert.GenericTypeArguments);
-        var reader = typeof(Reader<,>).MakeGenericType(make.GetParameters()[0].ParameterType, typeToConvert);
-        return (JsonConverter)Activator.CreateInstance(reader, make)!;
+        var factory = FactoriesByCollection[typeToConvert.GetGenericTypeDefinition()].MakeGenericMethod(typeToConvert.GenericTypeArguments);
+        var reader = typeof(Reader<,>).MakeGenericType(factory.GetParameters()[0].ParameterType, typeToConvert);
+        return (JsonConverter)Activator.CreateInstance(reader, factory)!;
     }
 
     // Each method builds one collection type from a collection that can be deserialized. The methods are found by their return types.
     [SuppressMessage("Performance", "CA1859", Justification = "The type that a method returns says what it reads.")]
-    private static class Makers
+    private static class Factories
     {
         public static ReadOnlyCollection<T> List<T>(List<T> items) => new(items);
 
@@ -56,12 +56,12 @@ internal sealed class CollectionReaders : JsonConverterFactory
             where TKey : notnull => items.ToFrozenDictionary();
     }
 
-    private sealed class Reader<TRead, T>(MethodInfo make) : JsonConverter<T>
+    private sealed class Reader<TRead, T>(MethodInfo factory) : JsonConverter<T>
     {
-        private readonly Func<TRead, T> _make = make.CreateDelegate<Func<TRead, T>>();
+        private readonly Func<TRead, T> _factory = factory.CreateDelegate<Func<TRead, T>>();
 
         public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            _make(JsonSerializer.Deserialize<TRead>(ref reader, options)!);
+            _factory(JsonSerializer.Deserialize<TRead>(ref reader, options)!);
 
         // An application's converter may serialize with the options that it was given for reading, so writing must work too.
         public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>

@@ -7,8 +7,8 @@ namespace Swim.Client.Values;
 /// Reads an enum that has its own <c>[JsonConverter]</c> in either of two forms. A converter in the handlers' options overrides the enum's
 /// converter and writes names, whereas a client writes what the enum's converter produces.
 /// </summary>
-/// <param name="given">The application's options, whose form is tried first.</param>
-internal sealed class EnumReaders(JsonSerializerOptions given) : JsonConverterFactory
+/// <param name="appOptions">The application's options, whose form is tried first.</param>
+internal sealed class EnumReaders(JsonSerializerOptions appOptions) : JsonConverterFactory
 {
     public static bool HasOwnConverter(Type type) => type.IsDefined(typeof(JsonConverterAttribute), inherit: false);
 
@@ -16,17 +16,17 @@ internal sealed class EnumReaders(JsonSerializerOptions given) : JsonConverterFa
 
     public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options)
     {
-        var usual = given.GetConverter(typeToConvert);
-        var other = given.Converters.Any(converter => converter.CanConvert(typeToConvert))
-            ? new JsonSerializerOptions(given) { TypeInfoResolver = given.TypeInfoResolver }
+        var primary = appOptions.GetConverter(typeToConvert);
+        var withoutConverters = appOptions.Converters.Any(converter => converter.CanConvert(typeToConvert))
+            ? new JsonSerializerOptions(appOptions) { TypeInfoResolver = appOptions.TypeInfoResolver }
             : null;
-        other?.Converters.Clear();
-        other?.MakeReadOnly();
-        var second = other?.GetConverter(typeToConvert) ?? new JsonStringEnumConverter().CreateConverter(typeToConvert, given);
-        return (JsonConverter)Activator.CreateInstance(typeof(Reader<>).MakeGenericType(typeToConvert), usual, second)!;
+        withoutConverters?.Converters.Clear();
+        withoutConverters?.MakeReadOnly();
+        var fallback = withoutConverters?.GetConverter(typeToConvert) ?? new JsonStringEnumConverter().CreateConverter(typeToConvert, appOptions);
+        return (JsonConverter)Activator.CreateInstance(typeof(Reader<>).MakeGenericType(typeToConvert), primary, fallback)!;
     }
 
-    private sealed class Reader<T>(JsonConverter<T> usual, JsonConverter<T> second) : JsonConverter<T>
+    private sealed class Reader<T>(JsonConverter<T> primary, JsonConverter<T> fallback) : JsonConverter<T>
         where T : struct, Enum
     {
         public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
@@ -34,12 +34,12 @@ internal sealed class EnumReaders(JsonSerializerOptions given) : JsonConverterFa
             var start = reader;
             try
             {
-                return usual.Read(ref reader, typeToConvert, options);
+                return primary.Read(ref reader, typeToConvert, options);
             }
-            catch (Exception fault) when (fault is not OutOfMemoryException)
+            catch (Exception exception) when (exception is not OutOfMemoryException)
             {
                 reader = start;
-                return second.Read(ref reader, typeToConvert, options);
+                return fallback.Read(ref reader, typeToConvert, options);
             }
         }
 
@@ -47,14 +47,14 @@ internal sealed class EnumReaders(JsonSerializerOptions given) : JsonConverterFa
         {
             try
             {
-                return usual.ReadAsPropertyName(ref reader, typeToConvert, options);
+                return primary.ReadAsPropertyName(ref reader, typeToConvert, options);
             }
-            catch (Exception fault) when (fault is not OutOfMemoryException)
+            catch (Exception exception) when (exception is not OutOfMemoryException)
             {
-                return second.ReadAsPropertyName(ref reader, typeToConvert, options);
+                return fallback.ReadAsPropertyName(ref reader, typeToConvert, options);
             }
         }
 
-        public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => usual.Write(writer, value, options);
+        public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => primary.Write(writer, value, options);
     }
 }

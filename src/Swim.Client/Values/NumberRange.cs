@@ -17,23 +17,23 @@ internal static class NumberRange
         var text = json.AsSpan();
         if (text.IndexOf("E+308"u8) < 0 && text.IndexOf("E-29"u8) < 0 && text.IndexOf("E-3"u8) < 0) return json;
         var quoted = new List<byte>(json.Length);
-        var done = 0;
+        var copied = 0;
         for (var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = int.MaxValue }); reader.Read();)
         {
             if (reader.TokenType != JsonTokenType.Number || !IsExtreme(reader.ValueSpan)) continue;
             var start = (int)reader.TokenStartIndex;
-            quoted.AddRange([.. text[done..start], (byte)'"', .. reader.ValueSpan, (byte)'"']);
-            done = start + reader.ValueSpan.Length;
+            quoted.AddRange([.. text[copied..start], (byte)'"', .. reader.ValueSpan, (byte)'"']);
+            copied = start + reader.ValueSpan.Length;
         }
 
-        return [.. quoted, .. text[done..]];
+        return [.. quoted, .. text[copied..]];
     }
 
     // This relies on the serializer's scientific notation, which has one digit before the decimal point.
     private static bool IsExtreme(ReadOnlySpan<byte> number)
     {
-        var (point, mark) = (number.IndexOf((byte)'.'), number.IndexOf((byte)'E'));
-        if (mark < 0 || !int.TryParse(number[(mark + 1)..], out var exponent)) return false;
-        return exponent >= MagnitudeMax || exponent - (point < 0 ? 0 : mark - point - 1) < -MagnitudeMax;
+        var (point, exponentAt) = (number.IndexOf((byte)'.'), number.IndexOf((byte)'E'));
+        if (exponentAt < 0 || !int.TryParse(number[(exponentAt + 1)..], out var exponent)) return false;
+        return exponent >= MagnitudeMax || exponent - (point < 0 ? 0 : exponentAt - point - 1) < -MagnitudeMax;
     }
 }

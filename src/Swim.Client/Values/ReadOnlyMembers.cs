@@ -15,25 +15,25 @@ internal sealed class ReadOnlyMembers
     private readonly JsonTypeInfo _type;
 
     /// <summary>The fields whose values survive a round trip, through an ordinary property or a restored one.</summary>
-    private readonly List<FieldInfo> _carried;
+    private readonly List<FieldInfo> _preservedFields;
 
     /// <summary>Analyzes a type's contract, which must come from the application's own options.</summary>
     public ReadOnlyMembers(JsonTypeInfo type)
     {
         _type = type;
         var unread = type.Properties.Where(IsUnread).ToList();
-        _carried = unread.Count == 0 ? [] : [.. type.Properties.Except(unread).Select(FieldOf).OfType<FieldInfo>()];
-        var open = new List<JsonPropertyInfo>();
+        _preservedFields = unread.Count == 0 ? [] : [.. type.Properties.Except(unread).Select(FieldOf).OfType<FieldInfo>()];
+        var unresolved = new List<JsonPropertyInfo>();
         foreach (var property in unread)
         {
-            if (!TryPlace(property)) open.Add(property);
+            if (!TryMakeRestorable(property)) unresolved.Add(property);
         }
 
-        Lost = [.. open.Where(ShowsLostState).Select(static property => MemberOf(property)!.Name)];
+        Lost = [.. unresolved.Where(ExposesLostState).Select(static property => MemberOf(property)!.Name)];
     }
 
     /// <summary>Gets the private setter or backing field that can receive each restorable member, by the member's JSON name.</summary>
-    public Dictionary<string, MemberInfo> Places { get; } = new(StringComparer.Ordinal);
+    public Dictionary<string, MemberInfo> RestoreTargets { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Gets the C# names of the members that expose a field that nothing restores.</summary>
     public List<string> Lost { get; }
@@ -43,7 +43,7 @@ internal sealed class ReadOnlyMembers
     private static FieldInfo? FieldOf(JsonPropertyInfo property) => BackingFields.Of(MemberOf(property));
 
     // .NET's own types are never restored, because their fields have invariants that only their own code knows.
-    private static bool IsOfPlatform(Type type) => type != typeof(Complex) && type.Namespace?.Split('.')[0] is "System" or "Microsoft";
+    private static bool IsFrameworkType(Type type) => type != typeof(Complex) && type.Namespace?.Split('.')[0] is "System" or "Microsoft";
 
     private bool IsReadable(Type type) => UnreadableTypes.FindIn(type, _type.Options, withDerived: false) is null;
 
@@ -57,29 +57,29 @@ internal sealed class ReadOnlyMembers
 
     // Returns true if the property will have its value after deserialization. Returns false if it is computed, or has no usable setter or
     // field.
-    private bool TryPlace(JsonPropertyInfo property)
+    private bool TryMakeRestorable(JsonPropertyInfo property)
     {
         var (member, field) = (MemberOf(property)!, FieldOf(property));
         var setter = (member as PropertyInfo)?.SetMethod;
-        if (setter is null && (field is null || IsCarried(field))) return false;
-        var isSettled = setter is null && BackingFields.IsSettled(field!, _type.ConstructorAttributeProvider as ConstructorInfo);
-        if (!isSettled)
+        if (setter is null && (field is null || IsPreserved(field))) return false;
+        var isRecomputed = setter is null && BackingFields.IsRecomputed(field!, _type.ConstructorAttributeProvider as ConstructorInfo);
+        if (!isRecomputed)
         {
-            if (IsOfPlatform(member.DeclaringType!)) return false;
+            if (IsFrameworkType(member.DeclaringType!)) return false;
             if (property.CustomConverter is null && !IsReadable(property.PropertyType)) return false;
-            Places[property.Name] = (MemberInfo?)setter ?? field!;
+            RestoreTargets[property.Name] = (MemberInfo?)setter ?? field!;
         }
 
-        _carried.AddRange(field is null ? BackingFields.ReadBy(member, _type.Type) : [field]);
+        _preservedFields.AddRange(field is null ? BackingFields.ReadBy(member, _type.Type) : [field]);
         return true;
     }
 
-    private bool IsCarried(FieldInfo field) => _carried.Exists(field.HasSameMetadataDefinitionAs);
+    private bool IsPreserved(FieldInfo field) => _preservedFields.Exists(field.HasSameMetadataDefinitionAs);
 
-    private bool ShowsLostState(JsonPropertyInfo property)
+    private bool ExposesLostState(JsonPropertyInfo property)
     {
         if (property.ObjectCreationHandling == JsonObjectCreationHandling.Populate) return false;
-        var shown = FieldOf(property) is { } own ? [own] : BackingFields.ReadBy(MemberOf(property), _type.Type);
-        return shown.Any(field => !IsCarried(field) && !field.IsDefined(typeof(JsonIgnoreAttribute)));
+        var exposed = FieldOf(property) is { } backingField ? [backingField] : BackingFields.ReadBy(MemberOf(property), _type.Type);
+        return exposed.Any(field => !IsPreserved(field) && !field.IsDefined(typeof(JsonIgnoreAttribute)));
     }
 }

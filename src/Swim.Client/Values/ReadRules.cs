@@ -10,20 +10,20 @@ namespace Swim.Client.Values;
 /// Modifies System.Text.Json's contracts for deserialization, so that values round-trip where they otherwise wouldn't. It restores
 /// read-only members and the order of stacks, and warns about members that can't be restored.
 /// </summary>
-/// <param name="given">The application's options, which determine what is written.</param>
+/// <param name="appOptions">The application's options, which determine what is written.</param>
 /// <param name="warn">Called with a message each time that a value with an unrestorable member is read.</param>
-internal sealed class ReadRules(JsonSerializerOptions given, Action<string> warn)
+internal sealed class ReadRules(JsonSerializerOptions appOptions, Action<string> warn)
 {
     private static readonly Type[] Stacks = [typeof(Stack), typeof(Stack<>), typeof(ConcurrentStack<>)];
 
     public void Apply(JsonTypeInfo contract)
     {
-        if (contract.Kind == JsonTypeInfoKind.Enumerable && IsStack(contract.Type)) contract.OnDeserialized += TurnOver;
-        if (contract.Kind != JsonTypeInfoKind.Object || contract.Properties.All(static one => one.Set is not null)) return;
-        var members = new ReadOnlyMembers(given.GetTypeInfo(contract.Type));
+        if (contract.Kind == JsonTypeInfoKind.Enumerable && IsStack(contract.Type)) contract.OnDeserialized += ReverseStack;
+        if (contract.Kind != JsonTypeInfoKind.Object || contract.Properties.All(static property => property.Set is not null)) return;
+        var members = new ReadOnlyMembers(appOptions.GetTypeInfo(contract.Type));
         foreach (var property in contract.Properties)
         {
-            if (members.Places.GetValueOrDefault(property.Name) is { } place) Restore(property, place);
+            if (members.RestoreTargets.GetValueOrDefault(property.Name) is { } target) Restore(property, target);
         }
 
         if (members.Lost.Count == 0) return;
@@ -36,7 +36,7 @@ internal sealed class ReadRules(JsonSerializerOptions given, Action<string> warn
         type is not null && (Stacks.Contains(type.IsGenericType ? type.GetGenericTypeDefinition() : type) || IsStack(type.BaseType));
 
     // A stack is written from the top down and pushed in that order, so it is deserialized in reverse.
-    private static void TurnOver(object stack)
+    private static void ReverseStack(object stack)
     {
         var items = ((IEnumerable)stack).Cast<object?>().ToList();
         var push = stack.GetType().GetMethods().First(static method => method.Name == nameof(Stack.Push));
@@ -57,17 +57,17 @@ internal sealed class ReadRules(JsonSerializerOptions given, Action<string> warn
     private static Func<object?, object?, bool>? RefillOf(FieldInfo field)
     {
         var elements = field.FieldType.GetInterfaces().Append(field.FieldType)
-            .FirstOrDefault(static one => one.IsGenericType && one.GetGenericTypeDefinition() == typeof(IEnumerable<>));
+            .FirstOrDefault(static type => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IEnumerable<>));
         if (elements is null || field.FieldType.IsValueType || !BackingFields.IsUnshared(field)) return null;
         return typeof(ReadRules).GetMethod(nameof(TryRefill), BindingFlags.NonPublic | BindingFlags.Static)!
             .MakeGenericMethod(elements.GenericTypeArguments).CreateDelegate<Func<object?, object?, bool>>();
     }
 
-    private void Restore(JsonPropertyInfo property, MemberInfo place)
+    private void Restore(JsonPropertyInfo property, MemberInfo target)
     {
-        var set = place is FieldInfo field
+        var set = target is FieldInfo field
             ? SetterOf(field, property)
-            : (owner, value) => ((MethodInfo)place).Invoke(owner, BindingFlags.DoNotWrapExceptions, null, [value], null);
+            : (owner, value) => ((MethodInfo)target).Invoke(owner, BindingFlags.DoNotWrapExceptions, null, [value], null);
         var mayBeNull = property.IsGetNullable;
         // A typed flow passes null for a member that its source lacks. That must not overwrite a non-nullable member.
         property.Set = (owner, value) =>
@@ -86,7 +86,7 @@ internal sealed class ReadRules(JsonSerializerOptions given, Action<string> warn
             if (refill?.Invoke(field.GetValue(owner), value) == true) return;
             // The property may expose the elements as a different collection type than the field has.
             if (value is not null && !field.FieldType.IsInstanceOfType(value))
-                value = JsonSerializer.SerializeToElement(value, given).Deserialize(field.FieldType, property.Options);
+                value = JsonSerializer.SerializeToElement(value, appOptions).Deserialize(field.FieldType, property.Options);
             field.SetValue(owner, value);
         };
     }

@@ -10,20 +10,20 @@ namespace Swim.Client.Values;
 internal static class ReferenceOrder
 {
     /// <summary>Returns the same object graph, with each object moved to the first place that refers to it.</summary>
-    public static string Mend(string json, int depthMax)
+    public static string Repair(string json, int depthMax)
     {
         if (!json.Contains("\"$ref\"", StringComparison.Ordinal)) return json;
         var root = JsonNode.Parse(json, documentOptions: new JsonDocumentOptions { MaxDepth = depthMax });
         var unseen = new Dictionary<string, JsonObject>(StringComparer.Ordinal);
-        foreach (var one in ObjectsIn(root))
+        foreach (var current in ObjectsIn(root))
         {
-            if (TextOf(one, "$id") is { } id) unseen.TryAdd(id, one);
+            if (TextOf(current, "$id") is { } id) unseen.TryAdd(id, current);
         }
 
-        foreach (var one in ObjectsIn(root))
+        foreach (var current in ObjectsIn(root))
         {
-            if (TextOf(one, "$id") is { } id) unseen.Remove(id);
-            else if (TextOf(one, "$ref") is { } wanted && unseen.Remove(wanted, out var meant)) Exchange(one, meant);
+            if (TextOf(current, "$id") is { } id) unseen.Remove(id);
+            else if (TextOf(current, "$ref") is { } reference && unseen.Remove(reference, out var definition)) SwapMembers(current, definition);
         }
 
         return root!.ToJsonString(new JsonSerializerOptions(JsonSerializerOptions.Default) { MaxDepth = depthMax });
@@ -35,20 +35,20 @@ internal static class ReferenceOrder
     // Enumerates the objects in document order. An object's members are read only after it was yielded, because the caller may change them.
     private static IEnumerable<JsonObject> ObjectsIn(JsonNode? root)
     {
-        for (var open = new Stack<JsonNode?>([root]); open.TryPop(out var node);)
+        for (var pending = new Stack<JsonNode?>([root]); pending.TryPop(out var node);)
         {
             if (node is JsonObject members) yield return members;
             var parts = (node as JsonObject)?.Select(static member => member.Value) ?? node as JsonArray ?? [];
-            foreach (var part in parts.Reverse()) open.Push(part);
+            foreach (var part in parts.Reverse()) pending.Push(part);
         }
     }
 
-    private static void Exchange(JsonObject one, JsonObject other)
+    private static void SwapMembers(JsonObject first, JsonObject second)
     {
-        var (ofOne, ofOther) = (one.ToList(), other.ToList());
-        one.Clear();
-        other.Clear();
-        ofOther.ForEach(one.Add);
-        ofOne.ForEach(other.Add);
+        var (firstMembers, secondMembers) = (first.ToList(), second.ToList());
+        first.Clear();
+        second.Clear();
+        secondMembers.ForEach(first.Add);
+        firstMembers.ForEach(second.Add);
     }
 }

@@ -17,14 +17,14 @@ internal static class UnreadableTypes
     public static Type? FindIn(Type type, JsonSerializerOptions json, bool withDerived = true)
     {
         var seen = new HashSet<Type>();
-        for (var open = new Queue<Type>([type]); seen.Count < TypesMax && open.TryDequeue(out var next);)
+        for (var pending = new Queue<Type>([type]); seen.Count < TypesMax && pending.TryDequeue(out var next);)
         {
             next = Nullable.GetUnderlyingType(next) ?? next;
             if (!seen.Add(next)) continue;
             if (ContractOf(next, json) is not { } contract) return next;
             if (contract.PolymorphismOptions is not null && !withDerived) continue;
             if (!CanBeCreated(contract)) return next;
-            foreach (var part in PartsOf(contract)) open.Enqueue(part);
+            foreach (var part in PartsOf(contract)) pending.Enqueue(part);
         }
 
         return null;
@@ -40,26 +40,26 @@ internal static class UnreadableTypes
         {
             return json.GetTypeInfo(type);
         }
-        catch (Exception fault) when (fault is NotSupportedException or InvalidOperationException or ArgumentException)
+        catch (Exception exception) when (exception is NotSupportedException or InvalidOperationException or ArgumentException)
         {
             return null;
         }
     }
 
     private static IEnumerable<Type> PartsOf(JsonTypeInfo contract) => contract.Properties
-        .Where(static one => (one.Set is not null || one.AssociatedParameter is not null) && one.CustomConverter is null)
-        .Select(static one => one.PropertyType)
-        .Concat(contract.PolymorphismOptions?.DerivedTypes.Select(static one => one.DerivedType) ?? [])
+        .Where(static property => (property.Set is not null || property.AssociatedParameter is not null) && property.CustomConverter is null)
+        .Select(static property => property.PropertyType)
+        .Concat(contract.PolymorphismOptions?.DerivedTypes.Select(static derived => derived.DerivedType) ?? [])
         .Concat(contract.ElementType is { } element ? [element] : []);
 
     private static bool CanBeCreated(JsonTypeInfo contract)
     {
-        if (contract.PolymorphismOptions?.DerivedTypes.All(static one => one.TypeDiscriminator is not null) == true) return true;
+        if (contract.PolymorphismOptions?.DerivedTypes.All(static derived => derived.TypeDiscriminator is not null) == true) return true;
         if (contract.Kind == JsonTypeInfoKind.None)
             return !contract.Type.IsAssignableTo(typeof(MemberInfo)) && !contract.Type.IsAssignableTo(typeof(Delegate));
         if (contract.Kind != JsonTypeInfoKind.Object) return CanBeFilled(contract);
         var parameters = (contract.ConstructorAttributeProvider as ConstructorInfo)?.GetParameters().Length;
-        var bound = contract.Properties.Count(static one => one.AssociatedParameter is { IsMemberInitializer: false });
+        var bound = contract.Properties.Count(static property => property.AssociatedParameter is { IsMemberInitializer: false });
         return contract.CreateObject is not null || parameters == bound;
     }
 
@@ -70,7 +70,7 @@ internal static class UnreadableTypes
             return CollectionReaders.Has(collection.Type)
                 || JsonSerializer.Deserialize(collection.Kind == JsonTypeInfoKind.Dictionary ? "{}" : "[]", collection) is not null;
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             // The collection's constructor is application code, and may throw anything.
             return false;

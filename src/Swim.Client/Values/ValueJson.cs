@@ -17,7 +17,7 @@ internal sealed class ValueJson
     [ThreadStatic]
     private static bool _hasLostData;
 
-    private readonly ConcurrentDictionary<string, bool> _told = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _loggedWarnings = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Type, Type?> _unreadable = new();
     private readonly JsonSerializerOptions _plain;
     private readonly JsonSerializerOptions _writing;
@@ -25,24 +25,24 @@ internal sealed class ValueJson
     private readonly ILogger _log;
 
     /// <summary>Creates a serializer. The options must be read-only.</summary>
-    public ValueJson(JsonSerializerOptions given, ILogger log)
+    public ValueJson(JsonSerializerOptions appOptions, ILogger log)
     {
-        (Options, _log) = (given, log);
+        (Options, _log) = (appOptions, log);
         Unread = new UnreadMemberLog(log);
-        _plain = given = WithConverters(given);
-        _writing = new(given)
+        _plain = appOptions = WithConverters(appOptions);
+        _writing = new(appOptions)
         {
-            TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(new WriteRules(Warn).Apply)
-                .WithAddedModifier(contract => LostData.Watch(contract, _plain, OnLostData)),
+            TypeInfoResolver = appOptions.TypeInfoResolver!.WithAddedModifier(new WriteRules(Warn).Apply)
+                .WithAddedModifier(contract => LostDataDetector.Watch(contract, _plain, OnLostData)),
         };
-        _reading = new(given)
+        _reading = new(appOptions)
         {
-            TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(new ReadRules(given, Warn).Apply),
+            TypeInfoResolver = appOptions.TypeInfoResolver!.WithAddedModifier(new ReadRules(appOptions, Warn).Apply),
             // Nodes sort members by name, so the type discriminator may not be the first member.
             AllowOutOfOrderMetadataProperties = true,
             Converters = { new CollectionReaders() },
         };
-        _reading.Converters.Insert(0, new EnumReaders(given));
+        _reading.Converters.Insert(0, new EnumReaders(appOptions));
         _writing.MakeReadOnly();
         _reading.MakeReadOnly();
     }
@@ -57,17 +57,17 @@ internal sealed class ValueJson
 
     private bool KeepsReferences => Options.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles;
 
-    private JsonSerializerOptions Rejecting => field ??= LostData.Rejecting(_plain);
+    private JsonSerializerOptions RejectingOptions => field ??= LostDataDetector.CreateRejectingOptions(_plain);
 
     /// <summary>
     /// Returns a read-only copy of the options, with a reflection-based resolver, Swim's converters, and relaxed rules for required
     /// constructor parameters.
     /// </summary>
-    public static JsonSerializerOptions Complete(JsonSerializerOptions given)
+    public static JsonSerializerOptions Complete(JsonSerializerOptions appOptions)
     {
         var reflection = JsonSerializer.IsReflectionEnabledByDefault ? new DefaultJsonTypeInfoResolver() : null;
-        var resolver = JsonTypeInfoResolver.Combine(given.TypeInfoResolver, reflection).WithAddedModifier(LetParametersBeMissing);
-        var json = WithConverters(new JsonSerializerOptions(given) { TypeInfoResolver = resolver });
+        var resolver = JsonTypeInfoResolver.Combine(appOptions.TypeInfoResolver, reflection).WithAddedModifier(RelaxRequiredParameters);
+        var json = WithConverters(new JsonSerializerOptions(appOptions) { TypeInfoResolver = resolver });
         json.MakeReadOnly();
         return json;
     }
@@ -79,7 +79,7 @@ internal sealed class ValueJson
         _hasLostData = false;
         var written = JsonSerializer.SerializeToUtf8Bytes(value, _writing.GetTypeInfo(type));
         // This second pass throws only if the loss matters. It skips the members that the handler may never read.
-        if (_hasLostData && RejectsLostData) JsonSerializer.Serialize(Stream.Null, value, type, Rejecting);
+        if (_hasLostData && RejectsLostData) JsonSerializer.Serialize(Stream.Null, value, type, RejectingOptions);
         return ForNode(written, Options);
     }
 
@@ -103,7 +103,7 @@ internal sealed class ValueJson
     public T? Read<T>(string json) => (T?)Read(json, typeof(T));
 
     public object? Read(string json, Type type) =>
-        JsonSerializer.Deserialize(KeepsReferences ? ReferenceOrder.Mend(json, Options.MaxDepth) : json, _reading.GetTypeInfo(type));
+        JsonSerializer.Deserialize(KeepsReferences ? ReferenceOrder.Repair(json, Options.MaxDepth) : json, _reading.GetTypeInfo(type));
 
     public object? Read(JsonElement json, Type type) =>
         KeepsReferences ? Read(json.GetRawText(), type) : json.Deserialize(_reading.GetTypeInfo(type));
@@ -121,31 +121,31 @@ internal sealed class ValueJson
     /// Returns the reason why the JSON can't be deserialized again, or null. Deserialization is tried only if the type may contain an
     /// unreadable type.
     /// </summary>
-    public string? WhyUnreadable(byte[] json, Type type)
+    public string? FindUnreadableReason(byte[] json, Type type)
     {
-        var part = _unreadable.GetOrAdd(type, static (type, options) => UnreadableTypes.FindIn(type, options), Options);
+        var unreadable = _unreadable.GetOrAdd(type, static (type, options) => UnreadableTypes.FindIn(type, options), Options);
         try
         {
-            if (part is not null) Read(Encoding.UTF8.GetString(json), type);
+            if (unreadable is not null) Read(Encoding.UTF8.GetString(json), type);
             return null;
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             // Only the serializer's exceptions count. Application code that throws here may still succeed in an attempt.
-            return fault.TargetSite?.Module == typeof(JsonSerializer).Module ? UnreadableTypes.Advice(part!) : null;
+            return exception.TargetSite?.Module == typeof(JsonSerializer).Module ? UnreadableTypes.Advice(unreadable!) : null;
         }
     }
 
     /// <summary>Logs a warning about lost data, unless the same warning was already logged.</summary>
     public void Warn(string loss)
     {
-        if (!_told.ContainsKey(loss) && _told.TryAdd(loss, true)) ClientLog.ValueChanged(_log, loss);
+        if (!_loggedWarnings.ContainsKey(loss) && _loggedWarnings.TryAdd(loss, true)) ClientLog.ValueChanged(_log, loss);
     }
 
     /// <summary>Logs a warning about a probable mistake in a flow, unless the same warning was already logged.</summary>
-    public void WarnOfFlow(string doubt)
+    public void WarnOfFlow(string warning)
     {
-        if (!_told.ContainsKey(doubt) && _told.TryAdd(doubt, true)) ClientLog.DoubtfulFlow(_log, doubt);
+        if (!_loggedWarnings.ContainsKey(warning) && _loggedWarnings.TryAdd(warning, true)) ClientLog.DoubtfulFlow(_log, warning);
     }
 
     private void OnLostData(string loss)
@@ -163,18 +163,18 @@ internal sealed class ValueJson
     }
 
     // These come last, so that the application's converters take precedence.
-    private static JsonSerializerOptions WithConverters(JsonSerializerOptions given)
+    private static JsonSerializerOptions WithConverters(JsonSerializerOptions appOptions)
     {
-        if (given.Converters.OfType<NewtonsoftTokens>().Any()) return given;
-        var json = new JsonSerializerOptions(given)
+        if (appOptions.Converters.OfType<NewtonsoftTokenConverter>().Any()) return appOptions;
+        var json = new JsonSerializerOptions(appOptions)
         {
-            Converters = { new BigIntegerConverter(), new StringBuilderConverter(), new NewtonsoftTokens() },
+            Converters = { new BigIntegerConverter(), new StringBuilderConverter(), new NewtonsoftTokenConverter() },
         };
         json.MakeReadOnly();
         return json;
     }
 
-    private static void LetParametersBeMissing(JsonTypeInfo contract)
+    private static void RelaxRequiredParameters(JsonTypeInfo contract)
     {
         foreach (var property in contract.Properties)
         {
@@ -186,9 +186,9 @@ internal sealed class ValueJson
     // A member that the options may omit must not be required. Otherwise, a value such as a count of 0 could never be deserialized.
     private static bool MayBeLeftOut(JsonPropertyInfo property)
     {
-        var marks = property.AttributeProvider?.GetCustomAttributes(inherit: false) ?? [];
-        var condition = marks.OfType<JsonIgnoreAttribute>().FirstOrDefault()?.Condition ?? property.Options.DefaultIgnoreCondition;
-        return !marks.OfType<JsonRequiredAttribute>().Any() && (condition is JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenWriting
+        var attributes = property.AttributeProvider?.GetCustomAttributes(inherit: false) ?? [];
+        var condition = attributes.OfType<JsonIgnoreAttribute>().FirstOrDefault()?.Condition ?? property.Options.DefaultIgnoreCondition;
+        return !attributes.OfType<JsonRequiredAttribute>().Any() && (condition is JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenWriting
             || (condition == JsonIgnoreCondition.WhenWritingDefault && property.PropertyType.IsValueType));
     }
 }

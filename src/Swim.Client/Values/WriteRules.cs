@@ -13,44 +13,44 @@ namespace Swim.Client.Values;
 /// <param name="warn">Called with a message about data that is omitted.</param>
 internal sealed class WriteRules(Action<string> warn)
 {
-    private readonly ConcurrentDictionary<(Type Slot, Type Value), bool> _seen = new();
+    private readonly ConcurrentDictionary<(Type Declared, Type Value), bool> _seen = new();
 
     public void Apply(JsonTypeInfo contract)
     {
         var (type, isObject) = (contract.Type, contract.Kind == JsonTypeInfoKind.Object);
         if (contract.Kind == JsonTypeInfoKind.None || Nullable.GetUnderlyingType(type) is not null) return;
         var isList = contract.Kind == JsonTypeInfoKind.Enumerable;
-        contract.OnSerializing += value => WriteTrail.Enter(isLazy: isList && value is not ICollection);
-        contract.OnSerialized += static _ => WriteTrail.Leave();
-        if (isObject) contract.OnSerializing += value => WrittenObjects.Note(value, contract);
+        contract.OnSerializing += value => SerializationTracker.Enter(isLazy: isList && value is not ICollection);
+        contract.OnSerialized += static _ => SerializationTracker.Leave();
+        if (isObject) contract.OnSerializing += value => WrittenObjectCollector.Record(value, contract);
         if (isObject && !type.IsSealed) contract.OnSerializing += value => WarnOfDerived(type, value.GetType());
-        if ((isObject ? IgnoredAttributeIn(contract) : LossOf(type)) is { } loss) contract.OnSerializing += _ => warn(loss);
+        if ((isObject ? IgnoredAttributeIn(contract) : FindCollectionLoss(type)) is { } loss) contract.OnSerializing += _ => warn(loss);
     }
 
     private static string? IgnoredAttributeIn(JsonTypeInfo contract) => contract.Properties
         .Where(static property => property.Get is not null).Select(static property => property.AttributeProvider).OfType<MemberInfo>()
-        .Where(static member => LostData.HasAttribute(member, "Newtonsoft.Json.JsonIgnoreAttribute"))
+        .Where(static member => LostDataDetector.HasAttribute(member, "Newtonsoft.Json.JsonIgnoreAttribute"))
         .Select(member => $"{contract.Type.Name}.{member.Name} is stored although it has [JsonIgnore] from Newtonsoft.Json. "
             + "Use the attribute from System.Text.Json.")
         .FirstOrDefault();
 
-    private static string? LossOf(Type collection)
+    private static string? FindCollectionLoss(Type collection)
     {
         var isOrdered = collection == typeof(OrderedDictionary)
             || (collection.IsGenericType && collection.GetGenericTypeDefinition() == typeof(OrderedDictionary<,>));
         if (isOrdered) return "An OrderedDictionary loses its order, since nodes sort names. Use a list of pairs.";
         if (collection.GetInterfaces().Append(collection).Any(static type => type.Name == typeof(IGrouping<,>).Name))
             return "The Key of a grouping is left out, since only its elements are written. Use a dictionary.";
-        var own = collection.GetProperties().FirstOrDefault(static property => property.CanWrite && property.GetIndexParameters() is []
+        var customProperty = collection.GetProperties().FirstOrDefault(static property => property.CanWrite && property.GetIndexParameters() is []
             && property.DeclaringType!.Namespace?.Split('.')[0] is not ("System" or "Microsoft" or "Google"));
-        return own is null ? null
-            : $"{collection.Name}.{own.Name} is left out, since only the elements of a collection are written. Put both into a record.";
+        return customProperty is null ? null
+            : $"{collection.Name}.{customProperty.Name} is left out, since only the elements of a collection are written. Put both into a record.";
     }
 
-    private void WarnOfDerived(Type slot, Type value)
+    private void WarnOfDerived(Type declared, Type value)
     {
-        if (slot == value || !_seen.TryAdd((slot, value), true)) return;
-        warn($"A {value.Name} is written as a {slot.Name}, and what it adds is left out. "
-            + $"Mark {slot.Name} with [JsonDerivedType] for it, or declare the value as a {value.Name}.");
+        if (declared == value || !_seen.TryAdd((declared, value), true)) return;
+        warn($"A {value.Name} is written as a {declared.Name}, and what it adds is left out. "
+            + $"Mark {declared.Name} with [JsonDerivedType] for it, or declare the value as a {value.Name}.");
     }
 }

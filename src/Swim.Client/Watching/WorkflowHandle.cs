@@ -167,10 +167,10 @@ public sealed class WorkflowHandle
     /// <exception cref="SwimException">The workflow doesn't exist, or the cluster is unavailable.</exception>
     public async Task<bool> RescheduleAsync(DateTimeOffset at, CancellationToken cancel = default)
     {
-        if (at - _client.Surroundings.Time.GetUtcNow() > Spelling.WaitMax)
+        if (at - _client.Environment.Time.GetUtcNow() > DocumentSyntax.WaitMax)
         {
             throw new ArgumentOutOfRangeException(
-                nameof(at), at, $"A job can wait for {Spelling.WaitMax.Days} days. Choose an earlier time.");
+                nameof(at), at, $"A job can wait for {DocumentSyntax.WaitMax.Days} days. Choose an earlier time.");
         }
 
         var atMs = Math.Max(0, at.ToUnixTimeMilliseconds());
@@ -209,9 +209,9 @@ public sealed class WorkflowHandle
         {
             return read(workflow.OutputJson);
         }
-        catch (JsonException fault)
+        catch (JsonException exception)
         {
-            throw new JsonException($"The output of workflow {Id} is not a valid {typeof(T).Name}: {fault.Message}", fault);
+            throw new JsonException($"The output of workflow {Id} is not a valid {typeof(T).Name}: {exception.Message}", exception);
         }
     }
 }

@@ -31,7 +31,7 @@ public static class EntityCalls
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(start);
-        if (Submission.FaultInKey(key) is not null)
+        if (Submission.FindKeyError(key) is not null)
             throw new ArgumentException("An entity's key must have 1 to 255 bytes and no control characters.", nameof(key));
         if (options is not (null or { Key: null, IfKeyExists: KeyRule.Once, After: null }))
             throw new ArgumentException("An entity can't have Key, IfKeyExists or After. Use EnqueueAsync for those.", nameof(options));
@@ -82,7 +82,7 @@ public static class EntityCalls
         ArgumentNullException.ThrowIfNull(workflow);
         ArgumentNullException.ThrowIfNull(request);
         var json = workflow.Client.Json.ForHandlers.Write(payload, typeof(TPayload));
-        return workflow.Signals.AskAsync<TReply>(request.Name, json, SignalTarget.Checked(eventId), cancel);
+        return workflow.Signals.AskAsync<TReply>(request.Name, json, SignalTarget.ValidateEventId(eventId), cancel);
     }
 
     /// <summary>Sends a request that has no payload to a workflow method, and waits for the reply.</summary>
@@ -104,6 +104,6 @@ public static class EntityCalls
     {
         ArgumentNullException.ThrowIfNull(workflow);
         ArgumentNullException.ThrowIfNull(request);
-        return workflow.Signals.AskAsync<TReply>(request.Name, "", SignalTarget.Checked(eventId), cancel);
+        return workflow.Signals.AskAsync<TReply>(request.Name, "", SignalTarget.ValidateEventId(eventId), cancel);
     }
 }

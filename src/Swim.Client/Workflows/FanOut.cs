@@ -14,32 +14,32 @@ internal sealed class FanOut<T>(IEnumerable<T> items, Func<T, Task> body)
     /// <summary>
     /// Completes when an item throws an exception that is neither a step failure nor a cancellation, and that therefore blocks the run.
     /// </summary>
-    private readonly TaskCompletionSource _hasBug = new();
-    private Exception? _fault;
+    private readonly TaskCompletionSource _bugFound = new();
+    private Exception? _exception;
 
     public async Task RunAsync(int limit)
     {
         var lanes = Enumerable.Range(0, Math.Min(limit, _waiting.Count)).Select(_ => RunLaneAsync());
-        await Task.WhenAny(Task.WhenAll(lanes), _hasBug.Task).ConfigureAwait(true);
-        if (_fault is not null) ExceptionDispatchInfo.Throw(_fault);
+        await Task.WhenAny(Task.WhenAll(lanes), _bugFound.Task).ConfigureAwait(true);
+        if (_exception is not null) ExceptionDispatchInfo.Throw(_exception);
     }
 
     private async Task RunLaneAsync()
     {
         try
         {
-            while (_fault is null && _waiting.TryDequeue(out var item)) await body(item).ConfigureAwait(true);
+            while (_exception is null && _waiting.TryDequeue(out var item)) await body(item).ConfigureAwait(true);
         }
-        catch (Exception fault) when (fault is OperationCanceledException || RunEnds.FailureOf(fault) is not null)
+        catch (Exception exception) when (exception is OperationCanceledException || EndCommands.FailureOf(exception) is not null)
         {
-            _fault ??= fault;
+            _exception ??= exception;
         }
         catch (Exception bug)
         {
             // Rethrow immediately. Waiting for the other lanes would store decisions without this lane's next steps, and corrected code
             // couldn't replay those.
-            _fault = bug;
-            _hasBug.TrySetResult();
+            _exception = bug;
+            _bugFound.TrySetResult();
         }
     }
 }

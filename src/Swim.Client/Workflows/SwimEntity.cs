@@ -44,7 +44,7 @@ public sealed class SwimEntity
         if (!method.IsWorkflow)
             throw new ArgumentException($"{method.Name} is a handler. An entity needs a method that is marked with [SwimWorkflow].");
         if (await _client.FindAsync(Key, _options.Namespace, cancel).ConfigureAwait(false) is not { } newest)
-            return await JobCalls.Write(_client, _start, _options).StartAsync(_client, cancel).ConfigureAwait(false);
+            return await JobCalls.CreateSubmission(_client, _start, _options).StartAsync(_client, cancel).ConfigureAwait(false);
         await CheckHolderAsync(newest.Id, method, cancel).ConfigureAwait(false);
         return newest;
     }
@@ -64,7 +64,7 @@ public sealed class SwimEntity
     {
         ArgumentNullException.ThrowIfNull(@event);
         var json = FlowRuns.PayloadOf(_client, payload);
-        return EndedIfDeletedAsync(_signals.SendAsync(@event.Name, json, SignalTarget.Checked(eventId), waitsForReply: false, cancel));
+        return EndedIfDeletedAsync(_signals.SendAsync(@event.Name, json, SignalTarget.ValidateEventId(eventId), waitsForReply: false, cancel));
     }
 
     /// <summary>Starts the entity if necessary, sends it a request, and waits for the reply.</summary>
@@ -87,7 +87,7 @@ public sealed class SwimEntity
     {
         ArgumentNullException.ThrowIfNull(request);
         var json = _client.Json.ForHandlers.Write(payload, typeof(TPayload));
-        return EndedIfDeletedAsync(_signals.AskAsync<TReply>(request.Name, json, SignalTarget.Checked(eventId), cancel));
+        return EndedIfDeletedAsync(_signals.AskAsync<TReply>(request.Name, json, SignalTarget.ValidateEventId(eventId), cancel));
     }
 
     /// <summary>Starts the entity if necessary, sends it a request that has no payload, and waits for the reply.</summary>
@@ -106,7 +106,7 @@ public sealed class SwimEntity
     public Task<TReply> AskAsync<TReply>(SwimRequest<TReply> request, string? eventId = null, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return EndedIfDeletedAsync(_signals.AskAsync<TReply>(request.Name, "", SignalTarget.Checked(eventId), cancel));
+        return EndedIfDeletedAsync(_signals.AskAsync<TReply>(request.Name, "", SignalTarget.ValidateEventId(eventId), cancel));
     }
 
     /// <summary>Returns the entity's job key.</summary>
@@ -120,10 +120,10 @@ public sealed class SwimEntity
     private async Task CheckHolderAsync(string id, SwimTaskAttribute method, CancellationToken cancel)
     {
         var request = new V1.GetWorkflowRequest { Namespace = _options.Namespace, WorkflowId = id, PageSize = 1 };
-        var run = await _client.Caller.PageAsync(request, TimeSpan.Zero, null, cancel).ConfigureAwait(false);
+        var run = await _client.Caller.GetPageAsync(request, TimeSpan.Zero, null, cancel).ConfigureAwait(false);
         if (run.Name == method.Name || method.Aliases.Contains(run.Name)) return;
         if (run.Chain is { RunNumber: > 1 } chain) await CheckHolderAsync(chain.FirstId, method, cancel).ConfigureAwait(false);
-        else throw Submission.TakenByOther(Key, method.Name, run, inner: null);
+        else throw Submission.CreateKeyTakenError(Key, method.Name, run, inner: null);
     }
 
     // A key stays taken for a while after its workflow is deleted. Callers shouldn't have to handle that as a separate case.

@@ -139,8 +139,8 @@ public sealed partial class WorkflowContext
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)
     {
         ArgumentNullException.ThrowIfNull(condition);
-        var at = new SourceLine(file, line);
-        return _run.Signals.WaitUntil(new Condition(condition, After(timeout, at), IsPoll: timeout == TimeSpan.Zero, at, cancel));
+        var location = new SourceLine(file, line);
+        return _run.Signals.WaitUntil(new Condition(condition, DeadlineAfter(timeout, location), IsPoll: timeout == TimeSpan.Zero, location, cancel));
     }
 
     /// <summary>Handles signals and requests until a condition is true or a deadline has passed.</summary>
@@ -178,8 +178,8 @@ public sealed partial class WorkflowContext
         _run.ContinueAs(call, new(file, line));
     }
 
-    private void OnRequest<TPayload, TReply>(SwimEvent<TPayload> signal, Func<TPayload, Task<TReply>> handler, SourceLine at) =>
-        _run.Signals.Add(new SignalHandler<TPayload>(signal, at, (payload, wait) => _run.Replies.AnswerAsync(wait, () => handler(payload)))
+    private void OnRequest<TPayload, TReply>(SwimEvent<TPayload> signal, Func<TPayload, Task<TReply>> handler, SourceLine location) =>
+        _run.Signals.Add(new SignalHandler<TPayload>(signal, location, (payload, wait) => _run.Replies.HandleAsync(wait, () => handler(payload)))
         {
             IsRequest = true,
         });

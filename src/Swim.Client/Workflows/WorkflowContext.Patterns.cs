@@ -99,9 +99,9 @@ public sealed partial class WorkflowContext
     {
         ArgumentNullException.ThrowIfNull(items);
         ArgumentNullException.ThrowIfNull(body);
-        var all = items.Index().ToList();
-        var results = new TOut[all.Count];
-        await ForEachAsync(all, limit, async one => results[one.Index] = await body(one.Item).ConfigureAwait(true)).ConfigureAwait(true);
+        var indexed = items.Index().ToList();
+        var results = new TOut[indexed.Count];
+        await ForEachAsync(indexed, limit, async entry => results[entry.Index] = await body(entry.Item).ConfigureAwait(true)).ConfigureAwait(true);
         return results;
     }
 

@@ -112,7 +112,7 @@ public sealed partial class WorkflowContext
     /// <remarks>Use this method instead of <see cref="DelayAsync"/> in a <c>finally</c> block.</remarks>
     public Task CleanupDelayAsync(
         TimeSpan delay, CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
-        _run.Steps.Delay(After(delay, new(file, line)) ?? DateTimeOffset.MaxValue, isCleanup: true, new(file, line), cancel);
+        _run.Steps.Delay(DeadlineAfter(delay, new(file, line)) ?? DateTimeOffset.MaxValue, isCleanup: true, new(file, line), cancel);
 
     /// <summary>Waits for the specified duration on a timer that survives restarts. Use this method instead of <c>Task.Delay</c>.</summary>
     /// <param name="delay">
@@ -131,7 +131,7 @@ public sealed partial class WorkflowContext
     /// </example>
     public Task DelayAsync(
         TimeSpan delay, CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
-        DelayUntilAsync(After(delay, new(file, line)) ?? DateTimeOffset.MaxValue, cancel, file, line);
+        DelayUntilAsync(DeadlineAfter(delay, new(file, line)) ?? DateTimeOffset.MaxValue, cancel, file, line);
 
     /// <summary>Waits until the specified time on a timer that survives restarts.</summary>
     /// <param name="time">The time at which to continue. It can be in the past.</param>
@@ -168,18 +168,18 @@ public sealed partial class WorkflowContext
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)
     {
         ArgumentNullException.ThrowIfNull(@event);
-        var deadline = After(timeout ?? TimeSpan.MaxValue, new(file, line));
+        var deadline = DeadlineAfter(timeout ?? TimeSpan.MaxValue, new(file, line));
         return _run.Steps.Wait(@event, deadline, isPoll: timeout == TimeSpan.Zero, new(file, line), cancel);
     }
 
     /// <summary>
     /// Converts a duration into a deadline, measured from <c>Now</c>. Returns null if the deadline is too far ahead to represent.
     /// </summary>
-    private DateTimeOffset? After(TimeSpan time, SourceLine at)
+    private DateTimeOffset? DeadlineAfter(TimeSpan time, SourceLine location)
     {
         // A value of -1 ms is either `Timeout.InfiniteTimeSpan` or a computed remaining time, so it blocks the run. A computed time differs
         // at the next attempt, so only the constant keeps the run blocked.
-        if (time == Timeout.InfiniteTimeSpan && !_run.Steps.Draft.IsReplay) _run.Scheduler.Block(Blockage.AmbiguousTime(at));
+        if (time == Timeout.InfiniteTimeSpan && !_run.Steps.Draft.IsReplay) _run.Scheduler.Block(BlockReason.AmbiguousTime(location));
         if (time > DateTimeOffset.MaxValue - Now) return null;
 
         // A negative duration is kept, because it stands for a deadline that has passed, and signals from after that deadline must not

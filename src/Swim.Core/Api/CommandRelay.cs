@@ -1,5 +1,5 @@
-using Swim.Core.Agreement;
 using Swim.Core.Cells;
+using Swim.Core.Consensus;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -36,7 +36,7 @@ namespace Swim.Core.Api;
 /// <item>Request numbers include the node's epoch, so a reply to an earlier process matches no request.</item>
 /// </list>
 /// </remarks>
-internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence absence)
+internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPolicy notFoundPolicy)
 {
     /// <summary>The maximum number of commands in progress. Further ones are rejected.</summary>
     public const int PendingMax = 50_000;
@@ -51,24 +51,24 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
     // counts after the next owner was asked.
     private static readonly TimeSpan TransferWaitMax = TimeSpan.FromSeconds(3);
 
-    private readonly Dictionary<long, Relay> _relays = [];
-    private long _requests;
+    private readonly Dictionary<long, RelayedCommand> _relayByRequest = [];
+    private long _requestCount;
     private bool _isDeliveringLocal;
 
     /// <summary>Forwards a command from this node's API, and puts its reply in the outbox.</summary>
-    public void OnCommand(long commandId, BucketCommand command) => Ask(command, isFromClient: true, reply =>
-        call.Outbox.Add(new Answer(commandId, reply) { ServedHere = _isDeliveringLocal ? command : null }));
+    public void OnCommand(long commandId, BucketCommand command) => Send(command, isFromClient: true, reply =>
+        turn.Outbox.Add(new Answer(commandId, reply) { LocalCommand = _isDeliveringLocal ? command : null }));
 
     /// <summary>Delivers the commands and replies that this node has sent to itself. Returns false if there were none.</summary>
     public bool DeliverLocal(CommandServer server)
     {
-        if (call.Own.Count == 0) return false;
+        if (turn.LocalMessages.Count == 0) return false;
         _isDeliveringLocal = true;
-        while (call.Own.TryDequeue(out var message))
+        while (turn.LocalMessages.TryDequeue(out var message))
         {
-            if (message is ForwardAnswer answer) OnAnswer(call.Self, answer);
+            if (message is ForwardAnswer answer) OnAnswer(turn.Self, answer);
             else if (message is Forward { Command: BucketCommand command, Request: var request })
-                server.OnForward(new Origin(call.Self, request) { IsOwn = true }, command);
+                server.OnForward(new CommandOrigin(turn.Self, request) { IsLocal = true }, command);
         }
 
         _isDeliveringLocal = false;
@@ -79,41 +79,41 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
     /// Forwards a command from another component of this core. If the callback hangs or throws, that is attributed to the workflow that is
     /// being processed now.
     /// </summary>
-    public void AskForPart(BucketCommand command, Action<Reply> then)
+    public void SendInternal(BucketCommand command, Action<Reply> onReply)
     {
-        var subject = store.InHand.Subject;
-        Ask(command, isFromClient: false, reply =>
+        var subject = store.CurrentWork.Subject;
+        Send(command, isFromClient: false, reply =>
         {
-            using var holding = store.InHand.Take(subject);
+            using var subjectScope = store.CurrentWork.BeginScope(subject);
             // While the disk is full, the callback can't write anything in response, so it gets a rejection.
-            then(call.IsDiskFull ? DiskFull.CannotSay : reply);
+            onReply(turn.IsDiskFull ? DiskFullRejections.StateUnknown : reply);
         });
     }
 
     public void OnAnswer(NodeId from, ForwardAnswer answer)
     {
-        if (!_relays.TryGetValue(answer.Request, out var relay)) return;
-        relay.OnAnswered(from, answer.Reply);
-        if (UpdatePauseSearch(relay, from, answer.Reply) is { } search) Continue(relay, search);
+        if (!_relayByRequest.TryGetValue(answer.Request, out var relay)) return;
+        relay.RecordReply(from, answer.Reply);
+        if (UpdatePauseSearch(relay, from, answer.Reply) is { } search) ContinuePauseSearch(relay, search);
         else if (MayBeOutdated(relay, answer.Reply)) relay.AwaitOverdue((Refused)answer.Reply);
-        else if (IsFinal(answer.Reply)) Finish(relay, relay.Complete(answer.Reply));
-        else if (CountNotFound(relay, from, answer.Reply) is { } verdict) Finish(relay, verdict);
-        else if (relay is { Denial: not null, HasNext: false }) DenyIfDue(relay);
+        else if (IsFinal(answer.Reply)) Finish(relay, relay.WithUnchangedTasks(answer.Reply));
+        else if (CountNotFound(relay, from, answer.Reply) is { } finalReply) Finish(relay, finalReply);
+        else if (relay is { PendingNotFound: not null, HasNext: false }) FinishNotFoundIfDue(relay);
         else if (IsLastResort(relay, from)) Finish(relay, AsLastResort(answer.Reply));
-        else if (relay.Asked == from && relay.HasNext) AskNext(relay);
-        else if (relay.Asked == from) relay.IsRefused = true;
+        else if (relay.CurrentOwner == from && relay.HasNext) SendToNextOwner(relay);
+        else if (relay.CurrentOwner == from) relay.IsRoundRejected = true;
     }
 
-    public void Tend()
+    public void OnTick()
     {
-        foreach (var relay in _relays.Values.OrderBy(static relay => relay.Request).ToList())
+        foreach (var relay in _relayByRequest.Values.OrderBy(static relay => relay.Request).ToList())
         {
-            var timeout = call.Settings.CommandTimeout + relay.Command.OwnTime + relay.Command.TransferTime;
-            if (relay.PauseSearch is { } search) Continue(relay, search);
-            else if (call.Now.Since(relay.BegunTicks) >= timeout)
-                Finish(relay, (relay.Command.IsRead ? relay.Denial : null) ?? Unreachable);
-            else if (relay is { Denial: not null, HasNext: false }) DenyIfDue(relay);
-            else if (call.Now.Since(relay.AskedTicks) >= ReplyTimeout(relay) || AwaitsDownOwner(relay)) AskNext(relay);
+            var timeout = turn.Settings.CommandTimeout + relay.Command.ServiceTime + relay.Command.TransferTime;
+            if (relay.PauseSearch is { } search) ContinuePauseSearch(relay, search);
+            else if (turn.Now.Since(relay.StartTicks) >= timeout)
+                Finish(relay, (relay.Command.IsRead ? relay.PendingNotFound : null) ?? Unreachable);
+            else if (relay is { PendingNotFound: not null, HasNext: false }) FinishNotFoundIfDue(relay);
+            else if (turn.Now.Since(relay.SentTicks) >= ReplyTimeout(relay) || AwaitsDownOwner(relay)) SendToNextOwner(relay);
         }
     }
 
@@ -121,52 +121,52 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
             or not Refused { Reason: RefusalReason.NotFound or RefusalReason.Unavailable };
 
     // The first "not paused" reply starts the search, which then receives all further replies.
-    private PauseSearch? UpdatePauseSearch(Relay relay, NodeId from, Reply reply)
+    private PauseSearch? UpdatePauseSearch(RelayedCommand relay, NodeId from, Reply reply)
     {
         if (relay.Command is not ResumeClusterCommand) return null;
-        if (reply is ClusterResumed { WasPaused: false } notPaused) relay.PauseSearch ??= new PauseSearch(call, relay, from, notPaused);
+        if (reply is ClusterResumed { WasPaused: false } notPaused) relay.PauseSearch ??= new PauseSearch(turn, relay, from, notPaused);
         relay.PauseSearch?.OnAnswer(from, reply);
         return relay.PauseSearch;
     }
 
-    private void Continue(Relay relay, PauseSearch search)
+    private void ContinuePauseSearch(RelayedCommand relay, PauseSearch search)
     {
         if (search.IsFinished) Finish(relay, search.Reply);
         else search.SendIfDue();
     }
 
     // A "deleted" reply may be outdated if the key has been used again. An owner that hasn't replied yet would know that.
-    private bool MayBeOutdated(Relay relay, Reply reply) =>
+    private bool MayBeOutdated(RelayedCommand relay, Reply reply) =>
         relay.IsFromClient && reply is Refused { Code: WorkflowFinder.Collected } && !HaveAllAnswered(relay);
 
-    private Refused? WhyNot(BucketCommand command, int level)
+    private Refused? Validate(BucketCommand command, int level)
     {
-        if (_relays.Count >= PendingMax) return Busy;
-        if (command.OwnerLevel > 0 && OwnersOf(command) is [] && NeededLevel.WhyNot(call, command.OwnerLevel) is { } old) return old;
-        return level <= store.System.Level.Value ? null : NeededLevel.WhyNot(call, level);
+        if (_relayByRequest.Count >= PendingMax) return Busy;
+        if (command.OwnerLevel > 0 && OwnersOf(command) is [] && LevelRequirements.CheckMembers(turn, command.OwnerLevel) is { } tooOld) return tooOld;
+        return level <= store.System.Level.Value ? null : LevelRequirements.CheckMembers(turn, level);
     }
 
     // If the command needs a language level that the cluster doesn't use yet, the level is raised first.
-    private void Ask(BucketCommand command, bool isFromClient, Action<Reply> answer)
+    private void Send(BucketCommand command, bool isFromClient, Action<Reply> onReply)
     {
-        var level = NeededLevel.Of(command, command.LeastLevel);
-        if (WhyNot(command, level) is { } refusal) answer(refusal);
-        else if (level <= store.System.Level.Value) Begin(command, answer, isFromClient, mayServeInTurn: isFromClient);
-        else Begin(new RaiseLevelCommand(level), AfterRaise);
+        var level = LevelRequirements.Of(command, command.LeastLevel);
+        if (Validate(command, level) is { } rejection) onReply(rejection);
+        else if (level <= store.System.Level.Value) StartForwarding(command, onReply, isFromClient, mayServeInTurn: isFromClient);
+        else StartForwarding(new RaiseLevelCommand(level), AfterRaise);
 
         void AfterRaise(Reply reply)
         {
-            if (reply is LevelAccepted) Begin(command, answer, isFromClient);
-            else answer(reply);
+            if (reply is LevelAccepted) StartForwarding(command, onReply, isFromClient);
+            else onReply(reply);
         }
     }
 
-    private void Begin(BucketCommand command, Action<Reply> answer, bool isFromClient = false, bool mayServeInTurn = false)
+    private void StartForwarding(BucketCommand command, Action<Reply> onReply, bool isFromClient = false, bool mayServeInTurn = false)
     {
         // This node has the caller's previous view, so the owner can omit unchanged tasks.
-        if (command is GetCommand { Seen: not null, Page: null } get) command = get with { TakesChanges = true };
-        var request = Forward.NumberOf(call.Placement.Epoch, ++_requests);
-        AskNext(_relays[request] = new Relay(request, command, answer, call.Now.Ticks)
+        if (command is GetCommand { Seen: not null, Page: null } get) command = get with { AcceptsDelta = true };
+        var request = Forward.NumberOf(turn.Placement.Epoch, ++_requestCount);
+        SendToNextOwner(_relayByRequest[request] = new RelayedCommand(request, command, onReply, turn.Now.Ticks)
         {
             Owners = OwnersOf(command),
             MayServeInTurn = mayServeInTurn,
@@ -174,83 +174,83 @@ internal sealed class CommandRelay(ReplicaCall call, CellStore store, Absence ab
         });
     }
 
-    private void Finish(Relay relay, Reply reply)
+    private void Finish(RelayedCommand relay, Reply reply)
     {
-        if (Assertions.Enabled) Assertions.Check(_relays.ContainsKey(relay.Request), "a command gets only one reply");
-        _relays.Remove(relay.Request);
-        relay.Answer(reply);
+        if (Assertions.Enabled) Assertions.Check(_relayByRequest.ContainsKey(relay.Request), "a command gets only one reply");
+        _relayByRequest.Remove(relay.Request);
+        relay.OnReply(reply);
     }
 
-    private TimeSpan ReplyTimeout(Relay relay)
+    private TimeSpan ReplyTimeout(RelayedCommand relay)
     {
-        var settings = call.Settings;
-        if (relay is { IsRefused: true, Denial: null }) return settings.ForwardTimeout;
+        var settings = turn.Settings;
+        if (relay is { IsRoundRejected: true, PendingNotFound: null }) return settings.ForwardTimeout;
         // If no owner replied in a whole round, they may all be overloaded, so the timeout grows exponentially.
-        var timeout = settings.ForwardTimeout * (1 << Math.Min(2 * relay.Rounds, 8));
+        var timeout = settings.ForwardTimeout * (1 << Math.Min(2 * relay.TimedOutRounds, 8));
         // An owner with the only copy of a finished workflow replicates it before it replies.
-        if (relay.Command is GetCommand get) return timeout + get.Wait + (relay.Denial is null ? TimeSpan.Zero : settings.AckTimeout);
+        if (relay.Command is GetCommand get) return timeout + get.Wait + (relay.PendingNotFound is null ? TimeSpan.Zero : settings.AckTimeout);
         // An owner that is up may be waiting for acknowledgments.
         var transfer = relay.Command.TransferTime < TransferWaitMax ? relay.Command.TransferTime : TransferWaitMax;
-        return relay.Asked is null ? timeout : timeout + settings.AckTimeout + relay.Command.OwnTime + transfer;
+        return relay.CurrentOwner is null ? timeout : timeout + settings.AckTimeout + relay.Command.ServiceTime + transfer;
     }
 
-    private void AskNext(Relay relay)
+    private void SendToNextOwner(RelayedCommand relay)
     {
         if (!relay.HasNext)
         {
-            (relay.Owners, relay.Next) = (OwnersOf(relay.Command), 0);
-            if (!relay.IsRefused) relay.Rounds++;
+            (relay.Owners, relay.NextOwnerIndex) = (OwnersOf(relay.Command), 0);
+            if (!relay.IsRoundRejected) relay.TimedOutRounds++;
             if (!relay.HasNext) return;
         }
 
-        if (relay is { IsAnswered: false, Asked: { } silent }) relay.Overdue.Add(silent);
-        relay.IsAnswered = false;
-        relay.IsRefused = false;
-        relay.Asked = relay.Owners[relay.Next++];
-        relay.AskedTicks = call.Now.Ticks;
-        call.Send(relay.Asked.Value, new Forward(relay.Request, relay.Command), relay.MayServeInTurn);
+        if (relay is { HasCurrentReplied: false, CurrentOwner: { } silentOwner }) relay.Overdue.Add(silentOwner);
+        relay.HasCurrentReplied = false;
+        relay.IsRoundRejected = false;
+        relay.CurrentOwner = relay.Owners[relay.NextOwnerIndex++];
+        relay.SentTicks = turn.Now.Ticks;
+        turn.Send(relay.CurrentOwner.Value, new Forward(relay.Request, relay.Command), relay.MayServeInTurn);
     }
 
     // While this node's disk is full, other nodes stand in for it, so it is asked last.
     private NodeId[] OwnersOf(BucketCommand command)
     {
-        var owners = call.Placement.ActingOwners(command.Bucket);
-        if (command.OwnerLevel is > 0 and var least) owners = Array.FindAll(owners, one => call.Placement.LevelOf(one) >= least);
-        if (Array.IndexOf(owners, command.FirstAsked) > 0) owners = [.. owners.OrderBy(owner => owner != command.FirstAsked)];
-        return call.IsDiskFull && Array.IndexOf(owners, call.Self) < 0 ? [.. owners, call.Self] : owners;
+        var owners = turn.Placement.ActingOwners(command.Bucket);
+        if (command.OwnerLevel is > 0 and var minLevel) owners = Array.FindAll(owners, candidate => turn.Placement.LevelOf(candidate) >= minLevel);
+        if (Array.IndexOf(owners, command.PreferredOwner) > 0) owners = [.. owners.OrderBy(owner => owner != command.PreferredOwner)];
+        return turn.IsDiskFull && Array.IndexOf(owners, turn.Self) < 0 ? [.. owners, turn.Self] : owners;
     }
 
-    private bool IsLastResort(Relay relay, NodeId from) => call.IsDiskFull && from == call.Self && !relay.HasNext;
+    private bool IsLastResort(RelayedCommand relay, NodeId from) => turn.IsDiskFull && from == turn.Self && !relay.HasNext;
 
     // The owners that haven't replied may have what this node is missing.
-    private static Reply AsLastResort(Reply refusal) =>
-        refusal is Refused { Reason: RefusalReason.NotFound } ? DiskFull.CannotSay : refusal;
+    private static Reply AsLastResort(Reply rejection) =>
+        rejection is Refused { Reason: RefusalReason.NotFound } ? DiskFullRejections.StateUnknown : rejection;
 
-    private bool AwaitsDownOwner(Relay relay) => relay.Asked is { } owner && call.Placement.IsDown(owner);
+    private bool AwaitsDownOwner(RelayedCommand relay) => relay.CurrentOwner is { } owner && turn.Placement.IsDown(owner);
 
-    private bool HaveAllAnswered(Relay relay) => (relay.IsAnswered || AwaitsDownOwner(relay)) && relay.Overdue.All(call.Placement.IsDown);
+    private bool HaveAllAnswered(RelayedCommand relay) => (relay.HasCurrentReplied || AwaitsDownOwner(relay)) && relay.Overdue.All(turn.Placement.IsDown);
 
-    private Refused? CountNotFound(Relay relay, NodeId from, Reply reply)
+    private Refused? CountNotFound(RelayedCommand relay, NodeId from, Reply reply)
     {
-        if (reply is not Refused { Reason: RefusalReason.NotFound } unknown || relay.Denial?.Code == WorkflowFinder.Collected) return null;
+        if (reply is not Refused { Reason: RefusalReason.NotFound } notFound || relay.PendingNotFound?.Code == WorkflowFinder.Collected) return null;
         relay.NotFoundBy.Add(from);
-        var verdict = absence.Judge(relay, unknown);
-        if (verdict != unknown || !relay.IsFromClient) return verdict;
-        if (unknown.Code == "TASK_NOT_FOUND") return verdict;
+        var finalReply = notFoundPolicy.Evaluate(relay, notFound);
+        if (finalReply != notFound || !relay.IsFromClient) return finalReply;
+        if (notFound.Code == "TASK_NOT_FOUND") return finalReply;
 
         // Just after a partition, only one owner or a former stand-in may have the workflow, so the remaining owners are asked too.
-        if (!relay.IsReplicating && !IsHandingOver(relay.Command)) relay.Denial = verdict;
+        if (!relay.IsKnownToExist && !IsHandingOver(relay.Command)) relay.PendingNotFound = finalReply;
         return null;
     }
 
     // An owner that is merely slow may still carry out a change. So only a read may be rejected before every owner has replied or is down.
-    private void DenyIfDue(Relay relay)
+    private void FinishNotFoundIfDue(RelayedCommand relay)
     {
-        var isLate = relay.Command.IsRead && call.Now.Since(relay.AskedTicks) >= ReplyTimeout(relay);
-        if (HaveAllAnswered(relay) || isLate) Finish(relay, relay.Denial!);
+        var isLate = relay.Command.IsRead && turn.Now.Since(relay.SentTicks) >= ReplyTimeout(relay);
+        if (HaveAllAnswered(relay) || isLate) Finish(relay, relay.PendingNotFound!);
     }
 
     // Returns true if this node still stores the workflow although it is no longer an owner. The workflow then certainly exists.
-    private bool IsHandingOver(BucketCommand command) => command is WorkflowCommand asked && !call.Placement.Acts(command.Bucket)
-        && store.Find(asked.Id)?.Submission?.Namespace == asked.Namespace;
+    private bool IsHandingOver(BucketCommand command) => command is WorkflowCommand workflowCommand && !turn.Placement.Acts(command.Bucket)
+        && store.Find(workflowCommand.Id)?.Submission?.Namespace == workflowCommand.Namespace;
 }

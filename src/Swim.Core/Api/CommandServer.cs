@@ -11,39 +11,39 @@ namespace Swim.Core.Api;
 /// on the forwarding node.
 /// </summary>
 internal sealed class CommandServer(
-    ReplicaCall call, CellStore store, Readiness readiness, InitialSync initialSync, Offenders offenders, SealedCommands history,
-    Func<Origin, BucketCommand, Reply?> serve)
+    TurnContext turn, CellStore store, Readiness readiness, InitialSync initialSync, CrashQuarantine quarantine, ArchiveLoadGate archiveGate,
+    Func<CommandOrigin, BucketCommand, Reply?> serve)
 {
-    private List<(Origin Asker, BucketCommand Command)> _deferred = [];
+    private List<(CommandOrigin Caller, BucketCommand Command)> _deferred = [];
 
-    public void OnForward(Origin asker, BucketCommand command) =>
-        asker.Answer(call, readiness.IsStrangerTo(asker.Node) ? OwnerRefusals.NotYet : Serve(asker, command));
+    public void OnForward(CommandOrigin caller, BucketCommand command) =>
+        caller.SendReply(turn, readiness.IsUnknownCaller(caller.Node) ? OwnerRejections.NotYet : Serve(caller, command));
 
     /// <summary>Serves the commands that were deferred until the node was ready.</summary>
     public void OnReady()
     {
         (var deferred, _deferred) = (_deferred, []);
-        foreach (var (asker, command) in deferred) asker.Answer(call, Serve(asker, command));
+        foreach (var (caller, command) in deferred) caller.SendReply(turn, Serve(caller, command));
     }
 
-    private Reply? Serve(Origin asker, BucketCommand command)
+    private Reply? Serve(CommandOrigin caller, BucketCommand command)
     {
-        if (history.MustWait(command)) return history.Wait(asker, command, () => Serve(asker, command));
+        if (archiveGate.MustWait(command)) return archiveGate.LoadAndServe(caller, command, () => Serve(caller, command));
         var id = command.Subject.Id;
-        using var holding = store.InHand.Take(new Subject(store.Find(id)?.RootId ?? id, (command as ScheduleCommand)?.Name));
-        if (offenders.WhyNot(command, id) is { } setAside) return setAside;
+        using var subjectScope = store.CurrentWork.BeginScope(new Subject(store.Find(id)?.RootId ?? id, (command as ScheduleCommand)?.Name));
+        if (quarantine.Validate(command, id) is { } quarantined) return quarantined;
         // A node that isn't ready still serves `explain`, because that may be why the task waits.
-        if (command is ExplainCommand) return serve(asker, command);
-        if (readiness is { HasState: true, IsClockOff: true } && !command.IsRead) return readiness.Clock.Refusal;
+        if (command is ExplainCommand) return serve(caller, command);
+        if (readiness is { HasState: true, IsClockOff: true } && !command.IsRead) return readiness.Clock.Rejection;
         if (!readiness.HasState || (!readiness.IsReady && !command.IsRead))
         {
-            if (_deferred.Count < CommandRelay.PendingMax) _deferred.Add((asker, command));
+            if (_deferred.Count < CommandRelay.PendingMax) _deferred.Add((caller, command));
             return null;
         }
 
         // Until the bucket is copied from its former owners, this node can't tell which workflows exist or which keys are taken.
-        if (initialSync.IsUnderWay(command.Bucket)) return OwnerRefusals.NotYet;
-        offenders.Delete(command, id);
-        return serve(asker, command);
+        if (initialSync.IsInProgress(command.Bucket)) return OwnerRejections.NotYet;
+        quarantine.DeleteIfQuarantined(command, id);
+        return serve(caller, command);
     }
 }

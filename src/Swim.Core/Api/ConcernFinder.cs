@@ -1,7 +1,7 @@
-using Swim.Core.Agreement;
 using Swim.Core.Cells;
+using Swim.Core.Consensus;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Credits;
+using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
@@ -18,15 +18,15 @@ namespace Swim.Core.Api;
 /// task without a worker. Lists and overviews use one instance for all workflows in a request, so that it can cache which tasks have a
 /// worker. Every owner finds the same concerns.
 /// </summary>
-internal sealed class ConcernFinder(ReplicaCall call, Offers offers, JournalAgreement agreement)
+internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, JournalAgreement agreement)
 {
     private const long StuckAfterMs = 5 * TimeSpan.MillisecondsPerMinute;
     private const int BlockBytesMax = 512;
 
-    private readonly Dictionary<TaskNeed, bool> _served = [];
+    private readonly Dictionary<TaskNeed, bool> _isServedByNeed = [];
 
     // The open workflows in the tree that was examined last, and the first blocked workflow method among them.
-    private readonly List<OpenWork> _tree = [];
+    private readonly List<OpenWork> _treeWork = [];
     private WorkflowCells? _blocked;
 
     /// <summary>
@@ -39,25 +39,25 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers, JournalAgre
     public long TasksSeen { get; private set; }
 
     /// <summary>Returns the concerns that follow from a workflow's state alone.</summary>
-    public static Concerns OfEnd(WorkflowState state) =>
+    public static Concerns OfState(WorkflowState state) =>
         state is WorkflowState.Failed or WorkflowState.Partial ? Concerns.Failed : Concerns.None;
 
     public Concerns Of(WorkflowCells cells, RunSummary run)
     {
-        var concerns = OfEnd(run.Outcome) | (run.Facts?.Rollback?.Failed > 0 ? Concerns.RollbackFailed : Concerns.None);
-        _tree.Clear();
+        var concerns = OfState(run.Outcome) | (run.Facts?.Rollback?.Failed > 0 ? Concerns.RollbackFailed : Concerns.None);
+        _treeWork.Clear();
         _blocked = run.IsHaltedByFork ? cells : null;
         if (run.Outcome.IsTerminal()) return _blocked is null ? concerns : concerns | Concerns.Blocked;
-        Add(cells);
+        AddToTree(cells);
         if (run.Facts?.Rollback is not null) AddUndos(cells);
         if (cells is { AwaitsParent: true, AwaitedParent.State: ParentState.Failed }) concerns |= Concerns.Stuck;
         if (_blocked is not null) concerns |= Concerns.Blocked;
-        if (cells.Method is not null && agreement.WhyStalled(cells) is not null) concerns |= Concerns.Stuck;
-        var isHeld = Holds.Of(cells) != HoldReason.None;
-        foreach (var work in _tree)
+        if (cells.Method is not null && agreement.FindStallReason(cells) is not null) concerns |= Concerns.Stuck;
+        var isBlocked = HoldReasons.Of(cells) != HoldReason.None;
+        foreach (var work in _treeWork)
         {
             if (work.AwaitsApproval) concerns |= Concerns.Approval;
-            if (!isHeld) concerns |= OfReady(work);
+            if (!isBlocked) concerns |= OfReadyTasks(work);
         }
 
         // `Stuck` is dropped if there is a more specific reason.
@@ -67,54 +67,54 @@ internal sealed class ConcernFinder(ReplicaCall call, Offers offers, JournalAgre
     public RunDetails DetailsOf(WorkflowCells cells, RunSummary run)
     {
         var concerns = Of(cells, run);
-        var waits = _tree.SelectMany(static work => work.Waits)
+        var waits = _treeWork.SelectMany(static work => work.Waits)
             .OrderByDescending(static wait => wait.NeedsApproval).Take(RunDetails.WaitsMax);
-        return new RunDetails(concerns, DerivedRun.Of(cells).Failure, [.. waits], _tree.Sum(static work => work.WaitCount), run.HasUndos)
+        return new RunDetails(concerns, DerivedRun.Of(cells).Failure, [.. waits], _treeWork.Sum(static work => work.WaitCount), run.HasUndos)
         {
             Added = run.Added,
-            Block = BlockOf(cells),
-            Retry = TreeActivity.Of(cells, call.Now.WallMs).Retry,
+            Block = DescribeBlock(cells),
+            Retry = TreeActivity.Of(cells, turn.Now.WallMs).Retry,
         };
     }
 
-    private RunFailure? BlockOf(WorkflowCells listed)
+    private RunFailure? DescribeBlock(WorkflowCells listed)
     {
-        if (_blocked?.Method is not { Block: { } block, Task: var task }) return null;
+        if (_blocked?.Method is not { BlockReason: { } block, Task: var task }) return null;
         var path = _blocked == listed ? "" : _blocked.PathOf(task.Index);
         return new RunFailure(path, task.Tool, block.Code, CellPayloads.Clip(block.Message, BlockBytesMax));
     }
 
-    private void Add(WorkflowCells? cells)
+    private void AddToTree(WorkflowCells? cells)
     {
         if (cells is null || DerivedRun.Of(cells).Work is not { } work) return;
-        _tree.Add(work);
-        if (_blocked is null && cells.Method?.Block is not null) _blocked = cells;
+        _treeWork.Add(work);
+        if (_blocked is null && cells.Method?.BlockReason is not null) _blocked = cells;
         TasksSeen += work.Tasks;
-        for (var at = 0; at < work.Children.Count; at++) Add(cells.Child(work.Children[at]));
+        for (var at = 0; at < work.Children.Count; at++) AddToTree(cells.Child(work.Children[at]));
     }
 
     private void AddUndos(WorkflowCells cells)
     {
-        if (cells.Run!.Effects is not { } book) return;
-        foreach (var undo in book.Sagas.Where(book.IsDue).SelectMany(static saga => saga.Started)) Add(cells.Undo(undo));
+        if (cells.Run!.Effects is not { } effects) return;
+        foreach (var undo in effects.Sagas.Where(effects.IsDue).SelectMany(static saga => saga.StartedUndos)) AddToTree(cells.FindUndo(undo));
     }
 
-    private Concerns OfReady(OpenWork work)
+    private Concerns OfReadyTasks(OpenWork work)
     {
-        if (work.IsAllScheduled(call.Now.WallMs)) return Concerns.None;
+        if (work.IsAllScheduled(turn.Now.WallMs)) return Concerns.None;
         var concerns = work.KeepsFailing ? Concerns.Stuck : Concerns.None;
         if (work.Ready is null) return concerns;
         foreach (var (need, count) in work.Ready)
         {
-            if (!_served.TryGetValue(need, out var isServed)) _served[need] = isServed = IsServed(need);
+            if (!_isServedByNeed.TryGetValue(need, out var isServed)) _isServedByNeed[need] = isServed = IsServed(need);
             if (!isServed) concerns |= Concerns.Unserved;
             OnWaiting?.Invoke(need, count, isServed);
         }
 
-        return call.Now.WallMs - work.IdleSinceMs >= StuckAfterMs ? concerns | Concerns.Stuck : concerns;
+        return turn.Now.WallMs - work.IdleSinceMs >= StuckAfterMs ? concerns | Concerns.Stuck : concerns;
     }
 
     private bool IsServed(TaskNeed need) => need.IsForWorker
-        ? offers.Directory.GroupsOn(call.Placement.TakesTasks).Any(group => group.Slots > 0 && group.Meets(need))
-        : call.Placement.Executors.Any(node => call.Placement.MayRun(node, need));
+        ? offers.Directory.GroupsOn(turn.Placement.TakesTasks).Any(group => group.Slots > 0 && group.Meets(need))
+        : turn.Placement.Executors.Any(node => turn.Placement.MayRun(node, need));
 }

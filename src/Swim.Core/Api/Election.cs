@@ -32,8 +32,8 @@ internal static class Election
             foreach (var total in TotalsOf(store, voter).Totals.Where(total => !placement.IsDown(total.Candidate)))
             {
                 if (!counters.TryGetValue(total.Candidate, out var counter)) counters[total.Candidate] = counter = new PnCounter();
-                counter.Add(voter.Value, total.Given);
-                counter.Add(voter.Value, -total.TakenBack);
+                counter.Add(voter.Value, total.Cast);
+                counter.Add(voter.Value, -total.Withdrawn);
             }
         }
 

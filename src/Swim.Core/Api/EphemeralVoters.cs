@@ -11,8 +11,8 @@ namespace Swim.Core.Api;
 internal static class EphemeralVoters
 {
     /// <summary>Returns the rejection for a workflow with this canonical definition, or null if the workflow is acceptable.</summary>
-    public static Refused? WhyNot(ReplicaCall call, ReadOnlySpan<byte> definition) =>
-        CanonicalWorkflow.IsMajority(definition) && call.Placement.Ephemeral is { } member
+    public static Refused? Validate(TurnContext turn, ReadOnlySpan<byte> definition) =>
+        CanonicalWorkflow.IsMajority(definition) && turn.Placement.Ephemeral is { } member
             ? new Refused(RefusalReason.FailedPrecondition, "EPHEMERAL_MEMBER",
                 $"'consistency: majority' needs members that keep their disks, but member {member.Meta.Name} is ephemeral. "
                 + "Use 'consistency: any', or give the nodes volumes.")

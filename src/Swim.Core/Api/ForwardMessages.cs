@@ -37,5 +37,5 @@ public sealed record ListUnderWay(long Request) : PeerMessage
     public const int Level = 3;
 
     internal static WireForm<ListUnderWay> Form =>
-        new(1, static (ref to, word) => to.Write(word.Request), static (ref from) => new(from.ReadInt64()));
+        new(1, static (ref to, message) => to.Write(message.Request), static (ref from) => new(from.ReadInt64()));
 }

@@ -15,34 +15,34 @@ internal static class InputViews
     /// <summary>
     /// Returns the workflow's input, or a task's arguments if the command names a task. The workflow's definition must have arrived.
     /// </summary>
-    public static Reply Of(WorkflowCells top, InputCommand command)
+    public static Reply Of(WorkflowCells workflow, InputCommand command)
     {
-        if (command.Task.Length > 0) return OfTask(new TaskSearch(top, command.Task), command.Attempt);
-        return top.Input is { } input && top.BytesOf(top.Submission!.Definition) is { } definition
-            ? new InputShown(input, definition, default, 0) { Headers = top.Headers }
-            : OwnerRefusals.NotYet;
+        if (command.Task.Length > 0) return OfTask(new TaskSearch(workflow, command.Task), command.Attempt);
+        return workflow.Input is { } input && workflow.BytesOf(workflow.Submission!.Definition) is { } definition
+            ? new InputShown(input, definition, default, 0) { Headers = workflow.Headers }
+            : OwnerRejections.NotYet;
     }
 
-    private static Reply OfTask(TaskSearch search, int asked)
+    private static Reply OfTask(TaskSearch search, int requestedAttempt)
     {
-        if (search.Only is not var (cells, task)) return search.Refusal();
+        if (search.Match is not var (cells, task)) return search.ToRejection();
         var status = cells.StatusOf(task.Index);
-        var (generation, latest) = (status?.Generation ?? 0, status?.Attempt ?? 0);
-        if (asked > latest) return NotKnown($"Task '{task.Id}' has no attempt {asked}: it has had {latest}.");
-        var attempt = asked == 0 ? latest : asked;
-        return CallArguments.ToShow(cells, task, generation, Math.Max(1, attempt)) switch
+        var (generation, latestAttempt) = (status?.Generation ?? 0, status?.Attempt ?? 0);
+        if (requestedAttempt > latestAttempt) return NotKnown($"Task '{task.Id}' has no attempt {requestedAttempt}: it has had {latestAttempt}.");
+        var attempt = requestedAttempt == 0 ? latestAttempt : requestedAttempt;
+        return CallArguments.ForDisplay(cells, task, generation, Math.Max(1, attempt)) switch
         {
             null => NotKnown($"The arguments of '{task.Id}' need the outputs of other tasks, and it has not started."),
             { Failure: null } arguments =>
                 new InputShown(default, default, arguments.Json, attempt) { Checkpoint = PublicCheckpointOf(cells, task, generation) },
-            { Failure: var failure } when failure == FlowCodes.NotHereYet => OwnerRefusals.NotYet,
+            { Failure: var failure } when failure == FlowCodes.NotHereYet => OwnerRejections.NotYet,
             { Failure: var failure } => NotKnown($"The arguments of '{task.Id}' cannot be made. {failure.Message}"),
         };
     }
 
     private static ReadOnlyMemory<byte> PublicCheckpointOf(WorkflowCells cells, TaskDefinition task, int generation) =>
-        Dispatches.CheckpointOf(cells, task, new AttemptId(cells.Id, task.Index, generation, 0, 0))?.Json is { } json
-        && json.Span.StartsWith(Jobs.PublicCheckpoint) ? json : default;
+        DispatchBuilder.CheckpointOf(cells, task, new AttemptId(cells.Id, task.Index, generation, 0, 0))?.Json is { } json
+        && json.Span.StartsWith(JobConventions.PublicCheckpointPrefix) ? json : default;
 
-    private static Refused NotKnown(string why) => new(RefusalReason.FailedPrecondition, "ARGUMENTS_NOT_KNOWN", why);
+    private static Refused NotKnown(string message) => new(RefusalReason.FailedPrecondition, "ARGUMENTS_NOT_KNOWN", message);
 }

@@ -16,7 +16,7 @@ namespace Swim.Core.Api;
 /// This prevents a late call or a bulk retry from restoring an old value. Each record is stored as a tombstone at an unused place
 /// (placement hash) in the key's bucket, so it is replicated, archived and expired like any tombstone. See docs/internals/jobs.md.
 /// </summary>
-internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter writes)
+internal sealed class KeyHistory(TurnContext turn, CellStore store, RunWriter writes)
 {
     // Only a badly wrong clock leaves a call this far ahead. Its record would outrank every new call, so it is ignored until it expires.
     private const long AheadUsMax = 3_600_000 * CallId.UsPerMs;
@@ -29,7 +29,7 @@ internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter wr
     /// </summary>
     public IEnumerable<ulong> PlacesFor(BucketCommand command) => command switch
     {
-        SubmitCommand { Terms.IsReusable: true } submit => PlacesForCall(submit),
+        SubmitCommand { Options.IsReusable: true } submit => PlacesForCall(submit),
         CancelKeyCommand cancel => PlacesOfRecords(cancel.Namespace, cancel.Place),
         RetryCommand retry when store.Find(retry.Id)?.Root is { } root => PlacesOfRecords(retry.Namespace, root.KeyPlace),
         DeleteCommand delete when store.Find(delete.Id) is { IsSuccessor: false, NewestRun: { } newest } => [newest.Id.Place],
@@ -40,12 +40,12 @@ internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter wr
     /// Returns true if the key has an open successor run, so that its lookup needs no history file. An entity's first run would otherwise
     /// be read for every call.
     /// </summary>
-    public bool HasOpenSuccessor(FindCommand find) => BucketOf(find.Place) is { Keys: { } open } bucket
-        && open.Of(find.Place).Exists(id => bucket.Find(id) is { IsSuccessor: true, IsOpen: true });
+    public bool HasOpenSuccessor(FindCommand find) => BucketOf(find.Place) is { ReusableKeys: { } keyIndex } bucket
+        && keyIndex.Of(find.Place).Exists(id => bucket.Find(id) is { IsSuccessor: true, IsOpen: true });
 
     /// <summary>Returns the recorded call, or null if there is none in memory.</summary>
-    public CancelMark? Read(KeyRecord record) =>
-        BucketOf(record.Place) is { } bucket && CancelMark.Find(bucket, record.ShadowPlace) is { } latest
+    public CancellationRecord? Read(KeyRecord record) =>
+        BucketOf(record.Place) is { } bucket && CancellationRecord.Find(bucket, record.ShadowPlace) is { } latest
         && latest.Namespace == record.Namespace && IsPlausible(latest.Call)
             ? latest
             : null;
@@ -57,24 +57,24 @@ internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter wr
     public void Write(KeyRecord record, CallId id, TimeSpan retention = default)
     {
         // A node of release 0.5 would keep every record in memory.
-        if (NeededLevel.WhyNot(call, LanguageLevel.OfJobControl) is not null) return;
+        if (LevelRequirements.CheckMembers(turn, LanguageLevel.OfJobControl) is not null) return;
 
         // The place is still archived at this point only if its history file is unreadable.
         if (BucketOf(record.Place) is not { } bucket || bucket.MustLoad(record.Place)) return;
-        if (!IsPlausible(id) || CancelMark.Find(bucket, record.ShadowPlace)?.Call >= id) return;
+        if (!IsPlausible(id) || CancellationRecord.Find(bucket, record.ShadowPlace)?.Call >= id) return;
 
         // A tombstone expires one grace period after its creation time, so a time in the future makes it outlive the earlier jobs.
-        var settings = call.Settings.Forgetting;
+        var settings = turn.Settings.Forgetting;
         var lifetime = new[] { retention, settings.LongestRetention, 2 * settings.Grace }.Max();
         var lifetimeMs = (long)Math.Min(lifetime.TotalMilliseconds, LifetimeMax.TotalMilliseconds);
-        var stamp = writes.Tick();
-        var previous = bucket.Forgotten.Find(CancelMark.IdOf(record.ShadowPlace));
-        var createdMs = Math.Max(stamp.PhysicalMs + lifetimeMs, previous is null ? 0 : CellPayloads.Tombstone(previous).Created.PhysicalMs);
+        var timestamp = writes.NextTimestamp();
+        var previous = bucket.Tombstones.Find(CancellationRecord.IdOf(record.ShadowPlace));
+        var createdMs = Math.Max(timestamp.PhysicalMs + lifetimeMs, previous is null ? 0 : CellPayloads.Tombstone(previous).Created.PhysicalMs);
         var value = new TombstoneValue(HlcTimestamp.From(createdMs, 0), KeyRecord.Outcome)
         {
-            Mark = new CancelMark(id, record.Namespace),
+            Cancellation = new CancellationRecord(id, record.Namespace),
         };
-        writes.Write(stamp, new CellKey(CancelMark.IdOf(record.ShadowPlace), CellKind.Tombstone, default), CellPayloads.Encode(value));
+        writes.Write(timestamp, new CellKey(CancellationRecord.IdOf(record.ShadowPlace), CellKind.Tombstone, default), CellPayloads.Encode(value));
     }
 
     /// <summary>Returns the job of the newest <c>Replace</c> call, if that call has overtaken this one. The job may be deleted.</summary>
@@ -99,18 +99,18 @@ internal sealed class KeyHistory(ReplicaCall call, CellStore store, RunWriter wr
 
     private IEnumerable<ulong> PlacesForCall(SubmitCommand submit)
     {
-        if (submit.EnqueuedBy is { } origin && Buckets.BucketOf(origin.Place) == submit.Bucket) yield return origin.Place;
-        if (submit.Terms!.Policy == KeyPolicy.Replace) yield return KeyRecord.OfReplacement(submit.Namespace, submit.KeyPlace).Place;
+        if (submit.EnqueuedBy is { } enqueuer && Buckets.BucketOf(enqueuer.Place) == submit.Bucket) yield return enqueuer.Place;
+        if (submit.Options!.Policy == KeyPolicy.Replace) yield return KeyRecord.OfReplacement(submit.Namespace, submit.KeyPlace).Place;
         if (PlaceOfNewerJob(submit) is { } place) yield return place;
     }
 
     private ulong? PlaceOfNewerJob(SubmitCommand submit) =>
-        submit.Terms is { Policy: KeyPolicy.Replace } terms
-        && Read(KeyRecord.OfReplacement(submit.Namespace, submit.KeyPlace)) is { } latest && latest.Call > terms.Call
-            ? (terms with { Call = latest.Call }).Place(new WorkflowId(submit.KeyPlace, 0)).Place
+        submit.Options is { Policy: KeyPolicy.Replace } options
+        && Read(KeyRecord.OfReplacement(submit.Namespace, submit.KeyPlace)) is { } latest && latest.Call > options.Call
+            ? (options with { Call = latest.Call }).AdjustId(new WorkflowId(submit.KeyPlace, 0)).Place
             : null;
 
-    private bool IsPlausible(CallId id) => id.UnixUs <= (call.Now.WallMs * CallId.UsPerMs) + AheadUsMax;
+    private bool IsPlausible(CallId id) => id.UnixUs <= (turn.Now.WallMs * CallId.UsPerMs) + AheadUsMax;
 
     private Bucket? BucketOf(ulong place) => store.Find(Buckets.BucketOf(place));
 }

@@ -12,41 +12,41 @@ internal readonly record struct RunKind(string Namespace, string Name, WorkflowS
 /// </summary>
 internal static class ListFilter
 {
-    public static bool Admits(this ListCommand list, in RunKind kind) =>
+    public static bool Matches(this ListCommand list, in RunKind kind) =>
         kind.Namespace == list.Namespace
         && (!kind.IsChild || list.IdPrefix.Length > 0 || list.MergedSinceUnixMs >= 0 || list.Search?.WithChildren == true)
-        && list.Admits(kind.State)
+        && list.Matches(kind.State)
         && kind.Name.StartsWith(list.NamePrefix, StringComparison.Ordinal)
         && (list.Focus is not { } focus || kind.Name.Contains(focus.NamePart, StringComparison.OrdinalIgnoreCase));
 
-    public static bool Admits(this ListCommand list, WorkflowState state) => list.States == 0 || (list.States & (1 << (int)state)) != 0;
+    public static bool Matches(this ListCommand list, WorkflowState state) => list.States == 0 || (list.States & (1 << (int)state)) != 0;
 
-    public static bool Admits(this ListCommand list, RunActivity activity) =>
+    public static bool Matches(this ListCommand list, RunActivity activity) =>
         list.Activities == 0 || (activity != RunActivity.None && (list.Activities & (1 << (int)activity)) != 0);
 
     /// <summary>
     /// Matches the key filter. If the key isn't known, as in the rows of older history files, the key's hash in the workflow ID is compared
     /// instead.
     /// </summary>
-    public static bool AdmitsKey(this ListCommand list, WorkflowId id, string key) =>
+    public static bool MatchesKey(this ListCommand list, WorkflowId id, string key) =>
         list.Key.Length == 0 || key == list.Key || (key.Length == 0 && id.Place == WorkflowId.PlaceOf(list.Namespace, list.Key));
 
     /// <summary>
     /// Matches the ID prefix and the end of the time range. The start of the range isn't checked, because scans go from newest to oldest
     /// and stop there.
     /// </summary>
-    public static bool Admits(this ListCommand list, ListPlace place) =>
-        (list.Search is not { UntilUnixMs: not 0 and var until } || place.Created.PhysicalMs < until)
-        && (list.IdPrefix.Length == 0 || place.Id.ToString().StartsWith(list.IdPrefix, StringComparison.Ordinal));
+    public static bool Matches(this ListCommand list, ListPlace position) =>
+        (list.Search is not { UntilUnixMs: not 0 and var until } || position.Created.PhysicalMs < until)
+        && (list.IdPrefix.Length == 0 || position.Id.ToString().StartsWith(list.IdPrefix, StringComparison.Ordinal));
 
-    public static bool Admits(this RunSearch search, RunFacts? facts) =>
-        (!search.OnlyPaused || facts?.IsPaused == true) && HasAll(facts?.Labels ?? [], search.Labels);
+    public static bool Matches(this RunSearch search, RunFacts? facts) =>
+        (!search.OnlyPaused || facts?.IsPaused == true) && HasAllLabels(facts?.Labels ?? [], search.Labels);
 
-    public static bool Admits(this RunFocus focus, RunFailure? failure) =>
+    public static bool Matches(this RunFocus focus, RunFailure? failure) =>
         (focus.FailedTool.Length == 0 || failure?.Tool == focus.FailedTool)
         && (focus.FailedCode.Length == 0 || failure?.Code == focus.FailedCode);
 
-    public static bool IsError(this RunSearch search, string code, string message) =>
+    public static bool MatchesError(this RunSearch search, string code, string message) =>
         code.Equals(search.Error, StringComparison.OrdinalIgnoreCase) || message.Contains(search.Error, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
@@ -65,18 +65,18 @@ internal static class ListFilter
     }
 
     // This runs for every workflow, so it avoids allocations.
-    private static bool HasAll(IReadOnlyList<string> labels, IReadOnlyList<string> wanted)
+    private static bool HasAllLabels(IReadOnlyList<string> labels, IReadOnlyList<string> wanted)
     {
         for (var at = 0; at < wanted.Count; at++)
         {
-            if (!Has(labels, wanted[at])) return false;
+            if (!HasLabel(labels, wanted[at])) return false;
         }
 
         return true;
     }
 
     // A label has the form `name=value`. A filter without a value matches any label with that name.
-    private static bool Has(IReadOnlyList<string> labels, string wanted)
+    private static bool HasLabel(IReadOnlyList<string> labels, string wanted)
     {
         for (var at = 0; at < labels.Count; at++)
         {

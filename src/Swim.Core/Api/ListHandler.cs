@@ -11,99 +11,99 @@ namespace Swim.Core.Api;
 /// doesn't reply. After <see cref="ReplicaSettings.ListTimeout"/>, the reply is sent with the buckets that are still missing. This class
 /// also receives such requests from other nodes.
 /// </summary>
-internal sealed class ListHandler(ReplicaCall call, CellStore store, Readiness readiness, InitialSync initialSync, ListHandler.Listing list)
+internal sealed class ListHandler(TurnContext turn, CellStore store, Readiness readiness, InitialSync initialSync, ListHandler.PartBuilder buildPart)
 {
     /// <summary>The maximum number of lists in progress. Further ones are rejected.</summary>
-    public const int GatheringsMax = 64;
+    public const int PendingListsMax = 64;
 
     private static readonly Refused Busy = new(
         RefusalReason.ResourceExhausted, "BUSY", "This node is gathering too many lists at once. Try again later, or use another node.");
 
-    private readonly SortedDictionary<long, Gathering> _gatherings = [];
-    private readonly SortedDictionary<long, Gathering> _byRequest = [];
-    private long _requests;
+    private readonly SortedDictionary<long, PendingList> _listByCommand = [];
+    private readonly SortedDictionary<long, PendingList> _listByRequest = [];
+    private long _requestCount;
 
     /// <summary>Builds this node's part of a list, from the buckets that it can serve.</summary>
     /// <remarks>
-    /// If that takes longer, it returns null and calls <paramref name="later"/> with the part, or with null after a failure.
+    /// If that takes longer, it returns null and calls <paramref name="onCompleted"/> with the part, or with null after a failure.
     /// </remarks>
-    public delegate PageReply? Listing(PageCommand command, BucketSet served, BucketSet missing, Action<PageReply?> later);
+    public delegate PageReply? PartBuilder(PageCommand command, BucketSet served, BucketSet missing, Action<PageReply?> onCompleted);
 
     /// <summary>Starts gathering a list that this node's API has requested.</summary>
     public void OnCommand(long commandId, PageCommand command)
     {
-        var refusal = _gatherings.Count >= GatheringsMax ? Busy : NeededLevel.WhyNot(call, command.OwnerLevel);
-        if (refusal is not null) call.Outbox.Add(new Answer(commandId, refusal));
-        else Ask(_gatherings[commandId] = new Gathering(commandId, command, call.Now.Ticks));
+        var rejection = _listByCommand.Count >= PendingListsMax ? Busy : LevelRequirements.CheckMembers(turn, command.OwnerLevel);
+        if (rejection is not null) turn.Outbox.Add(new Answer(commandId, rejection));
+        else SendRequests(_listByCommand[commandId] = new PendingList(commandId, command, turn.Now.Ticks));
     }
 
     /// <summary>
     /// Serves a request for this node's part of a list. A bucket in which this node may still be missing writes is reported as missing.
     /// </summary>
-    public void OnForward(Origin asker, PageCommand command)
+    public void OnForward(CommandOrigin caller, PageCommand command)
     {
         var (served, missing) = (new BucketSet(), new BucketSet());
-        var hasState = readiness.HasState && !readiness.IsStrangerTo(asker.Node);
-        foreach (var bucket in command.Buckets.Members) (hasState && Serves(bucket) ? served : missing).Add(bucket);
-        var wasDiskFull = call.IsDiskFull;
-        var part = served.IsEmpty ? command.PageOf([], false, missing) : list(command, served, missing, AnswerLater);
-        if (part is not null) asker.Answer(call, part);
-        else if (call.Placement.LevelOf(asker.Node) >= ListUnderWay.Level) call.Send(asker.Node, new ListUnderWay(asker.Request));
+        var hasState = readiness.HasState && !readiness.IsUnknownCaller(caller.Node);
+        foreach (var bucket in command.Buckets.Members) (hasState && CanServe(bucket) ? served : missing).Add(bucket);
+        var wasDiskFull = turn.IsDiskFull;
+        var part = served.IsEmpty ? command.PageOf([], false, missing) : buildPart(command, served, missing, ReplyLater);
+        if (part is not null) caller.SendReply(turn, part);
+        else if (turn.Placement.LevelOf(caller.Node) >= ListUnderWay.Level) turn.Send(caller.Node, new ListUnderWay(caller.Request));
 
         // If the disk has become full in the meantime, the part may reveal changes that aren't in the log.
-        void AnswerLater(PageReply? found) =>
-            asker.Answer(call, found is null || (call.IsDiskFull && !wasDiskFull) ? command.PageOf([], false, command.Buckets) : found);
+        void ReplyLater(PageReply? result) =>
+            caller.SendReply(turn, result is null || (turn.IsDiskFull && !wasDiskFull) ? command.PageOf([], false, command.Buckets) : result);
     }
 
     /// <summary>Handles an owner's report that its part will take longer.</summary>
-    public void OnUnderWay(NodeId from, long request) => _byRequest.GetValueOrDefault(request)?.Await(request, from);
+    public void OnInProgress(NodeId from, long request) => _listByRequest.GetValueOrDefault(request)?.OnInProgress(request, from);
 
     /// <summary>Handles an owner's part of a list.</summary>
-    public void OnAnswer(NodeId from, long request, PageReply answer)
+    public void OnAnswer(NodeId from, long request, PageReply reply)
     {
-        if (!_byRequest.TryGetValue(request, out var gathering) || !gathering.Take(request, from, answer)) return;
-        _byRequest.Remove(request);
-        if (gathering.IsDone) Finish(gathering);
+        if (!_listByRequest.TryGetValue(request, out var pending) || !pending.TryMerge(request, from, reply)) return;
+        _listByRequest.Remove(request);
+        if (pending.IsDone) Finish(pending);
     }
 
     /// <summary>Finishes the lists that have timed out, and retries overdue parts at other owners.</summary>
-    public void Tend()
+    public void OnTick()
     {
-        foreach (var gathering in _gatherings.Values.ToList())
+        foreach (var pending in _listByCommand.Values.ToList())
         {
-            if (call.Now.Since(gathering.BegunTicks) >= call.Settings.ListTimeout)
+            if (turn.Now.Since(pending.StartTicks) >= turn.Settings.ListTimeout)
             {
-                Finish(gathering);
+                Finish(pending);
                 continue;
             }
 
-            foreach (var request in gathering.Expire(call.Now.Ticks - call.Settings.ForwardTimeout.Ticks, call.Placement))
-                _byRequest.Remove(request);
-            Ask(gathering);
+            foreach (var request in pending.Expire(turn.Now.Ticks - turn.Settings.ForwardTimeout.Ticks, turn.Placement))
+                _listByRequest.Remove(request);
+            SendRequests(pending);
         }
     }
 
     // A bucket with workflows that this node's version can't read is left to an owner that can read them.
-    private bool Serves(int bucket) => call.Placement.Acts(bucket) && !initialSync.IsUnderWay(bucket) && call.MayTell(bucket)
-        && (store.System.Level.Value <= call.Settings.Level
+    private bool CanServe(int bucket) => turn.Placement.Acts(bucket) && !initialSync.IsInProgress(bucket) && turn.MayServeReads(bucket)
+        && (store.System.Level.Value <= turn.Settings.Level
             || store.Find(bucket)?.Workflows.Any(static workflow => workflow.IsAboveThisNode) != true);
 
-    private void Ask(Gathering gathering)
+    private void SendRequests(PendingList pending)
     {
-        foreach (var (owner, share) in gathering.Share(call.Placement))
+        foreach (var (owner, buckets) in pending.AssignToOwners(turn.Placement))
         {
-            var request = Forward.NumberOf(call.Placement.Epoch, ++_requests);
-            gathering.Asked(request, owner, share, call.Now.Ticks);
-            _byRequest[request] = gathering;
-            call.Send(owner, new Forward(request, gathering.List with { Buckets = share }));
+            var request = Forward.NumberOf(turn.Placement.Epoch, ++_requestCount);
+            pending.OnSent(request, owner, buckets, turn.Now.Ticks);
+            _listByRequest[request] = pending;
+            turn.Send(owner, new Forward(request, pending.List with { Buckets = buckets }));
         }
     }
 
-    private void Finish(Gathering gathering)
+    private void Finish(PendingList pending)
     {
-        if (Assertions.Enabled) Assertions.Check(_gatherings.ContainsKey(gathering.CommandId), "a list gets only one reply");
-        foreach (var request in gathering.Requests) _byRequest.Remove(request);
-        _gatherings.Remove(gathering.CommandId);
-        call.Outbox.Add(new Answer(gathering.CommandId, gathering.Result(call.Placement)));
+        if (Assertions.Enabled) Assertions.Check(_listByCommand.ContainsKey(pending.CommandId), "a list gets only one reply");
+        foreach (var request in pending.Requests) _listByRequest.Remove(request);
+        _listByCommand.Remove(pending.CommandId);
+        turn.Outbox.Add(new Answer(pending.CommandId, pending.BuildReply(turn.Placement)));
     }
 }

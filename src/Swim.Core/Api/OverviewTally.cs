@@ -21,25 +21,25 @@ internal sealed class OverviewTally(long nowMs)
     private readonly long _lastSlot = nowMs / SlotMs;
 
     // `_openDeltas` and `_scheduledDeltas` hold the change in each slot. `ToPart` adds them up to running totals.
-    private readonly int[] _succeeded = new int[SlotCount], _failed = new int[SlotCount], _opened = new int[SlotCount];
-    private readonly int[] _scheduled = new int[SlotCount];
-    private readonly int[] _activities = new int[RunBrief.ActivityCount];
-    private readonly int[] _concerned = new int[ConcernBits];
+    private readonly int[] _succeeded = new int[SlotCount], _failed = new int[SlotCount], _openDeltas = new int[SlotCount];
+    private readonly int[] _scheduledDeltas = new int[SlotCount];
+    private readonly int[] _countByActivity = new int[RunBrief.ActivityCount];
+    private readonly int[] _countByConcern = new int[ConcernBits];
     private readonly Dictionary<(string Tool, string Code), (int Count, RunFailure Latest, long EndedMs)> _failures = [];
     private readonly Dictionary<string, (int Waiting, int Unserved)> _tools = [];
     private readonly HashSet<string> _namespaces = [];
 
     public void Add(long createdMs, RunSummary run, RunFailure? failure, Concerns concerns, RunActivity activity = RunActivity.None)
     {
-        if (activity != RunActivity.None) _activities[(int)activity]++;
+        if (activity != RunActivity.None) _countByActivity[(int)activity]++;
         AddScheduled(createdMs, run, activity);
-        for (var bit = 0; bit < ConcernBits; bit++) _concerned[bit] += ((int)concerns >> bit) & 1;
+        for (var bit = 0; bit < ConcernBits; bit++) _countByConcern[bit] += ((int)concerns >> bit) & 1;
         if (failure is not null) AddFailure(failure, run.FinishedMs);
         var (begin, end) = (Math.Max(0, SlotOf(createdMs)), SlotOf(Math.Max(createdMs, run.FinishedMs)));
-        if (!run.Outcome.IsTerminal()) _opened[begin]++;
+        if (!run.Outcome.IsTerminal()) _openDeltas[begin]++;
         if (!run.Outcome.IsTerminal() || end < 0) return;
-        _opened[begin]++;
-        _opened[end]--;
+        _openDeltas[begin]++;
+        _openDeltas[end]--;
         if (run.Outcome == WorkflowState.Succeeded) _succeeded[end]++;
         else if (run.Outcome != WorkflowState.Cancelled) _failed[end]++;
     }
@@ -67,18 +67,18 @@ internal sealed class OverviewTally(long nowMs)
         var scheduled = 0;
         for (var at = 0; at < SlotCount; at++)
         {
-            open += _opened[at];
-            scheduled += _scheduled[at];
+            open += _openDeltas[at];
+            scheduled += _scheduledDeltas[at];
             slots[at] = new SlotTally(_succeeded[at], _failed[at], open) { Scheduled = scheduled };
         }
 
-        var failures = _failures.Values.Select(static one => new FailureTally(one.Count, one.Latest, one.EndedMs))
-            .OrderByDescending(static one => one.Count).Take(ListedMax);
-        var tools = _tools.Select(static one => new ToolTally(one.Key, one.Value.Waiting, one.Value.Unserved))
-            .OrderByDescending(static one => (one.Unserved, one.Waiting)).Take(ListedMax);
-        return new OverviewPart(firstBucket, _lastSlot, slots, _concerned, [.. failures], [.. tools], [.. _namespaces])
+        var failures = _failures.Values.Select(static entry => new FailureTally(entry.Count, entry.Latest, entry.EndedMs))
+            .OrderByDescending(static entry => entry.Count).Take(ListedMax);
+        var tools = _tools.Select(static entry => new ToolTally(entry.Key, entry.Value.Waiting, entry.Value.Unserved))
+            .OrderByDescending(static entry => (entry.Unserved, entry.Waiting)).Take(ListedMax);
+        return new OverviewPart(firstBucket, _lastSlot, slots, _countByConcern, [.. failures], [.. tools], [.. _namespaces])
         {
-            Activities = _activities,
+            Activities = _countByActivity,
         };
     }
 
@@ -89,12 +89,12 @@ internal sealed class OverviewTally(long nowMs)
         var begin = Math.Max(0, SlotOf(createdMs));
         if (activity == RunActivity.Scheduled)
         {
-            _scheduled[begin]++;
+            _scheduledDeltas[begin]++;
         }
         else if (WasOpen(createdMs, run.DelayEndMs))
         {
-            _scheduled[begin]++;
-            _scheduled[SlotOf(run.DelayEndMs)]--;
+            _scheduledDeltas[begin]++;
+            _scheduledDeltas[SlotOf(run.DelayEndMs)]--;
         }
     }
 

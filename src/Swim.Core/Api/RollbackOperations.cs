@@ -16,20 +16,20 @@ namespace Swim.Core.Api;
 /// them, and cancelling without a rollback. An effect is what one task did, and each operation is stored as facts (cells) about effects,
 /// from which the planner derives what to run.
 /// </summary>
-internal sealed class RollbackOperations(ReplicaCall call, RunWriter writes, WorkflowCells root)
+internal sealed class RollbackOperations(TurnContext turn, RunWriter writes, WorkflowCells root)
 {
     // Limits the size of the single log record that holds all facts of one request.
     private const int EffectsMax = 10_000;
 
-    private readonly EffectWriter _facts = new(call, writes);
-    private readonly EffectBook? _book = root.Run!.Effects;
+    private readonly EffectWriter _effectWriter = new(turn, writes);
+    private readonly EffectTracker? _effects = root.Run!.Effects;
 
-    private static Refused NoCompensation => Refuse("NOTHING_TO_UNDO", "No task of this workflow has 'compensate'.");
+    private static Refused NoCompensation => Reject("NOTHING_TO_UNDO", "No task of this workflow has 'compensate'.");
 
     /// <summary>Returns the effects whose undo has failed, for the named task or, if the name is empty, for all tasks.</summary>
-    public List<Effect> FailedUndos(string task) => _book is null ? [] :
+    public List<Effect> FailedUndos(string task) => _effects is null ? [] :
     [
-        .. _book.Failed.Where(id => _book.IsDue(_book.Find(id.Saga)!)).Select(id => _book.Find(id)!).Where(Named(task)).Take(EffectsMax),
+        .. _effects.Failed.Where(id => _effects.IsDue(_effects.Find(id.Saga)!)).Select(id => _effects.Find(id)!).Where(MatcherFor(task)).Take(EffectsMax),
     ];
 
     /// <summary>
@@ -37,35 +37,35 @@ internal sealed class RollbackOperations(ReplicaCall call, RunWriter writes, Wor
     /// </summary>
     public void Restart(IEnumerable<Effect> effects)
     {
-        foreach (var effect in effects) Note(effect, EffectFactKind.UndoDropped);
+        foreach (var effect in effects) WriteFact(effect, EffectFactKind.UndoDropped);
     }
 
     public Reply RollBack(string task)
     {
-        if (_book is null) return NoCompensation;
-        if (task.Length > 0) return RollBack(_book, new TaskSearch(root, task));
+        if (_effects is null) return NoCompensation;
+        if (task.Length > 0) return RollBack(_effects, new TaskSearch(root, task));
         // If the workflow has already rolled back completely, nothing is written, so that it stays failed instead of becoming cancelled.
-        var isAllBegun = root is { Phase: WorkflowPhase.RollingBack, IsOpen: false } && (root.Method is not null || _book.Sagas.All(_book.IsDue));
-        if (root.Cause != StopCause.RolledBack && !isAllBegun) _facts.Begin(root, Saga.Whole, StopCause.RolledBack);
-        return Owed(_book.DueEffects);
+        var isFullyRolledBack = root is { Phase: WorkflowPhase.RollingBack, IsOpen: false } && (root.Method is not null || _effects.Sagas.All(_effects.IsDue));
+        if (root.Cause != StopCause.RolledBack && !isFullyRolledBack) _effectWriter.BeginRollback(root, Saga.Whole, StopCause.RolledBack);
+        return ReplyWithPending(_effects.DueEffects);
     }
 
     public Reply Waive(string task)
     {
-        if (_book is null) return NoCompensation;
-        var open = _book.DueEffects.Where(static effect => effect.Standing is not (EffectStanding.Undone or EffectStanding.Waived))
+        if (_effects is null) return NoCompensation;
+        var open = _effects.DueEffects.Where(static effect => effect.Status is not (EffectStanding.Undone or EffectStanding.Waived))
             .Union(JournalViews.StrayEffectsOf(root).Select(static stray => stray.Effect));
-        var effects = open.Where(Named(task)).Take(EffectsMax).ToList();
+        var effects = open.Where(MatcherFor(task)).Take(EffectsMax).ToList();
         if (effects.Count == 0)
         {
             return new TaskSearch(root, task) is { IsAmbiguous: true } search
-                ? search.Refusal()
-                : Refuse("NOTHING_TO_WAIVE", $"No undo is owed for '{task}'. 'swim get' shows those that are."
+                ? search.ToRejection()
+                : Reject("NOTHING_TO_WAIVE", $"No undo is owed for '{task}'. 'swim get' shows those that are."
                     + NearestName.Suggest(task, open.Take(RollbackView.EffectsMax).Select(root.PathOf)));
         }
 
-        effects.ForEach(effect => Note(effect, EffectFactKind.Waived));
-        return Listed(effects);
+        effects.ForEach(effect => WriteFact(effect, EffectFactKind.Waived));
+        return ReplyWith(effects);
     }
 
     /// <summary>
@@ -73,51 +73,51 @@ internal sealed class RollbackOperations(ReplicaCall call, RunWriter writes, Wor
     /// </summary>
     public Reply KeepEffects(Principal? by)
     {
-        if (!root.IsOpen) return Operations.Done;
+        if (!root.IsOpen) return OperationHandler.Done;
         if (root.Phase == WorkflowPhase.RollingBack)
-            return Refuse(FlowCodes.RolledBack, "The rollback has begun, and cannot be stopped. To keep an effect, use 'swim waive'.");
-        if (_book is null && root.Phase != WorkflowPhase.Active) return Operations.Done;
+            return Reject(FlowCodes.RolledBack, "The rollback has begun, and cannot be stopped. To keep an effect, use 'swim waive'.");
+        if (_effects is null && root.Phase != WorkflowPhase.Active) return OperationHandler.Done;
         writes.WritePrincipal(root.Id, CellKind.Canceller, by);
-        writes.WriteStop(root, _book is null ? StopCause.Cancelled : StopCause.KeepEffects);
-        return Operations.Done;
+        writes.WriteStop(root, _effects is null ? StopCause.Cancelled : StopCause.KeepEffects);
+        return OperationHandler.Done;
     }
 
-    private static Refused Refuse(string code, string message) => new(RefusalReason.FailedPrecondition, code, message);
+    private static Refused Reject(string code, string message) => new(RefusalReason.FailedPrecondition, code, message);
 
-    private Reply RollBack(EffectBook book, TaskSearch search)
+    private Reply RollBack(EffectTracker effects, TaskSearch search)
     {
-        if (search.Only is not var (cells, task)) return search.Refusal();
-        if ((cells.ChildOf(task.Index) is { IsElement: true } own ? own : root.Relative(cells.SagaChild)) is not { IsStep: false } element)
+        if (search.Match is not var (cells, task)) return search.ToRejection();
+        if ((cells.ChildOf(task.Index) is { IsSagaElement: true } child ? child : root.FindRelative(cells.SagaChild)) is not { IsStep: false } element)
         {
-            return Refuse("NOT_AN_ELEMENT",
+            return Reject("NOT_AN_ELEMENT",
                 $"'{task.Id}' is in no element of a loop with 'rollback: each' that has started. Roll back the whole workflow.");
         }
 
-        if (book.WhyBegun(element.SagaId) == StopCause.None)
+        if (effects.RollbackCauseOf(element.SagaId) == StopCause.None)
         {
-            _facts.Begin(root, element.SagaId, StopCause.RolledBack);
-            _facts.WritePhase(element, StopCause.RolledBack);
+            _effectWriter.BeginRollback(root, element.SagaId, StopCause.RolledBack);
+            _effectWriter.WritePhase(element, StopCause.RolledBack);
         }
 
-        return Owed(book.Find(element.SagaId)?.Effects ?? []);
+        return ReplyWithPending(effects.Find(element.SagaId)?.Effects ?? []);
     }
 
-    private Operated Owed(IEnumerable<Effect> effects) =>
-        Listed([.. effects.Where(static effect => effect.Standing == EffectStanding.Owed)]);
+    private Operated ReplyWithPending(IEnumerable<Effect> effects) =>
+        ReplyWith([.. effects.Where(static effect => effect.Status == EffectStanding.Owed)]);
 
     // Matches an effect by its key, or by the path of its task or an enclosing task. Paths also match the children that the other side of a
     // partition started.
-    private Func<Effect, bool> Named(string task)
+    private Func<Effect, bool> MatcherFor(string task)
     {
         if (task.Length == 0 || task == root.Method?.Task.Id) return static _ => true;
-        var path = new TaskSearch(root, task).Only is var (cells, found)
+        var path = new TaskSearch(root, task).Match is var (cells, found)
             ? cells.IsUndo ? cells.Parent!.PathOf(cells.Lineage!.Task) : cells.PathOf(found.Index)
             : task;
         return effect => task == $"{effect.Id.Key:x16}" || $"{root.PathOf(effect)}/".StartsWith($"{path}/", StringComparison.Ordinal);
     }
 
-    private void Note(Effect effect, EffectFactKind kind) =>
-        _facts.Write(root, effect.Id, new UndoFact(kind, effect.Covers, effect.Number));
+    private void WriteFact(Effect effect, EffectFactKind kind) =>
+        _effectWriter.Write(root, effect.Id, new UndoFact(kind, effect.Covers, effect.UndoNumber));
 
-    private Operated Listed(List<Effect> effects) => new(default, [.. effects.Take(Operated.NamedMax).Select(root.PathOf)], effects.Count);
+    private Operated ReplyWith(List<Effect> effects) => new(default, [.. effects.Take(Operated.NamedMax).Select(root.PathOf)], effects.Count);
 }

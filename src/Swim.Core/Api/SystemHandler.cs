@@ -14,77 +14,77 @@ namespace Swim.Core.Api;
 /// is stored in the system bucket, which is written by its home owners, or by a stand-in if they are down. A reply is sent once the write
 /// is on two disks, or after a timeout with the durability level reached so far.
 /// </summary>
-internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter writes, ReplicationAcks acks, CopiedPeers copied)
+internal sealed class SystemHandler(TurnContext turn, CellStore store, RunWriter writes, ReplicationAcks acks, RepairedPeerTracker copied)
 {
     private readonly List<Wait> _waits = [];
 
     private static Refused TooManyRevoked => new(RefusalReason.FailedPrecondition, "TOO_MANY_REVOKED",
-        $"A cluster keeps {Revocations.Max} revoked tokens. Change its key instead: that ends all tokens.");
+        $"A cluster keeps {RevokedTokenCache.Max} revoked tokens. Change its key instead: that ends all tokens.");
 
     private static Refused TooManyNamespaces =>
         new(RefusalReason.FailedPrecondition, "TOO_MANY_NAMESPACES", $"{NamespaceLimits.CountMax} namespaces can have limits.");
 
     private static Refused TooManyPauses => new(RefusalReason.FailedPrecondition, "TOO_MANY_PAUSES",
-        $"A cluster can pause or throttle {PoolPauses.ActiveMax} names at a time, and {PoolPauses.StoredMax} different names in total. "
+        $"A cluster can pause or throttle {PoolPauseTable.ActiveMax} names at a time, and {PoolPauseTable.StoredMax} different names in total. "
         + "Resume some, or pause a whole pool instead of its handlers.");
 
-    private Refused? NotOwner => call.Placement.Acts(Buckets.System) ? null : OwnerRefusals.NotOwner;
+    private Refused? NotOwnerRejection => turn.Placement.Acts(Buckets.System) ? null : OwnerRejections.NotOwner;
 
     /// <summary>Removes a member that is dead or has left, and rejects the removal of any other member.</summary>
-    public Reply? Serve(Origin asker, RemoveMemberCommand command)
+    public Reply? Serve(CommandOrigin caller, RemoveMemberCommand command)
     {
-        if ((NotOwner ?? WhyNot(command)) is { } refusal) return refusal;
-        var member = call.Placement.Find(command.Node)!;
+        if ((NotOwnerRejection ?? ValidateRemoval(command)) is { } rejection) return rejection;
+        var member = turn.Placement.Find(command.Node)!;
         var key = SystemCells.KeyOfRemoval(member.Id, member.Epoch);
-        var isKnown = store.Find(Buckets.System)?.Find(SystemCells.Id)?.Find(key.Kind, key.Subkey) is not null;
-        if (!isKnown) Write(key);
-        var (live, all) = (call.Placement.LiveMembers, call.Placement.Map.Members.Length);
-        return Await(asker, level => new MemberRemoved(member.Id, member.Epoch, isKnown, level, live, all));
+        var isAlreadyRemoved = store.Find(Buckets.System)?.Find(SystemCells.Id)?.Find(key.Kind, key.Subkey) is not null;
+        if (!isAlreadyRemoved) WriteMarker(key);
+        var (live, total) = (turn.Placement.LiveMembers, turn.Placement.Map.Members.Length);
+        return ReplyWhenDurable(caller, level => new MemberRemoved(member.Id, member.Epoch, isAlreadyRemoved, level, live, total));
     }
 
     /// <summary>Raises the cluster's language level, provided that every member supports the new level.</summary>
-    public Reply? Serve(Origin asker, RaiseLevelCommand command)
+    public Reply? Serve(CommandOrigin caller, RaiseLevelCommand command)
     {
-        if ((NotOwner ?? NeededLevel.WhyNot(call, command.Level)) is { } refusal) return refusal;
-        if (store.System.Level.Value < command.Level) Write(SystemCells.KeyOfLevel(command.Level));
-        return Await(asker, level => new LevelAccepted(command.Level, level));
+        if ((NotOwnerRejection ?? LevelRequirements.CheckMembers(turn, command.Level)) is { } rejection) return rejection;
+        if (store.System.Level.Value < command.Level) WriteMarker(SystemCells.KeyOfLevel(command.Level));
+        return ReplyWhenDurable(caller, level => new LevelAccepted(command.Level, level));
     }
 
     /// <summary>Lists the limits of all namespaces, or sets the limits of one.</summary>
-    public Reply? Serve(Origin asker, NamespacesCommand command)
+    public Reply? Serve(CommandOrigin caller, NamespacesCommand command)
     {
-        var known = store.System.Limits;
-        if (command.Set is not { } limits) return new NamespacesShown([.. known.Values]);
-        if (NotOwner is { } refusal) return refusal;
-        if (known.Count >= NamespaceLimits.CountMax && !known.ContainsKey(limits.Name)) return TooManyNamespaces;
-        writes.WriteSystem(LimitedNamespaces.KeyOf(limits.Name), CellPayloads.Write(limits.Write));
-        return Await(asker, _ => new NamespacesShown([limits]));
+        var existing = store.System.Limits;
+        if (command.Set is not { } limits) return new NamespacesShown([.. existing.Values]);
+        if (NotOwnerRejection is { } rejection) return rejection;
+        if (existing.Count >= NamespaceLimits.CountMax && !existing.ContainsKey(limits.Name)) return TooManyNamespaces;
+        writes.WriteSystem(NamespaceLimitsCache.KeyOf(limits.Name), CellPayloads.Write(limits.Write));
+        return ReplyWhenDurable(caller, _ => new NamespacesShown([limits]));
     }
 
     /// <summary>Lists or changes pool pauses. A repeated request is written too, so the latest one wins after a partition.</summary>
-    public Reply? Serve(Origin asker, PoolPausesCommand command)
+    public Reply? Serve(CommandOrigin caller, PoolPausesCommand command)
     {
         var pauses = store.System.Pause.Pools;
         var active = pauses.Active.Where(pause => pause.Namespace == command.Namespace).ToList();
         if (command.Set is not { } change) return new PoolPausesShown(active, AckLevel.None);
-        if ((NotOwner ?? NeededLevel.WhyNotStore(call, store, command)) is { } refusal) return refusal;
-        var key = PoolPauses.KeyOf(change);
+        if ((NotOwnerRejection ?? LevelRequirements.CheckCanStore(turn, store, command)) is { } rejection) return rejection;
+        var key = PoolPauseTable.KeyOf(change);
         var addsCell = store.Find(Buckets.System)?.Find(SystemCells.Id)?.Find(key.Kind, key.Subkey) is null;
         var addsPause = change.IsActive && !active.Exists(pause => pause.Name == change.Name);
-        if ((addsCell && pauses.StoredCount >= PoolPauses.StoredMax) || (addsPause && pauses.Active.Count >= PoolPauses.ActiveMax))
+        if ((addsCell && pauses.StoredCount >= PoolPauseTable.StoredMax) || (addsPause && pauses.Active.Count >= PoolPauseTable.ActiveMax))
             return TooManyPauses;
         writes.WriteSystem(key, CellPayloads.Write((ref writer) => PoolPause.Form.Write(ref writer, change, command.ClusterLevel)));
-        return Await(asker, level => new PoolPausesShown(active, level));
+        return ReplyWhenDurable(caller, level => new PoolPausesShown(active, level));
     }
 
     /// <summary>Revokes a token ID. Tokens aren't stored, so there is no check that such a token exists.</summary>
-    public Reply? Serve(Origin asker, RevokeTokenCommand command)
+    public Reply? Serve(CommandOrigin caller, RevokeTokenCommand command)
     {
-        var revoked = store.System.Revocations;
-        if (NotOwner is { } refusal) return refusal;
-        if (revoked.Count >= Revocations.Max) return TooManyRevoked;
-        if (!revoked.Contains(command.Token)) Write(Revocations.KeyOf(command.Token));
-        return Await(asker, static level => new TokenRevoked(level));
+        var revoked = store.System.RevokedTokens;
+        if (NotOwnerRejection is { } rejection) return rejection;
+        if (revoked.Count >= RevokedTokenCache.Max) return TooManyRevoked;
+        if (!revoked.Contains(command.Token)) WriteMarker(RevokedTokenCache.KeyOf(command.Token));
+        return ReplyWhenDurable(caller, static level => new TokenRevoked(level));
     }
 
     /// <summary>
@@ -93,69 +93,69 @@ internal sealed class SystemHandler(ReplicaCall call, CellStore store, RunWriter
     /// </summary>
     public Reply Serve(ElectCommand command)
     {
-        if (NotOwner is { } refusal) return refusal;
-        foreach (var (voter, candidate) in command.Ballots.Where(ballot => call.Placement.Find(ballot.Voter) is not null))
+        if (NotOwnerRejection is { } rejection) return rejection;
+        foreach (var (voter, candidate) in command.Ballots.Where(ballot => turn.Placement.Find(ballot.Voter) is not null))
         {
             var totals = Election.TotalsOf(store, voter);
             if (!totals.IsFor(candidate)) writes.WriteSystem(VoterTotals.KeyOf(voter), CellPayloads.Write(totals.VoteFor(candidate).Write));
         }
 
-        return new VotesCounted(Election.Count(store, call.Placement));
+        return new VotesCounted(Election.Count(store, turn.Placement));
     }
 
     /// <summary>
     /// Ends the pause of a restored cluster. A paused member accepts this command even if it isn't an owner: see <see cref="PauseSearch"/>.
     /// </summary>
-    public Reply? Resume(Origin asker)
+    public Reply? Resume(CommandOrigin caller)
     {
         // A repeated request would find the pause already ended, and contradict the reply that is waiting for acknowledgments.
-        if (_waits.Exists(wait => wait.Asker == asker)) return null;
-        var wasPaused = store.System.Pause.IsOn;
-        if (!wasPaused && NotOwner is { } refusal) return refusal;
-        if (wasPaused) writes.WriteSystem(ClusterPause.Key, ClusterPause.Encode(isOn: false));
+        if (_waits.Exists(wait => wait.Caller == caller)) return null;
+        var wasPaused = store.System.Pause.IsPaused;
+        if (!wasPaused && NotOwnerRejection is { } rejection) return rejection;
+        if (wasPaused) writes.WriteSystem(ClusterPause.Key, ClusterPause.Encode(isPaused: false));
         if (store.Find(Buckets.System)?.Find(SystemCells.Id) is null) return new ClusterResumed(WasPaused: false, AckLevel.All);
-        return Await(asker, level => new ClusterResumed(wasPaused, level));
+        return ReplyWhenDurable(caller, level => new ClusterResumed(wasPaused, level));
     }
 
     /// <summary>Replies to the commands whose writes are now durable enough, or that have timed out.</summary>
-    public void Review()
+    public void Reevaluate()
     {
         if (_waits.Count == 0) return;
         var cells = store.Find(Buckets.System)!.Find(SystemCells.Id)!;
         var level = acks.LevelOf(cells);
-        var mayRise = level < AckLevel.K && !acks.LacksOnlyDownOwners(Buckets.System, cells.LastWrites);
+        var mayBecomeMoreDurable = level < AckLevel.K && !acks.LacksOnlyDownOwners(Buckets.System, cells.LastWrites);
         _waits.RemoveAll(wait =>
         {
-            if (mayRise && call.Now.Ticks < wait.Deadline) return false;
-            wait.Asker.Answer(call, wait.Reply(level));
+            if (mayBecomeMoreDurable && turn.Now.Ticks < wait.Deadline) return false;
+            wait.Caller.SendReply(turn, wait.Reply(level));
             return true;
         });
     }
 
-    private Reply? Await(Origin asker, Func<AckLevel, Reply> reply)
+    private Reply? ReplyWhenDurable(CommandOrigin caller, Func<AckLevel, Reply> reply)
     {
-        _waits.Add(new Wait(asker, reply, call.Now.After(call.Settings.AckTimeout)));
-        Review();
+        _waits.Add(new Wait(caller, reply, turn.Now.After(turn.Settings.AckTimeout)));
+        Reevaluate();
         return null;
     }
 
-    private void Write(CellKey key) => writes.WriteSystem(key, SystemCells.Encode(call.Self, call.Now.WallMs));
+    private void WriteMarker(CellKey key) => writes.WriteSystem(key, SystemCells.Encode(turn.Self, turn.Now.WallMs));
 
-    private Refused? WhyNot(RemoveMemberCommand command)
+    private Refused? ValidateRemoval(RemoveMemberCommand command)
     {
-        var placement = call.Placement;
+        var placement = turn.Placement;
         if (placement.Find(command.Node) is not { } member)
             return new Refused(RefusalReason.NotFound, "NO_SUCH_MEMBER", $"There is no member {command.Node}. 'swim members' shows them.");
-        if (command.Node == call.Self || member.State is MemberState.Alive or MemberState.Suspect)
+        if (command.Node == turn.Self || member.State is MemberState.Alive or MemberState.Suspect)
         {
             return new Refused(RefusalReason.FailedPrecondition, "MEMBER_NOT_DEAD",
                 $"Member {member.Meta.Name} is still {EnumName.Of(member.State)}. Take it out with 'swim leave {member.Meta.Name}'.");
         }
 
-        var (live, all) = (placement.LiveMembers, placement.Map.Members.Length);
+        var (live, total) = (placement.LiveMembers, placement.Map.Members.Length);
         return copied.MayRemove(command.Node) || command.Force ? null : new Refused(RefusalReason.FailedPrecondition, "NO_MAJORITY",
-            $"Only {live} of {all} members can be reached; the others may still be running. With --force the member is removed anyway, but 'consistency: majority' is not guaranteed until most members are connected again.");
+            $"Only {live} of {total} members can be reached; the others may still be running. With --force the member is removed anyway, but 'consistency: majority' is not guaranteed until most members are connected again.");
     }
 
-    private sealed record Wait(Origin Asker, Func<AckLevel, Reply> Reply, long Deadline);
+    private sealed record Wait(CommandOrigin Caller, Func<AckLevel, Reply> Reply, long Deadline);
 }

@@ -15,24 +15,24 @@ namespace Swim.Core.Api;
 public sealed class ViewHasher
 {
     // Larger encodings, which include the task's output, aren't cached, because every watched workflow would retain them.
-    private const int KeptBytesMax = 1_024;
+    private const int CachedBytesMax = 1_024;
     private readonly ArrayBufferWriter<byte> _buffer = new(512);
-    private TaskView?[] _tasks = [];
-    private byte[][] _written = [];
+    private TaskView?[] _cachedTasks = [];
+    private byte[][] _cachedEncodings = [];
 
     /// <summary>Returns the view's fingerprint.</summary>
     public ulong Of(WorkflowView view)
     {
-        if (_tasks.Length != view.Tasks.Count) (_tasks, _written) = (new TaskView?[view.Tasks.Count], new byte[view.Tasks.Count][]);
+        if (_cachedTasks.Length != view.Tasks.Count) (_cachedTasks, _cachedEncodings) = (new TaskView?[view.Tasks.Count], new byte[view.Tasks.Count][]);
         var hash = new XxHash64();
         hash.Append(Write(view, ViewCodec.WriteHead));
-        for (var task = 0; task < _tasks.Length; task++)
+        for (var task = 0; task < _cachedTasks.Length; task++)
         {
-            if (ReferenceEquals(_tasks[task], view.Tasks[task])) hash.Append(_written[task]);
+            if (ReferenceEquals(_cachedTasks[task], view.Tasks[task])) hash.Append(_cachedEncodings[task]);
             else Append(hash, task, view.Tasks[task]);
         }
 
-        hash.Append(Write(view, static (ref writer, rest) => ViewCodec.WriteRest(ref writer, rest, level: 0)));
+        hash.Append(Write(view, static (ref writer, rest) => ViewCodec.WriteTail(ref writer, rest, level: 0)));
         if (view.Facts?.Rollback is { } rollback)
             hash.Append(Write(rollback, static (ref writer, shown) => RollbackView.Form.Write(ref writer, shown, LanguageLevel.Spoken)));
         return Math.Max(1, hash.GetCurrentHashAsUInt64());
@@ -40,9 +40,9 @@ public sealed class ViewHasher
 
     private void Append(XxHash64 hash, int task, TaskView view)
     {
-        var written = Write(view, TaskViewCodec.WriteForFingerprint);
-        hash.Append(written);
-        (_tasks[task], _written[task]) = written.Length <= KeptBytesMax ? (view, written.ToArray()) : (null, []);
+        var encoded = Write(view, TaskViewCodec.WriteForFingerprint);
+        hash.Append(encoded);
+        (_cachedTasks[task], _cachedEncodings[task]) = encoded.Length <= CachedBytesMax ? (view, encoded.ToArray()) : (null, []);
     }
 
     private ReadOnlySpan<byte> Write<T>(T value, Packed.Writing<T> write)

@@ -11,7 +11,7 @@ namespace Swim.Core.Api;
 /// Finds the workflow that a command refers to on this node, or builds the rejection that says why it can't be found. The rejections
 /// distinguish a workflow that doesn't exist from one that was deleted, is still being replicated, or is on other owners.
 /// </summary>
-internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
+internal sealed class WorkflowFinder(TurnContext turn, CellStore store)
 {
     /// <summary>The error code for a workflow that was deleted.</summary>
     public const string Collected = "COLLECTED";
@@ -22,16 +22,16 @@ internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
     public WorkflowCells? Find(WorkflowCommand command) =>
         store.Find(command.Id) is { Definition: not null } cells && cells.Submission!.Namespace == command.Namespace ? cells : null;
 
-    public Cell? FindTombstone(WorkflowId id) => store.Find(Buckets.BucketOf(id.Place))?.Forgotten.Find(id);
+    public Cell? FindTombstone(WorkflowId id) => store.Find(Buckets.BucketOf(id.Place))?.Tombstones.Find(id);
 
     /// <summary>
-    /// Returns the workflow that has a key. If there is none, <see cref="Absence"/> on the forwarding node decides whether that is final.
+    /// Returns the workflow that has a key. If there is none, <see cref="NotFoundPolicy"/> on the forwarding node decides whether that is final.
     /// </summary>
     public Reply FindByKey(FindCommand find)
     {
-        if (!call.Placement.Acts(find.Bucket)) return call.IsDiskFull ? DiskFull.CannotSay : OwnerRefusals.NotOwner;
+        if (!turn.Placement.Acts(find.Bucket)) return turn.IsDiskFull ? DiskFullRejections.StateUnknown : OwnerRejections.NotOwner;
         // The newest open workflow is returned, with preference for one that isn't being cancelled.
-        var open = KeyedJobs.OpenOf(store.Find(find.Bucket), find.Namespace, find.Place);
+        var open = KeyedJobs.OpenWorkflowsOf(store.Find(find.Bucket), find.Namespace, find.Place);
         var hasReusable = open.Exists(static job => job.HasReusableKey);
 
         // A successor run doesn't count until it is released, so that it gets no signal before the handover is complete.
@@ -45,19 +45,19 @@ internal sealed class WorkflowFinder(ReplicaCall call, CellStore store)
     }
 
     /// <summary>Serves a read that needs only the workflow's cells.</summary>
-    public Reply Show<T>(T command, Func<WorkflowCells, T, Reply> show)
-        where T : WorkflowCommand => Find(command) is { } cells ? show(cells, command) : WhyUnknown(command);
+    public Reply ServeRead<T>(T command, Func<WorkflowCells, T, Reply> read)
+        where T : WorkflowCommand => Find(command) is { } cells ? read(cells, command) : RejectUnknown(command);
 
     // Returns the rejection for a workflow that `Find` didn't return. A former owner has handed over its data, and a workflow may still be
     // arriving, so neither case may be reported as "not found".
-    public Refused WhyUnknown(WorkflowCommand command)
+    public Refused RejectUnknown(WorkflowCommand command)
     {
-        var (id, acts) = (command.Id, call.Placement.Acts(command.Bucket));
-        if (!acts && !call.IsDiskFull) return OwnerRefusals.NotOwner;
+        var (id, isActingOwner) = (command.Id, turn.Placement.Acts(command.Bucket));
+        if (!isActingOwner && !turn.IsDiskFull) return OwnerRejections.NotOwner;
         if (FindTombstone(id) is { } tombstone) return Deleted(id, tombstone);
         // While its disk is full, this node is also asked about buckets that it doesn't act for.
-        if (!acts) return DiskFull.CannotSay;
-        if (store.Find(id) is { IsAboveThisNode: true }) return NeededLevel.NotReadable;
+        if (!isActingOwner) return DiskFullRejections.StateUnknown;
+        if (store.Find(id) is { IsAboveThisNode: true }) return LevelRequirements.NotReadable;
         return store.Find(id) is { IsComplete: false, Submission: { } submission } && submission.Namespace == command.Namespace
             ? Incomplete
             : new(RefusalReason.NotFound, "NOT_FOUND", $"There is no workflow {id} in this namespace. Check the ID and the namespace.");

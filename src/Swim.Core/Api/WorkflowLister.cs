@@ -1,7 +1,7 @@
-using Swim.Core.Agreement;
 using Swim.Core.Cells;
+using Swim.Core.Consensus;
 using Swim.Core.Contract;
-using Swim.Core.Planning.Credits;
+using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
@@ -18,20 +18,20 @@ namespace Swim.Core.Api;
 /// <c>HistoryLister</c> adds the archived workflows.
 /// </summary>
 internal sealed class WorkflowLister(
-    ReplicaCall call, CellStore store, ReplicationAcks acks, Offers offers, JournalAgreement agreement)
+    TurnContext turn, CellStore store, ReplicationAcks acks, SlotOfferTable offers, JournalAgreement agreement)
 {
     /// <summary>Starts a page for the buckets that are <paramref name="served"/> here.</summary>
-    public Page Begin(ListCommand list, BucketSet served, BucketSet missing) =>
-        new(this, list, served, missing, new ConcernFinder(call, offers, agreement));
+    public Page BeginPage(ListCommand list, BucketSet served, BucketSet missing) =>
+        new(this, list, served, missing, new ConcernFinder(turn, offers, agreement));
 
     /// <summary>Builds the whole page if the list's ID prefix identifies a bucket, and returns null otherwise.</summary>
     public Listed? ListById(ListCommand list, BucketSet served, BucketSet missing)
     {
         if (ListFilter.PlacesOf(list.IdPrefix) is not var (first, last)) return null;
-        var page = Begin(list, served, missing);
-        foreach (var (place, run) in CandidatesOf(list, first, last))
+        var page = BeginPage(list, served, missing);
+        foreach (var (position, run) in CandidatesOf(list, first, last))
         {
-            if (!page.Take(place, run)) break;
+            if (!page.Visit(position, run)) break;
         }
 
         return page.Result;
@@ -45,7 +45,7 @@ internal sealed class WorkflowLister(
         foreach (var cell in cells.OfKind(CellKind.Status))
         {
             yield return (cell.Status.Detail.Failure.Code, cell.Status.Detail.Failure.Message);
-            if (!cell.Status.IsControl || DerivedRun.Of(cells).IsRestingJob) continue;
+            if (!cell.Status.IsControl || DerivedRun.Of(cells).IsIdleJob) continue;
             if (cells.ChildOf((int)cell.Key.Subkey.A) is not { } child) continue;
             foreach (var error in ErrorsOf(child)) yield return error;
         }
@@ -57,49 +57,49 @@ internal sealed class WorkflowLister(
     private IEnumerable<(ListPlace Place, DerivedRun Run)> CandidatesOf(ListCommand list, ulong first, ulong last) =>
         from cells in store.Find(Buckets.BucketOf(first))?.Workflows ?? []
         where cells.Id.Place >= first && cells.Id.Place <= last && cells.Submission is not null
-        let place = new ListPlace(cells.Created, cells.Id)
-        where place > list.After
-        orderby place
-        select (place, DerivedRun.Of(cells));
+        let position = new ListPlace(cells.Created, cells.Id)
+        where position > list.After
+        orderby position
+        select (position, DerivedRun.Of(cells));
 
     // Returns null for a run that doesn't match the list's filters.
-    private WorkflowSummary? RowOf(ListCommand list, ListPlace place, DerivedRun run, ConcernFinder finder)
+    private WorkflowSummary? RowOf(ListCommand list, ListPlace position, DerivedRun run, ConcernFinder finder)
     {
-        if (run.Summary is not { } summary || !Matches(list, place, run.Cells, summary)) return null;
+        if (run.Summary is not { } summary || !Matches(list, position, run.Cells, summary)) return null;
         if (list.Focus is { } focus && !Matches(focus, run.Cells, summary, finder)) return null;
-        if (list.Key.Length > 0 && !list.AdmitsKey(place.Id, run.Cells.PeekSubmission()!.Key)) return null;
+        if (list.Key.Length > 0 && !list.MatchesKey(position.Id, run.Cells.PeekSubmission()!.Key)) return null;
         var activity = ActivityOf(run.Cells, summary);
-        if (!list.Admits(activity.Activity) || !list.Due.Admits(activity.DueMs)) return null;
-        var shown = Shown(place, run.Cells, summary, list.MergedSinceUnixMs >= 0) with
+        if (!list.Matches(activity.Activity) || !list.Due.Matches(activity.DueMs)) return null;
+        var row = BuildRow(position, run.Cells, summary, list.MergedSinceUnixMs >= 0) with
         {
             Brief = RunBriefs.Of(run.Cells, activity, list.WithDetails),
         };
-        return list.WithDetails ? shown with { Details = finder.DetailsOf(run.Cells, summary) } : shown;
+        return list.WithDetails ? row with { Details = finder.DetailsOf(run.Cells, summary) } : row;
     }
 
     private static bool Matches(RunFocus focus, WorkflowCells cells, RunSummary run, ConcernFinder finder) =>
-        (focus.Admits(null) || focus.Admits(DerivedRun.Of(cells).Failure))
+        (focus.Matches(null) || focus.Matches(DerivedRun.Of(cells).Failure))
         && (focus.Concerns == Concerns.None || (finder.Of(cells, run) & focus.Concerns) == focus.Concerns);
 
-    private bool Matches(ListCommand list, ListPlace place, WorkflowCells cells, RunSummary run) =>
-        list.Admits(new RunKind(run.Namespace, run.Name, StateOf(cells, run), cells.Lineage is not null)) && list.Admits(place)
-        && (!list.Finished.IsSet || (list.Finished.Admits(run.FinishedMs) && StateOf(cells, run).IsTerminal()))
+    private bool Matches(ListCommand list, ListPlace position, WorkflowCells cells, RunSummary run) =>
+        list.Matches(new RunKind(run.Namespace, run.Name, VisibleStateOf(cells, run), cells.Lineage is not null)) && list.Matches(position)
+        && (!list.Finished.IsSet || (list.Finished.Matches(run.FinishedMs) && VisibleStateOf(cells, run).IsTerminal()))
         && (list.MergedSinceUnixMs < 0 || cells.Merges is { } merges && merges.LatestUnixMs >= list.MergedSinceUnixMs)
-        && (list.Search is not { } search || (search.Admits(run.Facts) && (search.Error.Length == 0 || HasError(search, cells, run))));
+        && (list.Search is not { } search || (search.Matches(run.Facts) && (search.Error.Length == 0 || HasError(search, cells, run))));
 
     private static bool HasError(RunSearch search, WorkflowCells cells, RunSummary run) =>
-        (run.Outcome != WorkflowState.Succeeded && ErrorsOf(cells).Any(error => search.IsError(error.Code, error.Message)))
+        (run.Outcome != WorkflowState.Succeeded && ErrorsOf(cells).Any(error => search.MatchesError(error.Code, error.Message)))
         || (run.HasStrayEffects && search.Error.Equals(RollbackView.StrayCode, StringComparison.OrdinalIgnoreCase))
         || (run.Facts?.Rollback?.Failed > 0 && HasFailedUndo(cells.Run!.Effects!, search));
 
-    private static bool HasFailedUndo(EffectBook book, RunSearch search) =>
+    private static bool HasFailedUndo(EffectTracker effects, RunSearch search) =>
         search.Error.Equals(RollbackView.FailedCode, StringComparison.OrdinalIgnoreCase)
-        || book.Failed.Select(id => book.Find(id)!.Failure!).Any(failure => search.IsError(failure.Code, failure.Message));
+        || effects.Failed.Select(id => effects.Find(id)!.Failure!).Any(failure => search.MatchesError(failure.Code, failure.Message));
 
-    private WorkflowSummary Shown(ListPlace place, WorkflowCells cells, RunSummary run, bool withMerges)
+    private WorkflowSummary BuildRow(ListPlace position, WorkflowCells cells, RunSummary run, bool withMerges)
     {
-        var shown = StateOf(cells, run);
-        return new WorkflowSummary(place, run.Name, shown, run.Tasks, run.Ended, run.Failed, shown.IsTerminal() ? run.FinishedMs : 0)
+        var state = VisibleStateOf(cells, run);
+        return new WorkflowSummary(position, run.Name, state, run.Tasks, run.Ended, run.Failed, state.IsTerminal() ? run.FinishedMs : 0)
         {
             Facts = run.Facts,
             Merges = withMerges ? cells.Merges?.Cut(MergeReport.ListedMax) : null,
@@ -109,16 +109,16 @@ internal sealed class WorkflowLister(
     // While a new outcome isn't shown yet, the last attempt still appears to be running.
     private DueActivity ActivityOf(WorkflowCells cells, RunSummary run)
     {
-        if (!run.Outcome.IsTerminal()) return TreeActivity.Of(cells, call.Now.WallMs).Due;
-        return StateOf(cells, run).IsTerminal() ? default : DueActivity.Running;
+        if (!run.Outcome.IsTerminal()) return TreeActivity.Of(cells, turn.Now.WallMs).Due;
+        return VisibleStateOf(cells, run).IsTerminal() ? default : DueActivity.Running;
     }
 
     // A new outcome is shown under the same rule as in a get: once it is as durable as the submission requested, or after `AckTimeout`.
-    private WorkflowState StateOf(WorkflowCells cells, RunSummary run)
+    private WorkflowState VisibleStateOf(WorkflowCells cells, RunSummary run)
     {
-        if (!run.Outcome.IsTerminal() || call.Now.WallMs - run.FinishedMs >= call.Settings.AckTimeout.TotalMilliseconds) return run.Outcome;
+        if (!run.Outcome.IsTerminal() || turn.Now.WallMs - run.FinishedMs >= turn.Settings.AckTimeout.TotalMilliseconds) return run.Outcome;
         if (acks.LacksOnlyDownOwners(cells.Bucket, cells.LastWrites)) return run.Outcome;
-        return acks.LevelOf(cells) >= cells.Submission!.Ack.OrDefault() ? run.Outcome : run.Open;
+        return acks.LevelOf(cells) >= cells.Submission!.Ack.OrDefault() ? run.Outcome : run.OpenState;
     }
 
     /// <summary>A page that a scan is filling.</summary>
@@ -129,10 +129,10 @@ internal sealed class WorkflowLister(
 
         public Listed Result => new(_rows, _hasMore, missing);
 
-        public bool Take(ListPlace place, DerivedRun run)
+        public bool Visit(ListPlace position, DerivedRun run)
         {
-            if (place.Created.PhysicalMs < list.Search?.SinceUnixMs) return false;
-            if (!served.Contains(run.Cells.Bucket) || lister.RowOf(list, place, run, finder) is not { } row) return true;
+            if (position.Created.PhysicalMs < list.Search?.SinceUnixMs) return false;
+            if (!served.Contains(run.Cells.Bucket) || lister.RowOf(list, position, run, finder) is not { } row) return true;
             _hasMore = _rows.Count == list.Limit;
             if (!_hasMore) _rows.Add(row);
             return !_hasMore;

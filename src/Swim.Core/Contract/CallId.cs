@@ -32,7 +32,7 @@ internal readonly record struct CallId(long UnixUs, ulong Random) : IComparable<
         return new CallId(reader.ReadCount(2 * UnixUsMax), reader.ReadUInt64());
     }
 
-    public static CallId Max(CallId one, CallId other) => one > other ? one : other;
+    public static CallId Max(CallId first, CallId second) => first > second ? first : second;
 
     public static bool operator <(CallId left, CallId right) => left.CompareTo(right) < 0;
 

@@ -18,9 +18,9 @@ internal sealed record CancelKeyCommand(string Namespace, string Key, CallId Cal
 
     internal override bool IsRead => false;
 
-    internal override int OwnerLevel => JobTerms.Level;
+    internal override int OwnerLevel => SubmissionOptions.Level;
 
-    internal override int ClusterLevel => JobTerms.Level;
+    internal override int ClusterLevel => SubmissionOptions.Level;
 
     internal override int Bucket => Buckets.BucketOf(Place);
 
@@ -34,5 +34,5 @@ internal sealed record CancelKeyCommand(string Namespace, string Key, CallId Cal
             cancel.Call.Write(ref to);
             to.Write(cancel.IsNewCall);
         },
-        static (ref from, space, _) => new(space, from.ReadText(1_024), CallId.Read(ref from)) { IsNewCall = from.ReadBoolean() });
+        static (ref from, ns, _) => new(ns, from.ReadText(1_024), CallId.Read(ref from)) { IsNewCall = from.ReadBoolean() });
 }

@@ -12,7 +12,7 @@ public sealed record CancelCommand(string Namespace, WorkflowId Id) : WorkflowCo
     internal static WireForm<CancelCommand> Form => CommandForm.Of<CancelCommand>(
         0,
         static (ref _, _) => { },
-        static (ref _, space, id) => new(space, id));
+        static (ref _, ns, id) => new(ns, id));
 }
 
 /// <summary>

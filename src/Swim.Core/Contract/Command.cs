@@ -38,13 +38,13 @@ public abstract record BucketCommand : Command
     internal virtual int ClusterLevel => 0;
 
     /// <summary>The owner to try before the others, provided that it is an acting owner of the bucket.</summary>
-    internal virtual NodeId FirstAsked => NodeId.None;
+    internal virtual NodeId PreferredOwner => NodeId.None;
 
     /// <summary>
     /// The extra time that a healthy owner may need, such as for a requested wait or to read a large document. It extends the command's
     /// timeouts.
     /// </summary>
-    internal virtual TimeSpan OwnTime => TimeSpan.Zero;
+    internal virtual TimeSpan ServiceTime => TimeSpan.Zero;
 
     /// <summary>The extra time that the command may need to cross a slow link. It extends the command's timeouts.</summary>
     internal virtual TimeSpan TransferTime => TimeSpan.Zero;
@@ -80,7 +80,7 @@ public sealed record Answer(long CommandId, Reply Reply) : Output
     /// The command, if this node served it during the same turn, and otherwise null. Such a reply may report state that isn't on any disk
     /// yet.
     /// </summary>
-    internal Command? ServedHere { get; init; }
+    internal Command? LocalCommand { get; init; }
 }
 
 /// <summary>How durable a write was when it was acknowledged. Each level includes the levels before it.</summary>

@@ -13,18 +13,18 @@ internal static class CommandForm
     private const int NamespaceBytesMax = 1_024;
 
     /// <summary>Decodes a command's own fields, after the shared namespace and ID have been read.</summary>
-    public delegate T Reading<out T>(ref MessagePackReader reader, string @namespace, WorkflowId id);
+    public delegate T FieldReader<out T>(ref MessagePackReader reader, string @namespace, WorkflowId id);
 
     /// <summary>
     /// Creates the encoding of a command with <c>fields</c> fields of its own. The namespace and ID come from <c>Command.Subject</c>,
-    /// unless <paramref name="head"/> supplies others.
+    /// unless <paramref name="selectSubject"/> supplies others.
     /// </summary>
-    public static WireForm<T> Of<T>(int fields, Packed.Writing<T> write, Reading<T> read, Func<T, (string, WorkflowId)>? head = null)
+    public static WireForm<T> Of<T>(int fields, Packed.Writing<T> write, FieldReader<T> read, Func<T, (string, WorkflowId)>? selectSubject = null)
         where T : Command => new(
         3 + fields,
         (ref to, command) =>
         {
-            var (@namespace, id) = head?.Invoke(command) ?? command.Subject;
+            var (@namespace, id) = selectSubject?.Invoke(command) ?? command.Subject;
             to.Write(@namespace);
             to.WriteIdFields(id);
             write(ref to, command);

@@ -20,7 +20,7 @@ public sealed record ExplainCommand(string Namespace, WorkflowId Id, string Task
     internal static WireForm<ExplainCommand> Form => CommandForm.Of<ExplainCommand>(
         1,
         static (ref to, explain) => to.Write(explain.Task),
-        static (ref from, space, id) => new(space, id, from.ReadText()));
+        static (ref from, ns, id) => new(ns, id, from.ReadText()));
 }
 
 /// <summary>The reply to an <c>ExplainCommand</c>. It says why tasks aren't running, based on what one owner knows at one moment.</summary>

@@ -26,7 +26,7 @@ public sealed record HistoryCommand(string Namespace, WorkflowId Id, HlcTimestam
             to.Write(history.Limit);
             to.Write(history.Task);
         },
-        static (ref from, space, id) => new(space, id, new(from.ReadUInt64()), (int)from.ReadCount(LimitMax), from.ReadText()));
+        static (ref from, ns, id) => new(ns, id, new(from.ReadUInt64()), (int)from.ReadCount(LimitMax), from.ReadText()));
 }
 
 /// <summary>

@@ -20,10 +20,10 @@ public sealed record LogEntry(long UnixMs, string Level, string Text)
     /// <summary>The number of bytes that are kept from the end of an attempt's log.</summary>
     public const int OfAttemptBytes = 64 * 1024;
 
-    private const int FrameBytes = 14;
+    private const int OverheadBytes = 14;
 
     /// <summary>The entry's size when it is stored.</summary>
-    internal int Bytes => FrameBytes + Encoding.UTF8.GetByteCount(Level) + Encoding.UTF8.GetByteCount(Text);
+    internal int Bytes => OverheadBytes + Encoding.UTF8.GetByteCount(Level) + Encoding.UTF8.GetByteCount(Text);
 
     internal static void Write(ref MessagePackWriter writer, LogEntry entry)
     {
@@ -57,7 +57,7 @@ public sealed record LogsCommand(string Namespace, WorkflowId Id, string Task, i
             to.Write(logs.Attempt);
             to.Write(logs.From);
         },
-        static (ref from, space, id) => new(space, id, from.ReadText(), from.ReadIndex(), from.ReadCount(long.MaxValue)));
+        static (ref from, ns, id) => new(ns, id, from.ReadText(), from.ReadIndex(), from.ReadCount(long.MaxValue)));
 }
 
 /// <summary>The reply to a <c>LogsCommand</c>: the log of one attempt.</summary>

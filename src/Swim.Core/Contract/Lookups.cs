@@ -20,7 +20,7 @@ public sealed record FindCommand(string Namespace, string Key) : BucketCommand
     internal override (string Namespace, WorkflowId Id) Subject => (Namespace, default);
 
     internal static WireForm<FindCommand> Form => CommandForm.Of<FindCommand>(
-        1, static (ref to, find) => to.Write(find.Key), static (ref from, space, _) => new(space, from.ReadText(1_024)));
+        1, static (ref to, find) => to.Write(find.Key), static (ref from, ns, _) => new(ns, from.ReadText(1_024)));
 }
 
 /// <summary>The reply to a <c>FindCommand</c>: the ID of the workflow that has the key.</summary>
@@ -52,7 +52,7 @@ public sealed record InputCommand(string Namespace, WorkflowId Id, string Task, 
             to.Write(command.Task);
             to.Write(command.Attempt);
         },
-        static (ref from, space, id) => new(space, id, from.ReadText(), from.ReadIndex()));
+        static (ref from, ns, id) => new(ns, id, from.ReadText(), from.ReadIndex()));
 }
 
 /// <summary>The reply to an <c>InputCommand</c>. All values are canonical JSON, and values that weren't requested are empty.</summary>
@@ -63,7 +63,7 @@ public sealed record InputCommand(string Namespace, WorkflowId Id, string Task, 
 public sealed record InputShown(ReadOnlyMemory<byte> Input, ReadOnlyMemory<byte> Definition, ReadOnlyMemory<byte> Arguments, int Attempt)
     : Reply
 {
-    /// <summary>The headers of the top-level workflow, as in <see cref="JobTerms.Headers"/>.</summary>
+    /// <summary>The headers of the top-level workflow, as in <see cref="SubmissionOptions.Headers"/>.</summary>
     internal ReadOnlyMemory<byte> Headers { get; init; }
 
     /// <summary>The task's latest checkpoint, if its handler has made it public.</summary>
@@ -82,10 +82,10 @@ public sealed record InputShown(ReadOnlyMemory<byte> Input, ReadOnlyMemory<byte>
             from.ReadBinary(WorkflowLimits.DefinitionBytesMax), from.ReadBinary(WorkflowLimits.DefinitionBytesMax),
             from.ReadBinary(WorkflowLimits.DefinitionBytesMax), from.ReadIndex()))
         .Then(
-            JobTerms.Level,
+            SubmissionOptions.Level,
             static shown => !shown.Headers.IsEmpty,
             static (ref to, shown) => to.Write(shown.Headers.Span),
-            static (ref from, shown) => shown with { Headers = from.ReadBinary(JobTerms.HeaderJsonBytesMax) })
+            static (ref from, shown) => shown with { Headers = from.ReadBinary(SubmissionOptions.HeaderJsonBytesMax) })
         .Then(
             LanguageLevel.OfJobControl,
             static shown => !shown.Checkpoint.IsEmpty,

@@ -40,7 +40,7 @@ public sealed record MergeReport(
     /// <summary>Returns the report with each list truncated to <c>max</c> entries. The total counts don't change.</summary>
     public MergeReport Cut(int max) => Tasks.Count <= max && Consumers.Count <= max && Fork is null
         ? this
-        : this with { Tasks = [.. Tasks.Take(max)], Consumers = [.. Consumers.Take(max)], Fork = Fork?.Cut(max) };
+        : this with { Tasks = [.. Tasks.Take(max)], Consumers = [.. Consumers.Take(max)], Fork = Fork?.Truncate(max) };
 }
 
 /// <summary>

@@ -17,7 +17,7 @@ public sealed record NamespaceLimits(string Name, long Workflows = 0, long Queue
     /// <summary>The language level that introduced namespace limits.</summary>
     internal const int Level = 2;
 
-    internal bool IsAny => Workflows > 0 || Queued > 0 || Rate > 0;
+    internal bool HasAnyLimit => Workflows > 0 || Queued > 0 || Rate > 0;
 
     /// <summary>Returns the bucket whose first acting owner tracks the namespace's usage.</summary>
     internal static int BucketOf(string name) => Buckets.BucketOf(StableHash.Of(name));
@@ -60,7 +60,7 @@ public sealed record NamespacesShown(IReadOnlyList<NamespaceLimits> All) : Reply
 {
     internal static WireForm<NamespacesShown> Form => new(
         1,
-        static (ref to, reply) => to.WriteList(reply.All, static (ref inner, one) => one.Write(ref inner)),
+        static (ref to, reply) => to.WriteList(reply.All, static (ref inner, limits) => limits.Write(ref inner)),
         static (ref from) => new(from.ReadList(NamespaceLimits.Read)));
 }
 
@@ -79,7 +79,7 @@ public sealed record AdmitCommand(string Namespace, WorkflowId Id = default, int
     internal static WireForm<AdmitCommand> Form => CommandForm.Of<AdmitCommand>(
         1,
         static (ref to, admit) => to.Write(admit.Tasks),
-        static (ref from, space, id) => new(space, id, from.ReadIndex()),
+        static (ref from, ns, id) => new(ns, id, from.ReadIndex()),
         static admit => (admit.Namespace, admit.Id));
 }
 

@@ -51,7 +51,7 @@ public sealed record OutputTail(ReadOnlyMemory<byte> StandardOutput, ReadOnlyMem
             var tail = Read(ref reader);
             return reader.End ? tail : null;
         }
-        catch (Exception fault) when (Malformed.Covers(fault))
+        catch (Exception exception) when (Malformed.IsParseError(exception))
         {
             return null;
         }
@@ -60,17 +60,17 @@ public sealed record OutputTail(ReadOnlyMemory<byte> StandardOutput, ReadOnlyMem
     internal static OutputTail Read(ref MessagePackReader reader)
     {
         var fields = reader.ReadArrayHeader();
-        Malformed.Unless(fields >= 2, "there are two streams");
-        var tail = new OutputTail(ReadEnd(ref reader), ReadEnd(ref reader));
+        Malformed.ThrowUnless(fields >= 2, "there are two streams");
+        var tail = new OutputTail(ReadStream(ref reader), ReadStream(ref reader));
         // Skip the fields that newer versions append.
         for (; fields > 2; fields--) Malformed.Skip(ref reader);
         return tail;
     }
 
-    private static byte[] ReadEnd(ref MessagePackReader reader)
+    private static byte[] ReadStream(ref MessagePackReader reader)
     {
         var bytes = reader.ReadBytes();
-        Malformed.Unless(bytes is { Length: <= BytesMax }, "the end of a stream is short");
+        Malformed.ThrowUnless(bytes is { Length: <= BytesMax }, "the end of a stream is short");
         return bytes.Value.ToArray();
     }
 }

@@ -47,5 +47,5 @@ public sealed record Persist(ReadOnlyMemory<byte> Record, TouchedBuckets Buckets
     public bool WantsCheckpoint { get; init; }
 
     /// <summary>The number of cells in the record that this node wrote itself, rather than received from other nodes.</summary>
-    internal int OwnCells { get; init; }
+    internal int LocalCellCount { get; init; }
 }

@@ -45,7 +45,7 @@ internal sealed record PoolPausesCommand(string Namespace, PoolPause? Set = null
     internal static WireForm<PoolPausesCommand> Form => CommandForm.Of<PoolPausesCommand>(
         1,
         static (ref to, command) => PoolPause.Form.Write(ref to, command.Set, LanguageLevel.OfJobControl),
-        static (ref from, space, _) => new(space, from.ReadOptional(PoolPause.Form.Read)),
+        static (ref from, ns, _) => new(ns, from.ReadOptional(PoolPause.Form.Read)),
         static command => (command.Namespace, default));
 
     internal override bool IsRead => Set is null;

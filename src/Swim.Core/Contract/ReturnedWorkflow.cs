@@ -12,21 +12,21 @@ public static class ReturnedWorkflow
     /// <summary>The error code of a task whose returned workflow can't be run.</summary>
     public const string Invalid = "INVALID_WORKFLOW";
 
-    private const int HeadBytes = 1 + sizeof(int);
+    private const int HeaderBytes = 1 + sizeof(int);
 
     /// <summary>Returns the bytes to report as the attempt's output.</summary>
     public static byte[] Encode(byte[] definition, byte[] input)
     {
-        var head = new byte[HeadBytes];
-        BinaryPrimitives.WriteInt32BigEndian(head.AsSpan(1), definition.Length);
-        return [.. head, .. definition, .. input];
+        var header = new byte[HeaderBytes];
+        BinaryPrimitives.WriteInt32BigEndian(header.AsSpan(1), definition.Length);
+        return [.. header, .. definition, .. input];
     }
 
-    internal static bool IsIn(ReadOnlyMemory<byte> output) => output.Length >= HeadBytes && output.Span[0] == 0;
+    internal static bool IsEncodedIn(ReadOnlyMemory<byte> output) => output.Length >= HeaderBytes && output.Span[0] == 0;
 
     internal static (ReadOnlyMemory<byte> Definition, byte[] Input) Decode(ReadOnlyMemory<byte> output)
     {
-        var length = Math.Clamp(BinaryPrimitives.ReadInt32BigEndian(output.Span[1..]), 0, output.Length - HeadBytes);
-        return (output.Slice(HeadBytes, length), output[(HeadBytes + length)..].ToArray());
+        var length = Math.Clamp(BinaryPrimitives.ReadInt32BigEndian(output.Span[1..]), 0, output.Length - HeaderBytes);
+        return (output.Slice(HeaderBytes, length), output[(HeaderBytes + length)..].ToArray());
     }
 }

@@ -100,9 +100,9 @@ internal sealed record FailedAttempt(int Attempt, RunFailure Failure)
 /// Counts the helper tasks that the C# client has added to a workflow (see <see cref="Workflows.AddedTasks"/>), and how many of them have
 /// finished.
 /// </summary>
-internal readonly record struct AddedCount(int Tasks, int Ended)
+internal readonly record struct AddedTaskCount(int Tasks, int Ended)
 {
-    public static WireForm<AddedCount> Form { get; } = new(
+    public static WireForm<AddedTaskCount> Form { get; } = new(
         2,
         static (ref to, added) =>
         {
@@ -125,7 +125,7 @@ public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnl
 
     internal const int Level = 3;
 
-    internal AddedCount Added { get; init; }
+    internal AddedTaskCount Added { get; init; }
 
     /// <summary>The attempt that failed, if the workflow is <see cref="RunActivity.Retrying"/>. It is null otherwise.</summary>
     internal FailedAttempt? Retry { get; init; }
@@ -149,8 +149,8 @@ public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnl
         .Then(
             RunBrief.Level,
             static details => details.Added != default,
-            static (ref to, details, level) => AddedCount.Form.Write(ref to, details.Added, level),
-            static (ref from, details) => details with { Added = AddedCount.Form.Read(ref from) })
+            static (ref to, details, level) => AddedTaskCount.Form.Write(ref to, details.Added, level),
+            static (ref from, details) => details with { Added = AddedTaskCount.Form.Read(ref from) })
         .Then(
             RunBrief.Level,
             static details => details.Retry is not null,

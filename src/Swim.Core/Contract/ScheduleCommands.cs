@@ -14,7 +14,7 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
     public const int DocumentBytesMax = 1024 * 1024;
 
     /// <summary>The language level that introduced <see cref="CountsForOverlap"/>.</summary>
-    internal const int CountingLevel = 3;
+    internal const int OverlapCountingLevel = 3;
 
     /// <summary>The second half of every schedule's ID, which is "schedule" in ASCII.</summary>
     internal const ulong Content = 0x7363_6865_6475_6c65;
@@ -46,7 +46,7 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
     public bool CountsForOverlap { get; init; }
 
     /// <summary>The headers and failure handler to save for the schedule's runs, or null.</summary>
-    internal JobTerms? Terms { get; init; }
+    internal SubmissionOptions? Options { get; init; }
 
     /// <summary>The dialect that the schedule must still have when its cron expression is changed. Null allows any dialect.</summary>
     internal string? ExpectedDialect { get; init; }
@@ -58,24 +58,24 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
 
     internal override int OwnerLevel => Action == ScheduleAction.SetCron || WithDocument ? LanguageLevel.OfJobControl : StoredLevel;
 
-    internal override int ClusterLevel => CountsForOverlap || Saves ? StoredLevel : 0;
+    internal override int ClusterLevel => CountsForOverlap || IsSave ? StoredLevel : 0;
 
     internal override int Bucket => Buckets.BucketOf(Id.Place);
 
     internal override (string Namespace, WorkflowId Id) Subject => (Namespace, Id);
 
-    private bool Saves => Action is ScheduleAction.Create or ScheduleAction.Replace or ScheduleAction.SetCron;
+    private bool IsSave => Action is ScheduleAction.Create or ScheduleAction.Replace or ScheduleAction.SetCron;
 
     /// <summary>The language level of the newest feature that the command uses.</summary>
     private int StoredLevel => ScheduleSyntax.Split(Timing.Cron).Dialect.Length > 0 ? LanguageLevel.OfJobControl
         : SavesNewSyntax ? LanguageLevel.OfManualSchedules
-        : Terms is not null ? JobTerms.Level
-        : CountsForOverlap ? CountingLevel
+        : Options is not null ? SubmissionOptions.Level
+        : CountsForOverlap ? OverlapCountingLevel
         : TaskFlow.Level;
 
     // An older node would reject every command for a name with a colon, and would mistake a schedule without occurrences for one with an
     // unknown time zone.
-    private bool SavesNewSyntax => Saves && (Name.Contains(':', StringComparison.Ordinal) || ScheduleSyntax.IsNever(Timing.Cron));
+    private bool SavesNewSyntax => IsSave && (Name.Contains(':', StringComparison.Ordinal) || ScheduleSyntax.IsNever(Timing.Cron));
 
     internal static WireForm<ScheduleCommand> Form => CommandForm.Of<ScheduleCommand>(
         7,
@@ -89,7 +89,7 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
             command.Range.Write(ref to);
             to.Write(command.RequestId);
         },
-        static (ref from, space, _) => new(space, from.ReadText(1_024), from.ReadOneOf(ScheduleAction.Get, ScheduleAction.SetCron))
+        static (ref from, ns, _) => new(ns, from.ReadText(1_024), from.ReadOneOf(ScheduleAction.Get, ScheduleAction.SetCron))
         {
             Timing = ScheduleTiming.Read(ref from),
             Definition = from.ReadBinary(DocumentBytesMax),
@@ -104,10 +104,10 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
             static (ref to, command) => to.Write(command.CountsForOverlap),
             static (ref from, command) => command with { CountsForOverlap = from.ReadBoolean() })
         .Then(
-            JobTerms.Level,
-            static command => command.Terms is not null,
-            static (ref to, command) => to.WriteOptional(command.Terms, JobTerms.Write),
-            static (ref from, command) => command with { Terms = from.ReadOptional(JobTerms.Read) })
+            SubmissionOptions.Level,
+            static command => command.Options is not null,
+            static (ref to, command) => to.WriteOptional(command.Options, SubmissionOptions.Write),
+            static (ref from, command) => command with { Options = from.ReadOptional(SubmissionOptions.Read) })
         .Then(
             0,
             static command => command.ExpectedDialect is not null,
@@ -155,7 +155,7 @@ public enum ScheduleAction : byte
 public sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
 {
     /// <summary>The options of the previous version, if a replacement has changed the headers. It is null otherwise.</summary>
-    internal JobTerms? ReplacedTerms { get; init; }
+    internal SubmissionOptions? ReplacedOptions { get; init; }
 
     /// <summary>The stored document, if the command requested it.</summary>
     internal ReadOnlyMemory<byte> Definition { get; init; }
@@ -173,9 +173,9 @@ public sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
         static (ref from) => new(from.ReadOptional(ScheduleView.Form.Read), (AckLevel)from.ReadByte()))
         .Then(
             LanguageLevel.OfJobControl,
-            static reply => reply.ReplacedTerms is not null,
-            static (ref to, reply) => to.WriteOptional(reply.ReplacedTerms, JobTerms.Write),
-            static (ref from, reply) => reply with { ReplacedTerms = from.ReadOptional(JobTerms.Read) })
+            static reply => reply.ReplacedOptions is not null,
+            static (ref to, reply) => to.WriteOptional(reply.ReplacedOptions, SubmissionOptions.Write),
+            static (ref from, reply) => reply with { ReplacedOptions = from.ReadOptional(SubmissionOptions.Read) })
         .Then(
             LanguageLevel.OfJobControl,
             static reply => !reply.Definition.IsEmpty,

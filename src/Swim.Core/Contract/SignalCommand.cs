@@ -39,7 +39,7 @@ public sealed record SignalCommand(string Namespace, WorkflowId Id, string Name,
 
     internal override int ClusterLevel => IsRequest ? JournalLimits.LevelOfChains : 0;
 
-    internal override TimeSpan OwnTime => Wait;
+    internal override TimeSpan ServiceTime => Wait;
 
     internal static WireForm<SignalCommand> Form => CommandForm.Of<SignalCommand>(
         3,
@@ -49,7 +49,7 @@ public sealed record SignalCommand(string Namespace, WorkflowId Id, string Name,
             to.Write(signal.EventId);
             to.Write(signal.Payload.Span);
         },
-        static (ref from, space, id) => new(space, id, from.ReadText(1_024), from.ReadText(1_024), from.ReadBinary(PayloadBytesMax)))
+        static (ref from, ns, id) => new(ns, id, from.ReadText(1_024), from.ReadText(1_024), from.ReadBinary(PayloadBytesMax)))
         .Then(
             0,
             static signal => signal.IsRequest,

@@ -36,7 +36,7 @@ public sealed record SubmitCommand(
     public RunZone? Zone { get; init; }
 
     /// <summary>The key rule, headers and other options, or null if the submission has none.</summary>
-    internal JobTerms? Terms { get; init; }
+    internal SubmissionOptions? Options { get; init; }
 
     /// <summary>
     /// True if the caller has only just generated the <c>CallId</c>, and will accept another one if it is out of order among the key's
@@ -57,27 +57,27 @@ public sealed record SubmitCommand(
     public const int TraceBytesMax = 1_024;
 
     // A submission gets one extra second of transfer time for each 8 KiB beyond its first 8 KiB, up to 10 seconds.
-    private const int QuickBytes = 8 << 10;
-    private const int ThinBytesPerSecond = 8 << 10;
+    private const int InstantBytes = 8 << 10;
+    private const int SlowLinkBytesPerSecond = 8 << 10;
     private const int TransferSecondsMax = 10;
 
     internal override bool IsRead => false;
 
-    internal override int OwnerLevel => Terms switch
+    internal override int OwnerLevel => Options switch
     {
         { NeedsJobControl: true } => LanguageLevel.OfJobControl,
-        { NeedsLevel: true } => JobTerms.Level,
+        { NeedsLevel: true } => SubmissionOptions.Level,
         _ => 0,
     };
 
     internal override int ClusterLevel => Math.Max(OwnerLevel, CanonicalWorkflow.LevelOf(Definition.Span));
 
     // The owner may need 1.5 seconds for each MiB of the definition.
-    internal override TimeSpan OwnTime => TimeSpan.FromMilliseconds(1_500 * (Definition.Length >> 20));
+    internal override TimeSpan ServiceTime => TimeSpan.FromMilliseconds(1_500 * (Definition.Length >> 20));
 
     // On a slow link, a node that gave up sooner would resend the submission forever, and discard each reply as late.
     internal override TimeSpan TransferTime =>
-        TimeSpan.FromSeconds(Math.Clamp((Bytes - QuickBytes) / ThinBytesPerSecond, 0, TransferSecondsMax));
+        TimeSpan.FromSeconds(Math.Clamp((Bytes - InstantBytes) / SlowLinkBytesPerSecond, 0, TransferSecondsMax));
 
     private int Bytes => Definition.Length + Plan.Length + Input.Length;
 
@@ -90,8 +90,8 @@ public sealed record SubmitCommand(
             to.Write(submit.Input.Span);
             to.Write((byte)submit.Ack);
         },
-        static (ref from, space, id) =>
-            new(id, space, from.ReadText(), from.ReadBinary(), from.ReadBinary(), from.ReadOneOf(AckLevel.None, AckLevel.All)))
+        static (ref from, ns, id) =>
+            new(id, ns, from.ReadText(), from.ReadBinary(), from.ReadBinary(), from.ReadOneOf(AckLevel.None, AckLevel.All)))
         .Then(
             0,
             static submit => !submit.Plan.IsEmpty,
@@ -108,17 +108,17 @@ public sealed record SubmitCommand(
             static (ref to, submit) => to.WriteOptional(submit.Zone, static (ref inner, zone) => zone.Write(ref inner)),
             static (ref from, submit) => submit with { Zone = from.ReadOptional(RunZone.Read) })
         .Then(
-            JobTerms.Level,
-            static submit => submit.Terms is not null,
-            static (ref to, submit) => to.WriteOptional(submit.Terms, JobTerms.Write),
-            static (ref from, submit) => submit with { Terms = from.ReadOptional(JobTerms.Read) })
+            SubmissionOptions.Level,
+            static submit => submit.Options is not null,
+            static (ref to, submit) => to.WriteOptional(submit.Options, SubmissionOptions.Write),
+            static (ref from, submit) => submit with { Options = from.ReadOptional(SubmissionOptions.Read) })
         .Then(
-            JobTerms.Level,
+            SubmissionOptions.Level,
             static submit => submit.IsNewCall,
             static (ref to, submit) => to.Write(submit.IsNewCall),
             static (ref from, submit) => submit with { IsNewCall = from.ReadBoolean() })
         .Then(
-            JobTerms.Level,
+            SubmissionOptions.Level,
             static submit => submit.Aliases.Count > 0,
             static (ref to, submit) => to.WriteTexts(submit.Aliases),
             static (ref from, submit) => submit with { Aliases = from.ReadTexts() })

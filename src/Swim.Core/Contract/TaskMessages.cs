@@ -38,10 +38,10 @@ public readonly record struct AttemptId(WorkflowId Workflow, int Task, int Gener
     /// </summary>
     internal static AttemptId Read(ref MessagePackReader reader)
     {
-        var isWhole = reader.ReadArrayHeader() == 6;
+        var hasAllFields = reader.ReadArrayHeader() == 6;
         var workflow = new WorkflowId(reader.ReadUInt64(), reader.ReadUInt64());
         var attempt = new AttemptId(workflow, reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadUInt64());
-        return isWhole && attempt is { Task: >= 0, Generation: >= 0, Attempt: > 0 }
+        return hasAllFields && attempt is { Task: >= 0, Generation: >= 0, Attempt: > 0 }
             ? attempt
             : throw new MessagePackSerializationException("No attempt.");
     }

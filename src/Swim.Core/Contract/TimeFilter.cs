@@ -17,7 +17,7 @@ internal readonly record struct TimeFilter(long SinceUnixMs, long UntilUnixMs)
     /// <summary>
     /// Returns true if the time is in the range. Pass 0 for a workflow that has no such time, which matches only if the filter isn't set.
     /// </summary>
-    public bool Admits(long unixMs) => !IsSet || (unixMs != 0 && unixMs >= SinceUnixMs && (UntilUnixMs == 0 || unixMs < UntilUnixMs));
+    public bool Matches(long unixMs) => !IsSet || (unixMs != 0 && unixMs >= SinceUnixMs && (UntilUnixMs == 0 || unixMs < UntilUnixMs));
 
     public void Write(ref MessagePackWriter writer)
     {

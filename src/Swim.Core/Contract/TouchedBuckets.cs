@@ -16,11 +16,11 @@ public readonly struct TouchedBuckets
     public const int NamedMax = 64;
 
     // This value is stored in place of the count, and means that any bucket may be affected.
-    private const ushort EveryMark = ushort.MaxValue;
+    private const ushort EveryBucketMarker = ushort.MaxValue;
 
-    private readonly int[]? _named;
+    private readonly int[]? _buckets;
 
-    private TouchedBuckets(int[] named) => _named = named;
+    private TouchedBuckets(int[] buckets) => _buckets = buckets;
 
     /// <summary>The value for a record that may affect any bucket.</summary>
     public static TouchedBuckets Every => default;
@@ -31,22 +31,22 @@ public readonly struct TouchedBuckets
     /// <summary>Creates the value for the given buckets, each of which must fit in 16 bits. Sorts the list in place.</summary>
     public static TouchedBuckets Of(List<int> buckets)
     {
-        buckets.SortOnce();
+        buckets.SortDistinct();
         Invariant.Holds(buckets.Count == 0 || (buckets[0] >= 0 && buckets[^1] <= ushort.MaxValue), "a bucket fits 16 bits");
         return buckets.Count > NamedMax ? Every : new TouchedBuckets([.. buckets]);
     }
 
     /// <summary>The buckets in ascending order, or null for <see cref="Every"/>.</summary>
-    public IReadOnlyList<int>? Named => _named;
+    public IReadOnlyList<int>? Named => _buckets;
 
     /// <summary>The size on disk, in bytes.</summary>
-    internal int Size => 2 + (2 * (_named?.Length ?? 0));
+    internal int Size => 2 + (2 * (_buckets?.Length ?? 0));
 
     /// <summary>Writes the count and then each bucket, as little-endian 16-bit numbers.</summary>
     internal void Write(Span<byte> destination)
     {
-        BinaryPrimitives.WriteUInt16LittleEndian(destination, _named is null ? EveryMark : (ushort)_named.Length);
-        for (var i = 0; i < (_named?.Length ?? 0); i++) BinaryPrimitives.WriteUInt16LittleEndian(destination[(2 + (2 * i))..], (ushort)_named![i]);
+        BinaryPrimitives.WriteUInt16LittleEndian(destination, _buckets is null ? EveryBucketMarker : (ushort)_buckets.Length);
+        for (var i = 0; i < (_buckets?.Length ?? 0); i++) BinaryPrimitives.WriteUInt16LittleEndian(destination[(2 + (2 * i))..], (ushort)_buckets![i]);
     }
 
     /// <summary>
@@ -54,7 +54,7 @@ public readonly struct TouchedBuckets
     /// </summary>
     internal static int? SizeOf(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt16LittleEndian(bytes) switch
     {
-        EveryMark => 2,
+        EveryBucketMarker => 2,
         <= NamedMax and var count => 2 + (2 * count),
         _ => null,
     };
@@ -63,9 +63,9 @@ public readonly struct TouchedBuckets
     internal static TouchedBuckets Read(ReadOnlySpan<byte> bytes)
     {
         var count = BinaryPrimitives.ReadUInt16LittleEndian(bytes);
-        if (count == EveryMark) return Every;
-        var named = new int[count];
-        for (var i = 0; i < count; i++) named[i] = BinaryPrimitives.ReadUInt16LittleEndian(bytes[(2 + (2 * i))..]);
-        return new TouchedBuckets(named);
+        if (count == EveryBucketMarker) return Every;
+        var buckets = new int[count];
+        for (var i = 0; i < count; i++) buckets[i] = BinaryPrimitives.ReadUInt16LittleEndian(bytes[(2 + (2 * i))..]);
+        return new TouchedBuckets(buckets);
     }
 }

@@ -27,13 +27,13 @@ public sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait, 
     /// <summary>
     /// True if the owner may omit the tasks that are unchanged since the view <see cref="Known"/>. The forwarding node sets this.
     /// </summary>
-    internal bool TakesChanges { get; init; }
+    internal bool AcceptsDelta { get; init; }
 
     internal override bool IsRead => true;
 
     internal override int OwnerLevel => 0;
 
-    internal override TimeSpan OwnTime => Wait;
+    internal override TimeSpan ServiceTime => Wait;
 }
 
 /// <summary>The reply to a <c>GetCommand</c>: the current view of a workflow.</summary>
@@ -43,7 +43,7 @@ public sealed record Shown(WorkflowView View) : Reply
     public (int From, int Total)? Page { get; init; }
 
     /// <summary>True if the view omits the unchanged tasks that the forwarding node already has. This is used only between nodes.</summary>
-    internal bool IsChanges { get; init; }
+    internal bool IsDelta { get; init; }
 }
 
 /// <summary>

@@ -11,7 +11,7 @@ namespace Swim.Core.Kernel;
 /// the only copy, it must set a flag on its registration in that table, which prevents the removal. The real node and the simulator share
 /// this logic.
 /// </summary>
-internal sealed class AcknowledgmentVeto(TimeSpan silence)
+internal sealed class AcknowledgmentVeto(TimeSpan silenceTimeout)
 {
     // When the flag was last needed, or null if it isn't needed now.
     private TimeSpan? _neededAt;
@@ -31,7 +31,7 @@ internal sealed class AcknowledgmentVeto(TimeSpan silence)
     /// <summary>Returns true if a job has fewer copies than its client expects, or if this node can't reach most members.</summary>
     public static bool NeedsFlag(Command command, Submitted reply, MembersSnapshot members, NodeId self) =>
         (reply.Acked < AckLevel.K && command is not SubmitCommand { Ack: AckLevel.Hinted or AckLevel.Local })
-        || !ReachesMost(members, self);
+        || !ReachesMajority(members, self);
 
     /// <summary>
     /// Returns true for the reply to a forwarded job that has too few copies. A flag on the forwarding node wouldn't protect that job.
@@ -41,7 +41,7 @@ internal sealed class AcknowledgmentVeto(TimeSpan silence)
         && replica.Find(id)?.Submission?.Ack is not (AckLevel.Hinted or AckLevel.Local);
 
     // Returns true if at least half of the other members are up. This node's own vote breaks the tie.
-    public static bool ReachesMost(MembersSnapshot members, NodeId self) =>
+    public static bool ReachesMajority(MembersSnapshot members, NodeId self) =>
         members.Members.Values.Sum(member => member.Id == self || member.State == MemberState.Left ? 0 : member.IsLive ? 1 : -1) >= 0;
 
     public void RequestFlag(TimeSpan now) => _neededAt = now;
@@ -49,18 +49,18 @@ internal sealed class AcknowledgmentVeto(TimeSpan silence)
     /// <summary>
     /// Returns true if this renewal of the registration must write the flag. The flag stays until all work has been replicated for a while.
     /// </summary>
-    public bool BeginRenewal(TimeSpan now, bool hasCopies)
+    public bool BeginRenewal(TimeSpan now, bool isFullyReplicated)
     {
         _renewedAt ??= now;
-        if (!hasCopies && _neededAt is not null) _neededAt = now;
-        if (now - _neededAt >= (HoldTime ?? silence)) _neededAt = null;
+        if (!isFullyReplicated && _neededAt is not null) _neededAt = now;
+        if (now - _neededAt >= (HoldTime ?? silenceTimeout)) _neededAt = null;
         return _neededAt is not null;
     }
 
     /// <summary>Records a successful renewal. Returns true if a flag that it wrote permits acknowledgments.</summary>
-    public bool OnRenewed(TimeSpan now, bool reachesMost)
+    public bool OnRenewed(TimeSpan now, bool reachesMajority)
     {
-        MayBeRemoved = !reachesMost && (MayBeRemoved || now - _renewedAt >= silence);
+        MayBeRemoved = !reachesMajority && (MayBeRemoved || now - _renewedAt >= silenceTimeout);
         _renewedAt = now;
         return !MayBeRemoved;
     }

@@ -7,7 +7,7 @@ namespace Swim.Core.Kernel;
 
 /// <summary>
 /// Encodes a forwarded command and its reply for messages between nodes. This class handles the request number and the envelopes, and
-/// <see cref="Calls"/> has the encoding of each command and reply.
+/// <see cref="CommandTable"/> has the encoding of each command and reply.
 /// </summary>
 internal static class ForwardCodec
 {
@@ -21,20 +21,20 @@ internal static class ForwardCodec
             to.Write("");
             to.WriteIdFields(default);
             command.By!.Write(ref to);
-            Calls.Commands.Write(ref to, command with { By = null }, level);
+            CommandTable.Commands.Write(ref to, command with { By = null }, level);
         },
         static (ref from) =>
         {
             var (_, _, by) = (from.ReadText(), from.ReadIdFields(), Principal.Read(ref from));
-            return Calls.Commands.Read(ref from, static type => type != CommandType.WithPrincipal) with { By = by };
+            return CommandTable.Commands.Read(ref from, static type => type != CommandType.WithPrincipal) with { By = by };
         })
         .OnlyIf(Principal.Level, static command => command.By is not null);
 
     public static WireForm<Shown> ViewWithNames => ViewCodec.WithNames(
-        Calls.Replies.Write, static (ref from) => (Shown)Calls.Replies.Read(ref from, MayHaveNames));
+        CommandTable.Replies.Write, static (ref from) => (Shown)CommandTable.Replies.Read(ref from, MayHaveNames));
 
     public static WireForm<Shown> ViewWithFacts => ViewCodec.WithFacts(
-        Calls.Replies.Write, static (ref from) => (Shown)Calls.Replies.Read(ref from, IsPlainView));
+        CommandTable.Replies.Write, static (ref from) => (Shown)CommandTable.Replies.Read(ref from, IsPlainView));
 
     public static void AddTo(WireTable<MessageType, PeerMessage> table)
     {
@@ -43,18 +43,18 @@ internal static class ForwardCodec
             static (ref to, forward, level) =>
             {
                 to.Write(forward.Request);
-                Calls.Commands.Write(ref to, ListCodec.AsSent(forward.Command), level);
+                CommandTable.Commands.Write(ref to, ListCodec.ToWire(forward.Command), level);
             },
-            static (ref from) => new(from.ReadInt64(), ListCodec.AsMeant(Calls.Commands.Read(ref from)))));
+            static (ref from) => new(from.ReadInt64(), ListCodec.FromWire(CommandTable.Commands.Read(ref from)))));
 
         table.Add(MessageType.ForwardAnswer, new WireForm<ForwardAnswer>(
             2,
             static (ref to, answer, level) =>
             {
                 to.Write(answer.Request);
-                Calls.Replies.Write(ref to, ListCodec.AsSent(answer.Reply), level);
+                CommandTable.Replies.Write(ref to, ListCodec.ToWire(answer.Reply), level);
             },
-            static (ref from) => new(from.ReadInt64(), ListCodec.AsMeant(Calls.Replies.Read(ref from)))));
+            static (ref from) => new(from.ReadInt64(), ListCodec.FromWire(CommandTable.Replies.Read(ref from)))));
     }
 
     private static bool IsPlainView(ReplyType type) => type is ReplyType.View or ReplyType.ViewChanges;

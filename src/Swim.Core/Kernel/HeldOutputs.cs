@@ -30,7 +30,7 @@ public sealed class HeldOutputs
     public List<Output> Withdraw(Predicate<Output> isWithdrawn)
     {
         var withdrawn = new List<Output>();
-        for (var left = _held.Count; left > 0; left--)
+        for (var remaining = _held.Count; remaining > 0; remaining--)
         {
             var next = _held.Dequeue();
             if (isWithdrawn(next.Output)) withdrawn.Add(next.Output);

@@ -1,8 +1,8 @@
 using MessagePack;
-using Swim.Core.Agreement;
 using Swim.Core.Api;
 using Swim.Core.Backups;
 using Swim.Core.Cells;
+using Swim.Core.Consensus;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Wire;
 using Swim.Core.Primitives;
@@ -68,7 +68,7 @@ public static class PeerCodec
             message = read;
             return true;
         }
-        catch (Exception e) when (Malformed.Covers(e))
+        catch (Exception e) when (Malformed.IsParseError(e))
         {
             return false;
         }
@@ -79,10 +79,10 @@ public static class PeerCodec
 
     private static PeerBatch ReadBatch(ref MessagePackReader reader)
     {
-        var parts = reader.ReadList(static (ref from) => Messages.Read(ref from, IsPart), PeerBatch.CountMax);
-        Malformed.Unless(parts.Count > 1, "a batch has several parts");
+        var parts = reader.ReadList(static (ref from) => Messages.Read(ref from, MayBeBatched), PeerBatch.CountMax);
+        Malformed.ThrowUnless(parts.Count > 1, "a batch has several parts");
         return new PeerBatch(parts);
     }
 
-    private static bool IsPart(MessageType type) => type is MessageType.PushAck or MessageType.RepairAsk or MessageType.RepairCells;
+    private static bool MayBeBatched(MessageType type) => type is MessageType.PushAck or MessageType.RepairAsk or MessageType.RepairCells;
 }

@@ -22,19 +22,19 @@ public sealed class ReplicaCore : ReplicaView
 
     /// <summary>Creates an empty core.</summary>
     public ReplicaCore(ReplicaSettings settings, Prng prng)
-        : this(settings, prng, withPacks: static bucket => bucket)
+        : this(settings, prng, withArchived: static bucket => bucket)
     {
     }
 
     /// <summary>
-    /// Creates a core whose view also shows archived cells. <paramref name="withPacks"/> returns a copy of a bucket that includes them.
+    /// Creates a core whose view also shows archived cells. <paramref name="withArchived"/> returns a copy of a bucket that includes them.
     /// </summary>
-    internal ReplicaCore(ReplicaSettings settings, Prng prng, Func<Bucket, Bucket> withPacks)
-        : base(new ReplicaParts(settings, prng), withPacks)
+    internal ReplicaCore(ReplicaSettings settings, Prng prng, Func<Bucket, Bucket> withArchived)
+        : base(new ReplicaComponents(settings, prng), withArchived)
     {
         Keeper = new RingKeeper(settings.Self, settings.ClusterId, settings.Replicas, settings.Ring);
-        _inputs = Parts.Inputs;
-        _fullDisk = new FullDiskInputs(Parts, _inputs);
+        _inputs = Components.Inputs;
+        _fullDisk = new FullDiskInputs(Components, _inputs);
         _checkpointer = new Checkpointer(Store);
     }
 
@@ -45,10 +45,10 @@ public sealed class ReplicaCore : ReplicaView
     /// Receives the contents of a quarantined log, which a removed member keeps from before it rejoined. Use it before
     /// <see cref="BeginUnreplicatedData"/>.
     /// </summary>
-    public LogReceiver AsideReceiver => Replicator.Lost.Receiver;
+    public LogReceiver AsideReceiver => Replicator.UnreplicatedData.Receiver;
 
     /// <summary>Signals that all quarantined logs have been read. Call it before <see cref="Start"/>.</summary>
-    public void BeginUnreplicatedData() => Replicator.Lost.Begin();
+    public void BeginUnreplicatedData() => Replicator.UnreplicatedData.FinishLoading();
 
     /// <summary>Registers the history files in the node's directory. Call it before the log is opened.</summary>
     public void ReadHistoryFrom(IDisk disk) => Store.ReadHistoryFrom(disk);
@@ -66,18 +66,18 @@ public sealed class ReplicaCore : ReplicaView
     /// Reports that a part of a bucket's state on disk is unreadable. Repair fetches it from the peers like any other difference. The node
     /// also takes a new writer ID, because it no longer knows which writes it has made.
     /// </summary>
-    public void LoseBlock(int bucket) => Store.LoseBlock(bucket);
+    public void LoseBlock(int bucket) => Store.OnBucketDamaged(bucket);
 
     /// <summary>
     /// Like <c>LoseBlock</c>, but for all buckets. Call it if a part of the log is unreadable, and the buckets that it changed are unknown.
     /// </summary>
-    public void LoseAll() => Store.LoseAll();
+    public void LoseAll() => Store.OnAllDamaged();
 
     /// <summary>
     /// Rediscovers the archived workflows of damaged buckets in the history files, and returns their number. It is only for a node without
     /// another owner to repair from, and must be called after the log is opened.
     /// </summary>
-    internal long RebuildIndex(IDisk disk) => new IndexRebuild(Store, new HistoryDisk(disk, Store.Commons.Shares.OfPackCache)).Run();
+    internal long RebuildIndex(IDisk disk) => new ArchiveIndexRebuilder(Store, new HistoryDisk(disk, Store.Resources.Shares.OfPackCache)).Run();
 
     /// <summary>Starts the core, after recovery.</summary>
     public void Start(Now now, Outbox outbox) => _inputs.Start(now, outbox);
@@ -113,7 +113,7 @@ public sealed class ReplicaCore : ReplicaView
     /// <summary>
     /// Gives the index of the history files its swap file. Call it before the log is opened. The host disposes of the file.
     /// </summary>
-    public void SwapIndexTo(IndexSwap swap) => Store.Commons.Index.Swap = swap;
+    public void SwapIndexTo(IndexSwap swap) => Store.Resources.IndexPages.Swap = swap;
 
     /// <summary>Handles the completion of a job on the history files.</summary>
     public void OnHistoryDone(Now now, HistoryDone done, Outbox outbox) => _inputs.OnHistoryDone(now, done, outbox);
@@ -121,13 +121,13 @@ public sealed class ReplicaCore : ReplicaView
     /// <summary>
     /// Reports whether the disk has only enough free space left for deleting data. While that is so, new workflows are rejected.
     /// </summary>
-    public void OnDiskShort(bool isShort) => Parts.Writes.Memory.IsDiskShort = isShort;
+    public void OnDiskShort(bool isShort) => Components.Writes.Memory.IsDiskShort = isShort;
 
     /// <summary>Sets <see cref="Readiness.IsSearchingForPeers"/>. Deferred work is planned at the next <see cref="OnPlacement"/>.</summary>
     internal void SetSearchingForPeers(bool isSearching) => Replicator.Readiness.IsSearchingForPeers = isSearching;
 
     /// <summary>Records the round-trip time of a probe to a member.</summary>
-    public void OnRoundTrip(NodeId node, TimeSpan took) => Parts.Planner.Waiting.Offers.OnRoundTrip(node, took);
+    public void OnRoundTrip(NodeId node, TimeSpan took) => Components.Planner.Waiting.Offers.OnRoundTrip(node, took);
 
     /// <summary>
     /// Returns the next piece of a checkpoint that covers the log up to the given position. If no checkpoint is in progress, this starts
@@ -135,7 +135,7 @@ public sealed class ReplicaCore : ReplicaView
     /// </summary>
     public CheckpointPiece NextPiece(long position)
     {
-        if (!_checkpointer.IsUnderWay) _checkpointer.Begin(position);
+        if (!_checkpointer.IsInProgress) _checkpointer.Begin(position);
         return _checkpointer.Next(position);
     }
 

@@ -1,7 +1,7 @@
-using Swim.Core.Agreement;
 using Swim.Core.Api;
 using Swim.Core.Cells;
 using Swim.Core.Cells.Packs;
+using Swim.Core.Consensus;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Ownership;
@@ -20,21 +20,21 @@ namespace Swim.Core.Kernel;
 /// Runs the turns of the state core. A turn routes one or more inputs to their components, plans the workflows that changed, and writes a
 /// log record. <c>ReplicaCore</c> delegates its inputs to this class, unless the disk is full. See docs/internals/state.md.
 /// </summary>
-internal sealed class ReplicaInputs(ReplicaParts parts)
+internal sealed class ReplicaInputs(ReplicaComponents components)
 {
     public static readonly NodeTimer Tick = new(1, 0, 0);
 
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(100);
 
     // If the process was suspended for less than this, no other node has taken over, so no repair is needed.
-    private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SuspensionMin = TimeSpan.FromSeconds(2);
 
     private static readonly Refused NotJoined =
         new(RefusalReason.Unavailable, "NOT_READY", "This node has not joined the cluster yet. Try again, or use another node.");
 
-    private readonly ReplicaCall _call = parts.Call;
-    private readonly CellStore _store = parts.Store;
-    private readonly Replicator _replicator = parts.Replicator;
+    private readonly TurnContext _turn = components.Turn;
+    private readonly CellStore _store = components.Store;
+    private readonly Replicator _replicator = components.Replicator;
     private readonly List<WorkflowId> _changed = [];
     private bool _wasPaused;
 
@@ -55,13 +55,13 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     public void OnPlacement(Now now, Placement placement, Outbox outbox)
     {
         Begin(now, outbox);
-        var previous = _call.Placement;
-        _call.See(_replicator.Adjust(placement));
-        FlapNotices.Tell(previous, _call.Placement, outbox);
-        parts.Agreement.OnPlacement();
-        parts.Planner.OnPlacement();
+        var previous = _turn.Placement;
+        _turn.SetPlacement(_replicator.ApplyPeerStatus(placement));
+        FlapNotices.ReportChanges(previous, _turn.Placement, outbox);
+        components.Agreement.OnPlacement();
+        components.Planner.OnPlacementChanged();
         _replicator.OnPlacement(previous);
-        parts.OnDutiesChanged();
+        components.OnPlannerRoleChanged();
         End();
     }
 
@@ -79,20 +79,20 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
 
     public void JoinTurn(Now now, NodeId from, PeerMessage message, Outbox outbox)
     {
-        if (!ListensTo(from)) return;
+        if (!AcceptsMessagesFrom(from)) return;
         Begin(now, outbox);
-        Take(from, message);
+        Route(from, message);
         AfterInput();
     }
 
     /// <summary>Routes a message within a turn. A message about an archived workflow is delivered again once that is loaded.</summary>
-    public void Take(NodeId from, PeerMessage message)
+    public void Route(NodeId from, PeerMessage message)
     {
-        if (_store.History.All.Count > 0 && WaitsForPacks(from, message)) return;
-        parts.Agreement.OnMessage(from, message);
+        if (_store.History.All.Count > 0 && DeferUntilUnarchived(from, message)) return;
+        components.Agreement.OnMessage(from, message);
         _replicator.OnMessage(from, message);
-        parts.Commands.OnMessage(from, message);
-        if (parts.Inbox.OnMessage(from, message) is { Count: > 0 } progressed) parts.Commands.Review(progressed);
+        components.Commands.OnMessage(from, message);
+        if (components.Inbox.OnMessage(from, message) is { Count: > 0 } progressed) components.Commands.Reevaluate(progressed);
     }
 
     /// <summary>Handles a completed job on history files. It is also called while the disk is full, because reads continue.</summary>
@@ -100,21 +100,21 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     {
         Begin(now, outbox);
         // Evict first, so that the newly loaded workflows stay in memory for the rest of this turn.
-        _replicator.Loads.Tend();
+        _replicator.ArchiveLoader.OnTick();
         _replicator.Jobs.OnDone(done);
-        if (!_call.IsDiskFull) End();
+        if (!_turn.IsDiskFull) End();
     }
 
     public void JoinTurn(Now now, long commandId, Command command, Outbox outbox)
     {
-        if (_call.Placement is null)
+        if (_turn.Placement is null)
         {
             outbox.Add(new Answer(commandId, NotJoined));
             return;
         }
 
         Begin(now, outbox);
-        parts.Commands.OnCommand(commandId, command);
+        components.Commands.OnCommand(commandId, command);
         AfterInput();
     }
 
@@ -128,51 +128,51 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox)
     {
         if (timer == Tick) SetTick(now, outbox);
-        if (_call.Placement is null) return;
+        if (_turn.Placement is null) return;
         Begin(now, outbox);
-        _call.IsTimerTurn = timer == Tick || timer.Kind == WaitingRoom.Timer;
-        if (timer == Tick) Tend();
+        _turn.IsTimerTurn = timer == Tick || timer.Kind == ReadyTaskPipeline.TimerKind;
+        if (timer == Tick) OnTick();
         else if (timer.Kind == GossipHandler.TimerKind) _replicator.OnGossipDue();
-        else if (timer == Sealer.Timer) parts.History.Sealer.OnTimer();
-        else if (timer == RunScans.Timer) parts.Commands.Scans.OnTimer();
+        else if (timer == Archiver.Timer) components.History.Archiver.OnTimer();
+        else if (timer == RunScanner.Timer) components.Commands.Scanner.OnTimer();
         End();
     }
 
     /// <summary>Returns false until this node has joined, and for a sender that was removed and hasn't rejoined.</summary>
-    public bool ListensTo(NodeId node) => _call.Placement is not null && !IsRemoved(node);
+    public bool AcceptsMessagesFrom(NodeId node) => _turn.Placement is not null && !IsRemoved(node);
 
     /// <summary>
     /// Prepares for an input. If the process has been suspended since the last one, this starts a repair before anything is planned.
     /// </summary>
     public void Begin(Now now, Outbox outbox)
     {
-        var away = _call.Placement is null ? TimeSpan.Zero : SinceLastInput(now);
-        _call.Begin(now, outbox);
-        if (!HasOpenTurn) _store.Budget.Renew();
-        if (away >= PauseMin) _replicator.AskAfterPause(away);
+        var elapsed = _turn.Placement is null ? TimeSpan.Zero : SinceLastInput(now);
+        _turn.Begin(now, outbox);
+        if (!HasOpenTurn) _store.Budget.Reset();
+        if (elapsed >= SuspensionMin) _replicator.ResyncAfterPause(elapsed);
     }
 
     /// <summary>Ends the turn: plans, serves the commands that this node has sent to itself, and creates the log record.</summary>
     public void End()
     {
-        if (Assertions.Enabled) Assertions.Check(!_call.IsDiskFull, "no turn is committed while the disk is full");
-        _replicator.Settle();
+        if (Assertions.Enabled) Assertions.Check(!_turn.IsDiskFull, "no turn is committed while the disk is full");
+        _replicator.ProcessCompletions();
         do Plan();
-        while (parts.Commands.Relay.DeliverLocal(parts.Commands.Server) && _store.HasChanged);
-        parts.Displaced.Settle();
+        while (components.Commands.Relay.DeliverLocal(components.Commands.Server) && _store.HasChanged);
+        components.DisplacedEnds.Flush();
         _replicator.Commit();
-        parts.Agreement.EndTurn();
-        _store.Budget.Renew();
+        components.Agreement.EndTurn();
+        _store.Budget.Reset();
         HasOpenTurn = false;
-        _call.IsTimerTurn = false;
-        PublishClusterChanges(_call.Outbox);
-        parts.Planner.Waiting.EndTurn();
+        _turn.IsTimerTurn = false;
+        PublishClusterChanges(_turn.Outbox);
+        components.Planner.Waiting.EndTurn();
     }
 
     // The monotonic clock stops while the machine sleeps, so the wall clock counts too, less any known clock step.
     private TimeSpan SinceLastInput(Now now)
     {
-        var last = _call.Now;
+        var last = _turn.Now;
         var sleptMs = Math.Clamp(now.WallMs - last.WallMs - last.SteppedMs, 0, int.MaxValue);
         return new TimeSpan(Math.Max(now.Ticks - last.Ticks, sleptMs * Now.TicksPerMs));
     }
@@ -180,10 +180,10 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     private void AfterInput()
     {
         HasOpenTurn = true;
-        parts.Commands.Relay.DeliverLocal(parts.Commands.Server);
+        components.Commands.Relay.DeliverLocal(components.Commands.Server);
         // The next input must see a new language level or a removal, and planning needs the rest of the work budget. So both end the turn.
-        if (_store.HasSystemNews || _store.Budget.IsSpentOnInputs) End();
-        else _store.CutIfWide();
+        if (_store.HasSystemChanges || _store.Budget.IsExhaustedForInputs) End();
+        else _store.CloseRecordIfLarge();
     }
 
     private void Plan()
@@ -192,41 +192,41 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         _store.TakeChanged(_changed);
         foreach (var id in _changed)
         {
-            if (ScheduleClock.Has(id)) parts.Commands.Schedules.Note(id);
-            else parts.Due.AddChanged(id);
+            if (ScheduleClock.IsSchedule(id)) components.Commands.Schedules.OnChanged(id);
+            else components.DuePlans.AddChanged(id);
         }
 
-        parts.Due.Plan();
-        parts.Commands.Schedules.Tend();
-        parts.Planner.PlaceWaiting(parts.Duties.Plans);
+        components.DuePlans.Plan();
+        components.Commands.Schedules.FireDue();
+        components.Planner.PlanWaitingTasks(components.PlannerRole.Plans);
         _store.TakeChanged(_changed);
-        _changed.SortOnce();
-        parts.Commands.Review(_changed);
-        parts.Commands.Backups.Checks.Review();
-        parts.Due.TrimIfMemoryIsLow();
+        _changed.SortDistinct();
+        components.Commands.Reevaluate(_changed);
+        components.Commands.Backups.CompletenessChecker.Reevaluate();
+        components.DuePlans.TrimIfMemoryIsLow();
     }
 
-    private void Tend()
+    private void OnTick()
     {
-        _replicator.TendExchanges();
-        if (_replicator.Readiness.IsReady) parts.Due.Add(parts.Planner.Tend(parts.Duties.Plans));
-        parts.Planner.Waiting.Tend();
-        parts.Commands.Tend();
-        if (_replicator.Readiness.IsReady) parts.Replaced.Tend();
-        parts.Runs.Tend(_call.Now);
-        _store.Commons.Parsed.Tend(_call.Now);
-        _store.Commons.Decoded.Clear();
-        _store.Commons.Pages.ShrinkIfIdle(_call.Now, _store.Buckets);
-        _replicator.TendData(parts.Duties.IsComplete);
-        parts.History.Tend();
+        _replicator.OnTickBeforePlanning();
+        if (_replicator.Readiness.IsReady) components.DuePlans.Add(components.Planner.OnTick(components.PlannerRole.Plans));
+        components.Planner.Waiting.OnTick();
+        components.Commands.OnTick();
+        if (_replicator.Readiness.IsReady) components.MemberRemover.OnTick();
+        components.Runs.OnTick(_turn.Now);
+        _store.Resources.ParsedValues.OnTick(_turn.Now);
+        _store.Resources.DecodedCells.Clear();
+        _store.Resources.Pages.ShrinkIfIdle(_turn.Now, _store.Buckets);
+        _replicator.OnTickAfterPlanning(components.PlannerRole.HasCompleteReplica);
+        components.History.OnTick();
     }
 
     // One archived workflow must not delay a whole heartbeat. It is loaded in the background, in time for a later heartbeat.
-    private bool WaitsForPacks(NodeId from, PeerMessage message)
+    private bool DeferUntilUnarchived(NodeId from, PeerMessage message)
     {
-        if (message is not (AttemptsRunning or AttemptsHeld or TermAsks)) return _replicator.Arrivals.HoldsBack(from, message, WorkflowsOf(message));
-        var places = WorkflowsOf(message).Select(static id => id.Place).Where(_replicator.Loads.MustLoad).ToList();
-        if (places.Count > 0) _replicator.Loads.TryLoad(places, 0, static _ => { });
+        if (message is not (AttemptsRunning or AttemptsHeld or TermAsks)) return _replicator.Arrivals.TryDefer(from, message, WorkflowsOf(message));
+        var places = WorkflowsOf(message).Select(static id => id.Place).Where(_replicator.ArchiveLoader.MustLoad).ToList();
+        if (places.Count > 0) _replicator.ArchiveLoader.TryLoad(places, 0, static _ => { });
         return false;
     }
 
@@ -236,7 +236,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         AttemptEnded ended => [ended.Attempt.Workflow],
         AttemptNotes notes => [notes.Attempt.Workflow],
         AttemptsRunning running => running.Attempts.Select(static attempt => attempt.Workflow),
-        AttemptsHeld held => held.Attempts.Select(static one => one.Attempt.Workflow),
+        AttemptsHeld held => held.Attempts.Select(static entry => entry.Attempt.Workflow),
         MajorityAsk ask => ask.Leases.Select(static lease => lease.Attempt.Workflow),
         TermAsks asks => asks.Asks.Select(static ask => ask.Run),
         WorkflowsRefused refused => refused.Workflows,
@@ -244,7 +244,7 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
     };
 
     private bool IsRemoved(NodeId node) => _store.System.Removals.Find(node) is { } removal
-        && _call.Placement.Find(node) is { } member && (member.Epoch <= removal.Epoch || member.State == MemberState.Left);
+        && _turn.Placement.Find(node) is { } member && (member.Epoch <= removal.Epoch || member.State == MemberState.Left);
 
     private void PublishClusterChanges(Outbox outbox)
     {
@@ -253,18 +253,18 @@ internal sealed class ReplicaInputs(ReplicaParts parts)
         {
             outbox.Add(new LevelRaised(level.Value));
             // This node may now have to plan stored workflows that their first owner can't read.
-            if (_call.Placement is not null) parts.Due.AddAll();
+            if (_turn.Placement is not null) components.DuePlans.AddAll();
         }
 
-        if (_store.System.Pause.IsOn != _wasPaused)
+        if (_store.System.Pause.IsPaused != _wasPaused)
         {
             _wasPaused = !_wasPaused;
             outbox.Notify(new ClusterPauseChanged(_wasPaused));
-            if (_call.Placement is not null) parts.OnDutiesChanged();
+            if (_turn.Placement is not null) components.OnPlannerRoleChanged();
         }
 
         if (!removals.Refresh(_store)) return;
         outbox.Add(new RemovalsChanged(removals.All));
-        foreach (var removal in removals.All) _store.Writers.NoteRemoved(removal.Node, removal.AtUnixMs);
+        foreach (var removal in removals.All) _store.Writers.OnNodeRemoved(removal.Node, removal.AtUnixMs);
     }
 }

@@ -19,19 +19,19 @@ namespace Swim.Core.Kernel;
 /// </summary>
 public abstract class ReplicaView
 {
-    private readonly Func<Bucket, Bucket> _withPacks;
+    private readonly Func<Bucket, Bucket> _withArchived;
 
-    private protected ReplicaView(ReplicaParts parts, Func<Bucket, Bucket> withPacks)
+    private protected ReplicaView(ReplicaComponents components, Func<Bucket, Bucket> withArchived)
     {
-        Parts = parts;
-        _withPacks = withPacks;
+        Components = components;
+        _withArchived = withArchived;
     }
 
     /// <summary>True while the disk is full, and the core therefore writes nothing.</summary>
-    public bool StandsStill => Parts.Call.IsDiskFull;
+    public bool StandsStill => Components.Turn.IsDiskFull;
 
     /// <summary>The IDs of the revoked tokens. The returned set is an immutable snapshot.</summary>
-    public IReadOnlySet<ulong> RevokedTokens => Store.System.Revocations;
+    public IReadOnlySet<ulong> RevokedTokens => Store.System.RevokedTokens;
 
     /// <summary>The number of cells that this node stores.</summary>
     public long CellCount => Store.CellCount;
@@ -41,28 +41,28 @@ public abstract class ReplicaView
         Store.Find(Buckets.System)?.Cells.Count(static cell => cell.Key.Kind is CellKind.ClusterOrigin or CellKind.ClustersJoined) ?? 0;
 
     /// <summary>Returns true if this node stores old work, but knows no origin of its cluster.</summary>
-    internal bool LacksOrigin(long nowUnixMs) => Replicator.Origins.LacksOrigin(nowUnixMs);
+    internal bool IsMissingOrigin(long nowUnixMs) => Replicator.Origins.NeedsOrigin(nowUnixMs);
 
     /// <summary>The estimated memory that this node's workflows use, in bytes.</summary>
-    public long HeldBytes => Parts.Writes.Memory.HeldBytes;
+    public long HeldBytes => Components.Writes.Memory.HeldBytes;
 
     /// <summary>The workflow or schedule that the core is working on. Any thread may read it.</summary>
-    public InHand InHand => Store.InHand;
+    public InHand InHand => Store.CurrentWork;
 
     /// <summary>The workflows and schedules that are quarantined here, because they crashed or hung this node.</summary>
-    public IReadOnlyList<Offender> Offenders => Parts.Commands.Offenders.All;
+    public IReadOnlyList<Offender> Offenders => Components.Commands.Quarantine.All;
 
     /// <summary>The number of workflows in memory, excluding the archived ones in <see cref="History"/>.</summary>
-    public int WorkflowCount => Parts.Runs.Count;
+    public int WorkflowCount => Components.Runs.Count;
 
     /// <summary>A snapshot of the state of the history files.</summary>
-    public HistoryLook History => Parts.History.Look;
+    public HistoryLook History => Components.History.Statistics;
 
     /// <summary>
     /// The number of cells or frames that were rejected. They were malformed, too far in the future, found no space to wait until their
     /// time, or exceeded the number of results that a task keeps.
     /// </summary>
-    public long RejectedCount => Replicator.Intake.RejectedCount + Store.CappedCount;
+    public long RejectedCount => Replicator.Intake.RejectedCount + Store.DiscardedResultCount;
 
     /// <summary>
     /// The number of frames that were rejected because a timestamp was more than 10 s ahead of this node's clock. It indicates that some
@@ -74,7 +74,7 @@ public abstract class ReplicaView
     /// The number of times that repair found a bucket to differ although both nodes had seen the same writes. It indicates a faulty disk or
     /// a bug.
     /// </summary>
-    public long UnexplainedCount => Replicator.Repairer.UnexplainedCount;
+    public long UnexplainedCount => Replicator.Repairer.UnexplainedDifferenceCount;
 
     /// <summary>
     /// How far this node's clock is ahead of the other nodes' clocks in milliseconds, or behind them if negative. It is 0 unless the clock
@@ -83,22 +83,22 @@ public abstract class ReplicaView
     public long ClockOffByMs => Replicator.Clock.OffByMs;
 
     /// <summary>Converts a local time to the time of the other nodes' clocks.</summary>
-    internal Now SharedTime(Now now) => Replicator.Clock.SharedTime(now);
+    internal Now SharedTime(Now now) => Replicator.Clock.ToClusterTime(now);
 
     /// <summary>
     /// How far this node's latest timestamp is ahead of the current time, in milliseconds. It is 0 unless that exceeds 10 s.
     /// </summary>
-    internal long StampsAheadMs => Replicator.Clock.StampsAheadMs;
+    internal long TimestampsAheadMs => Replicator.Clock.TimestampsAheadMs;
 
     /// <summary>
     /// True while this node makes no writes of its own, because its timestamps are so far ahead that the other members reject them.
     /// </summary>
-    internal bool AreStampsRefused => Replicator.Clock.AreStampsRefused;
+    internal bool AreTimestampsRejected => Replicator.Clock.AreTimestampsRejected;
 
     /// <summary>
     /// The number of members that have rejected this node's writes in the last minute, because its timestamps were too far ahead.
     /// </summary>
-    public int RefusedByCount => Replicator.Clock.RefusedBy;
+    public int RefusedByCount => Replicator.Clock.RejectingPeerCount;
 
     /// <summary>The latest timestamp that this node has issued or observed. Read it only on the node's state loop.</summary>
     public HlcTimestamp LastStamp => Store.Clock.Last;
@@ -107,37 +107,37 @@ public abstract class ReplicaView
     public long MalformedCount => Replicator.Intake.MalformedCount;
 
     /// <summary>The number of ready tasks that this node plans, and that are waiting for a slot.</summary>
-    public int WaitingCount => Parts.Planner.Waiting.Queue.Tasks.Count;
+    public int WaitingCount => Components.Planner.Waiting.Queue.Tasks.Count;
 
     /// <summary>The number of tasks that this node plans and that haven't started, whether or not they are ready.</summary>
-    public long BacklogCount => Parts.Planner.Waiting.Backlog.Count;
+    public long BacklogCount => Components.Planner.Waiting.Backlog.Count;
 
     /// <summary>The number of tasks that this node plans, and whose handler has had no worker for five minutes.</summary>
-    public int UnservedCount => Parts.Planner.Waiting.Unserved.Count;
+    public int UnservedCount => Components.Planner.Waiting.Unserved.Count;
 
     /// <inheritdoc cref="MethodHealth"/>
-    internal MethodHealth Methods => Parts.Commands.Methods.Health;
+    internal MethodHealth Methods => Components.Commands.MethodMonitor.Health;
 
     /// <summary>Returns the namespace's concurrency and rate limits that this node owns, and that are in use.</summary>
-    public IEnumerable<LimitLook> LimitsIn(string space) => Parts.Planner.Waiting.Limits.In(space);
+    public IEnumerable<LimitLook> LimitsIn(string space) => Components.Planner.Waiting.LimitOwner.SnapshotsIn(space);
 
     /// <summary>Returns this planner's circuit breakers for a namespace.</summary>
-    public IEnumerable<BreakerLook> BreakersIn(string space) => Parts.Planner.Waiting.Breakers.In(space);
+    public IEnumerable<BreakerLook> BreakersIn(string space) => Components.Planner.Waiting.Breakers.SnapshotsIn(space);
 
     /// <summary>Reports this planner's unfinished work and its next deadline, for hosts with a virtual clock.</summary>
-    internal Outlook Outlook => new(Parts);
+    internal NextDeadline NextDeadline => new(Components);
 
     /// <summary>The directory of every member's workers.</summary>
-    public PoolDirectory Pools => Parts.Planner.Waiting.Offers.Directory;
+    public PoolDirectory Pools => Components.Planner.Waiting.Offers.Directory;
 
     /// <summary>The number of frames that are waiting because a timestamp is between 0.5 s and 10 s ahead of this node's clock.</summary>
-    public int HeldFrameCount => Replicator.Intake.HeldCount;
+    public int HeldFrameCount => Replicator.Intake.BufferedCount;
 
     /// <summary>The number of workflows that this node has garbage-collected since it started.</summary>
     public long CollectedCount => Replicator.Collector.CollectedCount;
 
     /// <summary>The largest number of writer IDs in the causal context of any bucket.</summary>
-    public int WritersMost => Replicator.Cap.Most;
+    public int WritersMost => Replicator.WriterCap.HighestWriterCount;
 
     /// <summary>The number of entries for outdated writer IDs that this node has dropped since it started.</summary>
     public long RetiredCount => Replicator.Retirement.RetiredCount;
@@ -152,12 +152,12 @@ public abstract class ReplicaView
     /// The number of workflows that were rejected because they are older than their bucket's low-water mark. A workflow counts again each
     /// time that it is offered.
     /// </summary>
-    public long BelowFloorCount => Replicator.Intake.BelowFloorCount;
+    public long BelowFloorCount => Replicator.Intake.BelowLowWaterMarkCount;
 
     /// <summary>
     /// The number of workflows that this node has quarantined since it started, because every other home owner rejects them.
     /// </summary>
-    public long SetAsideCount => Replicator.Refusals.SetAsideCount;
+    public long SetAsideCount => Replicator.Refusals.QuarantinedCount;
 
     /// <summary>
     /// How far the horizon is behind the current time. The horizon is the time up to which this node has received every member's writes.
@@ -169,19 +169,19 @@ public abstract class ReplicaView
     public ulong RingFingerprint => Placement?.Map.Fingerprint ?? 0;
 
     /// <summary>The live members that last reported a different ring.</summary>
-    public IReadOnlyList<NodeId> OnOtherRings => Placement is null ? [] : Replicator.Views.Differing;
+    public IReadOnlyList<NodeId> OnOtherRings => Placement is null ? [] : Replicator.PeerRings.PeersWithOtherRing;
 
     /// <summary>The number of stored workflows that haven't finished.</summary>
-    public int RunningCount => Parts.Runs.RunningCount;
+    public int RunningCount => Components.Runs.RunningCount;
 
     /// <summary>This core's view of each bucket's owners. Null until the node has joined. Read it only on the node's state loop.</summary>
-    public Placement? Placement => Parts.Call.Placement;
+    public Placement? Placement => Components.Turn.Placement;
 
     /// <summary>The language level that the cluster uses, as far as this node knows.</summary>
     public int ClusterLevel => Store.System.Level.Value;
 
     /// <summary>True while the cluster is paused after a restore, as far as this node knows.</summary>
-    public bool IsClusterPaused => Store.System.Pause.IsOn;
+    public bool IsClusterPaused => Store.System.Pause.IsPaused;
 
     internal IReadOnlyList<PoolPause> PoolPauses => Store.System.Pause.Pools.Active;
 
@@ -194,46 +194,46 @@ public abstract class ReplicaView
     /// A sentence that explains why a rollout shouldn't stop the next node yet. Once it has become null, it stays null until the next
     /// start.
     /// </summary>
-    public string? WhyUnsettled => Replicator.Settling.WhyNot;
+    public string? WhyUnsettled => Replicator.RolloutReadiness.WaitReason;
 
-    /// <inheritdoc cref="Replication.Repair.CopiedPeers.AwaitsPartner"/>
-    internal bool AwaitsPartner => Replicator.Copied.AwaitsPartner;
+    /// <inheritdoc cref="Replication.Repair.RepairedPeerTracker.AwaitsPartner"/>
+    internal bool AwaitsPartner => Replicator.RepairedPeers.AwaitsPartner;
 
     /// <summary>
     /// Describes the problems that need an operator although this node works, with their remedies. Null if there are none.
     /// </summary>
-    internal string? WhyDegraded => (Replicator.MissingCopies.Report, Parts.Planner.Waiting.Unserved.Report) switch
+    internal string? DegradedReason => (Replicator.MissingReplicas.Report, Components.Planner.Waiting.Unserved.Report) switch
     {
         ({ } copies, { } work) => $"{copies} {work}",
         var (copies, work) => copies ?? work,
     };
 
-    private protected ReplicaParts Parts { get; }
+    private protected ReplicaComponents Components { get; }
 
-    private protected CellStore Store => Parts.Store;
+    private protected CellStore Store => Components.Store;
 
-    private protected Replicator Replicator => Parts.Replicator;
+    private protected Replicator Replicator => Components.Replicator;
 
     /// <summary>Returns true while this node is a new owner of the bucket, and may be missing some of its writes.</summary>
-    public bool IsInInitialSync(int bucket) => Replicator.InitialSync.IsUnderWay(bucket);
+    public bool IsInInitialSync(int bucket) => Replicator.InitialSync.IsInProgress(bucket);
 
     /// <summary>The number of buckets that this node has newly come to own, and in which it may be missing writes.</summary>
     public int InitialSyncCount => Replicator.InitialSync.Count;
 
     /// <summary>The progress of handing over the buckets that this node stores but no longer owns.</summary>
-    public HandoffLook Handoff => new(Replicator.Handoff.Left, Replicator.Handoff.Waiting, Replicator.Handoff.DroppedCount);
+    public HandoffLook Handoff => new(Replicator.Handoff.RemainingCount, Replicator.Handoff.WaitingByOwner, Replicator.Handoff.DroppedCount);
 
     /// <summary>For each home owner, the number of buckets that it has yet to receive from this node's handoff.</summary>
-    public IReadOnlyDictionary<NodeId, int> HandoffMissing => Placement is null ? new SortedDictionary<NodeId, int>() : Replicator.Handoff.Missing();
+    public IReadOnlyDictionary<NodeId, int> HandoffMissing => Placement is null ? new SortedDictionary<NodeId, int>() : Replicator.Handoff.CountUnackedByOwner();
 
     /// <summary>
     /// Counts the cells from before this node was removed from the cluster that no owner is known to have. They are neither replicated nor
     /// planned.
     /// </summary>
-    public (int Cells, int Workflows) Lost => (Replicator.Lost.CellCount, Replicator.Lost.WorkflowCount);
+    public (int Cells, int Workflows) Lost => (Replicator.UnreplicatedData.CellCount, Replicator.UnreplicatedData.WorkflowCount);
 
     /// <summary>The cells that <c>Lost</c> counts.</summary>
-    public IEnumerable<Cell> LostCells => Replicator.Lost.Cells;
+    public IEnumerable<Cell> LostCells => Replicator.UnreplicatedData.Cells;
 
     /// <summary>True if this node is leaving, and has handed over all of its data.</summary>
     public bool IsHandedOver => Placement is { IsLeaving: true } && Replicator.Handoff.IsDone;
@@ -260,20 +260,20 @@ public abstract class ReplicaView
     /// Registers a callback for the simulator's checkers. It receives each cell that this node writes, while the state on which the write
     /// was decided is still intact.
     /// </summary>
-    internal void WatchWrites(Action<Cell, Now> watch) => Store.Writing = cell => watch(cell, Parts.Call.Now);
+    internal void WatchWrites(Action<Cell, Now> watch) => Store.Writing = cell => watch(cell, Components.Turn.Now);
 
     /// <summary>Returns true while this replica has the workflow's tombstone.</summary>
-    public bool HasTombstone(WorkflowId workflow) => BucketOf(workflow)?.Forgotten.Find(workflow) is not null;
+    public bool HasTombstone(WorkflowId workflow) => BucketOf(workflow)?.Tombstones.Find(workflow) is not null;
 
     /// <summary>
     /// The buckets that aren't empty, in ascending order. Read them only on the node's state loop, and don't modify them.
     /// </summary>
-    public IEnumerable<Bucket> Held => Store.Buckets.Select(bucket => bucket.HasSealed ? _withPacks(bucket) : bucket);
+    public IEnumerable<Bucket> Held => Store.Buckets.Select(bucket => bucket.HasArchivedEntries ? _withArchived(bucket) : bucket);
 
     /// <summary>Returns the bucket with only the cells that are in memory, or null if it is empty.</summary>
     internal Bucket? FindInMemory(int bucket) => Store.Find(bucket);
 
     private Bucket? BucketOf(WorkflowId workflow) => Store.Find(Buckets.BucketOf(workflow.Place)) is { } bucket
-        ? bucket.MustLoad(workflow.Place) ? _withPacks(bucket) : bucket
+        ? bucket.MustLoad(workflow.Place) ? _withArchived(bucket) : bucket
         : null;
 }

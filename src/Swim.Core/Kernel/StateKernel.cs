@@ -51,7 +51,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     private readonly Outbox _replicaOutbox = new();
     private readonly Outbox _schedulerOutbox = new();
     private readonly HeldOutputs _held = new();
-    private readonly Queue<Output> _out = new();
+    private readonly Queue<Output> _readyOutputs = new();
     private readonly Queue<PeerMessage> _toSelf = new();
 
     // The position of the last record that changed each bucket, and of the last record that doesn't name its buckets.
@@ -107,7 +107,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     /// <summary>Starts both cores, after the log has been recovered.</summary>
     public void Start(Now now)
     {
-        scheduler.SavesGrants = true;
+        scheduler.DefersGrants = true;
         replica.Start(now, _replicaOutbox);
         AfterReplica(now);
         scheduler.Start(now, _schedulerOutbox);
@@ -194,7 +194,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     /// </summary>
     public void OnDiskFull(Now now, bool isFull)
     {
-        if (isFull) StandStill(now);
+        if (isFull) EnterDiskFull(now);
         else replica.GoOn(now, _replicaOutbox);
         AfterReplica(now);
     }
@@ -228,13 +228,13 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
             DeliverToSelf(now);
             EndReplicaTurn(now);
         }
-        while (_toSelf.Count > 0 || scheduler.OwesGrants);
+        while (_toSelf.Count > 0 || scheduler.HasDeferredGrants);
     }
 
     /// <summary>Takes the next output for the host to carry out. Returns false if there is none until the next input.</summary>
-    public bool TryTake(out Output? output) => _out.TryDequeue(out output);
+    public bool TryTake(out Output? output) => _readyOutputs.TryDequeue(out output);
 
-    private void StandStill(Now now)
+    private void EnterDiskFull(Now now)
     {
         EndReplicaTurn(now);
         // Another planner may run these tasks before the disk has space. If none does, this planner resends them with the same token.
@@ -244,9 +244,9 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         foreach (var answer in answers.Cast<Answer>())
         {
             // A reply from another node is already durable on that node.
-            if (answer.ServedHere is not { } command) Emit(answer);
+            if (answer.LocalCommand is not { } command) Emit(answer);
             else if (command.IsRead) replica.AnswerRead(now, answer.CommandId, command, _replicaOutbox);
-            else Emit(new Answer(answer.CommandId, DiskFull.CannotSay));
+            else Emit(new Answer(answer.CommandId, DiskFullRejections.StateUnknown));
         }
     }
 
@@ -316,19 +316,19 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
         while (_toSelf.TryDequeue(out var message)) Deliver(now, self, message);
     }
 
-    private void CollectFromScheduler() => Collect(_schedulerOutbox, held: false);
+    private void CollectFromScheduler() => Collect(_schedulerOutbox, mustHold: false);
 
     // A turn's outputs wait for its log record. While the disk is full, the core reports only durable state, so nothing is held.
     private void CollectFromReplica(Now now)
     {
         if (replica is { HasOpenTurn: true, StandsStill: false }) return;
-        Collect(_replicaOutbox, held: !replica.StandsStill);
+        Collect(_replicaOutbox, mustHold: !replica.StandsStill);
         // Clock errors also change the acting owners, and the scheduler must report outcomes to the current ones.
         if (replica.Placement is { } placement && !ReferenceEquals(placement, _schedulerPlacement)) UpdateScheduler(now, placement);
     }
 
     // Records are numbered first, so that each held output waits for all records of its turn, including those that follow it.
-    private void Collect(Outbox outbox, bool held)
+    private void Collect(Outbox outbox, bool mustHold)
     {
         var outputs = outbox.Items;
         if (outputs.Count == 0) return;
@@ -338,14 +338,14 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
             if (Assertions.Enabled)
             {
                 Assertions.Check(
-                    held || output is not Persist,
+                    mustHold || output is not Persist,
                     "a log record comes only from the replica, and never while the disk is full");
             }
-            if (output is Persist persist) NoteRecord(++Appended, persist.Buckets);
-            if (NeverWaits(output)) _out.Enqueue(output);
+            if (output is Persist persist) TrackRecord(++Appended, persist.Buckets);
+            if (NeverWaits(output)) _readyOutputs.Enqueue(output);
         }
 
-        var joined = PeerBatch.Join(outputs);
+        var joined = PeerBatch.Combine(outputs);
         for (var at = 0; at < joined.Count; at++)
         {
             var output = joined[at];
@@ -353,10 +353,10 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
             if (Assertions.Enabled)
             {
                 Assertions.Check(
-                    held ? !replica.HasOpenTurn : replica.StandsStill || output is not Answer,
+                    mustHold ? !replica.HasOpenTurn : replica.StandsStill || output is not Answer,
                     "a reply waits for the log record of its turn unless the disk is full");
             }
-            if (held) _held.Hold(Appended, output);
+            if (mustHold) _held.Hold(Appended, output);
             else Emit(output);
         }
 
@@ -373,7 +373,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
             Assertions.Check(_held.Count == 0 || Durable < Appended, "outputs are held only while an appended record is not yet durable");
     }
 
-    private void NoteRecord(long position, TouchedBuckets buckets)
+    private void TrackRecord(long position, TouchedBuckets buckets)
     {
         if (buckets.Named is not { } named) _lastRecordOfAllBuckets = position;
         else for (var at = 0; at < named.Count; at++) _lastRecordOfBucket[named[at]] = position;
@@ -382,6 +382,6 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     private void Emit(Output output)
     {
         if (output is SendToPeer send && send.To == self) _toSelf.Enqueue(send.Message);
-        else _out.Enqueue(output);
+        else _readyOutputs.Enqueue(output);
     }
 }

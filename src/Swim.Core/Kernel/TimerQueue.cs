@@ -9,7 +9,7 @@ namespace Swim.Core.Kernel;
 internal sealed class TimerQueue
 {
     /// <summary>The state kernel's timer that only requests a turn. If several of these are due, one firing serves them all.</summary>
-    public static readonly NodeTimer TurnRequest = new(Planning.WaitingRoom.Timer, 0, 0);
+    public static readonly NodeTimer TurnRequest = new(Planning.ReadyTaskPipeline.TimerKind, 0, 0);
 
     private readonly PriorityQueue<NodeTimer, (long Due, long Order)> _timers = new();
     private long _order;

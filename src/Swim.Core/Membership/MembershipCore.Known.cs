@@ -6,9 +6,9 @@ namespace Swim.Core.Membership;
 /// <content>This part decides when the member list is saved to disk, and receives the cluster's language level.</content>
 public sealed partial class MembershipCore
 {
-    private const int SavedAtOnceMax = 16;
+    private const int ImmediateSaveMembersMax = 16;
 
-    private int _savedDepartures;
+    private int _savedDepartureCount;
     private HashSet<NodeId> _savedMembers = [];
 
     /// <summary>Records the cluster's language level. Nodes that don't support this level can no longer join.</summary>
@@ -19,9 +19,9 @@ public sealed partial class MembershipCore
     /// </summary>
     public void OnKnownNotSaved(Now now, Outbox outbox)
     {
-        if (!Begin(now, outbox)) return;
+        if (!BeginInput(now, outbox)) return;
         ArmIfIdle(MembershipTimer.Persist, now.After(_options.PersistDelay), outbox);
-        Finish(now, outbox);
+        FinishInput(now, outbox);
     }
 
     // Departures are saved immediately in a small cluster. A member that has left doesn't announce that again, and after a crash there may
@@ -30,17 +30,17 @@ public sealed partial class MembershipCore
     {
         if (!IsReady || _roster.Live.Count >= _options.FarewellPeers) return;
         var departures = Members.Members.Values.Count(static member => member.State == MemberState.Left);
-        if (departures > _savedDepartures) outbox.Add(new PersistKnown(Members));
-        _savedDepartures = departures;
+        if (departures > _savedDepartureCount) outbox.Add(new PersistKnown(Members));
+        _savedDepartureCount = departures;
     }
 
     // In a small cluster, new members are saved before the state core learns of them. A node that forgot its first peer in a crash would
     // acknowledge durability level K with a single disk. A node that forgot most members would count a minority as a quorum.
     private void SaveArrivals(Outbox outbox)
     {
-        var isLarge = Math.Min(_savedMembers.Count, _roster.Live.Count) >= SavedAtOnceMax;
+        var isLarge = Math.Min(_savedMembers.Count, _roster.Live.Count) >= ImmediateSaveMembersMax;
         if (!IsReady || isLarge) return;
-        var members = Members.Members.Values.Where(static one => one.State != MemberState.Left).Select(static one => one.Id).ToHashSet();
+        var members = Members.Members.Values.Where(static member => member.State != MemberState.Left).Select(static member => member.Id).ToHashSet();
         if (members.Count > 1 && !members.IsSubsetOf(_savedMembers)) outbox.Add(new PersistKnown(Members));
         _savedMembers = members;
     }

@@ -17,16 +17,16 @@ public sealed partial class MembershipCore
     public int LossPerMille => _loss.PerMille;
 
     /// <summary>Returns the minimum duration of a suspicion that starts now (Lifeguard section IV.B).</summary>
-    public TimeSpan SuspicionMin(Now now) => _spread.SuspicionMin(LiveCount, now);
+    public TimeSpan SuspicionMin(Now now) => _gossipLatency.SuspicionMin(LiveCount, now);
 
     /// <summary>Gets the route by which each member last responded to a probe.</summary>
-    public IReadOnlyList<PeerReach> Reach => _streams.Reach;
+    public IReadOnlyList<PeerReach> Reach => _grpcProber.Reach;
 
     /// <summary>Gets the measured round-trip time and the coordinate of each member, ordered by ID.</summary>
     public IReadOnlyList<PeerDistance> Distances => _roster.Distances.All;
 
     /// <summary>Gets a snapshot of this node's membership metrics.</summary>
-    public MembershipSnapshot Look => new(HealthScore, LossPerMille, _roster.SuspicionCount, NewsCount, _views.Mismatches, _roster.Distances.Own);
+    public MembershipSnapshot Look => new(HealthScore, LossPerMille, _roster.SuspicionCount, NewsCount, _views.Mismatches, _roster.Distances.LocalCoordinate);
 
     /// <summary>Gets the counts of sent packets, by kind.</summary>
     public PacketCounts PacketsSent => _packets.Sent;
@@ -35,5 +35,5 @@ public sealed partial class MembershipCore
     public PacketCounts PacketsReceived => _packets.Received;
 
     /// <summary>Gets the number of members for which an update is waiting to be gossiped.</summary>
-    public int NewsCount => _roster.News.Count;
+    public int NewsCount => _roster.PendingUpdates.Count;
 }

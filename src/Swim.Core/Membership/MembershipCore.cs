@@ -41,32 +41,32 @@ namespace Swim.Core.Membership;
 public sealed partial class MembershipCore
 {
     // If a stable cluster needs an update to measure gossip latency, some member creates one about this often, whatever the cluster's size.
-    private const int QuietPeriods = 4;
+    private const int SyntheticUpdatePeriods = 4;
 
     private readonly SwimOptions _options;
     private readonly Prng _prng;
-    private readonly LoopWatch _watch;
-    private readonly ClockComparison _clocks;
-    private readonly SingleTimers _timers = new();
+    private readonly LoopStallDetector _stallDetector;
+    private readonly WallClockJumpCheck _clockJumps;
+    private readonly SingleTimerSet _timers = new();
     private readonly Roster _roster;
     private readonly PacketBuilder _packets;
     private readonly LossMeter _loss = new();
-    private readonly UpdateSpread _spread;
-    private readonly StreamProbes _streams;
-    private readonly Detector _detector;
-    private readonly Exchange _exchange;
-    private readonly Joining _joining;
-    private readonly Founding _founding;
-    private readonly DroppedMembers _dropped;
+    private readonly GossipLatencyEstimator _gossipLatency;
+    private readonly GrpcProber _grpcProber;
+    private readonly FailureDetector _detector;
+    private readonly PushPullExchange _pushPull;
+    private readonly ClusterJoiner _joiner;
+    private readonly FoundingGuard _foundingGuard;
+    private readonly DroppedMemberDetector _droppedMembers;
     private readonly ViewComparison _views;
     private readonly RingAgreement _agreement;
 
     // This buffer is reused for the member records of the packet that is being handled.
-    private readonly List<RecordView> _rumours = [];
+    private readonly List<RecordView> _receivedRecords = [];
     private long _publishedVersion;
     private bool _isStarted;
     private bool _isStopped;
-    private bool _isListing;
+    private bool _isListingSeeds;
 
     /// <summary>
     /// Initializes a node that hasn't started yet. The setup and the options must be valid, and <paramref name="prng"/> must not be shared.
@@ -77,18 +77,18 @@ public sealed partial class MembershipCore
         Invariant.Holds(!setup.Meta.Validate().Any(), "a node's metadata is valid");
         Invariant.Holds(!options.Validate().Any(), "the membership options are valid");
         (_options, _prng) = (options, prng);
-        _watch = new LoopWatch(options.LoopLateness);
-        _clocks = new ClockComparison(options.ClockJump);
-        _spread = new UpdateSpread(options, _loss);
-        _roster = new Roster(setup, options, prng, _watch, _spread, Rejects);
+        _stallDetector = new LoopStallDetector(options.LoopLateness);
+        _clockJumps = new WallClockJumpCheck(options.ClockJump);
+        _gossipLatency = new GossipLatencyEstimator(options, _loss);
+        _roster = new Roster(setup, options, prng, _stallDetector, _gossipLatency, Rejects);
         _packets = new PacketBuilder(_roster, options, setup);
-        _streams = new StreamProbes(_roster, _packets);
-        _detector = new Detector(_roster, _packets, _streams, options, prng, _watch, _loss);
-        _exchange = new Exchange(_roster, setup, options, prng);
-        _joining = new Joining(_roster, _exchange, setup, options, prng);
-        _founding = new Founding(_roster, _exchange, setup);
-        _dropped = new DroppedMembers(_roster, setup);
-        _views = new ViewComparison(_roster, _exchange, options);
+        _grpcProber = new GrpcProber(_roster, _packets);
+        _detector = new FailureDetector(_roster, _packets, _grpcProber, options, prng, _stallDetector, _loss);
+        _pushPull = new PushPullExchange(_roster, setup, options, prng);
+        _joiner = new ClusterJoiner(_roster, _pushPull, setup, options, prng);
+        _foundingGuard = new FoundingGuard(_roster, _pushPull, setup);
+        _droppedMembers = new DroppedMemberDetector(_roster, setup);
+        _views = new ViewComparison(_roster, _pushPull, options);
         _agreement = new RingAgreement(_roster);
     }
 
@@ -102,7 +102,7 @@ public sealed partial class MembershipCore
     public int LiveCount => _roster.LiveCount;
 
     /// <summary>Gets this node's own record.</summary>
-    public MemberRecord Self => _roster.Own.Record;
+    public MemberRecord Self => _roster.Local.Record;
 
     /// <summary>Gets a value indicating whether the <see cref="Ready"/> output has been issued.</summary>
     public bool IsReady { get; private set; }
@@ -111,7 +111,7 @@ public sealed partial class MembershipCore
     /// Gets a value indicating whether another member is known to have this node's current record, and so has received its latest
     /// announcement, such as that it is leaving. It is also true if all other known members have left.
     /// </summary>
-    public bool IsHeard => _views.IsHeard || (_roster.Live.Count == 0 && _roster.Dead.Count == 0);
+    public bool IsHeard => _views.IsLocalRecordConfirmed || (_roster.Live.Count == 0 && _roster.Dead.Count == 0);
 
     /// <summary>Starts the protocol. Call it once, before any other input.</summary>
     public void Start(Now now, Outbox outbox)
@@ -122,24 +122,24 @@ public sealed partial class MembershipCore
         ArmPeriod(now.After(_prng.Between(TimeSpan.Zero, _options.ProtocolPeriod)), outbox);
         ArmPushPull(now, outbox);
         ContactSeeds(now, outbox);
-        if (_joining.IsReadyAtOnce) BecomeReady(now, outbox);
-        ListSeedsIfWanted(now, outbox);
-        Finish(now, outbox);
+        if (_joiner.IsReadyImmediately) BecomeReady(now, outbox);
+        ListSeedsIfNeeded(now, outbox);
+        FinishInput(now, outbox);
     }
 
     /// <summary>Handles a UDP packet. The buffer isn't retained.</summary>
     public void OnDatagram(Now now, ReadOnlyMemory<byte> packet, Outbox outbox)
     {
-        if (!Begin(now, outbox)) return;
-        if (WhyDrop(_packets.Open(packet, out var message, _rumours), message) is { } reason) _roster.Reject(reason, outbox);
-        else TakeMessage(message, now, outbox);
-        Finish(now, outbox);
+        if (!BeginInput(now, outbox)) return;
+        if (FindRejectReason(_packets.Decode(packet, out var message, _receivedRecords), message) is { } reason) _roster.Reject(reason, outbox);
+        else HandleMessage(message, now, outbox);
+        FinishInput(now, outbox);
     }
 
     /// <summary>Handles a timer that was set through the outbox. The timer may be late.</summary>
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox)
     {
-        if (!Begin(now, outbox)) return;
+        if (!BeginInput(now, outbox)) return;
         switch ((MembershipTimer)timer.Kind)
         {
             case MembershipTimer.Suspicion:
@@ -153,7 +153,7 @@ public sealed partial class MembershipCore
                 break;
         }
 
-        Finish(now, outbox);
+        FinishInput(now, outbox);
     }
 
     /// <summary>
@@ -162,14 +162,14 @@ public sealed partial class MembershipCore
     /// </summary>
     public void OnPushPullRequest(Now now, ReadOnlyMemory<byte> body, long requestId, Outbox outbox)
     {
-        if (!Begin(now, outbox))
+        if (!BeginInput(now, outbox))
         {
             outbox.Add(new RefusePushPull(requestId, RejectReason.Stopped));
             return;
         }
 
-        _exchange.OnRequest(body, requestId, now, outbox);
-        Finish(now, outbox);
+        _pushPull.OnRequest(body, requestId, now, outbox);
+        FinishInput(now, outbox);
     }
 
     /// <summary>
@@ -178,17 +178,17 @@ public sealed partial class MembershipCore
     /// </summary>
     public void OnPushPullReply(Now now, string address, ReadOnlyMemory<byte> body, Outbox outbox)
     {
-        if (!Begin(now, outbox)) return;
-        if (_exchange.OnReply(body, address, now, outbox) is { } theirs) _views.NoteHeard(theirs);
-        Finish(now, outbox);
+        if (!BeginInput(now, outbox)) return;
+        if (_pushPull.OnReply(body, address, now, outbox) is { } remoteFingerprint) _views.OnFingerprint(remoteFingerprint);
+        FinishInput(now, outbox);
     }
 
     /// <summary>Reports that the <see cref="SendPushPull"/> for <paramref name="address"/> failed or reached no node.</summary>
     public void OnPushPullFailed(Now now, string address, Outbox outbox)
     {
-        if (!Begin(now, outbox)) return;
-        _exchange.OnFailed(address, now);
-        Finish(now, outbox);
+        if (!BeginInput(now, outbox)) return;
+        _pushPull.OnFailed(address, now);
+        FinishInput(now, outbox);
     }
 
     /// <summary>
@@ -197,42 +197,42 @@ public sealed partial class MembershipCore
     /// </summary>
     public void OnStreamPing(Now now, ReadOnlyMemory<byte> body, long requestId, Outbox outbox)
     {
-        if (!Begin(now, outbox))
+        if (!BeginInput(now, outbox))
         {
             outbox.Add(new RefusePushPull(requestId, RejectReason.Stopped));
             return;
         }
 
-        var reason = WhyDrop(_packets.OpenStream(body, out var message, _rumours), message);
+        var reason = FindRejectReason(_packets.DecodeGrpc(body, out var message, _receivedRecords), message);
         if (reason is null && message.Kind != SwimMessageKind.Ping) reason = RejectReason.Malformed;
-        if (reason is { } why)
+        if (reason is { } rejectReason)
         {
-            _roster.Reject(why, outbox);
-            outbox.Add(new RefusePushPull(requestId, why));
+            _roster.Reject(rejectReason, outbox);
+            outbox.Add(new RefusePushPull(requestId, rejectReason));
         }
         else
         {
-            var (senderIsBehind, selfIsBehind) = Learn(message, now, outbox);
-            _roster.OnPacketOf(message.From, now);
-            _streams.OnPing(message, senderIsBehind, selfIsBehind, requestId, outbox);
+            var (senderIsBehind, selfIsBehind) = MergeRecords(message, now, outbox);
+            _roster.OnPacketFrom(message.From, now);
+            _grpcProber.OnPing(message, senderIsBehind, selfIsBehind, requestId, outbox);
         }
 
-        Finish(now, outbox);
+        FinishInput(now, outbox);
     }
 
     /// <summary>Handles the response to a <see cref="SendStreamPing"/>. The buffer isn't retained.</summary>
     public void OnStreamPong(Now now, ReadOnlyMemory<byte> body, Outbox outbox)
     {
-        if (!Begin(now, outbox)) return;
-        if (WhyDrop(_packets.OpenStream(body, out var message, _rumours), message) is { } reason) _roster.Reject(reason, outbox);
-        else if (!_streams.OnAnswer(message, now, outbox)) _roster.Reject(RejectReason.Unmatched, outbox);
+        if (!BeginInput(now, outbox)) return;
+        if (FindRejectReason(_packets.DecodeGrpc(body, out var message, _receivedRecords), message) is { } reason) _roster.Reject(reason, outbox);
+        else if (!_grpcProber.OnGrpcAck(message, now, outbox)) _roster.Reject(RejectReason.Unmatched, outbox);
         else
         {
-            Learn(message, now, outbox);
-            _views.OnAnswer(message, _detector.OnStreamAck(message, now, outbox), now, outbox);
+            MergeRecords(message, now, outbox);
+            _views.OnAck(message, _detector.OnGrpcAck(message, now, outbox), now, outbox);
         }
 
-        Finish(now, outbox);
+        FinishInput(now, outbox);
     }
 
     /// <summary>
@@ -241,9 +241,9 @@ public sealed partial class MembershipCore
     /// </summary>
     public void OnConnectionLost(Now now, NodeId id, Outbox outbox)
     {
-        if (!Begin(now, outbox)) return;
-        _roster.ToCheck.Add(id);
-        Finish(now, outbox);
+        if (!BeginInput(now, outbox)) return;
+        _roster.PendingChecks.Add(id);
+        FinishInput(now, outbox);
     }
 
     /// <summary>
@@ -252,9 +252,9 @@ public sealed partial class MembershipCore
     /// </summary>
     public void OnStreamRefused(Now now, ulong seq, Outbox outbox)
     {
-        if (!Begin(now, outbox)) return;
-        _detector.OnRefused(seq);
-        Finish(now, outbox);
+        if (!BeginInput(now, outbox)) return;
+        _detector.OnConnectionRefused(seq);
+        FinishInput(now, outbox);
     }
 
     /// <summary>
@@ -264,9 +264,9 @@ public sealed partial class MembershipCore
     /// </summary>
     public void OnRemovals(Now now, IEnumerable<KeyValuePair<NodeId, ulong>> removals, Outbox outbox)
     {
-        if (!Begin(now, outbox)) return;
+        if (!BeginInput(now, outbox)) return;
         _roster.OnRemovals(removals, now, outbox);
-        Finish(now, outbox);
+        FinishInput(now, outbox);
     }
 
     /// <summary>Announces new metadata for this node by raising its incarnation. The metadata must be valid.</summary>
@@ -274,67 +274,67 @@ public sealed partial class MembershipCore
     {
         Invariant.Holds(!meta.Validate().Any(), "a node's metadata is valid");
         Invariant.Holds(meta.Versions == Self.Meta.Versions, "a node speaks the same versions as long as it runs");
-        if (!Begin(now, outbox)) return;
+        if (!BeginInput(now, outbox)) return;
         var wasDraining = Self.Meta.IsDraining;
-        if (meta != Self.Meta) _roster.Become(Self with { Incarnation = Self.Incarnation + 1, Meta = meta }, now);
+        if (meta != Self.Meta) _roster.SetLocalRecord(Self with { Incarnation = Self.Incarnation + 1, Meta = meta }, now);
         // The list is saved now, because the process may be killed before it has drained. After a restart, the node must know that this
         // wasn't a crash.
         if (IsReady && meta.IsDraining != wasDraining) outbox.Add(new PersistKnown(Members));
-        if (meta.IsLeaving) PullFromSome(_options.FarewellPeers, now, outbox);
-        Finish(now, outbox);
+        if (meta.IsLeaving) PushPullWithRandomPeers(_options.FarewellPeers, now, outbox);
+        FinishInput(now, outbox);
     }
 
     /// <summary>
     /// Announces that this node is shutting down, and ends all activity. The node stays on the ring, and other nodes consider it dead until
     /// it starts again.
     /// </summary>
-    public void Stop(Now now, Outbox outbox) => End(MemberState.Dead, now, outbox);
+    public void Stop(Now now, Outbox outbox) => Shutdown(MemberState.Dead, now, outbox);
 
     /// <summary>
     /// Announces that this node leaves the cluster and the ring permanently, and ends all activity. If no peer receives this, the others
     /// consider the node dead and keep it on the ring. So first announce that it is leaving, and wait for <see cref="IsHeard"/>.
     /// </summary>
-    public void Leave(Now now, Outbox outbox) => End(MemberState.Left, now, outbox);
+    public void Leave(Now now, Outbox outbox) => Shutdown(MemberState.Left, now, outbox);
 
-    private void End(MemberState state, Now now, Outbox outbox)
+    private void Shutdown(MemberState state, Now now, Outbox outbox)
     {
-        if (!Begin(now, outbox)) return;
+        if (!BeginInput(now, outbox)) return;
         // The draining flag distinguishes a graceful shutdown from a crash, so the tasks that ran here aren't blamed for it.
-        _roster.Become(Self with { State = state, Incarnation = Self.Incarnation + 1, Meta = Self.Meta with { IsDraining = true } }, now);
-        foreach (var peer in _roster.Live.Draw(_prng, _options.FarewellPeers)) _packets.Farewell(_roster.Table.Find(peer)!, outbox);
+        _roster.SetLocalRecord(Self with { State = state, Incarnation = Self.Incarnation + 1, Meta = Self.Meta with { IsDraining = true } }, now);
+        foreach (var peer in _roster.Live.PickRandom(_prng, _options.FarewellPeers)) _packets.SendFarewell(_roster.Table.Find(peer)!, outbox);
         // Push-pull reaches the peers that UDP doesn't. This node can't repeat the announcement once it is gone.
-        if (state == MemberState.Left) PullFromSome(_options.FarewellPeers, now, outbox);
+        if (state == MemberState.Left) PushPullWithRandomPeers(_options.FarewellPeers, now, outbox);
         Publish(outbox);
         if (IsReady) outbox.Add(new PersistKnown(Members));
         _isStopped = true;
     }
 
-    private void PullFromSome(int count, Now now, Outbox outbox)
+    private void PushPullWithRandomPeers(int count, Now now, Outbox outbox)
     {
-        foreach (var peer in _roster.Live.Draw(_prng, count)) _exchange.Begin(_roster.Table.Find(peer)!, now, outbox);
+        foreach (var peer in _roster.Live.PickRandom(_prng, count)) _pushPull.Start(_roster.Table.Find(peer)!, now, outbox);
     }
 
     // Every input starts here. It detects stalls and clock jumps, and returns false if the node has stopped.
-    private bool Begin(Now now, Outbox outbox)
+    private bool BeginInput(Now now, Outbox outbox)
     {
         Invariant.Holds(_isStarted, "a node starts before its first input");
         if (_isStopped) return false;
-        var late = _watch.Observe(now);
+        var late = _stallDetector.Observe(now);
         if (late > TimeSpan.Zero) outbox.Notify(new LoopWasLate(late));
-        var jump = _clocks.Observe(now);
+        var jump = _clockJumps.Observe(now);
         if (jump == TimeSpan.Zero) return true;
-        _watch.Interrupt(now);
+        _stallDetector.Interrupt(now);
         outbox.Notify(new ClocksJumped(jump));
         return true;
     }
 
     // Every input ends here. It starts the work that the input has made necessary, and publishes any change of the members.
-    private void Finish(Now now, Outbox outbox)
+    private void FinishInput(Now now, Outbox outbox)
     {
-        if (!IsReady && _joining.HasGathered) OnGathered(now, outbox);
-        _detector.OnChecks(now, outbox);
-        _agreement.Settle();
-        if (_roster.News.Count > 0 && _roster.Live.Count > 0) ArmIfIdle(MembershipTimer.Gossip, now.After(_options.GossipPeriod), outbox);
+        if (!IsReady && _joiner.KnowsEnoughMembers) OnEnoughMembersKnown(now, outbox);
+        _detector.StartPendingChecks(now, outbox);
+        _agreement.Evaluate();
+        if (_roster.PendingUpdates.Count > 0 && _roster.Live.Count > 0) ArmIfIdle(MembershipTimer.Gossip, now.After(_options.GossipPeriod), outbox);
         // A new death shortens the wait for the next probe of a dead member.
         if (_roster.Dead.Count > 0) _timers.ArmNoLater(MembershipTimer.DeadProbe, now.After(_detector.DeadProbeWait(now)), outbox);
         if (!Publish(outbox)) return;
@@ -351,26 +351,26 @@ public sealed partial class MembershipCore
         return true;
     }
 
-    private RejectReason? WhyDrop(RejectReason? unreadable, in SwimMessage message)
+    private RejectReason? FindRejectReason(RejectReason? decodeError, in SwimMessage message)
     {
-        if (unreadable is not null) return unreadable;
+        if (decodeError is not null) return decodeError;
         if (message.From == Self.Id) return RejectReason.FromSelf;
         return message.Kind == SwimMessageKind.Ping && message.Target != Self.Id ? RejectReason.WrongTarget : null;
     }
 
-    private void TakeMessage(in SwimMessage message, Now now, Outbox outbox)
+    private void HandleMessage(in SwimMessage message, Now now, Outbox outbox)
     {
-        var (senderIsBehind, selfIsBehind) = Learn(message, now, outbox);
-        if (message.Kind != SwimMessageKind.Ack) _roster.OnPacketOf(message.From, now);
+        var (senderIsBehind, selfIsBehind) = MergeRecords(message, now, outbox);
+        if (message.Kind != SwimMessageKind.Ack) _roster.OnPacketFrom(message.From, now);
         switch (message.Kind)
         {
             case SwimMessageKind.Ping:
-                _spread.OnPing(message.Fingerprint == Fingerprint, LiveCount, now);
+                _gossipLatency.OnPing(message.Fingerprint == Fingerprint, LiveCount, now);
                 _detector.OnPing(message, senderIsBehind, selfIsBehind, outbox);
                 break;
             case SwimMessageKind.Ack:
-                _streams.OnAck(message, _detector.Awaits(message.Seq), now, outbox);
-                _views.OnAnswer(message, _detector.OnAck(message, now, outbox), now, outbox);
+                _grpcProber.OnUdpAck(message, _detector.IsAwaited(message.Seq), now, outbox);
+                _views.OnAck(message, _detector.OnAck(message, now, outbox), now, outbox);
                 break;
             case SwimMessageKind.PingReq:
                 _detector.OnPingReq(message, now, outbox);
@@ -383,15 +383,15 @@ public sealed partial class MembershipCore
 
     // Merges the records of the current packet. The result says whether the sender's record of itself is outdated, and whether its record
     // of this node differs from the real one. The ack must then include the current records.
-    private (bool SenderIsBehind, bool SelfIsBehind) Learn(in SwimMessage message, Now now, Outbox outbox)
+    private (bool SenderIsBehind, bool SelfIsBehind) MergeRecords(in SwimMessage message, Now now, Outbox outbox)
     {
         var (senderIsBehind, selfIsBehind) = (false, false);
-        foreach (var view in _rumours)
+        foreach (var view in _receivedRecords)
         {
-            var isOfSender = view.Id == message.From;
-            var relation = _roster.Learn(view, isOfSender ? RecordSource.Subject : RecordSource.Gossip, now, outbox);
-            senderIsBehind |= isOfSender && relation == Relation.Older;
-            selfIsBehind |= view.Id == Self.Id && relation != Relation.Same;
+            var isAboutSender = view.Id == message.From;
+            var relation = _roster.Learn(view, isAboutSender ? RecordSource.Subject : RecordSource.Gossip, now, outbox);
+            senderIsBehind |= isAboutSender && relation == RecordRelation.Older;
+            selfIsBehind |= view.Id == Self.Id && relation != RecordRelation.Same;
         }
 
         _agreement.OnPacket(message);
@@ -404,20 +404,20 @@ public sealed partial class MembershipCore
         {
             case MembershipTimer.Period:
                 ArmPeriod(now.After(_options.ProtocolPeriod), outbox);
-                if (_roster.IsolationDetector.OnPeriod(now)) PullFromSome(1, now, outbox);
-                if (_spread.WantsNews(LiveCount, now) && _prng.Next(QuietPeriods * LiveCount) == 0) _roster.SayAnew(now);
+                if (_roster.IsolationDetector.OnPeriod(now)) PushPullWithRandomPeers(1, now, outbox);
+                if (_gossipLatency.NeedsSyntheticUpdate(LiveCount, now) && _prng.Next(SyntheticUpdatePeriods * LiveCount) == 0) _roster.RaiseIncarnation(now);
                 _detector.OnPeriod(now, outbox);
-                ListSeedsIfWanted(now, outbox);
+                ListSeedsIfNeeded(now, outbox);
                 break;
             case MembershipTimer.Gossip:
-                foreach (var peer in _roster.Live.Draw(_prng, _options.GossipFanout)) _packets.Gossip(_roster.Table.Find(peer)!, outbox);
+                foreach (var peer in _roster.Live.PickRandom(_prng, _options.GossipFanout)) _packets.SendGossip(_roster.Table.Find(peer)!, outbox);
                 break;
             case MembershipTimer.DeadProbe:
                 _detector.OnDeadProbe(now, outbox);
                 break;
             case MembershipTimer.PushPull:
                 ArmPushPull(now, outbox);
-                if (_roster.Table.Find(_roster.Live.Draw(_prng)) is { } member) _exchange.Begin(member, now, outbox);
+                if (_roster.Table.Find(_roster.Live.PickRandom(_prng)) is { } member) _pushPull.Start(member, now, outbox);
                 break;
             case MembershipTimer.Seeds:
                 ContactSeeds(now, outbox);
@@ -433,7 +433,7 @@ public sealed partial class MembershipCore
     {
         if (IsReady) return;
         IsReady = true;
-        _exchange.IsReady = true;
+        _pushPull.IsReady = true;
         SaveArrivals(outbox);
         outbox.Add(new Ready());
         ArmIfIdle(MembershipTimer.Persist, now.After(_options.PersistDelay), outbox);
@@ -441,13 +441,13 @@ public sealed partial class MembershipCore
 
     private void ContactSeeds(Now now, Outbox outbox)
     {
-        if (_joining.Contact(now, outbox) is { } wait) _timers.Arm(MembershipTimer.Seeds, now.After(wait), outbox);
+        if (_joiner.Contact(now, outbox) is { } wait) _timers.Arm(MembershipTimer.Seeds, now.After(wait), outbox);
     }
 
     private void ArmPeriod(long dueTicks, Outbox outbox)
     {
         _timers.Arm(MembershipTimer.Period, dueTicks, outbox);
-        _watch.Expect(dueTicks);
+        _stallDetector.Expect(dueTicks);
     }
 
     private void ArmPushPull(Now now, Outbox outbox) =>

@@ -30,7 +30,7 @@ public sealed record MembershipSetup
     internal bool HasDiscovery { get; init; }
 
     /// <summary>True if seeds or discovery may lead to other members.</summary>
-    internal bool LooksForOthers => Seeds.Count > 0 || HasDiscovery;
+    internal bool CanDiscoverPeers => Seeds.Count > 0 || HasDiscovery;
 
     /// <summary>
     /// Gets a value indicating whether the node is ready immediately even though it has seeds. Use it for the first node of a cluster.
@@ -79,5 +79,5 @@ public sealed record MembershipSetup
     /// For simulations, the converged member table to start with, in which this node and all others are alive. The nodes of one process
     /// share it. It is null in a real node.
     /// </summary>
-    internal MembersSnapshot? Met { get; init; }
+    internal MembersSnapshot? ConvergedMembers { get; init; }
 }

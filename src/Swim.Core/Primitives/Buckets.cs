@@ -33,7 +33,7 @@ public static class Buckets
     /// Returns a placement hash (the first half of a workflow ID) in the same bucket as <paramref name="place"/>. Its other bits come from
     /// <paramref name="hash"/>.
     /// </summary>
-    internal static ulong Beside(ulong place, ulong hash) => (place & ~(ulong.MaxValue >> Bits)) | (hash & (ulong.MaxValue >> Bits));
+    internal static ulong InSameBucket(ulong place, ulong hash) => (place & ~(ulong.MaxValue >> Bits)) | (hash & (ulong.MaxValue >> Bits));
 
     /// <summary>
     /// Returns a bucket's position on the hash ring, which is the lowest hash that belongs to it. The system bucket has the same position

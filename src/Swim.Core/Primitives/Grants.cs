@@ -28,13 +28,13 @@ public sealed class Grants
     /// <summary>The grant for HTTP requests to the private addresses that a node allows.</summary>
     public const string PrivateHttp = "http:private";
 
-    private const string Serve = "serve=";
-    private static readonly string[] Roles = ["none", "read", "submit", "operate", "admin"];
+    private const string ServePrefix = "serve=";
+    private static readonly string[] RoleNames = ["none", "read", "submit", "operate", "admin"];
 
     // The words after the role, each of which is a tool or `serve=POOL`.
-    private readonly string[] _names;
+    private readonly string[] _toolsAndPools;
 
-    private Grants(Role role, string[] namespaces, string[] names) => (Role, Namespaces, _names) = (role, namespaces, names);
+    private Grants(Role role, string[] namespaces, string[] toolsAndPools) => (Role, Namespaces, _toolsAndPools) = (role, namespaces, toolsAndPools);
 
     /// <summary>The grants that allow everything.</summary>
     public static Grants All { get; } = new(Role.Admin, [], []);
@@ -55,45 +55,45 @@ public sealed class Grants
     public static Grants? Read(string text, out string fault)
     {
         var words = text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-        if (words is [var only, ..] && only.StartsWith(Serve, StringComparison.Ordinal)) words = [Roles[0], .. words];
-        var head = words.FirstOrDefault("").Split('@', 2);
-        var role = (Role)Array.IndexOf(Roles, head[0].ToLowerInvariant());
-        var grants = new Grants(role, head is [_, var list] ? list.Split(',') : [], [.. words.Skip(1)]);
-        fault = role < 0 ? $"'{head[0]}' is not a role: begin with read, submit, operate, admin or serve=POOL." : grants.Fault();
+        if (words is [var firstWord, ..] && firstWord.StartsWith(ServePrefix, StringComparison.Ordinal)) words = [RoleNames[0], .. words];
+        var roleAndNamespaces = words.FirstOrDefault("").Split('@', 2);
+        var role = (Role)Array.IndexOf(RoleNames, roleAndNamespaces[0].ToLowerInvariant());
+        var grants = new Grants(role, roleAndNamespaces is [_, var list] ? list.Split(',') : [], [.. words.Skip(1)]);
+        fault = role < 0 ? $"'{roleAndNamespaces[0]}' is not a role: begin with read, submit, operate, admin or serve=POOL." : grants.Validate();
         return fault.Length == 0 ? grants : null;
     }
 
     /// <summary>Returns a role's name in the text form.</summary>
-    public static string NameOf(Role role) => Roles[(int)role];
+    public static string NameOf(Role role) => RoleNames[(int)role];
 
     /// <summary>Returns true if the role applies in the namespace.</summary>
     public bool Covers(string @namespace) => Namespaces.Count == 0 || Namespaces.Contains(@namespace);
 
     /// <summary>Returns true if the tool is granted by its name, or as <c>POOL:*</c>.</summary>
-    public bool MayUse(string tool) => Role == Role.Admin || _names.Any(name =>
+    public bool MayUse(string tool) => Role == Role.Admin || _toolsAndPools.Any(name =>
         name == tool || (name.EndsWith(":*", StringComparison.Ordinal) && tool.StartsWith(name[..^1], StringComparison.Ordinal)));
 
     /// <summary>Returns true if a worker may run the tasks of the pool.</summary>
-    public bool MayServe(string pool) => Role == Role.Admin || _names.Contains(Serve + pool) || _names.Contains(Serve + "*");
+    public bool MayServe(string pool) => Role == Role.Admin || _toolsAndPools.Contains(ServePrefix + pool) || _toolsAndPools.Contains(ServePrefix + "*");
 
     /// <summary>True if a worker may run the tasks of at least one pool.</summary>
-    public bool MayServeAny => Role == Role.Admin || _names.Any(IsPool);
+    public bool MayServeAny => Role == Role.Admin || _toolsAndPools.Any(IsPool);
 
     /// <summary>Returns the text form, which <see cref="Read"/> accepts.</summary>
     public override string ToString() =>
-        string.Join(' ', _names.Prepend(Namespaces.Count == 0 ? NameOf(Role) : $"{NameOf(Role)}@{string.Join(',', Namespaces)}"));
+        string.Join(' ', _toolsAndPools.Prepend(Namespaces.Count == 0 ? NameOf(Role) : $"{NameOf(Role)}@{string.Join(',', Namespaces)}"));
 
-    private string Fault()
+    private string Validate()
     {
         if (Namespaces.Contains("")) return "a namespace is missing after '@' or ',': write them without spaces, as in submit@a,b.";
         if (Namespaces.Contains("*")) return "'*' is not a namespace: leave out '@' for all of them.";
         if (Namespaces.Count > 0 && Role > Role.Submit) return $"{NameOf(Role)} acts on the whole cluster: leave out the namespaces.";
-        return Array.Find(_names, static name => name.Contains(',', StringComparison.Ordinal) || !(IsPool(name) || IsTool(name))) is { } bad
-            ? $"'{bad}' is not a grant: after the role write shell:exec, http:private, POOL:TASK, POOL:* or serve=POOL, with spaces."
+        return Array.Find(_toolsAndPools, static name => name.Contains(',', StringComparison.Ordinal) || !(IsPool(name) || IsTool(name))) is { } invalid
+            ? $"'{invalid}' is not a grant: after the role write shell:exec, http:private, POOL:TASK, POOL:* or serve=POOL, with spaces."
             : "";
     }
 
-    private static bool IsPool(string name) => name.Length > Serve.Length && name.StartsWith(Serve, StringComparison.Ordinal);
+    private static bool IsPool(string name) => name.Length > ServePrefix.Length && name.StartsWith(ServePrefix, StringComparison.Ordinal);
 
     private static bool IsTool(string name) => name.Split(':', 2) is [not ("" or "*"), not ""];
 }

@@ -10,8 +10,8 @@ namespace Swim.Core.Primitives;
 /// </summary>
 internal static class HashedJson
 {
-    private static readonly SearchValues<byte> Beginnings = SearchValues.Create("\"-0123456789"u8);
-    private static readonly SearchValues<byte> NumberUnits = SearchValues.Create("+-.0123456789Ee"u8);
+    private static readonly SearchValues<byte> TokenStarts = SearchValues.Create("\"-0123456789"u8);
+    private static readonly SearchValues<byte> NumberCharacters = SearchValues.Create("+-.0123456789Ee"u8);
 
     /// <summary>
     /// Returns the bytes to hash, which are <paramref name="canonical"/> itself if no number changes. Input that isn't valid JSON is
@@ -19,29 +19,29 @@ internal static class HashedJson
     /// </summary>
     public static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> canonical)
     {
-        ArrayBufferWriter<byte>? changed = null;
-        var (copied, at) = (0, 0);
-        while (canonical[at..].IndexOfAny(Beginnings) is >= 0 and var next)
+        ArrayBufferWriter<byte>? rewritten = null;
+        var (copiedUpTo, offset) = (0, 0);
+        while (canonical[offset..].IndexOfAny(TokenStarts) is >= 0 and var next)
         {
-            at += next;
-            var length = canonical[at] == '"' ? StringLength(canonical[at..]) : NumberLength(canonical[at..]);
-            if (canonical[at] != '"' && Change(canonical.Slice(at, length)) is { } number)
+            offset += next;
+            var length = canonical[offset] == '"' ? StringLength(canonical[offset..]) : NumberLength(canonical[offset..]);
+            if (canonical[offset] != '"' && Normalize(canonical.Slice(offset, length)) is { } number)
             {
-                changed ??= new ArrayBufferWriter<byte>(canonical.Length);
-                changed.Write(canonical[copied..at]);
-                Encoding.ASCII.GetBytes(number, changed);
-                copied = at + length;
+                rewritten ??= new ArrayBufferWriter<byte>(canonical.Length);
+                rewritten.Write(canonical[copiedUpTo..offset]);
+                Encoding.ASCII.GetBytes(number, rewritten);
+                copiedUpTo = offset + length;
             }
 
-            at += length;
+            offset += length;
         }
 
-        if (changed is null) return canonical;
-        changed.Write(canonical[copied..]);
-        return changed.WrittenSpan;
+        if (rewritten is null) return canonical;
+        rewritten.Write(canonical[copiedUpTo..]);
+        return rewritten.WrittenSpan;
     }
 
-    private static string? Change(ReadOnlySpan<byte> number)
+    private static string? Normalize(ReadOnlySpan<byte> number)
     {
         if (!MayChange(number.TrimStart((byte)'-')) || number.Length > JsonNumber.DigitsMax) return null;
         var text = Encoding.ASCII.GetString(number);
@@ -52,15 +52,15 @@ internal static class HashedJson
     private static bool MayChange(ReadOnlySpan<byte> digits) =>
         digits.StartsWith("0.000000"u8) || (digits.Length > JsonNumber.CanonicalDigitsMax && digits.IndexOfAny((byte)'.', (byte)'e') is < 0 or > JsonNumber.CanonicalDigitsMax);
 
-    private static int NumberLength(ReadOnlySpan<byte> text) => text.IndexOfAnyExcept(NumberUnits) is >= 0 and var end ? end : text.Length;
+    private static int NumberLength(ReadOnlySpan<byte> text) => text.IndexOfAnyExcept(NumberCharacters) is >= 0 and var end ? end : text.Length;
 
     private static int StringLength(ReadOnlySpan<byte> text)
     {
-        for (var at = 1; text[at..].IndexOfAny((byte)'"', (byte)'\\') is >= 0 and var next;)
+        for (var offset = 1; text[offset..].IndexOfAny((byte)'"', (byte)'\\') is >= 0 and var next;)
         {
-            at += next;
-            if (text[at] == '"') return at + 1;
-            at = Math.Min(at + 2, text.Length);
+            offset += next;
+            if (text[offset] == '"') return offset + 1;
+            offset = Math.Min(offset + 2, text.Length);
         }
 
         return text.Length;

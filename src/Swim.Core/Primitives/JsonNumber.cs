@@ -43,19 +43,19 @@ public readonly record struct JsonNumber
     {
         number = default;
         if (text.Length is 0 or > DigitsMax) return false;
-        var at = text[0] == '-' ? 1 : 0;
-        var whole = CountDigits(text[at..]);
-        if (whole == 0 || (whole > 1 && text[at] == '0')) return false;
-        var end = at + whole;
-        var fraction = 0;
+        var start = text[0] == '-' ? 1 : 0;
+        var integerDigits = CountDigits(text[start..]);
+        if (integerDigits == 0 || (integerDigits > 1 && text[start] == '0')) return false;
+        var end = start + integerDigits;
+        var fractionDigits = 0;
         if (end < text.Length && text[end] == '.')
         {
-            fraction = CountDigits(text[(end + 1)..]);
-            if (fraction == 0) return false;
+            fractionDigits = CountDigits(text[(end + 1)..]);
+            if (fractionDigits == 0) return false;
         }
-        var digits = string.Concat(text[..end], fraction == 0 ? default : text.Slice(end + 1, fraction));
-        if (!TryParseExponent(text[(fraction == 0 ? end : end + 1 + fraction)..], out var exponent)) return false;
-        return TryCreate(BigInteger.Parse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture), exponent - fraction, out number);
+        var digits = string.Concat(text[..end], fractionDigits == 0 ? default : text.Slice(end + 1, fractionDigits));
+        if (!TryParseExponent(text[(fractionDigits == 0 ? end : end + 1 + fractionDigits)..], out var exponent)) return false;
+        return TryCreate(BigInteger.Parse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture), exponent - fractionDigits, out number);
     }
 
     /// <summary>Computes the exact sum. Returns false if it exceeds <see cref="MagnitudeMax"/> or has too many digits.</summary>
@@ -98,8 +98,8 @@ public readonly record struct JsonNumber
     public string ToPlainText()
     {
         var digits = BigInteger.Abs(Coefficient).ToString(CultureInfo.InvariantCulture);
-        var point = digits.Length + Exponent;
-        var text = (Coefficient.Sign < 0 ? "-" : "") + (point > 0 ? LayoutPlain(digits, point) : $"0.{new string('0', -point)}{digits}");
+        var pointPosition = digits.Length + Exponent;
+        var text = (Coefficient.Sign < 0 ? "-" : "") + (pointPosition > 0 ? LayoutPlain(digits, pointPosition) : $"0.{new string('0', -pointPosition)}{digits}");
         return text.Length <= DigitsMax ? text : ToString();
     }
 
@@ -110,15 +110,15 @@ public readonly record struct JsonNumber
         return Coefficient.Sign < 0 ? "-" + Layout(digits, digits.Length + Exponent) : Layout(digits, digits.Length + Exponent);
     }
 
-    private static string Layout(string digits, int point) => point switch
+    private static string Layout(string digits, int pointPosition) => pointPosition switch
     {
-        > 0 and <= CanonicalDigitsMax => LayoutPlain(digits, point),
-        > -6 and <= 0 => "0." + new string('0', -point) + digits,
-        _ => WithExponent(digits, point - 1),
+        > 0 and <= CanonicalDigitsMax => LayoutPlain(digits, pointPosition),
+        > -6 and <= 0 => "0." + new string('0', -pointPosition) + digits,
+        _ => WithExponent(digits, pointPosition - 1),
     };
 
-    private static string LayoutPlain(string digits, int point) =>
-        point >= digits.Length ? digits.PadRight(point, '0') : string.Concat(digits.AsSpan(0, point), ".", digits.AsSpan(point));
+    private static string LayoutPlain(string digits, int pointPosition) =>
+        pointPosition >= digits.Length ? digits.PadRight(pointPosition, '0') : string.Concat(digits.AsSpan(0, pointPosition), ".", digits.AsSpan(pointPosition));
 
     // A fast path without arithmetic, which covers nearly all numbers.
     private static bool IsCanonicalInteger(ReadOnlySpan<char> text)
@@ -140,9 +140,9 @@ public readonly record struct JsonNumber
         if (coefficient.IsZero) return true;
         while (true)
         {
-            var shorter = BigInteger.DivRem(coefficient, 10, out var rest);
-            if (!rest.IsZero) break;
-            (coefficient, exponent) = (shorter, exponent + 1);
+            var quotient = BigInteger.DivRem(coefficient, 10, out var remainder);
+            if (!remainder.IsZero) break;
+            (coefficient, exponent) = (quotient, exponent + 1);
         }
         var digits = BigInteger.Abs(coefficient).ToString(CultureInfo.InvariantCulture).Length;
         if (digits > DigitsMax || digits + exponent > MagnitudeMax || exponent < -MagnitudeMax) return false;

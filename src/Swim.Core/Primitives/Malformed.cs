@@ -13,10 +13,10 @@ internal static class Malformed
     /// Returns true for the exceptions that the MessagePack reader throws for unexpected bytes: a wrong type, a truncated input, a value
     /// out of range, or a length of 2 GiB or more.
     /// </summary>
-    public static bool Covers(Exception thrown) => thrown is MessagePackSerializationException or EndOfStreamException or OverflowException or ArgumentOutOfRangeException;
+    public static bool IsParseError(Exception exception) => exception is MessagePackSerializationException or EndOfStreamException or OverflowException or ArgumentOutOfRangeException;
 
     /// <summary>Throws a parse error unless <paramref name="condition"/> is true.</summary>
-    public static void Unless([DoesNotReturnIf(false)] bool condition, string expectation)
+    public static void ThrowUnless([DoesNotReturnIf(false)] bool condition, string expectation)
     {
         if (!condition) throw new MessagePackSerializationException($"Expected that {expectation}.");
     }
@@ -27,10 +27,10 @@ internal static class Malformed
     /// </summary>
     public static void Skip(ref MessagePackReader reader)
     {
-        for (var values = 1L; values > 0; values--)
+        for (var remaining = 1L; remaining > 0; remaining--)
         {
-            if (reader.NextMessagePackType == MessagePackType.Array) values += reader.ReadArrayHeader();
-            else if (reader.NextMessagePackType == MessagePackType.Map) values += 2L * reader.ReadMapHeader();
+            if (reader.NextMessagePackType == MessagePackType.Array) remaining += reader.ReadArrayHeader();
+            else if (reader.NextMessagePackType == MessagePackType.Map) remaining += 2L * reader.ReadMapHeader();
             else reader.Skip();
         }
     }

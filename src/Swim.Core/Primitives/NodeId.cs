@@ -29,9 +29,9 @@ public readonly record struct NodeId(ulong Value) : IComparable<NodeId>
     /// <summary>Parses the form that <see cref="ToString"/> returns.</summary>
     public static bool TryParse(string? text, out NodeId id)
     {
-        var read = ulong.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value);
+        var isParsed = ulong.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value);
         id = new NodeId(value);
-        return read && text!.Length == 16;
+        return isParsed && text!.Length == 16;
     }
 
     /// <inheritdoc/>

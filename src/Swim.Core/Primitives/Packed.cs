@@ -7,7 +7,7 @@ namespace Swim.Core.Primitives;
 
 /// <summary>
 /// Extension methods that read and write common MessagePack structures, such as lists, strings and IDs. The read methods enforce limits,
-/// because their input is untrusted. For malformed input, they throw the exceptions that <see cref="Malformed.Covers"/> recognizes.
+/// because their input is untrusted. For malformed input, they throw the exceptions that <see cref="Malformed.IsParseError"/> recognizes.
 /// </summary>
 internal static class Packed
 {
@@ -24,12 +24,12 @@ internal static class Packed
         foreach (var item in items) write(ref writer, item);
     }
 
-    public static List<T> ReadList<T>(this ref MessagePackReader reader, Reading<T> read, int most = int.MaxValue)
+    public static List<T> ReadList<T>(this ref MessagePackReader reader, Reading<T> read, int max = int.MaxValue)
     {
         var items = new List<T>();
-        var left = reader.ReadArrayHeader();
-        Malformed.Unless(left <= most, "a list is within its limit");
-        for (; left > 0; left--) items.Add(read(ref reader));
+        var remaining = reader.ReadArrayHeader();
+        Malformed.ThrowUnless(remaining <= max, "a list is within its limit");
+        for (; remaining > 0; remaining--) items.Add(read(ref reader));
         return items;
     }
 
@@ -43,19 +43,19 @@ internal static class Packed
     public static List<T> ReadPairs<T>(this ref MessagePackReader reader, Reading<T> read)
     {
         var items = new List<T>();
-        var left = reader.ReadArrayHeader();
-        Malformed.Unless(left % 2 == 0, "a list has pairs");
-        for (; left > 0; left -= 2) items.Add(read(ref reader));
+        var remaining = reader.ReadArrayHeader();
+        Malformed.ThrowUnless(remaining % 2 == 0, "a list has pairs");
+        for (; remaining > 0; remaining -= 2) items.Add(read(ref reader));
         return items;
     }
 
     /// <summary>Reads a structure with the given number of fields, and skips any fields that a later version has added.</summary>
     public static T ReadFields<T>(this ref MessagePackReader reader, int fields, Reading<T> read)
     {
-        var later = reader.ReadArrayHeader() - fields;
-        Malformed.Unless(later >= 0, "a list has its fields");
+        var extraFields = reader.ReadArrayHeader() - fields;
+        Malformed.ThrowUnless(extraFields >= 0, "a list has its fields");
         var value = read(ref reader);
-        for (; later > 0; later--) Malformed.Skip(ref reader);
+        for (; extraFields > 0; extraFields--) Malformed.Skip(ref reader);
         return value;
     }
 
@@ -67,23 +67,23 @@ internal static class Packed
     public static string ReadText(this ref MessagePackReader reader, int bytesMax = int.MaxValue)
     {
         var text = reader.ReadString();
-        Malformed.Unless(text is not null, "a text is there");
-        Malformed.Unless(bytesMax == int.MaxValue || Encoding.UTF8.GetByteCount(text) <= bytesMax, "a text is within its limit");
+        Malformed.ThrowUnless(text is not null, "a text is there");
+        Malformed.ThrowUnless(bytesMax == int.MaxValue || Encoding.UTF8.GetByteCount(text) <= bytesMax, "a text is within its limit");
         return text;
     }
 
     public static byte[] ReadBinary(this ref MessagePackReader reader, int bytesMax = int.MaxValue)
     {
         var bytes = reader.ReadBytes();
-        Malformed.Unless(bytes?.Length <= bytesMax, "bytes are within their limit");
+        Malformed.ThrowUnless(bytes?.Length <= bytesMax, "bytes are within their limit");
         return bytes.Value.ToArray();
     }
 
-    /// <summary>Reads a number from 0 to <paramref name="most"/>. Adding a few such numbers can't overflow.</summary>
-    public static long ReadCount(this ref MessagePackReader reader, long most = CountMax)
+    /// <summary>Reads a number from 0 to <paramref name="max"/>. Adding a few such numbers can't overflow.</summary>
+    public static long ReadCount(this ref MessagePackReader reader, long max = CountMax)
     {
         var count = reader.ReadInt64();
-        Malformed.Unless(count >= 0 && count <= most, "a number is within its limits");
+        Malformed.ThrowUnless(count >= 0 && count <= max, "a number is within its limits");
         return count;
     }
 
@@ -129,18 +129,18 @@ internal static class Packed
     /// <summary>
     /// Reads a value of an enum that is backed by a byte, and rejects it unless it is in the range that this version knows.
     /// </summary>
-    public static T ReadOneOf<T>(this ref MessagePackReader reader, T least, T most)
+    public static T ReadOneOf<T>(this ref MessagePackReader reader, T min, T max)
         where T : struct, Enum
     {
         var value = Unsafe.BitCast<byte, T>(reader.ReadByte());
         var order = Comparer<T>.Default;
-        Malformed.Unless(order.Compare(value, least) >= 0 && order.Compare(value, most) <= 0, "a value is known");
+        Malformed.ThrowUnless(order.Compare(value, min) >= 0 && order.Compare(value, max) <= 0, "a value is known");
         return value;
     }
 
     public static BucketSet ReadBuckets(this ref MessagePackReader reader)
     {
-        Malformed.Unless(BucketSet.TryRead(reader.ReadBinary(BucketSet.Size), out var set), "a set of buckets is whole");
+        Malformed.ThrowUnless(BucketSet.TryRead(reader.ReadBinary(BucketSet.Size), out var set), "a set of buckets is whole");
         return set;
     }
 
@@ -159,5 +159,5 @@ internal static class Packed
 
     /// <summary>Reads an array header that must have exactly this length. Use it only for a structure that can never gain fields.</summary>
     public static void ExpectFields(this ref MessagePackReader reader, int count) =>
-        Malformed.Unless(reader.ReadArrayHeader() == count, "a list has its number of fields");
+        Malformed.ThrowUnless(reader.ReadArrayHeader() == count, "a list has its number of fields");
 }

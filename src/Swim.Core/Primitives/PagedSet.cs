@@ -24,22 +24,22 @@ internal sealed class PagedSet<T> : IReadOnlyCollection<T>
     public T Min => _pages[0][0];
 
     /// <summary>Returns the value that compares as equal to this one, or null.</summary>
-    public T? Find(T value) => Locate(value) is (var page, >= 0 and var at) ? _pages[page][at] : null;
+    public T? Find(T value) => Locate(value) is (var page, >= 0 and var index) ? _pages[page][index] : null;
 
     /// <summary>Adds the value, or replaces a value that compares as equal.</summary>
     public void Put(T value)
     {
-        var (page, at) = Locate(value);
-        if (at >= 0)
+        var (page, index) = Locate(value);
+        if (index >= 0)
         {
-            _pages[page][at] = value;
+            _pages[page][index] = value;
             return;
         }
 
-        (page, at) = _pages[page].Count < PageLength ? (page, ~at) : Split(page, ~at);
+        (page, index) = _pages[page].Count < PageLength ? (page, ~index) : Split(page, ~index);
         var values = _pages[page];
         if (values.Count == values.Capacity) values.Capacity = Math.Min(PageLength, values.Count + Math.Clamp(values.Count, 4, GrowthMax));
-        values.Insert(at, value);
+        values.Insert(index, value);
         Count++;
         _version++;
     }
@@ -47,9 +47,9 @@ internal sealed class PagedSet<T> : IReadOnlyCollection<T>
     /// <summary>Removes and returns the value that compares as equal to this one. Returns null if there is none.</summary>
     public T? Remove(T value)
     {
-        if (Locate(value) is not (var page, >= 0 and var at)) return null;
-        var removed = _pages[page][at];
-        _pages[page].RemoveAt(at);
+        if (Locate(value) is not (var page, >= 0 and var index)) return null;
+        var removed = _pages[page][index];
+        _pages[page].RemoveAt(index);
         Count--;
         _version++;
         Shrink(page);
@@ -59,51 +59,51 @@ internal sealed class PagedSet<T> : IReadOnlyCollection<T>
     /// <summary>Returns the values from the given one on, in ascending order. The set must not change during the enumeration.</summary>
     public IEnumerable<T> From(T first)
     {
-        var (page, at) = Locate(first);
-        return Walk(page, at < 0 ? ~at : at);
+        var (page, index) = Locate(first);
+        return Enumerate(page, index < 0 ? ~index : index);
     }
 
-    public IEnumerator<T> GetEnumerator() => Walk(0, 0).GetEnumerator();
+    public IEnumerator<T> GetEnumerator() => Enumerate(0, 0).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private IEnumerable<T> Walk(int page, int at)
+    private IEnumerable<T> Enumerate(int page, int index)
     {
-        for (var version = _version; page < _pages.Count; page++, at = 0)
+        for (var version = _version; page < _pages.Count; page++, index = 0)
         {
-            for (; at < _pages[page].Count; at++)
+            for (; index < _pages[page].Count; index++)
             {
-                yield return _pages[page][at];
+                yield return _pages[page][index];
                 Invariant.Holds(version == _version, "a set does not change while it is enumerated");
             }
         }
     }
 
     // As in a binary search, the index of a missing value is the bitwise complement of its insertion point.
-    private (int Page, int At) Locate(T value)
+    private (int Page, int Index) Locate(T value)
     {
-        var (from, to) = (1, _pages.Count);
+        var (low, high) = (1, _pages.Count);
 
         // A fast path for the first page, because queues and newest-first lists mostly work at the front.
-        if (to > 1 && _pages[1][0].CompareTo(value) > 0) to = 1;
-        while (from < to)
+        if (high > 1 && _pages[1][0].CompareTo(value) > 0) high = 1;
+        while (low < high)
         {
-            var middle = (from + to) >> 1;
-            if (_pages[middle][0].CompareTo(value) <= 0) from = middle + 1;
-            else to = middle;
+            var middle = (low + high) >> 1;
+            if (_pages[middle][0].CompareTo(value) <= 0) low = middle + 1;
+            else high = middle;
         }
 
-        return (from - 1, CollectionsMarshal.AsSpan(_pages[from - 1]).BinarySearch(value));
+        return (low - 1, CollectionsMarshal.AsSpan(_pages[low - 1]).BinarySearch(value));
     }
 
     // Splits a full page, and returns the new insertion point. An insertion at the front of a page or the end of the set starts a new page,
     // so that values that arrive in order leave full pages behind.
-    private (int Page, int At) Split(int page, int at)
+    private (int Page, int Index) Split(int page, int index)
     {
-        var cut = at == 0 || (at == PageLength && page == _pages.Count - 1) ? at : PageLength / 2;
-        _pages.Insert(page + 1, _pages[page][cut..]);
-        if (cut < PageLength) _pages[page] = _pages[page][..cut];
-        return at <= cut && cut < PageLength ? (page, at) : (page + 1, at - cut);
+        var splitIndex = index == 0 || (index == PageLength && page == _pages.Count - 1) ? index : PageLength / 2;
+        _pages.Insert(page + 1, _pages[page][splitIndex..]);
+        if (splitIndex < PageLength) _pages[page] = _pages[page][..splitIndex];
+        return index <= splitIndex && splitIndex < PageLength ? (page, index) : (page + 1, index - splitIndex);
     }
 
     private void Shrink(int page)

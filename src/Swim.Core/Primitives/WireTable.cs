@@ -11,14 +11,14 @@ internal sealed class WireTable<TType, TBase>
     where TType : struct, Enum
 {
     private readonly List<Row> _rows = [];
-    private readonly Row?[] _byType = new Row?[byte.MaxValue + 1];
+    private readonly Row?[] _rowByTypeCode = new Row?[byte.MaxValue + 1];
 
     public void Add<T>(TType type, WireForm<T> form)
         where T : TBase
     {
-        var number = Convert.ToByte(type, CultureInfo.InvariantCulture);
-        Invariant.Holds(_byType[number] is null, "a type has one form");
-        _rows.Add(_byType[number] = new Row<T>(type, number, form));
+        var typeCode = Convert.ToByte(type, CultureInfo.InvariantCulture);
+        Invariant.Holds(_rowByTypeCode[typeCode] is null, "a type has one form");
+        _rows.Add(_rowByTypeCode[typeCode] = new Row<T>(type, typeCode, form));
     }
 
     /// <summary>Writes the value in the form that a node with the given language level can read.</summary>
@@ -39,8 +39,8 @@ internal sealed class WireTable<TType, TBase>
     public TBase Read(ref MessagePackReader reader, Func<TType, bool>? isAllowed = null)
     {
         var count = reader.ReadArrayHeader();
-        var row = _byType[reader.ReadByte()];
-        Malformed.Unless(row is not null && isAllowed?.Invoke(row.Type) != false, "this version knows the message, and it may stand here");
+        var row = _rowByTypeCode[reader.ReadByte()];
+        Malformed.ThrowUnless(row is not null && isAllowed?.Invoke(row.Type) != false, "this version knows the message, and it may stand here");
         return row.Read(ref reader, count - 1);
     }
 
@@ -53,13 +53,13 @@ internal sealed class WireTable<TType, TBase>
         public abstract TBase Read(ref MessagePackReader reader, int count);
     }
 
-    private sealed class Row<T>(TType type, byte number, WireForm<T> form) : Row(type)
+    private sealed class Row<T>(TType type, byte typeCode, WireForm<T> form) : Row(type)
         where T : TBase
     {
         public override bool TryWrite(ref MessagePackWriter writer, TBase value, int level)
         {
-            if (value is not T own || !form.Fits(own, level)) return false;
-            form.Write(ref writer, number, own, level);
+            if (value is not T typedValue || !form.AppliesTo(typedValue, level)) return false;
+            form.Write(ref writer, typeCode, typedValue, level);
             return true;
         }
 

@@ -31,7 +31,7 @@ public readonly record struct WorkflowId(ulong Place, ulong Content) : IComparab
     {
         id = default;
         if (text is not { Length: 32 }) return false;
-        if (!TryHex(text.AsSpan(0, 16), out var place) || !TryHex(text.AsSpan(16), out var content)) return false;
+        if (!TryParseHex(text.AsSpan(0, 16), out var place) || !TryParseHex(text.AsSpan(16), out var content)) return false;
         id = new WorkflowId(place, content);
         return true;
     }
@@ -58,7 +58,7 @@ public readonly record struct WorkflowId(ulong Place, ulong Content) : IComparab
     /// <inheritdoc/>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Place:x16}{Content:x16}");
 
-    private static bool TryHex(ReadOnlySpan<char> digits, out ulong value) =>
+    private static bool TryParseHex(ReadOnlySpan<char> digits, out ulong value) =>
         ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value);
 
     // The hash is cryptographic, because it decides whether two submissions with the same key are the same.

@@ -15,23 +15,23 @@ internal static class ClockCodec
     {
         table.Add(MessageType.ClockAsk, new WireForm<ClockAsk>(
             1,
-            static (ref to, ask) => to.Write(ask.AskedTicks),
+            static (ref to, request) => to.Write(request.AskedTicks),
             static (ref from) => new(from.ReadInt64())));
 
         table.Add(MessageType.ClockTell, new WireForm<ClockTell>(
             3,
-            static (ref to, tell) =>
+            static (ref to, response) =>
             {
-                to.Write(tell.AskedTicks);
-                to.Write(tell.WallMs);
-                to.Write(tell.IsRight);
+                to.Write(response.AskedTicks);
+                to.Write(response.WallMs);
+                to.Write(response.IsRight);
             },
             static (ref from) => new(from.ReadInt64(), ReadMs(ref from), from.ReadBoolean()))
             .Then(
                 LanguageLevel.OfLongOperation,
-                static tell => tell.StepMs != 0,
-                static (ref to, tell) => to.Write(tell.StepMs),
-                static (ref from, tell) => tell with { StepMs = ReadMs(ref from) }));
+                static response => response.StepMs != 0,
+                static (ref to, response) => to.Write(response.StepMs),
+                static (ref from, response) => response with { StepMs = ReadMs(ref from) }));
 
         // A full disk is encoded as a clock that is off by one millisecond, which every release understands.
         table.Add(MessageType.ClockOff, new WireForm<ClockOff>(

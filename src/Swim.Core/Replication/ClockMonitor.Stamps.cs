@@ -9,44 +9,44 @@ namespace Swim.Core.Replication;
 /// </content>
 internal sealed partial class ClockMonitor
 {
-    private static readonly Refused StampsRefusal = new(
+    private static readonly Refused TimestampsAheadRejection = new(
         RefusalReason.Unavailable,
         "CLOCK_OFF",
         "This node's data has timestamps in the future; it accepts no writes. Use another node, or stop it and run 'swim log restamp'.");
 
     /// <summary>The clock that supplies the timestamps of this node's writes.</summary>
-    public HybridLogicalClock Stamps { get; init; } = new();
+    public HybridLogicalClock LogicalClock { get; init; } = new();
 
     /// <summary>
     /// How far the latest timestamp is in the future, if that is too far for other nodes to accept. Otherwise 0. It is also 0 while the
     /// clock itself is off.
     /// </summary>
-    public long StampsAheadMs { get; private set; }
+    public long TimestampsAheadMs { get; private set; }
 
     /// <summary>True while this node's timestamps are too far ahead and another member is up. A node that is alone keeps working.</summary>
-    public bool AreStampsRefused { get; private set; }
+    public bool AreTimestampsRejected { get; private set; }
 
-    private void JudgeStamps()
+    private void EvaluateTimestamps()
     {
-        var was = (IsAhead: StampsAheadMs > 0, AreRefused: AreStampsRefused);
-        StampsAheadMs = OffByMs == 0 && MeasureStamps() is > HybridLogicalClock.HoldAheadMs and var aheadMs ? aheadMs : 0;
-        AreStampsRefused = StampsAheadMs > 0 && call.Placement.LivePeers.Any();
-        if (was == (StampsAheadMs > 0, AreStampsRefused)) return;
-        if (OffByMs == 0) call.Outbox.Notify(new StampsAreAhead(StampsAheadMs, AreStampsRefused));
-        if (was.AreRefused == AreStampsRefused) return;
-        _askAt = call.Now.Ticks;
-        Say();
+        var previous = (IsAhead: TimestampsAheadMs > 0, AreRefused: AreTimestampsRejected);
+        TimestampsAheadMs = OffByMs == 0 && MeasureTimestampLead() is > HybridLogicalClock.HoldAheadMs and var aheadMs ? aheadMs : 0;
+        AreTimestampsRejected = TimestampsAheadMs > 0 && turn.Placement.LivePeers.Any();
+        if (previous == (TimestampsAheadMs > 0, AreTimestampsRejected)) return;
+        if (OffByMs == 0) turn.Outbox.Notify(new StampsAreAhead(TimestampsAheadMs, AreTimestampsRejected));
+        if (previous.AreRefused == AreTimestampsRejected) return;
+        _nextPollTicks = turn.Now.Ticks;
+        AnnounceStatus();
     }
 
     // Timestamps count as ahead only by both the local clock and the peers' median clock, because either of them may be slow. If all live
     // peers reject this node's writes, the peers' clocks alone decide.
-    private long MeasureStamps()
+    private long MeasureTimestampLead()
     {
-        var byOwnMs = Stamps.Last.PhysicalMs - call.Now.WallMs;
-        if (_samples.Count == 0 || (byOwnMs <= HybridLogicalClock.HoldAheadMs && _refusedBy.Count == 0)) return byOwnMs;
+        var localLeadMs = LogicalClock.Last.PhysicalMs - turn.Now.WallMs;
+        if (_samples.Count == 0 || (localLeadMs <= HybridLogicalClock.HoldAheadMs && _rejectingUntilByPeer.Count == 0)) return localLeadMs;
         var offsets = _samples.Values.Select(OffsetOf).Order().ToList();
-        var byPeersMs = byOwnMs - offsets[(offsets.Count - 1) / 2];
-        return call.Placement.LivePeers.All(_refusedBy.ContainsKey) ? byPeersMs : Math.Min(byOwnMs, byPeersMs);
+        var peerLeadMs = localLeadMs - offsets[(offsets.Count - 1) / 2];
+        return turn.Placement.LivePeers.All(_rejectingUntilByPeer.ContainsKey) ? peerLeadMs : Math.Min(localLeadMs, peerLeadMs);
     }
 }
 

@@ -10,112 +10,112 @@ namespace Swim.Core.Replication;
 internal sealed partial class ClockMonitor
 {
     // Slewing takes back this much on each tick of 100 ms, so that a lease of 10 seconds grows by at most 100 ms.
-    private const long SlewMs = 1;
+    private const long SlewPerTickMs = 1;
 
     // A slewing node pauses when it is this far behind its peers, so that they can catch up.
-    private const long SlewLeadMs = 100;
+    private const long MaxSlewLeadMs = 100;
 
     // A node without samples from any peer follows a step on its own after this time.
-    private static readonly TimeSpan StepHold = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan UnconfirmedStepDelay = TimeSpan.FromSeconds(10);
 
-    private long? _steppedSince;
+    private long? _stepSeenTicks;
     private bool _isSlewing;
 
     // How far the clock has jumped since `OffByMs` was measured. It is 0 unless the clock is off.
-    private long _unjudgedJumpMs;
+    private long _jumpSinceEvaluationMs;
 
     /// <summary>
     /// How far the wall clock was set back. It is 0 if the peers' clocks show that only this machine's clock has changed.
     /// </summary>
-    public long AgreedSetBackMs => call.Now.SetBackMs > 0 && (_samples.Count == 0 || IsStepAgreed) ? call.Now.SetBackMs : 0;
+    public long AgreedSetBackMs => turn.Now.SetBackMs > 0 && (_samples.Count == 0 || IsStepConfirmed) ? turn.Now.SetBackMs : 0;
 
     // The step that the node hasn't followed yet. It is negative for a step back, and 0 if there is none.
-    private long StepMs => call.Now.SteppedMs - call.Now.SetBackMs;
+    private long PendingStepMs => turn.Now.SteppedMs - turn.Now.SetBackMs;
 
     // A peer confirms the step if it already runs on the new time, or if its own wall clock has made the same step.
-    private bool IsStepAgreed => MostSay(sample => IsNearStep(sample.OffsetMs) || IsNearStep(sample.OffsetMs + sample.StepMs));
+    private bool IsStepConfirmed => MostSamplesMatch(sample => MatchesStep(sample.OffsetMs) || MatchesStep(sample.OffsetMs + sample.StepMs));
 
     // A peer that is about to follow a step to this node's time counts as having no offset.
     private static long OffsetOf(Sample sample) =>
-        sample.StepMs > 0 && Math.Abs(sample.OffsetMs + sample.StepMs) <= OffMs ? 0 : sample.OffsetMs;
+        sample.StepMs > 0 && Math.Abs(sample.OffsetMs + sample.StepMs) <= MaxOffsetMs ? 0 : sample.OffsetMs;
 
-    private bool IsNearStep(long offsetMs) => Math.Abs(offsetMs - StepMs) <= OffMs;
+    private bool MatchesStep(long offsetMs) => Math.Abs(offsetMs - PendingStepMs) <= MaxOffsetMs;
 
-    private bool MostSay(Func<Sample, bool> says) => 2 * _samples.Values.Count(says) > _samples.Count;
+    private bool MostSamplesMatch(Func<Sample, bool> predicate) => 2 * _samples.Values.Count(predicate) > _samples.Count;
 
     // Samples from before the step stay valid, because offsets are measured against the node's own time, which hasn't followed the step.
     private void FollowStep()
     {
         if (TryJoinSlew()) return;
 
-        if (StepMs == 0)
+        if (PendingStepMs == 0)
         {
-            _steppedSince = null;
+            _stepSeenTicks = null;
             _isSlewing = false;
             return;
         }
 
-        if (_steppedSince is null)
+        if (_stepSeenTicks is null)
         {
-            _steppedSince = call.Now.Ticks;
-            _askAt = call.Now.Ticks;
+            _stepSeenTicks = turn.Now.Ticks;
+            _nextPollTicks = turn.Now.Ticks;
             return;
         }
 
-        var isAlone = _samples.Count == 0 && call.Now.Since(_steppedSince.Value) >= StepHold;
-        if (StepMs < 0) FollowBack(isAlone && !call.Placement.OtherHolders.Any());
-        else if (isAlone || IsStepAgreed) Jump(new FollowClockStep());
+        var isAlone = _samples.Count == 0 && turn.Now.Since(_stepSeenTicks.Value) >= UnconfirmedStepDelay;
+        if (PendingStepMs < 0) FollowBackwardStep(isAlone && !turn.Placement.OtherHolders.Any());
+        else if (isAlone || IsStepConfirmed) Jump(new FollowClockStep());
     }
 
     // A node that starts while its peers are slewing has the correct time, but would count as off until they reach that time. It therefore
     // adopts their lead and slews with them.
     private bool TryJoinSlew()
     {
-        if (OffByMs is >= 0 or < -HybridLogicalClock.HoldAheadMs || StepMs > 0) return false;
-        if (!MostSay(sample => sample is { IsRight: true, StepMs: < 0 } && IsNearStep(sample.OffsetMs + sample.StepMs))) return false;
+        if (OffByMs is >= 0 or < -HybridLogicalClock.HoldAheadMs || PendingStepMs > 0) return false;
+        if (!MostSamplesMatch(sample => sample is { IsRight: true, StepMs: < 0 } && MatchesStep(sample.OffsetMs + sample.StepMs))) return false;
 
-        call.Outbox.Add(new JoinSlew(call.Now.SetBackMs - OffByMs));
+        turn.Outbox.Add(new JoinSlew(turn.Now.SetBackMs - OffByMs));
         _samples.Clear();
-        Judge();
+        EvaluateClock();
         return true;
     }
 
     // Slewing is preferred, because a jump back leaves this node's timestamps in the future. The node jumps only if the step corrects a
     // clock that was ahead, or if the peers are already on the new time. In both cases the peers delay or reject its timestamps anyway.
-    private void FollowBack(bool isOnlyMember)
+    private void FollowBackwardStep(bool isOnlyMember)
     {
-        var isCorrected = OffByMs > 0 ? IsStepAgreed : AheadMs > 0 && MostSay(sample => IsNearStep(sample.OffsetMs));
-        var isCorrectedAlone = OffByMs > 0 && _samples.Count == 0 && IsNearStep(-OffByMs);
-        var isLeftAhead = IsStepAgreed && MostSay(static sample => sample is { IsRight: true, OffsetMs: < -OffMs, StepMs: <= 0 });
+        var isCorrected = OffByMs > 0 ? IsStepConfirmed : AheadMs > 0 && MostSamplesMatch(sample => MatchesStep(sample.OffsetMs));
+        var isCorrectedAlone = OffByMs > 0 && _samples.Count == 0 && MatchesStep(-OffByMs);
+        var isLeftAhead = IsStepConfirmed && MostSamplesMatch(static sample => sample is { IsRight: true, OffsetMs: < -MaxOffsetMs, StepMs: <= 0 });
         if (isCorrected || isCorrectedAlone || isLeftAhead) Jump(new TakeClockBack(long.MaxValue));
-        else if (isOnlyMember || (IsStepAgreed && MostSay(static sample => sample.OffsetMs <= SlewLeadMs))) Slew();
+        else if (isOnlyMember || (IsStepConfirmed && MostSamplesMatch(static sample => sample.OffsetMs <= MaxSlewLeadMs))) Slew();
     }
 
     // Without a live peer, no response can show that the clock is correct again. The clock counts as off until it has jumped by the
     // measured difference, or until the last other member has left.
-    private void JudgeAlone()
+    private void ReevaluateWithoutPeers()
     {
-        if (OffByMs == 0 || call.Placement.LivePeers.Any()) return;
-        if (call.Placement.OtherHolders.Any() && (StepMs != 0 || Math.Abs(OffByMs + _unjudgedJumpMs) > OffMs)) return;
+        if (OffByMs == 0 || turn.Placement.LivePeers.Any()) return;
+        if (turn.Placement.OtherHolders.Any() && (PendingStepMs != 0 || Math.Abs(OffByMs + _jumpSinceEvaluationMs) > MaxOffsetMs)) return;
 
         _samples.Clear();
-        Judge();
+        EvaluateClock();
     }
 
     private void Jump(Output jump)
     {
-        call.Outbox.Add(jump);
-        if (OffByMs != 0) _unjudgedJumpMs = StepMs;
-        _steppedSince = null;
+        turn.Outbox.Add(jump);
+        if (OffByMs != 0) _jumpSinceEvaluationMs = PendingStepMs;
+        _stepSeenTicks = null;
         _samples.Clear();
-        _askAt = call.Now.Ticks;
+        _nextPollTicks = turn.Now.Ticks;
     }
 
     private void Slew()
     {
-        if (!_isSlewing) call.Outbox.Notify(new ClockWasSetBack(call.Now.SetBackMs));
+        if (!_isSlewing) turn.Outbox.Notify(new ClockWasSetBack(turn.Now.SetBackMs));
         _isSlewing = true;
-        call.Outbox.Add(new TakeClockBack(SlewMs));
+        turn.Outbox.Add(new TakeClockBack(SlewPerTickMs));
     }
 }
 

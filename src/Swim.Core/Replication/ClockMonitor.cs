@@ -7,37 +7,37 @@ namespace Swim.Core.Replication;
 
 /// <summary>
 /// Detects whether this node's clock is wrong by comparing it with the clocks of some peers (Cristian 1989, "Probabilistic Clock
-/// Synchronization"). The clock is "off" while it differs from their median by more than <see cref="OffMs"/>. The node then writes nothing
+/// Synchronization"). The clock is "off" while it differs from their median by more than <see cref="MaxOffsetMs"/>. The node then writes nothing
 /// and tells its peers to plan in its place, but it still merges their writes and serves reads. The same samples decide whether a step of
 /// the wall clock is followed.
 /// </summary>
-internal sealed partial class ClockMonitor(ReplicaCall call)
+internal sealed partial class ClockMonitor(TurnContext turn)
 {
     /// <summary>The maximum difference from the peers' median time: 500 ms. A received timestamp may be ahead by the same amount.</summary>
-    public const long OffMs = HybridLogicalClock.AcceptAheadMs;
+    public const long MaxOffsetMs = HybridLogicalClock.AcceptAheadMs;
 
     /// <summary>The maximum number of peers that are polled at once.</summary>
-    public const int AskedMax = 8;
+    public const int PolledPeersMax = 8;
 
-    private static readonly Refused OffRefusal = new(
+    private static readonly Refused ClockOffRejection = new(
         RefusalReason.Unavailable, "CLOCK_OFF",
         "This node's clock differs from the cluster's by more than 500 ms; it accepts no writes. Correct the clock, or use another node.");
 
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan UrgentPeriod = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan SampleLife = TimeSpan.FromSeconds(12);
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan UrgentPollPeriod = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SampleLifetime = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan RoundTripMax = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan OffWordLife = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan RefusalLife = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan OffReportLifetime = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan RejectionLifetime = TimeSpan.FromSeconds(60);
 
     private readonly SortedDictionary<NodeId, Sample> _samples = [];
-    private readonly SortedDictionary<NodeId, long> _othersOff = [];
-    private readonly SortedDictionary<NodeId, long> _refusedBy = [];
+    private readonly SortedDictionary<NodeId, long> _readOnlyUntilByPeer = [];
+    private readonly SortedDictionary<NodeId, long> _rejectingUntilByPeer = [];
 
     // The peers whose responses the first evaluation waits for.
     private SortedSet<NodeId> _awaited = [];
-    private long _judgeBy, _askAt;
-    private bool _wasRight;
+    private long _firstEvaluationDeadline, _nextPollTicks;
+    private bool _wasEverCorrect;
 
     /// <summary>
     /// One measurement of a peer's clock. <c>OffsetMs</c> is the peer's time minus this node's time. The other values are those of its
@@ -51,170 +51,170 @@ internal sealed partial class ClockMonitor(ReplicaCall call)
     public long OffByMs { get; private set; }
 
     /// <summary>True once the clock has been compared with the peers' clocks, or there was no peer to compare it with.</summary>
-    public bool IsJudged { get; private set; }
+    public bool IsEvaluated { get; private set; }
 
     /// <summary>
     /// The time of the current input according to the peers' clocks. Received timestamps are checked against it, so that merging continues
     /// while the local clock is off.
     /// </summary>
-    public Now SharedNow => SharedTime(call.Now);
+    public Now ClusterNow => ToClusterTime(turn.Now);
 
     /// <summary>
     /// The number of peers that have rejected this node's writes in the last minute, because the timestamps were too far ahead.
     /// </summary>
-    public int RefusedBy => _refusedBy.Count;
+    public int RejectingPeerCount => _rejectingUntilByPeer.Count;
 
     /// <summary>True if the clock has been evaluated and isn't off, and the peers don't reject this node's timestamps.</summary>
-    public bool AcceptsWrites => IsJudged && AheadMs == 0;
+    public bool AcceptsWrites => IsEvaluated && AheadMs == 0;
 
     /// <summary>The reply to a command that would write while the clock is off or the timestamps are rejected.</summary>
-    public Refused Refusal => AreStampsRefused ? StampsRefusal : OffRefusal;
+    public Refused Rejection => AreTimestampsRejected ? TimestampsAheadRejection : ClockOffRejection;
 
     // This is the value that is announced to peers. To them, timestamps that are ahead are the same as a clock that is ahead.
-    private long AheadMs => AreStampsRefused ? StampsAheadMs : OffByMs;
+    private long AheadMs => AreTimestampsRejected ? TimestampsAheadMs : OffByMs;
 
     /// <summary>
     /// The members that can't write, because their clock is off or their disk is full. It has the peers that have announced this, and this
     /// node if the same applies to it.
     /// </summary>
-    public IEnumerable<NodeId> Off => AheadMs == 0 && !call.IsDiskFull ? _othersOff.Keys : _othersOff.Keys.Append(call.Self);
+    public IEnumerable<NodeId> ReadOnlyMembers => AheadMs == 0 && !turn.IsDiskFull ? _readOnlyUntilByPeer.Keys : _readOnlyUntilByPeer.Keys.Append(turn.Self);
 
     /// <summary>
     /// Converts a local time to the peers' time. A requested jump is subtracted only after the host has made it, which is when no step
     /// remains.
     /// </summary>
-    public Now SharedTime(Now now) =>
-        now with { WallMs = now.WallMs - OffByMs - (now is { SteppedMs: 0, SetBackMs: 0 } ? _unjudgedJumpMs : 0) };
+    public Now ToClusterTime(Now now) =>
+        now with { WallMs = now.WallMs - OffByMs - (now is { SteppedMs: 0, SetBackMs: 0 } ? _jumpSinceEvaluationMs : 0) };
 
     /// <summary>Sends the first time requests when the node joins the cluster.</summary>
-    public void Begin()
+    public void Start()
     {
-        _judgeBy = call.Now.After(call.Settings.ReadyTimeout);
-        _awaited = [.. Ask()];
-        if (_awaited.Count == 0) Judge();
+        _firstEvaluationDeadline = turn.Now.After(turn.Settings.ReadyTimeout);
+        _awaited = [.. PollPeers()];
+        if (_awaited.Count == 0) EvaluateClock();
     }
 
     /// <summary>
     /// Evaluates the clock with the samples received so far. It is called when the startup repairs are over, by which time every reachable
     /// peer has responded.
     /// </summary>
-    public void EndWait()
+    public void StopWaiting()
     {
-        if (!IsJudged) Judge();
+        if (!IsEvaluated) EvaluateClock();
     }
 
-    public void OnAsk(NodeId from, ClockAsk ask)
+    public void OnTimeRequest(NodeId from, ClockAsk request)
     {
-        call.Send(from, new ClockTell(ask.AskedTicks, call.Now.WallMs, IsJudged && OffByMs == 0) { StepMs = StepMs });
+        turn.Send(from, new ClockTell(request.AskedTicks, turn.Now.WallMs, IsEvaluated && OffByMs == 0) { StepMs = PendingStepMs });
     }
 
-    /// <summary>Records a sample of a peer's clock. Returns true if <see cref="AcceptsWrites"/> or <see cref="Off"/> has changed.</summary>
-    public bool OnTell(NodeId from, ClockTell tell)
+    /// <summary>Records a sample of a peer's clock. Returns true if <see cref="AcceptsWrites"/> or <see cref="ReadOnlyMembers"/> has changed.</summary>
+    public bool OnTimeResponse(NodeId from, ClockTell response)
     {
         var before = (AcceptsWrites, AheadMs == 0);
-        var roundTrip = call.Now.Since(tell.AskedTicks);
+        var roundTrip = turn.Now.Since(response.AskedTicks);
         _awaited.Remove(from);
 
         // The peer read its clock at some point during the round trip, so the estimate is accurate to half of the round trip.
-        var doubtMs = (long)roundTrip.TotalMilliseconds / 2;
-        var offsetMs = tell.WallMs + doubtMs - call.Now.WallMs;
+        var uncertaintyMs = (long)roundTrip.TotalMilliseconds / 2;
+        var offsetMs = response.WallMs + uncertaintyMs - turn.Now.WallMs;
         // On a busy machine, all responses are slow. A slow response still counts if its delay can't explain the difference.
-        if (roundTrip >= TimeSpan.Zero && (roundTrip <= RoundTripMax || offsetMs > OffMs + doubtMs || offsetMs < -OffMs - doubtMs))
-            _samples[from] = new Sample(offsetMs, tell.IsRight, call.Now.Ticks, tell.StepMs);
+        if (roundTrip >= TimeSpan.Zero && (roundTrip <= RoundTripMax || offsetMs > MaxOffsetMs + uncertaintyMs || offsetMs < -MaxOffsetMs - uncertaintyMs))
+            _samples[from] = new Sample(offsetMs, response.IsRight, turn.Now.Ticks, response.StepMs);
         // The evaluation is postponed while most peers confirm a step forward, because some have followed the step already and others
         // haven't yet.
-        if (IsJudged ? call.Now.SteppedMs == 0 || !IsStepAgreed : _awaited.Count == 0) Judge();
+        if (IsEvaluated ? turn.Now.SteppedMs == 0 || !IsStepConfirmed : _awaited.Count == 0) EvaluateClock();
         return before != (AcceptsWrites, AheadMs == 0);
     }
 
-    /// <summary>Records that a peer can't write, or can write again. Returns true if that changes <see cref="Off"/>.</summary>
-    public bool OnOff(NodeId from, ClockOff off)
+    /// <summary>Records that a peer can't write, or can write again. Returns true if that changes <see cref="ReadOnlyMembers"/>.</summary>
+    public bool OnClockOff(NodeId from, ClockOff off)
     {
-        if (off is { ByMs: 0, IsDiskFull: false }) return _othersOff.Remove(from);
-        var isNews = !_othersOff.ContainsKey(from);
-        _othersOff[from] = call.Now.After(OffWordLife);
-        return isNews;
+        if (off is { ByMs: 0, IsDiskFull: false }) return _readOnlyUntilByPeer.Remove(from);
+        var isNew = !_readOnlyUntilByPeer.ContainsKey(from);
+        _readOnlyUntilByPeer[from] = turn.Now.After(OffReportLifetime);
+        return isNew;
     }
 
     /// <summary>Records that a peer has rejected this node's writes because their timestamps are too far ahead.</summary>
-    public void OnAhead(NodeId from, ClockAhead ahead)
+    public void OnClockAhead(NodeId from, ClockAhead ahead)
     {
-        if (!_refusedBy.ContainsKey(from)) call.Outbox.Notify(new StampRefused(from, ahead.AheadMs));
-        _refusedBy[from] = call.Now.After(RefusalLife);
-        _askAt = Math.Min(_askAt, call.Now.After(UrgentPeriod));
+        if (!_rejectingUntilByPeer.ContainsKey(from)) turn.Outbox.Notify(new StampRefused(from, ahead.AheadMs));
+        _rejectingUntilByPeer[from] = turn.Now.After(RejectionLifetime);
+        _nextPollTicks = Math.Min(_nextPollTicks, turn.Now.After(UrgentPollPeriod));
     }
 
     /// <summary>
-    /// Expires old reports, and polls the peers when that is due. Returns true if <see cref="AcceptsWrites"/> or <see cref="Off"/> has
+    /// Expires old reports, and polls the peers when that is due. Returns true if <see cref="AcceptsWrites"/> or <see cref="ReadOnlyMembers"/> has
     /// changed.
     /// </summary>
-    public bool Tend()
+    public bool OnTick()
     {
-        var before = (AcceptsWrites, AheadMs == 0, _othersOff.Count);
-        Expire(_othersOff);
-        Expire(_refusedBy);
-        if (!IsJudged && call.Now.Ticks >= _judgeBy) Judge();
+        var before = (AcceptsWrites, AheadMs == 0, _readOnlyUntilByPeer.Count);
+        Expire(_readOnlyUntilByPeer);
+        Expire(_rejectingUntilByPeer);
+        if (!IsEvaluated && turn.Now.Ticks >= _firstEvaluationDeadline) EvaluateClock();
         FollowStep();
-        JudgeAlone();
-        if (IsJudged) JudgeStamps();
-        if (call.Now.Ticks >= _askAt)
+        ReevaluateWithoutPeers();
+        if (IsEvaluated) EvaluateTimestamps();
+        if (turn.Now.Ticks >= _nextPollTicks)
         {
-            _ = Ask();
-            if (AheadMs != 0) Say();
+            _ = PollPeers();
+            if (AheadMs != 0) AnnounceStatus();
         }
 
-        return before != (AcceptsWrites, AheadMs == 0, _othersOff.Count);
+        return before != (AcceptsWrites, AheadMs == 0, _readOnlyUntilByPeer.Count);
     }
 
-    private void Expire(SortedDictionary<NodeId, long> words)
+    private void Expire(SortedDictionary<NodeId, long> expiryByPeer)
     {
-        foreach (var (peer, until) in words.ToList())
+        foreach (var (peer, until) in expiryByPeer.ToList())
         {
-            if (call.Now.Ticks >= until) words.Remove(peer);
+            if (turn.Now.Ticks >= until) expiryByPeer.Remove(peer);
         }
     }
 
-    private List<NodeId> Ask()
+    private List<NodeId> PollPeers()
     {
-        _askAt = call.Now.After(AheadMs != 0 || _steppedSince is not null ? UrgentPeriod : Period);
+        _nextPollTicks = turn.Now.After(AheadMs != 0 || _stepSeenTicks is not null ? UrgentPollPeriod : PollPeriod);
         foreach (var (peer, sample) in _samples.ToList())
         {
-            if (call.Now.Since(sample.AtTicks) > SampleLife || call.Placement.IsDown(peer)) _samples.Remove(peer);
+            if (turn.Now.Since(sample.AtTicks) > SampleLifetime || turn.Placement.IsDown(peer)) _samples.Remove(peer);
         }
 
-        var peers = call.Placement.LivePeers.ToArray();
-        call.Prng.Shuffle(peers);
-        var asked = peers.Take(AskedMax).ToList();
-        foreach (var peer in asked) call.Send(peer, new ClockAsk(call.Now.Ticks));
-        return asked;
+        var peers = turn.Placement.LivePeers.ToArray();
+        turn.Prng.Shuffle(peers);
+        var polled = peers.Take(PolledPeersMax).ToList();
+        foreach (var peer in polled) turn.Send(peer, new ClockAsk(turn.Now.Ticks));
+        return polled;
     }
 
     // A node that has never been correct trusts the peers that consider their own clocks correct. Nodes that start together, and a node
     // that was correct before, use the median of all clocks including their own. A single peer can't overrule a node that was correct. If
     // two starting nodes disagree, the node that is ahead gives way, because only timestamps in the future do harm.
-    private void Judge()
+    private void EvaluateClock()
     {
-        IsJudged = true;
-        var believed = _wasRight ? [] : _samples.Values.Where(static sample => sample.IsRight).Select(OffsetOf).Order().ToList();
-        if (believed.Count == 0 && (!_wasRight || _samples.Count >= 2)) believed = [.. _samples.Values.Select(OffsetOf).Append(0).Order()];
-        if (believed.Count == 0) believed = [0];
-        var ahead = -believed[(believed.Count - 1) / 2];
-        var was = OffByMs;
-        OffByMs = Math.Abs(ahead) > OffMs ? ahead : 0;
-        if (OffByMs == 0 || StepMs == 0) _unjudgedJumpMs = 0;
-        _wasRight |= OffByMs == 0;
-        JudgeStamps();
-        if ((was == 0) == (OffByMs == 0)) return;
-        call.Outbox.Notify(new ClockIsOff(OffByMs));
-        _askAt = call.Now.Ticks;
-        Say();
+        IsEvaluated = true;
+        var trustedOffsets = _wasEverCorrect ? [] : _samples.Values.Where(static sample => sample.IsRight).Select(OffsetOf).Order().ToList();
+        if (trustedOffsets.Count == 0 && (!_wasEverCorrect || _samples.Count >= 2)) trustedOffsets = [.. _samples.Values.Select(OffsetOf).Append(0).Order()];
+        if (trustedOffsets.Count == 0) trustedOffsets = [0];
+        var ahead = -trustedOffsets[(trustedOffsets.Count - 1) / 2];
+        var previousOffByMs = OffByMs;
+        OffByMs = Math.Abs(ahead) > MaxOffsetMs ? ahead : 0;
+        if (OffByMs == 0 || PendingStepMs == 0) _jumpSinceEvaluationMs = 0;
+        _wasEverCorrect |= OffByMs == 0;
+        EvaluateTimestamps();
+        if ((previousOffByMs == 0) == (OffByMs == 0)) return;
+        turn.Outbox.Notify(new ClockIsOff(OffByMs));
+        _nextPollTicks = turn.Now.Ticks;
+        AnnounceStatus();
     }
 
     /// <summary>Tells all live peers whether this node can write, so that they act in its place while it can't.</summary>
-    public void Say()
+    public void AnnounceStatus()
     {
-        var off = new ClockOff(AheadMs) { IsDiskFull = AheadMs == 0 && call.IsDiskFull };
-        foreach (var peer in call.Placement.LivePeers) call.Send(peer, off);
+        var off = new ClockOff(AheadMs) { IsDiskFull = AheadMs == 0 && turn.IsDiskFull };
+        foreach (var peer in turn.Placement.LivePeers) turn.Send(peer, off);
     }
 }
 

@@ -15,18 +15,18 @@ internal interface IReplicationListener
     void OnReady();
 
     /// <summary>Called when the set of workflows that this node plans may have changed.</summary>
-    void OnDutiesChanged();
+    void OnPlannerRoleChanged();
 
     /// <summary>
     /// Called when this node, as the new owner or planner of these buckets, has finished fetching their data from the other owners.
     /// </summary>
-    void OnSynced(IEnumerable<int> buckets);
+    void OnBucketsSynced(IEnumerable<int> buckets);
 
     /// <summary>Called after the bucket was handed off to its owners and dropped here.</summary>
-    void OnDropped(int bucket);
+    void OnBucketDropped(int bucket);
 
     /// <summary>
     /// Called when a repair has fetched everything that the peer stored for this node, while both used the ring with this fingerprint.
     /// </summary>
-    void OnCopied(NodeId peer, ulong ring);
+    void OnRepairCompleted(NodeId peer, ulong ring);
 }

@@ -28,7 +28,7 @@ public sealed record PeerBatch(IReadOnlyList<PeerMessage> Messages) : PeerMessag
     public const int CellsMax = TouchedBuckets.NamedMax;
 
     private const int DotBytes = 18;
-    private const int HeadBytes = 64;
+    private const int HeaderBytes = 64;
 
     internal override bool JoinsTurn => Messages.All(static message => message.JoinsTurn);
 
@@ -44,65 +44,65 @@ public sealed record PeerBatch(IReadOnlyList<PeerMessage> Messages) : PeerMessag
     /// Returns the outputs with consecutive batchable messages to the same peer combined. The order of the messages to each peer is
     /// preserved.
     /// </summary>
-    internal static IReadOnlyList<Output> Join(IReadOnlyList<Output> outputs)
+    internal static IReadOnlyList<Output> Combine(IReadOnlyList<Output> outputs)
     {
-        if (!HasTwoParts(outputs)) return outputs;
-        var joined = new List<Output>(outputs.Count);
-        var open = new SortedDictionary<NodeId, Parts>();
+        if (!HasTwoBatchableMessages(outputs)) return outputs;
+        var combined = new List<Output>(outputs.Count);
+        var openBatches = new SortedDictionary<NodeId, BatchBuilder>();
         foreach (var output in outputs)
         {
             if (output is SendToPeer { Message.Lane: PeerLane.State } send)
             {
-                if (open.TryGetValue(send.To, out var parts) && parts.TryAdd(send.Message)) continue;
-                open.Remove(send.To);
-                if (parts is not null) joined[parts.At] = new SendToPeer(send.To, parts.Whole);
-                if (IsPart(send.Message)) open[send.To] = new Parts(joined.Count, send.Message);
+                if (openBatches.TryGetValue(send.To, out var batch) && batch.TryAdd(send.Message)) continue;
+                openBatches.Remove(send.To);
+                if (batch is not null) combined[batch.OutputIndex] = new SendToPeer(send.To, batch.Result);
+                if (IsPart(send.Message)) openBatches[send.To] = new BatchBuilder(combined.Count, send.Message);
             }
 
-            joined.Add(output);
+            combined.Add(output);
         }
 
-        foreach (var (to, parts) in open) joined[parts.At] = new SendToPeer(to, parts.Whole);
-        return joined;
+        foreach (var (to, batch) in openBatches) combined[batch.OutputIndex] = new SendToPeer(to, batch.Result);
+        return combined;
     }
 
-    private static bool HasTwoParts(IReadOnlyList<Output> outputs)
+    private static bool HasTwoBatchableMessages(IReadOnlyList<Output> outputs)
     {
-        var parts = 0;
+        var count = 0;
         for (var at = 0; at < outputs.Count; at++)
         {
-            if (outputs[at] is SendToPeer send && IsPart(send.Message)) parts++;
+            if (outputs[at] is SendToPeer send && IsPart(send.Message)) count++;
         }
 
-        return parts > 1;
+        return count > 1;
     }
 
     // Estimates the encoded size of a message.
-    private static int BytesOf(PeerMessage message) => HeadBytes + message switch
+    private static int BytesOf(PeerMessage message) => HeaderBytes + message switch
     {
         RepairCells cells => cells.Frame.Cells.Concat(cells.Pause?.Cells ?? []).Sum(DeltaFrame.BytesOf)
             + BytesOf(cells.Frame.Context) + BytesOf(cells.Since),
-        RepairAsk ask => BytesOf(ask.Context) + (ask.Wants.Count * 8),
+        RepairAsk request => BytesOf(request.Context) + (request.Wants.Count * 8),
         _ => 0,
     };
 
     private static int BytesOf(DotContext? context) => context is null ? 0 : (context.Vector.Count + context.Cloud.Count) * DotBytes;
 
     /// <summary>Collects the messages of one batch, which will replace the first of them in the list of outputs.</summary>
-    private sealed class Parts(int at, PeerMessage first)
+    private sealed class BatchBuilder(int outputIndex, PeerMessage first)
     {
         private readonly List<PeerMessage> _messages = [first];
         private int _bytes = BytesOf(first);
-        private int _withCells = first is RepairCells ? 1 : 0;
+        private int _messagesWithCells = first is RepairCells ? 1 : 0;
 
-        public int At => at;
+        public int OutputIndex => outputIndex;
 
-        public PeerMessage Whole => _messages.Count == 1 ? first : new PeerBatch(_messages);
+        public PeerMessage Result => _messages.Count == 1 ? first : new PeerBatch(_messages);
 
         public bool TryAdd(PeerMessage message)
         {
-            if (!IsPart(message) || _bytes >= BytesMax || _messages.Count == CountMax || (message is RepairCells && _withCells == CellsMax)) return false;
-            if (message is RepairCells) _withCells++;
+            if (!IsPart(message) || _bytes >= BytesMax || _messages.Count == CountMax || (message is RepairCells && _messagesWithCells == CellsMax)) return false;
+            if (message is RepairCells) _messagesWithCells++;
             _messages.Add(message);
             _bytes += BytesOf(message);
             return true;

@@ -6,19 +6,19 @@ namespace Swim.Core.Replication;
 /// Decides whether this node may plan and write. After a start, a pause or a healed partition, the node's data may be outdated. So it must
 /// first complete a repair exchange with every reachable member, or wait until that times out. Commands wait in the meantime.
 /// </summary>
-internal sealed class Readiness(ReplicaCall call)
+internal sealed class Readiness(TurnContext turn)
 {
     /// <summary>
     /// The maximum time that a node with old data waits for a member that is up but doesn't respond. A member whose state loop hangs is
     /// declared dead sooner than this.
     /// </summary>
-    public static readonly TimeSpan SlowMemberPatience = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan SlowMemberTimeout = TimeSpan.FromMinutes(1);
 
-    private readonly SortedSet<NodeId> _awaited = [];
+    private readonly SortedSet<NodeId> _awaitedPeers = [];
     private long _deadline;
-    private bool _started;
-    private bool _hasMissed;
-    private bool _hasBegun;
+    private bool _hasStarted;
+    private bool _hasMissedMember;
+    private bool _wasEverReady;
 
     /// <summary>The monitor that says whether this node's clock allows it to write.</summary>
     public required ClockMonitor Clock { get; init; }
@@ -27,7 +27,7 @@ internal sealed class Readiness(ReplicaCall call)
     /// True if this node may serve reads. That requires the exchanges to be over, unless the disk is full, in which case no exchange can
     /// finish.
     /// </summary>
-    public bool HasState => HasExchangedAll || (_started && call.IsDiskFull);
+    public bool HasState => HasExchangedAll || (_hasStarted && turn.IsDiskFull);
 
     /// <summary>True if this node may plan and write.</summary>
     public bool IsReady => HasExchangedAll && Clock.AcceptsWrites;
@@ -36,25 +36,25 @@ internal sealed class Readiness(ReplicaCall call)
     public bool IsSearchingForPeers { get; set; }
 
     /// <summary>True if a member that seems to be down may still be found. It may have finished work that looks open here.</summary>
-    public bool AwaitsMissingPeer => IsSearchingForPeers && call.Placement.OtherHolders.Any(call.Placement.IsDown);
+    public bool AwaitsMissingPeer => IsSearchingForPeers && turn.Placement.OtherHolders.Any(turn.Placement.IsDown);
 
-    private bool HasExchangedAll => _started && _awaited.Count == 0;
+    private bool HasExchangedAll => _hasStarted && _awaitedPeers.Count == 0;
 
     /// <summary>True if this node may not write, because its clock is off or its timestamps are rejected.</summary>
-    public bool IsClockOff => Clock.OffByMs != 0 || Clock.AreStampsRefused;
+    public bool IsClockOff => Clock.OffByMs != 0 || Clock.AreTimestampsRejected;
 
     /// <summary>Records that a member couldn't be reached, so it is unknown which of this node's writes that member has seen.</summary>
-    public void Miss() => _hasMissed = true;
+    public void RecordMissedMember() => _hasMissedMember = true;
 
     /// <summary>
     /// Records that the node starts working. Returns true if this is the first time since startup and some member was missed. The caller
     /// must then take a new writer ID, because that member may have writes that this node's disk has lost.
     /// </summary>
-    public bool Begin()
+    public bool MarkReady()
     {
-        var isBlind = _hasMissed && !_hasBegun;
-        _hasBegun = true;
-        return isBlind;
+        var mayHaveLostWrites = _hasMissedMember && !_wasEverReady;
+        _wasEverReady = true;
+        return mayHaveLostWrites;
     }
 
     /// <summary>True once an exchange with any other node has completed since startup.</summary>
@@ -64,48 +64,48 @@ internal sealed class Readiness(ReplicaCall call)
     /// Returns true if the caller is unknown and this node hasn't exchanged state with any node yet. The caller then uses a different ring,
     /// so this node is wrong about which buckets it owns and can't assume that it has all their data.
     /// </summary>
-    public bool IsStrangerTo(NodeId asker) => !HasExchanged && asker != call.Self && call.Placement.Find(asker) is null;
+    public bool IsUnknownCaller(NodeId caller) => !HasExchanged && caller != turn.Self && turn.Placement.Find(caller) is null;
 
     /// <summary>
-    /// Adds these peers to the wait. The timeout grows with <paramref name="away"/>, the time for which this node was suspended.
+    /// Adds these peers to the wait. The timeout grows with <paramref name="pauseDuration"/>, the time for which this node was suspended.
     /// </summary>
-    public void Await(IReadOnlyCollection<NodeId> peers, TimeSpan away = default)
+    public void WaitFor(IReadOnlyCollection<NodeId> peers, TimeSpan pauseDuration = default)
     {
-        _started = true;
+        _hasStarted = true;
         if (peers.Count == 0) return;
-        if (_awaited.Count == 0) _deadline = 0;
-        _awaited.UnionWith(peers);
+        if (_awaitedPeers.Count == 0) _deadline = 0;
+        _awaitedPeers.UnionWith(peers);
         // The peers that a restarted node reached first may be as outdated as the node itself.
-        if (IsSearchingForPeers && HasExchanged) away = SlowMemberPatience;
-        var patience = Math.Clamp(away.Ticks, call.Settings.ReadyTimeout.Ticks, SlowMemberPatience.Ticks);
-        _deadline = Math.Max(_deadline, call.Now.Ticks + patience);
+        if (IsSearchingForPeers && HasExchanged) pauseDuration = SlowMemberTimeout;
+        var timeoutTicks = Math.Clamp(pauseDuration.Ticks, turn.Settings.ReadyTimeout.Ticks, SlowMemberTimeout.Ticks);
+        _deadline = Math.Max(_deadline, turn.Now.Ticks + timeoutTicks);
     }
 
     /// <summary>Shortens the wait if it is only for this peer, which can't complete an exchange while its disk is full.</summary>
-    public void OnFull(NodeId peer)
+    public void OnPeerDiskFull(NodeId peer)
     {
-        if (_awaited.Count == 1 && _awaited.Min == peer) _deadline = Math.Min(_deadline, call.Now.After(call.Settings.ReadyTimeout));
+        if (_awaitedPeers.Count == 1 && _awaitedPeers.Min == peer) _deadline = Math.Min(_deadline, turn.Now.After(turn.Settings.ReadyTimeout));
     }
 
     /// <summary>Starts without waiting, because no other member is up.</summary>
-    public void StartAlone() => _started = _hasBegun = true;
+    public void StartAlone() => _hasStarted = _wasEverReady = true;
 
     /// <summary>
     /// Records that the exchange with a peer has completed, or was abandoned because the peer is down. Returns true if that ends the wait.
     /// </summary>
-    public bool OnExchanged(NodeId peer, bool isDown)
+    public bool OnExchangeFinished(NodeId peer, bool isDown)
     {
-        if (isDown) Miss();
+        if (isDown) RecordMissedMember();
         else HasExchanged = true;
-        return _awaited.Remove(peer) && _awaited.Count == 0;
+        return _awaitedPeers.Remove(peer) && _awaitedPeers.Count == 0;
     }
 
     /// <summary>Ends the wait if its deadline has passed, and returns true in that case.</summary>
-    public bool Expire()
+    public bool TryTimeOut()
     {
-        if (_awaited.Count == 0 || call.Now.Ticks < _deadline) return false;
-        _awaited.Clear();
-        Miss();
+        if (_awaitedPeers.Count == 0 || turn.Now.Ticks < _deadline) return false;
+        _awaitedPeers.Clear();
+        RecordMissedMember();
         return true;
     }
 }

@@ -62,7 +62,7 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     /// True if an earlier start found old work but no origin cell, which is the record of the cluster's members that <c>OriginWriter</c>
     /// writes. <see cref="KnownMembers"/> then lists the members from that start.
     /// </summary>
-    internal bool OwesOrigin { get; init; }
+    internal bool HasPendingOrigin { get; init; }
 
     /// <summary>The language level that this node supports. Only tests and the simulator change it.</summary>
     internal int Level { get; init; } = LanguageLevel.Spoken;
@@ -86,12 +86,12 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     /// <summary>
     /// The number of writer IDs at which a bucket's causal context is full. It is 64, and only tests and the simulator lower it.
     /// </summary>
-    internal int WritersFull { get; init; } = WriterCap.Full;
+    internal int WritersLimit { get; init; } = WriterCap.DefaultLimit;
 
     /// <summary>
-    /// The number of writer IDs at which superseded IDs are retired immediately: three quarters of <see cref="WritersFull"/>, normally 48.
+    /// The number of writer IDs at which superseded IDs are retired immediately: three quarters of <see cref="WritersLimit"/>, normally 48.
     /// </summary>
-    internal int WritersMany => WritersFull * 3 / 4;
+    internal int WritersHighWatermark => WritersLimit * 3 / 4;
 
     /// <summary>Gets the time without a response after which a command is forwarded to the next owner. The default is 250 ms.</summary>
     public TimeSpan ForwardTimeout { get; init; } = TimeSpan.FromMilliseconds(250);
@@ -159,7 +159,7 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     /// The number of timers or workflows that one turn processes when the work grows with the backlog. Cheaper passes take a multiple of
     /// it.
     /// </summary>
-    internal int StepWorkflows { get; init; } = 128;
+    internal int WorkflowsPerStep { get; init; } = 128;
 
     /// <summary>
     /// Gets a value indicating whether a starting node opens the repair exchanges that a rollout waits for immediately, instead of in their

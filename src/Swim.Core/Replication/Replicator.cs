@@ -48,66 +48,66 @@ internal sealed class Replicator
 {
     private const int RareSweepsPerGrace = 2;
 
-    private readonly ReplicaCall _call;
+    private readonly TurnContext _turn;
     private readonly CellStore _store;
-    private readonly MemoryRoom _memory;
+    private readonly OwnerMemoryMonitor _memory;
     private readonly IReplicationListener _listener;
-    private readonly OwnWriter _writer;
-    private readonly RepairRounds _rounds;
-    private readonly RepairAnswers _answers;
+    private readonly LocalWriterId _writer;
+    private readonly RepairScheduler _repairScheduler;
+    private readonly RepairResponder _responder;
     private readonly GossipHandler _gossip;
-    private readonly LackedBuckets _lacked;
-    private readonly SeenPeers _peers = new();
-    private long _rareSweepTicks;
+    private readonly MissingBucketTracker _missingBuckets;
+    private readonly PeerLivenessTracker _peers = new();
+    private long _nextRareSweepTicks;
 
-    public Replicator(ReplicaCall call, CellStore store, CellWriter writes, IReplicationListener listener, IPackUser packUser)
+    public Replicator(TurnContext turn, CellStore store, CellWriter writes, IReplicationListener listener, IArchiveUser archiveUser)
     {
-        (_call, _store, _memory, _listener) = (call, store, writes.Memory, listener);
-        Copied = new CopiedPeers(call);
-        Views = new RingViews(call);
-        Acks = new ReplicationAcks(call, store);
-        Clock = new ClockMonitor(call) { Stamps = store.Clock };
-        Jobs = new HistoryJobs(call);
-        Loads = new PackLoads(call, store, Jobs, packUser);
-        Arrivals = new SealedArrivals(call, store, Loads, packUser);
-        Intake = new FrameIntake(call, store, Clock, Arrivals, HasCopiedFrom);
-        Readiness = new Readiness(call) { Clock = Clock };
-        Retirement = new WriterRetirement(call, store, Acks);
-        Origins = new OriginWriter(call, store, writes, Readiness);
-        Collector = new GarbageCollector(call, store, writes, Acks, Readiness, Retirement, Origins);
-        Cap = new WriterCap(call, store, Retirement);
-        InitialSync = new InitialSync(call, store);
-        Refusals = new Refusals(call, store, InitialSync, HasCopiedFrom);
-        Takeover = new Takeover(call);
-        _lacked = new LackedBuckets(call, InitialSync);
-        MissingCopies = new MissingCopies(call, Acks, Clock, _lacked, Copied);
-        var supplier = new Supplier(call, store) { IsFull = _memory.IsAtCeiling };
-        Repairer = new Repairer(call, store, supplier, InitialSync, Acks, Refusals);
-        Settling = new Settling(call, Readiness, InitialSync, _lacked, Repairer);
-        Handoff = new Handoff.Handoff(call, store, supplier, Repairer);
-        Lost = new UnreplicatedData(call, store);
-        _writer = new OwnWriter(call, store, Clock, Acks);
-        _gossip = new GossipHandler(call, store, Intake, Repairer);
-        _rounds = new RepairRounds(call, Repairer);
-        _answers = new RepairAnswers(call, store, Loads, OnToldAll);
-        store.Cut = Commit;
+        (_turn, _store, _memory, _listener) = (turn, store, writes.Memory, listener);
+        RepairedPeers = new RepairedPeerTracker(turn);
+        PeerRings = new PeerRingTracker(turn);
+        Acks = new ReplicationAcks(turn, store);
+        Clock = new ClockMonitor(turn) { LogicalClock = store.Clock };
+        Jobs = new HistoryJobRunner(turn);
+        ArchiveLoader = new ArchiveLoader(turn, store, Jobs, archiveUser);
+        Arrivals = new ArchiveArrivalGate(turn, store, ArchiveLoader, archiveUser);
+        Intake = new FrameIntake(turn, store, Clock, Arrivals, HasRepairedWith);
+        Readiness = new Readiness(turn) { Clock = Clock };
+        Retirement = new WriterRetirement(turn, store, Acks);
+        Origins = new OriginWriter(turn, store, writes, Readiness);
+        Collector = new GarbageCollector(turn, store, writes, Acks, Readiness, Retirement, Origins);
+        WriterCap = new WriterCap(turn, store, Retirement);
+        InitialSync = new InitialSync(turn, store);
+        Refusals = new RefusalTracker(turn, store, InitialSync, HasRepairedWith);
+        Takeover = new PlannerTakeover(turn);
+        _missingBuckets = new MissingBucketTracker(turn, InitialSync);
+        MissingReplicas = new MissingReplicaMonitor(turn, Acks, Clock, _missingBuckets, RepairedPeers);
+        var supplier = new CellSupplier(turn, store) { IsPeerFull = _memory.IsTooFullToCopy };
+        Repairer = new Repairer(turn, store, supplier, InitialSync, Acks, Refusals);
+        RolloutReadiness = new RolloutReadiness(turn, Readiness, InitialSync, _missingBuckets, Repairer);
+        Handoff = new Handoff.Handoff(turn, store, supplier, Repairer);
+        UnreplicatedData = new UnreplicatedData(turn, store);
+        _writer = new LocalWriterId(turn, store, Clock, Acks);
+        _gossip = new GossipHandler(turn, store, Intake, Repairer);
+        _repairScheduler = new RepairScheduler(turn, Repairer);
+        _responder = new RepairResponder(turn, store, ArchiveLoader, OnPeerFullySupplied);
+        store.CloseRecord = Commit;
     }
 
-    public CopiedPeers Copied { get; }
+    public RepairedPeerTracker RepairedPeers { get; }
 
-    public MissingCopies MissingCopies { get; }
+    public MissingReplicaMonitor MissingReplicas { get; }
 
-    public RingViews Views { get; }
+    public PeerRingTracker PeerRings { get; }
 
     public ReplicationAcks Acks { get; }
 
     public ClockMonitor Clock { get; }
 
-    public HistoryJobs Jobs { get; }
+    public HistoryJobRunner Jobs { get; }
 
-    public PackLoads Loads { get; }
+    public ArchiveLoader ArchiveLoader { get; }
 
-    public SealedArrivals Arrivals { get; }
+    public ArchiveArrivalGate Arrivals { get; }
 
     public FrameIntake Intake { get; }
 
@@ -119,21 +119,21 @@ internal sealed class Replicator
 
     public GarbageCollector Collector { get; }
 
-    public WriterCap Cap { get; }
+    public WriterCap WriterCap { get; }
 
-    public Refusals Refusals { get; }
+    public RefusalTracker Refusals { get; }
 
     public InitialSync InitialSync { get; }
 
-    public Takeover Takeover { get; }
+    public PlannerTakeover Takeover { get; }
 
     public Repairer Repairer { get; }
 
-    public Settling Settling { get; }
+    public RolloutReadiness RolloutReadiness { get; }
 
     public Handoff.Handoff Handoff { get; }
 
-    public UnreplicatedData Lost { get; }
+    public UnreplicatedData UnreplicatedData { get; }
 
     /// <summary>
     /// True if sweeps run only a few times per grace period. A host with a virtual clock sets it, because each jump of that clock would
@@ -144,30 +144,30 @@ internal sealed class Replicator
     /// <summary>
     /// Adds to a placement what the members have announced: which of them can't write, and which are still copying buckets.
     /// </summary>
-    public Placement Adjust(Placement placement) => placement.WithOff(Clock.Off).WithLacking(_lacked.All);
+    public Placement ApplyPeerStatus(Placement placement) => placement.WithOff(Clock.ReadOnlyMembers).WithMissingBuckets(_missingBuckets.ByMember);
 
     /// <summary>Records an announcement that arrives while the disk is full. It takes effect with the next placement.</summary>
-    public void OnLackedWhileDiskIsFull(NodeId from, BucketsLacked lacked) => _lacked.OnTold(from, lacked.Buckets);
+    public void OnMissingBucketsWhileDiskIsFull(NodeId from, BucketsLacked missing) => _missingBuckets.Update(from, missing.Buckets);
 
     /// <summary>
     /// Recovers from the loss of some cells of a bucket. This node copies the bucket as a new owner would, and no longer rejects anything
     /// in it as too old.
     /// </summary>
-    public void CopyAgain(Bucket bucket)
+    public void ResyncBucket(Bucket bucket)
     {
         // If no other owner has this node's earlier writes, its further writes would stay beyond a permanent gap. A new writer ID avoids
         // that.
         var written = bucket.Context.Highest(_store.Writer);
-        var owners = _call.Placement.Map.HomeOwners(bucket.Number).ToArray();
+        var owners = _turn.Placement.Map.HomeOwners(bucket.Number).ToArray();
         if (written > 0 && !owners.Any(owner => Acks.IsOnDisk(owner, bucket.Number, new WriteRange(1, written)))) _writer.Renew();
-        _store.LoseKnowledgeOf(bucket);
-        Collector.ForgetHorizon();
+        _store.ResetAfterDataLoss(bucket);
+        Collector.ResetHorizon();
         Acks.Forget(bucket.Number);
-        var asked = InitialSync.BeginAgain(bucket.Number);
+        var peersToSync = InitialSync.Restart(bucket.Number);
         // An exchange that is in progress compared the bucket before the loss, so it must start over.
-        foreach (var peer in owners.Where(owner => owner != _call.Self && !_call.Placement.IsDown(owner)).Union(asked))
-            Repairer.OpenAnew(peer);
-        Repairer.Forget(bucket.Number);
+        foreach (var peer in owners.Where(owner => owner != _turn.Self && !_turn.Placement.IsDown(owner)).Union(peersToSync))
+            Repairer.Reopen(peer);
+        Repairer.ForgetBucket(bucket.Number);
     }
 
     /// <summary>
@@ -175,51 +175,51 @@ internal sealed class Replicator
     /// </summary>
     public void OnPlacement(Placement? previous)
     {
-        var placement = _call.Placement;
-        var (returned, strangers) = _peers.OnPlacement(placement);
+        var placement = _turn.Placement;
+        var (returned, newPeers) = _peers.OnPlacement(placement);
         // Until this node has exchanged state with some peer, it treats each newly reachable set of members as it would at startup.
-        var begins = previous is null || (!Readiness.HasExchanged && (previous.Map != placement.Map || returned.Count > 0));
-        var awaited = begins ? placement.LivePeers.ToList() : returned;
-        _lacked.Retract(awaited.Union(strangers));
+        var isStarting = previous is null || (!Readiness.HasExchanged && (previous.Map != placement.Map || returned.Count > 0));
+        var awaited = isStarting ? placement.LivePeers.ToList() : returned;
+        _missingBuckets.Retract(awaited.Union(newPeers));
         if (previous is null) Start(isAlone: awaited.Count == 0);
         else Origins.OnPlacement(previous);
-        Readiness.Await(awaited);
-        var asked = InitialSync.OnPlacement(begins ? null : previous);
-        if (previous is not null) asked.UnionWith(Takeover.OnPlacement(previous));
-        EndInitialSync();
-        if (previous?.Map != placement.Map) Handoff.OnRing();
+        Readiness.WaitFor(awaited);
+        var peersToSync = InitialSync.OnPlacement(isStarting ? null : previous);
+        if (previous is not null) peersToSync.UnionWith(Takeover.OnPlacement(previous));
+        FinishInitialSyncs();
+        if (previous?.Map != placement.Map) Handoff.OnRingChanged();
         Acks.OnPlacement(previous);
-        foreach (var peer in asked) Repairer.OpenAnew(peer);
-        foreach (var peer in awaited.Union(strangers)) Repairer.Open(peer);
+        foreach (var peer in peersToSync) Repairer.Reopen(peer);
+        foreach (var peer in awaited.Union(newPeers)) Repairer.Open(peer);
         Collector.OnPlacement();
-        Copied.OnPlacement(previous, returned);
+        RepairedPeers.OnPlacement(previous, returned);
     }
 
     /// <summary>
     /// Returns true if this node has completed a repair with the peer since startup, and so has received everything that the peer stored
     /// for it at that time.
     /// </summary>
-    public bool HasCopiedFrom(NodeId peer) => Copied.Has(peer);
+    public bool HasRepairedWith(NodeId peer) => RepairedPeers.HasRepairedWith(peer);
 
     /// <summary>
     /// Repairs with all live peers after this process was suspended. They may have planned in its place, so it must catch up before it
     /// plans again.
     /// </summary>
-    public void AskAfterPause(TimeSpan away)
+    public void ResyncAfterPause(TimeSpan pauseDuration)
     {
-        var peers = _call.Placement.LivePeers.ToList();
-        foreach (var peer in peers) Repairer.OpenAnew(peer);
-        Readiness.Await(peers, away);
+        var peers = _turn.Placement.LivePeers.ToList();
+        foreach (var peer in peers) Repairer.Reopen(peer);
+        Readiness.WaitFor(peers, pauseDuration);
     }
 
     /// <summary>Handles a replication message, and ignores any other message.</summary>
     public void OnMessage(NodeId from, PeerMessage message)
     {
-        Views.Note(from, message);
-        if (message is RepairGroups or RepairDigests or RepairCells or RepairSymbols) InitialSync.Heard(from);
-        Take(from, message);
+        PeerRings.OnMessage(from, message);
+        if (message is RepairGroups or RepairDigests or RepairCells or RepairSymbols) InitialSync.ExtendTimeout(from);
+        Route(from, message);
         _writer.CheckRollback(from);
-        PassOn();
+        PropagateEvents();
     }
 
     public void OnGossipDue() => _gossip.OnTimer();
@@ -228,39 +228,39 @@ internal sealed class Replicator
     /// Handles the timeouts and retries that can unblock this node or its peers. It runs before planning, so that planning sees the
     /// results.
     /// </summary>
-    public void TendExchanges()
+    public void OnTickBeforePlanning()
     {
-        InitialSync.Expire();
-        EndInitialSync();
+        InitialSync.ExpireWaits();
+        FinishInitialSyncs();
         while (Intake.TryTakeDue(out var from, out var message)) OnMessage(from, message);
-        if (Clock.Tend()) OnClocks();
-        if (_lacked.Tend()) OnLacked();
-        if (Readiness.Expire()) BecomeReady();
-        if (Takeover.Expire() is { } taken) _listener.OnSynced(taken.Members);
-        if (Refusals.TryForget()) _listener.OnDutiesChanged();
-        Repairer.Tend();
-        PassOn();
+        if (Clock.OnTick()) OnClockStatusChanged();
+        if (_missingBuckets.OnTick()) OnMissingBucketsChanged();
+        if (Readiness.TryTimeOut()) BecomeReady();
+        if (Takeover.TryTimeOut() is { } takenOver) _listener.OnBucketsSynced(takenOver.Members);
+        if (Refusals.TryClear()) _listener.OnPlannerRoleChanged();
+        Repairer.OnTick();
+        PropagateEvents();
         foreach (var peer in InitialSync.Awaited.ToList()) Repairer.Open(peer);
-        _answers.Tend();
-        foreach (var (bucket, peer) in Acks.TakeOverdue()) Repairer.Mend(peer, bucket);
+        _responder.OnTick();
+        foreach (var (bucket, peer) in Acks.TakeOverdue()) Repairer.RepairBucket(peer, bucket);
     }
 
     /// <summary>Runs the background work: garbage collection, handoff, periodic repair and monitoring. It runs after planning.</summary>
-    public void TendData(Func<int, bool> isComplete)
+    public void OnTickAfterPlanning(Func<int, bool> isComplete)
     {
-        Lost.Tend();
-        _memory.Tend();
-        if (!SweepsRarely || Collector.IsHastened || _call.Now.Ticks >= _rareSweepTicks) Sweep(isComplete);
-        _rounds.Tend();
-        Settling.Tend();
-        MissingCopies.Tend();
+        UnreplicatedData.OnTick();
+        _memory.OnTick();
+        if (!SweepsRarely || Collector.HasExpeditedBuckets || _turn.Now.Ticks >= _nextRareSweepTicks) Sweep(isComplete);
+        _repairScheduler.OnTick();
+        RolloutReadiness.OnTick();
+        MissingReplicas.OnTick();
     }
 
     /// <summary>Applies the consequences of the exchanges and handoffs that this turn has completed. It runs before planning.</summary>
-    public void Settle()
+    public void ProcessCompletions()
     {
-        PassOn();
-        EndInitialSync();
+        PropagateEvents();
+        FinishInitialSyncs();
     }
 
     /// <summary>
@@ -269,23 +269,23 @@ internal sealed class Replicator
     /// </summary>
     public void Commit()
     {
-        var gossip = Acks.Push(_store.Commit(_call.Outbox));
+        var gossip = Acks.Push(_store.Commit(_turn.Outbox));
         for (var at = 0; at < gossip.Count; at++) _gossip.OnWritten(gossip[at]);
-        _gossip.Settle();
+        _gossip.SendDueRound();
     }
 
     private void Sweep(Func<int, bool> isComplete)
     {
-        Collector.Tend(isComplete);
-        Cap.Tend();
-        Handoff.Tend();
-        if (_call.Now.Ticks < _rareSweepTicks) return;
+        Collector.OnTick(isComplete);
+        WriterCap.OnTick();
+        Handoff.OnTick();
+        if (_turn.Now.Ticks < _nextRareSweepTicks) return;
         // A sweep that has found more than it can delete at once is soon followed by another.
-        var pause = Collector.IsHastened ? Collector.RoundTime : _call.Settings.Forgetting.Grace / RareSweepsPerGrace;
-        _rareSweepTicks = _call.Now.After(pause);
+        var pause = Collector.HasExpeditedBuckets ? Collector.RoundTime : _turn.Settings.Forgetting.Grace / RareSweepsPerGrace;
+        _nextRareSweepTicks = _turn.Now.After(pause);
     }
 
-    private void Take(NodeId from, PeerMessage message)
+    private void Route(NodeId from, PeerMessage message)
     {
         switch (message)
         {
@@ -305,8 +305,8 @@ internal sealed class Replicator
             case MemoryReport report:
                 _memory.OnReport(from, report);
                 break;
-            case BucketsLacked lacked:
-                if (_lacked.OnTold(from, lacked.Buckets)) OnLacked();
+            case BucketsLacked missing:
+                if (_missingBuckets.Update(from, missing.Buckets)) OnMissingBucketsChanged();
                 break;
             case RepairOpen open:
                 if (open is { Asked: not null, Groups: null }) Acks.OnLossReported(from, open.Asked);
@@ -318,17 +318,17 @@ internal sealed class Replicator
             case RepairDigests digests:
                 Repairer.OnDigests(from, digests);
                 break;
-            case RepairAsk ask:
-                Intake.RefuseForgotten(from, ask);
-                _answers.OnAsk(from, ask);
+            case RepairAsk request:
+                Intake.RejectPurged(from, request);
+                _responder.OnPageRequest(from, request);
                 break;
             case RepairCells cells:
                 var before = Intake.TooFarAheadCount;
                 OnRepairCells(from, cells);
-                if (Intake.TooFarAheadCount > before) OnRepairRefused(from);
+                if (Intake.TooFarAheadCount > before) OnRepairPageRejected(from);
                 break;
-            case RepairSketchAsk ask:
-                _answers.OnSketchAsk(from, ask);
+            case RepairSketchAsk request:
+                _responder.OnSketchRequest(from, request);
                 break;
             case RepairSymbols symbols:
                 Repairer.OnSymbols(from, symbols);
@@ -349,36 +349,36 @@ internal sealed class Replicator
             case WritersRetired retired:
                 Retirement.OnRetired(from, retired);
                 break;
-            case ContextAsk ask:
-                Lost.OnAsk(from, ask);
+            case ContextAsk request:
+                UnreplicatedData.OnContextRequest(from, request);
                 break;
-            case ContextTell tell:
-                Lost.OnTell(from, tell);
+            case ContextTell response:
+                UnreplicatedData.OnContextResponse(from, response);
                 break;
-            case ClockAsk ask:
-                Clock.OnAsk(from, ask);
+            case ClockAsk request:
+                Clock.OnTimeRequest(from, request);
                 break;
-            case ClockTell tell:
-                if (Clock.OnTell(from, tell)) OnClocks();
+            case ClockTell response:
+                if (Clock.OnTimeResponse(from, response)) OnClockStatusChanged();
                 break;
             case ClockOff off:
-                OnOff(from, off);
+                OnClockOff(from, off);
                 break;
             case ClockAhead ahead:
-                Clock.OnAhead(from, ahead);
+                Clock.OnClockAhead(from, ahead);
                 break;
         }
     }
 
     private void Start(bool isAlone)
     {
-        Clock.Begin();
-        _writer.Begin();
+        Clock.Start();
+        _writer.Start();
         Origins.OnStart();
-        if (_call.Placement.OtherHolders.Any(_call.Placement.IsDown)) Readiness.Miss();
+        if (_turn.Placement.OtherHolders.Any(_turn.Placement.IsDown)) Readiness.RecordMissedMember();
         if (!isAlone) return;
         Readiness.StartAlone();
-        if (_call.Placement.Map.Members.Length > 1) _writer.Renew();
+        if (_turn.Placement.Map.Members.Length > 1) _writer.Renew();
         _listener.OnReady();
     }
 
@@ -386,87 +386,87 @@ internal sealed class Replicator
     // their sequence numbers from being used twice.
     private void BecomeReady()
     {
-        Clock.EndWait();
-        if (Readiness.Begin() || _writer.IsGivenUp) _writer.Renew();
+        Clock.StopWaiting();
+        if (Readiness.MarkReady() || _writer.IsSuperseded) _writer.Renew();
         _listener.OnReady();
-        _listener.OnDutiesChanged();
+        _listener.OnPlannerRoleChanged();
     }
 
     // If this node wrote to a bucket before dropping it, and no peer has returned those writes, it takes a new writer ID. Otherwise its
     // next writes could be confused with the old writes.
-    private void EndInitialSync()
+    private void FinishInitialSyncs()
     {
-        var done = InitialSync.TakeDone();
+        var done = InitialSync.TakeFinished();
         if (done.Count == 0) return;
-        if (done.Any(one => (!one.IsAnswered || _writer.IsGivenUp) && _store.HasForgottenWrites(one.Bucket))) _writer.Renew();
-        _listener.OnSynced(done.Select(static one => one.Bucket));
+        if (done.Any(result => (!result.IsAnswered || _writer.IsSuperseded) && _store.IsMissingLocalWrites(result.Bucket))) _writer.Renew();
+        _listener.OnBucketsSynced(done.Select(static result => result.Bucket));
     }
 
     // Components queue their events instead of calling each other. This method delivers those events.
-    private void PassOn()
+    private void PropagateEvents()
     {
         while (Handoff.TryTakeDropped(out var bucket)) OnDropped(bucket);
-        while (Repairer.TryTakeSupplied(out var supplied)) Handoff.OnToldAll(supplied.Peer, supplied.Bucket);
-        while (Repairer.TryTakeEnded(out var ended)) OnExchanged(ended);
+        while (Repairer.TryTakeSupplied(out var supplied)) Handoff.OnPeerFullySupplied(supplied.Peer, supplied.Bucket);
+        while (Repairer.TryTakeFinished(out var finished)) OnExchangeFinished(finished);
     }
 
     private void OnDropped(int bucket)
     {
-        _listener.OnDropped(bucket);
+        _listener.OnBucketDropped(bucket);
         Acks.Forget(bucket);
-        Repairer.Forget(bucket);
+        Repairer.ForgetBucket(bucket);
     }
 
-    private void OnExchanged(EndedExchange ended)
+    private void OnExchangeFinished(FinishedExchange finished)
     {
-        var (peer, exchange, hasAll) = ended;
+        var (peer, exchange, isComplete) = finished;
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                !hasAll || (exchange.IsOnOneRing && exchange.Pending.Count == 0 && exchange.Queue.Count == 0),
+                !isComplete || (exchange.IsOnSameRing && exchange.Pending.Count == 0 && exchange.Queue.Count == 0),
                 "the horizon advances only with an exchange that fetched every bucket on one ring");
         }
-        if (hasAll) Collector.OnHeard(peer, exchange.Ring, exchange.HeardMs);
-        if (hasAll && !exchange.IsMend) Settling.OnExchanged(peer, exchange.Ring);
-        if (hasAll && !exchange.IsMend) Copied.OnCopied(peer, exchange.Ring);
-        if (hasAll && !exchange.IsMend) _listener.OnCopied(peer, exchange.Ring);
-        if (!exchange.IsMend && Readiness.OnExchanged(peer, _call.Placement.IsDown(peer))) BecomeReady();
-        if (!exchange.IsMend && Takeover.OnExchanged(peer) is { } taken) _listener.OnSynced(taken.Members);
+        if (isComplete) Collector.OnRepairCompleted(peer, exchange.Ring, exchange.AsOfMs);
+        if (isComplete && !exchange.IsPartial) RolloutReadiness.OnRepairCompleted(peer, exchange.Ring);
+        if (isComplete && !exchange.IsPartial) RepairedPeers.OnRepairCompleted(peer, exchange.Ring);
+        if (isComplete && !exchange.IsPartial) _listener.OnRepairCompleted(peer, exchange.Ring);
+        if (!exchange.IsPartial && Readiness.OnExchangeFinished(peer, _turn.Placement.IsDown(peer))) BecomeReady();
+        if (!exchange.IsPartial && Takeover.OnExchangeFinished(peer) is { } takenOver) _listener.OnBucketsSynced(takenOver.Members);
     }
 
     // A member with a full disk can't respond to an exchange until it has space again, so it doesn't get the long timeout of a slow member.
-    private void OnOff(NodeId from, ClockOff off)
+    private void OnClockOff(NodeId from, ClockOff off)
     {
         if (off.IsDiskFull)
         {
-            InitialSync.OnFull(from);
-            Readiness.OnFull(from);
+            InitialSync.OnPeerDiskFull(from);
+            Readiness.OnPeerDiskFull(from);
         }
 
-        if (Clock.OnOff(from, off)) OnClocks();
+        if (Clock.OnClockOff(from, off)) OnClockStatusChanged();
     }
 
     // An exchange can't complete with a member whose timestamps are too far ahead. If the member itself admits that, this node stops
     // waiting for it.
-    private void OnRepairRefused(NodeId from)
+    private void OnRepairPageRejected(NodeId from)
     {
-        if (!Clock.AcceptsWrites || !Clock.Off.Contains(from)) return;
+        if (!Clock.AcceptsWrites || !Clock.ReadOnlyMembers.Contains(from)) return;
         InitialSync.GiveUp(from);
-        if (Readiness.OnExchanged(from, isDown: true)) BecomeReady();
+        if (Readiness.OnExchangeFinished(from, isDown: true)) BecomeReady();
     }
 
     // A member that can't write isn't an acting owner. So when that status changes, other nodes take over its planning or give it back.
-    private void OnClocks()
+    private void OnClockStatusChanged()
     {
-        _call.See(Adjust(_call.Placement));
+        _turn.SetPlacement(ApplyPeerStatus(_turn.Placement));
         if (Readiness.IsReady) _listener.OnReady();
-        _listener.OnDutiesChanged();
+        _listener.OnPlannerRoleChanged();
     }
 
-    private void OnLacked()
+    private void OnMissingBucketsChanged()
     {
-        _call.See(Adjust(_call.Placement));
-        _listener.OnDutiesChanged();
+        _turn.SetPlacement(ApplyPeerStatus(_turn.Placement));
+        _listener.OnPlannerRoleChanged();
     }
 
     private void OnPush(NodeId from, PushCells push)
@@ -474,7 +474,7 @@ internal sealed class Replicator
         for (var at = 0; at < push.Frames.Count; at++)
         {
             var frame = push.Frames[at];
-            _store.CutIfWide();
+            _store.CloseRecordIfLarge();
             if (Intake.TryMerge(from, frame)) Acknowledge(from, frame);
         }
 
@@ -489,25 +489,25 @@ internal sealed class Replicator
         const int BeyondGapMax = 1_024;
         var bucket = _store.Find(frame.Bucket)!;
         var ack = new PushAck(frame.Bucket, frame.Writer, bucket.Context.SeenUpTo(frame.Writer));
-        if (ack.SeenUpTo < frame.SeqTo && InitialSync.IsUnderWay(frame.Bucket))
+        if (ack.SeenUpTo < frame.SeqTo && InitialSync.IsInProgress(frame.Bucket))
         {
             ack = ack with { BeyondGap = bucket.Context.RangeBeyondGap(new Dot(frame.Writer, frame.SeqTo), BeyondGapMax) };
-            if (frame.Cells.Any(MayLackEarlier)) Repairer.Hasten(writer, frame.Bucket);
+            if (frame.Cells.Any(MayMissEarlierWrites)) Repairer.Expedite(writer, frame.Bucket);
         }
 
         if (Assertions.Enabled)
             Assertions.Check(ack.BeyondGap == default || ack.BeyondGap.First > ack.SeenUpTo + 1, "an acknowledged range lies beyond a gap");
-        _call.Send(writer, ack);
+        _turn.Send(writer, ack);
 
         // `Find` returns null for a tombstone, which needs no earlier write.
-        bool MayLackEarlier(Cell cell) => bucket.Find(cell.Key.Workflow) is { } cells
+        bool MayMissEarlierWrites(Cell cell) => bucket.Find(cell.Key.Workflow) is { } cells
             && (bucket.Find(cells.RootId)?.Submission is null || cells.Submission is null
                 || cells.FirstWriteOf(frame.Writer) < ack.BeyondGap.First);
     }
 
     private void OnRepairCells(NodeId from, RepairCells cells)
     {
-        if (Repairer.Declines(cells))
+        if (Repairer.ShouldDrop(cells))
         {
             // This makes sure that the sender gets a report of how full this node is.
             _memory.OnPushed(from);
@@ -515,28 +515,28 @@ internal sealed class Replicator
         }
 
         if (cells.Pause is { } pause && !Intake.TryMerge(from, pause, () => cells)) return;
-        if (!Intake.TryMerge(from, Repairer.Settle(from, cells), () => cells, Repairer.MendsLoss(from, cells), cells.Frame.Context)) return;
+        if (!Intake.TryMerge(from, Repairer.PrepareMerge(from, cells), () => cells, Repairer.MayRestoreLostCells(from, cells), cells.Frame.Context)) return;
 
         // A new owner, or the recipient of a handoff, adopts the sender's low-water mark together with the data.
-        var isCopy = InitialSync.IsUnderWay(cells.Frame.Bucket) || !_call.Placement.Holds(from, cells.Frame.Bucket);
-        if (isCopy && cells is { Last: true, Frame.Context: { } seen }) Collector.OnCopied(cells.Frame.Bucket, cells.Floor, seen);
-        Collector.OnFloorOffered(cells.Frame.Bucket, cells.Floor);
-        Repairer.OnCells(from, cells, Intake.HasLeftOut);
+        var isCopy = InitialSync.IsInProgress(cells.Frame.Bucket) || !_turn.Placement.Holds(from, cells.Frame.Bucket);
+        if (isCopy && cells is { Last: true, Frame.Context: { } seen }) Collector.OnBucketCopied(cells.Frame.Bucket, cells.LowWaterMark, seen);
+        Collector.OnLowWaterMarkOffered(cells.Frame.Bucket, cells.LowWaterMark);
+        Repairer.OnCells(from, cells, Intake.HasRejectedCells);
         _writer.CheckRollback(from);
-        PassOn();
-        if (!cells.Last || cells.Frame.Context is not { } theirs || _store.Find(cells.Frame.Bucket) is not { } bucket) return;
+        PropagateEvents();
+        if (!cells.Last || cells.Frame.Context is not { } remoteContext || _store.Find(cells.Frame.Bucket) is not { } bucket) return;
         // The sender has on disk all writes in its context, so the context can replace a lost acknowledgment. This node acknowledges the
         // sender's writes in turn.
-        Acks.OnAck(from, bucket.Number, _store.Writer, theirs.SeenUpTo(_store.Writer));
-        foreach (var writer in theirs.Vector.Keys.ToList())
-            _call.Send(from, new PushAck(bucket.Number, writer, Math.Max(bucket.Context.SeenUpTo(writer), Intake.SkippedUpTo(writer))));
+        Acks.OnAck(from, bucket.Number, _store.Writer, remoteContext.SeenUpTo(_store.Writer));
+        foreach (var writer in remoteContext.Vector.Keys.ToList())
+            _turn.Send(from, new PushAck(bucket.Number, writer, Math.Max(bucket.Context.SeenUpTo(writer), Intake.SkippedUpTo(writer))));
     }
 
     // Repair and handoff send a peer whatever it was missing at its last response. This call keeps them from resending what the peer has
     // fetched since then.
-    private void OnToldAll(NodeId asker, int bucket)
+    private void OnPeerFullySupplied(NodeId peer, int bucket)
     {
-        Repairer.OnToldAll(asker, bucket);
-        Handoff.OnToldAll(asker, bucket);
+        Repairer.OnPeerFullySupplied(peer, bucket);
+        Handoff.OnPeerFullySupplied(peer, bucket);
     }
 }

@@ -39,109 +39,109 @@ public sealed record AsideCovered : Output;
 /// deleted on purpose, so it is covered. Writes that no owner has seen are counted and reported to the operator. They are checked again
 /// periodically, and whenever an owner returns.
 /// </remarks>
-internal sealed class UnreplicatedData(ReplicaCall call, CellStore store)
+internal sealed class UnreplicatedData(TurnContext turn, CellStore store)
 {
     /// <summary>The maximum number of buckets that are requested in one round.</summary>
-    public const int AskedMax = 64;
+    public const int RequestedBucketsMax = 64;
 
-    private static readonly TimeSpan AskPeriod = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan AgainPeriod = TimeSpan.FromSeconds(30);
-    private CellStore _store = new(new HybridLogicalClock());
-    private readonly SortedDictionary<int, Uncovered> _uncovered = [];
-    private (int Cells, int Workflows) _told;
-    private long _askDue, _againDue;
+    private static readonly TimeSpan RequestPeriod = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RecheckPeriod = TimeSpan.FromSeconds(30);
+    private CellStore _oldStore = new(new HybridLogicalClock());
+    private readonly SortedDictionary<int, UncoveredBucket> _uncoveredByBucket = [];
+    private (int Cells, int Workflows) _lastReported;
+    private long _nextRequestTicks, _nextRecheckTicks;
 
     /// <summary>The old cells that no owner is known to have seen.</summary>
-    public IEnumerable<Cell> Cells => _uncovered.Values.SelectMany(static bucket => bucket.Cells);
+    public IEnumerable<Cell> Cells => _uncoveredByBucket.Values.SelectMany(static bucket => bucket.Cells);
 
     /// <summary>The number of those cells, including archived cells.</summary>
-    public int CellCount => _uncovered.Values.Sum(static bucket => bucket.Cells.Count + bucket.Sealed.Sum(static sums => sums.Cells));
+    public int CellCount => _uncoveredByBucket.Values.Sum(static bucket => bucket.Cells.Count + bucket.Archived.Sum(static sums => sums.Cells));
 
     /// <summary>The number of workflows to which those cells belong.</summary>
-    public int WorkflowCount => _uncovered.Values.Sum(static bucket => bucket.Workflows);
+    public int WorkflowCount => _uncoveredByBucket.Values.Sum(static bucket => bucket.Workflows);
 
-    /// <summary>Receives the contents of a quarantined log. All logs must be read before <see cref="Begin"/> is called.</summary>
-    public LogReceiver Receiver => _store.Receiver with { OnBlock = RecoverBlock, OnAllDamaged = static () => { } };
+    /// <summary>Receives the contents of a quarantined log. All logs must be read before <see cref="FinishLoading"/> is called.</summary>
+    public LogReceiver Receiver => _oldStore.Receiver with { OnBlock = RecoverBlock, OnAllDamaged = static () => { } };
 
     /// <summary>Starts the check, after all quarantined logs have been read.</summary>
-    public void Begin()
+    public void FinishLoading()
     {
-        foreach (var bucket in _store.WorkflowBuckets.Where(static bucket => bucket.CellCount > 0))
-            Of(bucket.Number).Cells.AddRange(bucket.Cells);
+        foreach (var bucket in _oldStore.WorkflowBuckets.Where(static bucket => bucket.CellCount > 0))
+            GetOrAdd(bucket.Number).Cells.AddRange(bucket.Cells);
         // The store is replaced, because it would otherwise keep a second copy of every cell forever.
-        _store = new CellStore(new HybridLogicalClock());
+        _oldStore = new CellStore(new HybridLogicalClock());
     }
 
     /// <summary>Responds to a peer that is checking its own old data.</summary>
-    public void OnAsk(NodeId from, ContextAsk ask) =>
-        call.Send(from, new ContextTell(ask.Bucket, store.Find(ask.Bucket)?.Context.Clone() ?? new DotContext()));
+    public void OnContextRequest(NodeId from, ContextAsk request) =>
+        turn.Send(from, new ContextTell(request.Bucket, store.Find(request.Bucket)?.Context.Clone() ?? new DotContext()));
 
     /// <summary>Removes the cells that an owner has seen, and tells the host when none remain.</summary>
-    public void OnTell(NodeId from, ContextTell told)
+    public void OnContextResponse(NodeId from, ContextTell response)
     {
-        if (!_uncovered.TryGetValue(told.Bucket, out var bucket) || !call.Placement.Map.IsHomeOwner(told.Bucket, from)) return;
-        bucket.Told.Add(from);
-        bucket.Cells.RemoveAll(cell => told.Context.Contains(cell.Dot));
-        bucket.Sealed.RemoveAll(sums => sums.IsWithin(told.Context));
-        if (bucket.Cells.Count == 0 && bucket.Sealed.Count == 0) _uncovered.Remove(told.Bucket);
-        if (_uncovered.Count == 0) call.Outbox.Add(new AsideCovered());
+        if (!_uncoveredByBucket.TryGetValue(response.Bucket, out var bucket) || !turn.Placement.Map.IsHomeOwner(response.Bucket, from)) return;
+        bucket.Responders.Add(from);
+        bucket.Cells.RemoveAll(cell => response.Context.Contains(cell.Dot));
+        bucket.Archived.RemoveAll(sums => sums.IsSeenBy(response.Context));
+        if (bucket.Cells.Count == 0 && bucket.Archived.Count == 0) _uncoveredByBucket.Remove(response.Bucket);
+        if (_uncoveredByBucket.Count == 0) turn.Outbox.Add(new AsideCovered());
     }
 
     /// <summary>
     /// Requests contexts from the owners that haven't responded. Once all reachable owners have responded, reports what remains.
     /// </summary>
-    public void Tend()
+    public void OnTick()
     {
-        if (_uncovered.Count == 0 || call.Now.Ticks < _askDue) return;
-        _askDue = call.Now.After(AskPeriod);
-        var asked = 0;
-        foreach (var (number, bucket) in _uncovered)
+        if (_uncoveredByBucket.Count == 0 || turn.Now.Ticks < _nextRequestTicks) return;
+        _nextRequestTicks = turn.Now.After(RequestPeriod);
+        var requestedBuckets = 0;
+        foreach (var (number, bucket) in _uncoveredByBucket)
         {
-            var open = OthersOf(number).Where(owner => !bucket.Told.Contains(owner)).ToList();
-            foreach (var owner in open) call.Send(owner, new ContextAsk(number));
-            if (open.Count > 0 && ++asked == AskedMax) return;
+            var pendingOwners = LiveOtherOwnersOf(number).Where(owner => !bucket.Responders.Contains(owner)).ToList();
+            foreach (var owner in pendingOwners) turn.Send(owner, new ContextAsk(number));
+            if (pendingOwners.Count > 0 && ++requestedBuckets == RequestedBucketsMax) return;
         }
 
-        if (asked > 0) return;
-        TellOfLost();
-        AskAgain();
+        if (requestedBuckets > 0) return;
+        ReportLostCells();
+        ScheduleRecheck();
     }
 
     // History files aren't read. The highest archived write of each writer shows whether an owner has all of the archived cells. If no
     // owner does, all of them are counted.
     private void RecoverBlock(int number, ReadOnlyMemory<byte> block)
     {
-        _store.RecoverBlock(block);
-        if (_store.Find(number) is not { HasSealed: true } bucket) return;
-        if (bucket.Sealed!.Sums.Cells > 0) Of(number).Sealed.Add(bucket.Sealed.Sums);
-        bucket.DropPacks();
+        _oldStore.RecoverBlock(block);
+        if (_oldStore.Find(number) is not { HasArchivedEntries: true } bucket) return;
+        if (bucket.Archive!.Totals.Cells > 0) GetOrAdd(number).Archived.Add(bucket.Archive.Totals);
+        bucket.DropArchive();
     }
 
-    private Uncovered Of(int bucket) => _uncovered.TryGetValue(bucket, out var known) ? known : _uncovered[bucket] = new Uncovered();
+    private UncoveredBucket GetOrAdd(int bucket) => _uncoveredByBucket.TryGetValue(bucket, out var known) ? known : _uncoveredByBucket[bucket] = new UncoveredBucket();
 
-    private void TellOfLost()
+    private void ReportLostCells()
     {
-        if ((CellCount, WorkflowCount) is var found && found == _told) return;
-        _told = found;
-        call.Outbox.Notify(new CellsLost(found.Item1, found.Item2));
+        if ((CellCount, WorkflowCount) is var counts && counts == _lastReported) return;
+        _lastReported = counts;
+        turn.Outbox.Notify(new CellsLost(counts.Item1, counts.Item2));
     }
 
-    private void AskAgain()
+    private void ScheduleRecheck()
     {
-        if (call.Now.Ticks < _againDue) return;
-        _againDue = call.Now.After(AgainPeriod);
-        foreach (var bucket in _uncovered.Values) bucket.Told.Clear();
+        if (turn.Now.Ticks < _nextRecheckTicks) return;
+        _nextRecheckTicks = turn.Now.After(RecheckPeriod);
+        foreach (var bucket in _uncoveredByBucket.Values) bucket.Responders.Clear();
     }
 
-    private IEnumerable<NodeId> OthersOf(int bucket) =>
-        call.Placement.Map.HomeOwners(bucket).ToArray().Where(owner => owner != call.Self && !call.Placement.IsDown(owner));
+    private IEnumerable<NodeId> LiveOtherOwnersOf(int bucket) =>
+        turn.Placement.Map.HomeOwners(bucket).ToArray().Where(owner => owner != turn.Self && !turn.Placement.IsDown(owner));
 
-    private sealed class Uncovered
+    private sealed class UncoveredBucket
     {
         public List<Cell> Cells { get; } = [];
-        public List<PackSums> Sealed { get; } = [];
-        public SortedSet<NodeId> Told { get; } = [];
+        public List<ArchiveTotals> Archived { get; } = [];
+        public SortedSet<NodeId> Responders { get; } = [];
         public int Workflows =>
-            Cells.Select(static cell => cell.Key.Workflow).Distinct().Count() + Sealed.Sum(static sums => sums.Workflows);
+            Cells.Select(static cell => cell.Key.Workflow).Distinct().Count() + Archived.Sum(static sums => sums.Workflows);
     }
 }

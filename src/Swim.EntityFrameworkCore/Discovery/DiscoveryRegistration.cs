@@ -63,8 +63,8 @@ public static class DiscoveryRegistration
         ArgumentOutOfRangeException.ThrowIfGreaterThan(name.Length, NameLengthMax, nameof(name));
         if (swim.Services.Any(static service => service.ServiceType == typeof(INodeLink) && service.ImplementationType == typeof(GrpcLink)))
             throw new InvalidOperationException("DiscoverThrough needs AddSwimNode. A worker is given the addresses of its nodes.");
-        swim.Services.ConfigureDbContext<TContext>(RelayScopes.Quieten);
-        swim.Services.AddSingleton<IMemberStore>(all => new MembersTable(all, typeof(TContext), name));
+        swim.Services.ConfigureDbContext<TContext>(RelayScopes.LowerCommandLogLevel);
+        swim.Services.AddSingleton<IMemberStore>(provider => new MembersTable(provider, typeof(TContext), name));
         return swim;
     }
 }

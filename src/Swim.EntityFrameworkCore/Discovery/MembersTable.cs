@@ -11,24 +11,24 @@ namespace Swim.EntityFrameworkCore.Discovery;
 /// Stores the member list for database discovery, with optimistic concurrency. Each statement affects a single row, so it needs neither a
 /// transaction nor provider-specific SQL.
 /// </summary>
-internal sealed class MembersTable(IServiceProvider services, Type context, string name) : IMemberStore
+internal sealed class MembersTable(IServiceProvider services, Type contextType, string name) : IMemberStore
 {
-    private readonly OutboxSetup _setup = new(context, new OutboxOptions());
+    private readonly OutboxSetup _setup = new(contextType, new OutboxOptions());
 
     public string Name => name;
 
     public string Advice =>
-        $"Check that the database is up, that the model of {context.Name} calls AddSwimMembers(), and that its migration is applied.";
+        $"Check that the database is up, that the model of {contextType.Name} calls AddSwimMembers(), and that its migration is applied.";
 
     public Task<StoredMembers?> ReadAsync(string scope, CancellationToken cancel) =>
-        UseAsync(db => RowOf(db, scope).Select(static row => new StoredMembers(row.Version, row.Members)).SingleOrDefaultAsync(cancel));
+        WithContextAsync(db => QueryRow(db, scope).Select(static row => new StoredMembers(row.Version, row.Members)).SingleOrDefaultAsync(cancel));
 
-    public Task<bool> TryWriteAsync(string scope, StoredMembers? read, string text, CancellationToken cancel) =>
-        UseAsync(db => read is null ? TryInsertAsync(db, scope, text, cancel) : TryUpdateAsync(db, scope, read.Version, text, cancel));
+    public Task<bool> TryWriteAsync(string scope, StoredMembers? expected, string text, CancellationToken cancel) =>
+        WithContextAsync(db => expected is null ? TryInsertAsync(db, scope, text, cancel) : TryUpdateAsync(db, scope, expected.Version, text, cancel));
 
     private static Guid IdOf(string scope) => new(SHA256.HashData(Encoding.UTF8.GetBytes(scope)).AsSpan(0, 16));
 
-    private static IQueryable<SwimMembersRow> RowOf(DbContext db, string scope)
+    private static IQueryable<SwimMembersRow> QueryRow(DbContext db, string scope)
     {
         var id = IdOf(scope);
         return db.Set<SwimMembersRow>().IgnoreQueryFilters().Where(row => row.Id == id);
@@ -45,27 +45,27 @@ internal sealed class MembersTable(IServiceProvider services, Type context, stri
         catch (DbUpdateException)
         {
             // Each provider reports a duplicate key differently, so check whether another node inserted the row.
-            if (await RowOf(db, scope).AnyAsync(cancel).ConfigureAwait(false)) return false;
+            if (await QueryRow(db, scope).AnyAsync(cancel).ConfigureAwait(false)) return false;
             throw;
         }
     }
 
-    private static async Task<bool> TryUpdateAsync(DbContext db, string scope, Guid read, string text, CancellationToken cancel)
+    private static async Task<bool> TryUpdateAsync(DbContext db, string scope, Guid expectedVersion, string text, CancellationToken cancel)
     {
-        var next = Guid.NewGuid();
-        var changed = await RowOf(db, scope).Where(row => row.Version == read)
-            .ExecuteUpdateAsync(set => set.SetProperty(row => row.Version, next).SetProperty(row => row.Members, text), cancel)
+        var newVersion = Guid.NewGuid();
+        var changed = await QueryRow(db, scope).Where(row => row.Version == expectedVersion)
+            .ExecuteUpdateAsync(set => set.SetProperty(row => row.Version, newVersion).SetProperty(row => row.Members, text), cancel)
             .ConfigureAwait(false);
         // SQL Server reports -1 under NOCOUNT, and includes the rows that triggers change. In those cases, the row is read back.
-        return changed is 0 or 1 ? changed == 1 : await RowOf(db, scope).AnyAsync(row => row.Version == next, cancel).ConfigureAwait(false);
+        return changed is 0 or 1 ? changed == 1 : await QueryRow(db, scope).AnyAsync(row => row.Version == newVersion, cancel).ConfigureAwait(false);
     }
 
     // As for the outbox relay, these statements are kept out of the application's logs and traces.
-    private async Task<T> UseAsync<T>(Func<DbContext, Task<T>> statement)
+    private async Task<T> WithContextAsync<T>(Func<DbContext, Task<T>> statement)
     {
-        using var quiet = OutboxProbe.Untraced();
+        using var untraced = OutboxProbe.SuppressTracing();
         var scope = services.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
-            return await statement(RelayScopes.ContextIn(scope.ServiceProvider, _setup, tenant: null)).ConfigureAwait(false);
+            return await statement(RelayScopes.CreateContext(scope.ServiceProvider, _setup, tenant: null)).ConfigureAwait(false);
     }
 }

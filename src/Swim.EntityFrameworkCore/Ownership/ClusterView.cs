@@ -10,7 +10,7 @@ internal enum RowOwner
     ThisCluster,
 
     /// <summary>The row has this cluster's name and environment, but its node isn't a member.</summary>
-    Stranger,
+    UnknownNode,
 
     /// <summary>The row belongs to the cluster whose backup this cluster was restored from.</summary>
     Predecessor,
@@ -34,55 +34,55 @@ internal sealed record ClusterView(string Environment, RowTag Tag)
 
     public bool HasNode => Tag.Node != RowTag.NoNode;
 
-    public IEnumerable<string> NamesOfDown => Ring.Where(static one => one.State != MemberState.Alive).Select(static one => one.Name);
+    public IEnumerable<string> DownMemberNames => RingMembers.Where(static member => member.State != MemberState.Alive).Select(static member => member.Name);
 
     private IReadOnlyList<Member> Members { get; init; } = [];
 
     // This includes former members, which the cluster itself no longer lists.
-    private ImmutableHashSet<string> Known { get; init; } = [];
+    private ImmutableHashSet<string> KnownNodeIds { get; init; } = [];
 
     private string? PredecessorScope { get; init; }
 
-    private IEnumerable<Member> Ring => Members.Where(static one => one.State != MemberState.Left && !one.Leaving);
+    private IEnumerable<Member> RingMembers => Members.Where(static member => member.State != MemberState.Left && !member.Leaving);
 
     /// <summary>Returns the snapshot updated with a response, which is null if the request failed.</summary>
-    public ClusterView After(GetMembersResponse? answer)
+    public ClusterView With(GetMembersResponse? response)
     {
-        if (answer is not { Joining: false } || answer.Members.FirstOrDefault(static one => one.Self) is not { } self)
+        if (response is not { Joining: false } || response.Members.FirstOrDefault(static member => member.Self) is not { } self)
             return this with { IsCurrent = false };
-        var nodes = answer.Members.Select(static one => one.NodeId).Concat(answer.RemovedNodeIds);
+        var nodes = response.Members.Select(static member => member.NodeId).Concat(response.RemovedNodeIds);
         return this with
         {
-            Tag = new RowTag(RowTag.ScopeOf(answer.Cluster, Environment), RowKind.Waiting, self.NodeId),
+            Tag = new RowTag(RowTag.ScopeOf(response.Cluster, Environment), RowKind.Waiting, self.NodeId),
             IsCurrent = true,
-            Members = answer.Members,
-            Known = (Known.Count < KnownMax ? Known : []).Union(nodes),
-            PredecessorScope = answer.RestoredFrom.Length > 0 ? RowTag.ScopeOf(answer.RestoredFrom, Environment) : PredecessorScope,
+            Members = response.Members,
+            KnownNodeIds = (KnownNodeIds.Count < KnownMax ? KnownNodeIds : []).Union(nodes),
+            PredecessorScope = response.RestoredFrom.Length > 0 ? RowTag.ScopeOf(response.RestoredFrom, Environment) : PredecessorScope,
         };
     }
 
     // A member's rows belong to this cluster whatever their scope, because the hosts of one cluster may have different environments.
     public RowOwner OwnerOf(RowTag? tag)
     {
-        if (tag is null || Known.Contains(tag.Node) || tag.Scope == RowTag.ScopeOf(null, Environment)) return RowOwner.ThisCluster;
-        if (tag.Scope == Tag.Scope) return tag.Node == RowTag.NoNode ? RowOwner.ThisCluster : RowOwner.Stranger;
+        if (tag is null || KnownNodeIds.Contains(tag.Node) || tag.Scope == RowTag.ScopeOf(null, Environment)) return RowOwner.ThisCluster;
+        if (tag.Scope == Tag.Scope) return tag.Node == RowTag.NoNode ? RowOwner.ThisCluster : RowOwner.UnknownNode;
         return tag.Scope == PredecessorScope ? RowOwner.Predecessor : RowOwner.OtherCluster;
     }
 
     /// <summary>Returns true if the node is alive, and enough members are alive to reach the durability level K.</summary>
     public bool CanReplicate(string node) => IsCurrent && Find(node)?.State == MemberState.Alive
-        && Ring.Count(static one => one.State == MemberState.Alive) >= Math.Min(2, Ring.Count());
+        && RingMembers.Count(static member => member.State == MemberState.Alive) >= Math.Min(2, RingMembers.Count());
 
     /// <summary>Returns true if a former member has left, was removed, or was replaced by another node at its address.</summary>
     public bool IsGone(string node) => IsCurrent && Find(node) switch
     {
         null or { State: MemberState.Left } => true,
         { State: MemberState.Dead } dead =>
-            Members.Any(one => one.State == MemberState.Alive && one.Host == dead.Host && one.GrpcPort == dead.GrpcPort),
+            Members.Any(member => member.State == MemberState.Alive && member.Host == dead.Host && member.GrpcPort == dead.GrpcPort),
         _ => false,
     };
 
     public string NameOf(string node) => Find(node)?.Name ?? node;
 
-    private Member? Find(string node) => Members.FirstOrDefault(one => one.NodeId == node);
+    private Member? Find(string node) => Members.FirstOrDefault(member => member.NodeId == node);
 }

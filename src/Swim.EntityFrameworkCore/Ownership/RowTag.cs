@@ -36,15 +36,15 @@ internal sealed partial record RowTag(string Scope, RowKind Kind, string Node)
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{cluster}\n{environment.ToUpperInvariant()}")), 0, 4);
 
     /// <summary>Returns the tag at the start of a row's aliases, or null if there is none.</summary>
-    public static RowTag? Of(string? aliases) =>
-        aliases is not null && Form().IsMatch(aliases) ? new RowTag(aliases[1..9], (RowKind)aliases[9], aliases[10..Length]) : null;
+    public static RowTag? Parse(string? aliases) =>
+        aliases is not null && TagPattern().IsMatch(aliases) ? new RowTag(aliases[1..9], (RowKind)aliases[9], aliases[10..Length]) : null;
 
-    public static string NamesIn(string? aliases) => Of(aliases) is null ? aliases ?? "" : aliases![Length..].TrimStart();
+    public static string AliasesWithoutTag(string? aliases) => Parse(aliases) is null ? aliases ?? "" : aliases![Length..].TrimStart();
 
     /// <summary>Returns the aliases with this tag instead of any existing tag, or null if the result is too long for the column.</summary>
-    public string? PutInto(string? aliases, DbContext db)
+    public string? TryApplyTo(string? aliases, DbContext db)
     {
-        var tagged = $"{this} {NamesIn(aliases)}".TrimEnd();
+        var tagged = $"{this} {AliasesWithoutTag(aliases)}".TrimEnd();
         var limit = db.Model.FindEntityType(typeof(SwimOutboxRow))!.FindProperty(nameof(SwimOutboxRow.Aliases))?.GetMaxLength();
         return limit > 0 && tagged.Length > limit ? null : tagged;
     }
@@ -52,5 +52,5 @@ internal sealed partial record RowTag(string Scope, RowKind Kind, string Node)
     public override string ToString() => $"@{Scope}{(char)Kind}{Node}";
 
     [GeneratedRegex("^@[0-9a-f]{8}[.+=][0-9a-f]{16}")]
-    private static partial Regex Form();
+    private static partial Regex TagPattern();
 }

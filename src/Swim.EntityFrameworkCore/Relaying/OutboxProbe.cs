@@ -15,7 +15,7 @@ namespace Swim.EntityFrameworkCore.Relaying;
 internal static class OutboxProbe
 {
     /// <summary>Starts an unsampled parent activity, under which the usual samplers drop the spans of a database driver.</summary>
-    public static Activity Untraced() =>
+    public static Activity SuppressTracing() =>
         new Activity("swim.outbox.poll").SetParentId(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom()).Start();
 
     /// <summary>
@@ -25,29 +25,29 @@ internal static class OutboxProbe
     public static async Task<bool?> IsEmptyAsync(DbContext db, CancellationToken cancel)
     {
         if (db.GetService<IInterceptors>().Aggregate<IDbCommandInterceptor>() is not null) return null;
-        if (db.Model.FindEntityType(typeof(SwimOutboxRow)) is not { } rows) return null;
-        if (StoreObjectIdentifier.Create(rows, StoreObjectType.Table) is not { } table) return null;
-        var names = db.GetService<ISqlGenerationHelper>();
-        var due = names.DelimitIdentifier(rows.GetProperty(nameof(SwimOutboxRow.DueUnixMs)).GetColumnName(table)!);
-        var query = $"SELECT MIN({due}) FROM {names.DelimitIdentifier(table.Name, table.Schema)}";
-        return await AskAsync(db, query, cancel).ConfigureAwait(false) is null or DBNull;
+        if (db.Model.FindEntityType(typeof(SwimOutboxRow)) is not { } entityType) return null;
+        if (StoreObjectIdentifier.Create(entityType, StoreObjectType.Table) is not { } table) return null;
+        var sql = db.GetService<ISqlGenerationHelper>();
+        var dueColumn = sql.DelimitIdentifier(entityType.GetProperty(nameof(SwimOutboxRow.DueUnixMs)).GetColumnName(table)!);
+        var query = $"SELECT MIN({dueColumn}) FROM {sql.DelimitIdentifier(table.Name, table.Schema)}";
+        return await QueryScalarAsync(db, query, cancel).ConfigureAwait(false) is null or DBNull;
     }
 
     /// <summary>
     /// Returns true if the database is SQL Server without READ_COMMITTED_SNAPSHOT, where reads wait for other transactions.
     /// </summary>
-    public static async Task<bool> DoReadersWaitAsync(DbContext db, CancellationToken cancel)
+    public static async Task<bool> AreReadersBlockedAsync(DbContext db, CancellationToken cancel)
     {
         const string Query = "SELECT is_read_committed_snapshot_on FROM sys.databases WHERE name = DB_NAME()";
         return db.Database.ProviderName == "Microsoft.EntityFrameworkCore.SqlServer"
-            && await AskAsync(db, Query, cancel).ConfigureAwait(false) is false;
+            && await QueryScalarAsync(db, Query, cancel).ConfigureAwait(false) is false;
     }
 
-    private static Task<object?> AskAsync(DbContext db, string query, CancellationToken cancel) =>
-        db.Database.CreateExecutionStrategy().ExecuteAsync(token => AskOnceAsync(db.Database, query, token), cancel);
+    private static Task<object?> QueryScalarAsync(DbContext db, string query, CancellationToken cancel) =>
+        db.Database.CreateExecutionStrategy().ExecuteAsync(token => ExecuteScalarAsync(db.Database, query, token), cancel);
 
     [SuppressMessage("Security", "CA2100", Justification = "The names come from the model, and the provider has quoted them.")]
-    private static async Task<object?> AskOnceAsync(DatabaseFacade database, string query, CancellationToken cancel)
+    private static async Task<object?> ExecuteScalarAsync(DatabaseFacade database, string query, CancellationToken cancel)
     {
         await database.OpenConnectionAsync(cancel).ConfigureAwait(false);
         try

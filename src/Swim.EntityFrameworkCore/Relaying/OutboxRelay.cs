@@ -4,8 +4,8 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Swim.Client;
-using Swim.Client.Chores;
 using Swim.Client.Handlers;
+using Swim.Client.Hosting;
 
 namespace Swim.EntityFrameworkCore.Relaying;
 
@@ -13,19 +13,19 @@ namespace Swim.EntityFrameworkCore.Relaying;
 /// The background service that <c>AddOutbox</c> registers for one type of context. It runs a <see cref="DatabaseRelay"/> for each tenant's
 /// database, or a single relay if there are no tenants, and combines their health.
 /// </summary>
-internal sealed class OutboxRelay<TContext> : Chore
+internal sealed class OutboxRelay<TContext> : PeriodicService
     where TContext : DbContext
 {
     // The tenants are listed no more often than this, however many commits go to an unknown database.
-    private static readonly TimeSpan RefreshPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinRefreshInterval = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<string, DatabaseRelay> _byTenant = new();
+    private readonly ConcurrentDictionary<string, DatabaseRelay> _relaysByTenant = new();
     private readonly IServiceProvider _services;
     private readonly OutboxSetup _setup;
     private readonly RelayDirectory _directory;
-    private readonly UnrelayedRows _unrelayed;
+    private readonly UnrelayedCommitReporter _unrelayed;
     private readonly ILogger _log;
-    private volatile string? _fault;
+    private volatile string? _listingError;
 
     public OutboxRelay(IServiceProvider services, OutboxApplication application, SwimClient client, ILoggerFactory loggers)
     {
@@ -34,7 +34,7 @@ internal sealed class OutboxRelay<TContext> : Chore
         _log = loggers.CreateLogger("Swim.Outbox");
         _directory = application.Relays;
         _directory.FoundUnrelayed += Wake;
-        _unrelayed = new UnrelayedRows(_directory, _setup, [.. services.GetServices<OutboxSetup>()], client.Surroundings.Time, _log);
+        _unrelayed = new UnrelayedCommitReporter(_directory, _setup, [.. services.GetServices<OutboxSetup>()], client.Environment.Time, _log);
         services.GetService<IMeterFactory>()?.Create(AttemptTelemetry.Name).CreateObservableGauge(
             "swim.outbox.oldest",
             () => new Measurement<double>(OldestAge.TotalSeconds, KeyValuePair.Create("swim.outbox", (object?)Name)),
@@ -45,24 +45,24 @@ internal sealed class OutboxRelay<TContext> : Chore
 
     public override bool Polls => true;
 
-    protected override string? Problem => _fault is { } fault
-        ? $"The tenants of {Name} cannot be listed: {fault}"
-        : _byTenant.Values.Select(static relay => relay.Trouble).Append(_unrelayed.Problem).OfType<string>().FirstOrDefault();
+    protected override string? Problem => _listingError is { } error
+        ? $"The tenants of {Name} cannot be listed: {error}"
+        : _relaysByTenant.Values.Select(static relay => relay.CurrentProblem).Append(_unrelayed.Problem).OfType<string>().FirstOrDefault();
 
     private static string Name => typeof(TContext).Name;
 
-    private TimeSpan OldestAge => _byTenant.Values.Select(static relay => relay.OldestAge).DefaultIfEmpty().Max();
+    private TimeSpan OldestAge => _relaysByTenant.Values.Select(static relay => relay.OldestAge).DefaultIfEmpty().Max();
 
     /// <summary>Runs one round for each database, sequentially.</summary>
     public override async Task<TimeSpan?> RunAsync(CancellationToken cancel)
     {
         var commits = _unrelayed.Pending();
         foreach (var added in await RefreshAsync(cancel).ConfigureAwait(false)) added.Woken += Wake;
-        var waits = new List<TimeSpan?>();
-        foreach (var (_, relay) in _byTenant.ToArray().OrderBy(static one => one.Key, StringComparer.Ordinal))
-            waits.Add(await relay.RunAsync(cancel).ConfigureAwait(false));
+        var delays = new List<TimeSpan?>();
+        foreach (var (_, relay) in _relaysByTenant.ToArray().OrderBy(static entry => entry.Key, StringComparer.Ordinal))
+            delays.Add(await relay.RunAsync(cancel).ConfigureAwait(false));
         TryReport(commits);
-        return waits.Min();
+        return delays.Min();
     }
 
     /// <summary>Runs a separate loop for each database, so that a database that hangs doesn't delay the others.</summary>
@@ -76,14 +76,14 @@ internal sealed class OutboxRelay<TContext> : Chore
         {
             var commits = _unrelayed.Pending();
             await RefreshAsync(cancel).ConfigureAwait(false);
-            foreach (var (ended, _) in loops.Where(static loop => loop.Value.IsCompletedSuccessfully).ToList()) loops.Remove(ended);
+            foreach (var (stopped, _) in loops.Where(static loop => loop.Value.IsCompletedSuccessfully).ToList()) loops.Remove(stopped);
 
             // An earlier round may have run out of memory before it started a relay.
-            loops.EnsureCapacity(loops.Count + _byTenant.Count);
-            foreach (var relay in _byTenant.Values.Where(relay => !loops.ContainsKey(relay)))
+            loops.EnsureCapacity(loops.Count + _relaysByTenant.Count);
+            foreach (var relay in _relaysByTenant.Values.Where(relay => !loops.ContainsKey(relay)))
                 loops[relay] = Task.Run(() => relay.RepeatAsync(cancel), CancellationToken.None);
-            await Task.Delay(RefreshPause, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return cancel.IsCancellationRequested || TryReport(commits) ? null : 4 * RefreshPause;
+            await Task.Delay(MinRefreshInterval, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return cancel.IsCancellationRequested || TryReport(commits) ? null : 4 * MinRefreshInterval;
         }
     }
 
@@ -91,7 +91,7 @@ internal sealed class OutboxRelay<TContext> : Chore
     // to have a relay.
     private bool TryReport(List<KeyValuePair<string, Type>> commits)
     {
-        if (_fault is not null || _byTenant.Values.Any(static relay => relay.IsStarting)) return false;
+        if (_listingError is not null || _relaysByTenant.Values.Any(static relay => relay.IsStarting)) return false;
         _unrelayed.Report(commits);
         return true;
     }
@@ -100,16 +100,16 @@ internal sealed class OutboxRelay<TContext> : Chore
     private async Task<List<DatabaseRelay>> RefreshAsync(CancellationToken cancel)
     {
         if (await ListTenantsAsync(cancel).ConfigureAwait(false) is not { } tenants) return [];
-        foreach (var gone in _byTenant.Keys.Except(tenants))
+        foreach (var removed in _relaysByTenant.Keys.Except(tenants))
         {
-            if (_byTenant.TryRemove(gone, out var relay)) relay.Retire();
+            if (_relaysByTenant.TryRemove(removed, out var relay)) relay.Retire();
         }
 
         var added = new List<DatabaseRelay>();
-        foreach (var tenant in tenants.Except(_byTenant.Keys))
+        foreach (var tenant in tenants.Except(_relaysByTenant.Keys))
         {
             var relay = new DatabaseRelay(_services, _setup, _setup.Options.ListTenants is null ? null : tenant, _directory, _log);
-            added.Add(_byTenant[tenant] = relay);
+            added.Add(_relaysByTenant[tenant] = relay);
         }
 
         return added;
@@ -123,17 +123,17 @@ internal sealed class OutboxRelay<TContext> : Chore
             var scope = _services.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
-                using var quiet = OutboxProbe.Untraced();
+                using var untraced = OutboxProbe.SuppressTracing();
                 var tenants = (await list(scope.ServiceProvider, cancel).ConfigureAwait(false)).OfType<string>().ToList();
-                _fault = null;
+                _listingError = null;
                 return tenants;
             }
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             // The application's callback can throw any exception.
-            if (_fault != fault.Message && !cancel.IsCancellationRequested) OutboxLog.Unreadable(_log, $"the tenants of {Name}", fault);
-            _fault = fault.Message;
+            if (_listingError != exception.Message && !cancel.IsCancellationRequested) OutboxLog.Unreadable(_log, $"the tenants of {Name}", exception);
+            _listingError = exception.Message;
             return null;
         }
     }

@@ -22,10 +22,10 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     private const string HeldReason = "Its workflow is not on two disks of the cluster yet, so this row is the second copy.";
 
     /// <summary>How long a claim lasts, which limits how long a crashed relay blocks its rows.</summary>
-    public static readonly TimeSpan ClaimTime = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan ClaimDuration = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(10);
 
     public long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -33,7 +33,7 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
 
     public async Task<bool> IsEmptyAsync(CancellationToken cancel)
     {
-        using var quiet = OutboxProbe.Untraced();
+        using var untraced = OutboxProbe.SuppressTracing();
         return await OutboxProbe.IsEmptyAsync(db, cancel).ConfigureAwait(false) ?? !await Rows.AnyAsync(cancel).ConfigureAwait(false);
     }
 
@@ -42,9 +42,9 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     /// </summary>
     public async Task<long?> FirstDueAsync(List<string> tags, CancellationToken cancel)
     {
-        using var quiet = OutboxProbe.Untraced();
+        using var untraced = OutboxProbe.SuppressTracing();
         var horizon = NowMs + (HoldMs / 4);
-        return await InTurn(Own(tags).Where(row => row.DueUnixMs < horizon)).Select(static row => (long?)row.DueUnixMs)
+        return await InDueOrder(WaitingWithTags(tags).Where(row => row.DueUnixMs < horizon)).Select(static row => (long?)row.DueUnixMs)
             .FirstOrDefaultAsync(cancel).ConfigureAwait(false);
     }
 
@@ -54,20 +54,20 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     public Task<List<SwimOutboxRow>> ClaimAsync(List<string> tags, CancellationToken cancel)
     {
         var now = NowMs;
-        return ClaimAsync(Own(tags).Where(row => row.DueUnixMs <= now), cancel);
+        return ClaimAsync(WaitingWithTags(tags).Where(row => row.DueUnixMs <= now), cancel);
     }
 
     /// <summary>Claims a batch of held rows. They keep their tag, so they are still held if this relay crashes.</summary>
     public Task<List<SwimOutboxRow>> ClaimHeldAsync(RowTag tag, CancellationToken cancel) => ClaimAsync(Unclaimed(tag), cancel);
 
-    public bool HasRoom(SwimOutboxRow row, RowTag tag) => tag.PutInto(row.Aliases, db) is not null;
+    public bool CanTag(SwimOutboxRow row, RowTag tag) => tag.TryApplyTo(row.Aliases, db) is not null;
 
     /// <summary>Sets the tag of claimed rows, skipping rows in which it doesn't fit.</summary>
     public async Task TagAsync(IEnumerable<SwimOutboxRow> rows, RowTag tag, CancellationToken cancel)
     {
-        foreach (var alike in rows.Where(row => HasRoom(row, tag)).GroupBy(row => tag.PutInto(row.Aliases, db)!))
+        foreach (var sameAliases in rows.Where(row => CanTag(row, tag)).GroupBy(row => tag.TryApplyTo(row.Aliases, db)!))
         {
-            await StillClaimed(alike).ExecuteUpdateAsync(set => set.SetProperty(row => row.Aliases, alike.Key), cancel)
+            await StillClaimed(sameAliases).ExecuteUpdateAsync(set => set.SetProperty(row => row.Aliases, sameAliases.Key), cancel)
                 .ConfigureAwait(false);
         }
     }
@@ -76,10 +76,10 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     public async Task HoldAsync(IEnumerable<SwimOutboxRow> rows, RowTag tag, CancellationToken cancel)
     {
         var due = NowMs + HoldMs;
-        foreach (var alike in rows.GroupBy(row => tag.PutInto(row.Aliases, db)!))
+        foreach (var sameAliases in rows.GroupBy(row => tag.TryApplyTo(row.Aliases, db)!))
         {
-            await StillClaimed(alike).ExecuteUpdateAsync(
-                set => set.SetProperty(row => row.Aliases, alike.Key).SetProperty(row => row.DueUnixMs, due)
+            await StillClaimed(sameAliases).ExecuteUpdateAsync(
+                set => set.SetProperty(row => row.Aliases, sameAliases.Key).SetProperty(row => row.DueUnixMs, due)
                     .SetProperty(row => row.Claim, Guid.Empty).SetProperty(row => row.Error, HeldReason),
                 cancel).ConfigureAwait(false);
         }
@@ -92,10 +92,10 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     public async Task<int> RenewAsync(RowTag tag, CancellationToken cancel)
     {
         var due = NowMs + HoldMs;
-        var soon = due - (HoldMs / 2);
-        var first = await InTurn(Unclaimed(tag)).Select(static row => row.Id).FirstOrDefaultAsync(cancel).ConfigureAwait(false);
+        var renewBefore = due - (HoldMs / 2);
+        var first = await InDueOrder(Unclaimed(tag)).Select(static row => row.Id).FirstOrDefaultAsync(cancel).ConfigureAwait(false);
         return await UpdateAndCountAsync(
-            Unclaimed(tag).Where(row => row.Id == first || row.DueUnixMs < soon),
+            Unclaimed(tag).Where(row => row.Id == first || row.DueUnixMs < renewBefore),
             set => set.SetProperty(row => row.DueUnixMs, due).SetProperty(row => row.Claim, Guid.Empty), cancel).ConfigureAwait(false);
     }
 
@@ -103,11 +103,11 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     public Task<int> AdoptAsync(RowTag from, RowTag? to, long untilMs, CancellationToken cancel)
     {
         var now = NowMs;
-        var before = $"{from}";
-        var after = $"{to}";
+        var oldTag = $"{from}";
+        var newTag = $"{to}";
         return UpdateAndCountAsync(
-            With(from).Where(row => row.CreatedUnixMs <= untilMs && row.DueUnixMs <= untilMs),
-            set => set.SetProperty(row => row.Aliases, row => row.Aliases.Replace(before, after)).SetProperty(row => row.DueUnixMs, now),
+            WithTag(from).Where(row => row.CreatedUnixMs <= untilMs && row.DueUnixMs <= untilMs),
+            set => set.SetProperty(row => row.Aliases, row => row.Aliases.Replace(oldTag, newTag)).SetProperty(row => row.DueUnixMs, now),
             cancel);
     }
 
@@ -115,16 +115,16 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     public Task<int> ReleaseCancelsAsync(RowTag held, RowTag to, CancellationToken cancel)
     {
         var now = NowMs;
-        var after = $"{to}";
+        var newTag = $"{to}";
         var cancels = Unclaimed(held).Where(static row => row.Name == CancelRows.Name);
         return UpdateAndCountAsync(
-            cancels, set => set.SetProperty(row => row.Aliases, after).SetProperty(row => row.DueUnixMs, now), cancel);
+            cancels, set => set.SetProperty(row => row.Aliases, newTag).SetProperty(row => row.DueUnixMs, now), cancel);
     }
 
     /// <summary>Inserts a row that announces this cluster to other relays until <c>untilMs</c>.</summary>
     public async Task AnnounceAsync(RowTag tag, long untilMs, CancellationToken cancel)
     {
-        if (tag.PutInto("", db) is not { } aliases) return;
+        if (tag.TryApplyTo("", db) is not { } aliases) return;
         db.Add(new SwimOutboxRow
         {
             Id = Guid.NewGuid(),
@@ -141,7 +141,7 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     // The rows are deleted by primary key, because on some databases a searching DELETE would wait for the application's open transactions.
     public async Task WithdrawAsync(RowTag announcement, CancellationToken cancel)
     {
-        var ids = await With(announcement).Select(static row => row.Id).ToListAsync(cancel).ConfigureAwait(false);
+        var ids = await WithTag(announcement).Select(static row => row.Id).ToListAsync(cancel).ConfigureAwait(false);
         await DeleteAsync(ids, cancel).ConfigureAwait(false);
     }
 
@@ -157,10 +157,10 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
         ids.Count == 0 ? Task.CompletedTask : Rows.Where(row => ids.Contains(row.Id)).ExecuteDeleteAsync(cancel);
 
     /// <summary>Records a failed submission, and postpones the row with exponential backoff so that other rows aren't blocked.</summary>
-    public Task PutOffAsync(SwimOutboxRow failed, string why, CancellationToken cancel)
+    public Task RecordFailureAsync(SwimOutboxRow failed, string reason, CancellationToken cancel)
     {
-        var waitMs = Math.Min(LongestWait.TotalMilliseconds, FirstWait.TotalMilliseconds * Math.Pow(2, failed.Failures));
-        var (due, error) = (NowMs + (long)waitMs, Storable(why));
+        var waitMs = Math.Min(MaxRetryDelay.TotalMilliseconds, FirstRetryDelay.TotalMilliseconds * Math.Pow(2, failed.Failures));
+        var (due, error) = (NowMs + (long)waitMs, SanitizeError(reason));
         return Rows.Where(row => row.Id == failed.Id && row.Claim != Guid.Empty).ExecuteUpdateAsync(
             set => set.SetProperty(row => row.DueUnixMs, due).SetProperty(row => row.Error, error)
                 .SetProperty(row => row.Failures, row => row.Failures + 1),
@@ -168,28 +168,28 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     }
 
     /// <summary>Postpones a row that was submitted too early, without counting a failure.</summary>
-    public Task DelayAsync(SwimOutboxRow early, TimeSpan wait, string why, CancellationToken cancel)
+    public Task DelayAsync(SwimOutboxRow early, TimeSpan wait, string reason, CancellationToken cancel)
     {
-        var due = NowMs + (long)Math.Max(wait.TotalMilliseconds, FirstWait.TotalMilliseconds);
-        var error = Storable(why);
+        var due = NowMs + (long)Math.Max(wait.TotalMilliseconds, FirstRetryDelay.TotalMilliseconds);
+        var error = SanitizeError(reason);
         return StillClaimed([early])
             .ExecuteUpdateAsync(set => set.SetProperty(row => row.DueUnixMs, due).SetProperty(row => row.Error, error), cancel);
     }
 
-    public Task<OldestRow?> OldestAsync(List<string> tags, CancellationToken cancel) => Own(tags).OrderBy(static row => row.CreatedUnixMs)
+    public Task<OldestRow?> OldestAsync(List<string> tags, CancellationToken cancel) => WaitingWithTags(tags).OrderBy(static row => row.CreatedUnixMs)
         .Select(static row => new OldestRow(row.Name, row.CreatedUnixMs, row.Error)).FirstOrDefaultAsync(cancel);
 
     // PostgreSQL rejects a string that contains a NUL character or an unpaired surrogate.
-    private static string Storable(string text) =>
+    private static string SanitizeError(string text) =>
         string.Concat(text[..Math.Min(text.Length, OutboxRegistration.ErrorLengthMax)].EnumerateRunes()).Replace('\0', ' ');
 
-    private static IQueryable<SwimOutboxRow> InTurn(IQueryable<SwimOutboxRow> rows) =>
+    private static IQueryable<SwimOutboxRow> InDueOrder(IQueryable<SwimOutboxRow> rows) =>
         rows.OrderBy(static row => row.DueUnixMs).ThenBy(static row => row.CreatedUnixMs);
 
-    private IQueryable<SwimOutboxRow> Own(List<string> tags) => Rows.Where(
+    private IQueryable<SwimOutboxRow> WaitingWithTags(List<string> tags) => Rows.Where(
         row => row.Aliases == null || !EF.Functions.Like(row.Aliases, "@%") || tags.Contains(row.Aliases.Substring(0, RowTag.Length)));
 
-    private IQueryable<SwimOutboxRow> With(RowTag tag)
+    private IQueryable<SwimOutboxRow> WithTag(RowTag tag)
     {
         var pattern = $"{tag}%";
         return Rows.Where(row => EF.Functions.Like(row.Aliases, pattern));
@@ -198,7 +198,7 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
     private IQueryable<SwimOutboxRow> Unclaimed(RowTag held)
     {
         var now = NowMs;
-        return With(held).Where(row => row.Claim == Guid.Empty || row.DueUnixMs <= now);
+        return WithTag(held).Where(row => row.Claim == Guid.Empty || row.DueUnixMs <= now);
     }
 
     private IQueryable<SwimOutboxRow> StillClaimed(IEnumerable<SwimOutboxRow> batch)
@@ -219,16 +219,16 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
         return changed < 0 ? expected : changed;
     }
 
-    private async Task<List<SwimOutboxRow>> ClaimAsync(IQueryable<SwimOutboxRow> free, CancellationToken cancel)
+    private async Task<List<SwimOutboxRow>> ClaimAsync(IQueryable<SwimOutboxRow> available, CancellationToken cancel)
     {
         var claim = Guid.NewGuid();
-        var until = NowMs + (long)ClaimTime.TotalMilliseconds;
-        var ids = await InTurn(free).Select(static row => row.Id).Take(BatchMax).ToListAsync(cancel).ConfigureAwait(false);
+        var until = NowMs + (long)ClaimDuration.TotalMilliseconds;
+        var ids = await InDueOrder(available).Select(static row => row.Id).Take(BatchMax).ToListAsync(cancel).ConfigureAwait(false);
         if (ids.Count == 0) return [];
-        await free.Where(row => ids.Contains(row.Id))
+        await available.Where(row => ids.Contains(row.Id))
             .ExecuteUpdateAsync(set => set.SetProperty(row => row.DueUnixMs, until).SetProperty(row => row.Claim, claim), cancel)
             .ConfigureAwait(false);
-        return await InTurn(Rows.Where(row => ids.Contains(row.Id) && row.Claim == claim)).ToListAsync(cancel).ConfigureAwait(false);
+        return await InDueOrder(Rows.Where(row => ids.Contains(row.Id) && row.Claim == claim)).ToListAsync(cancel).ConfigureAwait(false);
     }
 }
 

@@ -12,11 +12,11 @@ namespace Swim.EntityFrameworkCore.Relaying;
 /// </summary>
 internal static class RelayScopes
 {
-    private static readonly ConditionalWeakTable<IServiceProvider, OutboxSetup> OfRelays = [];
+    private static readonly ConditionalWeakTable<IServiceProvider, OutboxSetup> RelayScopeSetups = [];
 
-    public static DbContext ContextIn(IServiceProvider scope, OutboxSetup setup, string? tenant)
+    public static DbContext CreateContext(IServiceProvider scope, OutboxSetup setup, string? tenant)
     {
-        OfRelays.AddOrUpdate(scope, setup);
+        RelayScopeSetups.AddOrUpdate(scope, setup);
         if (tenant is not null) setup.Options.SelectTenant!(scope, tenant);
         return (DbContext)scope.GetRequiredService(setup.Context);
     }
@@ -25,9 +25,9 @@ internal static class RelayScopes
     /// Lowers the log level of SQL commands if the scope belongs to a relay. This has no effect on context pools and factories, which
     /// create their options only once.
     /// </summary>
-    public static void Quieten(IServiceProvider scope, DbContextOptionsBuilder options)
+    public static void LowerCommandLogLevel(IServiceProvider scope, DbContextOptionsBuilder options)
     {
-        if (OfRelays.TryGetValue(scope, out _))
-            options.ConfigureWarnings(static all => all.Log((RelationalEventId.CommandExecuted, LogLevel.Debug)));
+        if (RelayScopeSetups.TryGetValue(scope, out _))
+            options.ConfigureWarnings(static warnings => warnings.Log((RelationalEventId.CommandExecuted, LogLevel.Debug)));
     }
 }

@@ -14,10 +14,10 @@ namespace Swim.EntityFrameworkCore.Relaying;
 /// <param name="RenewedMs">For held rows, when a relay last renewed them. For an announcement, when it expires.</param>
 internal sealed record RowGroup(string? Prefix, int Count, long OldestMs, long NewestMs, long FirstDueMs, long RenewedMs)
 {
-    public RowTag? Tag { get; } = RowTag.Of(Prefix);
+    public RowTag? Tag { get; } = RowTag.Parse(Prefix);
 
     public RowKind Kind => Tag?.Kind ?? RowKind.Waiting;
 
     /// <summary>The time since which no relay has processed at least some of these rows.</summary>
-    public long UntendedSinceMs => Kind == RowKind.Waiting ? FirstDueMs : RenewedMs;
+    public long UnattendedSinceMs => Kind == RowKind.Waiting ? FirstDueMs : RenewedMs;
 }

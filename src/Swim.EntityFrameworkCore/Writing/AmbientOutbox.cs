@@ -19,21 +19,21 @@ internal sealed class AmbientOutbox(OutboxSetup setup, IServiceScopeFactory scop
 
     public void Add(IEnumerable<(Guid Row, Submission Submission)> rows) => Save(db =>
     {
-        foreach (var (row, submission) in rows) OutboxWriter.Of(db).AddRow(db, row, submission);
+        foreach (var (rowId, submission) in rows) OutboxWriter.Of(db).AddRow(db, rowId, submission);
     });
 
     public void Cancel(string key) => Save(db => db.Cancel(key));
 
-    public void Remove(Guid row) => Save(db => db.Set<SwimOutboxRow>().Where(one => one.Id == row).ExecuteDelete());
+    public void Remove(Guid rowId) => Save(db => db.Set<SwimOutboxRow>().Where(candidate => candidate.Id == rowId).ExecuteDelete());
 
-    public SubmitWorkflowRequest? Find(Guid row)
+    public SubmitWorkflowRequest? Find(Guid rowId)
     {
         if (HasTenants) return null;
         var request = WithContext(db =>
         {
             // A provider that can't enlist throws inside a transaction scope, so the scope is suppressed.
             using var outside = TransactionState.Enlists(db) ? null : new TransactionScope(TransactionScopeOption.Suppress);
-            return db.Set<SwimOutboxRow>().Where(one => one.Id == row).Select(static one => one.Request).FirstOrDefault();
+            return db.Set<SwimOutboxRow>().Where(candidate => candidate.Id == rowId).Select(static candidate => candidate.Request).FirstOrDefault();
         });
         return request is null ? null : SubmitWorkflowRequest.Parser.ParseFrom(request);
     }

@@ -28,27 +28,27 @@ internal sealed class ArgumentGuard(GeneratedValues values) : ExpressionVisitor
     {
         if (node.Expression is null) return node;
         if (node is not { Member: FieldInfo, Expression: ConstantExpression })
-            return node.Update(Checked(node.Expression, owner => CheckMember(owner, node.Member)));
-        values.NoteVariable(Lambdas.Evaluate(node));
+            return node.Update(WithCheck(node.Expression, owner => CheckMember(owner, node.Member)));
+        values.RecordVariable(Lambdas.Evaluate(node));
         return node;
     }
 
     protected override Expression VisitMethodCall(MethodCallExpression node) => node.Update(
-        node.Object is null ? null : Checked(node.Object, owner => values.CheckPassed(owner, node.Method, 0)),
-        Checked(node.Arguments, node.Method));
+        node.Object is null ? null : WithCheck(node.Object, owner => values.CheckPassed(owner, node.Method, 0)),
+        WithCheck(node.Arguments, node.Method));
 
     protected override Expression VisitNew(NewExpression node) =>
-        node.Constructor is { } constructor ? node.Update(Checked(node.Arguments, constructor)) : node;
+        node.Constructor is { } constructor ? node.Update(WithCheck(node.Arguments, constructor)) : node;
 
     protected override MemberAssignment VisitMemberAssignment(MemberAssignment node) =>
-        node.Update(Checked(node.Expression, values.NoteNamed));
+        node.Update(WithCheck(node.Expression, values.RecordWrapped));
 
     // A quoted lambda is a query that a LINQ provider must translate, which it can't do with a check inside. The query's captured values
     // are therefore checked now, and the query is left unchanged.
     protected override Expression VisitUnary(UnaryExpression node)
     {
         if (node.NodeType != ExpressionType.Quote) return base.VisitUnary(node);
-        new CapturedIds(values).Visit(node);
+        new QueryValueChecker(values).Visit(node);
         return node;
     }
 
@@ -58,17 +58,17 @@ internal sealed class ArgumentGuard(GeneratedValues values) : ExpressionVisitor
         if (member is PropertyInfo { GetMethod: { } getter }) values.CheckPassed(owner, getter, 0);
     }
 
-    private IEnumerable<Expression> Checked(IEnumerable<Expression> arguments, MethodBase method) => arguments.Zip(
+    private IEnumerable<Expression> WithCheck(IEnumerable<Expression> arguments, MethodBase method) => arguments.Zip(
         method.GetParameters(),
         (argument, parameter) => parameter.ParameterType.IsByRef
             ? Visit(argument)
-            : Checked(argument, value => values.CheckPassed(value, method, parameter.Position + (method.IsStatic ? 0 : 1))));
+            : WithCheck(argument, value => values.CheckPassed(value, method, parameter.Position + (method.IsStatic ? 0 : 1))));
 
-    private Expression Checked(Expression part, Action<object?> check) => part.Type.IsValueType
+    private Expression WithCheck(Expression part, Action<object?> check) => part.Type.IsValueType
         ? Visit(part)
         : Expression.Convert(Expression.Call(PassMethod, Visit(part), Expression.Constant(check)), part.Type);
 
-    private sealed class CapturedIds(GeneratedValues values) : ExpressionVisitor
+    private sealed class QueryValueChecker(GeneratedValues values) : ExpressionVisitor
     {
         protected override Expression VisitMember(MemberExpression node)
         {

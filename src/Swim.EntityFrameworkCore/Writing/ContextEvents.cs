@@ -10,16 +10,16 @@ namespace Swim.EntityFrameworkCore.Writing;
 /// </summary>
 internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>
 {
-    private static readonly Dictionary<string, Action<object>> ByName = new()
+    private static readonly Dictionary<string, Action<object>> HandlersByEvent = new()
     {
         [CoreEventId.SaveChangesStarting.Name!] = static data => OnSaving(((DbContextEventData)data).Context!),
         [CoreEventId.SaveChangesFailed.Name!] = static data => TransactionState.Of(((DbContextEventData)data).Context!)?.HasFailed = true,
         [CoreEventId.SaveChangesCompleted.Name!] = static data => OnSaved((SaveChangesCompletedEventData)data),
         [RelationalEventId.CommandExecuted.Name!] = static data => OnExecuted((CommandExecutedEventData)data),
-        [RelationalEventId.TransactionStarted.Name!] = static data => OnBegun((TransactionEventData)data),
-        [RelationalEventId.TransactionCommitted.Name!] = static data => OnEnded((TransactionEventData)data, isCommitted: true),
-        [RelationalEventId.TransactionRolledBack.Name!] = static data => OnEnded((TransactionEventData)data, isCommitted: false),
-        [RelationalEventId.TransactionDisposed.Name!] = static data => OnEnded((TransactionEventData)data, isCommitted: null),
+        [RelationalEventId.TransactionStarted.Name!] = static data => OnTransactionStarted((TransactionEventData)data),
+        [RelationalEventId.TransactionCommitted.Name!] = static data => OnTransactionEnded((TransactionEventData)data, isCommitted: true),
+        [RelationalEventId.TransactionRolledBack.Name!] = static data => OnTransactionEnded((TransactionEventData)data, isCommitted: false),
+        [RelationalEventId.TransactionDisposed.Name!] = static data => OnTransactionEnded((TransactionEventData)data, isCommitted: null),
     };
 
     private static readonly Lazy<IDisposable> Subscription =
@@ -30,11 +30,11 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
 
     public void OnNext(DiagnosticListener value)
     {
-        if (value.Name == DbLoggerCategory.Name) value.Subscribe(this, ByName.ContainsKey);
+        if (value.Name == DbLoggerCategory.Name) value.Subscribe(this, HandlersByEvent.ContainsKey);
     }
 
     // Events that other subscribers have enabled also arrive here, and are ignored.
-    public void OnNext(KeyValuePair<string, object?> value) => ByName.GetValueOrDefault(value.Key)?.Invoke(value.Value!);
+    public void OnNext(KeyValuePair<string, object?> value) => HandlersByEvent.GetValueOrDefault(value.Key)?.Invoke(value.Value!);
 
     public void OnCompleted()
     {
@@ -48,15 +48,15 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
     {
         PendingRows.Find(db)?.OnSaving();
         if (db.Model.FindEntityType(typeof(SwimOutboxRow)) is null) return;
-        if (TransactionState.Of(db) is { IsFollowed: true, HasAcceptedChanges: false } open && db.Database.CurrentTransaction is not null)
-            open.FirstChange = SavedChange.Next(db);
+        if (TransactionState.Of(db) is { IsObserved: true, HasAcceptedChanges: false } transaction && db.Database.CurrentTransaction is not null)
+            transaction.FirstChange = SavedChange.Sample(db);
     }
 
     private static void OnSaved(SaveChangesCompletedEventData saved)
     {
         if (saved is not { Context: { } db, EntitiesSavedCount: > 0 }) return;
         var transaction = TransactionState.Of(db);
-        using var pause = new DetectionPause(db);
+        using var pause = new ChangeDetectionPause(db);
         transaction?.HasChanges = true;
         transaction?.HasAcceptedChanges |= !db.ChangeTracker.HasChanges();
         PendingRows.Find(db)?.OnSaved(transaction);
@@ -72,8 +72,8 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
         if (isChange && command.Context is { } db) TransactionState.Of(db)?.HasChanges = true;
     }
 
-    private static void OnBegun(TransactionEventData begun) => TransactionState.Begin(begun.Transaction, begun.TransactionId);
+    private static void OnTransactionStarted(TransactionEventData started) => TransactionState.Begin(started.Transaction, started.TransactionId);
 
-    private static void OnEnded(TransactionEventData ended, bool? isCommitted) =>
+    private static void OnTransactionEnded(TransactionEventData ended, bool? isCommitted) =>
         TransactionState.End(ended.Transaction, ended.TransactionId, isCommitted);
 }

@@ -50,13 +50,13 @@ internal static class ContextScopes
     // internal API, so it is looked up by name. If EF Core changes it, the scope is unknown and enqueueing logs a warning.
     private static void TrackPool(IServiceCollection services, Type context)
     {
-        var contract = typeof(DbContext).Assembly.GetType($"{PoolNamespace}.IScopedDbContextLease`1")?.MakeGenericType(context);
+        var leaseInterface = typeof(DbContext).Assembly.GetType($"{PoolNamespace}.IScopedDbContextLease`1")?.MakeGenericType(context);
         var type = typeof(DbContext).Assembly.GetType($"{PoolNamespace}.ScopedDbContextLease`1")?.MakeGenericType(context);
-        if (type is null || contract?.GetProperty("Context") is not { } rented) return;
-        services.AddScoped(contract, scope =>
+        if (type is null || leaseInterface?.GetProperty("Context") is not { } contextProperty) return;
+        services.AddScoped(leaseInterface, scope =>
         {
             var lease = ActivatorUtilities.CreateInstance(scope, type);
-            Remember(rented.GetValue(lease)!, scope);
+            Remember(contextProperty.GetValue(lease)!, scope);
             return lease;
         });
     }

@@ -22,8 +22,8 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     public const string Advice = "Begin a transaction, call SaveChanges, then Enqueue, then SaveChanges again, and commit. "
         + "Or use a value that the application makes, such as a Guid.";
 
-    private readonly List<UsedValue> _changeable = [];
-    private readonly HashSet<object?> _named = new(ReferenceEqualityComparer.Instance);
+    private readonly List<UsedValue> _mayChangeOnSave = [];
+    private readonly HashSet<object?> _explicitlyWrapped = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>True if values that are only serialized as part of an entity are rejected too.</summary>
     public bool IsStrict { get; init; }
@@ -43,7 +43,7 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     /// <summary>True if an argument is a literal 0, which can't be a copied ID.</summary>
     public bool HasLiteralZero { get; set; }
 
-    public static InvalidOperationException Refusal(IProperty property) =>
+    public static InvalidOperationException CreateException(IProperty property) =>
         new($"{NameOf(property)} has no value yet: the database generates it. {Advice}");
 
     /// <summary>Reports the <see cref="Untracked"/> values of entities that the context is now going to insert.</summary>
@@ -51,31 +51,31 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     {
         // An entity that was put in a collection of a tracked entity becomes Added only when changes are detected.
         if (values.Count > 0 && db.ChangeTracker.AutoDetectChangesEnabled) db.ChangeTracker.DetectChanges();
-        using var pause = new DetectionPause(db);
-        foreach (var added in values.Where(one => db.Entry(one.Entity).State == EntityState.Added)) added.Report(added.Property);
+        using var pause = new ChangeDetectionPause(db);
+        foreach (var added in values.Where(used => db.Entry(used.Entity).State == EntityState.Added)) added.Report(added.Property);
     }
 
     /// <summary>
     /// Records an object that the lambda wraps explicitly, as in <c>new Placed(order)</c>. Its key then counts as read by the lambda.
     /// </summary>
-    public void NoteNamed(object? value) => _named.Add(value);
+    public void RecordWrapped(object? value) => _explicitlyWrapped.Add(value);
 
-    public void NoteVariable(object? value) => MayHaveCopies |= value is not (null or DbContext) && TypeOf(value) is null;
+    public void RecordVariable(object? value) => MayHaveCopies |= value is not (null or DbContext) && EntityTypeOf(value) is null;
 
     /// <summary>Checks the primary key of an argument, if the argument is an entity.</summary>
     public void CheckKeyOf(object? value)
     {
-        if (TypeOf(value) is not { } type || type.IsOwned()) return;
+        if (EntityTypeOf(value) is not { } type || type.IsOwned()) return;
         foreach (var key in type.FindPrimaryKey()!.Properties) CheckRead(value, key.Name);
     }
 
     /// <summary>Checks a member that the lambda reads directly.</summary>
     public void CheckRead(object? value, string member)
     {
-        if (TypeOf(value) is not { } type || type.FindProperty(member) is not { } property) return;
+        if (EntityTypeOf(value) is not { } type || type.FindProperty(member) is not { } property) return;
         if (type.IsOwned() && property.IsShadowProperty()) return;
         var isGeneratedKey = !type.IsOwned() && property.IsPrimaryKey() && property.ValueGenerated.HasFlag(ValueGenerated.OnAdd);
-        if (isGeneratedKey && !ValueOf(value!, property).EntityEntry.IsKeySet) throw Refusal(property);
+        if (isGeneratedKey && !EntryOf(value!, property).EntityEntry.IsKeySet) throw CreateException(property);
         Check(value!, property, Reject);
     }
 
@@ -84,20 +84,20 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     /// </summary>
     public void CheckPassed(object? value, MethodBase method, int position)
     {
-        if (method is ConstructorInfo) NoteNamed(value);
+        if (method is ConstructorInfo) RecordWrapped(value);
         CheckPassed(value, method, position, Reject);
     }
 
     private void CheckPassed(object? value, MethodBase method, int position, Action<IProperty> report)
     {
-        if (TypeOf(value) is not { } type) return;
+        if (EntityTypeOf(value) is not { } type) return;
         var reads = MemberReads.Of(value!.GetType(), method, position);
         foreach (var property in type.GetProperties())
         {
             if (!reads.TryGetValue(property.Name, out var isCertain) && !reads.TryGetValue(property.FieldInfo?.Name ?? "", out isCertain))
                 continue;
             if (isCertain) Check(value, property, report);
-            else if (IsUnsaved(ValueOf(value, property))) warn($"{method.Name} may read {NameOf(property)}, which is unset. {Advice}");
+            else if (IsUnsaved(EntryOf(value, property))) warn($"{method.Name} may read {NameOf(property)}, which is unset. {Advice}");
         }
     }
 
@@ -106,10 +106,10 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     /// </summary>
     public void CheckChanges()
     {
-        if (_changeable.Count > 0 && db.ChangeTracker.AutoDetectChangesEnabled) db.ChangeTracker.DetectChanges();
-        foreach (var (entity, property, report) in _changeable)
+        if (_mayChangeOnSave.Count > 0 && db.ChangeTracker.AutoDetectChangesEnabled) db.ChangeTracker.DetectChanges();
+        foreach (var (entity, property, report) in _mayChangeOnSave)
         {
-            var value = ValueOf(entity, property);
+            var value = EntryOf(entity, property);
             if (value.IsTemporary) report(property);
             if (value.EntityEntry.State == EntityState.Modified && property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate))
                 warn($"{NameOf(property)} is passed as it is now, and the database may change it in this save. {Advice}");
@@ -121,8 +121,8 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     /// <summary>Checks an object that was serialized to JSON, at any depth of the arguments.</summary>
     public void CheckWritten(object value, JsonTypeInfo contract)
     {
-        if (TypeOf(value) is not { } type) return;
-        var needsKey = _named.Contains(value) && !type.IsOwned();
+        if (EntityTypeOf(value) is not { } type) return;
+        var needsKey = _explicitlyWrapped.Contains(value) && !type.IsOwned();
         foreach (var written in contract.Properties)
         {
             if (written is not { Get: not null, AttributeProvider: MemberInfo member }) continue;
@@ -136,7 +136,7 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
         }
     }
 
-    private static void Reject(IProperty property) => throw Refusal(property);
+    private static void Reject(IProperty property) => throw CreateException(property);
 
     private static string NameOf(IProperty property) => $"{property.DeclaringType.ClrType.Name}.{property.Name}";
 
@@ -145,17 +145,17 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
         var property = value.Metadata;
         if (!property.ValueGenerated.HasFlag(ValueGenerated.OnAdd)) return false;
         if (property.GetBeforeSaveBehavior() == PropertySaveBehavior.Ignore) return true;
-        var isItsOwnDefault = (property.TryGetDefaultValue(out var constant) && Equals(constant, value.CurrentValue))
+        var equalsDatabaseDefault = (property.TryGetDefaultValue(out var constant) && Equals(constant, value.CurrentValue))
             || property.GetDefaultValueSql()?.Trim('(', ')').ToUpperInvariant() is "0" or "FALSE" or "NULL";
-        return property.GetValueComparer().Equals(value.CurrentValue, property.Sentinel) && !isItsOwnDefault;
+        return property.GetValueComparer().Equals(value.CurrentValue, property.Sentinel) && !equalsDatabaseDefault;
     }
 
     private static bool IsUnsaved(PropertyEntry value) =>
         value.IsTemporary || (value.EntityEntry.State == EntityState.Added && IsGeneratedByInsert(value));
 
-    private PropertyEntry ValueOf(object entity, IProperty property)
+    private PropertyEntry EntryOf(object entity, IProperty property)
     {
-        using var pause = new DetectionPause(db);
+        using var pause = new ChangeDetectionPause(db);
         return db.Entry(entity).Property(property);
     }
 
@@ -168,16 +168,16 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     private void Check(object entity, IProperty property, Action<IProperty> report)
     {
         if (property.ValueGenerated == ValueGenerated.Never && !property.IsForeignKey()) return;
-        var value = ValueOf(entity, property);
+        var value = EntryOf(entity, property);
         var entry = value.EntityEntry;
         var used = new UsedValue(entity, property, report);
-        if (property.IsForeignKey() || property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate)) _changeable.Add(used);
+        if (property.IsForeignKey() || property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate)) _mayChangeOnSave.Add(used);
         var isUnset = property.IsForeignKey() && !property.IsNullable && Equals(value.CurrentValue, property.Sentinel);
         if (IsUnsaved(value)) report(property);
         if (entry.State == EntityState.Detached && (isUnset || IsGeneratedByInsert(value))) Untracked.Add(used);
     }
 
-    private IEntityType? TypeOf(object? value) =>
+    private IEntityType? EntityTypeOf(object? value) =>
         value is not null && db.Model.FindRuntimeEntityType(value.GetType()) is { HasSharedClrType: false } type
             && type.FindPrimaryKey() is not null ? type : null;
 }

@@ -14,35 +14,35 @@ internal static class MemberReads
 {
     private const int DepthMax = 4;
 
-    private static readonly ConcurrentDictionary<(Type Entity, MethodBase Method, int Position), Dictionary<string, bool>> Known = new();
+    private static readonly ConcurrentDictionary<(Type Entity, MethodBase Method, int Position), Dictionary<string, bool>> Cache = new();
 
     /// <summary>
     /// Returns the names of the fields and properties that a method reads directly from one of its first four arguments. The value for each
     /// name is true if the read is certain, and false if it comes after a conditional branch.
     /// </summary>
-    public static Dictionary<string, bool> Of(Type entity, MethodBase method, int position) => Known.GetOrAdd(
+    public static Dictionary<string, bool> Of(Type entity, MethodBase method, int position) => Cache.GetOrAdd(
         (entity, method, position),
         static key => Search(key.Entity, key.Method, key.Position, DepthMax).GroupBy(static read => read.Name)
-            .ToDictionary(static same => same.Key, static same => same.Any(static read => read.IsCertain)));
+            .ToDictionary(static group => group.Key, static group => group.Any(static read => read.IsCertain)));
 
     private static IEnumerable<(string Name, bool IsCertain)> Search(Type entity, MethodBase method, int position, int depth)
     {
         // A method that returns a Boolean, such as IsNew or Equals, only tests the value and doesn't copy it.
         if (depth == 0 || (method as MethodInfo)?.ReturnType == typeof(bool)) yield break;
-        var steps = Instruction.Of(position == 0 && method is MethodInfo own ? MethodDispatch.On(entity, own) : method);
+        var instructions = ILInstruction.Decode(position == 0 && method is MethodInfo instanceMethod ? MethodDispatch.Resolve(entity, instanceMethod) : method);
         var isCertain = true;
-        foreach (var (load, use) in steps.Zip(steps.Skip(1)))
+        foreach (var (load, use) in instructions.Zip(instructions.Skip(1)))
         {
             isCertain &= load.Code.FlowControl != FlowControl.Cond_Branch;
             if (load.Code.Name != $"ldarg.{position}") continue;
             if (use.Is("ldfld") && use.Member is { } field) yield return (field.Name, isCertain);
             if (use.Member is not MethodBase called) continue;
             // The value that is loaded just before a call is the call's last argument, or its receiver if it has no arguments.
-            var last = called.GetParameters().Length - (called.IsStatic ? 1 : 0);
-            if (last == 0 && use.Is("newobj")) continue;
-            if (last == 0 && called.Name.StartsWith("get_", StringComparison.Ordinal))
+            var lastPosition = called.GetParameters().Length - (called.IsStatic ? 1 : 0);
+            if (lastPosition == 0 && use.Is("newobj")) continue;
+            if (lastPosition == 0 && called.Name.StartsWith("get_", StringComparison.Ordinal))
                 yield return (called.Name["get_".Length..], isCertain);
-            foreach (var read in Search(entity, called, last, depth - 1)) yield return (read.Name, read.IsCertain && isCertain);
+            foreach (var read in Search(entity, called, lastPosition, depth - 1)) yield return (read.Name, read.IsCertain && isCertain);
         }
     }
 }

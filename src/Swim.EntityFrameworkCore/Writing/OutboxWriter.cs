@@ -28,12 +28,12 @@ namespace Swim.EntityFrameworkCore.Writing;
 internal sealed record OutboxWriter
 {
     // The writer for a context in a process that has no Swim application.
-    private static readonly OutboxWriter Plain = new(null, null);
+    private static readonly OutboxWriter Standalone = new(null, null);
 
     // The writers for applications that leave relaying to another program. Each is keyed by a singleton service of its application.
-    private static readonly ConditionalWeakTable<IOptions<SwimClientOptions>, OutboxWriter> WithoutRelay = [];
+    private static readonly ConditionalWeakTable<IOptions<SwimClientOptions>, OutboxWriter> WritersWithoutRelay = [];
 
-    private readonly ConcurrentDictionary<string, bool> _told = new();
+    private readonly ConcurrentDictionary<string, bool> _loggedWarnings = new();
     private readonly RelayDirectory? _relays;
     private readonly ClientJson _json;
     private readonly EnqueueWarnings _warnings;
@@ -42,10 +42,10 @@ internal sealed record OutboxWriter
     public OutboxWriter(IServiceProvider? services, RelayDirectory? relays)
     {
         var loggers = services?.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
-        var chosen = services is null ? null : ChosenJson.Of(services);
+        var jsonOptions = services is null ? null : ClientJsonOptionsReader.Read(services);
         Log = loggers.CreateLogger("Swim.Outbox");
-        Surroundings = services is null ? Surroundings.None : Surroundings.Of(services);
-        _json = new ClientJson(chosen, loggers.CreateLogger<SwimClient>()) { OfOwnHandlers = Surroundings.HandlerJson };
+        Environment = services is null ? ClientEnvironment.None : ClientEnvironment.Of(services);
+        _json = new ClientJson(jsonOptions, loggers.CreateLogger<SwimClient>()) { LocalHandlerOptions = Environment.HandlerJson };
         _warnings = new EnqueueWarnings(loggers.CreateLogger<SwimClient>());
         _relays = relays;
         _setups = [.. services?.GetServices<OutboxSetup>() ?? []];
@@ -56,9 +56,9 @@ internal sealed record OutboxWriter
     /// <summary>Returns the tag for a context's rows, or null. Any cluster may take a row that has no tag.</summary>
     public Func<DbContext, RowTag?>? TagFor { get; init; }
 
-    private Surroundings Surroundings { get; init; }
+    private ClientEnvironment Environment { get; init; }
 
-    private HandlerLookup Handlers => Surroundings.Handlers ?? HandlerLookup.None;
+    private HandlerLookup Handlers => Environment.Handlers ?? HandlerLookup.None;
 
     public static OutboxWriter Of(DbContext db)
     {
@@ -72,18 +72,18 @@ internal sealed record OutboxWriter
         var services = ServicesOf(db) ?? EnqueueScope.Current?.Services;
         if (services?.GetService<OutboxApplication>() is { } application) return application.Writer;
         return services?.GetService<IOptions<SwimClientOptions>>() is { } key
-            ? WithoutRelay.GetValue(key, _ => new OutboxWriter(services, null))
-            : OutboxApplication.WriterFor(db) ?? Plain;
+            ? WritersWithoutRelay.GetValue(key, _ => new OutboxWriter(services, null))
+            : OutboxApplication.WriterFor(db) ?? Standalone;
     }
 
     /// <summary>
     /// Returns a copy of this writer for a context that may belong to another test. The copy doesn't tag rows, and doesn't touch this
     /// application's clock and IDs.
     /// </summary>
-    public OutboxWriter Borrowed() => this with { Surroundings = Surroundings with { Nodes = null }, TagFor = null };
+    public OutboxWriter ForUnrelatedContext() => this with { Environment = Environment with { Nodes = null }, TagFor = null };
 
     public Task<int> AdoptAsync(DbContext db, RowTag from, CancellationToken cancel) =>
-        new OutboxTable(db, Surroundings.Time).AdoptAsync(from, TagFor?.Invoke(db), long.MaxValue, cancel);
+        new OutboxTable(db, Environment.Time).AdoptAsync(from, TagFor?.Invoke(db), long.MaxValue, cancel);
 
     public void AddJob(DbContext db, LambdaExpression lambda, JobOptions options)
     {
@@ -92,8 +92,8 @@ internal sealed record OutboxWriter
         var call = JobCall.Read(lambda, new ArgumentGuard(generated).Guard);
         foreach (var value in call.Values) generated.CheckKeyOf(value);
         // The delay is converted to an absolute time, so that a late relay doesn't lengthen it.
-        if (options is { At: null, After: null, Delay: { } delay } && delay > TimeSpan.Zero && delay <= Spelling.WaitMax)
-            options = options with { At = Surroundings.Time.GetUtcNow() + delay, Delay = null };
+        if (options is { At: null, After: null, Delay: { } delay } && delay > TimeSpan.Zero && delay <= DocumentSyntax.WaitMax)
+            options = options with { At = Environment.Time.GetUtcNow() + delay, Delay = null };
         Add(db, generated, () => JobDocument.Write(call, options, _json.ForHandlers, Handlers));
     }
 
@@ -102,30 +102,30 @@ internal sealed record OutboxWriter
         ArgumentNullException.ThrowIfNull(flow);
         var generated = GeneratedValuesOf(db);
         generated.CheckKeyOf(input);
-        generated.NoteVariable(input);
+        generated.RecordVariable(input);
         options = options.For(_json);
         Add(db, generated, () => FlowRuns.Write(flow, input, options, _json.With(options.Json), Handlers));
     }
 
     public void AddCancel(DbContext db, string key, string @namespace)
     {
-        Submission.CheckKeyOfCancel(key);
+        Submission.ValidateKeyToCancel(key);
         ArgumentNullException.ThrowIfNull(@namespace);
-        if (@namespace.Length > 0 && Submission.FaultInKey(@namespace) is not null)
+        if (@namespace.Length > 0 && Submission.FindKeyError(@namespace) is not null)
             throw new ArgumentException("A namespace has at most 255 bytes and no control characters.", nameof(@namespace));
         Add(db, new GeneratedValues(db, Warn), () => CancelRows.Write(key, @namespace));
-        Surroundings.Hooks.OnCancelled(key);
+        Environment.Hooks.OnCancelled(key);
     }
 
     /// <summary>Adds a complete request as a row with the given ID.</summary>
     public void AddRow(DbContext db, Guid id, Submission submission) =>
-        PendingRows.Of(db, this).Add(RowOf(db, id, submission), submission.Request, []);
+        PendingRows.Of(db, this).Add(CreateRow(db, id, submission), submission.Request, []);
 
     /// <summary>Wakes the database's relay after a commit, or reports that it has no relay.</summary>
     public void OnCommitted(string database, Type context)
     {
         if (_relays is not null) _relays.OnCommitted(database, context);
-        else if (_told.TryAdd(context.Name, true)) OutboxLog.NotRelayed(Log, context.Name, database, UnrelayedRows.Advice(context));
+        else if (_loggedWarnings.TryAdd(context.Name, true)) OutboxLog.NotRelayed(Log, context.Name, database, UnrelayedCommitReporter.Advice(context));
     }
 
     private static IServiceProvider? ServicesOf(DbContext db) => ContextScopes.Find(db) ?? ServicesInOptionsOf(db);
@@ -138,13 +138,13 @@ internal sealed record OutboxWriter
 
     private void Warn(string reason)
     {
-        if (_told.TryAdd(reason, true)) OutboxLog.Doubtful(Log, reason);
+        if (_loggedWarnings.TryAdd(reason, true)) OutboxLog.Doubtful(Log, reason);
     }
 
     private void Add(DbContext db, GeneratedValues generated, Func<Submission> write)
     {
         Submission submission;
-        using (var written = WrittenObjects.Collect())
+        using (var written = WrittenObjectCollector.Collect())
         {
             submission = write();
             foreach (var (value, contract) in written.All) generated.CheckWritten(value, contract);
@@ -152,48 +152,48 @@ internal sealed record OutboxWriter
 
         var scope = ServicesOf(db);
         if (!CancelRows.IsCancel(submission.Request))
-            Surroundings.Hooks.Apply(submission, Handlers, scope, inheritsScope: scope != ServicesInOptionsOf(db));
+            Environment.Hooks.Apply(submission, Handlers, scope, inheritsScope: scope != ServicesInOptionsOf(db));
         var pending = PendingRows.Of(db, this);
         // These checks scan everything that the context tracks. Running them for each call of a long loop would take quadratic time.
-        if (pending.IsWorthSearching(submission.Name!))
+        if (pending.NeedsFullChecks(submission.Name!))
         {
             generated.CheckChanges();
-            CopiedIds.Check(db, submission, generated, Warn);
+            CopiedIdDetector.Check(db, submission, generated, Warn);
         }
 
-        pending.Add(RowOf(db, Surroundings.NewGuid(), submission), submission.Request, generated.Untracked);
+        pending.Add(CreateRow(db, Environment.NewGuid(), submission), submission.Request, generated.Untracked);
     }
 
-    private SwimOutboxRow RowOf(DbContext db, Guid id, Submission submission)
+    private SwimOutboxRow CreateRow(DbContext db, Guid id, Submission submission)
     {
         _warnings.CheckKeys(submission);
         var (request, trace) = (submission.Request, TraceHeaders.Current);
-        var hasOwnKey = request.IdempotencyKey.Length > 0;
-        if (!hasOwnKey) request.IdempotencyKey = CancelRows.DrawnKeyOf(id);
-        if (CancelRows.MayReach(request, id)) request.CallId = CallIds.Draw(Surroundings);
+        var hasCallerKey = request.IdempotencyKey.Length > 0;
+        if (!hasCallerKey) request.IdempotencyKey = CancelRows.GeneratedKeyOf(id);
+        if (CancelRows.IsCancellableByKey(request, id)) request.CallId = CallIds.Generate(Environment);
         return new SwimOutboxRow
         {
             Id = id,
             Name = submission.Name!,
-            Aliases = Tagged(db, string.Join(' ', submission.Aliases)),
+            Aliases = ApplyTag(db, string.Join(' ', submission.Aliases)),
             Request = request.ToByteArray(),
-            HasBusinessKey = submission.HasBusinessKey || !hasOwnKey,
-            TraceParent = IfItFits(db, nameof(SwimOutboxRow.TraceParent), trace.Parent),
-            TraceState = IfItFits(db, nameof(SwimOutboxRow.TraceState), trace.State),
-            CreatedUnixMs = Surroundings.Time.GetUtcNow().ToUnixTimeMilliseconds(),
+            HasBusinessKey = submission.HasBusinessKey || !hasCallerKey,
+            TraceParent = OmitIfTooLong(db, nameof(SwimOutboxRow.TraceParent), trace.Parent),
+            TraceState = OmitIfTooLong(db, nameof(SwimOutboxRow.TraceState), trace.State),
+            CreatedUnixMs = Environment.Time.GetUtcNow().ToUnixTimeMilliseconds(),
         };
     }
 
-    private string Tagged(DbContext db, string aliases)
+    private string ApplyTag(DbContext db, string aliases)
     {
         if (TagFor?.Invoke(db) is not { } tag) return aliases;
-        if (tag.PutInto(aliases, db) is { } tagged) return tagged;
+        if (tag.TryApplyTo(aliases, db) is { } tagged) return tagged;
         Warn("Any cluster may take it, since the model leaves no room for a tag in Aliases. UsePortableOutboxColumns() gives it a length.");
         return aliases;
     }
 
     // The application's conventions may limit the column's length, and a trace isn't worth failing the save.
-    private string? IfItFits(DbContext db, string column, string? text)
+    private string? OmitIfTooLong(DbContext db, string column, string? text)
     {
         var length = db.Model.FindEntityType(typeof(SwimOutboxRow))!.FindProperty(column)?.GetMaxLength();
         if (!(length > 0 && text?.Length > length)) return text;

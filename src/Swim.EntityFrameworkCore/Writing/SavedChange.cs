@@ -11,26 +11,26 @@ namespace Swim.EntityFrameworkCore.Writing;
 /// </summary>
 internal sealed class SavedChange(EntityEntry entry)
 {
-    private readonly EntityState _kind = entry.State;
+    private readonly EntityState _state = entry.State;
 
-    private readonly (IProperty Property, object? Value)[] _replaced =
-        [.. entry.Properties.Where(ReplacesKnownValue).Select(static one => (one.Metadata, one.OriginalValue))];
+    private readonly (IProperty Property, object? Value)[] _originalValues =
+        [.. entry.Properties.Where(ReplacesKnownValue).Select(static property => (property.Metadata, property.OriginalValue))];
 
     /// <summary>Picks one of the changes that a context is about to save.</summary>
-    public static SavedChange? Next(DbContext db) =>
-        PendingRows.UnsavedEntities(db).FirstOrDefault(static one => !one.Metadata.IsOwned()) is { } first ? new SavedChange(first) : null;
+    public static SavedChange? Sample(DbContext db) =>
+        PendingRows.UnsavedEntities(db).FirstOrDefault(static entry => !entry.Metadata.IsOwned()) is { } first ? new SavedChange(first) : null;
 
     /// <summary>
     /// Queries the database. Returns null if the answer is inconclusive, or if the change belongs to another context, which may be in use.
     /// </summary>
     public bool? IsStored(DbContext db)
     {
-        if (entry.Context != db || (_kind == EntityState.Modified && _replaced.Length == 0)) return null;
+        if (entry.Context != db || (_state == EntityState.Modified && _originalValues.Length == 0)) return null;
         try
         {
-            if (entry.GetDatabaseValues() is not { } stored) return _kind == EntityState.Deleted;
-            return _kind == EntityState.Added
-                || _replaced.Any(old => !old.Property.GetValueComparer().Equals(old.Value, stored[old.Property]));
+            if (entry.GetDatabaseValues() is not { } stored) return _state == EntityState.Deleted;
+            return _state == EntityState.Added
+                || _originalValues.Any(old => !old.Property.GetValueComparer().Equals(old.Value, stored[old.Property]));
         }
         catch (Exception failure) when (failure is DbException or InvalidOperationException)
         {

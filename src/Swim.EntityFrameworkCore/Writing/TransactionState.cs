@@ -11,7 +11,7 @@ namespace Swim.EntityFrameworkCore.Writing;
 /// </summary>
 internal sealed class TransactionState
 {
-    private static readonly ConditionalWeakTable<object, TransactionState> Open = [];
+    private static readonly ConditionalWeakTable<object, TransactionState> OpenTransactions = [];
 
     // EF Core gives the transaction a different ID in each context that uses it.
     private readonly HashSet<Guid> _ids = [];
@@ -42,38 +42,38 @@ internal sealed class TransactionState
     /// True if the end of the transaction will be observed. EF Core doesn't report the end of a transaction that was started through
     /// ADO.NET.
     /// </summary>
-    public bool IsFollowed { get; private init; }
+    public bool IsObserved { get; private init; }
 
     /// <summary>Returns the state of the context's current transaction, or null if there is none.</summary>
     public static TransactionState? Of(DbContext db)
     {
         if (!db.Database.IsRelational()) return null;
-        if (db.Database.CurrentTransaction is IInfrastructure<DbTransaction> own)
+        if (db.Database.CurrentTransaction is IInfrastructure<DbTransaction> current)
         {
-            if (!Open.TryGetValue(own.Instance, out var state)) return new TransactionState();
+            if (!OpenTransactions.TryGetValue(current.Instance, out var state)) return new TransactionState();
             lock (state._ids) state._ids.Add(db.Database.CurrentTransaction.TransactionId);
             return state;
         }
 
-        return AmbientOf(db) is { } ambient ? Open.GetValue(ambient, _ => Follow(ambient)) : null;
+        return AmbientOf(db) is { } ambient ? OpenTransactions.GetValue(ambient, _ => Observe(ambient)) : null;
     }
 
     public static void Begin(DbTransaction transaction, Guid id) =>
-        Open.AddOrUpdate(transaction, new TransactionState { IsFollowed = true, _ids = { id } });
+        OpenTransactions.AddOrUpdate(transaction, new TransactionState { IsObserved = true, _ids = { id } });
 
     /// <summary>
     /// Records the end of a transaction. <c>isCommitted</c> is null if the transaction was only disposed, which leaves its outcome unknown.
     /// </summary>
     public static void End(DbTransaction transaction, Guid id, bool? isCommitted)
     {
-        if (!Open.TryGetValue(transaction, out var state)) return;
+        if (!OpenTransactions.TryGetValue(transaction, out var state)) return;
         lock (state._ids)
         {
             // Npgsql reuses one object for all transactions of a connection, so a late disposal may refer to an earlier transaction.
             if (!state._ids.Contains(id)) return;
         }
 
-        Open.Remove(transaction);
+        OpenTransactions.Remove(transaction);
         state.IsInDoubt = isCommitted is null;
         state.End(isCommitted == true);
     }
@@ -94,7 +94,7 @@ internal sealed class TransactionState
     {
         try
         {
-            return db.Database.GetEnlistedTransaction() ?? (Transaction.Current is { } current && Enlists(db) ? current : null);
+            return db.Database.GetEnlistedTransaction() ?? (Transaction.Current is { } transaction && Enlists(db) ? transaction : null);
         }
         catch (InvalidOperationException)
         {
@@ -107,9 +107,9 @@ internal sealed class TransactionState
     public static bool Enlists(DbContext db) => db.Database.ProviderName != "Microsoft.EntityFrameworkCore.Sqlite"
         && db.Database.GetConnectionString()?.Replace(" ", "").Contains("Enlist=false", StringComparison.OrdinalIgnoreCase) != true;
 
-    private static TransactionState Follow(Transaction ambient)
+    private static TransactionState Observe(Transaction ambient)
     {
-        var state = new TransactionState { IsFollowed = true };
+        var state = new TransactionState { IsObserved = true };
         ambient.TransactionCompleted += (_, end) => state.End(end.Transaction!.TransactionInformation.Status != TransactionStatus.Aborted);
         return state;
     }

@@ -108,15 +108,15 @@ internal sealed class AllowList(HangfireJobsOptions options)
         var type = TypeHelper.CurrentTypeResolver(call.Type);
         Require(type);
         var named = type.GetInterfaces().Prepend(type)
-            .SelectMany(static one => one.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static))
+            .SelectMany(static candidate => candidate.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static))
             .Where(method => method.Name == call.Method).ToList();
         var allowed = named.FindAll(method => IsAllowed(method.DeclaringType!));
         if (named.Count > 0 && allowed.Count == 0) throw NotAllowed(named[0].DeclaringType!);
 
         // The caller chooses the parameter types of a generic method. Those that a method declares are the application's own choice.
-        var declared = allowed.SelectMany(static method => method.GetParameters()).Select(static one => one.ParameterType).ToHashSet();
-        var given = SerializationHelper.Deserialize<string[]>(call.ParameterTypes) ?? [];
-        foreach (var parameter in given.Select(TypeHelper.CurrentTypeResolver).Except(declared)) RequireData(parameter);
+        var declared = allowed.SelectMany(static method => method.GetParameters()).Select(static declaredParameter => declaredParameter.ParameterType).ToHashSet();
+        var parameterTypeNames = SerializationHelper.Deserialize<string[]>(call.ParameterTypes) ?? [];
+        foreach (var parameter in parameterTypeNames.Select(TypeHelper.CurrentTypeResolver).Except(declared)) RequireData(parameter);
     }
 
     private bool IsAllowed(Type type) => options.Assemblies.Contains(type.Assembly) || options.Types.Contains(type)

@@ -19,7 +19,7 @@ internal sealed class ClusterJobs(SecureClient cluster, TransactionOutbox outbox
     public bool Store(JobPayload payload, global::Hangfire.Common.Job job, string? resource)
     {
         var client = cluster.Client;
-        var request = client.Surroundings.Hooks.Apply(JobRequests.ForJob(payload, job, resource), client.Handlers);
+        var request = client.Environment.Hooks.Apply(JobRequests.ForJob(payload, job, resource), client.Handlers);
         var link = payload.Parent is { } parent ? new Link(payload.Id, parent.Id) : null;
         if (outbox.IsInTransaction)
         {

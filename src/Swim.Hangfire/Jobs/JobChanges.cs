@@ -74,10 +74,10 @@ internal sealed class JobChanges(SecureClient cluster, ClusterJobs jobs, Transac
             // This also cancels the job if its row arrives later.
             cluster.Client.CancelByKeyAsync(JobIds.KeyOf(job.Payload.Id)).Block();
         }
-        else if (Cancel() is (WorkflowState.Failed or WorkflowState.Succeeded) and var end)
+        else if (Cancel() is (WorkflowState.Failed or WorkflowState.Succeeded) and var finalState)
         {
             // The job finished after it was read. The continuations of a failed job wait until it is gone.
-            Remove(StoredJob.StateOf(end, default, isAwaiting: false));
+            Remove(StoredJob.StateOf(finalState, default, isAwaiting: false));
         }
 
         WorkflowState Cancel() => cluster.Client.CancelAsync(job.Run.WorkflowId).Block().State;
@@ -93,7 +93,7 @@ internal sealed class JobChanges(SecureClient cluster, ClusterJobs jobs, Transac
     {
         if (job.StateName == ProcessingState.StateName)
             throw new UnsupportedException("requeuing a job while it runs", "Delete the job first, and then requeue it.");
-        job = WaitFor(job, static one => one.Run is { State: not WorkflowState.Cancelling });
+        job = WaitFor(job, static current => current.Run is { State: not WorkflowState.Cancelling });
         var handle = cluster.Client.Workflow(job.Run!.WorkflowId);
         if (job.Run.FinishedUnixMs > 0)
         {
@@ -101,7 +101,7 @@ internal sealed class JobChanges(SecureClient cluster, ClusterJobs jobs, Transac
             Retry(job.Run);
             // A job that was deleted before it was due starts waiting again.
             if (!job.IsBeforeQueue) return;
-            job = WaitFor(job, static one => !one.IsBeforeQueue || one.Run!.Tasks[0].State == TaskState.Running);
+            job = WaitFor(job, static current => !current.IsBeforeQueue || current.Run!.Tasks[0].State == TaskState.Running);
             if (!job.IsBeforeQueue) return;
         }
 
@@ -124,7 +124,7 @@ internal sealed class JobChanges(SecureClient cluster, ClusterJobs jobs, Transac
 
     private void Reschedule(StoredJob job, DateTime at)
     {
-        job = WaitFor(job, static one => one.Run is not null);
+        job = WaitFor(job, static current => current.Run is not null);
         if (job.StateName != ScheduledState.StateName)
             throw new UnsupportedException($"rescheduling a job in the state '{job.StateName}'", Recreate);
         if (!cluster.Client.Workflow(job.Run!.WorkflowId).RescheduleAsync(DateTime.SpecifyKind(at, DateTimeKind.Utc)).Block())
@@ -133,10 +133,10 @@ internal sealed class JobChanges(SecureClient cluster, ClusterJobs jobs, Transac
 
     private StoredJob WaitFor(StoredJob job, Func<StoredJob, bool> isReady)
     {
-        var (id, begun) = (job.Payload.Id, Stopwatch.GetTimestamp());
+        var (id, startedAt) = (job.Payload.Id, Stopwatch.GetTimestamp());
         while (!isReady(job))
         {
-            if (Stopwatch.GetElapsedTime(begun) > SettlingTimeout)
+            if (Stopwatch.GetElapsedTime(startedAt) > SettlingTimeout)
                 throw new TimeoutException($"Job {id} is still in the outbox, or is still being cancelled. Try again later.");
             Thread.Sleep(PollPeriod);
             job = jobs.Find(id) ?? throw new InvalidOperationException($"Job {id} has just been deleted.");

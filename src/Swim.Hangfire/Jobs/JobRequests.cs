@@ -30,7 +30,7 @@ internal static class JobRequests
 
     private static readonly ConcurrentDictionary<Shape, string> Templates = new();
 
-    private static readonly string LinkTemplate = Spelling.TextOf(DocumentOf(Tools.Link, TaskOf(Tools.Link, LinkAttempts)));
+    private static readonly string LinkTemplate = DocumentSyntax.TextOf(DocumentOf(Tools.Link, TaskOf(Tools.Link, LinkAttempts)));
 
     /// <summary>Returns the request for a job. <paramref name="resource"/> is the name of its lock, if it has one.</summary>
     /// <exception cref="ArgumentException">The queue name is invalid, or the arguments are too large.</exception>
@@ -83,7 +83,7 @@ internal static class JobRequests
 
     public static JsonObject TaskOf(string tool, int attempts, TimeSpan? backoff = null) => JobDocument.AddAttempts(
         new JsonObject { ["id"] = JobDocument.TaskId, ["tool"] = tool, ["arguments"] = StoredJson.References },
-        new JobOptions { Attempts = attempts, Backoff = backoff, MaxBackoff = backoff, Timeout = HandlerRules.TimeoutMax },
+        new JobOptions { Attempts = attempts, Backoff = backoff, MaxBackoff = backoff, Timeout = HandlerValidator.TimeoutMax },
         new SwimTaskAttribute(tool),
         attempts);
 
@@ -113,7 +113,7 @@ internal static class JobRequests
     private static string TemplateOf(Shape shape)
     {
         // Hangfire decides whether and when to retry, so Swim's own policy must never be the limit.
-        var task = TaskOf(Tools.OfQueue(shape.Queue), HandlerRules.AttemptsMax, TimeSpan.Zero);
+        var task = TaskOf(Tools.OfQueue(shape.Queue), HandlerValidator.AttemptsMax, TimeSpan.Zero);
         task["arguments"]![CancellationWinsArgument] = true;
         if (shape.HasLock) task["concurrency"] = EncodedJob.KeyPlaceholder;
         var wait = shape.IsContinuation ? new JsonObject { ["event"] = Tools.Release }
@@ -122,7 +122,7 @@ internal static class JobRequests
         var document = wait is null ? DocumentOf(shape.Name, task) : DocumentOf(shape.Name, WaitBefore(task, shape, wait), task);
         // The placeholder of the concurrency key must come after all text that the application has chosen.
         document.Insert(0, "labels", new JsonObject { [Tools.QueueLabel] = shape.Queue });
-        return Spelling.TextOf(document);
+        return DocumentSyntax.TextOf(document);
     }
 
     private static JsonObject WaitBefore(JsonObject task, Shape shape, JsonObject wait)

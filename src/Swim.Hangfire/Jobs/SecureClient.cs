@@ -23,7 +23,7 @@ internal sealed class SecureClient(IServiceProvider services)
         {
             var client = field ??= services.GetRequiredService<SwimClient>();
             // The application's own node doesn't start without TLS.
-            if (client.Surroundings.Nodes is not null || Environment.TickCount64 < Volatile.Read(ref _checkedUntilMs)) return client;
+            if (client.Environment.Nodes is not null || Environment.TickCount64 < Volatile.Read(ref _checkedUntilMs)) return client;
             if (client.StatusAsync().Block().Tls != "on")
             {
                 throw new SwimException(
@@ -42,7 +42,7 @@ internal sealed class SecureClient(IServiceProvider services)
     public Workflow Verify(TaskContext task)
     {
         var run = Client.GetAsync(task.WorkflowId, task.Namespace).Block();
-        return IsTrusted(run) && task.TaskId == Swim.Client.Jobs.JobDocument.TaskId ? run : throw Foreign();
+        return IsTrusted(run) && task.TaskId == Swim.Client.Jobs.JobDocument.TaskId ? run : throw UntrustedJobError();
     }
 
     /// <summary>Returns whether an authenticated caller has submitted a workflow directly.</summary>
@@ -52,9 +52,9 @@ internal sealed class SecureClient(IServiceProvider services)
     public bool IsTrusted(Workflow run) => run.ParentId.Length == 0 && IsAuthenticated(run.SubmittedBy);
 
     /// <summary>Returns false for the empty name of a caller from before the cluster had TLS. A test cluster never has TLS.</summary>
-    public bool IsAuthenticated(string caller) => caller.Length > 0 || Client.Surroundings.Nodes is ISimulatedNodes;
+    public bool IsAuthenticated(string caller) => caller.Length > 0 || Client.Environment.Nodes is ISimulatedNodes;
 
-    public static TaskFailedException Foreign() => new(
+    public static TaskFailedException UntrustedJobError() => new(
         "NOT_A_HANGFIRE_JOB", "This handler runs only jobs that were created through Hangfire's API, on a cluster with TLS.")
     {
         Retryable = false,

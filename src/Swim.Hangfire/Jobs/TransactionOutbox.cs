@@ -38,7 +38,7 @@ internal sealed class TransactionOutbox(HangfireJobsOptions options, IEnumerable
     private static Submission ForRow(Submission submission)
     {
         var request = submission.Request.ToWire();
-        OlderNodes.Guard(request);
+        NodeCompatibility.GuardFormat(request);
         return submission with { Request = request };
     }
 

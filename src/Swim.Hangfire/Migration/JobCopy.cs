@@ -19,7 +19,7 @@ internal static class JobCopy
     public const string StartedParameter = "SwimImportStarted";
 
     /// <summary>Returns whether a different job has the payload's ID in the cluster.</summary>
-    public static bool IsIdTaken(SwimStorage storage, JobPayload payload) => storage.Jobs.Find(payload.Id) is { } job && !Is(job, payload);
+    public static bool IsIdTaken(SwimStorage storage, JobPayload payload) => storage.Jobs.Find(payload.Id) is { } job && !IsCopyOf(job, payload);
 
     /// <summary>Stores the copy, unless an earlier call has. The caller holds the job's lock.</summary>
     public static CopyOutcome Store(SwimStorage storage, IStorageConnection old, JobPayload payload, Job job, bool wasStarted)
@@ -32,7 +32,7 @@ internal static class JobCopy
         return outcome;
     }
 
-    private static bool Is(StoredJob job, JobPayload payload) =>
+    private static bool IsCopyOf(StoredJob job, JobPayload payload) =>
         job.Payload.CreatedAt == payload.CreatedAt && job.Payload.Call.Method == payload.Call.Method;
 
     private static CopyOutcome Submit(SwimStorage storage, JobPayload payload, Job job, bool wasStarted)
@@ -48,8 +48,8 @@ internal static class JobCopy
         }
 
         // The key may belong to a job with the same ID from another database, or to a workflow that has been deleted.
-        var isOwn = storage.Jobs.Find(payload.Id) is { } copy ? Is(copy, payload) : wasStarted && IsDeleted(storage, payload.Id);
-        return !isOwn ? CopyOutcome.KeyTaken : isReplicated ? CopyOutcome.Replicated : CopyOutcome.Unreplicated;
+        var isOurCopy = storage.Jobs.Find(payload.Id) is { } copy ? IsCopyOf(copy, payload) : wasStarted && IsDeleted(storage, payload.Id);
+        return !isOurCopy ? CopyOutcome.KeyTaken : isReplicated ? CopyOutcome.Replicated : CopyOutcome.Unreplicated;
     }
 
     private static bool IsDeleted(SwimStorage storage, string id)

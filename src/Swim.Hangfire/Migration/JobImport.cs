@@ -116,7 +116,7 @@ internal sealed class JobImport(SwimStorage storage)
         var children = OldJobList.ChildrenToTrack(Old, old, id);
         report.AddChildren(children);
         if (data.LoadException is { } unloadable) return $"It can't be loaded: {unloadable.InnerException?.Message}";
-        if (state.Name == AwaitingState.StateName && WhyParentStays(old, state.Data["ParentId"], report) is { } reason) return reason;
+        if (state.Name == AwaitingState.StateName && FindParentProblem(old, state.Data["ParentId"], report) is { } reason) return reason;
         var parameters = Old.GetMonitoringApi().JobDetails(id)?.Properties ?? new Dictionary<string, string>();
         var wasStarted = parameters.TryGetValue(JobCopy.StartedParameter, out var started) && started == "true";
 
@@ -170,9 +170,9 @@ internal sealed class JobImport(SwimStorage storage)
         var (state, kind) = ReadState(stored, data.Job)!.Value;
         var call = data.InvocationData is { } original ? MethodCall.Of(original) with { Queue = data.Job.Queue } : MethodCall.Of(data.Job);
         // Redis lists the job's own queue among its parameters.
-        var kept = parameters.Where(static one => one.Key is not (SwimConnection.ContinuationsParameter or JobCopy.StartedParameter))
-            .Where(one => one.Key != "Queue" || one.Value != data.Job.Queue)
-            .ToDictionary(static one => one.Key, static string? (one) => one.Value);
+        var kept = parameters.Where(static parameter => parameter.Key is not (SwimConnection.ContinuationsParameter or JobCopy.StartedParameter))
+            .Where(parameter => parameter.Key != "Queue" || parameter.Value != data.Job.Queue)
+            .ToDictionary(static parameter => parameter.Key, static string? (parameter) => parameter.Value);
         storage.Allowed.Check(data.Job, call, kept.Values);
         var createdAt = data.CreatedAt.Kind == DateTimeKind.Local ? data.CreatedAt.ToUniversalTime() : data.CreatedAt;
         var payload = new JobPayload(id, call, DateTime.SpecifyKind(createdAt, DateTimeKind.Utc), kept);
@@ -180,7 +180,7 @@ internal sealed class JobImport(SwimStorage storage)
         return (NewJobs.InState(storage, payload, data.Job, state, kind == ImportedKind.Queued ? queue : null), kind);
     }
 
-    private string? WhyParentStays(IStorageConnection old, string parent, ImportReport report)
+    private string? FindParentProblem(IStorageConnection old, string parent, ImportReport report)
     {
         if (report.Staying.ContainsKey(Describe(parent))) return $"Its parent, job {parent}, stays there too.";
         if (storage.Jobs.Find(parent) is not null) return null;

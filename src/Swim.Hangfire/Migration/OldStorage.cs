@@ -94,7 +94,7 @@ internal sealed class OldStorage(MigrationPlan plan)
     /// <summary>
     /// Returns the state of a job that was never imported. During a return to Hangfire, its continuation may still be in Swim.
     /// </summary>
-    public string? StateOnWayBack(string id)
+    public string? StateDuringReturn(string id)
     {
         if (!plan.LeavesHangfireInCharge || JobIds.GuidOf(id) is not null) return null;
         using var old = Storage!.GetConnection();
@@ -127,7 +127,7 @@ internal sealed class OldStorage(MigrationPlan plan)
     }
 
     /// <summary>Returns whether an occurrence is left to the old storage, because the recurring job was there when it was due.</summary>
-    public bool Fires(string id, DateTime time)
+    public bool OwnsOccurrence(string id, DateTime time)
     {
         if (InUse is not { } storage) return false;
         using var old = storage.GetConnection();

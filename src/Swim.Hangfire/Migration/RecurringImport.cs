@@ -66,7 +66,7 @@ internal sealed class RecurringImport(SwimStorage storage)
         if (!storage.Recurring.Store.Replace(entry)) return false;
         if (OverdueTimeOf(entry) is not { } time) return true;
         using var connection = new SwimConnection(storage);
-        Occurrences.CreateJob(storage, connection, entry.Payload, Occurrence.At(entry.Payload.Id, time));
+        OccurrenceHandler.CreateJob(storage, connection, entry.Payload, Occurrence.At(entry.Payload.Id, time));
         return !connection.HasUnreplicatedJob;
     }
 }

@@ -32,10 +32,10 @@ internal sealed record Occurrence(string JobId, DateTime Time, OccurrenceCause C
     {
         var prefix = $"schedule/{ScheduleStore.NameOf(recurringId)}/";
         if (!run.Key.StartsWith(prefix, StringComparison.Ordinal)) return null;
-        var (tick, created) = (run.Key[prefix.Length..], StoredJob.TimeOf(run.CreatedUnixMs));
-        if (tick.StartsWith(ManualPrefix + CreatedPrefix, StringComparison.Ordinal))
-            return new(tick[(ManualPrefix + CreatedPrefix).Length..], created, OccurrenceCause.TriggerJob);
-        return DateTimeOffset.TryParse(tick, CultureInfo.InvariantCulture, out var time)
+        var (suffix, created) = (run.Key[prefix.Length..], StoredJob.TimeOf(run.CreatedUnixMs));
+        if (suffix.StartsWith(ManualPrefix + CreatedPrefix, StringComparison.Ordinal))
+            return new(suffix[(ManualPrefix + CreatedPrefix).Length..], created, OccurrenceCause.TriggerJob);
+        return DateTimeOffset.TryParse(suffix, CultureInfo.InvariantCulture, out var time)
             ? At(recurringId, time.UtcDateTime)
             : new(JobIds.Derive(run.Key), created, OccurrenceCause.SwimTrigger);
     }

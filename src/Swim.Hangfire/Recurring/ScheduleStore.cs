@@ -76,7 +76,7 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed)
     // Any submitter can choose a schedule's name, but only the application can use the adapter's handler.
     private bool IsRecurringJob(Schedule schedule)
     {
-        if (schedule.DocumentJson.Length == 0) throw OlderNodes.TooOld("how to return a schedule's document", null, "0.6");
+        if (schedule.DocumentJson.Length == 0) throw NodeCompatibility.TooOld("how to return a schedule's document", null, "0.6");
         if (!cluster.IsAuthenticated(schedule.SavedBy)) return false;
         using var document = JsonDocument.Parse(schedule.DocumentJson, new JsonDocumentOptions { MaxDepth = 1_000 });
         return document.RootElement.TryGetProperty("tasks", out var tasks) && tasks.GetArrayLength() == 1
@@ -111,25 +111,25 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed)
     {
         var (payload, client) = (entry.Payload with { SavedCron = entry.Cron }, cluster.Client);
         var job = allowed.Load(payload.Call);
-        var task = JobRequests.TaskOf(Tools.Occurrence, JobDocument.UsualAttempts);
+        var task = JobRequests.TaskOf(Tools.Occurrence, JobDocument.DefaultAttempts);
         var request = new CreateScheduleRequest
         {
             Name = NameOf(payload.Id),
             Replace = true,
             Cron = ScheduleSyntax.InDialect(ScheduleSyntax.Hangfire, entry.Cron),
             TimeZone = payload.TimeZoneId,
-            Overlap = Spelling.Of<ScheduleOverlap>(ScheduleOverlap.Allow),
-            CatchUp = Spelling.Of<ScheduleCatchUp>(payload.Misfire switch
+            Overlap = DocumentSyntax.Of<ScheduleOverlap>(ScheduleOverlap.Allow),
+            CatchUp = DocumentSyntax.Of<ScheduleCatchUp>(payload.Misfire switch
             {
                 MisfireHandlingMode.Strict => ScheduleCatchUp.All,
                 MisfireHandlingMode.Ignorable => ScheduleCatchUp.None,
                 _ => ScheduleCatchUp.Latest,
             }),
-            Document = Spelling.TextOf(JobRequests.DocumentOf($"Enqueue {JobRequests.NameOf(job)}", task)),
+            Document = DocumentSyntax.TextOf(JobRequests.DocumentOf($"Enqueue {JobRequests.NameOf(job)}", task)),
             Format = "json",
             InputJson = Encoding.UTF8.GetString(StoredJson.InputOf(payload, JobRequests.ArgumentsOf(job, payload.Call))),
         };
-        client.Surroundings.Hooks.AddFailureHandler(request, client.Handlers);
+        client.Environment.Hooks.AddFailureHandler(request, client.Handlers);
         return request;
     }
 }

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Swim.Client;
-using Swim.Client.Chores;
+using Swim.Client.Hosting;
 using Swim.Hangfire.Startup;
 using Swim.Hangfire.Storage;
 
@@ -11,7 +11,7 @@ namespace Swim.Hangfire.Running;
 /// has finished. A backup can contain a continuation without its link, or a finished link without its signal, and a continuation that is
 /// retried through Swim's API starts waiting again.
 /// </summary>
-internal sealed class ContinuationSweep(SwimStorage storage, StartupGate startup, ILoggerFactory loggers) : Chore
+internal sealed class ContinuationSweep(SwimStorage storage, StartupGate startup, ILoggerFactory loggers) : PeriodicService
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(1);
 
@@ -26,9 +26,9 @@ internal sealed class ContinuationSweep(SwimStorage storage, StartupGate startup
         try
         {
             // A test cluster can't be restored, and would run a sweep for each quarter of an hour that its clock advances.
-            if (storage.Cluster.Client.Surroundings.Nodes is ISimulatedNodes) return null;
+            if (storage.Cluster.Client.Environment.Nodes is ISimulatedNodes) return null;
             startup.WaitUntilStarted(cancel);
-            Continuations.SettleOverlooked(storage, cancel);
+            ContinuationHandler.SettleOverlooked(storage, cancel);
             return null;
         }
         catch (Exception error) when (error is not OutOfMemoryException)

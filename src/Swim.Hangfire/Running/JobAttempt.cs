@@ -30,19 +30,19 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
     private readonly SwimConnection _connection;
     private readonly LocalJob _job;
     private readonly V1.Workflow _workflow;
-    private readonly V1.Task _run;
+    private readonly V1.Task _taskSnapshot;
     private readonly TaskContext _task;
     private readonly ILogger _log;
 
     public JobAttempt(SwimStorage storage, JobPayload payload, V1.Workflow workflow, TaskContext task, ILogger log)
     {
-        (_storage, _workflow, _run, _task, _log) = (storage, workflow, workflow.Tasks[^1], task, log);
+        (_storage, _workflow, _taskSnapshot, _task, _log) = (storage, workflow, workflow.Tasks[^1], task, log);
         var progress = task.CheckpointJson.Length > 0 ? StoredJson.Read<PublicCheckpoint>(task.CheckpointJson).Progress : null;
         _job = new LocalJob(payload)
         {
             // After a manual retry, the job keeps its parameters but starts from its queue.
-            State = progress?.Generation == _run.Generation ? progress.State
-                : _run.Generation == 0 ? StoredJob.FirstStateOf(payload)
+            State = progress?.Generation == _taskSnapshot.Generation ? progress.State
+                : _taskSnapshot.Generation == 0 ? StoredJob.FirstStateOf(payload)
                 : StoredJob.Describe(new EnqueuedState(payload.Queue)),
         };
         foreach (var (name, value) in progress?.Parameters ?? []) _job.Set(name, value);
@@ -66,13 +66,13 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
         IState? state = null;
         if (_job.State.Name == AwaitingState.StateName) state = Change(StoredJob.NextStateOf(Payload));
         else if (_job.State.Name == ScheduledState.StateName) state = Change(new EnqueuedState(Payload.Queue));
-        if (state is null or EnqueuedState) state = Change(NewProcessingState(_run.Executor, _task.WorkflowId));
-        if (state is not ProcessingState) return End(state);
+        if (state is null or EnqueuedState) state = Change(NewProcessingState(_taskSnapshot.Executor, _task.WorkflowId));
+        if (state is not ProcessingState) return Finish(state);
 
         var outcome = Perform();
         // Filters must not see a deleted job succeed or fail. A snooze completes the cancellation.
         if (IsDeletedInCluster()) throw _task.Snooze(default);
-        return End(Change(outcome));
+        return Finish(Change(outcome));
     }
 
     public void ThrowIfCancellationRequested()
@@ -101,7 +101,7 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
             {
                 return _storage.Pipeline.StateChanger.ChangeState(new StateChangeContext(_storage, _connection, Payload.Id, state)
                 {
-                    ServerId = _run.Executor,
+                    ServerId = _taskSnapshot.Executor,
                 });
             }
             catch (Exception error) when (error is not OutOfMemoryException)
@@ -130,7 +130,7 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
 
         var job = new BackgroundJob(Payload.Id, data.Job, data.CreatedAt, _job.Parameters);
         var context = new PerformContext(_storage, _connection, job, this);
-        var (latency, begun) = (DateTime.UtcNow - data.CreatedAt, Stopwatch.GetTimestamp());
+        var (latency, startedAt) = (DateTime.UtcNow - data.CreatedAt, Stopwatch.GetTimestamp());
         _connection.Lock = (resource, timeout) => TakeLock(job, resource, timeout);
         try
         {
@@ -140,7 +140,7 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
             if (IsDeleted) throw new JobAbortedException();
             return context.Items.TryGetValue(CancelledItem, out var filter)
                 ? new DeletedState { Reason = $"Canceled by filter '{filter}'" }
-                : new SucceededState(result, (long)latency.TotalMilliseconds, (long)Stopwatch.GetElapsedTime(begun).TotalMilliseconds);
+                : new SucceededState(result, (long)latency.TotalMilliseconds, (long)Stopwatch.GetElapsedTime(startedAt).TotalMilliseconds);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -149,7 +149,7 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
             if (error is JobAbortedException) return new DeletedState { Reason = "The job threw JobAbortedException." };
             if (UnsupportedException.In(error) is { } unsupported) throw Fail(unsupported, "The job uses an unsupported feature.");
             var cause = error is JobPerformanceException { InnerException: { } inner } ? inner : error;
-            return new FailedState(cause, _run.Executor) { Reason = "An exception occurred during performance of the job." };
+            return new FailedState(cause, _taskSnapshot.Executor) { Reason = "An exception occurred during performance of the job." };
         }
     }
 
@@ -163,7 +163,7 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
             var run = _storage.Cluster.Client.GetAsync(_task.WorkflowId, _task.Namespace, cancel: timeout.Token).Block();
             // A node that has missed a requeue still reports the earlier deletion.
             return run is { State: V1.WorkflowState.Cancelling or V1.WorkflowState.Cancelled, Tasks: [.., var task] }
-                && task.Generation >= _run.Generation;
+                && task.Generation >= _taskSnapshot.Generation;
         }
         catch (Exception error) when (error is SwimException or OperationCanceledException or ObjectDisposedException)
         {
@@ -176,9 +176,9 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
     private IDisposable? TakeLock(BackgroundJob job, string resource, TimeSpan timeout) =>
         resource == _storage.Pipeline.ResourceOf(_storage, job)
             ? _storage.Old.LockWhileServersRun(resource, timeout)
-            : throw SwimConnection.LockRefused(resource);
+            : throw SwimConnection.UnsupportedLock(resource);
 
-    private JsonElement End(IState state)
+    private JsonElement Finish(IState state)
     {
         if (state is SucceededState) return Output();
         SaveProgress();
@@ -200,7 +200,7 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
             HangfireLog.ResultDropped(_log, Payload.Id, result.Length);
         }
 
-        return StoredJson.Write(new JobProgress(_run.Generation, _job.State, _job.Changed));
+        return StoredJson.Write(new JobProgress(_taskSnapshot.Generation, _job.State, _job.Changed));
     }
 
     private Exception Postpone(TimeSpan delay)
@@ -213,7 +213,7 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
 
     private TaskFailedException Fail(Exception error, string? reason = null)
     {
-        _job.State = StoredJob.Describe(new FailedState(error, _run.Executor) { Reason = reason });
+        _job.State = StoredJob.Describe(new FailedState(error, _taskSnapshot.Executor) { Reason = reason });
         SaveProgress();
         return Failure(error, retryAfter: null);
     }
@@ -239,7 +239,7 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
             state = new StateData { Name = state.Name, Reason = Shorten(state.Reason), Data = shortened };
         }
 
-        _task.Checkpoint(StoredJson.Write(new PublicCheckpoint(new JobProgress(_run.Generation, state, _job.Changed))));
+        _task.Checkpoint(StoredJson.Write(new PublicCheckpoint(new JobProgress(_taskSnapshot.Generation, state, _job.Changed))));
 
         static string? Shorten(string? text) => text?[..Math.Min(text.Length, StateValueLengthMax)];
     }

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Swim.Client;
-using Swim.Client.Chores;
+using Swim.Client.Hosting;
 using Swim.Client.Jobs;
 using Swim.Hangfire.Jobs;
 using Swim.Hangfire.Recurring;
@@ -14,10 +14,10 @@ internal static class JobHandlers
     public static void AddTo(SwimBuilder swim, List<ServerSetup> servers)
     {
         if (servers.Count == 0) return;
-        swim.Services.AddSingleton(new Workers(servers)).AddSingleton<Chore, ContinuationSweep>();
-        swim.Services.AddSingleton<JobRunner>().AddSingleton<Continuations>().AddSingleton<Occurrences>();
+        swim.Services.AddSingleton(new WorkerLimiter(servers)).AddSingleton<PeriodicService, ContinuationSweep>();
+        swim.Services.AddSingleton<JobRunner>().AddSingleton<ContinuationHandler>().AddSingleton<OccurrenceHandler>();
         var slots = servers.SelectMany(static server => server.Queues, static (server, queue) => (Queue: queue, server.Workers))
-            .AggregateBy(static one => one.Queue, 0, static (sum, one) => sum + one.Workers).ToList();
+            .AggregateBy(static entry => entry.Queue, 0, static (sum, entry) => sum + entry.Workers).ToList();
         foreach (var (queue, _) in slots) swim.AddTask(Tools.OfQueue(queue), RunJob);
         swim.AddTask(Tools.Occurrence, RunOccurrence).AddTask(Tools.Link, RunLink).AddTask(Tools.LinkFailed, OnLinkFailed);
 
@@ -37,11 +37,11 @@ internal static class JobHandlers
         task.Services.GetRequiredService<JobRunner>().Run(arguments, task);
 
     private static string? RunOccurrence(JsonElement arguments, TaskContext task) =>
-        task.Services.GetRequiredService<Occurrences>().Run(arguments, task);
+        task.Services.GetRequiredService<OccurrenceHandler>().Run(arguments, task);
 
     private static void RunLink(JsonElement arguments, TaskContext task) =>
-        task.Services.GetRequiredService<Continuations>().Run(arguments, task);
+        task.Services.GetRequiredService<ContinuationHandler>().Run(arguments, task);
 
     private static void OnLinkFailed(JobFailure failure, TaskContext task) =>
-        task.Services.GetRequiredService<Continuations>().OnLinkFailed(failure, task);
+        task.Services.GetRequiredService<ContinuationHandler>().OnLinkFailed(failure, task);
 }

@@ -11,7 +11,7 @@ namespace Swim.Hangfire.Running;
 /// Prepares and runs an attempt of a Hangfire job. It waits for the application's startup and for a free worker, and verifies that the job
 /// came from a trusted caller.
 /// </summary>
-internal sealed class JobRunner(SwimStorage storage, Workers workers, StartupGate startup, ILoggerFactory loggers)
+internal sealed class JobRunner(SwimStorage storage, WorkerLimiter workers, StartupGate startup, ILoggerFactory loggers)
 {
     private static readonly TimeSpan OutageDelay = TimeSpan.FromSeconds(5);
 
@@ -31,7 +31,7 @@ internal sealed class JobRunner(SwimStorage storage, Workers workers, StartupGat
             }
 
             var job = StoredJson.ReadArguments<JobPayload>(arguments);
-            if (run.Key != JobIds.KeyOf(job.Id)) throw SecureClient.Foreign();
+            if (run.Key != JobIds.KeyOf(job.Id)) throw SecureClient.UntrustedJobError();
             // The cancellation of a job that has just been deleted may not have reached this process yet.
             if (run.State is V1.WorkflowState.Cancelling or V1.WorkflowState.Cancelled) throw task.Snooze(OutageDelay);
             using var attempt = new JobAttempt(storage, job, run, task, _log);

@@ -52,7 +52,7 @@ internal sealed class StorageSwitch(
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        if (BuildTime.IsNow) return;
+        if (BuildTime.IsGeneratingOpenApi) return;
         try
         {
             await Task.Run(() => storage.Cluster.Client, cancellationToken).ConfigureAwait(false);
@@ -121,6 +121,6 @@ internal sealed class StorageSwitch(
     {
         storage.Recurring.OnStarted();
         gate.Open();
-        services.GetRequiredService<MigrationChore>().Wake();
+        services.GetRequiredService<MigrationService>().Wake();
     }
 }

@@ -75,7 +75,7 @@ internal sealed class SwimConnection(SwimStorage storage) : UnsupportedConnectio
             return isOld ? Old!.AcquireDistributedLock(resource, timeout) : NoLock.Instance;
         }
 
-        return Lock is null ? throw LockRefused(resource) : Lock(resource, timeout) ?? NoLock.Instance;
+        return Lock is null ? throw UnsupportedLock(resource) : Lock(resource, timeout) ?? NoLock.Instance;
     }
 
     public override JobData? GetJobData(string jobId)
@@ -147,7 +147,7 @@ internal sealed class SwimConnection(SwimStorage storage) : UnsupportedConnectio
         ? key[RecurringPrefix.Length..]
         : throw UnsupportedException.ForData("hash table", key);
 
-    public static UnsupportedException LockRefused(string resource) => new(
+    public static UnsupportedException UnsupportedLock(string resource) => new(
         $"distributed locks, and a filter or your code has asked for '{resource}'",
         "Use [DisableConcurrentExecution] on the job, or a lock in your own database.");
 

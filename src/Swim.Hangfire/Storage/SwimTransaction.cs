@@ -78,7 +78,7 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
         IState InCluster(StoredJob job)
         {
             if (state is DeletedState && job.Run is null && storage.Outbox.IsInTransaction) PostponeRow(job.Payload);
-            storage.Changes.Apply(job, state, queue, outcome => Continuations.SettleAll(storage, id, outcome));
+            storage.Changes.Apply(job, state, queue, outcome => ContinuationHandler.SettleAll(storage, id, outcome));
             return state;
         }
     }
@@ -96,7 +96,7 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
     {
         // Hangfire deletes a continuation at once if its parent ended in the wrong state. It is stored all the same, so that it can have
         // continuations of its own, and its link deletes it.
-        var isUnmet = state is DeletedState { Reason: Continuations.ConditionNotMet } && job.Awaited is not null;
+        var isUnmet = state is DeletedState { Reason: ContinuationHandler.ConditionNotMet } && job.Awaited is not null;
         if (isUnmet) state = job.Awaited!;
         if (state is DeletedState or SucceededState)
         {

@@ -22,7 +22,7 @@ internal sealed record ApiService(string Name, Func<ServiceDescriptor> Describe,
 internal sealed class ApiMethod(ApiService service, string name, Role role, HttpOperation? http = null)
 {
     private MethodInfo? _method;
-    private PropertyInfo? _result;
+    private PropertyInfo? _resultProperty;
     private MessageParser? _parser;
 
     public MethodDescriptor Descriptor => field ??= service.Describe().FindMethodByName(name);
@@ -36,7 +36,7 @@ internal sealed class ApiMethod(ApiService service, string name, Role role, Http
     public Audience Audience { get; init; } = Audience.Users;
 
     /// <summary>The handler for HTTP requests, or null to use the default from <c>HttpHandlers.DefaultFor</c>.</summary>
-    public Func<HttpExchange, Task>? Answer { get; init; }
+    public Func<HttpExchange, Task>? HttpHandler { get; init; }
 
     public MethodRule Rule => field ??= new(name, Audience, role) { IsWatch = IsWatch };
 
@@ -45,8 +45,8 @@ internal sealed class ApiMethod(ApiService service, string name, Role role, Http
     {
         if (http is null) return null;
         var operation = http with { Describe = () => Descriptor };
-        var answer = Answer ?? HttpAnswers.UsualFor(operation);
-        return new HttpRoute(operation, Rule, context => answer(new HttpExchange(context, operation, this, node())));
+        var handler = HttpHandler ?? HttpHandlers.DefaultFor(operation);
+        return new HttpRoute(operation, Rule, context => handler(new HttpExchange(context, operation, this, node())));
     }
 
     /// <summary>Parses a request of the message type that the method takes.</summary>
@@ -64,13 +64,13 @@ internal sealed class ApiMethod(ApiService service, string name, Role role, Http
     {
         var call = Invoke(node, [request, context]);
         await call.ConfigureAwait(false);
-        _result ??= _method!.ReturnType.GetProperty(nameof(Task<>.Result))!;
-        return (IMessage)_result.GetValue(call)!;
+        _resultProperty ??= _method!.ReturnType.GetProperty(nameof(Task<>.Result))!;
+        return (IMessage)_resultProperty.GetValue(call)!;
     }
 
     /// <summary>Calls a service method that streams its response.</summary>
-    public Task StreamAsync<T>(IApiNode node, IMessage request, IServerStreamWriter<T> answers, ServerCallContext context) =>
-        Invoke(node, [request, answers, context]);
+    public Task StreamAsync<T>(IApiNode node, IMessage request, IServerStreamWriter<T> responses, ServerCallContext context) =>
+        Invoke(node, [request, responses, context]);
 
     private Task Invoke(IApiNode node, object[] arguments)
     {

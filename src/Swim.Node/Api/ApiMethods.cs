@@ -16,7 +16,7 @@ namespace Swim.Node.Api;
 /// </summary>
 internal static class ApiMethods
 {
-    private const string OneWorkflow = "/v1/workflows/{workflow_id}", OneSchedule = "/v1/schedules/{name}";
+    private const string WorkflowPath = "/v1/workflows/{workflow_id}", SchedulePath = "/v1/schedules/{name}";
 
     private static readonly ApiService Workflows =
         new(nameof(V1.Workflows), static () => V1.Workflows.Descriptor, static node => new WorkflowsService(node));
@@ -40,7 +40,7 @@ internal static class ApiMethods
         new(nameof(V1.Join), static () => V1.Join.Descriptor, static node => new JoinService(NodeParts.Of(node)));
 
     // The HTTP error statuses that /openapi.json lists for a route. A route that addresses no single resource has no 404.
-    private static readonly int[] UsualRefusals = [400, 404, 429, 503, 504], ListRefusals = [400, 429, 503, 504];
+    private static readonly int[] DefaultErrorStatuses = [400, 404, 429, 503, 504], ListErrorStatuses = [400, 429, 503, 504];
 
     /// <summary>All methods, in the order in which /openapi.json lists them.</summary>
     public static IReadOnlyList<ApiMethod> All { get; } =
@@ -52,91 +52,91 @@ internal static class ApiMethods
                 (IdempotencyKey.Header, "Idempotency key, with or without quotes: the same key returns the same workflow, on any node. "
                     + "Same as the field idempotency_key."),
             ],
-            Successes =
+            SuccessStatuses =
             [
                 (201, "Stored. The header Location has its path."),
                 (200, "A workflow with this key already exists; nothing new was stored."),
             ],
-        }) { Answer = HttpAnswers.SubmitAsync },
+        }) { HttpHandler = HttpHandlers.SubmitAsync },
         new(Workflows, nameof(WorkflowsService.SubmitWorkflows), Role.Submit,
             Post("/v1/batches", "Submits up to 1,000 workflows, each with its own answer.", [400, 413, 415, 429, 503]) with
             {
                 TakesEntries = true,
-            }) { Answer = HttpAnswers.BatchAsync },
+            }) { HttpHandler = HttpHandlers.BatchAsync },
         new(Workflows, nameof(WorkflowsService.ListWorkflows), Role.Read,
-            Get("/v1/workflows", "Lists the workflows of a namespace, newest first, in pages.", ListRefusals)),
+            Get("/v1/workflows", "Lists the workflows of a namespace, newest first, in pages.", ListErrorStatuses)),
         new(Workflows, nameof(WorkflowsService.GetWorkflow), Role.Read,
-            Get(OneWorkflow, "Returns the state of one workflow; with wait_ms, once it has ended.")),
+            Get(WorkflowPath, "Returns the state of one workflow; with wait_ms, once it has ended.")),
         new(Workflows, nameof(WorkflowsService.WatchWorkflow), Role.Read,
-            Get(OneWorkflow + "/watch", "Streams the changes of a workflow as server-sent events until it has ended.") with
+            Get(WorkflowPath + "/watch", "Streams the changes of a workflow as server-sent events until it has ended.") with
             {
                 ContentType = EventStream.ContentType,
                 Headers =
                 [
-                    (WatchAnswer.LastEventId,
+                    (HttpWatchHandler.LastEventId,
                         "ID of the last event received; the stream continues after it. Overrides resume_token in the query."),
                 ],
-                Successes =
+                SuccessStatuses =
                 [
                     (200, "Events 'snapshot' and 'delta', with the schema's JSON as data and the resume token as ID; or 'problem', "
                         + "with an HttpProblem as data, when the stream cannot continue."),
                     (204, "The workflow has ended, and nothing has changed since the last event."),
                 ],
-            }) { Answer = HttpAnswers.WatchAsync, IsWatch = true },
+            }) { HttpHandler = HttpHandlers.WatchAsync, IsWatch = true },
         new(Workflows, nameof(WorkflowsService.CancelWorkflow), Role.Submit,
-            Post(OneWorkflow + "/cancel", "Cancels a workflow. A finished workflow does not change.")),
+            Post(WorkflowPath + "/cancel", "Cancels a workflow. A finished workflow does not change.")),
         new(Workflows, nameof(WorkflowsService.CancelByKey), Role.Submit,
-            Post("/v1/cancel-by-key", "Cancels the workflows that were submitted with a key before this call.", ListRefusals)),
+            Post("/v1/cancel-by-key", "Cancels the workflows that were submitted with a key before this call.", ListErrorStatuses)),
         new(Workflows, nameof(WorkflowsService.RescheduleWorkflow), Role.Submit,
-            Post(OneWorkflow + "/reschedule", "Moves the delay or retry that a workflow waits for; without a time, to now.")),
-        new(Workflows, nameof(WorkflowsService.RetryWorkflow), Role.Submit, Post(OneWorkflow + "/retry", "Runs failed tasks again.")),
+            Post(WorkflowPath + "/reschedule", "Moves the delay or retry that a workflow waits for; without a time, to now.")),
+        new(Workflows, nameof(WorkflowsService.RetryWorkflow), Role.Submit, Post(WorkflowPath + "/retry", "Runs failed tasks again.")),
         new(Workflows, nameof(WorkflowsService.RollbackWorkflow), Role.Submit,
-            Post(OneWorkflow + "/rollback", "Undoes the effects of a workflow.")),
+            Post(WorkflowPath + "/rollback", "Undoes the effects of a workflow.")),
         new(Workflows, nameof(WorkflowsService.WaiveEffects), Role.Submit,
-            Post(OneWorkflow + "/waive", "Records that a person has settled the effects of a task.")),
+            Post(WorkflowPath + "/waive", "Records that a person has settled the effects of a task.")),
         new(Workflows, nameof(WorkflowsService.CancelKeepingEffects), Role.Submit,
-            Post(OneWorkflow + "/cancel-keeping-effects", "Cancels a workflow, and starts no rollback.")),
-        new(Workflows, nameof(WorkflowsService.PauseWorkflow), Role.Submit, Post(OneWorkflow + "/pause", "Starts no further task.")),
-        new(Workflows, nameof(WorkflowsService.ResumeWorkflow), Role.Submit, Post(OneWorkflow + "/resume", "Ends a pause.")),
+            Post(WorkflowPath + "/cancel-keeping-effects", "Cancels a workflow, and starts no rollback.")),
+        new(Workflows, nameof(WorkflowsService.PauseWorkflow), Role.Submit, Post(WorkflowPath + "/pause", "Starts no further task.")),
+        new(Workflows, nameof(WorkflowsService.ResumeWorkflow), Role.Submit, Post(WorkflowPath + "/resume", "Ends a pause.")),
         new(Workflows, nameof(WorkflowsService.DeleteWorkflow), Role.Operate,
-            Post(OneWorkflow + "/delete", "Deletes a finished workflow.")),
-        new(Workflows, nameof(WorkflowsService.GetHistory), Role.Read, Get(OneWorkflow + "/history", "Returns what happened, in pages.")),
+            Post(WorkflowPath + "/delete", "Deletes a finished workflow.")),
+        new(Workflows, nameof(WorkflowsService.GetHistory), Role.Read, Get(WorkflowPath + "/history", "Returns what happened, in pages.")),
         new(Workflows, nameof(WorkflowsService.SignalWorkflow), Role.Submit,
-            Post(OneWorkflow + "/signal", "Sends a signal. A JSON body is its payload. With wait_ms, also waits for the method's reply.",
+            Post(WorkflowPath + "/signal", "Sends a signal. A JSON body is its payload. With wait_ms, also waits for the method's reply.",
                 [400, 404, 413, 415, 429, 503, 504]))
-        { Answer = HttpAnswers.SignalAsync },
+        { HttpHandler = HttpHandlers.SignalAsync },
         new(Workflows, nameof(WorkflowsService.DiscardSignal), Role.Submit,
-            Post(OneWorkflow + "/discard-signal", "Discards a signal that a workflow method has not received.")),
+            Post(WorkflowPath + "/discard-signal", "Discards a signal that a workflow method has not received.")),
         new(Workflows, nameof(WorkflowsService.ValidateWorkflow), Role.Read,
             PostDocument("/v1/validate", "Checks a document and returns every error with its position. Nothing is stored.") with
             {
-                Successes = [(200, "The result. An invalid document is a result too, not an error.")],
-                Refusals = [400, 413, 415],
+                SuccessStatuses = [(200, "The result. An invalid document is a result too, not an error.")],
+                ErrorStatuses = [400, 413, 415],
             }),
         new(Workflows, nameof(WorkflowsService.ExplainWorkflow), Role.Read,
-            Get(OneWorkflow + "/explain", "Explains why tasks do not run, as the workflow's planner knows it.")),
+            Get(WorkflowPath + "/explain", "Explains why tasks do not run, as the workflow's planner knows it.")),
         new(Workflows, nameof(WorkflowsService.GetWorkflowStatus), Role.Read,
-            Get(OneWorkflow + "/status", "Returns the status that a workflow method has published, and what it waits for.")),
+            Get(WorkflowPath + "/status", "Returns the status that a workflow method has published, and what it waits for.")),
         new(Workflows, nameof(WorkflowsService.ListSteps), Role.Read,
-            Get(OneWorkflow + "/steps", "Returns the steps of a workflow method's run, in pages.")),
+            Get(WorkflowPath + "/steps", "Returns the steps of a workflow method's run, in pages.")),
         new(Workflows, nameof(WorkflowsService.GetLogs), Role.Read,
-            Get(OneWorkflow + "/logs", "Returns the log of one attempt of a task.")),
+            Get(WorkflowPath + "/logs", "Returns the log of one attempt of a task.")),
         new(Workflows, nameof(WorkflowsService.GetInput), Role.Read,
-            Get(OneWorkflow + "/input", "Returns the input and the document of a workflow, or the arguments of one attempt.")),
+            Get(WorkflowPath + "/input", "Returns the input and the document of a workflow, or the arguments of one attempt.")),
         new(Workflows, nameof(WorkflowsService.FindWorkflow), Role.Read,
             Get("/v1/find", "Returns the ID of the workflow that has an idempotency key.")),
         new(Workflows, nameof(WorkflowsService.GetOverview), Role.Read,
-            Get("/v1/overview", "Counts the workflows that need a person, the failures, and the last 15 minutes.", ListRefusals)),
+            Get("/v1/overview", "Counts the workflows that need a person, the failures, and the last 15 minutes.", ListErrorStatuses)),
         new(Workers, nameof(WorkersService.ListWorkers), Role.Read, Get("/v1/workers", "Lists which workers serve which tasks.", []))
         { Audience = Audience.UsersAndNodes },
         new(Workers, nameof(WorkersService.ListPausedPools), Role.Read,
-            Get("/v1/paused-pools", "Lists the pools and handlers that are paused or throttled.", ListRefusals)),
+            Get("/v1/paused-pools", "Lists the pools and handlers that are paused or throttled.", ListErrorStatuses)),
         new(Workers, nameof(WorkersService.PausePool), Role.Operate,
-            Post("/v1/pools/{name}/pause", "Pauses a pool or a handler.", ListRefusals)),
+            Post("/v1/pools/{name}/pause", "Pauses a pool or a handler.", ListErrorStatuses)),
         new(Workers, nameof(WorkersService.ResumePool), Role.Operate,
-            Post("/v1/pools/{name}/resume", "Resumes a pool or a handler, optionally under a rate limit.", ListRefusals)),
+            Post("/v1/pools/{name}/resume", "Resumes a pool or a handler, optionally under a rate limit.", ListErrorStatuses)),
         new(Workflows, nameof(WorkflowsService.ListMerges), Role.Read,
-            Get("/v1/merges", "Lists the workflows whose tasks ran twice, in pages.", ListRefusals)),
+            Get("/v1/merges", "Lists the workflows whose tasks ran twice, in pages.", ListErrorStatuses)),
 
         new(Cluster, nameof(ClusterService.GetStatus), Role.Read,
             Get("/v1/cluster/status", "Returns the status of the node that answers.", [])),
@@ -164,25 +164,25 @@ internal static class ApiMethods
         new(Cluster, nameof(ClusterService.RevokeToken), Role.Admin),
         new(Cluster, nameof(ClusterService.Backup), Role.Admin) { IsWatch = true },
         new(Cluster, nameof(ClusterService.ResumeCluster), Role.Operate,
-            Post("/v1/cluster/resume", "Ends the pause in which a restored cluster starts.", ListRefusals)),
+            Post("/v1/cluster/resume", "Ends the pause in which a restored cluster starts.", ListErrorStatuses)),
 
         new(Schedules, nameof(SchedulesService.ListSchedules), Role.Read,
             Get("/v1/schedules", "Lists the schedules of a namespace, in pages."))
-        { Answer = HttpAnswers.RefusingBodyAsync },
-        new(Schedules, nameof(SchedulesService.CreateSchedule), Role.Submit, PostDocument(OneSchedule, "Saves a schedule.")),
-        new(Schedules, nameof(SchedulesService.GetSchedule), Role.Read, Get(OneSchedule, "Returns a schedule with its next ticks."))
-        { Answer = HttpAnswers.RefusingBodyAsync },
+        { HttpHandler = HttpHandlers.RejectingBodyAsync },
+        new(Schedules, nameof(SchedulesService.CreateSchedule), Role.Submit, PostDocument(SchedulePath, "Saves a schedule.")),
+        new(Schedules, nameof(SchedulesService.GetSchedule), Role.Read, Get(SchedulePath, "Returns a schedule with its next ticks."))
+        { HttpHandler = HttpHandlers.RejectingBodyAsync },
         new(Schedules, nameof(SchedulesService.SetScheduleCron), Role.Submit,
-            Post(OneSchedule + "/cron", "Changes only the cron expression of a schedule.")),
-        new(Schedules, nameof(SchedulesService.PauseSchedule), Role.Submit, Post(OneSchedule + "/pause", "Pauses a schedule.")),
-        new(Schedules, nameof(SchedulesService.ResumeSchedule), Role.Submit, Post(OneSchedule + "/resume", "Resumes a schedule.")),
-        new(Schedules, nameof(SchedulesService.DeleteSchedule), Role.Submit, Post(OneSchedule + "/delete", "Deletes a schedule.")),
-        new(Schedules, nameof(SchedulesService.TriggerSchedule), Role.Submit, Post(OneSchedule + "/trigger", "Starts a run now.")),
-        new(Schedules, nameof(SchedulesService.BackfillSchedule), Role.Submit, Post(OneSchedule + "/backfill", "Runs past ticks.")),
+            Post(SchedulePath + "/cron", "Changes only the cron expression of a schedule.")),
+        new(Schedules, nameof(SchedulesService.PauseSchedule), Role.Submit, Post(SchedulePath + "/pause", "Pauses a schedule.")),
+        new(Schedules, nameof(SchedulesService.ResumeSchedule), Role.Submit, Post(SchedulePath + "/resume", "Resumes a schedule.")),
+        new(Schedules, nameof(SchedulesService.DeleteSchedule), Role.Submit, Post(SchedulePath + "/delete", "Deletes a schedule.")),
+        new(Schedules, nameof(SchedulesService.TriggerSchedule), Role.Submit, Post(SchedulePath + "/trigger", "Starts a run now.")),
+        new(Schedules, nameof(SchedulesService.BackfillSchedule), Role.Submit, Post(SchedulePath + "/backfill", "Runs past ticks.")),
 
         new(Namespaces, nameof(NamespacesService.ListNamespaces), Role.Read,
             Get("/v1/namespaces", "Lists the namespaces that have limits."))
-        { Answer = HttpAnswers.RefusingBodyAsync },
+        { HttpHandler = HttpHandlers.RejectingBodyAsync },
         new(Namespaces, nameof(NamespacesService.SetNamespace), Role.Admin,
             Post("/v1/namespaces/{name}", "Replaces the limits of a namespace.")),
 
@@ -204,8 +204,8 @@ internal static class ApiMethods
     public static Role RoleOf(string name) => All.First(method => method.Rule.Name == name).Rule.Role;
 
     /// <summary>Creates the HTTP routes. The callback supplies the node that serves them, which may still be starting.</summary>
-    public static IReadOnlyList<HttpRoute> RoutesOf(Func<Task<IApiNode>> parts) =>
-        [.. All.Select(method => method.RouteOf(parts)).OfType<HttpRoute>()];
+    public static IReadOnlyList<HttpRoute> RoutesOf(Func<Task<IApiNode>> node) =>
+        [.. All.Select(method => method.RouteOf(node)).OfType<HttpRoute>()];
 
     /// <summary>Returns the access rule for any endpoint on the node's ports. Nobody may call an endpoint that has no rule.</summary>
     public static MethodRule RuleOf(Endpoint? endpoint)
@@ -223,11 +223,11 @@ internal static class ApiMethods
         return rule ?? new(path, Audience.Nobody);
     }
 
-    private static HttpOperation Get(string path, string summary, int[]? refusals = null) =>
-        new(HttpMethods.Get, path, summary) { Refusals = refusals ?? UsualRefusals };
+    private static HttpOperation Get(string path, string summary, int[]? errorStatuses = null) =>
+        new(HttpMethods.Get, path, summary) { ErrorStatuses = errorStatuses ?? DefaultErrorStatuses };
 
-    private static HttpOperation Post(string path, string summary, int[]? refusals = null) =>
-        new(HttpMethods.Post, path, summary) { Refusals = refusals ?? UsualRefusals };
+    private static HttpOperation Post(string path, string summary, int[]? errorStatuses = null) =>
+        new(HttpMethods.Post, path, summary) { ErrorStatuses = errorStatuses ?? DefaultErrorStatuses };
 
     private static HttpOperation PostDocument(string path, string summary) =>
         Post(path, summary, [400, 403, 409, 413, 415, 429, 501, 503, 504]) with { TakesDocument = true };

@@ -28,13 +28,13 @@ internal sealed class HttpApi
         Routes =
         [
             .. ApiMethods.RoutesOf(() => NodeParts.AsApiAsync(parts)),
-            Probe("/livez", "GetLive", "Returns ok while the process responds and none of its loops stands still.", IsLive),
-            Probe("/readyz", "GetReady", "Returns ok while the node has joined its cluster, its clock is correct and its disk is not full.", () => readiness.IsReady),
-            Probe("/settledz", "GetSettled", "Like /readyz, but at the start it also waits until the node has its copies, and no member leaves or copies.",
-                () => readiness.IsReady && _parts.Result.State.WhyUnsettled is null, WhyUnsettled),
-            Probe("/startupz", "GetStarted", "Returns ok once the node has read its log and opened its ports.", () => _parts.IsCompletedSuccessfully),
+            CreateProbe("/livez", "GetLive", "Returns ok while the process responds and none of its loops stands still.", IsLive),
+            CreateProbe("/readyz", "GetReady", "Returns ok while the node has joined its cluster, its clock is correct and its disk is not full.", () => readiness.IsReady),
+            CreateProbe("/settledz", "GetSettled", "Like /readyz, but at the start it also waits until the node has its copies, and no member leaves or copies.",
+                () => readiness.IsReady && _parts.Result.State.UnsettledReason is null, FindUnsettledReason),
+            CreateProbe("/startupz", "GetStarted", "Returns ok once the node has read its log and opened its ports.", () => _parts.IsCompletedSuccessfully),
             metrics,
-            Description(),
+            CreateOpenApiRoute(),
         ];
     }
 
@@ -47,25 +47,25 @@ internal sealed class HttpApi
         foreach (var route in Routes.SelectMany(new NamespaceRouting(rules).Apply)) route.Map(web);
     }
 
-    private static HttpRoute Probe(string pattern, string name, string summary, Func<bool> holds, Func<string?>? why = null) => new(
-        new(HttpMethods.Get, pattern, summary) { ContentType = PlainText, Refusals = [StatusCodes.Status503ServiceUnavailable] },
+    private static HttpRoute CreateProbe(string pattern, string name, string summary, Func<bool> isHealthy, Func<string?>? findReason = null) => new(
+        new(HttpMethods.Get, pattern, summary) { ContentType = PlainText, ErrorStatuses = [StatusCodes.Status503ServiceUnavailable] },
         new(name, Audience.Probes),
         context =>
         {
-            var isSo = holds();
-            context.Response.StatusCode = isSo ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
-            if (!isSo) context.Response.Headers[HeaderNames.RetryAfter] = "1";
-            return ProtoJson.WriteAsync(context, PlainText, isSo ? "ok\n" : $"{why?.Invoke() ?? "Not ready. 'swim status' shows why."}\n");
+            var isOk = isHealthy();
+            context.Response.StatusCode = isOk ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
+            if (!isOk) context.Response.Headers[HeaderNames.RetryAfter] = "1";
+            return ProtoJson.WriteAsync(context, PlainText, isOk ? "ok\n" : $"{findReason?.Invoke() ?? "Not ready. 'swim status' shows why."}\n");
         });
 
     // A probe needs no token. So on a node with TLS, the response omits the reason, which may contain the names of members.
-    private string? WhyUnsettled() => _parts is { IsCompletedSuccessfully: true, Result: var node }
-        ? node.Security is null ? node.WhyNotSettled : "Not settled. 'swim status' shows why."
+    private string? FindUnsettledReason() => _parts is { IsCompletedSuccessfully: true, Result: var node }
+        ? node.Security is null ? node.NotSettledReason : "Not settled. 'swim status' shows why."
         : null;
 
     private bool IsLive() => !_parts.IsCompletedSuccessfully || _parts.Result.Watchdog.Stall is null;
 
-    private HttpRoute Description()
+    private HttpRoute CreateOpenApiRoute()
     {
         var text = new Lazy<string>(() => OpenApi.Write(Routes));
         return new HttpRoute(

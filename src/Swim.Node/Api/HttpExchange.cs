@@ -9,7 +9,7 @@ namespace Swim.Node.Api;
 /// Represents one HTTP request to an API method. It assembles the protobuf request message from the path and the query, passes the message
 /// to the gRPC service, and writes the response as JSON.
 /// </summary>
-internal sealed class HttpExchange(HttpContext http, HttpOperation operation, ApiMethod method, Task<IApiNode> parts)
+internal sealed class HttpExchange(HttpContext http, HttpOperation operation, ApiMethod method, Task<IApiNode> startingNode)
 {
     // A path can't carry the names "." and "..", and some proxies decode %2F. So a client can put this placeholder in the path, and the
     // real value in a query parameter of the same name.
@@ -27,8 +27,8 @@ internal sealed class HttpExchange(HttpContext http, HttpOperation operation, Ap
         const string ResumeToken = "resume_token";
         var fields = new RequestFields(Request);
         if (resumeToken is not null) fields.SetText(ResumeToken, [resumeToken]);
-        if (NamespaceRouting.FoundIn(http) is { } space && Request.Descriptor.FindFieldByName("namespace") is not null)
-            fields.Set("namespace", space);
+        if (NamespaceRouting.NamespaceOf(http) is { } namespaceName && Request.Descriptor.FindFieldByName("namespace") is not null)
+            fields.Set("namespace", namespaceName);
         foreach (var name in http.Request.RouteValues.Keys)
         {
             // If an application serves these routes under its own prefix, the prefix may have parameters that aren't request fields.
@@ -45,15 +45,15 @@ internal sealed class HttpExchange(HttpContext http, HttpOperation operation, Ap
     }
 
     /// <summary>Returns the node, and waits for it if it is still starting.</summary>
-    public Task<IApiNode> NodeAsync() => parts.WaitAsync(http.RequestAborted);
+    public Task<IApiNode> WaitForNodeAsync() => startingNode.WaitAsync(http.RequestAborted);
 
     /// <summary>Calls the service with <see cref="Request"/>, and returns its response.</summary>
     public async Task<IMessage> CallAsync()
     {
-        var node = await NodeAsync().ConfigureAwait(false);
+        var node = await WaitForNodeAsync().ConfigureAwait(false);
         return await method.CallAsync(node, Request, new HttpCall(http, http.RequestAborted)).ConfigureAwait(false);
     }
 
     /// <summary>Calls the service, and sends its response to the client as JSON.</summary>
-    public async Task AnswerAsync() => await ProtoJson.WriteAsync(http, await CallAsync().ConfigureAwait(false)).ConfigureAwait(false);
+    public async Task RespondAsync() => await ProtoJson.WriteAsync(http, await CallAsync().ConfigureAwait(false)).ConfigureAwait(false);
 }

@@ -15,7 +15,7 @@ internal static class ApiErrors
     /// <summary>The name of the trailer that holds the error details.</summary>
     public const string Trailer = "swim-error-bin";
 
-    private const string Pushback = "grpc-retry-pushback-ms";
+    private const string PushbackTrailer = "grpc-retry-pushback-ms";
 
     public static RpcException Of(StatusCode status, string code, string message, bool retryable = false, TimeSpan retryAfter = default) =>
         Of(status, new() { Code = code, Message = message, Retryable = retryable, RetryAfterMs = (long)retryAfter.TotalMilliseconds });
@@ -24,7 +24,7 @@ internal static class ApiErrors
     {
         var trailers = new Metadata { { Trailer, error.ToByteArray() } };
         // A standard gRPC client with a retry policy honors this delay automatically.
-        if (error.RetryAfterMs > 0) trailers.Add(Pushback, error.RetryAfterMs.ToString(CultureInfo.InvariantCulture));
+        if (error.RetryAfterMs > 0) trailers.Add(PushbackTrailer, error.RetryAfterMs.ToString(CultureInfo.InvariantCulture));
         return new RpcException(new Status(status, error.Message), trailers);
     }
 

@@ -7,7 +7,7 @@ namespace Swim.Node.Calls;
 /// Wraps the body of a request, and reports the bytes that have arrived to the call's <c>TransferMonitor</c>, which may reject the request.
 /// The gRPC server consumes nothing until it has a whole message, so the buffer's length is the request's size so far.
 /// </summary>
-internal sealed class CountedBody(PipeReader body, Transfer request) : PipeReader, IRequestBodyPipeFeature
+internal sealed class CountedBody(PipeReader body, TransferMonitor transfer) : PipeReader, IRequestBodyPipeFeature
 {
     private long _buffered;
 
@@ -15,7 +15,7 @@ internal sealed class CountedBody(PipeReader body, Transfer request) : PipeReade
 
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
     {
-        if (request.Bytes > 0) request.BeginWait();
+        if (transfer.Bytes > 0) transfer.BeginWait();
         return Count(await body.ReadAsync(cancellationToken).ConfigureAwait(false));
     }
 
@@ -37,11 +37,11 @@ internal sealed class CountedBody(PipeReader body, Transfer request) : PipeReade
     private ReadResult Count(ReadResult read)
     {
         // The buffer shrinks when the reader of a form has consumed a field.
-        request.EndWait(read.Buffer.Length - (read.Buffer.Length > _buffered ? _buffered : 0));
+        transfer.EndWait(read.Buffer.Length - (read.Buffer.Length > _buffered ? _buffered : 0));
         _buffered = read.Buffer.Length;
         try
         {
-            request.OnArrived(read.Buffer.Length);
+            transfer.OnArrived(read.Buffer.Length);
             return read;
         }
         catch

@@ -6,11 +6,11 @@ namespace Swim.Node.Calls;
 
 /// <summary>
 /// Wraps the response body of a gRPC call. Small messages pass through. The rest of a large message is buffered here and sent in chunks, so
-/// that the call's <see cref="Transfer"/> can account for the memory and observe the client's progress.
+/// that the call's <see cref="TransferMonitor"/> can account for the memory and observe the client's progress.
 /// </summary>
-internal sealed class CountedResponse(IHttpResponseBodyFeature body, Transfer transfer) : PipeWriter, IHttpResponseBodyFeature
+internal sealed class CountedResponse(IHttpResponseBodyFeature body, TransferMonitor transfer) : PipeWriter, IHttpResponseBodyFeature
 {
-    private static readonly PipeOptions Unbounded = new(pauseWriterThreshold: 0, minimumSegmentSize: Transfer.ChunkBytes);
+    private static readonly PipeOptions Unbounded = new(pauseWriterThreshold: 0, minimumSegmentSize: TransferMonitor.ChunkBytes);
 
     // Buffers the part of a response that exceeds one chunk. It is null while there is no such part.
     private Pipe? _overflow;
@@ -25,7 +25,7 @@ internal sealed class CountedResponse(IHttpResponseBodyFeature body, Transfer tr
 
     public override Memory<byte> GetMemory(int sizeHint = 0)
     {
-        if (_unflushed + sizeHint > Transfer.ChunkBytes) _overflow ??= new Pipe(Unbounded);
+        if (_unflushed + sizeHint > TransferMonitor.ChunkBytes) _overflow ??= new Pipe(Unbounded);
         return (_overflow?.Writer ?? body.Writer).GetMemory(sizeHint);
     }
 
@@ -42,7 +42,7 @@ internal sealed class CountedResponse(IHttpResponseBodyFeature body, Transfer tr
         var (overflow, bytes) = (_overflow, _unflushed);
         (_overflow, _unflushed) = (null, 0);
         return overflow is null
-            ? WatchAsync(body.Writer.FlushAsync(cancellationToken), bytes)
+            ? TrackFlushAsync(body.Writer.FlushAsync(cancellationToken), bytes)
             : SendAsync(overflow, bytes, cancellationToken);
     }
 
@@ -68,21 +68,21 @@ internal sealed class CountedResponse(IHttpResponseBodyFeature body, Transfer tr
     {
         using var unread = transfer.BeginResponse(bytes);
         await overflow.Writer.CompleteAsync().ConfigureAwait(false);
-        var rest = (await overflow.Reader.ReadAsync(cancel).ConfigureAwait(false)).Buffer;
+        var remaining = (await overflow.Reader.ReadAsync(cancel).ConfigureAwait(false)).Buffer;
         var result = default(FlushResult);
-        while (!rest.IsEmpty && !_isCompleted && result is { IsCompleted: false, IsCanceled: false })
+        while (!remaining.IsEmpty && !_isCompleted && result is { IsCompleted: false, IsCanceled: false })
         {
-            var chunk = rest.Slice(0, Math.Min(rest.Length, Transfer.ChunkBytes));
+            var chunk = remaining.Slice(0, Math.Min(remaining.Length, TransferMonitor.ChunkBytes));
             foreach (var segment in chunk) body.Writer.Write(segment.Span);
-            result = await WatchAsync(body.Writer.FlushAsync(cancel), chunk.Length).ConfigureAwait(false);
-            rest = rest.Slice(chunk.End);
+            result = await TrackFlushAsync(body.Writer.FlushAsync(cancel), chunk.Length).ConfigureAwait(false);
+            remaining = remaining.Slice(chunk.End);
         }
 
         await overflow.Reader.CompleteAsync().ConfigureAwait(false);
         return result;
     }
 
-    private async ValueTask<FlushResult> WatchAsync(ValueTask<FlushResult> flushing, long bytes)
+    private async ValueTask<FlushResult> TrackFlushAsync(ValueTask<FlushResult> flushing, long bytes)
     {
         if (!flushing.IsCompleted) transfer.BeginWait();
         var result = await flushing.ConfigureAwait(false);

@@ -11,7 +11,7 @@ internal sealed class DirectContext((string Parent, string State) trace, Cancell
     public (string Parent, string State) Trace => trace;
 
     /// <summary>True if error messages should name the application's settings instead of the flags of <c>swim node</c>.</summary>
-    public bool NamesSettings { get; init; }
+    public bool UsesSettingNames { get; init; }
 
     protected override string MethodCore => "";
 

@@ -16,11 +16,11 @@ internal static partial class ErrorTrailer
     public static async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         await next(context).ConfigureAwait(false);
-        if (context.GetEndpoint() is null && context.Request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true) RefuseService(context.Response);
-        if (context.Response.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true) Complete(context.Response);
+        if (context.GetEndpoint() is null && context.Request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true) RejectUnknownService(context.Response);
+        if (context.Response.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true) AddTrailerIfMissing(context.Response);
     }
 
-    private static void RefuseService(HttpResponse response)
+    private static void RejectUnknownService(HttpResponse response)
     {
         response.StatusCode = StatusCodes.Status200OK;
         response.ContentType = "application/grpc";
@@ -28,21 +28,21 @@ internal static partial class ErrorTrailer
         response.Headers["grpc-message"] = "Service is unimplemented.";
     }
 
-    private static void Complete(HttpResponse response)
+    private static void AddTrailerIfMissing(HttpResponse response)
     {
         // A response without a message carries its status in the headers. The collection is read-only if everything has already been sent,
         // as after a deadline.
-        var place = response.HasStarted ? response.HttpContext.Features.Get<IHttpResponseTrailersFeature>()?.Trailers : response.Headers;
-        if (place is not { IsReadOnly: false } || place.ContainsKey(ApiErrors.Trailer)) return;
-        if (!int.TryParse(place["grpc-status"], out var number) || number == (int)StatusCode.OK) return;
+        var headers = response.HasStarted ? response.HttpContext.Features.Get<IHttpResponseTrailersFeature>()?.Trailers : response.Headers;
+        if (headers is not { IsReadOnly: false } || headers.ContainsKey(ApiErrors.Trailer)) return;
+        if (!int.TryParse(headers["grpc-status"], out var number) || number == (int)StatusCode.OK) return;
         var status = (StatusCode)number;
         var error = new V1.Error
         {
             Code = WordStart().Replace(status.ToString(), "_").ToUpperInvariant(),
-            Message = Uri.UnescapeDataString(place["grpc-message"].ToString()),
+            Message = Uri.UnescapeDataString(headers["grpc-message"].ToString()),
             Retryable = status is StatusCode.Unavailable or StatusCode.Aborted,
         };
-        place[ApiErrors.Trailer] = Convert.ToBase64String(error.ToByteArray());
+        headers[ApiErrors.Trailer] = Convert.ToBase64String(error.ToByteArray());
     }
 
     [GeneratedRegex("(?<=[a-z])(?=[A-Z])")]

@@ -20,7 +20,7 @@ internal sealed class TrailerLimit : Interceptor
     public const int BytesMax = 7 << 10;
 
     // The .NET client accepts 64 KiB, and programs that use it rely on getting the whole message.
-    private const string Unlimited = "grpc-dotnet/";
+    private const string UnlimitedUserAgent = "grpc-dotnet/";
 
     public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
     {
@@ -53,23 +53,23 @@ internal sealed class TrailerLimit : Interceptor
     /// </summary>
     public static string Shorten(string message)
     {
-        if (ThirdsOf(message) <= 3 * BytesMax) return message;
+        if (EncodedSizeInThirds(message) <= 3 * BytesMax) return message;
         var lines = message.Split('\n');
-        var left = (3 * BytesMax) - ThirdsOf(More(lines.Length));
-        var shown = lines.TakeWhile(line => (left -= ThirdsOf(line + "\n")) >= 0).ToList();
-        if (shown.Count == 0) shown.Add(Cut(lines[0]));
-        return string.Join('\n', shown) + (shown.Count < lines.Length ? More(lines.Length - shown.Count) : "");
+        var remaining = (3 * BytesMax) - EncodedSizeInThirds(OmittedLinesNote(lines.Length));
+        var shown = lines.TakeWhile(line => (remaining -= EncodedSizeInThirds(line + "\n")) >= 0).ToList();
+        if (shown.Count == 0) shown.Add(TruncateLine(lines[0]));
+        return string.Join('\n', shown) + (shown.Count < lines.Length ? OmittedLinesNote(lines.Length - shown.Count) : "");
     }
 
-    private static string More(int lines) => string.Create(CultureInfo.InvariantCulture, $"\nand {lines} more: ValidateWorkflow ('swim validate') shows all of them.");
+    private static string OmittedLinesNote(int lines) => string.Create(CultureInfo.InvariantCulture, $"\nand {lines} more: ValidateWorkflow ('swim validate') shows all of them.");
 
-    private static string Cut(string line)
+    private static string TruncateLine(string line)
     {
         var text = new StringBuilder();
-        var left = (3 * BytesMax) - ThirdsOf(More(int.MaxValue)) - ThirdsOf("…");
+        var remaining = (3 * BytesMax) - EncodedSizeInThirds(OmittedLinesNote(int.MaxValue)) - EncodedSizeInThirds("…");
         foreach (var rune in line.EnumerateRunes())
         {
-            if ((left -= ThirdsOf(rune.ToString())) < 0) break;
+            if ((remaining -= EncodedSizeInThirds(rune.ToString())) < 0) break;
             text.Append(rune);
         }
 
@@ -77,7 +77,7 @@ internal sealed class TrailerLimit : Interceptor
     }
 
     private static bool IsTooLong(RpcException failure, ServerCallContext context) =>
-        ThirdsOf(failure.Status.Detail) > 3 * BytesMax && context.RequestHeaders.GetValue("user-agent")?.StartsWith(Unlimited, StringComparison.Ordinal) is not true;
+        EncodedSizeInThirds(failure.Status.Detail) > 3 * BytesMax && context.RequestHeaders.GetValue("user-agent")?.StartsWith(UnlimitedUserAgent, StringComparison.Ordinal) is not true;
 
     private static RpcException Shortened(RpcException failure)
     {
@@ -89,7 +89,7 @@ internal sealed class TrailerLimit : Interceptor
 
     // Returns the encoded size of both copies of a string, in thirds of a byte. Each UTF-8 byte costs 4 thirds in base64 and 3 thirds in
     // grpc-message. It costs 6 more if grpc-message percent-encodes it.
-    private static int ThirdsOf(string text)
+    private static int EncodedSizeInThirds(string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);
         return (7 * bytes.Length) + (6 * bytes.Count(static value => value is < 0x20 or > 0x7e or (byte)'%'));

@@ -1,4 +1,4 @@
-using Swim.Node.Sealing;
+using Swim.Node.Encryption;
 
 namespace Swim.Node.Configuration;
 
@@ -13,12 +13,12 @@ internal static class ClusterKeys
     public static bool AreFromConfiguration(NodeOptions options) => options.Keys is not null && !HasFile(options);
 
     /// <summary>Returns a message for each error in the configured keys.</summary>
-    public static IEnumerable<string> FaultsIn(NodeOptions options)
+    public static IEnumerable<string> Validate(NodeOptions options)
     {
-        var faults = new List<string>();
-        if (options.KeysFile is { } file) KeysFile.TryRead(file, faults);
-        else if (AreFromConfiguration(options)) KeysFile.TryParseList("--keys", options.Keys!, faults);
-        return options.KeysFile is null ? faults : faults.Select(static fault => $"--keys-file {fault}");
+        var errors = new List<string>();
+        if (options.KeysFile is { } file) KeysFile.TryRead(file, errors);
+        else if (AreFromConfiguration(options)) KeysFile.TryParseList("--keys", options.Keys!, errors);
+        return options.KeysFile is null ? errors : errors.Select(static error => $"--keys-file {error}");
     }
 
     /// <summary>Returns null if the node has no keys. The options must be valid, and name the keys file if there is one.</summary>

@@ -12,7 +12,7 @@ internal sealed record DiscoveryOptions(IMemberStore Store, string Environment)
     public TimeSpan Period { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>The time that shutdown waits for the node to remove its entry. Only tests change it.</summary>
-    public TimeSpan FarewellTime { get; init; } = TimeSpan.FromSeconds(2);
+    public TimeSpan UnregisterTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>The interval at which a node reads the table until it has joined.</summary>
     public TimeSpan SearchPeriod => Period / 15;
@@ -21,10 +21,10 @@ internal sealed record DiscoveryOptions(IMemberStore Store, string Environment)
     /// The delay after a failure of the store. It is also the longest that startup waits for the node to join, and that a call waits for
     /// the node's entry to be flagged.
     /// </summary>
-    public TimeSpan Patience => Period / 3;
+    public TimeSpan WaitTime => Period / 3;
 
     /// <summary>An entry that isn't renewed for this long counts as silent, which means that its node is probably down.</summary>
-    public TimeSpan Silence => 3 * Period;
+    public TimeSpan SilenceTimeout => 3 * Period;
 
     public bool IsDevelopment => Environment.Equals("Development", StringComparison.OrdinalIgnoreCase);
 

@@ -13,7 +13,7 @@ internal sealed class NamespaceRules(string? setting)
             .Select(static parts => (parts[0].ToLowerInvariant(), parts.ElementAtOrDefault(1) ?? "")),
     ];
 
-    public IEnumerable<string> Faults => All.Where(static rule => !IsValid(rule.Kind, rule.Value)).Select(static rule =>
+    public IEnumerable<string> Errors => All.Where(static rule => !IsValid(rule.Kind, rule.Value)).Select(static rule =>
         $"--http-namespace '{rule.Kind}:{rule.Value}' is not a rule: write host:DOMAIN, path[:/BASE], header[:NAME] or fixed:NAMESPACE.");
 
     /// <summary>The wildcard patterns of the host names that select a namespace.</summary>
@@ -22,7 +22,7 @@ internal sealed class NamespaceRules(string? setting)
     private static bool IsValid(string kind, string value) => kind switch
     {
         "host" => Uri.CheckHostName(value) == UriHostNameType.Dns,
-        "path" or "header" => value.All(static unit => char.IsAsciiLetterOrDigit(unit) || unit is '/' or '-' or '_')
+        "path" or "header" => value.All(static character => char.IsAsciiLetterOrDigit(character) || character is '/' or '-' or '_')
             && !value.Contains("//", StringComparison.Ordinal),
         _ => kind == "fixed" && value.Length > 0,
     };

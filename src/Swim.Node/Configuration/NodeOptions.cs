@@ -59,10 +59,10 @@ public sealed record NodeOptions
 
     /// <summary>Gets the IP address on which all of the node's ports listen. The default is <c>127.0.0.1</c>.</summary>
     /// <remarks>Use <c>0.0.0.0</c> for all IPv4 addresses, or <c>::</c> to include IPv6.</remarks>
-    public string Bind { get; init => (field, IsBindGiven) = (value, true); } = "127.0.0.1";
+    public string Bind { get; init => (field, IsBindSpecified) = (value, true); } = "127.0.0.1";
 
     /// <summary>False while <see cref="Bind"/> has its default value, which joining with a token may replace.</summary>
-    internal bool IsBindGiven { get; private init; }
+    internal bool IsBindSpecified { get; private init; }
 
     /// <summary>
     /// Gets the host name or IP address that other nodes use to reach this node. The default is <see cref="Bind"/> if that is a specific
@@ -310,7 +310,7 @@ public sealed record NodeOptions
     /// <summary>
     /// True if the options suggest that a platform replaces the nodes one at a time, and waits for each to become healthy.
     /// </summary>
-    internal bool IsRolledOut => InitialMembers is not null || Ephemeral;
+    internal bool UsesRollingUpdates => InitialMembers is not null || Ephemeral;
 
     internal bool HasTls => Tls is TlsMode.On or TlsMode.Offer;
 
@@ -378,7 +378,7 @@ public sealed record NodeOptions
     /// <returns>
     /// A message for each error, with the setting's name and how to fix it. The sequence is empty if the options are valid.
     /// </returns>
-    public IEnumerable<string> Validate() => OptionFaults.In(this);
+    public IEnumerable<string> Validate() => NodeOptionsValidator.Validate(this);
 
     /// <summary>The node's memory limit, divided into budgets.</summary>
     internal MemoryShares Memory => new(Math.Min(
@@ -387,7 +387,7 @@ public sealed record NodeOptions
     internal int SegmentBytes => Math.Min(CheckpointMib << 20, LogSegmentBytes);
 
     /// <summary>The thresholds for archiving finished workflows to history files.</summary>
-    private SealingOptions Sealing => HistoryAfterMib == 0
+    private SealingOptions Archiving => HistoryAfterMib == 0
         ? new() { BeginBytes = 16 << 10, Quiet = TimeSpan.FromSeconds(1) }
         : new() { BeginBytes = (long?)HistoryAfterMib << 20 };
 
@@ -397,7 +397,7 @@ public sealed record NodeOptions
     internal DiscoveryOptions? Discovery { get; init; }
 
     /// <summary>The names of the handlers in the application that hosts this node.</summary>
-    internal IReadOnlySet<string> OwnTools { get; init; } = FrozenSet<string>.Empty;
+    internal IReadOnlySet<string> ApplicationTools { get; init; } = FrozenSet<string>.Empty;
 
     /// <summary>The pools that callers of <c>MapSwim</c> can't submit work for, or null.</summary>
     internal ReservedPools? ReservedPools { get; init; }
@@ -406,18 +406,18 @@ public sealed record NodeOptions
     internal Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;
 
     /// <summary>Computes a schedule's occurrences from a cron expression and a time zone. Only tests replace it.</summary>
-    internal Func<string, string, ScheduleTicks?> TicksOf { get; init; } = CronTimes.Of;
+    internal Func<string, string, ScheduleTicks?> ParseCron { get; init; } = CronTimes.Of;
 
     /// <summary>Creates the settings for the state core.</summary>
     internal ReplicaSettings ForReplica(NodeId self, ulong clusterId) => new(self, clusterId, Replicas)
     {
         Forgetting = Forgetting,
-        Sealing = Sealing,
+        Sealing = Archiving,
         Aging = Aging,
         BacklogMax = MaxQueued,
         MemoryBytes = Memory.Bytes,
-        TicksOf = TicksOf,
-        HastensSettling = IsRolledOut,
+        TicksOf = ParseCron,
+        HastensSettling = UsesRollingUpdates,
         StrictLookups = StrictLookups,
     };
 }

@@ -180,9 +180,9 @@ public static class NodeSettings
     private static NodeOptions? HttpHosts(NodeOptions options, string text, out string fault)
     {
         var names = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        var wrong = Array.Find(names, static name => name != "*" && Uri.CheckHostName(name.StartsWith("*.", StringComparison.Ordinal) ? name[2..] : name) == UriHostNameType.Unknown);
-        fault = $"has '{wrong}', which is not a host name: write names without a port, such as swim.example.org, and commas between several.";
-        return wrong is null ? options with { HttpHosts = names } : null;
+        var invalidName = Array.Find(names, static name => name != "*" && Uri.CheckHostName(name.StartsWith("*.", StringComparison.Ordinal) ? name[2..] : name) == UriHostNameType.Unknown);
+        fault = $"has '{invalidName}', which is not a host name: write names without a port, such as swim.example.org, and commas between several.";
+        return invalidName is null ? options with { HttpHosts = names } : null;
     }
 
     private static NodeOptions? Replicas(NodeOptions options, string text, out string fault)

@@ -13,15 +13,15 @@ internal sealed class PoolFiles
 {
     private const int BytesMax = DocumentLimits.YamlBytesMax;
 
-    private readonly List<string> _faults = [];
+    private readonly List<string> _errors = [];
 
     public PoolFiles(NodeOptions options)
     {
         var (poolsFile, serversFile) = (options.PoolsFile, options.McpServersFile);
         var pools = Read("--pools", poolsFile, PoolsReader.Read);
         var servers = Read("--mcp-servers", serversFile, root => McpServersReader.Read(root, Environment.GetEnvironmentVariable));
-        Pools = [.. pools.Select(pool => pool with { Program = Beside(poolsFile!, pool.Program) })];
-        Servers = [.. servers.Select(one => one.Program is null ? one : one with { Program = Beside(serversFile!, one.Program) })];
+        Pools = [.. pools.Select(pool => pool with { Program = ResolveDirectory(poolsFile!, pool.Program) })];
+        Servers = [.. servers.Select(server => server.Program is null ? server : server with { Program = ResolveDirectory(serversFile!, server.Program) })];
     }
 
     public IReadOnlyList<PoolSettings> Pools { get; }
@@ -29,34 +29,34 @@ internal sealed class PoolFiles
     public IReadOnlyList<McpServerSettings> Servers { get; }
 
     /// <summary>All errors, each with its flag, file and position.</summary>
-    public IReadOnlyList<string> Faults => _faults;
+    public IReadOnlyList<string> Errors => _errors;
 
-    private static ProgramSettings Beside(string file, ProgramSettings program) =>
+    private static ProgramSettings ResolveDirectory(string file, ProgramSettings program) =>
         program with { Folder = Path.GetFullPath(program.Folder, Path.GetDirectoryName(Path.GetFullPath(file))!) };
 
-    private static string? TextOf(string path, out string fault)
+    private static string? TryReadText(string path, out string problem)
     {
-        fault = "is not a file: check the path";
+        problem = "is not a file: check the path";
         if (!File.Exists(path)) return null;
         try
         {
             using var file = File.OpenRead(path);
             var bytes = new byte[BytesMax + 1];
             var length = file.CanSeek ? file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false) : bytes.Length;
-            fault = $"must be a regular file of at most {BytesMax} bytes";
-            return length > BytesMax ? null : TextDecoding.Decode(bytes.AsSpan(0, length), out fault);
+            problem = $"must be a regular file of at most {BytesMax} bytes";
+            return length > BytesMax ? null : TextDecoding.Decode(bytes.AsSpan(0, length), out problem);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            fault = $"cannot be read: {failure.Message.TrimEnd('.')}";
+            problem = $"cannot be read: {failure.Message.TrimEnd('.')}";
             return null;
         }
     }
 
-    private static DocumentReading TreeOf(string path, string text)
+    private static DocumentReading Parse(string path, string text)
     {
-        var (ending, utf8) = (Path.GetExtension(path).ToUpperInvariant(), Encoding.UTF8.GetBytes(text));
-        var isJson = ending == ".JSON" || (ending is not (".YAML" or ".YML") && WorkflowDocument.LooksLikeJson(text));
+        var (extension, utf8) = (Path.GetExtension(path).ToUpperInvariant(), Encoding.UTF8.GetBytes(text));
+        var isJson = extension == ".JSON" || (extension is not (".YAML" or ".YML") && WorkflowDocument.LooksLikeJson(text));
         var isEmpty = text.Split('\n').All(static line => line.Trim() is "" or ['#', ..]);
         if (isEmpty) return new(new DocumentError(DocumentErrorCode.InvalidArgument, "It is empty: fill it, or omit it.", 0, 0, "$"));
         return isJson ? JsonDocumentReader.Read(utf8) : YamlDocumentReader.Read(utf8);
@@ -66,14 +66,14 @@ internal sealed class PoolFiles
         string option, string? path, Func<DocumentNode, (IReadOnlyList<T>, IReadOnlyList<DocumentError>)> read)
     {
         if (path is null) return [];
-        if (TextOf(path, out var fault) is not { } text)
+        if (TryReadText(path, out var problem) is not { } text)
         {
-            _faults.Add($"{option} '{path}' {fault}.");
+            _errors.Add($"{option} '{path}' {problem}.");
             return [];
         }
 
-        var (entries, errors) = TreeOf(path, text).TryGet(out var root, out var syntax) ? read(root) : ([], [syntax]);
-        _faults.AddRange(errors.Select(error => $"{option} '{path}': {error}"));
+        var (entries, errors) = Parse(path, text).TryGet(out var root, out var syntaxError) ? read(root) : ([], [syntaxError]);
+        _errors.AddRange(errors.Select(error => $"{option} '{path}': {error}"));
         return errors.Count == 0 ? entries : [];
     }
 }

@@ -6,17 +6,17 @@ namespace Swim.Node.Configuration;
 /// </summary>
 internal static class SecretsCheck
 {
-    private static readonly string[] Variables = ["env:SWIM_JOIN", "env:SWIM__NODE__JOIN", "env:SWIM_TOKEN"];
+    private static readonly string[] TokenVariables = ["env:SWIM_JOIN", "env:SWIM__NODE__JOIN", "env:SWIM_TOKEN"];
     private static readonly string[] KeyVariables = ["env:SWIM_KEYS", "env:SWIM__NODE__KEYS__"];
 
-    public static IEnumerable<string> FaultsIn(NodeOptions options)
+    public static IEnumerable<string> Validate(NodeOptions options)
     {
-        if (options.Secrets is not { Length: > 0 } source || TlsOptions.ModeOf(options) is null or TlsMode.Off) yield break;
-        if (source.Contains(':', StringComparison.Ordinal) && Variables.Any(name => name.StartsWith(source, StringComparison.Ordinal)))
+        if (options.Secrets is not { Length: > 0 } source || TlsOptionRules.ModeOf(options) is null or TlsMode.Off) yield break;
+        if (source.Contains(':', StringComparison.Ordinal) && TokenVariables.Any(name => name.StartsWith(source, StringComparison.Ordinal)))
             yield return $"--secrets {source} would give workflows the node's tokens: use another prefix, such as env:SECRET_.";
         else if (ClusterKeys.AreFromConfiguration(options) && CoversKeyVariable(source))
             yield return $"--secrets {source} would give workflows the cluster's keys: use another prefix, such as env:SECRET_.";
-        if (new[] { options.KeysFile, new SecurityFiles(options.DataDirectory).Keys }.Any(file => Holds(source, file)))
+        if (new[] { options.KeysFile, new SecurityFiles(options.DataDirectory).Keys }.Any(file => IsInDirectory(source, file)))
             yield return $"--secrets '{source}' holds the cluster's keys or the data directory, so workflows could read them: use another.";
     }
 
@@ -24,6 +24,6 @@ internal static class SecretsCheck
     private static bool CoversKeyVariable(string source) => source.Contains(':', StringComparison.Ordinal)
         && KeyVariables.Any(name => name.StartsWith(source, StringComparison.OrdinalIgnoreCase));
 
-    private static bool Holds(string directory, string? file) =>
+    private static bool IsInDirectory(string directory, string? file) =>
         !string.IsNullOrEmpty(file) && Path.GetRelativePath(directory, file).Split(Path.DirectorySeparatorChar) is [not "..", ..];
 }

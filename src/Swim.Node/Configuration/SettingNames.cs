@@ -10,7 +10,7 @@ internal static partial class SettingNames
 {
     public const string Section = "Swim:Node";
 
-    private static readonly Dictionary<string, string> ByFlag =
+    private static readonly Dictionary<string, string> KeysByFlag =
         NodeSettings.All.ToDictionary(static setting => setting.Option, static setting => $"{Section}:{KeyOf(setting)}");
 
     /// <summary>Returns a setting's configuration key, such as <c>GrpcPort</c> for <c>--grpc-port</c>.</summary>
@@ -20,9 +20,9 @@ internal static partial class SettingNames
     /// <summary>
     /// Replaces the flags in a message with configuration keys. Text in single quotes is a command or user input, and isn't changed.
     /// </summary>
-    public static string InPlaceOfFlags(string message) => !message.Contains("--", StringComparison.Ordinal)
+    public static string ReplaceFlags(string message) => !message.Contains("--", StringComparison.Ordinal)
         ? message
-        : QuoteOrFlag().Replace(message, static found => ByFlag.GetValueOrDefault(found.Value, found.Value));
+        : QuoteOrFlag().Replace(message, static match => KeysByFlag.GetValueOrDefault(match.Value, match.Value));
 
     [GeneratedRegex(@"(?<!\w)'[^']*'|(?<![\w-])--[a-z]+(-[a-z]+)*")]
     private static partial Regex QuoteOrFlag();

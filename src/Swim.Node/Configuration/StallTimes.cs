@@ -9,17 +9,17 @@ internal sealed record StallTimes
     public TimeSpan Period { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>After a loop has spent this long on one input, the node reports a stall and lets its peers take over.</summary>
-    public TimeSpan Notice { get; init; } = TimeSpan.FromSeconds(20);
+    public TimeSpan LoopTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>The corresponding timeout for one file operation. It leaves the peers enough time to take over within 30 seconds.</summary>
-    public TimeSpan DiskNotice { get; init; } = TimeSpan.FromSeconds(20);
+    public TimeSpan DiskTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>The corresponding timeout for a blocked thread pool.</summary>
-    public TimeSpan ThreadPoolNotice { get; init; } = TimeSpan.FromSeconds(20);
+    public TimeSpan ThreadPoolTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>The delay before an application restarts its failed node. It doubles with each restart that fails.</summary>
     public TimeSpan RestartDelay { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>After a loop has stalled for this long, the node fails, because only a restart can help.</summary>
-    public TimeSpan End { get; init; } = TimeSpan.FromSeconds(80);
+    public TimeSpan FatalTimeout { get; init; } = TimeSpan.FromSeconds(80);
 }

@@ -17,7 +17,7 @@ internal sealed class DirectoryFence(string directory)
     private volatile bool _hasWrittenToken;
 
     // The identity that this process last wrote, and the path of its file. It is null until `Expect` is called.
-    private volatile Claim? _claim;
+    private volatile ExpectedIdentity? _expected;
     private volatile bool _isTakenOver;
 
     /// <summary>
@@ -36,7 +36,7 @@ internal sealed class DirectoryFence(string directory)
     public void Expect(string file, byte[] identity)
     {
         ThrowIfTakenOver();
-        _claim = new Claim(Path.Combine(directory, file), identity);
+        _expected = new ExpectedIdentity(Path.Combine(directory, file), identity);
     }
 
     /// <summary>
@@ -71,13 +71,13 @@ internal sealed class DirectoryFence(string directory)
     {
         Span<byte> token = stackalloc byte[_token.Length];
         if (_hasWrittenToken && TryRead(Path.Combine(directory, OwnerFile), token) && !token.SequenceEqual(_token)) _isTakenOver = true;
-        if (_isTakenOver || _claim is not { } claim) return _isTakenOver;
-        Span<byte> stored = stackalloc byte[claim.Identity.Length];
-        if (!TryRead(claim.Path, stored)) return false;
+        if (_isTakenOver || _expected is not { } expected) return _isTakenOver;
+        Span<byte> stored = stackalloc byte[expected.Identity.Length];
+        if (!TryRead(expected.Path, stored)) return false;
         // This process may have raised its own epoch during the read, so read the expected value again. A lower epoch in the file was
         // written by this process, or comes from a cache.
-        var own = _claim.Identity.AsSpan();
-        if (!stored.StartsWith(own[..IdBytes]) || stored.SequenceCompareTo(own) > 0) _isTakenOver = true;
+        var latest = _expected.Identity.AsSpan();
+        if (!stored.StartsWith(latest[..IdBytes]) || stored.SequenceCompareTo(latest) > 0) _isTakenOver = true;
         return _isTakenOver;
     }
 
@@ -95,5 +95,5 @@ internal sealed class DirectoryFence(string directory)
         }
     }
 
-    private sealed record Claim(string Path, byte[] Identity);
+    private sealed record ExpectedIdentity(string Path, byte[] Identity);
 }

@@ -9,7 +9,7 @@ namespace Swim.Node.Disk;
 internal static class DiskErrors
 {
     /// <summary>Runs an operation, and converts its exceptions. The description names the operation in the error message.</summary>
-    public static T Translated<T>(string what, Func<T> operation)
+    public static T Translated<T>(string description, Func<T> operation)
     {
         try
         {
@@ -17,22 +17,22 @@ internal static class DiskErrors
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw Translate(what, error);
+            throw Translate(description, error);
         }
     }
 
     /// <inheritdoc cref="Translated{T}"/>
-    public static void Translated(string what, Action operation) => Translated(what, () =>
+    public static void Translated(string description, Action operation) => Translated(description, () =>
     {
         operation();
         return true;
     });
 
     /// <summary>Returns the disk exception that corresponds to <paramref name="error"/>.</summary>
-    public static DiskException Translate(string what, Exception error)
+    public static DiskException Translate(string description, Exception error)
     {
         return HostPlatform.Current.IsDiskFull(error)
-            ? new DiskFullException($"{what}: No space left on device, or a quota is exhausted. Free some space.", error)
-            : new DiskException($"{what}: {error.Message}", error);
+            ? new DiskFullException($"{description}: No space left on device, or a quota is exhausted. Free some space.", error)
+            : new DiskException($"{description}: {error.Message}", error);
     }
 }

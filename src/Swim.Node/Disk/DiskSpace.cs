@@ -17,19 +17,19 @@ internal sealed class DiskSpace(long logBytes)
     private static readonly TimeSpan SamplePeriod = TimeSpan.FromMinutes(1), GrowthWindow = TimeSpan.FromDays(1);
 
     private readonly Queue<(long Ticks, long Bytes)> _samples = [];
-    private long _sampleTicks = long.MinValue;
+    private long _nextSampleTicks = long.MinValue;
 
     /// <summary>The free space, or null if the file system doesn't report it.</summary>
     public long? FreeBytes { get; private set; }
 
     /// <summary>True if the free space is below the reserve. It is always false for a node without history files.</summary>
-    public bool IsShort { get; private set; }
+    public bool IsLow { get; private set; }
 
     /// <summary>
-    /// The time until <see cref="IsShort"/> becomes true, if the history keeps growing as it did in the last day. It is null if the history
+    /// The time until <see cref="IsLow"/> becomes true, if the history keeps growing as it did in the last day. It is null if the history
     /// hasn't grown.
     /// </summary>
-    public TimeSpan? Lasts { get; private set; }
+    public TimeSpan? TimeUntilLow { get; private set; }
 
     /// <summary>Returns the free space of the file system that contains a directory, or null if it can't be read.</summary>
     public static long? FreeBytesOf(string directory)
@@ -44,30 +44,30 @@ internal sealed class DiskSpace(long logBytes)
         }
     }
 
-    public void Look(Now now, long? freeBytes, HistoryLook history, long checkpointBytes)
+    public void Update(Now now, long? freeBytes, HistoryLook history, long checkpointBytes)
     {
         // The log grows to the size of the checkpoint, and then a second checkpoint is written beside the first.
         var reserve = logBytes + (2 * checkpointBytes) + RewriteBytes;
         // Free space fluctuates with each checkpoint. The hysteresis keeps the node from switching between accepting and rejecting
         // workflows each time.
-        IsShort = history.Files > 0 && freeBytes < (IsShort ? reserve + (reserve / 8) : reserve);
+        IsLow = history.Files > 0 && freeBytes < (IsLow ? reserve + (reserve / 8) : reserve);
         FreeBytes = freeBytes;
-        Lasts = history.Files > 0 && freeBytes is { } free && GrowthOf(now, history.Bytes) is > 0 and var perSecond
+        TimeUntilLow = history.Files > 0 && freeBytes is { } free && MeasureGrowth(now, history.Bytes) is > 0 and var perSecond
             ? TimeSpan.FromSeconds(Math.Clamp((free - reserve) / perSecond, 0, TimeSpan.FromDays(36_500).TotalSeconds))
             : null;
     }
 
     // Records a sample if one is due, and returns the history's growth in bytes per second. Returns 0 during the first minute.
-    private double GrowthOf(Now now, long bytes)
+    private double MeasureGrowth(Now now, long bytes)
     {
-        if (now.Ticks >= _sampleTicks)
+        if (now.Ticks >= _nextSampleTicks)
         {
             _samples.Enqueue((now.Ticks, bytes));
-            _sampleTicks = now.After(SamplePeriod);
+            _nextSampleTicks = now.After(SamplePeriod);
         }
 
         while (now.Since(_samples.Peek().Ticks) > GrowthWindow) _samples.Dequeue();
-        var (ticks, before) = _samples.Peek();
-        return now.Since(ticks) < SamplePeriod ? 0 : (bytes - before) / now.Since(ticks).TotalSeconds;
+        var (ticks, oldestBytes) = _samples.Peek();
+        return now.Since(ticks) < SamplePeriod ? 0 : (bytes - oldestBytes) / now.Since(ticks).TotalSeconds;
     }
 }

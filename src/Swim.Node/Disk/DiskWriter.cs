@@ -24,14 +24,14 @@ public sealed class DiskWriter : IDisposable
     private long _position;
     private bool _isStopping;
     private Exception? _failure;
-    private CheckpointPiece? _piece;
+    private CheckpointPiece? _queuedPiece;
 
     // Only the writer thread changes these fields, except that any thread can set `_isCheckpointWanted`.
     private List<(ReadOnlyMemory<byte> Record, TouchedBuckets Buckets)> _batch = [];
     private bool _isFull;
-    private long _told;
-    private CheckpointPiece? _pieceInHand;
-    private bool _isCheckpointAsked;
+    private long _reportedPosition;
+    private CheckpointPiece? _currentPiece;
+    private bool _isCheckpointInProgress;
 
     private volatile bool _isCheckpointWanted;
     private long _logBytes;
@@ -44,7 +44,7 @@ public sealed class DiskWriter : IDisposable
     public DiskWriter(CellLog log, DiskWriterOptions options, DiskEvents events)
     {
         Invariant.Holds(!options.Validate().Any(), "the options of a writer are validated before it starts");
-        (_log, _options, _events, _position, _told) = (log, options, events, log.Position, log.DurablePosition);
+        (_log, _options, _events, _position, _reportedPosition) = (log, options, events, log.Position, log.DurablePosition);
         (_logBytes, _checkpointBytes) = (log.Bytes, log.CheckpointBytes);
         _thread = new Thread(Run) { IsBackground = true, Name = "swim-disk" };
         _thread.Start();
@@ -81,7 +81,7 @@ public sealed class DiskWriter : IDisposable
         Invariant.Holds(record.Length <= CellLog.RecordBytesMax, "a record is no longer than the cap");
         lock (_gate)
         {
-            while (_failure is null && !_isStopping && !HasRoom(record.Length)) Monitor.Wait(_gate);
+            while (_failure is null && !_isStopping && !HasCapacity(record.Length)) Monitor.Wait(_gate);
             if (_failure is not null || _isStopping) throw new DiskWriterStoppedException(_failure);
             _queue.Add((record, buckets));
             _queuedBytes += record.Length;
@@ -96,8 +96,8 @@ public sealed class DiskWriter : IDisposable
     {
         lock (_gate)
         {
-            Invariant.Holds(_piece is null, "one piece of a checkpoint waits at a time");
-            _piece = piece;
+            Invariant.Holds(_queuedPiece is null, "one piece of a checkpoint waits at a time");
+            _queuedPiece = piece;
             Monitor.PulseAll(_gate);
         }
     }
@@ -119,7 +119,7 @@ public sealed class DiskWriter : IDisposable
         _log.Dispose();
     }
 
-    private bool HasRoom(int bytes) =>
+    private bool HasCapacity(int bytes) =>
         _queue.Count == 0 || (_queue.Count < _options.QueueRecordsMax && _queuedBytes + bytes <= _options.QueueBytesMax);
 
     private void Run()
@@ -148,14 +148,14 @@ public sealed class DiskWriter : IDisposable
     {
         lock (_gate)
         {
-            while (_queue.Count == 0 && _piece is null && !_isStopping) Monitor.Wait(_gate);
+            while (_queue.Count == 0 && _queuedPiece is null && !_isStopping) Monitor.Wait(_gate);
             _batch.Clear();
             (_batch, _queue) = (_queue, _batch);
             _queuedBytes = 0;
             // A checkpoint piece is discarded during shutdown, because writing it would only delay the shutdown.
-            (_pieceInHand, _piece) = (_isStopping ? null : _piece, null);
+            (_currentPiece, _queuedPiece) = (_isStopping ? null : _queuedPiece, null);
             Monitor.PulseAll(_gate);
-            return _batch.Count > 0 || _pieceInHand is not null;
+            return _batch.Count > 0 || _currentPiece is not null;
         }
     }
 
@@ -166,42 +166,42 @@ public sealed class DiskWriter : IDisposable
         if (_batch.Count == 0) return true;
         var next = 0;
         var started = Stopwatch.GetTimestamp();
-        var isDone = DoOnceThereIsSpace(() =>
+        var isDone = RetryWhileDiskFull(() =>
         {
             for (; next < _batch.Count; next++) _log.Append(_batch[next].Record.Span, _batch[next].Buckets);
             _log.Flush();
         });
         Volatile.Write(ref _logBytes, _log.Bytes);
         if (!isDone) return false;
-        TellDurable();
+        ReportDurablePosition();
         _events.OnFlushed?.Invoke(_batch.Count, _batch.Sum(static item => (long)item.Record.Length), Stopwatch.GetElapsedTime(started));
         _log.Prepare();
-        AskForCheckpoint();
+        RequestCheckpointIfDue();
         return true;
     }
 
-    private void AskForCheckpoint()
+    private void RequestCheckpointIfDue()
     {
         if (_isCheckpointWanted) _log.HastenCheckpoint();
         _isCheckpointWanted = false;
-        if (_isCheckpointAsked || _events.OnCheckpointDue is null || !_log.IsCheckpointDue) return;
-        _isCheckpointAsked = true;
+        if (_isCheckpointInProgress || _events.OnCheckpointDue is null || !_log.IsCheckpointDue) return;
+        _isCheckpointInProgress = true;
         _events.OnCheckpointDue();
     }
 
     // Any records that the piece reflects were taken in the same batch or an earlier one, so they are already durable.
     private void WritePiece()
     {
-        if (_pieceInHand is null) return;
-        var step = _log.Write(_pieceInHand);
-        _pieceInHand = null;
-        if (step != CheckpointStep.Written) _isCheckpointAsked = false;
+        if (_currentPiece is null) return;
+        var step = _log.Write(_currentPiece);
+        _currentPiece = null;
+        if (step != CheckpointStep.Written) _isCheckpointInProgress = false;
         Volatile.Write(ref _logBytes, _log.Bytes);
         Volatile.Write(ref _checkpointBytes, _log.CheckpointBytes);
         _events.OnPieceWritten?.Invoke(step);
     }
 
-    private bool DoOnceThereIsSpace(Action write)
+    private bool RetryWhileDiskFull(Action write)
     {
         while (true)
         {
@@ -214,18 +214,18 @@ public sealed class DiskWriter : IDisposable
             catch (DiskFullException)
             {
                 // Earlier records may already be durable, and can be reported while the writer waits for space.
-                TellDurable();
+                ReportDurablePosition();
                 SetFull(true);
                 if (!WaitToRetry()) return false;
             }
         }
     }
 
-    private void TellDurable()
+    private void ReportDurablePosition()
     {
-        if (_log.DurablePosition == _told) return;
-        _told = _log.DurablePosition;
-        _events.OnPersisted(_told);
+        if (_log.DurablePosition == _reportedPosition) return;
+        _reportedPosition = _log.DurablePosition;
+        _events.OnPersisted(_reportedPosition);
     }
 
     private void SetFull(bool isFull)

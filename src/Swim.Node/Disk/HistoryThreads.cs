@@ -19,7 +19,7 @@ internal sealed class HistoryThreads(IDisk disk, long cacheBytes, Action<History
         lock (_gate)
         {
             if (_isStopping) return;
-            if (!_lanes.TryGetValue(job.Lane, out var lane)) lane = _lanes[job.Lane] = Begin(job.Lane);
+            if (!_lanes.TryGetValue(job.Lane, out var lane)) lane = _lanes[job.Lane] = StartLane(job.Lane);
             lane.Jobs.Add(job);
         }
     }
@@ -42,7 +42,7 @@ internal sealed class HistoryThreads(IDisk disk, long cacheBytes, Action<History
         }
     }
 
-    private (BlockingCollection<HistoryJob>, Thread) Begin(HistoryLane lane)
+    private (BlockingCollection<HistoryJob>, Thread) StartLane(HistoryLane lane)
     {
         var jobs = new BlockingCollection<HistoryJob>();
         var thread = new Thread(() => Run(jobs)) { IsBackground = true, Name = $"swim-{lane}" };

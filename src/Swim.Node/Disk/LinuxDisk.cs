@@ -50,8 +50,8 @@ public sealed class LinuxDisk : IDisk, IDisposable
         try
         {
             DiskErrors.Translated($"create directory {path}", () => CreateDurably(path));
-            var held = HostPlatform.Current.TryLock(Path.Combine(path, LockName)) ?? throw new DirectoryInUseException(path);
-            return new LinuxDisk(path, held);
+            var fileLock = HostPlatform.Current.TryLock(Path.Combine(path, LockName)) ?? throw new DirectoryInUseException(path);
+            return new LinuxDisk(path, fileLock);
         }
         catch (DiskException error) when (error.GetType() == typeof(DiskException))
         {
@@ -74,8 +74,8 @@ public sealed class LinuxDisk : IDisk, IDisposable
         if (!File.Exists(path)) return false;
         try
         {
-            using var held = HostPlatform.Current.TryLock(path);
-            return held is null;
+            using var fileLock = HostPlatform.Current.TryLock(path);
+            return fileLock is null;
         }
         catch (DiskException)
         {
@@ -150,16 +150,16 @@ public sealed class LinuxDisk : IDisk, IDisposable
     public void Dispose() => _lock.Dispose();
 
     /// <summary>Runs a file operation, tracks it for the watchdog, and converts its exceptions.</summary>
-    internal T Run<T>(string what, Func<T> operation)
+    internal T Run<T>(string description, Func<T> operation)
     {
         using var io = Pending.Begin();
-        return DiskErrors.Translated(what, operation);
+        return DiskErrors.Translated(description, operation);
     }
 
-    internal void Run(string what, Action operation)
+    internal void Run(string description, Action operation)
     {
         using var io = Pending.Begin();
-        DiskErrors.Translated(what, operation);
+        DiskErrors.Translated(description, operation);
     }
 
     /// <summary>Returns the full path of a file in the directory.</summary>
@@ -177,8 +177,8 @@ public sealed class LinuxDisk : IDisk, IDisposable
     {
         try
         {
-            using var taken = File.Exists(PathOf(LockName)) ? HostPlatform.Current.TryLock(PathOf(LockName)) : null;
-            return taken is not null;
+            using var fileLock = File.Exists(PathOf(LockName)) ? HostPlatform.Current.TryLock(PathOf(LockName)) : null;
+            return fileLock is not null;
         }
         catch (DiskException)
         {
@@ -190,7 +190,7 @@ public sealed class LinuxDisk : IDisk, IDisposable
     /// Throws if the file has been deleted or moved, or if another process has taken over the directory. Call this after a sync, so that
     /// nothing is acknowledged that was written after the file was lost.
     /// </summary>
-    internal void CheckIsThere(SafeFileHandle file, string name)
+    internal void ThrowIfFileLost(SafeFileHandle file, string name)
     {
         Fence.ThrowIfTakenOver();
         if (!ChecksFiles || !FileSystems.HasVanished(file, PathOf(name))) return;

@@ -58,7 +58,7 @@ internal sealed class LinuxFile(LinuxDisk disk, string name, SafeFileHandle hand
     /// <summary>Fills the start of the file with zeros, so that its disk space is allocated.</summary>
     public void WriteZeros(long length)
     {
-        for (long at = 0; at < length; at += _zeros.Length) Write(at, _zeros.AsSpan(0, (int)Math.Min(_zeros.Length, length - at)));
+        for (long position = 0; position < length; position += _zeros.Length) Write(position, _zeros.AsSpan(0, (int)Math.Min(_zeros.Length, length - position)));
     }
 
     /// <inheritdoc/>
@@ -74,7 +74,7 @@ internal sealed class LinuxFile(LinuxDisk disk, string name, SafeFileHandle hand
         using var io = disk.Pending.Begin();
         var started = Stopwatch.GetTimestamp();
         HostPlatform.Current.SyncData(handle, name);
-        disk.CheckIsThere(handle, name);
+        disk.ThrowIfFileLost(handle, name);
         disk.OnSynced?.Invoke(Stopwatch.GetElapsedTime(started));
     }
 

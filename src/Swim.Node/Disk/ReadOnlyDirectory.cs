@@ -37,21 +37,21 @@ public sealed class ReadOnlyDirectory : IDisk
 
     /// <summary>Always throws, because the directory is read-only.</summary>
     /// <exception cref="InvariantException">This method isn't supported.</exception>
-    public IDiskFile Create(string name, long length) => throw Refused();
+    public IDiskFile Create(string name, long length) => throw WriteNotAllowed();
 
     /// <summary>Always throws, because the directory is read-only.</summary>
     /// <exception cref="InvariantException">This method isn't supported.</exception>
-    public void Rename(string from, string to) => throw Refused();
+    public void Rename(string from, string to) => throw WriteNotAllowed();
 
     /// <summary>Always throws, because the directory is read-only.</summary>
     /// <exception cref="InvariantException">This method isn't supported.</exception>
-    public void Delete(string name) => throw Refused();
+    public void Delete(string name) => throw WriteNotAllowed();
 
     /// <summary>Always throws, because the directory is read-only.</summary>
     /// <exception cref="InvariantException">This method isn't supported.</exception>
-    public void SyncDirectory() => throw Refused();
+    public void SyncDirectory() => throw WriteNotAllowed();
 
-    private static InvariantException Refused() => new("who only looks at a directory changes nothing");
+    private static InvariantException WriteNotAllowed() => new("who only looks at a directory changes nothing");
 
     private sealed class ReadOnlyFile(string name, SafeFileHandle handle) : IDiskFile
     {
@@ -73,11 +73,11 @@ public sealed class ReadOnlyDirectory : IDisk
             }
         }
 
-        public void Write(long offset, ReadOnlySpan<byte> bytes) => throw Refused();
+        public void Write(long offset, ReadOnlySpan<byte> bytes) => throw WriteNotAllowed();
 
-        public void Truncate(long length) => throw Refused();
+        public void Truncate(long length) => throw WriteNotAllowed();
 
-        public void SyncData() => throw Refused();
+        public void SyncData() => throw WriteNotAllowed();
 
         public void Dispose() => handle.Dispose();
     }

@@ -8,9 +8,9 @@ namespace Swim.Node.Documents;
 public static class WorkflowDocument
 {
     // The minimum size that each use of an included document counts for.
-    private const int UseBytes = 1_024;
+    private const int OverheadPerUseBytes = 1_024;
 
-    private static readonly DocumentError TooMuch = new(
+    private static readonly DocumentError IncludesTooLarge = new(
         DocumentErrorCode.ResourceExhausted, "the documents that 'run' names exceed 16 MiB, counted at each use: use 'foreach'.", 0, 0,
         "$");
 
@@ -23,7 +23,7 @@ public static class WorkflowDocument
     public static WorkflowReading Read(
         string document, string format, ReaderOptions options, IReadOnlyDictionary<string, string>? included = null)
     {
-        if (included is not null) options = options with { Documents = Among(included) };
+        if (included is not null) options = options with { Documents = CreateIncludeResolver(included) };
         if (ReadTree(document, format) is not { } reading)
             return new WorkflowReading([new DocumentError(DocumentErrorCode.InvalidArgument, $"'{DocumentPath.Shorten(format)}' is not a format: use 'yaml' or 'json'.", 0, 0, "$")]);
         return reading.TryGet(out var root, out var error) ? WorkflowReader.Read(root, options) : new WorkflowReading([error]);
@@ -62,11 +62,11 @@ public static class WorkflowDocument
 
     // Every use of an included document counts toward the size limit. Otherwise, a few small documents that include each other many times
     // could expand to a huge one.
-    private static Func<string, DocumentReading?> Among(IReadOnlyDictionary<string, string> included)
+    private static Func<string, DocumentReading?> CreateIncludeResolver(IReadOnlyDictionary<string, string> included)
     {
-        var (trees, left) = (new Dictionary<string, DocumentReading?>(), (long)WorkflowLimits.DefinitionBytesMax);
+        var (trees, remainingBytes) = (new Dictionary<string, DocumentReading?>(), (long)WorkflowLimits.DefinitionBytesMax);
         return path => !included.TryGetValue(path, out var text) ? null
-            : (left -= text.Length + UseBytes) < 0 ? new DocumentReading(TooMuch)
+            : (remainingBytes -= text.Length + OverheadPerUseBytes) < 0 ? new DocumentReading(IncludesTooLarge)
             : trees[path] = trees.GetValueOrDefault(path) ?? ReadTree(text, FormatOf(path));
     }
 

@@ -28,26 +28,26 @@ public static class YamlDocumentReader
     public static DocumentReading Read(ReadOnlySpan<byte> utf8)
     {
         if (utf8.Length > DocumentLimits.YamlBytesMax) return TooLarge(utf8.Length);
-        if (!Utf8.IsValid(utf8)) return RefuseAt(utf8, TextDecoding.FirstInvalid(utf8), "This is not UTF-8: save the document as UTF-8.");
+        if (!Utf8.IsValid(utf8)) return ErrorAt(utf8, TextDecoding.FirstInvalid(utf8), "This is not UTF-8: save the document as UTF-8.");
         if (utf8.StartsWith("\uFEFF"u8)) utf8 = utf8[3..];
         // YamlDotNet treats a null character as the end of the text.
-        if (utf8.IndexOf((byte)0) is >= 0 and var zero) return RefuseAt(utf8, zero, "This is the character U+0000, which YAML does not allow: remove it, or save the document as UTF-8.");
+        if (utf8.IndexOf((byte)0) is >= 0 and var zero) return ErrorAt(utf8, zero, "This is the character U+0000, which YAML does not allow: remove it, or save the document as UTF-8.");
         var text = Encoding.UTF8.GetString(utf8);
         using var reader = new StringReader(text);
-        var walk = new YamlWalk(new Scanner(reader, skipComments: true));
+        var builder = new YamlTreeBuilder(new Scanner(reader, skipComments: true));
         try
         {
-            var root = walk.ReadDocument();
-            return root is null ? new DocumentReading(walk.Error!) : new DocumentReading(root);
+            var root = builder.ReadDocument();
+            return root is null ? new DocumentReading(builder.Error!) : new DocumentReading(root);
         }
-        catch (YamlException fault)
+        catch (YamlException exception)
         {
             // The parser reports invalid syntax only by throwing. This is the only place that handles its exceptions.
-            return new DocumentReading(walk.SyntaxError(fault, text));
+            return new DocumentReading(builder.SyntaxError(exception, text));
         }
     }
 
-    private static DocumentReading RefuseAt(ReadOnlySpan<byte> utf8, int offset, string message)
+    private static DocumentReading ErrorAt(ReadOnlySpan<byte> utf8, int offset, string message)
     {
         var (line, column) = TextDecoding.PlaceOf(utf8, offset);
         return new DocumentReading(new DocumentError(DocumentErrorCode.InvalidArgument, message, line, column, "$"));

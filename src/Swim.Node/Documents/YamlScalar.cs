@@ -16,22 +16,22 @@ internal static partial class YamlScalar
     private static readonly string[] Falses = ["false", "False", "FALSE"];
 
     /// <summary>Returns the scalar's value. For a number that JSON can't represent, returns null and provides the reason.</summary>
-    public static DocumentNode? Resolve(string text, int line, int column, out string fault)
+    public static DocumentNode? Resolve(string text, int line, int column, out string error)
     {
-        fault = "";
+        error = "";
         if (Nulls.Contains(text)) return DocumentNode.Null(line, column);
         if (Trues.Contains(text)) return DocumentNode.Boolean(true, line, column);
         if (Falses.Contains(text)) return DocumentNode.Boolean(false, line, column);
         if (!MayBeNumber(text)) return DocumentNode.Text(text, line, column);
-        if (NotFinite().IsMatch(text)) return Fail("JSON has no such number", out fault);
-        if (Radix().IsMatch(text)) return Fail("JSON has decimal numbers only", out fault);
+        if (NotFinite().IsMatch(text)) return Fail("JSON has no such number", out error);
+        if (Radix().IsMatch(text)) return Fail("JSON has decimal numbers only", out error);
         if (Decimal().Match(text) is not { Success: true } match) return DocumentNode.Text(text, line, column);
-        if (match.Groups["plus"].Success) return Fail("a number must not start with a plus sign", out fault);
-        if (match.Groups["zeros"].Success) return Fail("a number must not start with zeros", out fault);
+        if (match.Groups["plus"].Success) return Fail("a number must not start with a plus sign", out error);
+        if (match.Groups["zeros"].Success) return Fail("a number must not start with zeros", out error);
         var number = text.Length > JsonNumber.DigitsMax ? "" : ToJson(match);
         return JsonNumber.Holds(number)
             ? DocumentNode.Number(number, line, column)
-            : Fail($"this number has more than {JsonNumber.DigitsMax} digits or lies outside 1e-{JsonNumber.MagnitudeMax}..1e{JsonNumber.MagnitudeMax}", out fault);
+            : Fail($"this number has more than {JsonNumber.DigitsMax} digits or lies outside 1e-{JsonNumber.MagnitudeMax}..1e{JsonNumber.MagnitudeMax}", out error);
     }
 
     // Most scalars are words, and this check avoids the regular expressions for them.
@@ -46,9 +46,9 @@ internal static partial class YamlScalar
         return $"{(match.Value[0] == '-' ? "-" : "")}{whole}{(fraction.Length == 0 ? "" : "." + fraction)}{match.Groups["exponent"].Value}";
     }
 
-    private static DocumentNode? Fail(string why, out string fault)
+    private static DocumentNode? Fail(string reason, out string error)
     {
-        fault = why;
+        error = reason;
         return null;
     }
 

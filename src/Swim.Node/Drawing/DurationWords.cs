@@ -13,18 +13,18 @@ internal static class DurationWords
     /// <summary>Formats a duration without rounding, such as "1 hour 30 minutes".</summary>
     public static string Exact(long milliseconds)
     {
-        var (parts, left) = (new List<string>(), milliseconds);
+        var (parts, remaining) = (new List<string>(), milliseconds);
         foreach (var (name, ms) in Units)
         {
-            if (left >= ms) parts.Add(Count(left / ms, name));
-            left %= ms;
+            if (remaining >= ms) parts.Add(Count(remaining / ms, name));
+            remaining %= ms;
         }
 
         return parts.Count > 0 ? string.Join(' ', parts) : Count(0, "second");
     }
 
     /// <summary>Rounds a duration to the largest unit of which it has at least about two: "90 minutes", but "2 hours".</summary>
-    public static string Rough(long milliseconds)
+    public static string Approximate(long milliseconds)
     {
         var (name, ms) = Array.Find(Units, unit => unit.Ms == Second || milliseconds >= unit.Ms * 7 / 4);
         return Count((Math.Max(0, milliseconds) + (ms / 2)) / ms, name);

@@ -11,7 +11,7 @@ internal static partial class RowKeys
     public static string Of(WorkflowSummary run) => IsOfSchedule(run) || FailureReport().IsMatch(run.Key) ? "" : run.Key;
 
     private static bool IsOfSchedule(WorkflowSummary run) =>
-        run.Labels.TryGetValue("schedule", out var name) && run.Key.StartsWith(Timetables.KeyOf(name, ""), StringComparison.Ordinal);
+        run.Labels.TryGetValue("schedule", out var name) && run.Key.StartsWith(Timetables.RunKeyOf(name, ""), StringComparison.Ordinal);
 
     [GeneratedRegex(@"\Afailed/[0-9a-f]{32}/[0-9]+\z", RegexOptions.CultureInvariant)]
     private static partial Regex FailureReport();

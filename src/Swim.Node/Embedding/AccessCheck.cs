@@ -25,13 +25,13 @@ internal sealed class AccessCheck : IStartupFilter
         if (!IsNeeded) return;
         var services = app.ApplicationServices;
         if (services.GetService<IOptions<AuthorizationOptions>>()?.Value.FallbackPolicy is not null) return;
-        if (services.GetService<EndpointDataSource>()?.Endpoints.Any(IsUndecided) == true)
+        if (services.GetService<EndpointDataSource>()?.Endpoints.Any(LacksAuthorizationChoice) == true)
         {
             throw new InvalidOperationException(
                 "MapSwim would let anybody submit and cancel workflows. Add .RequireAuthorization(), or .AllowAnonymous() to allow it.");
         }
     };
 
-    private static bool IsUndecided(Endpoint endpoint) => endpoint.Metadata.GetMetadata<AccessCheck>() is not null
+    private static bool LacksAuthorizationChoice(Endpoint endpoint) => endpoint.Metadata.GetMetadata<AccessCheck>() is not null
         && !endpoint.Metadata.Any(static item => item is IAuthorizeData or AuthorizationPolicy or IAllowAnonymous);
 }

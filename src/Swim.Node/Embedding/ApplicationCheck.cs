@@ -14,20 +14,20 @@ internal static class ApplicationCheck
     public static async Task RunAsync(HandlerTable handlers, DeclaredSchedules schedules, Func<NodeOptions> options, TimeProvider time)
     {
         await handlers.CheckAsync().ConfigureAwait(false);
-        schedules.Check(request => FaultIn(request, options().Forgetting.Grace, time.GetUtcNow()));
+        schedules.Check(request => FindScheduleError(request, options().Forgetting.Grace, time.GetUtcNow()));
     }
 
     /// <summary>Returns why a node would reject the timing or labels of a schedule, or null.</summary>
-    public static string? FaultIn(V1.CreateScheduleRequest request, TimeSpan grace, DateTimeOffset now)
+    public static string? FindScheduleError(V1.CreateScheduleRequest request, TimeSpan grace, DateTimeOffset now)
     {
         try
         {
             ScheduleMapping.TimingOf(request, grace, now.ToUnixTimeMilliseconds());
             return RunLabels.FaultOf(request.Labels);
         }
-        catch (RpcException refusal)
+        catch (RpcException rejection)
         {
-            return refusal.Status.Detail.Replace("with --zone (time_zone in the API)", "as Zone of the options", StringComparison.Ordinal);
+            return rejection.Status.Detail.Replace("with --zone (time_zone in the API)", "as Zone of the options", StringComparison.Ordinal);
         }
     }
 }

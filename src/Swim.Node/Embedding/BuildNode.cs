@@ -56,7 +56,7 @@ internal sealed class BuildNode(HandlerTable handlers, ILoggerFactory loggers, C
             HttpPort = 0,
             UdpPort = 0,
             Slots = 0,
-            OwnTools = handlers.Names.ToFrozenSet(),
+            ApplicationTools = handlers.Names.ToFrozenSet(),
         };
         return await NodeHost.StartAsync(options, NullLoggerFactory.Instance, CancellationToken.None).ConfigureAwait(false);
     }

@@ -27,11 +27,11 @@ internal sealed class ChangePolicy(string name)
         var policy = await services.GetRequiredService<IAuthorizationPolicyProvider>().GetPolicyAsync(name).ConfigureAwait(false)
             ?? throw new InvalidOperationException($"MapSwim names the policy '{name}' for changes, and there is no such policy.");
         var (evaluator, user) = (services.GetRequiredService<IPolicyEvaluator>(), http.User);
-        var login = await evaluator.AuthenticateAsync(policy, http).ConfigureAwait(false);
-        var verdict = await evaluator.AuthorizeAsync(policy, login, http, http).ConfigureAwait(false);
+        var authentication = await evaluator.AuthenticateAsync(policy, http).ConfigureAwait(false);
+        var result = await evaluator.AuthorizeAsync(policy, authentication, http, http).ConfigureAwait(false);
         // A policy with its own authentication schemes replaces the user, even if none of those schemes recognizes the visitor.
-        if (!verdict.Succeeded) http.User = user;
-        return verdict.Succeeded;
+        if (!result.Succeeded) http.User = user;
+        return result.Succeeded;
     }
 
     /// <summary>Wraps a request handler so that it rejects users who don't satisfy the policy.</summary>

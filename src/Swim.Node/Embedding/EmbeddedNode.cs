@@ -33,21 +33,21 @@ namespace Swim.Node.Embedding;
 internal sealed class EmbeddedNode(
     IOptions<SwimNodeOptions> options, IOptions<SwimWorkerOptions> worker, IConfiguration configuration, HandlerTable handlers,
     DeclaredSchedules schedules, ILoggerFactory loggers, IHostApplicationLifetime application, IOptions<HostOptions> host,
-    IHostEnvironment? environment = null, IMemberStore? members = null, ReservedPools? reserved = null)
-    : IOwnNode, IHostedLifecycleService, IAsyncDisposable, IDisposable
+    IHostEnvironment? environment = null, IMemberStore? memberStore = null, ReservedPools? reserved = null)
+    : IApplicationNode, IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
     // A placeholder for a port that hasn't been chosen yet. The application's client never connects to it.
     private const int UnknownPort = 1;
 
     // The part of the host's ShutdownTimeout that is reserved for notifying the other members and closing the node.
-    private static readonly TimeSpan FarewellTime = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CloseTime = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _othersStopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _foundLocked = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly CancellationTokenSource _givenUp = new();
+    private readonly TaskCompletionSource _otherServicesStopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _directoryFoundLocked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _abandonStartup = new();
     private readonly Lock _lock = new();
-    private readonly bool _isBuild = BuildTime.IsNow;
+    private readonly bool _isBuild = BuildTime.IsGeneratingOpenApi;
     private Task<NodeHost>? _starting;
     private volatile NodeSupervisor? _supervisor;
     private Task? _stopping;
@@ -58,7 +58,7 @@ internal sealed class EmbeddedNode(
     private ServerAddress? _address;
 
     // True if the client was configured without a real port or token, because the node has no ports or had not started yet.
-    private bool _isClientAhead;
+    private bool _isClientLocalOnly;
     private LocalInvoker? _invoker;
     private EarlySchedules? _earlySchedules;
 
@@ -86,33 +86,33 @@ internal sealed class EmbeddedNode(
     public SubmitLimits SubmitLimits => SubmitLimits.Default;
 
     // A call doesn't start the node. Otherwise, a migration tool that runs beside the application would find the data directory locked.
-    public string? WhyNoneAnswers => _starting is not null ? null
+    public string? UnreachableAdvice => _starting is not null ? null
         : "This application has not started yet, and its node starts with it. Make the call later, for instance in a hosted service. "
         + "To save a schedule at the start, use AddSchedule or SetScheduleAsync.";
 
     public EarlySchedules EarlySchedules => LazyInitializer.EnsureInitialized(ref _earlySchedules, () => new(
-        () => _starting is null && !_isBuild && !_givenUp.IsCancellationRequested,
-        request => ApplicationCheck.FaultIn(request, Options.Forgetting.Grace, Time.GetUtcNow()),
+        () => _starting is null && !_isBuild && !_abandonStartup.IsCancellationRequested,
+        request => ApplicationCheck.FindScheduleError(request, Options.Forgetting.Grace, Time.GetUtcNow()),
         loggers.CreateLogger(ScheduleLog.Category)));
 
     private NodeOptions Options =>
         field ??= EmbeddedSettings.Read(options.Value, configuration, static node => node.Validate(), Discovery, reserved) with
         {
-            OwnTools = handlers.Names.ToFrozenSet(),
+            ApplicationTools = handlers.Names.ToFrozenSet(),
         };
 
-    private DiscoveryOptions? Discovery => members is null ? null : new(members, environment?.EnvironmentName ?? Environments.Production);
+    private DiscoveryOptions? Discovery => memberStore is null ? null : new(memberStore, environment?.EnvironmentName ?? Environments.Production);
 
-    private bool IsWaiting => _foundLocked.Task.IsCompleted && _starting is { IsCompleted: false };
+    private bool IsWaitingForDirectory => _directoryFoundLocked.Task.IsCompleted && _starting is { IsCompleted: false };
 
     private bool IsRestarting => _supervisor is { IsRestarting: true };
 
-    private string WhyNotRunning => _starting switch
+    private string NotRunningReason => _starting switch
     {
-        _ when Started?.Completion.Exception?.InnerException is { } fault =>
-            $"The node {(IsRestarting ? "is restarting" : "has stopped")}. The application's log shows why. {fault.Message}",
+        _ when Started?.Completion.Exception?.InnerException is { } exception =>
+            $"The node {(IsRestarting ? "is restarting" : "has stopped")}. The application's log shows why. {exception.Message}",
         { IsCompleted: true } => "The node has stopped. The application's log shows why.",
-        _ when _foundLocked.Task.IsCompleted =>
+        _ when _directoryFoundLocked.Task.IsCompleted =>
             $"The node waits for another process to release {Path.GetFullPath(Options.DataDirectory)}. "
             + "That is usual in a recycle. Instances that run side by side each need a directory of their own.",
         _ => "The node has not started yet.",
@@ -120,12 +120,12 @@ internal sealed class EmbeddedNode(
 
     // The invoker for a call that can't be made in-process. Null lets the client connect to the port. If this node hasn't opened the port,
     // another application's node may have.
-    private NoNodeInvoker? ClosedPort => Options.NoPorts ? new NoNodeInvoker(PortlessNode.Unreachable) : null;
+    private NoNodeInvoker? FallbackInvoker => Options.NoPorts ? new NoNodeInvoker(PortlessNode.Unreachable) : null;
 
-    private Func<string> OwnToken => field ??= () => Started!.Parts.Security!.OwnToken;
+    private Func<string> ApplicationTokenProvider => field ??= () => Started!.Parts.Security!.ApplicationToken;
 
     // Prefers keys for buckets that this node plans. A workflow that is planned where it was submitted saves a round trip to its planner.
-    private RandomKeys Keys => field ??= new(
+    private RandomKeyGenerator Keys => field ??= new(
         bucket => Running?.Parts is not { State.MapWhileIdle: { } map } parts || map.HomeOwners(bucket)[0] == parts.Self);
 
     private NodeHost? Running => Started is { Completion.IsCompleted: false } node ? node : null;
@@ -142,21 +142,21 @@ internal sealed class EmbeddedNode(
             return;
         }
 
-        var needsNode = Options.GrpcPort == 0 || TlsOptions.ModeOf(Options) is not null;
+        var needsNode = Options.GrpcPort == 0 || TlsOptionRules.ModeOf(Options) is not null;
         var node = needsNode ? StartUnlessLockedAsync().GetAwaiter().GetResult() : null;
-        var settled = node?.Parts.Options ?? Options;
-        var bind = IPAddress.Parse(settled.Bind);
+        var effectiveOptions = node?.Parts.Options ?? Options;
+        var bind = IPAddress.Parse(effectiveOptions.Bind);
         var listening = bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? IPAddress.Loopback : bind;
-        var own = new ServerAddress(listening.ToString(), node?.GrpcPort ?? settled.GrpcPort);
-        if (Options.NoPorts || (needsNode && (node is null || _isClientAhead)))
+        var localAddress = new ServerAddress(listening.ToString(), node?.GrpcPort ?? effectiveOptions.GrpcPort);
+        if (Options.NoPorts || (needsNode && (node is null || _isClientLocalOnly)))
         {
-            ConfigureAhead(client, own.Host);
+            ConfigureLocalOnly(client, localAddress.Host);
             return;
         }
 
-        client.Servers = [.. settled.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port)).Prepend(own).Distinct()];
-        _address = own;
-        if (node?.Parts.Security is not null) client.TokenProvider = OwnToken;
+        client.Servers = [.. effectiveOptions.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port)).Prepend(localAddress).Distinct()];
+        _address = localAddress;
+        if (node?.Parts.Security is not null) client.TokenProvider = ApplicationTokenProvider;
         else client.Token ??= "";
     }
 
@@ -166,11 +166,11 @@ internal sealed class EmbeddedNode(
     {
         if (Build is not null) return Build.InvokerFor(closed);
         if (server != _address) return null;
-        var isOwn = _isClientAhead || Started?.Parts.Security is null ? Credential.Of(client) is null : client.TokenProvider == OwnToken;
-        if (!isOwn) return ClosedPort;
+        var isApplicationClient = _isClientLocalOnly || Started?.Parts.Security is null ? Credential.Of(client) is null : client.TokenProvider == ApplicationTokenProvider;
+        if (!isApplicationClient) return FallbackInvoker;
         if (LocalInvokerFor(closed) is { } local) return local;
         // Wait for the node instead of using the port, which may belong to the process that holds the directory.
-        return _foundLocked.Task.IsCompleted || _supervisor is not null ? WaitingInvokerFor(closed) : ClosedPort;
+        return _directoryFoundLocked.Task.IsCompleted || _supervisor is not null ? WaitingInvokerFor(closed) : FallbackInvoker;
     }
 
     public Guid NewGuid() => Guid.NewGuid();
@@ -184,11 +184,11 @@ internal sealed class EmbeddedNode(
         await ApplicationCheck.RunAsync(handlers, schedules, () => Options, Time).ConfigureAwait(false);
         ShutdownTimes.WarnOfConflicts(Options, host.Value, worker.Value, NodeLogging.BeforeStart(loggers));
         var node = await StartUnlessLockedAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
-        if (node is null) _ = EndUnlessStartedAsync();
+        if (node is null) _ = StopApplicationIfStartFailsAsync();
         // Wait for the node to join, so that the first calls succeed. The wait is limited, because the discovery table may be created by a
         // migration that runs only after this method.
         else if (Options.Discovery is { } discovery)
-            await Task.WhenAny(node.Parts.Membership.Joined, Task.Delay(discovery.Patience, cancellationToken)).ConfigureAwait(false);
+            await Task.WhenAny(node.Parts.Membership.Joined, Task.Delay(discovery.WaitTime, cancellationToken)).ConfigureAwait(false);
         if (node is not null) await EarlySchedules.SaveAtStartupAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -218,19 +218,19 @@ internal sealed class EmbeddedNode(
 
     public Task StoppedAsync(CancellationToken cancellationToken)
     {
-        _othersStopped.TrySetResult();
+        _otherServicesStopped.TrySetResult();
         return _stopping ??= StopNodeAsync(cancellationToken);
     }
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         // The status is only degraded, because a platform may stop the old process only after the new one counts as healthy.
-        if (IsWaiting) return Task.FromResult(HealthCheckResult.Degraded(WhyNotRunning));
-        if (Running is not { } node) return Task.FromResult(HealthCheckResult.Unhealthy(SettingNames.InPlaceOfFlags(WhyNotRunning)));
+        if (IsWaitingForDirectory) return Task.FromResult(HealthCheckResult.Degraded(NotRunningReason));
+        if (Running is not { } node) return Task.FromResult(HealthCheckResult.Unhealthy(SettingNames.ReplaceFlags(NotRunningReason)));
         return Task.FromResult(NodeHealth.Of(node.Parts));
     }
 
-    public void OnMembersChanged(Action react) => _membersChanged += react;
+    public void OnMembersChanged(Action callback) => _membersChanged += callback;
 
     // A node that has failed isn't stopped here, because nothing more may be written after an internal error or a disk failure.
     public async ValueTask DisposeAsync()
@@ -238,20 +238,20 @@ internal sealed class EmbeddedNode(
         _earlySchedules?.Abandon();
         if (Build is not null) await Build.StopAsync().ConfigureAwait(false);
         await GiveUpWaitingAsync().ConfigureAwait(false);
-        await _givenUp.CancelAsync().ConfigureAwait(false);
-        await WaitForRestartAsync(FarewellTime, CancellationToken.None).ConfigureAwait(false);
+        await _abandonStartup.CancelAsync().ConfigureAwait(false);
+        await WaitForRestartAsync(CloseTime, CancellationToken.None).ConfigureAwait(false);
         if (Running is { } node) await node.StopAsync().ConfigureAwait(false);
     }
 
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
     // Configures a client before the port or the token is known. Such a client calls only the node in its own process, so it needs neither.
-    private void ConfigureAhead(SwimClientOptions client, string listening)
+    private void ConfigureLocalOnly(SwimClientOptions client, string listening)
     {
-        var own = _address ?? new ServerAddress(listening, Options.GrpcPort == 0 ? UnknownPort : Options.GrpcPort);
-        _isClientAhead = true;
-        _address = own;
-        client.Servers = [own];
+        var localAddress = _address ?? new ServerAddress(listening, Options.GrpcPort == 0 ? UnknownPort : Options.GrpcPort);
+        _isClientLocalOnly = true;
+        _address = localAddress;
+        client.Servers = [localAddress];
         client.Token = "";
         client.TokenFile = null;
         client.TokenProvider = null;
@@ -261,25 +261,25 @@ internal sealed class EmbeddedNode(
     private async Task<NodeHost?> StartUnlessLockedAsync()
     {
         var starting = StartOnceAsync();
-        await Task.WhenAny(starting, _foundLocked.Task).ConfigureAwait(false);
+        await Task.WhenAny(starting, _directoryFoundLocked.Task).ConfigureAwait(false);
         return starting.IsCompleted ? await starting.ConfigureAwait(false) : null;
     }
 
-    private async Task EndUnlessStartedAsync()
+    private async Task StopApplicationIfStartFailsAsync()
     {
         Task starting = StartOnceAsync();
         await starting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Running?.Metrics.BeginAtZero();
-        if (starting.Exception?.InnerException is not { } fault) return;
-        NodeLogging.BeforeStart(loggers).NotStarted(fault.Message, fault);
+        if (starting.Exception?.InnerException is not { } exception) return;
+        NodeLogging.BeforeStart(loggers).NotStarted(exception.Message, exception);
         Environment.ExitCode = 1;
         application.StopApplication();
     }
 
     private async Task GiveUpWaitingAsync()
     {
-        if (!IsWaiting) return;
-        await _givenUp.CancelAsync().ConfigureAwait(false);
+        if (!IsWaitingForDirectory) return;
+        await _abandonStartup.CancelAsync().ConfigureAwait(false);
         await ((Task)StartOnceAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -319,20 +319,20 @@ internal sealed class EmbeddedNode(
     {
         try
         {
-            return await new DirectoryWait(Options, loggers, _foundLocked.SetResult)
-                .RunAsync(() => NodeHost.StartAsync(Options, loggers, CancellationToken.None), _givenUp.Token).ConfigureAwait(false);
+            return await new DirectoryWait(Options, loggers, _directoryFoundLocked.SetResult)
+                .RunAsync(() => NodeHost.StartAsync(Options, loggers, CancellationToken.None), _abandonStartup.Token).ConfigureAwait(false);
         }
-        catch (IOException fault) when (SettingNames.InPlaceOfFlags(fault.Message) is var message && message != fault.Message)
+        catch (IOException exception) when (SettingNames.ReplaceFlags(exception.Message) is var message && message != exception.Message)
         {
-            throw new IOException(message, fault);
+            throw new IOException(message, exception);
         }
-        catch (DiskException fault) when (fault.GetType() == typeof(DiskException)
-            && SettingNames.InPlaceOfFlags(fault.Message) is var message && message != fault.Message)
+        catch (DiskException exception) when (exception.GetType() == typeof(DiskException)
+            && SettingNames.ReplaceFlags(exception.Message) is var message && message != exception.Message)
         {
-            throw new DiskException(message, fault);
+            throw new DiskException(message, exception);
         }
         // The UDP port is opened first. The web server's error for a TCP port already names its address.
-        catch (SocketException fault) when (fault.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        catch (SocketException exception) when (exception.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
             throw new SocketException(
                 (int)SocketError.AddressAlreadyInUse,
@@ -345,7 +345,7 @@ internal sealed class EmbeddedNode(
     // node has already logged the reason.
     private async Task SuperviseAsync(NodeSupervisor supervisor)
     {
-        await supervisor.RunAsync(_givenUp.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await supervisor.RunAsync(_abandonStartup.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (supervisor.Node.Completion.IsFaulted) Environment.ExitCode = 1;
         application.StopApplication();
     }
@@ -354,7 +354,7 @@ internal sealed class EmbeddedNode(
     // server until the ShutdownTimeout, and leave no time to hand over the data.
     private async Task StopInTimeAsync(CancellationToken cancel)
     {
-        await _othersStopped.Task.WaitAsync(worker.Value.DrainTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _otherServicesStopped.Task.WaitAsync(worker.Value.DrainTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await StopNodeAsync(cancel).ConfigureAwait(false);
     }
 
@@ -362,9 +362,9 @@ internal sealed class EmbeddedNode(
     // until it is killed, and that should count as a graceful shutdown instead of a crash.
     private async Task BeginDrainInTimeAsync(CancellationToken cancel)
     {
-        await _othersStopped.Task.WaitAsync(worker.Value.DrainTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_othersStopped.Task.IsCompleted || Running is not { } node) return;
-        if ((await node.Parts.State.LookAsync().ConfigureAwait(false)).WorkerAttempts > 0) new NodeDrain(node.Parts).Begin();
+        await _otherServicesStopped.Task.WaitAsync(worker.Value.DrainTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_otherServicesStopped.Task.IsCompleted || Running is not { } node) return;
+        if ((await node.Parts.State.GetSnapshotAsync().ConfigureAwait(false)).WorkerAttempts > 0) new NodeDrain(node.Parts).Begin();
     }
 
     private async Task StopNodeAsync(CancellationToken cancel)
@@ -393,20 +393,20 @@ internal sealed class EmbeddedNode(
             await node.Parts.Membership.Joined.WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var drain = new NodeDrain(node.Parts);
         await drain.RunAsync(worker.Value.DrainTimeout - Stopwatch.GetElapsedTime(_stoppingSince), cancel).ConfigureAwait(false);
-        if (Options.Ephemeral) await node.Parts.Departure.LeaveAtEndAsync(TimeLeft(), cancel).ConfigureAwait(false);
+        if (Options.Ephemeral) await node.Parts.Departure.LeaveOnShutdownAsync(TimeLeft(), cancel).ConfigureAwait(false);
         else await drain.HandOverAsync(cancel).ConfigureAwait(false);
     }
 
-    private TimeSpan TimeLeft() => ShutdownTimes.Limit(host.Value, worker.Value) - FarewellTime - Stopwatch.GetElapsedTime(_stoppingSince);
+    private TimeSpan TimeLeft() => ShutdownTimes.Limit(host.Value, worker.Value) - CloseTime - Stopwatch.GetElapsedTime(_stoppingSince);
 
     private LocalInvoker? LocalInvokerFor(CancellationToken closed)
     {
         if (Running is not { } node) return null;
         return _invoker is { } last && last.Closed == closed && ReferenceEquals(last.Node, node.Parts)
             ? last
-            : _invoker = new LocalInvoker(node.Parts, closed) { OnEnded = node.Metrics.ApiCall };
+            : _invoker = new LocalInvoker(node.Parts, closed) { OnCallFinished = node.Metrics.ApiCall };
     }
 
     private WaitingInvoker WaitingInvokerFor(CancellationToken closed) =>
-        new(_supervisor?.WaitForNodeAsync() ?? StartOnceAsync(), () => LocalInvokerFor(closed), WhyNotRunning, closed);
+        new(_supervisor?.WaitForNodeAsync() ?? StartOnceAsync(), () => LocalInvokerFor(closed), NotRunningReason, closed);
 }

@@ -15,7 +15,7 @@ namespace Swim.Node.Embedding;
 /// </summary>
 internal static class EmbeddedSettings
 {
-    private static readonly TimeSpan OverlapTime = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan OverlapLockWait = TimeSpan.FromMinutes(2);
 
     // IIS and App Service set these, and start a new process before they stop the old one.
     private static readonly string[] OverlapVariables = ["APP_POOL_ID", "ASPNETCORE_IIS_PHYSICAL_PATH", "WEBSITE_INSTANCE_ID"];
@@ -25,63 +25,63 @@ internal static class EmbeddedSettings
     /// <paramref name="validate"/> finds.
     /// </summary>
     public static NodeOptions Read(
-        SwimNodeOptions code, IConfiguration configuration, Func<NodeOptions, IEnumerable<string>> validate,
+        SwimNodeOptions codeOptions, IConfiguration configuration, Func<NodeOptions, IEnumerable<string>> validate,
         DiscoveryOptions? discovery = null, ReservedPools? reserved = null)
     {
-        var (options, faults) = (new NodeOptions { Discovery = discovery }, UnknownKeys(configuration).ToList());
-        if (OverlapVariables.Any(name => !string.IsNullOrEmpty(configuration[name]))) options = options with { LockWait = OverlapTime };
+        var (options, errors) = (new NodeOptions { Discovery = discovery }, UnknownKeys(configuration).ToList());
+        if (OverlapVariables.Any(name => !string.IsNullOrEmpty(configuration[name]))) options = options with { LockWait = OverlapLockWait };
         foreach (var setting in NodeSettings.All)
         {
-            var (source, text) = Sources(setting, code, configuration).FirstOrDefault(static given => given.Text is not null);
-            if (text is null) options = FollowGrpcPort(setting, options);
-            else if (setting.Apply(options, text, out var fault) is { } applied) options = applied;
-            else faults.Add($"{source} '{text}' {fault}");
+            var (source, text) = Sources(setting, codeOptions, configuration).FirstOrDefault(static entry => entry.Text is not null);
+            if (text is null) options = DeriveFromGrpcPort(setting, options);
+            else if (setting.Apply(options, text, out var error) is { } applied) options = applied;
+            else errors.Add($"{source} '{text}' {error}");
         }
 
-        options = code.Node?.Invoke(options) ?? options;
-        if (reserved is not null) options = RequiredTls.Apply(options, reserved, faults);
-        faults.AddRange(validate(options));
-        return faults.Count == 0
+        options = codeOptions.Node?.Invoke(options) ?? options;
+        if (reserved is not null) options = RequiredTls.Apply(options, reserved, errors);
+        errors.AddRange(validate(options));
+        return errors.Count == 0
             ? options
-            : throw new OptionsValidationException(SwimWorkerRegistration.Name, typeof(SwimNodeOptions), faults.Select(InPlaceOfFlags));
+            : throw new OptionsValidationException(SwimWorkerRegistration.Name, typeof(SwimNodeOptions), errors.Select(ReplaceFlags));
     }
 
     // Returns the sources of a setting in order of precedence. The first source that has a value wins.
     private static IEnumerable<(string Source, string? Text)> Sources(
-        NodeSetting setting, SwimNodeOptions code, IConfiguration configuration)
+        NodeSetting setting, SwimNodeOptions codeOptions, IConfiguration configuration)
     {
-        yield return (KeyOf(setting), InCode(setting, code));
-        yield return InSection(configuration.GetSection($"{Section}:{KeyOf(setting)}"));
+        yield return (KeyOf(setting), ReadFromCode(setting, codeOptions));
+        yield return ReadFromSection(configuration.GetSection($"{Section}:{KeyOf(setting)}"));
         yield return (setting.Variable, NodeSettings.VariableOf(setting, name => configuration[name]));
-        if (setting.Name == "seeds") yield return InSection(configuration.GetSection($"ConnectionStrings:{SwimWorkerRegistration.Name}"));
+        if (setting.Name == "seeds") yield return ReadFromSection(configuration.GetSection($"ConnectionStrings:{SwimWorkerRegistration.Name}"));
     }
 
-    private static (string, string?) InSection(IConfigurationSection section)
+    private static (string, string?) ReadFromSection(IConfigurationSection section)
     {
         var text = SettingText.Clean(section.Value ?? string.Join(',', section.GetChildren().Select(static item => item.Value)));
         return (section.Path, text.Length == 0 ? null : text);
     }
 
-    private static string? InCode(NodeSetting setting, SwimNodeOptions code) => setting.Name switch
+    private static string? ReadFromCode(NodeSetting setting, SwimNodeOptions codeOptions) => setting.Name switch
     {
-        "data" => code.Data,
-        "seeds" => code.Seeds is null ? null : string.Join(',', code.Seeds),
-        "initial-members" => code.InitialMembers?.ToString(CultureInfo.InvariantCulture),
-        "ephemeral" => code.Ephemeral?.ToString(),
-        "remove-dead-after" => TextOf(code.RemoveDeadAfter),
-        "lock-wait" => TextOf(code.LockWait),
-        "cluster" => code.Cluster,
-        "name" => code.Name,
-        "bind" => code.Bind,
-        "tls" => code.Tls?.ToString(),
-        "keys-file" => code.KeysFile,
-        "keys" => code.Keys,
-        "no-ports" => code.NoPorts?.ToString(),
-        "join" => code.Join,
-        "advertise" => code.Advertise,
-        "grpc-port" => code.GrpcPort?.ToString(CultureInfo.InvariantCulture),
-        "http-port" => code.HttpPort?.ToString(CultureInfo.InvariantCulture),
-        "udp-port" => code.UdpPort?.ToString(CultureInfo.InvariantCulture),
+        "data" => codeOptions.Data,
+        "seeds" => codeOptions.Seeds is null ? null : string.Join(',', codeOptions.Seeds),
+        "initial-members" => codeOptions.InitialMembers?.ToString(CultureInfo.InvariantCulture),
+        "ephemeral" => codeOptions.Ephemeral?.ToString(),
+        "remove-dead-after" => TextOf(codeOptions.RemoveDeadAfter),
+        "lock-wait" => TextOf(codeOptions.LockWait),
+        "cluster" => codeOptions.Cluster,
+        "name" => codeOptions.Name,
+        "bind" => codeOptions.Bind,
+        "tls" => codeOptions.Tls?.ToString(),
+        "keys-file" => codeOptions.KeysFile,
+        "keys" => codeOptions.Keys,
+        "no-ports" => codeOptions.NoPorts?.ToString(),
+        "join" => codeOptions.Join,
+        "advertise" => codeOptions.Advertise,
+        "grpc-port" => codeOptions.GrpcPort?.ToString(CultureInfo.InvariantCulture),
+        "http-port" => codeOptions.HttpPort?.ToString(CultureInfo.InvariantCulture),
+        "udp-port" => codeOptions.UdpPort?.ToString(CultureInfo.InvariantCulture),
         _ => null,
     };
 
@@ -90,7 +90,7 @@ internal static class EmbeddedSettings
 
     // The HTTP and UDP ports follow the gRPC port by default, so that a second instance on the same machine needs one setting instead of
     // three.
-    private static NodeOptions FollowGrpcPort(NodeSetting setting, NodeOptions options) => setting.Name switch
+    private static NodeOptions DeriveFromGrpcPort(NodeSetting setting, NodeOptions options) => setting.Name switch
     {
         "http-port" => options with { HttpPort = options.GrpcPort == 0 ? 0 : options.GrpcPort + 1 },
         "udp-port" => options with { UdpPort = options.GrpcPort == 0 ? 0 : options.GrpcPort + 2 },
@@ -100,7 +100,7 @@ internal static class EmbeddedSettings
     private static IEnumerable<string> UnknownKeys(IConfiguration configuration)
     {
         var keys = NodeSettings.All.Select(KeyOf).ToList();
-        return configuration.GetSection(Section).GetChildren().Where(given => !keys.Contains(given.Key, StringComparer.OrdinalIgnoreCase))
-            .Select(given => $"{given.Path} is not a setting of the node.{NearestName.Suggest(given.Key, keys)}");
+        return configuration.GetSection(Section).GetChildren().Where(entry => !keys.Contains(entry.Key, StringComparer.OrdinalIgnoreCase))
+            .Select(entry => $"{entry.Path} is not a setting of the node.{NearestName.Suggest(entry.Key, keys)}");
     }
 }

@@ -10,19 +10,19 @@ namespace Swim.Node.Embedding;
 /// </summary>
 internal static class NodeHealth
 {
-    private const string Paused = "The cluster was restored and is paused: no task starts until 'swim cluster resume'.";
-    private const string AwaitsPartner = "The node has just started, and is still copying the work of the other member.";
+    private const string PausedMessage = "The cluster was restored and is paused: no task starts until 'swim cluster resume'.";
+    private const string AwaitsPartnerMessage = "The node has just started, and is still copying the work of the other member.";
 
     public static HealthCheckResult Of(NodeParts node)
     {
-        var whyNot = node.Options.IsRolledOut ? node.WhyNotSettled : node.WhyNotReady;
-        if (whyNot is not null) return HealthCheckResult.Unhealthy(SettingNames.InPlaceOfFlags(whyNot));
-        if (node.State.AwaitsPartner) return HealthCheckResult.Unhealthy(AwaitsPartner);
+        var unhealthyReason = node.Options.UsesRollingUpdates ? node.NotSettledReason : node.NotReadyReason;
+        if (unhealthyReason is not null) return HealthCheckResult.Unhealthy(SettingNames.ReplaceFlags(unhealthyReason));
+        if (node.State.AwaitsPartner) return HealthCheckResult.Unhealthy(AwaitsPartnerMessage);
         string?[] problems =
         [
-            node.State.IsClusterPaused ? Paused : null,
-            node.Membership.Discovery?.Problem is { } problem ? SettingNames.InPlaceOfFlags(problem) : null,
-            node.State.WhyDegraded,
+            node.State.IsClusterPaused ? PausedMessage : null,
+            node.Membership.Discovery?.Problem is { } problem ? SettingNames.ReplaceFlags(problem) : null,
+            node.State.DegradedReason,
             node.State.MethodTrouble,
         ];
         var text = string.Join(' ', problems.OfType<string>());

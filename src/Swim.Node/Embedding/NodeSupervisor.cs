@@ -31,14 +31,14 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
     private static readonly TimeSpan HandlerPollPeriod = TimeSpan.FromMilliseconds(100);
 
     // An instance field, because a type initializer that runs out of memory fails permanently.
-    private readonly Refused _refusal = new(RefusalReason.Unavailable, "NOT_READY", "This node is restarting. Try again, or use another.");
+    private readonly Refused _restartingReply = new(RefusalReason.Unavailable, "NOT_READY", "This node is restarting. Try again, or use another.");
     private readonly RestartLog _log = NodeLogging.OfRestarts(loggers, first.Id);
 
     // Clients and peers know the ports, even if the system has chosen them.
     private readonly NodeOptions _options =
         first.Parts.Options with { GrpcPort = first.GrpcPort, HttpPort = first.HttpPort, UdpPort = first.UdpPort };
 
-    private volatile Incarnation _current = new(first);
+    private volatile NodeInstance _current = new(first);
     private long _failedAt;
     private int _failedRestarts;
     private int _recentFailures;
@@ -61,18 +61,18 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
     {
         while (true)
         {
-            var ended = _current;
-            await ended.Node.Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var previous = _current;
+            await previous.Node.Completion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _failedAt = Stopwatch.GetTimestamp();
 
             // A node that became ready enough to plan workflows counts as a successful restart.
-            if (ended.Node.PlansAmong > 0) _failedRestarts = 0;
-            _recentFailures = Stopwatch.GetElapsedTime(ended.StartedAt) < StableTime ? _recentFailures + 1 : 1;
-            for (var errors = 0; _current == ended && MayRestart(ended.Node, stopping);)
+            if (previous.Node.PlansAmong > 0) _failedRestarts = 0;
+            _recentFailures = Stopwatch.GetElapsedTime(previous.StartedAt) < StableTime ? _recentFailures + 1 : 1;
+            for (var errors = 0; _current == previous && MayRestart(previous.Node, stopping);)
             {
                 try
                 {
-                    await RestartAsync(ended.Node, stopping).ConfigureAwait(false);
+                    await RestartAsync(previous.Node, stopping).ConfigureAwait(false);
                 }
                 catch (Exception failure)
                 {
@@ -82,9 +82,9 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
                 }
             }
 
-            ended.Replaced.TrySetResult();
-            if (_current == ended) break;
-            if (ended.Node.HasAbandonedThread) _abandonedThreads++;
+            previous.Replaced.TrySetResult();
+            if (_current == previous) break;
+            if (previous.Node.HasAbandonedThread) _abandonedThreads++;
         }
 
         if (Node.Completion.IsFaulted && !stopping.IsCancellationRequested) _log.GaveUp(_failedRestarts);
@@ -110,7 +110,7 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
         _log.Restarting(++_failedRestarts, FailedRestartsMax);
         try
         {
-            await NodeHost.StartAsync(_options, loggers, stopping, node => Adopt(node, stopping), failed.Disk.Fence).ConfigureAwait(false);
+            await NodeHost.StartAsync(_options, loggers, stopping, node => SwitchTo(node, stopping), failed.Disk.Fence).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
@@ -123,7 +123,7 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
     private async Task StopHandlersAsync(NodeHost failed, CancellationToken stopping)
     {
         failed.Parts.State.Loop.IsSuspended = true;
-        failed.Parts.State.Refusal = _refusal;
+        failed.Parts.State.Rejection = _restartingReply;
         if (worker() is not { } handlers) return;
         do
         {
@@ -136,7 +136,7 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
         failed.CountsAsCrash = handlers.HasUnreportedMemoryFailure;
     }
 
-    private void Adopt(NodeHost node, CancellationToken stopping)
+    private void SwitchTo(NodeHost node, CancellationToken stopping)
     {
         stopping.ThrowIfCancellationRequested();
         attach(node);
@@ -144,11 +144,11 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
 
         // Close the old node's fence, so that a thread of the old node that is still hanging can't write to the directory.
         var (replaced, closed) = (Node.Disk, node.Disk.Fence.CreateClosed());
-        _current = new Incarnation(node);
+        _current = new NodeInstance(node);
         replaced.Fence = closed;
     }
 
-    private sealed class Incarnation(NodeHost node)
+    private sealed class NodeInstance(NodeHost node)
     {
         public NodeHost Node => node;
 

@@ -13,18 +13,18 @@ internal static class RequiredTls
     /// Turns TLS on for a single instance. In a cluster, that would disconnect the node from its peers, so this method adds an error
     /// instead.
     /// </summary>
-    public static NodeOptions Apply(NodeOptions options, ReservedPools pools, List<string> faults)
+    public static NodeOptions Apply(NodeOptions options, ReservedPools pools, List<string> errors)
     {
         options = options with { ReservedPools = pools };
-        var hasGivenKeys = options.KeysFile is not null || options.Keys is not null || options.Join is not null;
+        var hasConfiguredKeys = options.KeysFile is not null || options.Keys is not null || options.Join is not null;
         var isInCluster = options.Seeds.Count > 0 || options.Discovery is not null || options.InitialMembers > 1;
-        if (options.Tls is null && !hasGivenKeys && !isInCluster)
+        if (options.Tls is null && !hasConfiguredKeys && !isInCluster)
             return options with { Tls = TlsMode.On, Audit = options.Audit ?? NodeOptions.NoAudit };
 
         // Without configured keys, instances that find each other through discovery would each generate a different key.
-        if (TlsOptions.ModeOf(options) != TlsMode.On || (options.Discovery is not null && !hasGivenKeys))
+        if (TlsOptionRules.ModeOf(options) != TlsMode.On || (options.Discovery is not null && !hasConfiguredKeys))
         {
-            faults.Add(
+            errors.Add(
                 $"{pools.Owner} requires TLS, because anyone who can submit a job could otherwise call any method of your application. "
                 + "Set Swim:Node:Tls to On, and give all instances the same Swim:Node:KeysFile or Swim:Node:Keys.");
         }

@@ -12,10 +12,10 @@ internal static class ShutdownTimes
     /// <summary>The time from the stop signal until the application gives up or the platform kills it.</summary>
     public static TimeSpan Limit(HostOptions host, SwimWorkerOptions worker)
     {
-        var own = host.ShutdownTimeout == Timeout.InfiniteTimeSpan ? PodOptions.TimeMax : host.ShutdownTimeout;
+        var hostTimeout = host.ShutdownTimeout == Timeout.InfiniteTimeSpan ? DeploymentOptionsValidator.TimeMax : host.ShutdownTimeout;
         // An operator who raised the host's timeout has probably raised the platform's timeout too.
-        if (worker.IsStopTimeoutAssumed && own > new HostOptions().ShutdownTimeout) return own;
-        return worker.PlatformStopTimeout is { } platform && platform < own ? platform : own;
+        if (worker.IsStopTimeoutAssumed && hostTimeout > new HostOptions().ShutdownTimeout) return hostTimeout;
+        return worker.PlatformStopTimeout is { } platform && platform < hostTimeout ? platform : hostTimeout;
     }
 
     public static void WarnOfConflicts(NodeOptions node, HostOptions host, SwimWorkerOptions worker, DeploymentLog log)

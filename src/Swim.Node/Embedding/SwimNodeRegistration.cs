@@ -20,7 +20,7 @@ namespace Swim.Node;
 /// <summary>Provides extension methods that host a Swim node and its dashboard in your application.</summary>
 public static class SwimNodeRegistration
 {
-    private const string Description = "/openapi.json";
+    private const string OpenApiPath = "/openapi.json";
 
     /// <summary>Adds a node, which stores jobs and runs your handlers inside the application.</summary>
     /// <param name="services">The application's service collection.</param>
@@ -50,12 +50,12 @@ public static class SwimNodeRegistration
         ArgumentNullException.ThrowIfNull(services);
         if (configure is not null) services.Configure(configure);
         if (!SwimWorkerRegistration.TryAddLink<LocalLink>(services)) return new SwimBuilder(services);
-        services.AddSingleton<EmbeddedNode>().AddHostedService(static all => all.GetRequiredService<EmbeddedNode>());
-        services.AddSingleton<IOwnNode>(static all => all.GetRequiredService<EmbeddedNode>());
-        services.AddSingleton<ILocalNodes>(static all => all.GetRequiredService<IOwnNode>());
-        services.AddSingleton<AccessCheck>().AddSingleton<IStartupFilter>(static all => all.GetRequiredService<AccessCheck>());
-        SwimHealthCheck.Add<IOwnNode>(services, SwimWorkerRegistration.Name);
-        services.AddSwimClient().AddOptions<SwimClientOptions>().Configure<IOwnNode>(static (client, node) => node.Configure(client));
+        services.AddSingleton<EmbeddedNode>().AddHostedService(static provider => provider.GetRequiredService<EmbeddedNode>());
+        services.AddSingleton<IApplicationNode>(static provider => provider.GetRequiredService<EmbeddedNode>());
+        services.AddSingleton<ILocalNodes>(static provider => provider.GetRequiredService<IApplicationNode>());
+        services.AddSingleton<AccessCheck>().AddSingleton<IStartupFilter>(static provider => provider.GetRequiredService<AccessCheck>());
+        SwimHealthCheck.Add<IApplicationNode>(services, SwimWorkerRegistration.Name);
+        services.AddSwimClient().AddOptions<SwimClientOptions>().Configure<IApplicationNode>(static (client, node) => node.Configure(client));
         // This is needed even if the code declares no schedules, because the last declaration may just have been removed.
         ScheduleKeeper.AddTo(services);
         return new SwimBuilder(services);
@@ -104,19 +104,19 @@ public static class SwimNodeRegistration
         return Map(endpoints, prefix, new ChangePolicy(changePolicy));
     }
 
-    private static RouteGroupBuilder Map(IEndpointRouteBuilder endpoints, string prefix, ChangePolicy? changes)
+    private static RouteGroupBuilder Map(IEndpointRouteBuilder endpoints, string prefix, ChangePolicy? policy)
     {
-        var node = endpoints.ServiceProvider.GetService<IOwnNode>()
+        var node = endpoints.ServiceProvider.GetService<IApplicationNode>()
             ?? throw new InvalidOperationException("MapSwim needs AddSwimNode.");
         var (group, routes) = (endpoints.MapGroup(prefix), ApiMethods.RoutesOf(() => node.Api));
-        var transfers = new HostedTransfers(endpoints.ServiceProvider);
+        var transfers = new HostedTransferLimiter(endpoints.ServiceProvider);
         foreach (var route in routes) MapRoute(route, isChange: route.Rule.Role > Role.Read);
-        var site = new WebSite(async context => await VisitorOfAsync(context, node, changes).ConfigureAwait(false));
+        var site = new WebSite(async context => await VisitorOfAsync(context, node, policy).ConfigureAwait(false));
         // The order gives precedence to an application's own route for the same path.
         foreach (var route in site.Routes) MapRoute(route, isChange: route.Methods.Contains(HttpMethods.Post)).WithOrder(1);
-        group.MapGet(Description, Hosted(
+        group.MapGet(OpenApiPath, WithErrorHandlingAndAbort(
             context => ProtoJson.WriteAsync(
-                context, ProtoJson.ContentType, OpenApi.Write(routes, HttpRoute.BaseOf(context.Request, Description)))));
+                context, ProtoJson.ContentType, OpenApi.Write(routes, HttpRoute.BaseOf(context.Request, OpenApiPath)))));
         // The check isn't registered when a test cluster replaces the servers of a worker application.
         var check = endpoints.ServiceProvider.GetService<AccessCheck>() ?? new AccessCheck();
         check.IsNeeded = true;
@@ -124,19 +124,19 @@ public static class SwimNodeRegistration
 
         IEndpointConventionBuilder MapRoute(HttpRoute route, bool isChange)
         {
-            var serve = isChange && changes is not null ? changes.Guard(route.ServeAsync) : route.ServeAsync;
-            return group.MapMethods(route.Pattern, route.Methods, Audited(node, route.Rule, Hosted(transfers.Count(route.Rule, serve))));
+            var serve = isChange && policy is not null ? policy.Guard(route.ServeAsync) : route.ServeAsync;
+            return group.MapMethods(route.Pattern, route.Methods, WithAudit(node, route.Rule, WithErrorHandlingAndAbort(transfers.Wrap(route.Rule, serve))));
         }
     }
 
-    private static async Task<Visitor> VisitorOfAsync(HttpContext context, IOwnNode node, ChangePolicy? changes)
+    private static async Task<Visitor> VisitorOfAsync(HttpContext context, IApplicationNode node, ChangePolicy? policy)
     {
-        var onlyReads = changes is not null && !await changes.AllowsAsync(context).ConfigureAwait(false);
-        return Visitor.Of(context, await node.Api.ConfigureAwait(false), isInApplication: true) with { OnlyReads = onlyReads };
+        var isReadOnly = policy is not null && !await policy.AllowsAsync(context).ConfigureAwait(false);
+        return Visitor.Of(context, await node.Api.ConfigureAwait(false), isInApplication: true) with { IsReadOnly = isReadOnly };
     }
 
     // With TLS, the application's user is stored with the workflow and named in the audit trail.
-    private static RequestDelegate Audited(IOwnNode node, MethodRule rule, RequestDelegate handle) => async context =>
+    private static RequestDelegate WithAudit(IApplicationNode node, MethodRule rule, RequestDelegate handle) => async context =>
     {
         var gate = (await node.Api.WaitAsync(context.RequestAborted).ConfigureAwait(false)).Gate;
         await (gate?.InvokeHostedAsync(context, rule, handle) ?? handle(context)).ConfigureAwait(false);
@@ -144,10 +144,10 @@ public static class SwimNodeRegistration
 
     // Converts errors to HTTP responses, and aborts GET requests when the application stops. An open watch would otherwise delay the
     // shutdown. Its client reconnects to another instance.
-    private static RequestDelegate Hosted(RequestDelegate handle) => async context =>
+    private static RequestDelegate WithErrorHandlingAndAbort(RequestDelegate handle) => async context =>
     {
         var stopping = context.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        using var ending = HttpMethods.IsGet(context.Request.Method) ? stopping.Register(context.Abort) : default;
+        using var abortOnStop = HttpMethods.IsGet(context.Request.Method) ? stopping.Register(context.Abort) : default;
         await HttpFailures.InvokeAsync(context, handle).ConfigureAwait(false);
     };
 }

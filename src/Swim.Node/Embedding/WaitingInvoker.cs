@@ -12,9 +12,9 @@ internal sealed class WaitingInvoker(Task started, Func<CallInvoker?> next, stri
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
     {
-        return new(AnswerAsync(), Task.FromResult(Metadata.Empty), static () => Status.DefaultSuccess, static () => [], static () => { });
+        return new(GetResponseAsync(), Task.FromResult(Metadata.Empty), static () => Status.DefaultSuccess, static () => [], static () => { });
 
-        async Task<TResponse> AnswerAsync()
+        async Task<TResponse> GetResponseAsync()
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(options.CancellationToken, closed);
             if (options.Deadline is { } deadline) limit.CancelAfter(new TimeSpan(Math.Max(0, (deadline - DateTime.UtcNow).Ticks)));

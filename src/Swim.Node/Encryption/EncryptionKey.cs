@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Swim.Node.Sealing;
+namespace Swim.Node.Encryption;
 
 /// <summary>
 /// A cluster key: a 32-byte secret that all nodes share. The AES-256 key of each sender's packet stream is derived from it. A key is
@@ -24,10 +24,10 @@ internal sealed class EncryptionKey : IEquatable<EncryptionKey>
     {
         if (secret.Length != SecretBytes) throw new ArgumentException($"A key has {SecretBytes} bytes, not {secret.Length}.", nameof(secret));
         _secret = secret.ToArray();
-        var print = HKDF.DeriveKey(HashAlgorithmName.SHA256, _secret, FingerprintBytes, FingerprintSalt);
-        Fingerprint = Convert.ToHexStringLower(print);
+        var fingerprint = HKDF.DeriveKey(HashAlgorithmName.SHA256, _secret, FingerprintBytes, FingerprintSalt);
+        Fingerprint = Convert.ToHexStringLower(fingerprint);
         // The ID 0 is reserved for unencrypted packets.
-        Id = Math.Max((byte)1, print[0]);
+        Id = Math.Max((byte)1, fingerprint[0]);
     }
 
     /// <summary>The 16 hexadecimal digits that identify this key in commands and logs.</summary>
@@ -43,12 +43,12 @@ internal sealed class EncryptionKey : IEquatable<EncryptionKey>
     /// Parses 32 bytes in Base64. For any other input, returns null and provides an error that doesn't quote any of
     /// <paramref name="text"/>.
     /// </summary>
-    public static EncryptionKey? TryParse(string text, [NotNullWhen(false)] out string? fault)
+    public static EncryptionKey? TryParse(string text, [NotNullWhen(false)] out string? error)
     {
         var bytes = new byte[text.Length];
-        fault = Convert.TryFromBase64String(text, bytes, out var length) ? null : "is not base64";
-        if (fault is null && length != SecretBytes) fault = $"has {length} bytes";
-        return fault is null ? new EncryptionKey(bytes.AsSpan(0, length)) : null;
+        error = Convert.TryFromBase64String(text, bytes, out var length) ? null : "is not base64";
+        if (error is null && length != SecretBytes) error = $"has {length} bytes";
+        return error is null ? new EncryptionKey(bytes.AsSpan(0, length)) : null;
     }
 
     public bool Equals(EncryptionKey? other) => other is not null && CryptographicOperations.FixedTimeEquals(_secret, other._secret);

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using Swim.Node.Sealing;
+using Swim.Node.Encryption;
 
 namespace Swim.Node.Transport.Sealing;
 
@@ -20,28 +20,28 @@ public sealed record KeyParcel(ReadOnlyMemory<byte> Bytes, string Fingerprint, s
     /// <param name="faults">A collection that receives a message for each error.</param>
     /// <returns>The encrypted key, or <see langword="null"/> if either file is unreadable or invalid.</returns>
     public static KeyParcel? Pack(string newKey, string current, ICollection<string> faults) =>
-        (KeysFile.TryRead(newKey, faults), KeysFile.TryRead(current, faults)) is ({ } added, { } present) ? Pack(added.Primary, present.Primary) : null;
+        (KeysFile.TryRead(newKey, faults), KeysFile.TryRead(current, faults)) is ({ } added, { } existing) ? Pack(added.Primary, existing.Primary) : null;
 
-    internal static KeyParcel Pack(EncryptionKey key, EncryptionKey under)
+    internal static KeyParcel Pack(EncryptionKey key, EncryptionKey wrappingKey)
     {
-        var bytes = new byte[NonceBytes + EncryptionKey.SecretBytes + AesGcmSeal.TagBytes];
+        var bytes = new byte[NonceBytes + EncryptionKey.SecretBytes + AesGcmPacketCipher.TagBytes];
         // A random nonce is safe here, because a key encrypts only a few other keys in its lifetime.
         var nonce = bytes.AsSpan(0, NonceBytes);
         RandomNumberGenerator.Fill(nonce);
-        using var cipher = CipherOf(under);
-        cipher.Encrypt(nonce, key.Secret, bytes.AsSpan(NonceBytes, EncryptionKey.SecretBytes), bytes.AsSpan(^AesGcmSeal.TagBytes..));
-        return new KeyParcel(bytes, key.Fingerprint, under.Fingerprint);
+        using var cipher = CipherOf(wrappingKey);
+        cipher.Encrypt(nonce, key.Secret, bytes.AsSpan(NonceBytes, EncryptionKey.SecretBytes), bytes.AsSpan(^AesGcmPacketCipher.TagBytes..));
+        return new KeyParcel(bytes, key.Fingerprint, wrappingKey.Fingerprint);
     }
 
     /// <summary>Decrypts a parcel. Returns null if it wasn't encrypted with the given key.</summary>
-    internal static EncryptionKey? Unpack(ReadOnlySpan<byte> bytes, EncryptionKey under)
+    internal static EncryptionKey? Unpack(ReadOnlySpan<byte> bytes, EncryptionKey wrappingKey)
     {
-        if (bytes.Length != NonceBytes + EncryptionKey.SecretBytes + AesGcmSeal.TagBytes) return null;
+        if (bytes.Length != NonceBytes + EncryptionKey.SecretBytes + AesGcmPacketCipher.TagBytes) return null;
         Span<byte> secret = stackalloc byte[EncryptionKey.SecretBytes];
-        using var cipher = CipherOf(under);
+        using var cipher = CipherOf(wrappingKey);
         try
         {
-            cipher.Decrypt(bytes[..NonceBytes], bytes[NonceBytes..^AesGcmSeal.TagBytes], bytes[^AesGcmSeal.TagBytes..], secret);
+            cipher.Decrypt(bytes[..NonceBytes], bytes[NonceBytes..^AesGcmPacketCipher.TagBytes], bytes[^AesGcmPacketCipher.TagBytes..], secret);
             return new EncryptionKey(secret);
         }
         catch (AuthenticationTagMismatchException)
@@ -50,6 +50,6 @@ public sealed record KeyParcel(ReadOnlyMemory<byte> Bytes, string Fingerprint, s
         }
     }
 
-    private static AesGcm CipherOf(EncryptionKey under) =>
-        new(HKDF.DeriveKey(HashAlgorithmName.SHA256, under.Secret.ToArray(), EncryptionKey.SecretBytes, Purpose), AesGcmSeal.TagBytes);
+    private static AesGcm CipherOf(EncryptionKey wrappingKey) =>
+        new(HKDF.DeriveKey(HashAlgorithmName.SHA256, wrappingKey.Secret.ToArray(), EncryptionKey.SecretBytes, Purpose), AesGcmPacketCipher.TagBytes);
 }

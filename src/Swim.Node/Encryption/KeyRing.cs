@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Swim.Node.Sealing;
+namespace Swim.Node.Encryption;
 
 /// <summary>
 /// The immutable set of cluster keys that a node has. The first key, the primary, encrypts outgoing packets, and every key can decrypt,
@@ -42,7 +42,7 @@ internal sealed class KeyRing
     public KeyChange With(EncryptionKey key, out KeyRing changed)
     {
         changed = this;
-        if (_keys.Contains(key)) return KeyChange.Nothing;
+        if (_keys.Contains(key)) return KeyChange.Unchanged;
         if (_keys.Length >= KeysMax) return KeyChange.Full;
         if (Find(key.Id) is not null) return KeyChange.IdTaken;
         changed = new KeyRing(_keys.Add(key));
@@ -54,7 +54,7 @@ internal sealed class KeyRing
     {
         changed = this;
         if (Find(fingerprint) is not { } key) return KeyChange.Unknown;
-        if (key == Primary) return KeyChange.Nothing;
+        if (key == Primary) return KeyChange.Unchanged;
         changed = new KeyRing(_keys.Remove(key).Insert(0, key));
         return KeyChange.Done;
     }
@@ -63,7 +63,7 @@ internal sealed class KeyRing
     public KeyChange Without(string fingerprint, out KeyRing changed)
     {
         changed = this;
-        if (Find(fingerprint) is not { } key) return KeyChange.Nothing;
+        if (Find(fingerprint) is not { } key) return KeyChange.Unchanged;
         if (key == Primary) return KeyChange.IsPrimary;
         changed = new KeyRing(_keys.Remove(key));
         return KeyChange.Done;
@@ -77,7 +77,7 @@ internal enum KeyChange
     Done,
 
     /// <summary>The ring was already in the requested state.</summary>
-    Nothing,
+    Unchanged,
 
     /// <summary>The ring already has the maximum number of keys.</summary>
     Full,

@@ -1,7 +1,7 @@
 using Swim.Core.Storage;
 using Swim.Node.Disk;
 
-namespace Swim.Node.Sealing;
+namespace Swim.Node.Encryption;
 
 /// <summary>
 /// Reads and writes the file that holds a node's cluster keys. Each line has one key in Base64, with the primary key first. Empty lines and
@@ -10,24 +10,24 @@ namespace Swim.Node.Sealing;
 internal static class KeysFile
 {
     private const int BytesMax = 64 * 1024;
-    private const UnixFileMode Forbidden = UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
+    private const UnixFileMode ForbiddenModes = UnixFileMode.GroupWrite | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
 
     /// <summary>
     /// Reads the file. If it can't be used, returns null and adds errors that say what to do. An error names a line, but never quotes it.
     /// </summary>
-    public static KeyRing? TryRead(string path, ICollection<string> faults)
+    public static KeyRing? TryRead(string path, ICollection<string> errors)
     {
         try
         {
-            if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & Forbidden) != 0)
-                faults.Add(
+            if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & ForbiddenModes) != 0)
+                errors.Add(
                     $"'{path}' is accessible to other users. Run 'chmod 600' on it, and replace the keys if somebody may have read them.");
-            else if (new FileInfo(path).Length > BytesMax) faults.Add($"'{path}' has more than {BytesMax} bytes. It can hold {KeyRing.KeysMax} keys, one per line.");
-            else return Parse($"'{path}'", "line", File.ReadAllLines(path), faults);
+            else if (new FileInfo(path).Length > BytesMax) errors.Add($"'{path}' has more than {BytesMax} bytes. It can hold {KeyRing.KeysMax} keys, one per line.");
+            else return Parse($"'{path}'", "line", File.ReadAllLines(path), errors);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
-            faults.Add($"'{path}' cannot be read: {failure.Message}");
+            errors.Add($"'{path}' cannot be read: {failure.Message}");
         }
 
         return null;
@@ -36,24 +36,24 @@ internal static class KeysFile
     /// <exception cref="IOException">The file can't be used. The message lists all errors.</exception>
     public static KeyRing Read(string path)
     {
-        var faults = new List<string>();
-        return TryRead(path, faults) ?? throw new IOException(string.Join(' ', faults));
+        var errors = new List<string>();
+        return TryRead(path, errors) ?? throw new IOException(string.Join(' ', errors));
     }
 
     /// <summary>Parses a setting that holds a list of keys, or the content of a keys file. The errors never quote a key.</summary>
-    public static KeyRing? TryParseList(string setting, string text, ICollection<string> faults)
+    public static KeyRing? TryParseList(string setting, string text, ICollection<string> errors)
     {
         var entries = text.TrimStart('\uFEFF').Split(['\r', '\n'], StringSplitOptions.TrimEntries)
             .Where(static line => !line.StartsWith('#'))
             .SelectMany(static line => line.Split([',', ';', ' ', '\t'], StringSplitOptions.RemoveEmptyEntries));
-        return Parse(setting, "entry", [.. entries.Take(KeyRing.KeysMax + 1)], faults);
+        return Parse(setting, "entry", [.. entries.Take(KeyRing.KeysMax + 1)], errors);
     }
 
     /// <exception cref="IOException">The list is invalid.</exception>
     public static KeyRing ParseList(string setting, string text)
     {
-        var faults = new List<string>();
-        return TryParseList(setting, text, faults) ?? throw new IOException(string.Join(' ', faults));
+        var errors = new List<string>();
+        return TryParseList(setting, text, errors) ?? throw new IOException(string.Join(' ', errors));
     }
 
     /// <summary>Removes the group's write permission, which Kubernetes adds to every file of a volume when <c>fsGroup</c> is set.</summary>
@@ -63,7 +63,7 @@ internal static class KeysFile
         try
         {
             var mode = File.GetUnixFileMode(path);
-            if ((mode & Forbidden) == UnixFileMode.GroupWrite) File.SetUnixFileMode(path, mode & ~UnixFileMode.GroupWrite);
+            if ((mode & ForbiddenModes) == UnixFileMode.GroupWrite) File.SetUnixFileMode(path, mode & ~UnixFileMode.GroupWrite);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -82,29 +82,29 @@ internal static class KeysFile
         PrivateFile.Replace(target, string.Concat(ring.Keys.Select(static key => Convert.ToBase64String(key.Secret) + "\n")));
     }
 
-    private static KeyRing? Parse(string source, string unit, string[] lines, ICollection<string> faults)
+    private static KeyRing? Parse(string source, string unit, string[] lines, ICollection<string> errors)
     {
         KeyRing? ring = null;
-        var faultsBefore = faults.Count;
+        var errorsBefore = errors.Count;
         for (var number = 1; number <= lines.Length; number++)
         {
             var text = lines[number - 1].Trim();
             if (text.Length == 0 || text[0] == '#') continue;
-            if (EncryptionKey.TryParse(text, out var fault) is not { } key)
-                faults.Add($"{source} {unit} {number} {fault}: a key is {EncryptionKey.SecretBytes} random bytes in base64.");
+            if (EncryptionKey.TryParse(text, out var error) is not { } key)
+                errors.Add($"{source} {unit} {number} {error}: a key is {EncryptionKey.SecretBytes} random bytes in base64.");
             else if (ring is null) ring = KeyRing.Of(key);
-            else if (WhyNot(ring.With(key, out ring), unit) is { } why) faults.Add($"{source} {unit} {number} {why}");
+            else if (DescribeProblem(ring.With(key, out ring), unit) is { } problem) errors.Add($"{source} {unit} {number} {problem}");
         }
 
-        if (ring is null && faults.Count == faultsBefore)
-            faults.Add($"{source} has no key. Write one per {unit}: {EncryptionKey.SecretBytes} random bytes in base64.");
-        return faults.Count == faultsBefore ? ring : null;
+        if (ring is null && errors.Count == errorsBefore)
+            errors.Add($"{source} has no key. Write one per {unit}: {EncryptionKey.SecretBytes} random bytes in base64.");
+        return errors.Count == errorsBefore ? ring : null;
     }
 
-    private static string? WhyNot(KeyChange change, string unit) => change switch
+    private static string? DescribeProblem(KeyChange change, string unit) => change switch
     {
         KeyChange.Done => null,
-        KeyChange.Nothing => $"repeats a key. Delete the {unit}.",
+        KeyChange.Unchanged => $"repeats a key. Delete the {unit}.",
         KeyChange.Full => $"is one key too many. A node can have {KeyRing.KeysMax} keys.",
         _ => "has a key that packets could not tell from another one. Generate a new key.",
     };

@@ -1,4 +1,4 @@
-namespace Swim.Node.Sealing;
+namespace Swim.Node.Encryption;
 
 /// <summary>
 /// Detects replayed packets by remembering which counters of one sender's stream have been received. Each counter is accepted at most once.
@@ -15,11 +15,11 @@ internal sealed class ReplayWindow
     // that the end of the counter's range needs no special case.
     private const int Words = 32;
 
-    private readonly ulong[] _taken = new ulong[Words];
+    private readonly ulong[] _received = new ulong[Words];
     private ulong _highest;
 
     /// <summary>Returns true if <paramref name="counter"/> would be accepted. Counters start at 1.</summary>
-    public bool CanTake(ulong counter)
+    public bool CanAccept(ulong counter)
     {
         if (counter > _highest) return true;
         return counter > 0 && _highest - counter < Width && (Word(counter) & Bit(counter)) == 0;
@@ -28,9 +28,9 @@ internal sealed class ReplayWindow
     /// <summary>
     /// Records <paramref name="counter"/> as received. Returns false, and changes nothing, if it was received before or is too old.
     /// </summary>
-    public bool TryTake(ulong counter)
+    public bool TryAccept(ulong counter)
     {
-        if (!CanTake(counter)) return false;
+        if (!CanAccept(counter)) return false;
         if (counter > _highest) Advance(counter);
         Word(counter) |= Bit(counter);
         return true;
@@ -38,12 +38,12 @@ internal sealed class ReplayWindow
 
     private void Advance(ulong counter)
     {
-        var fresh = Math.Min((counter / WordBits) - (_highest / WordBits), Words);
-        for (ulong word = 1; word <= fresh; word++) _taken[(int)((_highest / WordBits + word) % Words)] = 0;
+        var wordsToClear = Math.Min((counter / WordBits) - (_highest / WordBits), Words);
+        for (ulong word = 1; word <= wordsToClear; word++) _received[(int)((_highest / WordBits + word) % Words)] = 0;
         _highest = counter;
     }
 
-    private ref ulong Word(ulong counter) => ref _taken[(int)(counter / WordBits % Words)];
+    private ref ulong Word(ulong counter) => ref _received[(int)(counter / WordBits % Words)];
 
     private static ulong Bit(ulong counter) => 1UL << (int)(counter % WordBits);
 }

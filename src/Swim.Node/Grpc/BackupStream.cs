@@ -14,12 +14,12 @@ namespace Swim.Node.Grpc;
 /// Serves one <c>Backup</c> call. It sends the commands that a <see cref="BackupRun"/> requests to the core, and streams the resulting
 /// backup file to the caller. It requests more data only after the caller has read the previous data.
 /// </summary>
-internal sealed class BackupStream(NodeParts parts, IServerStreamWriter<BackupResponse> answers)
+internal sealed class BackupStream(NodeParts parts, IServerStreamWriter<BackupResponse> responses)
 {
     // This is well below the 4 MiB that gRPC clients accept by default.
     private const int PieceBytesMax = 1 << 20;
 
-    private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private static readonly Refused Busy = new(RefusalReason.ResourceExhausted, "BUSY", "This node has too much to do. Try again later.");
 
@@ -27,18 +27,18 @@ internal sealed class BackupStream(NodeParts parts, IServerStreamWriter<BackupRe
     {
         var members = parts.Membership.Members.Members.Values.Where(static member => member.Epoch > 0).Select(static member => (member.Id, member.Epoch));
         var run = new BackupRun(new BackupHead(parts.Options.Cluster, parts.NowMs, [.. members]), request.SkipUnreadable);
-        var (asked, toldPercent) = (new List<Task<(Command Command, Reply Reply)>>(), -1);
+        var (pending, reportedPercent) = (new List<Task<(Command Command, Reply Reply)>>(), -1);
         while (!run.IsOver)
         {
-            while (run.TryTakeAsk(out var command)) asked.Add(AskAsync(command, cancel));
-            var answered = await Task.WhenAny(asked).ConfigureAwait(false);
-            asked.Remove(answered);
-            var (ask, reply) = await answered.ConfigureAwait(false);
-            run.OnReply(HostClock.Now, ask, reply);
+            while (run.TryTakeAsk(out var command)) pending.Add(SendCommandAsync(command, cancel));
+            var completed = await Task.WhenAny(pending).ConfigureAwait(false);
+            pending.Remove(completed);
+            var (sentCommand, reply) = await completed.ConfigureAwait(false);
+            run.OnReply(HostClock.Now, sentCommand, reply);
             if (run.Failure is { } failure) throw ApiErrors.Of(failure);
             var (bytes, percent) = (run.TakeBytes(), (int)(100 * run.Progress));
-            if (bytes.Length > 0 || percent != toldPercent) await WriteAsync(run, bytes, cancel).ConfigureAwait(false);
-            toldPercent = percent;
+            if (bytes.Length > 0 || percent != reportedPercent) await WriteAsync(run, bytes, cancel).ConfigureAwait(false);
+            reportedPercent = percent;
         }
     }
 
@@ -48,23 +48,23 @@ internal sealed class BackupStream(NodeParts parts, IServerStreamWriter<BackupRe
         {
             var piece = bytes[..Math.Min(bytes.Length, PieceBytesMax)];
             bytes = bytes[piece.Length..];
-            var answer = new BackupResponse
+            var response = new BackupResponse
             {
                 Data = UnsafeByteOperations.UnsafeWrap(piece),
                 Progress = run.Progress,
                 Workflows = run.Workflows,
-                LeftOut = run.LeftOut,
+                LeftOut = run.SkippedWorkflows,
             };
-            await answers.WriteAsync(answer, cancel).ConfigureAwait(false);
+            await responses.WriteAsync(response, cancel).ConfigureAwait(false);
         }
         while (!bytes.IsEmpty);
     }
 
-    private async Task<(Command, Reply)> AskAsync(Command command, CancellationToken cancel)
+    private async Task<(Command, Reply)> SendCommandAsync(Command command, CancellationToken cancel)
     {
-        var reply = await parts.AskAsync(command, cancel).ConfigureAwait(false) ?? Busy;
+        var reply = await parts.SendAsync(command, cancel).ConfigureAwait(false) ?? Busy;
         // Some rejections arrive immediately, and the backup retries immediately, so a delay prevents a busy loop.
-        if (reply is Refused) await Task.Delay(BusyPause, cancel).ConfigureAwait(false);
+        if (reply is Refused) await Task.Delay(RetryDelay, cancel).ConfigureAwait(false);
         return (command, reply);
     }
 }

@@ -23,7 +23,7 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
     // A standard gRPC client accepts responses of up to 4 MiB. Once a response exceeds this size, warnings are dropped and errors are
     // shortened.
     private const int TextBytesMax = 1 << 20;
-    private const int ShortLength = 200;
+    private const int ShortMessageLength = 200;
 
     // Entries enter the core one window at a time, so that task results and other calls don't wait behind a whole batch. After this time,
     // all remaining entries enter at once. Otherwise, a slow replica would add its timeout to every window.
@@ -39,17 +39,17 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
         using var deadline = new CoreCalls(node).DeadlineOf(context, TimeSpan.Zero);
         var cancel = deadline?.Token ?? context.CancellationToken;
         using var pacing = new CancellationTokenSource(node.HasDeadlines ? PacingMax : Timeout.InfiniteTimeSpan);
-        var begun = new List<Task<BatchAnswer>>(request.Entries.Count);
+        var submissions = new List<Task<BatchAnswer>>(request.Entries.Count);
         foreach (var entry in request.Entries)
         {
-            var own = entry.Traceparent.Length > 0 ? (entry.Traceparent, entry.Tracestate) : trace;
-            begun.Add(_caller is null ? ServeAsync(entry, new DirectContext(own, cancel)) : PassGateAsync(entry, own, _caller));
-            if (begun.Count < node.BatchConcurrency) continue;
-            Task oldest = begun[^node.BatchConcurrency];
+            var entryTrace = entry.Traceparent.Length > 0 ? (entry.Traceparent, entry.Tracestate) : trace;
+            submissions.Add(_caller is null ? ServeAsync(entry, new DirectContext(entryTrace, cancel)) : AuthorizeAndServeAsync(entry, entryTrace, _caller));
+            if (submissions.Count < node.BatchConcurrency) continue;
+            Task oldest = submissions[^node.BatchConcurrency];
             await oldest.WaitAsync(pacing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        var answers = await Task.WhenAll(begun).ConfigureAwait(false);
+        var answers = await Task.WhenAll(submissions).ConfigureAwait(false);
         var bytes = 0L;
         foreach (var answer in answers)
         {
@@ -63,20 +63,20 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
     private static void Shorten(BatchAnswer answer)
     {
         answer.Submitted?.Warnings.Clear();
-        if (answer.Error is { } error) error.Message = string.Concat(error.Message.EnumerateRunes().Take(ShortLength));
+        if (answer.Error is { } error) error.Message = string.Concat(error.Message.EnumerateRunes().Take(ShortMessageLength));
     }
 
-    private async Task<BatchAnswer> PassGateAsync(BatchEntry entry, (string Parent, string State) trace, ApiCall caller)
+    private async Task<BatchAnswer> AuthorizeAndServeAsync(BatchEntry entry, (string Parent, string State) trace, ApiCall caller)
     {
         var http = new DefaultHttpContext { RequestAborted = context.CancellationToken };
         http.Request.Headers.TraceParent = trace.Parent;
         http.Request.Headers.TraceState = trace.State;
-        if (node.Gate!.Spend(caller) is { } limited) return AnswerOf(limited.ToException());
+        if (node.Gate!.CountBatchEntry(caller) is { } rateLimited) return AnswerOf(rateLimited.ToException());
         http.Connection.RemoteIpAddress = caller.Http.Connection.RemoteIpAddress;
         BatchAnswer? answer = null;
         var rule = caller.Rule with { Name = nameof(WorkflowsService.SubmitWorkflow) };
         var call = new HttpCall(http, http.RequestAborted);
-        await node.Gate.InvokeForAsync(caller, http, rule, async _ => answer = await ServeAsync(entry, call).ConfigureAwait(false))
+        await node.Gate.InvokeOnBehalfOfAsync(caller, http, rule, async _ => answer = await ServeAsync(entry, call).ConfigureAwait(false))
             .ConfigureAwait(false);
         return answer ?? AnswerOf(http.Features.GetRequiredFeature<ApiCall>().Denied!.ToException());
     }
@@ -91,21 +91,21 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
             var submitted = await service.SubmitWorkflow(request, call).ConfigureAwait(false);
             return new BatchAnswer { Submitted = submitted };
         }
-        catch (Exception fault) when (fault is RpcException or OperationCanceledException)
+        catch (Exception exception) when (exception is RpcException or OperationCanceledException)
         {
             // When the node stops, the caller must still learn which entries were stored.
-            var refusal = fault as RpcException ?? CoreCalls.Interrupted(node);
+            var rejection = exception as RpcException ?? CoreCalls.Interrupted(node);
             // The audit trail reads the entry's result from this header.
-            (call as HttpCall)?.Http.Response.Headers.GrpcStatus = ((int)refusal.StatusCode).ToString(CultureInfo.InvariantCulture);
-            return AnswerOf(refusal);
+            (call as HttpCall)?.Http.Response.Headers.GrpcStatus = ((int)rejection.StatusCode).ToString(CultureInfo.InvariantCulture);
+            return AnswerOf(rejection);
         }
     }
 
-    private BatchAnswer AnswerOf(RpcException refusal)
+    private BatchAnswer AnswerOf(RpcException rejection)
     {
-        var error = Error.Parser.ParseFrom(refusal.Trailers.GetValueBytes(ApiErrors.Trailer));
-        if (context is HttpCall { NamesSettings: true } or DirectContext { NamesSettings: true })
-            error.Message = SettingNames.InPlaceOfFlags(error.Message);
-        return new BatchAnswer { Error = error, Status = (int)refusal.StatusCode };
+        var error = Error.Parser.ParseFrom(rejection.Trailers.GetValueBytes(ApiErrors.Trailer));
+        if (context is HttpCall { UsesSettingNames: true } or DirectContext { UsesSettingNames: true })
+            error.Message = SettingNames.ReplaceFlags(error.Message);
+        return new BatchAnswer { Error = error, Status = (int)rejection.StatusCode };
     }
 }

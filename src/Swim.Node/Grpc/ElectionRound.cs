@@ -16,62 +16,62 @@ namespace Swim.Node.Grpc;
 /// </summary>
 internal sealed class ElectionRound(NodeParts parts, CancellationToken cancel)
 {
-    private const int AskedAtOnce = 100;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private const int ConcurrentCallsMax = 100;
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
 
     // The whole round has a deadline, so that the caller gets a response before it gives up, however many members don't respond.
-    private readonly DateTime _end = DateTime.UtcNow + (2 * Patience);
+    private readonly DateTime _roundDeadline = DateTime.UtcNow + (2 * CallTimeout);
 
     /// <summary>
     /// Returns this node's vote: the member with the shortest round-trip time, or this node itself if it has measured none.
     /// </summary>
-    public ElectResponse OwnVote()
+    public ElectResponse CastLocalVote()
     {
         var measured = parts.Members.Where(member => member is { IsLive: true, IsOnRing: true } && member.Id != parts.Self)
-            .Select(member => (member.Id, Took: parts.Membership.RoundTripTo(member.Id)))
-            .Where(static one => one.Took is not null);
-        var nearest = measured.OrderBy(static one => one.Took).Select(static one => one.Id).FirstOrDefault(parts.Self);
+            .Select(member => (member.Id, RoundTrip: parts.Membership.RoundTripTo(member.Id)))
+            .Where(static peer => peer.RoundTrip is not null);
+        var nearest = measured.OrderBy(static peer => peer.RoundTrip).Select(static peer => peer.Id).FirstOrDefault(parts.Self);
         return new ElectResponse { Voters = { new Voter { NodeId = $"{parts.Self}", Name = parts.Name, CandidateId = $"{nearest}" } } };
     }
 
-    public async Task<ElectResponse> HoldAsync()
+    public async Task<ElectResponse> RunAsync()
     {
         var members = parts.Members.Where(static member => member.IsLive).ToList();
         var response = new ElectResponse();
-        foreach (var some in members.Chunk(AskedAtOnce)) response.Voters.Add(await Task.WhenAll(some.Select(AskAsync)).ConfigureAwait(false));
-        var reply = await parts.State.AskAsync(new ElectCommand([.. BallotsOf(members, response.Voters)]), cancel).ConfigureAwait(false);
+        foreach (var chunk in members.Chunk(ConcurrentCallsMax)) response.Voters.Add(await Task.WhenAll(chunk.Select(RequestVoteAsync)).ConfigureAwait(false));
+        var reply = await parts.State.SendAsync(new ElectCommand([.. BallotsOf(members, response.Voters)]), cancel).ConfigureAwait(false);
         if (reply is Refused refused) throw ApiErrors.Of(refused);
-        if (reply is not VotesCounted counted) throw CoreCalls.Unanswered(parts);
+        if (reply is not VotesCounted counted) throw CoreCalls.NotAccepted(parts);
         var names = parts.Members.ToDictionary(static member => member.Id, static member => member.Meta.Name);
         foreach (var (candidate, votes) in counted.Counts)
             response.Candidates.Add(new Candidate { NodeId = $"{candidate}", Name = names.GetValueOrDefault(candidate, ""), Votes = votes });
         return response;
     }
 
-    private static IEnumerable<Ballot> BallotsOf(IEnumerable<MemberRecord> members, IEnumerable<Voter> answers)
+    private static IEnumerable<Ballot> BallotsOf(IEnumerable<MemberRecord> members, IEnumerable<Voter> voters)
     {
-        foreach (var (member, answer) in members.Zip(answers))
+        foreach (var (member, vote) in members.Zip(voters))
         {
-            if (NodeId.TryParse(answer.CandidateId, out var candidate)) yield return new Ballot(member.Id, candidate);
+            if (NodeId.TryParse(vote.CandidateId, out var candidate)) yield return new Ballot(member.Id, candidate);
         }
     }
 
-    private async Task<Voter> AskAsync(MemberRecord member)
+    private async Task<Voter> RequestVoteAsync(MemberRecord member)
     {
-        if (member.Id == parts.Self) return OwnVote().Voters[0];
-        var silent = new Voter { NodeId = $"{member.Id}", Name = member.Meta.Name, Problem = "It does not answer." };
-        if (member.Meta.Level < LanguageLevel.OfCentre) return new Voter(silent) { Problem = "Its version is older than 0.4." };
-        var deadline = DateTime.UtcNow + Patience;
+        if (member.Id == parts.Self) return CastLocalVote().Voters[0];
+        var noResponse = new Voter { NodeId = $"{member.Id}", Name = member.Meta.Name, Problem = "It does not answer." };
+        if (member.Meta.Level < LanguageLevel.OfCentre) return new Voter(noResponse) { Problem = "Its version is older than 0.4." };
+        var deadline = DateTime.UtcNow + CallTimeout;
         try
         {
             using var call = new Cluster.ClusterClient(parts.InvokerOf(member))
-                .ElectAsync(new ElectRequest { Local = true }, null, deadline < _end ? deadline : _end, cancel);
+                .ElectAsync(new ElectRequest { Local = true }, null, deadline < _roundDeadline ? deadline : _roundDeadline, cancel);
             // Check the ID, because another node may have taken over the member's address.
-            return (await call.ConfigureAwait(false)).Voters.FirstOrDefault(voter => voter.NodeId == silent.NodeId) ?? silent;
+            return (await call.ConfigureAwait(false)).Voters.FirstOrDefault(voter => voter.NodeId == noResponse.NodeId) ?? noResponse;
         }
         catch (RpcException)
         {
-            return silent;
+            return noResponse;
         }
     }
 }

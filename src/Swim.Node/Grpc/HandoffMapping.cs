@@ -10,11 +10,11 @@ namespace Swim.Node.Grpc;
 internal static class HandoffMapping
 {
     /// <summary>Queries the state loop for the current progress.</summary>
-    public static async Task<LeaveResponse> LookAsync(NodeParts parts, bool isLeaving, CancellationToken cancel)
+    public static async Task<LeaveResponse> GetProgressAsync(NodeParts parts, bool isLeaving, CancellationToken cancel)
     {
-        var look = await parts.State.LookAsync().WaitAsync(cancel).ConfigureAwait(false);
-        var missing = await parts.State.LookAtHandoffAsync().WaitAsync(cancel).ConfigureAwait(false);
-        var response = new LeaveResponse { Leaving = isLeaving, TasksRunning = look.TasksRunning, Buckets = look.HandoffBuckets };
+        var snapshot = await parts.State.GetSnapshotAsync().WaitAsync(cancel).ConfigureAwait(false);
+        var missing = await parts.State.GetPendingHandoffAsync().WaitAsync(cancel).ConfigureAwait(false);
+        var response = new LeaveResponse { Leaving = isLeaving, TasksRunning = snapshot.TasksRunning, Buckets = snapshot.HandoffBuckets };
         var members = parts.Membership.Members.Members;
         foreach (var (node, buckets) in missing)
         {

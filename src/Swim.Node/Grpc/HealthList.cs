@@ -21,7 +21,7 @@ internal class HealthList(Readiness readiness)
     public virtual Task<HealthListResponse> List(HealthListRequest request, ServerCallContext context)
     {
         var status = new HealthCheckResponse { Status = readiness.IsReady ? ServingStatus.Serving : ServingStatus.NotServing };
-        return Task.FromResult(new HealthListResponse { Statuses = { StandardServices.WithHealth.ToDictionary(static name => name, _ => status) } });
+        return Task.FromResult(new HealthListResponse { Statuses = { StandardServices.HealthServiceNames.ToDictionary(static name => name, _ => status) } });
     }
 
     private static Marshaller<T> MarshallerOf<T>(MessageParser<T> parser) where T : IMessage<T> =>

@@ -23,14 +23,14 @@ internal static class HealthPublisher
 
     private static async Task PublishAsync(Readiness readiness, HealthServiceImpl health, CancellationToken stopping)
     {
-        var told = ServingStatus.Unknown;
+        var published = ServingStatus.Unknown;
         while (!stopping.IsCancellationRequested)
         {
             var status = readiness.IsReady ? ServingStatus.Serving : ServingStatus.NotServing;
-            if (status != told)
+            if (status != published)
             {
-                foreach (var name in StandardServices.WithHealth) health.SetStatus(name, status);
-                told = status;
+                foreach (var name in StandardServices.HealthServiceNames) health.SetStatus(name, status);
+                published = status;
             }
 
             await Task.Delay(Period, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

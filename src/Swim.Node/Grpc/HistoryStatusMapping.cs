@@ -18,10 +18,10 @@ internal static class HistoryStatusMapping
             Workflows = history.Workflows,
             Bytes = history.Bytes,
             Files = history.Files,
-            DiskShort = state.IsDiskShort,
+            DiskShort = state.IsDiskLow,
         };
         if (state.DiskFreeBytes is { } free) status.DiskFreeBytes = free;
-        if (state.DiskLasts is { } lasts) status.DiskLastsMs = (long)lasts.TotalMilliseconds;
+        if (state.TimeUntilDiskLow is { } timeUntilLow) status.DiskLastsMs = (long)timeUntilLow.TotalMilliseconds;
         return status;
     }
 }

@@ -22,15 +22,15 @@ internal static class JobMapping
     private const int HeaderNameLengthMax = 128;
 
     /// <summary>Returns the options of a submission, or null if it has none.</summary>
-    public static JobTerms? TermsOf(SubmitWorkflowRequest request, ApiCall? caller)
+    public static SubmissionOptions? OptionsOf(SubmitWorkflowRequest request, ApiCall? caller)
     {
         var policy = PolicyOf(request);
         var call = request.CallId.Length > 0 ? CallOf(request.CallId) : default;
         var after = ParentOf(request);
         CheckMaxDelay(request.MaxDelayMs, policy);
-        var terms = TermsOf(request.Headers, request.FailureHandler, caller);
-        if (policy == KeyPolicy.Once && call == default && after is null) return terms;
-        return (terms ?? new JobTerms()) with
+        var options = OptionsOf(request.Headers, request.FailureHandler, caller);
+        if (policy == KeyPolicy.Once && call == default && after is null) return options;
+        return (options ?? new SubmissionOptions()) with
         {
             Policy = policy,
             Call = call,
@@ -42,13 +42,13 @@ internal static class JobMapping
     }
 
     /// <summary>Returns the options that a schedule can also have, or null if there are none.</summary>
-    public static JobTerms? TermsOf(IReadOnlyDictionary<string, string> headers, string failureHandler, ApiCall? caller)
+    public static SubmissionOptions? OptionsOf(IReadOnlyDictionary<string, string> headers, string failureHandler, ApiCall? caller)
     {
-        if (failureHandler.Length == 0) return headers.Count == 0 ? null : new JobTerms { Headers = JsonOf(headers) };
+        if (failureHandler.Length == 0) return headers.Count == 0 ? null : new SubmissionOptions { Headers = JsonOf(headers) };
         if (!WorkerTool.Is(failureHandler))
             throw ApiErrors.Invalid($"failure_handler '{DocumentPath.Shorten(failureHandler)}' is no tool of a worker: write pool:task.");
         caller?.RequireTools([failureHandler]);
-        return new JobTerms { Headers = JsonOf(headers), FailureHandler = failureHandler };
+        return new SubmissionOptions { Headers = JsonOf(headers), FailureHandler = failureHandler };
     }
 
     public static IReadOnlyList<string> AliasesOf(SubmitWorkflowRequest request)
@@ -130,19 +130,19 @@ internal static class JobMapping
     private static byte[] JsonOf(IReadOnlyDictionary<string, string> headers)
     {
         if (headers.Count == 0) return [];
-        var all = headers.ToArray();
-        var bytes = all.Sum(static header => (long)Encoding.UTF8.GetByteCount(header.Key) + Encoding.UTF8.GetByteCount(header.Value));
-        if (headers.Count > HeadersMax || bytes > JobTerms.HeaderBytesMax)
+        var pairs = headers.ToArray();
+        var bytes = pairs.Sum(static header => (long)Encoding.UTF8.GetByteCount(header.Key) + Encoding.UTF8.GetByteCount(header.Value));
+        if (headers.Count > HeadersMax || bytes > SubmissionOptions.HeaderBytesMax)
         {
             throw ApiErrors.Invalid($"There are {headers.Count} headers of {bytes} bytes; the limit is {HeadersMax} headers of "
-                + $"{JobTerms.HeaderBytesMax} bytes together. Pass large values as arguments.");
+                + $"{SubmissionOptions.HeaderBytesMax} bytes together. Pass large values as arguments.");
         }
 
-        if (Array.Find(all, static header => !IsHeaderName(header.Key)).Key is { } wrong)
+        if (Array.Find(pairs, static header => !IsHeaderName(header.Key)).Key is { } invalidName)
             throw ApiErrors.Invalid(
-                $"The header '{DocumentPath.Shorten(wrong)}' needs a name of 1 to {HeaderNameLengthMax} characters in one line.");
+                $"The header '{DocumentPath.Shorten(invalidName)}' needs a name of 1 to {HeaderNameLengthMax} characters in one line.");
         var buffer = CanonicalBuffer.Rent();
-        buffer.TextMap(all);
+        buffer.TextMap(pairs);
         return buffer.Finish();
     }
 

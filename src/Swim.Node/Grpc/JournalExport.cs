@@ -16,19 +16,19 @@ internal static class JournalExport
     {
         var space = RequestText.NamespaceOf(request.Namespace, context);
         var id = RequestText.IdOf(request.WorkflowId);
-        var page = await core.AskAsync<JournalPage>(new ReadJournalCommand(space, id, request.After, 0), context).ConfigureAwait(false);
-        var answer = new V1.GetJournalResponse { Page = JournalMapping.ToProto(page) };
+        var page = await core.SendAsync<JournalPage>(new ReadJournalCommand(space, id, request.After, 0), context).ConfigureAwait(false);
+        var response = new V1.GetJournalResponse { Page = JournalMapping.ToProto(page) };
 
         // Only the first page describes the run.
-        if (request.After != 0) return answer;
+        if (request.After != 0) return response;
 
-        var given = await core.AskAsync<InputShown>(new InputCommand(space, id, "", 0), context).ConfigureAwait(false);
-        answer.Run = new V1.JournalRun { Namespace = space, WorkflowId = id.ToString(), Tool = MethodOf(given.Definition) };
-        if (!given.Headers.IsEmpty) answer.Run.Headers.Add(JobMapping.HeadersOf(given.Headers));
-        return answer;
+        var input = await core.SendAsync<InputShown>(new InputCommand(space, id, "", 0), context).ConfigureAwait(false);
+        response.Run = new V1.JournalRun { Namespace = space, WorkflowId = id.ToString(), Tool = FindMethodName(input.Definition) };
+        if (!input.Headers.IsEmpty) response.Run.Headers.Add(JobMapping.HeadersOf(input.Headers));
+        return response;
     }
 
-    private static string MethodOf(ReadOnlyMemory<byte> definition)
+    private static string FindMethodName(ReadOnlyMemory<byte> definition)
     {
         using var document = JsonDocument.Parse(definition, new JsonDocumentOptions { MaxDepth = int.MaxValue });
         var method = document.RootElement.GetProperty("tasks").EnumerateArray().First(static task => task.TryGetProperty("replay", out _));

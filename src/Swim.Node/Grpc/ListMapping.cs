@@ -18,7 +18,7 @@ internal static class ListMapping
 {
     private const int PageSizeDefault = 100;
     private const int PrefixLengthMax = 255;
-    private const int StampDigits = 16;
+    private const int TimestampDigits = 16;
     private const int SearchLengthMax = 4_096;
 
     /// <summary>Creates the core's command for a request. Throws INVALID_ARGUMENT with the name of the invalid field.</summary>
@@ -33,7 +33,7 @@ internal static class ListMapping
         // A key doesn't narrow down the buckets, because a continuation is stored in its parent's bucket.
         var buckets = BucketsOf(idPrefix);
         return new ListCommand(
-            @namespace, PlaceOf(request.PageToken), limit, MaskOf(request.States), request.NamePrefix, idPrefix, buckets)
+            @namespace, ParsePageToken(request.PageToken), limit, MaskOf(request.States), request.NamePrefix, idPrefix, buckets)
         {
             Search = SearchOf(request),
             WithDetails = request.Details,
@@ -58,9 +58,9 @@ internal static class ListMapping
     private static BucketSet BucketsOf(string idPrefix)
     {
         if (!WorkflowId.TryParse(idPrefix, out var id)) return BucketSet.All();
-        var one = new BucketSet();
-        one.Add(Buckets.BucketOf(id.Place));
-        return one;
+        var buckets = new BucketSet();
+        buckets.Add(Buckets.BucketOf(id.Place));
+        return buckets;
     }
 
     // Returns null if the request has none of these filters, so that members with an older version can serve it too.
@@ -80,7 +80,7 @@ internal static class ListMapping
         {
             Incomplete = !listed.Missing.IsEmpty,
             BucketsUnreachable = listed.Missing.Count,
-            NextPageToken = NextOf(listed),
+            NextPageToken = NextPageTokenOf(listed),
             FilteredByTime = list.Finished.IsSet || list.Due.IsSet,
         };
         response.Workflows.AddRange(listed.Workflows.Select(summary => ToProto(summary, list)));
@@ -109,17 +109,17 @@ internal static class ListMapping
     };
 
     /// <summary>Returns the token for the next page, or an empty string after the last page.</summary>
-    public static string NextOf(PageReply page) => page.Next is { } place ? TokenOf(place) : "";
+    public static string NextPageTokenOf(PageReply page) => page.Next is { } position ? TokenOf(position) : "";
 
-    private static string TokenOf(ListPlace place) => ProtoMapping.Hex(place.Created.Value) + place.Id;
+    private static string TokenOf(ListPlace position) => ProtoMapping.Hex(position.Created.Value) + position.Id;
 
     /// <summary>Returns the position in the list that a token names. Throws INVALID_ARGUMENT if the token is malformed.</summary>
-    public static ListPlace PlaceOf(string token)
+    public static ListPlace ParsePageToken(string token)
     {
         if (token.Length == 0) return ListPlace.Start;
-        var isToken = ulong.TryParse(token.AsSpan(0, Math.Min(StampDigits, token.Length)), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var stamp)
-            & WorkflowId.TryParse(token[Math.Min(StampDigits, token.Length)..], out var id);
-        return isToken ? new ListPlace(new HlcTimestamp(stamp), id) : throw ApiErrors.Invalid("page_token is not valid. Leave it empty for the first page.");
+        var isToken = ulong.TryParse(token.AsSpan(0, Math.Min(TimestampDigits, token.Length)), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var timestamp)
+            & WorkflowId.TryParse(token[Math.Min(TimestampDigits, token.Length)..], out var id);
+        return isToken ? new ListPlace(new HlcTimestamp(timestamp), id) : throw ApiErrors.Invalid("page_token is not valid. Leave it empty for the first page.");
     }
 
     private static ushort MaskOf(IEnumerable<ProtoState> states)

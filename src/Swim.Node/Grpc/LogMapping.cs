@@ -12,20 +12,20 @@ internal static class LogMapping
 {
     public static V1.GetLogsResponse ToProto(LogsShown logs, long from)
     {
-        var (task, past) = (logs.Task, logs.Task.Attempts is [var one] ? one : null);
+        var (task, finishedAttempt) = (logs.Task, logs.Task.Attempts is [var only] ? only : null);
         var isLatest = logs.Attempt == task.Attempt;
         var hasSucceeded = isLatest && task.State == TaskState.Succeeded;
-        var failure = hasSucceeded ? null : past?.Failure ?? (isLatest ? task.Failure : null);
+        var failure = hasSucceeded ? null : finishedAttempt?.Failure ?? (isLatest ? task.Failure : null);
         // A short-lived program has no log, and neither does a program that an older node ran. Its output is stored with the attempt's
         // result instead.
-        var written = logs.Next == 0 && task.Tool == ToolCatalog.Shell ? WrittenBy(task, past, hasSucceeded).ToList() : [];
+        var storedOutput = logs.Next == 0 && task.Tool == ToolCatalog.Shell ? StoredOutputOf(task, finishedAttempt, hasSucceeded).ToList() : [];
         return new V1.GetLogsResponse
         {
             Attempt = logs.Attempt,
-            Entries = { logs.Entries.Concat(written.Where((_, number) => number >= from)).Select(ToProto) },
+            Entries = { logs.Entries.Concat(storedOutput.Where((_, number) => number >= from)).Select(ToProto) },
             Dropped = Math.Max(0, logs.Next - from - logs.Entries.Count),
-            Next = Math.Max(from, logs.Next + written.Count),
-            Ended = past is not null || logs.Attempt < task.Attempt || task.State.IsTerminal(),
+            Next = Math.Max(from, logs.Next + storedOutput.Count),
+            Ended = finishedAttempt is not null || logs.Attempt < task.Attempt || task.State.IsTerminal(),
             OutputJson = hasSucceeded && task.Tool != ToolCatalog.Shell ? Encoding.UTF8.GetString(task.Output.Span) : "",
             Error = failure is { Code.Length: > 0 } ? new V1.Error { Code = failure.Code, Message = failure.Message } : null,
             TaskState = (V1.TaskState)task.State,
@@ -35,10 +35,10 @@ internal static class LogMapping
 
     private static V1.TaskLogEntry ToProto(LogEntry entry) => new() { UnixMs = entry.UnixMs, Level = entry.Level, Text = entry.Text };
 
-    private static IEnumerable<LogEntry> WrittenBy(TaskView task, AttemptView? past, bool hasSucceeded)
+    private static IEnumerable<LogEntry> StoredOutputOf(TaskView task, AttemptView? finishedAttempt, bool hasSucceeded)
     {
-        var tail = hasSucceeded ? TailOf(JsonNode.Parse(task.Output.Span)) : past?.Written ?? OutputTail.Empty;
-        var unixMs = past?.EndedUnixMs ?? task.FinishedUnixMs;
+        var tail = hasSucceeded ? TailOf(JsonNode.Parse(task.Output.Span)) : finishedAttempt?.Written ?? OutputTail.Empty;
+        var unixMs = finishedAttempt?.EndedUnixMs ?? task.FinishedUnixMs;
         return new (string Name, ReadOnlyMemory<byte> Bytes)[] { ("stdout", tail.StandardOutput), ("stderr", tail.StandardError) }
             .Where(static stream => !stream.Bytes.IsEmpty)
             .Select(stream => new LogEntry(unixMs, stream.Name, OutputText.WithoutLineEnd(OutputText.Of(stream.Bytes.Span))));

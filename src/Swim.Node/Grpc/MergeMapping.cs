@@ -21,7 +21,7 @@ internal static class MergeMapping
         if (request.PageSize is < 0 or > ListCommand.MergedLimitMax) throw ApiErrors.Invalid($"page_size {request.PageSize} is out of range: give 1 to {ListCommand.MergedLimitMax}, or 0 for {PageSizeDefault}.");
         if (request.SinceUnixMs < 0) throw ApiErrors.Invalid($"since_unix_ms {request.SinceUnixMs} is out of range: give 0 or more.");
         var limit = request.PageSize == 0 ? PageSizeDefault : request.PageSize;
-        return new ListCommand(@namespace, ListMapping.PlaceOf(request.PageToken), limit, 0, "", "", BucketSet.All()) { MergedSinceUnixMs = request.SinceUnixMs };
+        return new ListCommand(@namespace, ListMapping.ParsePageToken(request.PageToken), limit, 0, "", "", BucketSet.All()) { MergedSinceUnixMs = request.SinceUnixMs };
     }
 
     public static ListMergesResponse ToProto(Listed listed, string @namespace)
@@ -30,7 +30,7 @@ internal static class MergeMapping
         {
             Incomplete = !listed.Missing.IsEmpty,
             BucketsUnreachable = listed.Missing.Count,
-            NextPageToken = ListMapping.NextOf(listed),
+            NextPageToken = ListMapping.NextPageTokenOf(listed),
         };
         response.Workflows.AddRange(listed.Workflows.Select(summary => new WorkflowMerges
         {
@@ -96,7 +96,7 @@ internal static class MergeMapping
         Kept = { fork.Kept.Select(ToProto) },
         Lost = { fork.Lost.Select(ToProto) },
         ForkedChildren = { fork.Children.Select(static child => child.ToString()) },
-        More = fork.IsCut,
+        More = fork.IsTruncated,
     };
 
     private static V1.BranchStep ToProto(Core.Contract.Journals.BranchStep step) =>

@@ -24,30 +24,30 @@ internal sealed class NamespacesService(IApiNode node) : Namespaces.NamespacesBa
             limits = limits with { Rate = rate.Max, PeriodMs = (long)rate.Period.TotalMilliseconds };
         }
 
-        await _core.AskAsync<NamespacesShown>(new NamespacesCommand(limits), context).ConfigureAwait(false);
+        await _core.SendAsync<NamespacesShown>(new NamespacesCommand(limits), context).ConfigureAwait(false);
         return ToProto(limits, new NamespaceUse(0, 0));
     }
 
     public override async Task<ListNamespacesResponse> ListNamespaces(ListNamespacesRequest request, ServerCallContext context)
     {
-        var shown = await _core.AskAsync<NamespacesShown>(new NamespacesCommand(null), context).ConfigureAwait(false);
+        var reply = await _core.SendAsync<NamespacesShown>(new NamespacesCommand(null), context).ConfigureAwait(false);
         var response = new ListNamespacesResponse();
-        foreach (var limits in shown.All.Where(one => ApiCall.Of(context)?.Grants.Covers(one.Name) != false))
+        foreach (var limits in reply.All.Where(entry => ApiCall.Of(context)?.Grants.Covers(entry.Name) != false))
         {
-            var use = await _core.AskAsync<NamespaceUse>(new AdmitCommand(limits.Name), context).ConfigureAwait(false);
-            response.Namespaces.Add(ToProto(limits, use));
+            var usage = await _core.SendAsync<NamespaceUse>(new AdmitCommand(limits.Name), context).ConfigureAwait(false);
+            response.Namespaces.Add(ToProto(limits, usage));
         }
 
         return response;
     }
 
-    private static NamespaceStatus ToProto(NamespaceLimits limits, NamespaceUse use) => new()
+    private static NamespaceStatus ToProto(NamespaceLimits limits, NamespaceUse usage) => new()
     {
         Name = limits.Name,
         MaxWorkflows = (int)limits.Workflows,
         MaxQueued = (int)limits.Queued,
         Rate = limits.Rate == 0 ? "" : $"{limits.Rate}/{DurationText.Of(TimeSpan.FromMilliseconds(limits.PeriodMs))}",
-        Workflows = use.Workflows,
-        Queued = use.Queued,
+        Workflows = usage.Workflows,
+        Queued = usage.Queued,
     };
 }

@@ -14,7 +14,7 @@ namespace Swim.Node.Grpc;
 /// </summary>
 internal static class OverviewMapping
 {
-    private static readonly RunConcern[] All = [.. Enum.GetValues<RunConcern>().Skip(1)];
+    private static readonly RunConcern[] AllConcerns = [.. Enum.GetValues<RunConcern>().Skip(1)];
 
     /// <summary>Returns null if the request has none of these filters, so that members with an older version can serve it too.</summary>
     public static RunFocus? FocusOf(ListWorkflowsRequest request)
@@ -30,7 +30,7 @@ internal static class OverviewMapping
 
     public static WorkflowDetails? DetailsOf(Core.Contract.WorkflowSummary summary) => summary.Details is not { } details ? null : new()
     {
-        Concerns = { All.Where(concern => details.Concerns.HasFlag(BitOf(concern))) },
+        Concerns = { AllConcerns.Where(concern => details.Concerns.HasFlag(BitOf(concern))) },
         Failure = ToProto(details.Failure),
         Waits = { details.Waits.Select(ToProto) },
         WaitCount = details.WaitCount,
@@ -49,10 +49,10 @@ internal static class OverviewMapping
         var namespaces = parts.SelectMany(static part => part.Namespaces).Distinct().Where(mayRead).Order(StringComparer.Ordinal);
         return new GetOverviewResponse
         {
-            Concerns = { All.Select((concern, bit) => new V1.ConcernCount { Concern = concern, Workflows = CountOf(parts, bit) }) },
-            Failures = { FailuresOf(parts).OrderByDescending(static one => (one.Workflows, one.LatestUnixMs)).Take(ListedMax) },
-            Slots = { Enumerable.Range(0, SlotCount).Select(at => SlotOf(parts, firstSlot + at)) },
-            Tools = { ToolsOf(parts).OrderByDescending(static one => (one.Unserved, one.Waiting)).Take(ListedMax) },
+            Concerns = { AllConcerns.Select((concern, bit) => new V1.ConcernCount { Concern = concern, Workflows = CountOf(parts, bit) }) },
+            Failures = { FailuresOf(parts).OrderByDescending(static item => (item.Workflows, item.LatestUnixMs)).Take(ListedMax) },
+            Slots = { Enumerable.Range(0, SlotCount).Select(index => SlotOf(parts, firstSlot + index)) },
+            Tools = { ToolsOf(parts).OrderByDescending(static item => (item.Unserved, item.Waiting)).Take(ListedMax) },
             Namespaces = { namespaces.Take(ListedMax) },
             Incomplete = overview.HasMore || !overview.Missing.IsEmpty,
             Activities = { parts.All(static part => part.Activities.Count > 0) ? ActivitiesOf(parts) : [] },
@@ -78,16 +78,16 @@ internal static class OverviewMapping
 
     private static IEnumerable<FailureGroup> FailuresOf(IReadOnlyList<OverviewPart> parts) =>
         from tally in parts.SelectMany(static part => part.Failures)
-        group tally by (tally.Latest.Tool, tally.Latest.Code) into same
-        let latest = same.MaxBy(static one => one.LatestUnixMs)!
-        let count = same.Sum(static one => (long)one.Count)
+        group tally by (tally.Latest.Tool, tally.Latest.Code) into tallies
+        let latest = tallies.MaxBy(static item => item.LatestUnixMs)!
+        let count = tallies.Sum(static item => (long)item.Count)
         select new FailureGroup { Workflows = count, Latest = ToProto(latest.Latest), LatestUnixMs = latest.LatestUnixMs };
 
     private static IEnumerable<ToolBacklog> ToolsOf(IReadOnlyList<OverviewPart> parts) =>
         from tally in parts.SelectMany(static part => part.Tools)
-        group tally by tally.Tool into same
-        let waiting = same.Sum(static one => (long)one.Waiting)
-        select new ToolBacklog { Tool = same.Key, Waiting = waiting, Unserved = same.Sum(static one => (long)one.Unserved) };
+        group tally by tally.Tool into tallies
+        let waiting = tallies.Sum(static item => (long)item.Waiting)
+        select new ToolBacklog { Tool = tallies.Key, Waiting = waiting, Unserved = tallies.Sum(static item => (long)item.Unserved) };
 
     // Adds up the counts for one time slot of the chart. An owner may have counted its part a few slots ago. The workflows that were open
     // then are assumed to be still open.
@@ -96,11 +96,11 @@ internal static class OverviewMapping
         var slot = new OverviewSlot { StartUnixMs = number * SlotMs };
         foreach (var part in parts.Where(static part => part.Slots.Count > 0))
         {
-            var at = number - part.LastSlot + part.Slots.Count - 1;
-            var nearest = part.Slots[(int)Math.Clamp(at, 0, part.Slots.Count - 1)];
+            var index = number - part.LastSlot + part.Slots.Count - 1;
+            var nearest = part.Slots[(int)Math.Clamp(index, 0, part.Slots.Count - 1)];
             slot.Open += nearest.Open;
             slot.Scheduled += nearest.Scheduled;
-            if (at < 0 || at >= part.Slots.Count) continue;
+            if (index < 0 || index >= part.Slots.Count) continue;
             slot.Succeeded += nearest.Succeeded;
             slot.Failed += nearest.Failed;
         }

@@ -24,21 +24,21 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
     {
         var from = SenderOf(context);
         CheckRecipient(context);
-        ulong taken = 0;
-        ulong creditAt = 0;
+        ulong received = 0;
+        ulong nextCreditAt = 0;
         // A peer keeps its stream open for as long as it runs, so the stream must be cancelled when this node stops.
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, parts.Stopping);
+        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, parts.Stopping);
         try
         {
-            while (await requestStream.MoveNext(end.Token).ConfigureAwait(false))
+            while (await requestStream.MoveNext(cancellation.Token).ConfigureAwait(false))
             {
                 parts.State.OnFrames(from, requestStream.Current.Frames.Select(static frame => frame.Memory));
-                taken += (ulong)requestStream.Current.Frames.Count;
+                received += (ulong)requestStream.Current.Frames.Count;
 
                 // The first frames of a stream and an empty message always get a credit, so that a caller can test the connection.
-                if (taken > CreditEveryFrames && taken < creditAt && requestStream.Current.Frames.Count > 0) continue;
-                creditAt = taken + CreditEveryFrames;
-                await responseStream.WriteAsync(new PeerCredit { Taken = taken }, end.Token).ConfigureAwait(false);
+                if (received > CreditEveryFrames && received < nextCreditAt && requestStream.Current.Frames.Count > 0) continue;
+                nextCreditAt = received + CreditEveryFrames;
+                await responseStream.WriteAsync(new PeerCredit { Taken = received }, cancellation.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (parts.Stopping.IsCancellationRequested)
@@ -51,8 +51,8 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
     {
         SenderOf(context);
         CheckRecipient(context);
-        var answer = await parts.Membership.OnPushPullAsync(request.Body.Memory).WaitAsync(context.CancellationToken).ConfigureAwait(false);
-        return answer is { } body
+        var response = await parts.Membership.OnPushPullAsync(request.Body.Memory).WaitAsync(context.CancellationToken).ConfigureAwait(false);
+        return response is { } body
             ? new PeerBody { Body = UnsafeByteOperations.UnsafeWrap(body) }
             : throw new RpcException(new Status(StatusCode.InvalidArgument, "Not a push-pull of this cluster."));
     }
@@ -60,23 +60,23 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
     public override async Task<PeerBody> Ping(PeerBody request, ServerCallContext context)
     {
         SenderOf(context);
-        var answer = await parts.Membership.OnStreamPingAsync(request.Body.Memory).WaitAsync(context.CancellationToken).ConfigureAwait(false);
-        return answer is { } body
+        var response = await parts.Membership.OnStreamPingAsync(request.Body.Memory).WaitAsync(context.CancellationToken).ConfigureAwait(false);
+        return response is { } body
             ? new PeerBody { Body = UnsafeByteOperations.UnsafeWrap(body) }
             : throw new RpcException(new Status(StatusCode.InvalidArgument, "Not a ping of this cluster for this node."));
     }
 
     private void CheckRecipient(ServerCallContext context)
     {
-        if (context.RequestHeaders.GetValue(PeerStreams.RecipientHeader) is { } meant && !meant.Split(' ').Contains(parts.Self.ToString()))
+        if (context.RequestHeaders.GetValue(PeerStreams.RecipientHeader) is { } recipients && !recipients.Split(' ').Contains(parts.Self.ToString()))
             throw new RpcException(new Status(StatusCode.NotFound, "Another node has this address."));
     }
 
     private NodeId SenderOf(ServerCallContext context)
     {
         var cluster = context.RequestHeaders.GetValue(PeerStreams.ClusterHeader);
-        var isOurs = ulong.TryParse(cluster, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id) && id == parts.ClusterId;
-        if (isOurs && NodeId.TryParse(context.RequestHeaders.GetValue(PeerStreams.NodeHeader), out var node)) return node;
+        var isSameCluster = ulong.TryParse(cluster, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id) && id == parts.ClusterId;
+        if (isSameCluster && NodeId.TryParse(context.RequestHeaders.GetValue(PeerStreams.NodeHeader), out var node)) return node;
         parts.Counters.Add("peer_calls_refused");
         throw new RpcException(new Status(StatusCode.PermissionDenied, "Only nodes of this cluster may call."));
     }

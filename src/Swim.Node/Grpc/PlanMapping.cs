@@ -17,7 +17,7 @@ internal static class PlanMapping
         {
             Path = path + task.Id,
             Tool = task.Tool,
-            DependsOn = { task.DependsOn.Select(at => body.Tasks[at].Id) },
+            DependsOn = { task.DependsOn.Select(index => body.Tasks[index].Id) },
             When = task.Flow.When ?? "",
             UndoTool = task.Compensation?.Tasks[0].Tool ?? "",
             Repeats = task.Flow.Body?.Group?.IsRepeated == true,

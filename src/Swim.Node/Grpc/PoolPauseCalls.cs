@@ -35,7 +35,7 @@ internal sealed class PoolPauseCalls(IApiNode node, ServerCallContext context)
         var @namespace = RequestText.NamespaceOf(request.Namespace, context);
         var pauses = node is NodeParts parts && (request.Local || HasOlderMember)
             ? parts.State.PoolPauses.Where(pause => pause.Namespace == @namespace)
-            : (await _core.AskAsync<PoolPausesShown>(new PoolPausesCommand(@namespace), context).ConfigureAwait(false)).Active;
+            : (await _core.SendAsync<PoolPausesShown>(new PoolPausesCommand(@namespace), context).ConfigureAwait(false)).Active;
         return new() { Pools = { pauses.OrderBy(static pause => pause.Name, StringComparer.Ordinal).Select(ToProto) } };
     }
 
@@ -69,24 +69,24 @@ internal sealed class PoolPauseCalls(IApiNode node, ServerCallContext context)
 
     private async Task<V1.PoolChangeResponse> StoreAsync(PoolPause change)
     {
-        var before = await _core.AskAsync<PoolPausesShown>(new PoolPausesCommand(change.Namespace, change), context).ConfigureAwait(false);
-        var old = before.Active.FirstOrDefault(pause => pause.Name == change.Name);
+        var previousState = await _core.SendAsync<PoolPausesShown>(new PoolPausesCommand(change.Namespace, change), context).ConfigureAwait(false);
+        var previous = previousState.Active.FirstOrDefault(pause => pause.Name == change.Name);
         return new V1.PoolChangeResponse
         {
-            Changed = (old?.IsPaused ?? false, old?.Rate ?? "") != (change.IsPaused, change.Rate),
-            Warnings = { WarningsOf(change, before, wasActive: old is not null) },
+            Changed = (previous?.IsPaused ?? false, previous?.Rate ?? "") != (change.IsPaused, change.Rate),
+            Warnings = { WarningsOf(change, previousState, wasActive: previous is not null) },
         };
     }
 
     // An unknown name is not an error, because a pool's workers may all be down during an incident.
-    private IEnumerable<string> WarningsOf(PoolPause change, PoolPausesShown before, bool wasActive)
+    private IEnumerable<string> WarningsOf(PoolPause change, PoolPausesShown previousState, bool wasActive)
     {
         var served = node.Pools.GroupsOn(static _ => true).SelectMany(static group => group.Tools.Prepend(group.Pool)).ToHashSet();
         if ((change.IsActive || !wasActive) && !served.Contains(change.Name))
             yield return $"No connected worker serves '{change.Name}'. Names are case-sensitive.{NearestName.Suggest(change.Name, served)}";
-        if (before.Acked < AckLevel.K) yield return "Only one node has stored the change. The others apply it when they are reachable.";
+        if (previousState.Acked < AckLevel.K) yield return "Only one node has stored the change. The others apply it when they are reachable.";
         if (change.IsPaused) yield break;
-        foreach (var other in before.Active.Where(pause => IsIn(pause.Name, change.Name) || IsIn(change.Name, pause.Name)))
+        foreach (var other in previousState.Active.Where(pause => IsIn(pause.Name, change.Name) || IsIn(change.Name, pause.Name)))
             yield return $"'{other.Name}' is still {(other.IsPaused ? "paused" : $"limited to {other.Rate}")}. Resume it separately.";
     }
 }

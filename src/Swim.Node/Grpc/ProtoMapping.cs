@@ -21,7 +21,7 @@ internal static class ProtoMapping
     public static Workflow ToProto(WorkflowView view) => ToProto(view, null, null);
 
     /// <summary>Converts a workflow, and reuses the task messages of the previous conversion for the tasks that haven't changed.</summary>
-    public static Workflow ToProto(WorkflowView view, WorkflowView? seen, Workflow? told)
+    public static Workflow ToProto(WorkflowView view, WorkflowView? previousView, Workflow? previousMessage)
     {
         var workflow = new Workflow
         {
@@ -51,9 +51,9 @@ internal static class ProtoMapping
         };
         if (view.Facts?.Labels is { Count: > 0 } labels) RunLabels.AddTo(workflow.Labels, labels);
         workflow.Tasks.Capacity = view.Tasks.Count;
-        for (var at = 0; at < view.Tasks.Count; at++)
+        for (var index = 0; index < view.Tasks.Count; index++)
             workflow.Tasks.Add(
-                at < seen?.Tasks.Count && ReferenceEquals(view.Tasks[at], seen.Tasks[at]) ? told!.Tasks[at] : ToProto(view.Tasks[at]));
+                index < previousView?.Tasks.Count && ReferenceEquals(view.Tasks[index], previousView.Tasks[index]) ? previousMessage!.Tasks[index] : ToProto(view.Tasks[index]));
         return workflow;
     }
 
@@ -92,7 +92,7 @@ internal static class ProtoMapping
     };
 
     /// <summary>Converts a duration to whole microseconds, or to -1 if it is null.</summary>
-    public static long Micros(TimeSpan? time) => time is { } known ? (long)known.TotalMicroseconds : -1;
+    public static long Micros(TimeSpan? time) => time is { } value ? (long)value.TotalMicroseconds : -1;
 
     public static Problem ToProto(Swim.Core.Workflows.Documents.DocumentError error) =>
         new() { Message = error.Message, Line = error.Line, Column = error.Column, Suggestion = error.Suggestion };

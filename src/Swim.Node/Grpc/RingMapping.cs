@@ -24,7 +24,7 @@ internal static class RingMapping
             Centre = map.Centre?.Id.ToString() ?? "",
             Bucket = workflow is { } id ? Buckets.BucketOf(id.Place) : -1,
         };
-        response.Members.AddRange(Counted(placement, members, roundTripTo).Values);
+        response.Members.AddRange(CountBucketsByMember(placement, members, roundTripTo).Values);
         response.OnOtherRings.AddRange(replica.OnOtherRings.Select(static member => member.ToString()));
         if (workflow is null) return response;
         foreach (var owner in map.HomeOwners(response.Bucket)) response.HomeOwners.Add(owner.ToString());
@@ -32,37 +32,37 @@ internal static class RingMapping
         return response;
     }
 
-    private static SortedDictionary<NodeId, V1.RingMember> Counted(Placement placement, MembersSnapshot members, Func<NodeId, TimeSpan?> roundTripTo)
+    private static SortedDictionary<NodeId, V1.RingMember> CountBucketsByMember(Placement placement, MembersSnapshot members, Func<NodeId, TimeSpan?> roundTripTo)
     {
-        var counted = new SortedDictionary<NodeId, V1.RingMember>();
+        var byMember = new SortedDictionary<NodeId, V1.RingMember>();
         for (var i = 0; i < placement.Map.Members.Length; i++)
         {
-            var shown = counted[placement.Map.Members[i].Id] = Shown(placement.Map.Members[i], members, roundTripTo);
-            (shown.BucketsBound, shown.BucketsEvenBound) = (placement.Map.BoundOf(i), placement.Map.EvenBoundOf(i));
-            shown.Flapping = placement.IsFlapping(placement.Map.Members[i].Id);
+            var message = byMember[placement.Map.Members[i].Id] = MemberToProto(placement.Map.Members[i], members, roundTripTo);
+            (message.BucketsBound, message.BucketsEvenBound) = (placement.Map.BoundOf(i), placement.Map.EvenBoundOf(i));
+            message.Flapping = placement.IsFlapping(placement.Map.Members[i].Id);
         }
 
         for (var bucket = 0; bucket < Buckets.Count; bucket++)
         {
-            var homes = placement.Map.HomeOwners(bucket);
-            counted[homes[0]].BucketsFirst++;
-            foreach (var home in homes) counted[home].BucketsHeld++;
-            if (placement.ActingOwners(bucket) is [var planner, ..]) counted[planner].BucketsPlanned++;
+            var homeOwners = placement.Map.HomeOwners(bucket);
+            byMember[homeOwners[0]].BucketsFirst++;
+            foreach (var home in homeOwners) byMember[home].BucketsHeld++;
+            if (placement.ActingOwners(bucket) is [var planner, ..]) byMember[planner].BucketsPlanned++;
         }
 
-        return counted;
+        return byMember;
     }
 
-    private static V1.RingMember Shown(Swim.Core.Ring.RingMember member, MembersSnapshot members, Func<NodeId, TimeSpan?> roundTripTo)
+    private static V1.RingMember MemberToProto(Swim.Core.Ring.RingMember member, MembersSnapshot members, Func<NodeId, TimeSpan?> roundTripTo)
     {
-        var shown = new V1.RingMember { NodeId = member.Id.ToString(), Zone = member.Zone, Weight = member.Weight, RttUs = ProtoMapping.Micros(roundTripTo(member.Id)) };
-        if (!members.Members.TryGetValue(member.Id, out var record)) return shown;
-        shown.Name = record.Meta.Name;
-        shown.CentreShare = record.Meta.CentreShare;
-        shown.State = ProtoMapping.ToProto(record.State);
-        (shown.Epoch, shown.Incarnation) = (record.Epoch, record.Incarnation);
-        shown.Capabilities.AddRange(record.Meta.CapabilityList());
-        (shown.Draining, shown.Leaving) = (record.Meta.IsDraining, record.Meta.IsLeaving);
-        return shown;
+        var message = new V1.RingMember { NodeId = member.Id.ToString(), Zone = member.Zone, Weight = member.Weight, RttUs = ProtoMapping.Micros(roundTripTo(member.Id)) };
+        if (!members.Members.TryGetValue(member.Id, out var record)) return message;
+        message.Name = record.Meta.Name;
+        message.CentreShare = record.Meta.CentreShare;
+        message.State = ProtoMapping.ToProto(record.State);
+        (message.Epoch, message.Incarnation) = (record.Epoch, record.Incarnation);
+        message.Capabilities.AddRange(record.Meta.CapabilityList());
+        (message.Draining, message.Leaving) = (record.Meta.IsDraining, record.Meta.IsLeaving);
+        return message;
     }
 }

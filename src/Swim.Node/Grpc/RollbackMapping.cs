@@ -14,8 +14,8 @@ internal static class RollbackMapping
         Effects = { view.Effects.Select(ToProto) },
     };
 
-    public static V1.RollbackWorkflowResponse ToProto(Operated done) =>
-        new() { Tasks = { done.Tasks }, TaskCount = done.Count, Acked = ProtoMapping.ToProto(done.Acked) };
+    public static V1.RollbackWorkflowResponse ToProto(Operated reply) =>
+        new() { Tasks = { reply.Tasks }, TaskCount = reply.Count, Acked = ProtoMapping.ToProto(reply.Acked) };
 
     private static V1.Effect ToProto(EffectView effect) => new()
     {

@@ -9,16 +9,16 @@ namespace Swim.Node.Grpc;
 /// (Vivaldi), and the distance between two coordinates estimates their round-trip time.
 /// </summary>
 /// <param name="self">The node whose knowledge is used.</param>
-/// <param name="own">That node's coordinate.</param>
+/// <param name="localCoordinate">That node's coordinate.</param>
 /// <param name="peers">The coordinates of the other members, and the round-trip times that the node has measured to them.</param>
 /// <param name="now">The time at which this data was read.</param>
-internal sealed class RttMapping(NodeId self, Coordinate own, IReadOnlyDictionary<NodeId, PeerDistance> peers, Now now)
+internal sealed class RttMapping(NodeId self, Coordinate localCoordinate, IReadOnlyDictionary<NodeId, PeerDistance> peers, Now now)
 {
     /// <summary>Returns the round-trip time between two members, which may be the same member. Unknown times are -1.</summary>
     public MemberRtt ToProto(MemberRecord from, MemberRecord to)
     {
-        var (one, other) = (PlaceOf(from.Id), PlaceOf(to.Id));
-        var measured = MeasureOf(from.Id, to.Id);
+        var (first, second) = (CoordinateOf(from.Id), CoordinateOf(to.Id));
+        var measured = FindMeasurement(from.Id, to.Id);
         return new MemberRtt
         {
             FromNodeId = from.Id.ToString(),
@@ -27,14 +27,14 @@ internal sealed class RttMapping(NodeId self, Coordinate own, IReadOnlyDictionar
             Name = to.Meta.Name,
             State = ProtoMapping.ToProto(to.State),
             Zone = to.Meta.Zone,
-            EstimateUs = from.Id == to.Id ? 0 : one is null || other is null ? -1 : (long)one.DistanceTo(other).TotalMicroseconds,
-            ErrorPercent = from.Id == to.Id || one is null || other is null ? 0 : (int)Math.Ceiling(100 * Math.Max(one.Error, other.Error)),
+            EstimateUs = from.Id == to.Id ? 0 : first is null || second is null ? -1 : (long)first.DistanceTo(second).TotalMicroseconds,
+            ErrorPercent = from.Id == to.Id || first is null || second is null ? 0 : (int)Math.Ceiling(100 * Math.Max(first.Error, second.Error)),
             MeasuredUs = measured is null ? -1 : (long)measured.Latest.TotalMicroseconds,
             MeasuredAgoMs = measured is null ? -1 : (long)now.Since(measured.MeasuredTicks).TotalMilliseconds,
         };
     }
 
-    private Coordinate? PlaceOf(NodeId id) => id == self ? own : peers.GetValueOrDefault(id)?.Coordinate;
+    private Coordinate? CoordinateOf(NodeId id) => id == self ? localCoordinate : peers.GetValueOrDefault(id)?.Coordinate;
 
-    private PeerDistance? MeasureOf(NodeId one, NodeId other) => one == self ? peers.GetValueOrDefault(other) : other == self ? peers.GetValueOrDefault(one) : null;
+    private PeerDistance? FindMeasurement(NodeId first, NodeId second) => first == self ? peers.GetValueOrDefault(second) : second == self ? peers.GetValueOrDefault(first) : null;
 }

@@ -16,7 +16,7 @@ internal static class ScheduleMapping
 {
     public const int BackfillMax = 10_000;
 
-    private const int NextCount = 5;
+    private const int NextOccurrencesShown = 5;
     private const int CronLengthMax = 256;
 
     private static readonly TimeSpan JitterMax = TimeSpan.FromHours(1);
@@ -27,26 +27,26 @@ internal static class ScheduleMapping
         var zone = TimeZones.Find(name) ?? throw ApiErrors.Invalid(
             $"'{DocumentPath.Shorten(request.TimeZone)}' is not a time zone: write one such as Europe/Berlin.{TimeZones.Suggest(name)}");
         return new ScheduleTiming(
-            CronOf(request.Cron, zone, nowMs), zone.Name, LengthOf("jitter", request.Jitter, grace < JitterMax ? grace : JitterMax),
-            WordOf<OverlapPolicy>("overlap", request.Overlap), WordOf<CatchUpPolicy>("catch_up", request.CatchUp),
-            LengthOf("catch_up_window", request.CatchUpWindow, grace));
+            CronOf(request.Cron, zone, nowMs), zone.Name, ParseDurationMs("jitter", request.Jitter, grace < JitterMax ? grace : JitterMax),
+            ParseEnum<OverlapPolicy>("overlap", request.Overlap), ParseEnum<CatchUpPolicy>("catch_up", request.CatchUp),
+            ParseDurationMs("catch_up_window", request.CatchUpWindow, grace));
     }
 
     /// <summary>Returns the expression to store, and the dialect that it inherits, which is null if the request names one.</summary>
     public static (string Cron, string? Inherited) CronOf(SetScheduleCronRequest request, ScheduleTiming current, long nowMs)
     {
-        var (named, expression) = Split(request.Cron);
-        var inherited = named.Length == 0 ? ScheduleSyntax.Split(current.Cron).Dialect : null;
-        var cron = CronOf(ScheduleSyntax.InDialect(inherited ?? named, expression), ZoneOf(current), nowMs);
+        var (namedDialect, expression) = Split(request.Cron);
+        var inherited = namedDialect.Length == 0 ? ScheduleSyntax.Split(current.Cron).Dialect : null;
+        var cron = CronOf(ScheduleSyntax.InDialect(inherited ?? namedDialect, expression), ZoneOf(current), nowMs);
 
         // @never and @every keep the prefix too. Otherwise, the next change would be read in the default dialect.
-        return (ScheduleSyntax.InDialect(inherited ?? named, cron), inherited);
+        return (ScheduleSyntax.InDialect(inherited ?? namedDialect, cron), inherited);
     }
 
     /// <summary>Returns the range of past occurrences to backfill, which includes <c>from</c> and excludes <c>to</c>.</summary>
     public static TickRange RangeOf(BackfillScheduleRequest request, ScheduleTiming timing, long nowMs)
     {
-        var (from, to) = (TimeOf("from", request.From, timing), request.To.Length == 0 ? nowMs : TimeOf("to", request.To, timing));
+        var (from, to) = (ParseTimeMs("from", request.From, timing), request.To.Length == 0 ? nowMs : ParseTimeMs("to", request.To, timing));
         if (from > Math.Min(to, nowMs)) throw ApiErrors.Invalid("from must lie before to, and in the past.");
         var range = new TickRange(from - 1, Math.Min(to, nowMs) - 1);
         return CountOf(range, timing) <= BackfillMax
@@ -66,7 +66,7 @@ internal static class ScheduleMapping
         CatchUpWindowMs = view.Timing.WindowMs,
         Paused = view.IsPaused,
         NextTicks =
-            { TicksOf(view.Timing, nowMs).Take(view.IsPaused ? 0 : NextCount).Select(tick => CronTimes.TextOf(tick, ZoneOf(view.Timing))) },
+            { OccurrencesOf(view.Timing, nowMs).Take(view.IsPaused ? 0 : NextOccurrencesShown).Select(occurrence => CronTimes.Format(occurrence, ZoneOf(view.Timing))) },
         LastTickUnixMs = view.Progress.TickMs,
         LastWorkflowId = view.Progress.Run == default ? "" : view.Progress.Run.ToString(),
         LastRunId = LastRunOf(view)?.Id.ToString() ?? "",
@@ -76,8 +76,8 @@ internal static class ScheduleMapping
         SavedBy = view.SavedBy,
         Problem = view.Problem,
         Labels = { RunLabels.ToMap(view.Labels) },
-        Description = CronWords.Of(view.Timing.Cron),
-        Warnings = { CronDialects.WarningsOf(view.Timing.Cron, TicksOf(view.Timing, nowMs).Any()) },
+        Description = CronDescriber.Describe(view.Timing.Cron),
+        Warnings = { CronDialects.WarningsOf(view.Timing.Cron, OccurrencesOf(view.Timing, nowMs).Any()) },
     };
 
     /// <summary>Returns the names of the headers that were added, removed or given another value.</summary>
@@ -93,22 +93,22 @@ internal static class ScheduleMapping
         : view.Progress.Run != default ? new LastRun(view.Progress.Run, view.Progress.TickMs, view.Progress.Run)
         : null;
 
-    private static (string Dialect, string Expression) Split(string given)
+    private static (string Dialect, string Expression) Split(string text)
     {
         // Values from configuration files often keep their quotes or a byte order mark. Neither can be part of an expression.
-        given = given.TrimStart('\uFEFF').Replace('"', ' ').Replace('\'', ' ');
-        return ScheduleSyntax.Split(string.Join(' ', given.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries)));
+        text = text.TrimStart('\uFEFF').Replace('"', ' ').Replace('\'', ' ');
+        return ScheduleSyntax.Split(string.Join(' ', text.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries)));
     }
 
-    private static string CronOf(string given, NamedZone zone, long nowMs)
+    private static string CronOf(string text, NamedZone zone, long nowMs)
     {
-        var (dialect, cron) = Split(given);
+        var (dialect, cron) = Split(text);
         if (cron.Length is 0 or > CronLengthMax)
             throw ApiErrors.Invalid($"cron must have 1 to {CronLengthMax} characters, such as \"0 2 * * *\".");
         if (ScheduleSyntax.IsNever(cron)) return ScheduleSyntax.Never;
         if (dialect.Length > 0 && !CronTimes.IsPeriod(cron)) return CronOf(dialect, cron, zone);
-        var ticks = CronTimes.Of(cron, zone, out var fault) ?? throw ApiErrors.Invalid($"cron '{cron}': {fault}");
-        return ticks.Next(nowMs) is not null ? cron : throw ApiErrors.Invalid(
+        var occurrences = CronTimes.Of(cron, zone, out var error) ?? throw ApiErrors.Invalid($"cron '{cron}': {error}");
+        return occurrences.Next(nowMs) is not null ? cron : throw ApiErrors.Invalid(
             $"cron '{cron}' never occurs: check its day and month. "
             + $"For a schedule that runs only by hand, write {ScheduleSyntax.Never} (SwimCron.Never in C#).");
     }
@@ -119,35 +119,35 @@ internal static class ScheduleMapping
     private static string CronOf(string dialect, string expression, NamedZone zone)
     {
         var cron = ScheduleSyntax.InDialect(dialect, expression);
-        return CronTimes.Of(cron, zone, out var fault) is not null
+        return CronTimes.Of(cron, zone, out var error) is not null
             ? cron
-            : throw ApiErrors.Invalid($"cron expression '{expression}' in the {dialect} dialect: {fault}");
+            : throw ApiErrors.Invalid($"cron expression '{expression}' in the {dialect} dialect: {error}");
     }
 
     private static NamedZone ZoneOf(ScheduleTiming timing) => TimeZones.Find(timing.Zone)
         ?? throw ApiErrors.Invalid($"This node does not know the time zone {timing.Zone}: upgrade it, or use another node.");
 
-    private static IEnumerable<long> TicksOf(ScheduleTiming timing, long afterMs) =>
+    private static IEnumerable<long> OccurrencesOf(ScheduleTiming timing, long afterMs) =>
         CronTimes.Of(timing.Cron, timing.Zone)?.After(afterMs) ?? [];
 
     private static int CountOf(TickRange range, ScheduleTiming timing) =>
-        range == default ? 0 : TicksOf(timing, range.AfterMs).TakeWhile(tick => tick <= range.ToMs).Take(BackfillMax + 1).Count();
+        range == default ? 0 : OccurrencesOf(timing, range.AfterMs).TakeWhile(occurrence => occurrence <= range.ToMs).Take(BackfillMax + 1).Count();
 
-    private static long TimeOf(string field, string text, ScheduleTiming timing) => CronTimes.TimeOf(text.Trim(), ZoneOf(timing))
+    private static long ParseTimeMs(string field, string text, ScheduleTiming timing) => CronTimes.ParseTime(text.Trim(), ZoneOf(timing))
         ?? throw ApiErrors.Invalid(
             $"{field} '{DocumentPath.Shorten(text)}' is not a time: write 2027-01-31 or 2027-01-31T08:00, the year first.");
 
-    private static long LengthOf(string field, string text, TimeSpan most) => text.Length == 0 ? 0
-        : DurationText.TryParse(text, out var length) && length <= most
-            ? Math.Max(field == "jitter" ? 0 : 1, (long)length.TotalMilliseconds)
+    private static long ParseDurationMs(string field, string text, TimeSpan max) => text.Length == 0 ? 0
+        : DurationText.TryParse(text, out var duration) && duration <= max
+            ? Math.Max(field == "jitter" ? 0 : 1, (long)duration.TotalMilliseconds)
         : throw ApiErrors.Invalid(
-            $"{field} cannot be '{DocumentPath.Shorten(text)}': {DurationText.Forms}, up to {DurationText.Of(most)}.");
+            $"{field} cannot be '{DocumentPath.Shorten(text)}': {DurationText.Forms}, up to {DurationText.Of(max)}.");
 
-    private static T WordOf<T>(string field, string text)
+    private static T ParseEnum<T>(string field, string text)
         where T : struct, Enum
     {
-        var words = Enum.GetValues<T>().ToDictionary(EnumName.Lower, StringComparer.OrdinalIgnoreCase);
-        return words.TryGetValue(text.Replace('-', '_'), out var word) || text.Length == 0 ? word : throw ApiErrors.Invalid(
-            $"{field} cannot be '{DocumentPath.Shorten(text)}': write {string.Join(", ", words.Keys)}.{NearestName.Suggest(text, words.Keys)}");
+        var valuesByName = Enum.GetValues<T>().ToDictionary(EnumName.Lower, StringComparer.OrdinalIgnoreCase);
+        return valuesByName.TryGetValue(text.Replace('-', '_'), out var value) || text.Length == 0 ? value : throw ApiErrors.Invalid(
+            $"{field} cannot be '{DocumentPath.Shorten(text)}': write {string.Join(", ", valuesByName.Keys)}.{NearestName.Suggest(text, valuesByName.Keys)}");
     }
 }

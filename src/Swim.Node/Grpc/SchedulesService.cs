@@ -23,59 +23,59 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
 
     private long NowMs => node.NowMs;
 
-    private bool ForgetsDeletedSchedules => node.ClusterLevel >= LanguageLevel.OfJobControl;
+    private bool PurgesDeletedSchedules => node.ClusterLevel >= LanguageLevel.OfJobControl;
 
     public override async Task<Schedule> CreateSchedule(CreateScheduleRequest request, ServerCallContext context)
     {
         var command = CommandOf(request.Namespace, request.Name, request.Replace ? ScheduleAction.Replace : ScheduleAction.Create, context);
         var timing = ScheduleMapping.TimingOf(request, node.Options.Forgetting.Grace, NowMs);
-        command = command with { Terms = JobMapping.TermsOf(request.Headers, request.FailureHandler, ApiCall.Of(context)) };
+        command = command with { Options = JobMapping.OptionsOf(request.Headers, request.FailureHandler, ApiCall.Of(context)) };
         var (document, definition, input) = await _compiler.CompileAsync(SubmissionOf(request), context).ConfigureAwait(false);
-        var read = document.Definition;
+        var parsed = document.Definition;
         if (definition.Length + input.Length > ScheduleCommand.DocumentBytesMax)
             throw ApiErrors.Invalid(
                 $"Document and input of a schedule can have {ScheduleCommand.DocumentBytesMax} bytes: pass large data by reference.");
         if (request.DryRun)
         {
-            var view = new ScheduleView(request.Name, read.Name, timing, false, default, default, "", "") { Labels = read.Labels };
+            var view = new ScheduleView(request.Name, parsed.Name, timing, false, default, default, "", "") { Labels = parsed.Labels };
             return ScheduleMapping.ToProto(view, NowMs);
         }
 
-        command = command with { Timing = timing, Definition = definition, Input = input, LeastLevel = read.MembersLevel };
-        return await ShowAsync(command, context).ConfigureAwait(false);
+        command = command with { Timing = timing, Definition = definition, Input = input, LeastLevel = parsed.MembersLevel };
+        return await SendAndConvertAsync(command, context).ConfigureAwait(false);
     }
 
     public override Task<Schedule> GetSchedule(ScheduleRequest request, ServerCallContext context) =>
-        ShowAsync(
+        SendAndConvertAsync(
             CommandOf(request.Namespace, request.Name, ScheduleAction.Get, context) with { WithDocument = request.WithDocument }, context);
 
     // The core can't parse cron expressions. This node validates the new one, and the owner checks that its dialect still applies.
     public override async Task<Schedule> SetScheduleCron(SetScheduleCronRequest request, ServerCallContext context)
     {
         var get = CommandOf(request.Namespace, request.Name, ScheduleAction.Get, context);
-        var view = (await _core.AskAsync<ScheduleShown>(get, context).ConfigureAwait(false)).View!;
+        var view = (await _core.SendAsync<ScheduleShown>(get, context).ConfigureAwait(false)).View!;
         var (cron, inherited) = ScheduleMapping.CronOf(request, view.Timing, NowMs);
         var change = get with { Action = ScheduleAction.SetCron, Timing = new(cron), ExpectedDialect = inherited };
-        var schedule = await ShowAsync(change, context).ConfigureAwait(false);
+        var schedule = await SendAndConvertAsync(change, context).ConfigureAwait(false);
         if (schedule.Labels.TryGetValue(DeclaredSchedules.Label, out var owner))
             schedule.Warnings.Add($"The application '{owner}' declares this schedule and can undo the change. Change the declaration too.");
         return schedule;
     }
 
     public override Task<Schedule> PauseSchedule(ScheduleRequest request, ServerCallContext context) =>
-        ShowAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Pause, context), context);
+        SendAndConvertAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Pause, context), context);
 
     public override Task<Schedule> ResumeSchedule(ScheduleRequest request, ServerCallContext context) =>
-        ShowAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Resume, context), context);
+        SendAndConvertAsync(CommandOf(request.Namespace, request.Name, ScheduleAction.Resume, context), context);
 
     public override async Task<Schedule> DeleteSchedule(ScheduleRequest request, ServerCallContext context)
     {
         var command = CommandOf(request.Namespace, request.Name, ScheduleAction.Delete, context);
         try
         {
-            return await ShowAsync(command, context).ConfigureAwait(false);
+            return await SendAndConvertAsync(command, context).ConfigureAwait(false);
         }
-        catch (RpcException refusal) when (ForgetsDeletedSchedules && ApiErrors.CodeOf(refusal) == "SCHEDULE_NOT_FOUND")
+        catch (RpcException rejection) when (PurgesDeletedSchedules && ApiErrors.CodeOf(rejection) == "SCHEDULE_NOT_FOUND")
         {
             // Deleting a schedule twice succeeds, even if the record of the first deletion has been purged.
             return new Schedule { Name = command.Name, Warnings = { NothingDeleted } };
@@ -91,11 +91,11 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         {
             NamePart = request.NameContains,
         };
-        var listed = await _core.AskAsync<SchedulesListed>(list, context).ConfigureAwait(false);
+        var listed = await _core.SendAsync<SchedulesListed>(list, context).ConfigureAwait(false);
         return new ListSchedulesResponse
         {
-            Schedules = { listed.Schedules.Select(one => ScheduleMapping.ToProto(one.View, NowMs)) },
-            NextPageToken = ListMapping.NextOf(listed),
+            Schedules = { listed.Schedules.Select(entry => ScheduleMapping.ToProto(entry.View, NowMs)) },
+            NextPageToken = ListMapping.NextPageTokenOf(listed),
             Incomplete = !listed.Missing.IsEmpty,
             FilteredByName = list.NamePart.Length > 0,
         };
@@ -110,16 +110,16 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
             RequestId = request.RequestId.Length > 0 ? request.RequestId : node.NewGuid().ToString("N"),
             CountsForOverlap = request.CountForOverlap,
         };
-        return new() { WorkflowId = (await _core.AskAsync<Submitted>(command, context).ConfigureAwait(false)).Id.ToString() };
+        return new() { WorkflowId = (await _core.SendAsync<Submitted>(command, context).ConfigureAwait(false)).Id.ToString() };
     }
 
     public override async Task<Schedule> BackfillSchedule(BackfillScheduleRequest request, ServerCallContext context)
     {
         var get = CommandOf(request.Namespace, request.Name, ScheduleAction.Get, context);
-        var view = (await _core.AskAsync<ScheduleShown>(get, context).ConfigureAwait(false)).View!;
+        var view = (await _core.SendAsync<ScheduleShown>(get, context).ConfigureAwait(false)).View!;
         var range = ScheduleMapping.RangeOf(request, view.Timing, NowMs);
         if (request.DryRun) return ScheduleMapping.ToProto(view with { Backfill = range }, NowMs);
-        return await ShowAsync(get with { Action = ScheduleAction.Backfill, Range = range }, context).ConfigureAwait(false);
+        return await SendAndConvertAsync(get with { Action = ScheduleAction.Backfill, Range = range }, context).ConfigureAwait(false);
     }
 
     private static SubmitWorkflowRequest SubmissionOf(CreateScheduleRequest request)
@@ -140,15 +140,15 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         return command;
     }
 
-    private async Task<Schedule> ShowAsync(ScheduleCommand command, ServerCallContext context)
+    private async Task<Schedule> SendAndConvertAsync(ScheduleCommand command, ServerCallContext context)
     {
-        var shown = await _core.AskAsync<ScheduleShown>(command, context).ConfigureAwait(false);
-        var schedule = shown.View is { } view ? ScheduleMapping.ToProto(view, NowMs) : new Schedule { Name = command.Name };
-        schedule.Replicated = shown.Acked >= Core.Contract.AckLevel.K;
-        schedule.DocumentJson = Encoding.UTF8.GetString(shown.Definition.Span);
-        schedule.InputJson = Encoding.UTF8.GetString(shown.Input.Span);
-        if (shown.ReplacedTerms is { } old)
-            schedule.ChangedHeaders.Add(ScheduleMapping.ChangedHeaders(old.Headers, command.Terms?.Headers ?? default));
+        var reply = await _core.SendAsync<ScheduleShown>(command, context).ConfigureAwait(false);
+        var schedule = reply.View is { } view ? ScheduleMapping.ToProto(view, NowMs) : new Schedule { Name = command.Name };
+        schedule.Replicated = reply.Acked >= Core.Contract.AckLevel.K;
+        schedule.DocumentJson = Encoding.UTF8.GetString(reply.Definition.Span);
+        schedule.InputJson = Encoding.UTF8.GetString(reply.Input.Span);
+        if (reply.ReplacedOptions is { } old)
+            schedule.ChangedHeaders.Add(ScheduleMapping.ChangedHeaders(old.Headers, command.Options?.Headers ?? default));
         return schedule;
     }
 }

@@ -16,11 +16,11 @@ namespace Swim.Node.Grpc;
 internal static class StandardServices
 {
     // The API's services share one health status, because none of them works without the others.
-    private static readonly string[] Named =
+    private static readonly string[] ApiServiceNames =
         ["swim.v1.Workflows", "swim.v1.Cluster", "swim.v1.Workers", "swim.v1.Schedules", "swim.v1.Namespaces"];
 
     // The service that nodes use among themselves is deliberately left out.
-    private static FileDescriptor[] Shown =>
+    private static FileDescriptor[] ReflectedFiles =>
     [
         WorkflowsReflection.Descriptor, ClusterReflection.Descriptor, WorkersReflection.Descriptor, HealthReflection.Descriptor,
         SchedulesReflection.Descriptor, NamespacesReflection.Descriptor,
@@ -30,10 +30,10 @@ internal static class StandardServices
     /// <summary>Registers the services. A <see cref="Readiness"/> must be registered too.</summary>
     public static void Add(IServiceCollection services)
     {
-        services.AddGrpcHealthChecks(static health => Array.ForEach(Named, name => health.Services.Map(name, static _ => true))).AddCheck<Readiness>("ready");
+        services.AddGrpcHealthChecks(static health => Array.ForEach(ApiServiceNames, name => health.Services.Map(name, static _ => true))).AddCheck<Readiness>("ready");
         services.RemoveAll<IHealthCheckPublisher>().AddSingleton(HealthPublisher.Start);
-        services.AddSingleton(static _ => new ReflectionServiceImpl(Shown.SelectMany(static file => file.Services)));
-        services.AddSingleton(static _ => new ReflectionV1ServiceImpl(Shown.SelectMany(static file => file.Services)));
+        services.AddSingleton(static _ => new ReflectionServiceImpl(ReflectedFiles.SelectMany(static file => file.Services)));
+        services.AddSingleton(static _ => new ReflectionV1ServiceImpl(ReflectedFiles.SelectMany(static file => file.Services)));
         services.AddGrpcReflection();
     }
 
@@ -46,5 +46,5 @@ internal static class StandardServices
     }
 
     /// <summary>All service names that have a health status. The empty name stands for the whole node.</summary>
-    public static IEnumerable<string> WithHealth => Named.Prepend("");
+    public static IEnumerable<string> HealthServiceNames => ApiServiceNames.Prepend("");
 }

@@ -60,6 +60,6 @@ internal static class StepMapping
         DueUnixMs = row.DueMs,
     };
 
-    private static StepValue? ToProto(ShownValue? value) =>
+    private static StepValue? ToProto(StepValueView? value) =>
         value is null ? null : new() { Json = Encoding.UTF8.GetString(value.Json.Span), Bytes = value.Bytes, Summary = value.Summary };
 }

@@ -22,82 +22,82 @@ internal static class TaskPages
     private const int MergesBytesMax = 1 << 20;
 
     // The protobuf tag and length that precede each task in the list.
-    private const int FrameBytes = 6;
+    private const int TaskOverheadBytes = 6;
 
     /// <summary>Returns the range of tasks to request from an owner for a page.</summary>
-    public static (int From, int Count) RangeOf(int most, string token) =>
-        (PlaceOf(token).Task, most is 0 or > TasksMax ? TasksMax : most);
+    public static (int From, int Count) RangeOf(int maxTasks, string token) =>
+        (ParseToken(token).Task, maxTasks is 0 or > TasksMax ? TasksMax : maxTasks);
 
     /// <summary>
     /// Reduces a workflow to the page that starts at <paramref name="token"/>. A task limit of 0 means as many tasks as fit. If the owner
     /// returned only a range of the tasks, <paramref name="part"/> has the index of the first one and the total count.
     /// </summary>
-    public static Workflow PageOf(Workflow workflow, int most, string token, (int From, int Total)? part = null)
+    public static Workflow PageOf(Workflow workflow, int maxTasks, string token, (int From, int Total)? part = null)
     {
-        var isWhole = token.Length == 0 && part is null && most >= workflow.Tasks.Count;
+        var isWhole = token.Length == 0 && part is null && maxTasks >= workflow.Tasks.Count;
         if (isWhole && workflow.CalculateSize() <= MergesBytesMax) return workflow;
-        var all = workflow.Tasks.ToList();
-        var (first, total) = part ?? (0, all.Count);
-        var from = PlaceOf(token) with { Task = PlaceOf(token).Task - first };
+        var tasks = workflow.Tasks.ToList();
+        var (first, total) = part ?? (0, tasks.Count);
+        var from = ParseToken(token) with { Task = ParseToken(token).Task - first };
         workflow.Tasks.Clear();
         if (token.Length > 0) (workflow.OutputJson, workflow.Merges) = ("", null);
         Shorten(workflow.Merges);
-        var next = Fill(workflow.Tasks, all, from, most == 0 ? int.MaxValue : most, BytesMax - workflow.CalculateSize());
+        var next = Fill(workflow.Tasks, tasks, from, maxTasks == 0 ? int.MaxValue : maxTasks, BytesMax - workflow.CalculateSize());
         workflow.NextPageToken = first + next.Task < total ? string.Create(CultureInfo.InvariantCulture, $"{first + next.Task}.{next.Dependency}") : "";
         return workflow;
     }
 
     /// <summary>Returns a watch event as one or more messages. Only the last message has the resume token.</summary>
-    public static IEnumerable<WatchWorkflowResponse> PartsOf(WatchWorkflowResponse news)
+    public static IEnumerable<WatchWorkflowResponse> SplitEvent(WatchWorkflowResponse update)
     {
-        if (news.CalculateSize() <= BytesMax)
+        if (update.CalculateSize() <= BytesMax)
         {
-            yield return news;
+            yield return update;
             yield break;
         }
 
-        var all = TasksOf(news);
+        var tasks = TasksOf(update);
         // Work on a copy, because the `WatchFeed` compares later updates with the message that it has returned.
-        var part = news.Clone();
+        var part = update.Clone();
         TasksOf(part).Clear();
         Shorten(part.Snapshot?.Merges ?? part.Delta?.Merges);
-        for (var next = default(Place); ;)
+        for (var next = default(Cursor); ;)
         {
-            next = Fill(TasksOf(part), all, next, int.MaxValue, BytesMax - part.CalculateSize());
-            (part.More, part.ResumeToken) = next.Task < all.Count ? (true, ByteString.Empty) : (false, news.ResumeToken);
+            next = Fill(TasksOf(part), tasks, next, int.MaxValue, BytesMax - part.CalculateSize());
+            (part.More, part.ResumeToken) = next.Task < tasks.Count ? (true, ByteString.Empty) : (false, update.ResumeToken);
             yield return part;
             if (!part.More) yield break;
             part = part.Snapshot is null ? new WatchWorkflowResponse { Delta = new WorkflowDelta() } : new WatchWorkflowResponse { Snapshot = new Workflow() };
         }
     }
 
-    private static RepeatedField<Task> TasksOf(WatchWorkflowResponse news) => news.Snapshot?.Tasks ?? news.Delta.Tasks;
+    private static RepeatedField<Task> TasksOf(WatchWorkflowResponse update) => update.Snapshot?.Tasks ?? update.Delta.Tasks;
 
     // Adds as many tasks as fit, and returns the position at which the next message starts.
-    private static Place Fill(RepeatedField<Task> page, IReadOnlyList<Task> all, Place next, int most, int left)
+    private static Cursor Fill(RepeatedField<Task> page, IReadOnlyList<Task> tasks, Cursor next, int maxTasks, int remainingBytes)
     {
-        while (next.Task < all.Count && page.Count < most)
+        while (next.Task < tasks.Count && page.Count < maxTasks)
         {
-            var task = next.Dependency == 0 ? all[next.Task] : RestOf(all[next.Task], next.Dependency);
-            var size = task.CalculateSize() + FrameBytes;
-            if (size > left && size > BytesMax / 2 && task.DependsOn.Count > 1) return Cut(page, task, next, left);
+            var task = next.Dependency == 0 ? tasks[next.Task] : RemainderOf(tasks[next.Task], next.Dependency);
+            var size = task.CalculateSize() + TaskOverheadBytes;
+            if (size > remainingBytes && size > BytesMax / 2 && task.DependsOn.Count > 1) return AddPartialTask(page, task, next, remainingBytes);
             // A task that wouldn't fit even in an empty message is sent in its own message anyway.
-            if (size > left && (page.Count > 0 || left < BytesMax / 2)) return next;
+            if (size > remainingBytes && (page.Count > 0 || remainingBytes < BytesMax / 2)) return next;
 
             page.Add(task);
-            left -= size;
-            next = new Place(next.Task + 1, 0);
+            remainingBytes -= size;
+            next = new Cursor(next.Task + 1, 0);
         }
 
         return next;
     }
 
-    private static Place Cut(RepeatedField<Task> page, Task task, Place next, int left)
+    private static Cursor AddPartialTask(RepeatedField<Task> page, Task task, Cursor next, int remainingBytes)
     {
         var part = task.Clone();
         part.DependsOn.Clear();
-        left -= part.CalculateSize() + FrameBytes;
-        var taken = task.DependsOn.TakeWhile(dependency => (left -= CodedOutputStream.ComputeStringSize(dependency) + 1) >= 0).ToList();
+        remainingBytes -= part.CalculateSize() + TaskOverheadBytes;
+        var taken = task.DependsOn.TakeWhile(dependency => (remainingBytes -= CodedOutputStream.ComputeStringSize(dependency) + 1) >= 0).ToList();
         if (taken.Count == 0 && page.Count > 0) return next;
         // If not even one dependency fits in an empty message, send an oversized message instead of returning the same page forever.
         if (taken.Count == 0) taken.Add(task.DependsOn[0]);
@@ -106,7 +106,7 @@ internal static class TaskPages
         return next with { Dependency = next.Dependency + taken.Count };
     }
 
-    private static Task RestOf(Task task, int dependency)
+    private static Task RemainderOf(Task task, int dependency)
     {
         var rest = new Task { Id = task.Id };
         rest.DependsOn.AddRange(task.DependsOn.Skip(dependency));
@@ -128,16 +128,16 @@ internal static class TaskPages
         for (var keep = list.Count / 2; list.Count > keep;) list.RemoveAt(list.Count - 1);
     }
 
-    private static Place PlaceOf(string token)
+    private static Cursor ParseToken(string token)
     {
         if (token.Length == 0) return default;
         var parts = token.Split('.');
         return parts.Length == 2 && int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var task)
             && int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var dependency)
-            ? new Place(task, dependency)
+            ? new Cursor(task, dependency)
             : throw ApiErrors.Invalid("page_token is not valid. Leave it empty for the first page.");
     }
 
     /// <summary>A position in a workflow: the index of a task, and the number of its dependencies that have already been sent.</summary>
-    private readonly record struct Place(int Task, int Dependency);
+    private readonly record struct Cursor(int Task, int Dependency);
 }

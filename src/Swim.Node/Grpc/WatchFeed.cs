@@ -16,23 +16,23 @@ namespace Swim.Node.Grpc;
 internal sealed class WatchFeed
 {
     private readonly ViewHasher _hasher = new();
-    private Workflow? _told;
+    private Workflow? _lastSent;
 
     /// <summary>Starts a new feed, or resumes from a token. Throws INVALID_ARGUMENT if the token is malformed.</summary>
     public WatchFeed(ByteString token)
     {
         if (token.Length is not (0 or sizeof(ulong))) throw ApiErrors.Invalid("resume_token is not valid. Leave it empty to start with a snapshot.");
-        if (token.Length > 0) Known = BinaryPrimitives.ReadUInt64BigEndian(token.Span);
+        if (token.Length > 0) LastFingerprint = BinaryPrimitives.ReadUInt64BigEndian(token.Span);
     }
 
     /// <summary>The <see cref="ViewFingerprint.Fingerprint"/> of the state that the client knows, or 0 if it knows nothing yet.</summary>
-    public ulong Known { get; private set; }
+    public ulong LastFingerprint { get; private set; }
 
     /// <summary>The view that was last sent, or null if this node has sent none.</summary>
-    public WorkflowView? Seen { get; private set; }
+    public WorkflowView? LastView { get; private set; }
 
     /// <summary>True once the client knows that the workflow has finished.</summary>
-    public bool HasEnded { get; private set; }
+    public bool HasFinished { get; private set; }
 
     /// <summary>True if the last view was older than the state that the client already knows.</summary>
     public bool IsBehind { get; private set; }
@@ -41,44 +41,44 @@ internal sealed class WatchFeed
     public WatchWorkflowResponse? Next(WorkflowView view)
     {
         var hash = _hasher.Of(view);
-        var shown = ProtoMapping.ToProto(view, Seen, _told);
-        IsBehind = _told is not null && _told.Tasks.Zip(shown.Tasks).Any(static pair => IsOlder(pair.Second, pair.First));
+        var current = ProtoMapping.ToProto(view, LastView, _lastSent);
+        IsBehind = _lastSent is not null && _lastSent.Tasks.Zip(current.Tasks).Any(static pair => IsOlder(pair.Second, pair.First));
         if (IsBehind) return null;
-        HasEnded = view.State.IsTerminal();
-        if (hash == Known) return null;
-        var news = EventOf(shown);
-        news.ResumeToken = TokenOf(hash);
-        (Seen, _told, Known) = (view, shown, hash);
-        return news;
+        HasFinished = view.State.IsTerminal();
+        if (hash == LastFingerprint) return null;
+        var update = EventOf(current);
+        update.ResumeToken = TokenOf(hash);
+        (LastView, _lastSent, LastFingerprint) = (view, current, hash);
+        return update;
     }
 
-    private WatchWorkflowResponse EventOf(Workflow shown)
+    private WatchWorkflowResponse EventOf(Workflow current)
     {
-        if (_told is null || _told.CreatedUnixMs != shown.CreatedUnixMs) return new WatchWorkflowResponse { Snapshot = shown };
+        if (_lastSent is null || _lastSent.CreatedUnixMs != current.CreatedUnixMs) return new WatchWorkflowResponse { Snapshot = current };
         var delta = new WorkflowDelta
         {
-            State = shown.State,
-            OutputJson = shown.OutputJson,
-            OutputError = shown.OutputError,
-            Rollback = shown.Rollback,
-            FinishedUnixMs = shown.FinishedUnixMs,
-            Durable = shown.Durable,
-            SupersededBy = shown.SupersededBy,
-            Merges = shown.Merges,
-            Paused = shown.Paused,
-            Activity = shown.Activity,
-            DueUnixMs = shown.DueUnixMs,
+            State = current.State,
+            OutputJson = current.OutputJson,
+            OutputError = current.OutputError,
+            Rollback = current.Rollback,
+            FinishedUnixMs = current.FinishedUnixMs,
+            Durable = current.Durable,
+            SupersededBy = current.SupersededBy,
+            Merges = current.Merges,
+            Paused = current.Paused,
+            Activity = current.Activity,
+            DueUnixMs = current.DueUnixMs,
         };
-        delta.Tasks.AddRange(shown.Tasks.Zip(_told.Tasks).Where(static pair => !pair.First.Equals(pair.Second)).Select(static pair => pair.First));
+        delta.Tasks.AddRange(current.Tasks.Zip(_lastSent.Tasks).Where(static pair => !pair.First.Equals(pair.Second)).Select(static pair => pair.First));
         return new WatchWorkflowResponse { Delta = delta };
     }
 
     // Tasks are compared by generation first. Within a generation, success ranks above failure and cancellation, which rank equally.
     // Unfinished states rank lowest, by attempt and then by state. A skipped task isn't compared, because that state is derived from other
     // tasks and can be reverted with them.
-    private static bool IsOlder(V1.Task one, V1.Task other) => one.Generation != other.Generation
-        ? one.Generation < other.Generation
-        : !IsSkipped(one) && !IsSkipped(other) && Progress(one).CompareTo(Progress(other)) < 0;
+    private static bool IsOlder(V1.Task task, V1.Task other) => task.Generation != other.Generation
+        ? task.Generation < other.Generation
+        : !IsSkipped(task) && !IsSkipped(other) && Progress(task).CompareTo(Progress(other)) < 0;
 
     private static bool IsSkipped(V1.Task task) => task.State == V1.TaskState.Skipped;
 

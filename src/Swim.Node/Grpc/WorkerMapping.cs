@@ -39,14 +39,14 @@ internal static class WorkerMapping
             { Hello: not null } => throw ApiErrors.Invalid("Only the first message of a stream can be a hello."),
             { HasHeartbeat: true } => new WorkerHeartbeat(),
             { Drain: true } => new WorkerDrains(),
-            { HasOutputJson: true } => EndOf(token, message.OutputJson),
-            { Failure: { Snooze: true } snooze } => EndOf(token, ToolOutcome.Snoozed(snooze.Message, RetryAfterOf(snooze))),
-            { Failure: { } failure } => EndOf(token, OutcomeOf(failure)),
+            { HasOutputJson: true } => ResultOf(token, message.OutputJson),
+            { Failure: { Snooze: true } snooze } => ResultOf(token, ToolOutcome.Snoozed(snooze.Message, RetryAfterOf(snooze))),
+            { Failure: { } failure } => ResultOf(token, OutcomeOf(failure)),
             { HasStopped: true } => new ResultInput(token, AttemptOutcomeKind.Stopped, default, TaskFailure.None),
-            { Progress: { } said } => new ProgressInput(token, new TaskProgress(MillionthsOf(said.Fraction), Cut(said.Message))),
+            { Progress: { } progress } => new ProgressInput(token, new TaskProgress(MillionthsOf(progress.Fraction), Truncate(progress.Message))),
             { HasCheckpointJson: true } => CheckpointOf(token, Encoding.UTF8.GetBytes(message.CheckpointJson)),
-            { Log: { } log } => new LogInput(token, log.Level.Length == 0 ? "info" : Cut(log.Level), Cut(log.Text)),
-            { HasExtendMs: true } => new ExtendInput(token, TimeOf(message.ExtendMs)),
+            { Log: { } log } => new LogInput(token, log.Level.Length == 0 ? "info" : Truncate(log.Level), Truncate(log.Text)),
+            { HasExtendMs: true } => new ExtendInput(token, ToDuration(message.ExtendMs)),
             _ => null,
         };
     }
@@ -84,27 +84,27 @@ internal static class WorkerMapping
 
     private static V1.Assignment ToProto(AssignToWorker assign)
     {
-        var (dispatch, terms) = (assign.Dispatch, assign.Dispatch.ForWorker!);
-        var trace = terms.Trace.Split(' ', 2);
+        var (dispatch, details) = (assign.Dispatch, assign.Dispatch.ForWorker!);
+        var trace = details.Trace.Split(' ', 2);
         var assignment = new V1.Assignment
         {
             Tool = dispatch.Tool,
             ArgumentsJson = Encoding.UTF8.GetString(dispatch.Arguments.Span),
-            Namespace = terms.Namespace,
+            Namespace = details.Namespace,
             WorkflowId = dispatch.Attempt.Workflow.ToString(),
             TaskId = dispatch.TaskName,
             Attempt = dispatch.Attempt.Attempt,
             IdempotencyKey = dispatch.IdempotencyKey.ToString("x16", CultureInfo.InvariantCulture),
             FencingToken = dispatch.Attempt.Token,
             TimeoutMs = (long)assign.Timeout.TotalMilliseconds,
-            CheckpointJson = Encoding.UTF8.GetString(terms.Checkpoint.Span),
+            CheckpointJson = Encoding.UTF8.GetString(details.Checkpoint.Span),
             Traceparent = trace[0],
             Tracestate = trace.ElementAtOrDefault(1) ?? "",
             LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs,
-            Decide = terms.Decide is { } decide ? JournalMapping.ToProto(decide) : null,
+            Decide = details.Decide is { } decide ? JournalMapping.ToProto(decide) : null,
         };
         if (assign.IsLastAttempt is { } isLast) assignment.LastAttempt = isLast;
-        JobMapping.AddHeaders(assignment.Headers, terms.Headers);
+        JobMapping.AddHeaders(assignment.Headers, details.Headers);
         return assignment;
     }
 
@@ -112,7 +112,7 @@ internal static class WorkerMapping
     private static ServedPool FromProto(V1.WorkerPool pool) =>
         new(pool.Name, pool.Slots, [.. pool.Tasks.Take(HelloRules.HandlersMax + 1).Select(
         task => new HandlerOffer(
-            $"{TokenOf(pool.Name)}:{task.Name}", task.Attempts, TimeOf(task.TimeoutMs), TimeOf(task.HeartbeatTimeoutMs))
+            $"{TokenOf(pool.Name)}:{task.Name}", task.Attempts, ToDuration(task.TimeoutMs), ToDuration(task.HeartbeatTimeoutMs))
         {
             Schema = task.InputSchemaJson,
             Version = task.Version,
@@ -121,7 +121,7 @@ internal static class WorkerMapping
             IsExemptFromTotal = pool.ExemptFromTotal,
         };
 
-    private static ResultInput EndOf(string token, ToolOutcome outcome) => new(
+    private static ResultInput ResultOf(string token, ToolOutcome outcome) => new(
         token, outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome.OutputJson, outcome.Failure ?? TaskFailure.None);
 
     private static ToolOutcome OutcomeOf(V1.AttemptFailure failure) => ToolOutcome.Failed(
@@ -132,35 +132,35 @@ internal static class WorkerMapping
     private static TimeSpan RetryAfterOf(V1.AttemptFailure failure) =>
         TimeSpan.FromMilliseconds(Math.Clamp(failure.RetryAfterMs, 0, (long)WorkflowLimits.RetryAfterMax.TotalMilliseconds));
 
-    private static ResultInput EndOf(string token, string json)
+    private static ResultInput ResultOf(string token, string json)
     {
         if (!JsonDocumentReader.ReadText(json.Length == 0 ? "null" : json).TryGet(out var root, out var error))
-            return EndOf(token, ToolOutcome.Failed("INVALID_RESULT", $"The worker's output cannot be read as JSON: {error}"));
+            return ResultOf(token, ToolOutcome.Failed("INVALID_RESULT", $"The worker's output cannot be read as JSON: {error}"));
         var output = CanonicalJson.Write(root);
         return output.Length <= WorkflowLimits.ResultBytesMax
             ? new ResultInput(token, AttemptOutcomeKind.Succeeded, output, TaskFailure.None)
-            : EndOf(token, ToolOutcome.TooLarge($"{output.Length}"));
+            : ResultOf(token, ToolOutcome.TooLarge($"{output.Length}"));
     }
 
     private static AttemptInput CheckpointOf(string token, byte[] json)
     {
         if (json.Length > TaskCheckpoint.BytesMax)
-            return Breach("CHECKPOINT_TOO_LARGE", $"The checkpoint has {json.Length} bytes, and {TaskCheckpoint.BytesMax} are allowed.");
+            return LimitViolation("CHECKPOINT_TOO_LARGE", $"The checkpoint has {json.Length} bytes, and {TaskCheckpoint.BytesMax} are allowed.");
         return JsonDocumentReader.Read(json).TryGet(out _, out var error)
             ? new CheckpointInput(token, json)
-            : Breach("INVALID_CHECKPOINT", $"The worker's checkpoint cannot be read as JSON: {error}");
+            : LimitViolation("INVALID_CHECKPOINT", $"The worker's checkpoint cannot be read as JSON: {error}");
 
-        BreachInput Breach(string code, string message) => new(token, new TaskFailure(code, message, Retryable: false));
+        BreachInput LimitViolation(string code, string message) => new(token, new TaskFailure(code, message, Retryable: false));
     }
 
     private static int MillionthsOf(double fraction) =>
         double.IsNaN(fraction) ? 0 : (int)Math.Round(Math.Clamp(fraction, 0, 1) * TaskProgress.Whole);
 
     // Clamps a value to just outside the valid range, so that the conversion can't overflow and validation still rejects it.
-    private static TimeSpan TimeOf(long ms) =>
+    private static TimeSpan ToDuration(long ms) =>
         TimeSpan.FromMilliseconds(Math.Clamp(ms, -1, (long)WorkflowLimits.TimeoutMax.TotalMilliseconds + 1));
 
     public static string TokenOf(string token) => token.Length <= TokenLengthMax ? token : "";
 
-    private static string Cut(string text) => text.Length <= TextLengthMax ? text : text[..TextLengthMax];
+    private static string Truncate(string text) => text.Length <= TextLengthMax ? text : text[..TextLengthMax];
 }

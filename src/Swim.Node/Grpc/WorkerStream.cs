@@ -16,27 +16,27 @@ internal sealed class WorkerStream : IAsyncDisposable
     private const int JournalReaders = 4;
 
     // Extra capacity in the queue, because reads may still be queued for attempts that have finished.
-    private const int ReadsSpare = 1_024;
-    private const int FewCommands = 16;
+    private const int SpareReadCapacity = 1_024;
+    private const int InlineCommandsMax = 16;
 
     private readonly IApiNode _node;
     private readonly Func<V1.NodeMessage, CancellationToken, Task> _write;
-    private readonly CancellationTokenSource _over;
-    private readonly ReturnedWorkflows _returned;
-    private readonly WorkerDecisions _decisions;
-    private readonly Channel<(string Token, ulong After)> _reads;
-    private readonly SemaphoreSlim _writing = new(1);
+    private readonly CancellationTokenSource _closing;
+    private readonly ReturnedWorkflowValidator _returnedWorkflows;
+    private readonly WorkerDecisionHandler _decisions;
+    private readonly Channel<(string Token, ulong After)> _journalReads;
+    private readonly SemaphoreSlim _writeLock = new(1);
     private Task[]? _readers;
 
     public WorkerStream(
-        IApiNode node, ApiCall? call, WorkerHello hello, Func<V1.NodeMessage, CancellationToken, Task> write, CancellationTokenSource over)
+        IApiNode node, ApiCall? call, WorkerHello hello, Func<V1.NodeMessage, CancellationToken, Task> write, CancellationTokenSource closing)
     {
         _node = node;
         _write = write;
-        _over = over;
-        _returned = new ReturnedWorkflows(node, call);
-        _decisions = new WorkerDecisions(node, call);
-        _reads = Channel.CreateBounded<(string, ulong)>(ReadsSpare + hello.Tokens.Count + hello.Pools.Sum(static pool => pool.Slots));
+        _closing = closing;
+        _returnedWorkflows = new ReturnedWorkflowValidator(node, call);
+        _decisions = new WorkerDecisionHandler(node, call);
+        _journalReads = Channel.CreateBounded<(string, ulong)>(SpareReadCapacity + hello.Tokens.Count + hello.Pools.Sum(static pool => pool.Slots));
     }
 
     public Task WriteAsync(WorkerOutput output)
@@ -53,13 +53,13 @@ internal sealed class WorkerStream : IAsyncDisposable
             switch (messages.Current)
             {
                 case { Workflow: { } child }:
-                    yield return await _returned.ReadAsync(token, child, _node.Stopping).ConfigureAwait(false);
+                    yield return await _returnedWorkflows.ReadAsync(token, child, _node.Stopping).ConfigureAwait(false);
                     break;
                 case { Decided: { } answer }:
                     var checking = CheckAsync(token, answer);
                     // The worker's heartbeats are stuck behind its decision while that is validated, so this loop generates heartbeats on
                     // the worker's behalf.
-                    while (!await EndsSoonAsync(checking).ConfigureAwait(false)) yield return new WorkerHeartbeat();
+                    while (!await CompletesWithinPingPeriodAsync(checking).ConfigureAwait(false)) yield return new WorkerHeartbeat();
                     yield return await checking.ConfigureAwait(false);
                     break;
                 case { ReadJournal: { } read }:
@@ -74,12 +74,12 @@ internal sealed class WorkerStream : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _over.CancelAsync().ConfigureAwait(false);
+        await _closing.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll(_readers ?? []).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _writing.Dispose();
+        _writeLock.Dispose();
     }
 
-    private static async ValueTask<bool> EndsSoonAsync(Task task)
+    private static async ValueTask<bool> CompletesWithinPingPeriodAsync(Task task)
     {
         await task.WaitAsync(Core.Pools.WorkerTiming.PingPeriod).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return task.IsCompleted;
@@ -87,16 +87,16 @@ internal sealed class WorkerStream : IAsyncDisposable
 
     private Task<ResultInput> CheckAsync(string token, V1.DecisionAnswer answer)
     {
-        var over = _over.Token;
-        return answer.Commands.Count <= FewCommands
-            ? _decisions.ReadAsync(token, answer, over)
-            : Task.Run(() => _decisions.ReadAsync(token, answer, over), over);
+        var closing = _closing.Token;
+        return answer.Commands.Count <= InlineCommandsMax
+            ? _decisions.ReadAsync(token, answer, closing)
+            : Task.Run(() => _decisions.ReadAsync(token, answer, closing), closing);
     }
 
     private void QueueRead(string token, ulong after)
     {
         _readers ??= [.. Enumerable.Range(0, JournalReaders).Select(_ => ServeReadsAsync())];
-        if (_reads.Writer.TryWrite((token, after))) return;
+        if (_journalReads.Writer.TryWrite((token, after))) return;
         throw ApiErrors.Of(
             StatusCode.ResourceExhausted, "TOO_MANY_READS",
             "The worker asks for too many journals. Await each page before asking for the next.");
@@ -106,29 +106,29 @@ internal sealed class WorkerStream : IAsyncDisposable
     {
         try
         {
-            await foreach (var (token, after) in _reads.Reader.ReadAllAsync(_over.Token).ConfigureAwait(false))
+            await foreach (var (token, after) in _journalReads.Reader.ReadAllAsync(_closing.Token).ConfigureAwait(false))
             {
-                var page = await _decisions.ReadJournalAsync(token, new V1.ReadJournal { After = after }, _over.Token).ConfigureAwait(false);
+                var page = await _decisions.ReadJournalAsync(token, new V1.ReadJournal { After = after }, _closing.Token).ConfigureAwait(false);
                 await WriteAsync(page).ConfigureAwait(false);
             }
         }
         finally
         {
             // Close the stream if a page can't be sent. Otherwise, the worker would wait for that page forever.
-            await _over.CancelAsync().ConfigureAwait(false);
+            await _closing.CancelAsync().ConfigureAwait(false);
         }
     }
 
     private async Task WriteAsync(V1.NodeMessage message)
     {
-        await _writing.WaitAsync(_over.Token).ConfigureAwait(false);
+        await _writeLock.WaitAsync(_closing.Token).ConfigureAwait(false);
         try
         {
-            await _write(message, _over.Token).ConfigureAwait(false);
+            await _write(message, _closing.Token).ConfigureAwait(false);
         }
         finally
         {
-            _writing.Release();
+            _writeLock.Release();
         }
     }
 }

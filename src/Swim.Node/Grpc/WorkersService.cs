@@ -16,8 +16,8 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
     /// <summary>This is enough for the largest output, however its JSON is escaped.</summary>
     public const int MessageBytesMax = 8 << 20;
 
-    private const int FaultsShownMax = 5;
-    private static readonly TimeSpan HelloPatience = TimeSpan.FromSeconds(10);
+    private const int ErrorsShownMax = 5;
+    private static readonly TimeSpan HelloTimeout = TimeSpan.FromSeconds(10);
 
     public override Task Connect(
         IAsyncStreamReader<V1.WorkerMessage> requestStream, IServerStreamWriter<V1.NodeMessage> responseStream, ServerCallContext context) =>
@@ -35,16 +35,16 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
 
     public override async Task<V1.ListWorkersResponse> ListWorkers(V1.ListWorkersRequest request, ServerCallContext context)
     {
-        var own = await node.LookAtWorkersAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false) ?? [];
-        var others =
+        var localGroups = await node.GetWorkersAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false) ?? [];
+        var remoteGroups =
             from catalog in node.Pools.Catalogs
             let member = node.FindMember(catalog.Key)
             where !request.Local && catalog.Key != node.Self && member is { IsLive: true }
-            from one in catalog.Value.Groups
-            select WorkerMapping.ToProto(one, catalog.Key, member.Meta.Name);
-        var unconnected = node.McpPools.Except(own.Select(static group => group.Pool))
+            from remoteGroup in catalog.Value.Groups
+            select WorkerMapping.ToProto(remoteGroup, catalog.Key, member.Meta.Name);
+        var unconnected = node.McpPools.Except(localGroups.Select(static group => group.Pool))
             .Select(static pool => new WorkerGroup(0, pool, [], [], IsInProcess: true));
-        var groups = own.Concat(unconnected).Select(group => WorkerMapping.ToProto(group, node.Self, node.Name)).Concat(others)
+        var groups = localGroups.Concat(unconnected).Select(group => WorkerMapping.ToProto(group, node.Self, node.Name)).Concat(remoteGroups)
             .Where(group => request.Pool.Length == 0 || group.Pool == request.Pool)
             .OrderBy(static group => group.Pool, StringComparer.Ordinal).ThenBy(static group => group.NodeName, StringComparer.Ordinal);
         return new V1.ListWorkersResponse { Groups = { groups } };
@@ -59,7 +59,7 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
         var space = call?.Peer is null ? RequestText.NamespaceOf(request.Namespace, context) : request.Namespace;
         return request.Local
             ? Task.FromResult(new V1.ListDeclarationsResponse { Schedules = { node.Declarations.In(space) } })
-            : Declarations.GatherAsync(node, space, context.CancellationToken);
+            : DeclarationCollector.GatherAsync(node, space, context.CancellationToken);
     }
 
     public override Task<V1.GetJournalResponse> GetJournal(V1.GetJournalRequest request, ServerCallContext context) =>
@@ -74,9 +74,9 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
             await ServeAsync(incoming, Write, isInProcess: true, null, cancel).ConfigureAwait(false);
             return "The node has closed the stream.";
         }
-        catch (RpcException refusal)
+        catch (RpcException rejection)
         {
-            return refusal.Status.Detail;
+            return rejection.Status.Detail;
         }
 
         Task Write(V1.NodeMessage message, CancellationToken _)
@@ -92,21 +92,21 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
         bool isInProcess,
         ApiCall? call, CancellationToken cancel)
     {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(cancel, node.Stopping);
-        var messages = incoming.GetAsyncEnumerator(over.Token);
+        using var closing = CancellationTokenSource.CreateLinkedTokenSource(cancel, node.Stopping);
+        var messages = incoming.GetAsyncEnumerator(closing.Token);
         try
         {
-            var said = await HelloAsync(messages, over).ConfigureAwait(false);
-            var hello = Check(said) with { IsInProcess = isInProcess };
+            var helloMessage = await ReadHelloAsync(messages, closing).ConfigureAwait(false);
+            var hello = ValidateHello(helloMessage) with { IsInProcess = isInProcess };
             call?.RequirePools([.. hello.Pools.Select(static pool => pool.Pool)]);
-            using var declared = node.Declarations.Add(Declarations.Of(said, call));
-            var stream = new WorkerStream(node, call, hello, write, over);
-            await using var closing = stream.ConfigureAwait(false);
+            using var declared = node.Declarations.Add(DeclarationCollector.Of(helloMessage, call));
+            var stream = new WorkerStream(node, call, hello, write, closing);
+            await using var disposal = stream.ConfigureAwait(false);
             var inputs = stream.InputsAsync(messages);
-            var why = await NodeParts.Of(node).State.Connections.ServeAsync(hello, inputs, stream.WriteAsync, over).ConfigureAwait(false);
-            if (why is not null) throw ApiErrors.Of(why);
+            var dismissal = await NodeParts.Of(node).State.Connections.ServeAsync(hello, inputs, stream.WriteAsync, closing).ConfigureAwait(false);
+            if (dismissal is not null) throw ApiErrors.Of(dismissal);
         }
-        catch (Exception fault) when (fault is OperationCanceledException or IOException)
+        catch (Exception exception) when (exception is OperationCanceledException or IOException)
         {
             throw node.Stopping.IsCancellationRequested
                 ? ApiErrors.Of(StatusCode.Unavailable, "STOPPING", "This node is stopping. Use another node.", true)
@@ -118,19 +118,19 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
         }
     }
 
-    private static async Task<V1.WorkerHello> HelloAsync(IAsyncEnumerator<V1.WorkerMessage> messages, CancellationTokenSource over)
+    private static async Task<V1.WorkerHello> ReadHelloAsync(IAsyncEnumerator<V1.WorkerMessage> messages, CancellationTokenSource closing)
     {
-        over.CancelAfter(HelloPatience);
-        if (!await messages.MoveNextAsync().ConfigureAwait(false) || messages.Current.Hello is not { } said)
+        closing.CancelAfter(HelloTimeout);
+        if (!await messages.MoveNextAsync().ConfigureAwait(false) || messages.Current.Hello is not { } helloMessage)
             throw ApiErrors.Invalid("The first message of a worker must be its hello.");
-        over.CancelAfter(Timeout.Infinite);
-        return said;
+        closing.CancelAfter(Timeout.Infinite);
+        return helloMessage;
     }
 
-    private static WorkerHello Check(V1.WorkerHello said)
+    private static WorkerHello ValidateHello(V1.WorkerHello helloMessage)
     {
-        var hello = WorkerMapping.FromProto(said);
-        var faults = string.Join('\n', HelloRules.FaultsIn(hello).Take(FaultsShownMax));
-        return faults.Length == 0 ? hello : throw ApiErrors.Invalid(TrailerLimit.Shorten(faults));
+        var hello = WorkerMapping.FromProto(helloMessage);
+        var errors = string.Join('\n', HelloRules.FaultsIn(hello).Take(ErrorsShownMax));
+        return errors.Length == 0 ? hello : throw ApiErrors.Invalid(TrailerLimit.Shorten(errors));
     }
 }

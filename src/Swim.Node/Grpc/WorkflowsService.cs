@@ -27,7 +27,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
 {
     private const int WaitMsMax = 30_000;
     private static readonly TimeSpan WatchWait = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan BehindPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LaggingOwnerDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly CoreCalls _core = new(node);
     private readonly WorkflowCompiler _compiler = new(node);
@@ -39,20 +39,20 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
 
     private async Task<SubmitWorkflowResponse> SubmitAndWaitAsync(SubmitWorkflowRequest request, ServerCallContext context)
     {
-        var answer = await SubmitAsync(request, context).ConfigureAwait(false);
-        var id = IdOf(answer.WorkflowId);
+        var response = await SubmitAsync(request, context).ConfigureAwait(false);
+        var id = IdOf(response.WorkflowId);
         // The wait may be long, and must not keep other large requests out, so release the request's memory. It is safe to clear the
         // request, because a request that came over the network belongs to this call alone.
-        if (HttpCall.FeatureOf<Transfer>(context) is { } counted)
+        if (HttpCall.FeatureOf<TransferMonitor>(context) is { } transfer)
         {
             request.Document = "";
             request.InputJson = "";
             request.Documents.Clear();
-            counted.Release();
+            transfer.Release();
         }
 
-        answer.Ended = await EndOfAsync(NamespaceOf(request.Namespace, context), id, request.WaitMs, context).ConfigureAwait(false);
-        return answer;
+        response.Ended = await WaitForResultAsync(NamespaceOf(request.Namespace, context), id, request.WaitMs, context).ConfigureAwait(false);
+        return response;
     }
 
     private async Task<SubmitWorkflowResponse> SubmitAsync(SubmitWorkflowRequest request, ServerCallContext context)
@@ -60,45 +60,45 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         var @namespace = NamespaceOf(request.Namespace, context);
         Check("idempotency_key", request.IdempotencyKey);
         CheckWait(request.WaitMs);
-        var terms = JobMapping.TermsOf(request, ApiCall.Of(context));
-        var (read, definition, inputBytes) = await _compiler.CompileSharedAsync(request, context).ConfigureAwait(false);
+        var options = JobMapping.OptionsOf(request, ApiCall.Of(context));
+        var (document, definition, inputBytes) = await _compiler.CompileSharedAsync(request, context).ConfigureAwait(false);
         var id = request.IdempotencyKey.Length > 0
             ? WorkflowId.FromKey(@namespace, request.IdempotencyKey, definition, inputBytes)
             : WorkflowId.FromRandom(StableHash.Of(node.NewGuid().ToString()), definition, inputBytes);
         var command = new SubmitCommand(id, @namespace, request.IdempotencyKey, definition, inputBytes, ProtoMapping.FromProto(request.Ack))
         {
-            Terms = terms,
+            Options = options,
             IsNewCall = request.CallIsNew,
             Aliases = JobMapping.AliasesOf(request),
             EnqueuedBy = JobMapping.OriginOf(request),
-            LeastLevel = read.Definition.MembersLevel,
-            Trace = read.UsesTrace || NodeSpans.AreWanted ? TraceOf(context) : "",
+            LeastLevel = document.Definition.MembersLevel,
+            Trace = document.UsesTrace || NodeSpans.HasListeners ? TraceOf(context) : "",
         };
-        var stored = terms is { IsReusable: true } && request.CallId.Length == 0
-            ? DrawCallAndStoreAsync(command, terms, context)
+        var stored = options is { IsReusable: true } && request.CallId.Length == 0
+            ? StoreWithNewCallIdAsync(command, options, context)
             : StoreAsync(command, context);
         var reply = await stored.ConfigureAwait(false);
 
         // With the Replace policy, the reply has a different content hash if a newer call with the same key has already won.
-        var wasOvertaken = terms?.Policy == KeyPolicy.Replace && reply.Id.Content != id.Content;
+        var wasSuperseded = options?.Policy == KeyPolicy.Replace && reply.Id.Content != id.Content;
         return new SubmitWorkflowResponse
         {
             WorkflowId = reply.Id.ToString(),
             Acked = ProtoMapping.ToProto(reply.Acked),
             Existing = reply.Existing,
-            Warnings = { reply.Existing ? [] : wasOvertaken ? [CallIds.OvertakenWarning] : _compiler.Warnings(read, inputBytes) },
+            Warnings = { reply.Existing ? [] : wasSuperseded ? [CallIds.OvertakenWarning] : _compiler.Warnings(document, inputBytes) },
         };
     }
 
-    private Task<Submitted> DrawCallAndStoreAsync(SubmitCommand command, JobTerms terms, ServerCallContext context) =>
-        OrderedCalls.DrawAndAskAsync(
-            node, (call, isNew) => StoreAsync(command with { Terms = terms with { Call = call }, IsNewCall = isNew }, context));
+    private Task<Submitted> StoreWithNewCallIdAsync(SubmitCommand command, SubmissionOptions options, ServerCallContext context) =>
+        CallIdGenerator.SendWithNewIdAsync(
+            node, (call, isNew) => StoreAsync(command with { Options = options with { Call = call }, IsNewCall = isNew }, context));
 
     private Task<Submitted> StoreAsync(SubmitCommand command, ServerCallContext context)
     {
-        if (command.Terms?.Place(command.Id) is { } placed && placed != command.Id) command = command with { Id = placed };
-        if (ApiCall.Of(context)?.ActOn(command.Id) is { } by) command = command with { By = by };
-        return _core.AskAsync<Submitted>(command, context);
+        if (command.Options?.AdjustId(command.Id) is { } placed && placed != command.Id) command = command with { Id = placed };
+        if (ApiCall.Of(context)?.ActOn(command.Id) is { } principal) command = command with { By = principal };
+        return _core.SendAsync<Submitted>(command, context);
     }
 
     public override Task<SubmitWorkflowsResponse> SubmitWorkflows(SubmitWorkflowsRequest request, ServerCallContext context) =>
@@ -116,7 +116,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             Task = request.TaskId,
             Page = request.PageSize > 0 || request.PageToken.Length > 0 ? TaskPages.RangeOf(request.PageSize, request.PageToken) : null,
         };
-        var shown = await _core.AskAsync<Shown>(command, context, wait).ConfigureAwait(false);
+        var shown = await _core.SendAsync<Shown>(command, context, wait).ConfigureAwait(false);
         var view = shown.View;
         if (request.TaskId.Length > 0 && view.Tasks.Count == 0) throw ApiErrors.Of(StatusCode.NotFound, "TASK_NOT_FOUND", $"The workflow has no task '{request.TaskId}'. 'swim get' shows its tasks.");
         var workflow = ProtoMapping.ToProto(view);
@@ -128,7 +128,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         var command = new CancelCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
         if (request.Force) await OperateAsync(new ForceCancelCommand(command.Namespace, command.Id), "", "", context).ConfigureAwait(false);
         command = command with { By = ApiCall.Of(context)?.ActOn(command.Id) };
-        var reply = await Chains.AskAsync<CancelAccepted>(command, context).ConfigureAwait(false);
+        var reply = await Chains.SendAsync<CancelAccepted>(command, context).ConfigureAwait(false);
         return new CancelWorkflowResponse { State = (V1.WorkflowState)reply.State };
     }
 
@@ -137,15 +137,15 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         var space = NamespaceOf(request.Namespace, context);
         Check("key", request.Key);
         if (request.Key.Length == 0) throw ApiErrors.Invalid("key is missing: give the idempotency key of the submissions.");
-        var by = ApiCall.Of(context)?.ActOn($"key {request.Key}");
-        var asked = request.CallId.Length > 0
-            ? AskAsync(JobMapping.CallOf(request.CallId), request.CallIsNew)
-            : OrderedCalls.DrawAndAskAsync(node, AskAsync);
-        var done = await asked.ConfigureAwait(false);
-        return new CancelByKeyResponse { WorkflowIds = { done.Tasks }, Acked = ProtoMapping.ToProto(done.Acked) };
+        var principal = ApiCall.Of(context)?.ActOn($"key {request.Key}");
+        var pending = request.CallId.Length > 0
+            ? SendCancelAsync(JobMapping.CallOf(request.CallId), request.CallIsNew)
+            : CallIdGenerator.SendWithNewIdAsync(node, SendCancelAsync);
+        var result = await pending.ConfigureAwait(false);
+        return new CancelByKeyResponse { WorkflowIds = { result.Tasks }, Acked = ProtoMapping.ToProto(result.Acked) };
 
-        Task<Operated> AskAsync(CallId call, bool isNew) =>
-            _core.AskAsync<Operated>(new CancelKeyCommand(space, request.Key, call) { IsNewCall = isNew, By = by }, context);
+        Task<Operated> SendCancelAsync(CallId call, bool isNew) =>
+            _core.SendAsync<Operated>(new CancelKeyCommand(space, request.Key, call) { IsNewCall = isNew, By = principal }, context);
     }
 
     public override async Task<RescheduleWorkflowResponse> RescheduleWorkflow(RescheduleWorkflowRequest request, ServerCallContext context)
@@ -155,27 +155,27 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
                 $"at_unix_ms {request.AtUnixMs} is more than {WorkflowLimits.WaitMax.Days} days ahead. Give milliseconds since 1970.");
         var command =
             new RescheduleCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), Math.Max(0, request.AtUnixMs));
-        var done = await OperateAsync(command, request.RequestId, request.Reason, context).ConfigureAwait(false);
-        return new RescheduleWorkflowResponse { Moved = done.Count > 0, Acked = ProtoMapping.ToProto(done.Acked) };
+        var result = await OperateAsync(command, request.RequestId, request.Reason, context).ConfigureAwait(false);
+        return new RescheduleWorkflowResponse { Moved = result.Count > 0, Acked = ProtoMapping.ToProto(result.Acked) };
     }
 
     public override async Task<ExplainWorkflowResponse> ExplainWorkflow(ExplainWorkflowRequest request, ServerCallContext context)
     {
         Check("task_id", request.TaskId);
         var command = new ExplainCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId);
-        return ExplainMapping.ToProto(await _core.AskAsync<Explained>(command, context).ConfigureAwait(false));
+        return ExplainMapping.ToProto(await _core.SendAsync<Explained>(command, context).ConfigureAwait(false));
     }
 
     public override async Task<GetWorkflowStatusResponse> GetWorkflowStatus(GetWorkflowStatusRequest request, ServerCallContext context)
     {
         var command = new RunStatusCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
-        return JournalMapping.ToProto(await _core.AskAsync<RunStatus>(command, context).ConfigureAwait(false));
+        return JournalMapping.ToProto(await _core.SendAsync<RunStatus>(command, context).ConfigureAwait(false));
     }
 
     public override async Task<ListStepsResponse> ListSteps(ListStepsRequest request, ServerCallContext context)
     {
         var command = StepMapping.FromProto(request, NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
-        return StepMapping.ToProto(await _core.AskAsync<StepPage>(command, context).ConfigureAwait(false), request);
+        return StepMapping.ToProto(await _core.SendAsync<StepPage>(command, context).ConfigureAwait(false), request);
     }
 
     public override async Task<GetLogsResponse> GetLogs(GetLogsRequest request, ServerCallContext context)
@@ -185,7 +185,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         if (request.Attempt < 0 || request.From < 0) throw ApiErrors.Invalid("attempt and from must not be negative.");
         var command = new LogsCommand(
             NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId, request.Attempt, request.From);
-        return LogMapping.ToProto(await _core.AskAsync<LogsShown>(command, context).ConfigureAwait(false), request.From);
+        return LogMapping.ToProto(await _core.SendAsync<LogsShown>(command, context).ConfigureAwait(false), request.From);
     }
 
     public override async Task<FindWorkflowResponse> FindWorkflow(FindWorkflowRequest request, ServerCallContext context)
@@ -193,7 +193,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         var space = NamespaceOf(request.Namespace, context);
         Check("key", request.Key);
         if (request.Key.Length == 0) throw ApiErrors.Invalid("key is missing: give the idempotency key of the submission.");
-        var found = await _core.AskAsync<Found>(new FindCommand(space, request.Key), context).ConfigureAwait(false);
+        var found = await _core.SendAsync<Found>(new FindCommand(space, request.Key), context).ConfigureAwait(false);
         return new FindWorkflowResponse { WorkflowId = found.Id.ToString() };
     }
 
@@ -203,7 +203,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         if (request.Attempt < 0) throw ApiErrors.Invalid("attempt must not be negative.");
         if (request.Attempt > 0 && request.TaskId.Length == 0) throw ApiErrors.Invalid("attempt needs task_id: name the task.");
         var command = new InputCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId, request.Attempt);
-        var shown = await _core.AskAsync<InputShown>(command, context).ConfigureAwait(false);
+        var shown = await _core.SendAsync<InputShown>(command, context).ConfigureAwait(false);
         return new GetInputResponse
         {
             InputJson = Encoding.UTF8.GetString(shown.Input.Span),
@@ -234,42 +234,42 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     {
         var (@namespace, id) = (NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
         var feed = new WatchFeed(request.ResumeToken);
-        using var place = node.Watches.Enter() ?? throw ApiErrors.Of(StatusCode.ResourceExhausted, "BUSY",
-            $"This node already serves {WatchPlaces.Max} clients that watch workflows. Use another node.", true);
-        for (var isOpen = false; ; isOpen = true)
+        using var watchSlot = node.Watches.TryAcquire() ?? throw ApiErrors.Of(StatusCode.ResourceExhausted, "BUSY",
+            $"This node already serves {WatchLimiter.Max} clients that watch workflows. Use another node.", true);
+        for (var hasPolled = false; ; hasPolled = true)
         {
-            var wait = isOpen ? WatchWait : TimeSpan.Zero;
-            var get = new GetCommand(@namespace, id, wait, feed.Known) { Seen = feed.Seen };
-            var reply = await _core.AskAsync<Shown>(get, context, wait).ConfigureAwait(false);
-            if (feed.Next(reply.View) is { } news)
+            var wait = hasPolled ? WatchWait : TimeSpan.Zero;
+            var get = new GetCommand(@namespace, id, wait, feed.LastFingerprint) { Seen = feed.LastView };
+            var reply = await _core.SendAsync<Shown>(get, context, wait).ConfigureAwait(false);
+            if (feed.Next(reply.View) is { } update)
             {
-                foreach (var part in request.InParts ? TaskPages.PartsOf(news) : [news]) await responseStream.WriteAsync(part).ConfigureAwait(false);
+                foreach (var part in request.InParts ? TaskPages.SplitEvent(update) : [update]) await responseStream.WriteAsync(part).ConfigureAwait(false);
             }
             // A client that resumes with nothing new may not get an event for a long time. The headers tell it that the call has been
             // accepted.
-            else if (!isOpen) await context.WriteResponseHeadersAsync([]).ConfigureAwait(false);
-            if (feed.HasEnded) return;
-            if (feed.IsBehind) await System.Threading.Tasks.Task.Delay(BehindPause, context.CancellationToken).ConfigureAwait(false);
+            else if (!hasPolled) await context.WriteResponseHeadersAsync([]).ConfigureAwait(false);
+            if (feed.HasFinished) return;
+            if (feed.IsBehind) await System.Threading.Tasks.Task.Delay(LaggingOwnerDelay, context.CancellationToken).ConfigureAwait(false);
         }
     }
 
     public override async Task<ListWorkflowsResponse> ListWorkflows(ListWorkflowsRequest request, ServerCallContext context)
     {
         var command = ListMapping.FromProto(request, NamespaceOf(request.Namespace, context));
-        return ListMapping.ToProto(await _core.AskAsync<Listed>(command, context).ConfigureAwait(false), command);
+        return ListMapping.ToProto(await _core.SendAsync<Listed>(command, context).ConfigureAwait(false), command);
     }
 
     public override async Task<GetOverviewResponse> GetOverview(GetOverviewRequest request, ServerCallContext context)
     {
         var command = new OverviewCommand(NamespaceOf(request.Namespace, context), BucketSet.All());
-        var overview = await _core.AskAsync<Overview>(command, context).ConfigureAwait(false);
+        var overview = await _core.SendAsync<Overview>(command, context).ConfigureAwait(false);
         return OverviewMapping.ToProto(overview, node.NowMs, (ApiCall.Of(context)?.Grants ?? Grants.All).Covers);
     }
 
     public override async Task<ListMergesResponse> ListMerges(ListMergesRequest request, ServerCallContext context)
     {
         var command = MergeMapping.FromProto(request, NamespaceOf(request.Namespace, context));
-        return MergeMapping.ToProto(await _core.AskAsync<Listed>(command, context).ConfigureAwait(false), command.Namespace);
+        return MergeMapping.ToProto(await _core.SendAsync<Listed>(command, context).ConfigureAwait(false), command.Namespace);
     }
 
     public override async Task<SignalWorkflowResponse> SignalWorkflow(SignalWorkflowRequest request, ServerCallContext context)
@@ -288,10 +288,10 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
 
         // Escapes and whitespace can make a request large although its payload is small. Release its memory, so that it doesn't block other
         // uploads while it waits for the reply.
-        if (command.IsRequest && HttpCall.FeatureOf<Transfer>(context) is { } counted)
+        if (command.IsRequest && HttpCall.FeatureOf<TransferMonitor>(context) is { } transfer)
         {
             request.PayloadJson = "";
-            counted.Release();
+            transfer.Release();
         }
 
         var (run, stored) = await Chains.SignalAsync(command, request.CallerFollows, context).ConfigureAwait(false);
@@ -313,7 +313,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             throw ApiErrors.Invalid("Specify the name and the event_id of a signal. The status of the run lists both.");
         var id = IdOf(request.WorkflowId);
         var command = new DiscardSignalCommand(@namespace, id, request.Name, request.EventId);
-        await _core.AskAsync<Operated>(command with { By = ApiCall.Of(context)?.ActOn(id) }, context).ConfigureAwait(false);
+        await _core.SendAsync<Operated>(command with { By = ApiCall.Of(context)?.ActOn(id) }, context).ConfigureAwait(false);
         return new DiscardSignalResponse();
     }
 
@@ -329,13 +329,13 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             IsDryRun = request.DryRun,
             IsBulk = request.Bulk,
         };
-        var done = await OperateAsync(command, request.RequestId, request.Reason, context).ConfigureAwait(false);
+        var result = await OperateAsync(command, request.RequestId, request.Reason, context).ConfigureAwait(false);
         return new RetryWorkflowResponse
         {
-            Tasks = { done.Tasks },
-            TaskCount = done.Count,
-            Acked = ProtoMapping.ToProto(done.Acked),
-            Warnings = { done.Warning.Length > 0 ? [done.Warning] : Array.Empty<string>() },
+            Tasks = { result.Tasks },
+            TaskCount = result.Count,
+            Acked = ProtoMapping.ToProto(result.Acked),
+            Warnings = { result.Warning.Length > 0 ? [result.Warning] : Array.Empty<string>() },
         };
     }
 
@@ -377,7 +377,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     {
         Check("task_id", request.TaskId);
         var command = HistoryMapping.FromProto(request, NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
-        return HistoryMapping.ToProto(await _core.AskAsync<HistoryShown>(command, context).ConfigureAwait(false));
+        return HistoryMapping.ToProto(await _core.SendAsync<HistoryShown>(command, context).ConfigureAwait(false));
     }
 
     private static void CheckWait(int waitMs)
@@ -388,13 +388,13 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     // Waits for a submitted workflow to finish. This starts only after the submission's reply, because the query could otherwise overtake a
     // submission that is waiting for the cluster's language level to be raised. The workflow is already stored, so an error, a timeout or
     // an oversized result just returns null.
-    private async Task<Workflow?> EndOfAsync(string @namespace, WorkflowId id, int waitMs, ServerCallContext context)
+    private async Task<Workflow?> WaitForResultAsync(string @namespace, WorkflowId id, int waitMs, ServerCallContext context)
     {
         var wait = TimeSpan.FromMilliseconds(waitMs);
         var command = new GetCommand(@namespace, id, wait) { Page = TaskPages.RangeOf(int.MaxValue, "") };
         try
         {
-            var shown = await _core.AskAsync<Shown>(command, context, wait).ConfigureAwait(false);
+            var shown = await _core.SendAsync<Shown>(command, context, wait).ConfigureAwait(false);
             if (!shown.View.State.IsTerminal()) return null;
             var page = TaskPages.PageOf(ProtoMapping.ToProto(shown.View), int.MaxValue, "", shown.Page);
             return page.NextPageToken.Length == 0 ? page : null;
@@ -418,10 +418,10 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         if (Encoding.UTF8.GetByteCount(reason) > OperateCommand.ReasonBytesMax)
             throw ApiErrors.Invalid($"reason must have at most {OperateCommand.ReasonBytesMax} bytes.");
         command = command with { RequestId = requestId.Length > 0 ? requestId : node.NewGuid().ToString("N"), Reason = reason };
-        return Chains.AskAsync<Operated>(command with { By = ApiCall.Of(context)?.ActOn(command.Id) }, context);
+        return Chains.SendAsync<Operated>(command with { By = ApiCall.Of(context)?.ActOn(command.Id) }, context);
     }
 
-    private static OperationResponse ResponseOf(Operated done) => new() { Acked = ProtoMapping.ToProto(done.Acked) };
+    private static OperationResponse ResponseOf(Operated result) => new() { Acked = ProtoMapping.ToProto(result.Acked) };
 
     private static byte[] PayloadOf(SignalWorkflowRequest request)
     {

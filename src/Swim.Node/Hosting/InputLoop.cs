@@ -13,14 +13,14 @@ namespace Swim.Node.Hosting;
 /// </summary>
 internal sealed class InputLoop : IDisposable
 {
-    private const long InputsMsMax = 500;
+    private const long InputPhaseMsMax = 500;
 
     // A turn is limited, so that a flood of inputs can't delay timers and planning.
     private const int TurnInputsMax = 64;
     private const long TurnMsMax = 5;
 
     // `Dispose` waits only this long for the current input, because the input may never return.
-    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
     private readonly long _heapLimit = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
     private readonly object _gate = new();
@@ -44,7 +44,7 @@ internal sealed class InputLoop : IDisposable
     }
 
     /// <summary>The number of queued inputs.</summary>
-    public int Waiting
+    public int QueueLength
     {
         get
         {
@@ -87,7 +87,7 @@ internal sealed class InputLoop : IDisposable
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>A timer whose only purpose is to trigger a turn. If it is due several times, it fires only once.</summary>
-    public NodeTimer? Coalesced { get; init; }
+    public NodeTimer? CoalescedTimer { get; init; }
 
     /// <summary>True if the heap is shared with an application.</summary>
     public bool IsInApplication { get; set; }
@@ -124,7 +124,7 @@ internal sealed class InputLoop : IDisposable
             Monitor.Pulse(_gate);
         }
 
-        if (Thread.CurrentThread != _thread && _thread.IsAlive) _isAbandoned = !_thread.Join(EndPatience);
+        if (Thread.CurrentThread != _thread && _thread.IsAlive) _isAbandoned = !_thread.Join(StopTimeout);
     }
 
     private bool Post(Action<Now> input, int capacity)
@@ -145,13 +145,13 @@ internal sealed class InputLoop : IDisposable
             Action<NodeTimer> fire = Fire;
             while (true)
             {
-                var began = HostClock.Read(Clock).Ticks;
-                _timers.FireDue(began, Coalesced, fire);
-                if (!RunInputs(began)) break;
+                var startedAt = HostClock.Read(Clock).Ticks;
+                _timers.FireDue(startedAt, CoalescedTimer, fire);
+                if (!RunInputs(startedAt)) break;
             }
         }
 #pragma warning disable CA1031 // A core that threw is in no known state: whatever it was must end the node.
-        catch (Exception failure) when (TellOfThrow(failure))
+        catch (Exception failure) when (OnUnhandledException(failure))
 #pragma warning restore CA1031
         {
             lock (_gate) _isStopping = true;
@@ -161,7 +161,7 @@ internal sealed class InputLoop : IDisposable
 
     // This runs as an exception filter, before the stack is unwound, so that `OnThrowing` can see which workflow caused the exception. It
     // always returns true.
-    private bool TellOfThrow(Exception failure)
+    private bool OnUnhandledException(Exception failure)
     {
         // A finally block can replace an OutOfMemoryException with another exception, which then comes here too.
         _wasHeapFilledByOthers |= OutOfMemory.Caused(failure) && IsHeapFilledByOthers();
@@ -203,16 +203,16 @@ internal sealed class InputLoop : IDisposable
 
     // Gives inputs as much time as the timers just took, so that a timer that runs longer than its period can't starve them. Returns false
     // if the loop is stopping.
-    private bool RunInputs(long timersBegan)
+    private bool RunInputs(long timersStartedAt)
     {
         var now = HostClock.Read(Clock).Ticks;
-        var until = now + Math.Min(now - timersBegan, InputsMsMax * Now.TicksPerMs);
+        var until = now + Math.Min(now - timersStartedAt, InputPhaseMsMax * Now.TicksPerMs);
         do
         {
             if (!TryTake(out var input)) return false;
             if (input is not null) RunTurn(input);
         }
-        while (HostClock.Read(Clock).Ticks < until && Waiting > 0);
+        while (HostClock.Read(Clock).Ticks < until && QueueLength > 0);
         return true;
     }
 
@@ -220,14 +220,14 @@ internal sealed class InputLoop : IDisposable
     {
         var now = HostClock.Read(Clock);
         var until = now.Ticks + (TurnMsMax * Now.TicksPerMs);
-        var left = OnTurnEnded is null ? 1 : TurnInputsMax;
-        for (var input = first; input is not null; input = --left > 0 && now.Ticks < until ? TakeWaiting() : null)
+        var remaining = OnTurnEnded is null ? 1 : TurnInputsMax;
+        for (var input = first; input is not null; input = --remaining > 0 && now.Ticks < until ? TryDequeue() : null)
         {
             Run(input, now);
             now = HostClock.Read(Clock);
         }
 
-        if (OnTurnEnded is { } end && !_isAbandoned) Run(end, now);
+        if (OnTurnEnded is { } endTurn && !_isAbandoned) Run(endTurn, now);
     }
 
     private void Run(Action<Now> input, Now now)
@@ -237,7 +237,7 @@ internal sealed class InputLoop : IDisposable
         Step();
     }
 
-    private Action<Now>? TakeWaiting()
+    private Action<Now>? TryDequeue()
     {
         lock (_gate) return !_isStopping && _inputs.TryDequeue(out var input) ? input : null;
     }
@@ -247,14 +247,14 @@ internal sealed class InputLoop : IDisposable
     {
         lock (_gate)
         {
-            if (_inputs.Count == 0 && !_isStopping) Monitor.Wait(_gate, UntilNextTimer());
+            if (_inputs.Count == 0 && !_isStopping) Monitor.Wait(_gate, MsUntilNextTimer());
             while (_isSuspended && !_isStopping) Monitor.Wait(_gate);
             _inputs.TryDequeue(out input);
             return !_isStopping;
         }
     }
 
-    private int UntilNextTimer()
+    private int MsUntilNextTimer()
     {
         if (_timers.NextDueTicks is not { } due) return Timeout.Infinite;
         var ticks = Math.Max(0, due - HostClock.Read(Clock).Ticks);

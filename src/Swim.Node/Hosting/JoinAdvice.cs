@@ -13,7 +13,7 @@ internal static class JoinAdvice
         var known = membership.Members.Members.Count;
         if (known < options.InitialMembers)
             return $"it knows {known} of {options.InitialMembers} initial members. Start the others, or check the seeds.";
-        if (membership.Discovery is { } discovery && options.Seeds.Count == 0) return discovery.WhyNotJoined;
+        if (membership.Discovery is { } discovery && options.Seeds.Count == 0) return discovery.NotJoinedReason;
         if (membership.HadLeft)
             return "it has left its cluster, and no member has answered. Start one, or give it an empty directory to begin a new cluster.";
         if (known > 1 && options.InitialMembers is not null)

@@ -7,20 +7,20 @@ using Swim.Core.Replication;
 namespace Swim.Node.Hosting;
 
 /// <summary>An update for a client that watches the members: either the whole member list, or a single event.</summary>
-internal abstract record MemberNews;
+internal abstract record MemberUpdate;
 
 /// <summary>An update that contains the whole member list.</summary>
 /// <param name="Members">The current members.</param>
 /// <param name="Dropped">
 /// The number of events that the subscriber has missed since its last update. The list includes their changes.
 /// </param>
-internal sealed record AllMembers(MembersSnapshot Members, long Dropped) : MemberNews;
+internal sealed record MemberListUpdate(MembersSnapshot Members, long Dropped) : MemberUpdate;
 
 /// <summary>An update that describes a single event.</summary>
-/// <param name="What">The core's notice, or null if a member's record changed without one.</param>
+/// <param name="Cause">The core's notice, or null if a member's record changed without one.</param>
 /// <param name="Member">The affected member after the event, or null if the event concerns no known member.</param>
 /// <param name="UnixMs">The time of the event.</param>
-internal sealed record MemberHappening(Notice? What, MemberRecord? Member, long UnixMs) : MemberNews;
+internal sealed record MemberEventUpdate(Notice? Cause, MemberRecord? Member, long UnixMs) : MemberUpdate;
 
 /// <summary>
 /// Distributes membership events, in order, to a limited number of subscribers, such as <c>WatchMembers</c> calls. A subscriber that falls
@@ -29,19 +29,19 @@ internal sealed record MemberHappening(Notice? What, MemberRecord? Member, long 
 internal sealed class MemberFeed
 {
     /// <summary>The maximum number of concurrent subscribers.</summary>
-    public const int FollowersMax = 64;
+    public const int SubscribersMax = 64;
 
     private readonly Lock _gate = new();
-    private readonly List<MemberFollower> _followers = [];
+    private readonly List<MemberSubscription> _subscriptions = [];
     private MembersSnapshot _members = MembersSnapshot.Empty;
     private long _dropped;
 
     /// <summary>The current number of subscribers.</summary>
-    public int Followers
+    public int SubscriberCount
     {
         get
         {
-            lock (_gate) return _followers.Count;
+            lock (_gate) return _subscriptions.Count;
         }
     }
 
@@ -49,21 +49,21 @@ internal sealed class MemberFeed
     public long Dropped => Volatile.Read(ref _dropped);
 
     /// <summary>Adds a subscription, which lasts until it is disposed. Returns null if there are too many.</summary>
-    public MemberFollower? Enter()
+    public MemberSubscription? Subscribe()
     {
         lock (_gate)
         {
-            if (_followers.Count >= FollowersMax) return null;
-            var follower = new MemberFollower(this);
-            _followers.Add(follower);
-            return follower;
+            if (_subscriptions.Count >= SubscribersMax) return null;
+            var subscription = new MemberSubscription(this);
+            _subscriptions.Add(subscription);
+            return subscription;
         }
     }
 
     /// <summary>
     /// Publishes the events among the outputs that a core produced for one input. This method never waits for a subscriber.
     /// </summary>
-    public void Take(IReadOnlyList<Output> outputs, long unixMs)
+    public void Publish(IReadOnlyList<Output> outputs, long unixMs)
     {
         var notices = outputs.OfType<Notice>().Where(static notice => notice is not (ProbeAnswered or RoundTripMeasured or StreamPingAnswered)).ToList();
         var members = outputs.OfType<MembersChanged>().LastOrDefault()?.Snapshot;
@@ -72,55 +72,55 @@ internal sealed class MemberFeed
         {
             var before = _members;
             _members = members ?? before;
-            if (_followers.Count == 0) return;
-            var news = NewsOf(before, _members, notices, unixMs).ToList();
-            foreach (var follower in _followers) _dropped += follower.Offer(news);
+            if (_subscriptions.Count == 0) return;
+            var events = EventsOf(before, _members, notices, unixMs).ToList();
+            foreach (var subscription in _subscriptions) _dropped += subscription.Offer(events);
         }
     }
 
-    internal bool TryTake(MemberFollower follower, out MemberNews? news)
+    internal bool TryTake(MemberSubscription subscription, out MemberUpdate? update)
     {
-        lock (_gate) return follower.TryTake(_members, out news);
+        lock (_gate) return subscription.TryTake(_members, out update);
     }
 
-    internal void Leave(MemberFollower follower)
+    internal void Unsubscribe(MemberSubscription subscription)
     {
-        lock (_gate) _followers.Remove(follower);
+        lock (_gate) _subscriptions.Remove(subscription);
     }
 
-    private static IEnumerable<MemberHappening> NewsOf(MembersSnapshot before, MembersSnapshot after, List<Notice> notices, long unixMs)
+    private static IEnumerable<MemberEventUpdate> EventsOf(MembersSnapshot before, MembersSnapshot after, List<Notice> notices, long unixMs)
     {
-        var told = new HashSet<NodeId>();
+        var reported = new HashSet<NodeId>();
         foreach (var notice in notices)
         {
             var (subject, isChange) = SubjectOf(notice);
-            if (isChange) told.Add(subject);
-            yield return new MemberHappening(notice, after.Members.GetValueOrDefault(subject), unixMs);
+            if (isChange) reported.Add(subject);
+            yield return new MemberEventUpdate(notice, after.Members.GetValueOrDefault(subject), unixMs);
         }
 
         if (ReferenceEquals(before, after)) yield break;
         foreach (var (id, member) in after.Members)
         {
-            if (!told.Contains(id) && !ReferenceEquals(before.Members.GetValueOrDefault(id), member)) yield return new MemberHappening(null, member, unixMs);
+            if (!reported.Contains(id) && !ReferenceEquals(before.Members.GetValueOrDefault(id), member)) yield return new MemberEventUpdate(null, member, unixMs);
         }
     }
 
     // Returns the member that a notice is about, and whether the notice already reports a change of that member's record.
     private static (NodeId Subject, bool IsChange) SubjectOf(Notice notice) => notice switch
     {
-        MemberJoined one => (one.Id, true),
-        MemberSuspected one => (one.Id, true),
-        MemberRefuted one => (one.Id, true),
-        MemberDied one => (one.Id, true),
-        MemberLeft one => (one.Id, true),
-        MemberForgotten one => (one.Id, true),
-        UdpBroken one => (one.Id, false),
-        UdpWorks one => (one.Id, false),
-        VoteWithheld one => (one.Id, false),
-        MemberFlaps one => (one.Id, false),
-        MemberSteady one => (one.Id, false),
-        StampRefused one => (one.By, false),
-        IdentityConflict one => (one.Id, false),
+        MemberJoined joined => (joined.Id, true),
+        MemberSuspected suspected => (suspected.Id, true),
+        MemberRefuted refuted => (refuted.Id, true),
+        MemberDied died => (died.Id, true),
+        MemberLeft left => (left.Id, true),
+        MemberForgotten removed => (removed.Id, true),
+        UdpBroken broken => (broken.Id, false),
+        UdpWorks works => (works.Id, false),
+        VoteWithheld withheld => (withheld.Id, false),
+        MemberFlaps flapping => (flapping.Id, false),
+        MemberSteady steady => (steady.Id, false),
+        StampRefused rejected => (rejected.By, false),
+        IdentityConflict conflict => (conflict.Id, false),
         _ => (NodeId.None, false),
     };
 }

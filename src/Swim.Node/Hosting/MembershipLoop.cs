@@ -5,10 +5,10 @@ using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
+using Swim.Node.Encryption;
 using Swim.Node.Hosting.Discovery;
 using Swim.Node.Observability;
 using Swim.Node.Platform;
-using Swim.Node.Sealing;
 using Swim.Node.Transport;
 
 namespace Swim.Node.Hosting;
@@ -24,7 +24,7 @@ internal sealed class MembershipLoop : IDisposable
     private readonly MembershipCore _core;
     private readonly Outbox _outbox = new();
     private readonly UdpPort _udp;
-    private readonly AesGcmSeal? _seal;
+    private readonly AesGcmPacketCipher? _cipher;
     private readonly PushPullClient _pushPull;
     private readonly TimeSpan _pingDeadline;
     private readonly IDisk _disk;
@@ -32,7 +32,7 @@ internal sealed class MembershipLoop : IDisposable
     private readonly NodeMetrics _metrics;
     private readonly NodeLog _log;
     private readonly ConcurrentDictionary<NodeId, TimeSpan> _roundTrips = new();
-    private readonly Dictionary<long, TaskCompletionSource<ReadOnlyMemory<byte>?>> _requests = [];
+    private readonly Dictionary<long, TaskCompletionSource<ReadOnlyMemory<byte>?>> _pendingRequests = [];
     private readonly List<Task> _pendingCalls = [];
     private readonly TaskCompletionSource _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile MembersSnapshot _members = MembersSnapshot.Empty;
@@ -41,12 +41,12 @@ internal sealed class MembershipLoop : IDisposable
     private volatile ImmutableSortedDictionary<NodeId, ulong> _removals = ImmutableSortedDictionary<NodeId, ulong>.Empty;
     private volatile bool _isReady;
     private bool _isStarted;
-    private bool _isKnownSaved = true;
+    private bool _areMembersSaved = true;
     private long _nextRequest;
 
-    public MembershipLoop(MembershipCore core, UdpPort udp, AesGcmSeal? seal, PushPullClient pushPull, TimeSpan pingDeadline, IDisk disk, Counters counters, NodeMetrics metrics, NodeLog log, Action<Exception> onFatal)
+    public MembershipLoop(MembershipCore core, UdpPort udp, AesGcmPacketCipher? cipher, PushPullClient pushPull, TimeSpan pingDeadline, IDisk disk, Counters counters, NodeMetrics metrics, NodeLog log, Action<Exception> onFatal)
     {
-        (_core, _udp, _seal, _pushPull, _pingDeadline, _disk, _counters, _metrics, _log) = (core, udp, seal, pushPull, pingDeadline, disk, counters, metrics, log);
+        (_core, _udp, _cipher, _pushPull, _pingDeadline, _disk, _counters, _metrics, _log) = (core, udp, cipher, pushPull, pingDeadline, disk, counters, metrics, log);
         _loop = new InputLoop("swim-membership", InputsMax, ThreadPriority.AboveNormal, OnTimer, onFatal);
     }
 
@@ -63,7 +63,7 @@ internal sealed class MembershipLoop : IDisposable
     public event Action<RemoveDropped>? Dropped;
 
     /// <summary>Raised if the node becomes ready although no other member has responded.</summary>
-    public event Action? BeganAlone;
+    public event Action? StartedAlone;
 
     /// <summary>The discovery through a database, or null if the node uses only seeds. Set it before <see cref="Start"/>.</summary>
     public DiscoveryLoop? Discovery { get; set; }
@@ -78,7 +78,7 @@ internal sealed class MembershipLoop : IDisposable
     public bool HasReachedPeer => _core.HasJoined;
 
     /// <summary>The resolver for the seeds' host names.</summary>
-    public required SeedNames Seeds { get; init; }
+    public required SeedResolver Seeds { get; init; }
 
     /// <summary>The most recently published member list.</summary>
     public MembersSnapshot Members => _members;
@@ -98,13 +98,13 @@ internal sealed class MembershipLoop : IDisposable
     public FaultLog Faults => _log.Faults;
 
     /// <summary>The number of queued inputs.</summary>
-    public int InputsWaiting => _loop.Waiting;
+    public int InputsWaiting => _loop.QueueLength;
 
     /// <summary>The underlying event loop, which the watchdog monitors.</summary>
     public InputLoop Loop => _loop;
 
     /// <summary>A callback that receives each measured round-trip time, on the loop's thread.</summary>
-    public Action<NodeId, TimeSpan> Measured { get; set; } = static (_, _) => { };
+    public Action<NodeId, TimeSpan> OnRoundTripMeasured { get; set; } = static (_, _) => { };
 
     /// <summary>True once the node has joined its cluster, or has no other nodes to join.</summary>
     public bool IsReady => _isReady;
@@ -116,34 +116,34 @@ internal sealed class MembershipLoop : IDisposable
         {
             _core.Start(now, _outbox);
             _isStarted = true;
-            TakeRemovals(now);
+            ApplyRemovals(now);
         });
         _loop.Start();
-        _udp.Start(packet => Count(_loop.TryPost(now => { _core.OnDatagram(now, packet, _outbox); Drain(); })));
+        _udp.Start(packet => CountIfDropped(_loop.TryPost(now => { _core.OnDatagram(now, packet, _outbox); ProcessOutputs(); })));
     }
 
     /// <summary>
     /// Handles another node's request to exchange member lists (push-pull). Returns the response, or null if the request is rejected.
     /// </summary>
-    public Task<ReadOnlyMemory<byte>?> OnPushPullAsync(ReadOnlyMemory<byte> body) => AskAsync((now, request) => _core.OnPushPullRequest(now, body, request, _outbox));
+    public Task<ReadOnlyMemory<byte>?> OnPushPullAsync(ReadOnlyMemory<byte> body) => HandleRequestAsync((now, request) => _core.OnPushPullRequest(now, body, request, _outbox));
 
     /// <summary>Handles a ping that another node sent over gRPC. Returns the response, or null if the ping is rejected.</summary>
-    public Task<ReadOnlyMemory<byte>?> OnStreamPingAsync(ReadOnlyMemory<byte> body) => AskAsync((now, request) => _core.OnStreamPing(now, body, request, _outbox));
+    public Task<ReadOnlyMemory<byte>?> OnStreamPingAsync(ReadOnlyMemory<byte> body) => HandleRequestAsync((now, request) => _core.OnStreamPing(now, body, request, _outbox));
 
     /// <summary>Reports that the connection to a member has broken. Any thread can call this.</summary>
-    public void OnConnectionLost(NodeId id) => Count(_loop.TryPost(now => { _core.OnConnectionLost(now, id, _outbox); Drain(); }));
+    public void OnConnectionLost(NodeId id) => CountIfDropped(_loop.TryPost(now => { _core.OnConnectionLost(now, id, _outbox); ProcessOutputs(); }));
 
     /// <inheritdoc cref="MembershipCore.OnDiscovered"/>
-    public void OnDiscovered(IReadOnlyList<string> addresses) => Count(_loop.TryPost(now =>
+    public void OnDiscovered(IReadOnlyList<string> addresses) => CountIfDropped(_loop.TryPost(now =>
     {
         _core.OnDiscovered(now, addresses, _outbox);
-        Drain();
+        ProcessOutputs();
     }));
 
     /// <summary>Waits for the calls that earlier inputs have started. Any later input sees their responses.</summary>
     public async Task WaitForCallsAsync()
     {
-        var pending = await LookAsync((_, _) => _pendingCalls.ToArray()).ConfigureAwait(false);
+        var pending = await InspectAsync((_, _) => _pendingCalls.ToArray()).ConfigureAwait(false);
         await Task.WhenAll(pending ?? []).ConfigureAwait(false);
     }
 
@@ -151,33 +151,33 @@ internal sealed class MembershipLoop : IDisposable
     public void Bootstrap() => _loop.Post(now =>
     {
         _core.Bootstrap(now, _outbox);
-        Drain();
+        ProcessOutputs();
     });
 
     /// <summary>Returns the latest measured round-trip time to a member, or null if there is none. Any thread can call this.</summary>
-    public TimeSpan? RoundTripTo(NodeId id) => _roundTrips.TryGetValue(id, out var took) ? took : null;
+    public TimeSpan? RoundTripTo(NodeId id) => _roundTrips.TryGetValue(id, out var roundTrip) ? roundTrip : null;
 
     /// <summary>Runs <paramref name="read"/> against the core on the loop's thread. Returns null if the loop's queue is full.</summary>
-    public Task<T?> LookAsync<T>(Func<MembershipCore, Now, T> read)
+    public Task<T?> InspectAsync<T>(Func<MembershipCore, Now, T> read)
         where T : class
     {
-        var answer = new TaskCompletionSource<T?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (!_loop.TryPost(now => answer.SetResult(read(_core, now)))) answer.SetResult(null);
-        return answer.Task;
+        var response = new TaskCompletionSource<T?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (!_loop.TryPost(now => response.SetResult(read(_core, now)))) response.SetResult(null);
+        return response.Task;
     }
 
-    private Task<ReadOnlyMemory<byte>?> AskAsync(Action<Now, long> input)
+    private Task<ReadOnlyMemory<byte>?> HandleRequestAsync(Action<Now, long> input)
     {
-        var answer = new TaskCompletionSource<ReadOnlyMemory<byte>?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var isTaken = _loop.TryPost(now =>
+        var response = new TaskCompletionSource<ReadOnlyMemory<byte>?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var isQueued = _loop.TryPost(now =>
         {
-            _requests[++_nextRequest] = answer;
+            _pendingRequests[++_nextRequest] = response;
             input(now, _nextRequest);
-            Drain();
+            ProcessOutputs();
         });
-        Count(isTaken);
-        if (!isTaken) answer.SetResult(null);
-        return answer.Task;
+        CountIfDropped(isQueued);
+        if (!isQueued) response.SetResult(null);
+        return response.Task;
     }
 
     /// <summary>Passes on the list of removed members from the state core. This can be called before <see cref="Start"/>.</summary>
@@ -186,7 +186,7 @@ internal sealed class MembershipLoop : IDisposable
         _removals = removals.ToImmutableSortedDictionary(static removal => removal.Node, static removal => removal.Epoch);
         _loop.Post(now =>
         {
-            if (_isStarted) TakeRemovals(now);
+            if (_isStarted) ApplyRemovals(now);
         });
     }
 
@@ -197,67 +197,67 @@ internal sealed class MembershipLoop : IDisposable
     public void OnLevelRaised(int level) => _loop.Post(_ => _core.OnLevelRaised(level));
 
     /// <summary>Returns true if a member has been removed from the cluster, in which case the API no longer lists it.</summary>
-    public bool IsForgotten(MemberRecord member) => member.State == MemberState.Left && _removals.ContainsKey(member.Id);
+    public bool IsRemoved(MemberRecord member) => member.State == MemberState.Left && _removals.ContainsKey(member.Id);
 
     /// <summary>Announces whether this node is draining, which means that it accepts no new tasks.</summary>
     public void AnnounceDraining(bool isDraining) =>
-        _loop.Post(now => { _core.Announce(now, _core.Self.Meta with { IsDraining = isDraining }, _outbox); Drain(); });
+        _loop.Post(now => { _core.Announce(now, _core.Self.Meta with { IsDraining = isDraining }, _outbox); ProcessOutputs(); });
 
     /// <summary>Announces whether this node is leaving. A leaving node owns no buckets and accepts no new tasks.</summary>
     public void AnnounceLeaving(bool isLeaving) =>
-        _loop.Post(now => { _core.Announce(now, _core.Self.Meta with { IsLeaving = isLeaving, IsDraining = isLeaving }, _outbox); Drain(); });
+        _loop.Post(now => { _core.Announce(now, _core.Self.Meta with { IsLeaving = isLeaving, IsDraining = isLeaving }, _outbox); ProcessOutputs(); });
 
     /// <summary>Returns true if another member knows this node's latest announcement.</summary>
-    public Task<bool> IsHeardAsync()
+    public Task<bool> IsAnnouncementKnownAsync()
     {
-        var heard = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _loop.Post(_ => heard.SetResult(_core.IsHeard));
-        return heard.Task;
+        var result = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _loop.Post(_ => result.SetResult(_core.IsHeard));
+        return result.Task;
     }
 
     /// <summary>Tells the other members that this node has left the cluster.</summary>
     public void Leave()
     {
         using var done = new ManualResetEventSlim();
-        if (_loop.Post(now => { _core.Leave(now, _outbox); Drain(); done.Set(); })) done.Wait(TimeSpan.FromSeconds(2));
+        if (_loop.Post(now => { _core.Leave(now, _outbox); ProcessOutputs(); done.Set(); })) done.Wait(TimeSpan.FromSeconds(2));
     }
 
     /// <summary>Tells the other members that this node is shutting down gracefully.</summary>
-    public void Farewell()
+    public void AnnounceStop()
     {
         _loop.IsSuspended = false;
         using var done = new ManualResetEventSlim();
-        if (_loop.Post(now => { _core.Stop(now, _outbox); Drain(); done.Set(); })) done.Wait(TimeSpan.FromSeconds(2));
+        if (_loop.Post(now => { _core.Stop(now, _outbox); ProcessOutputs(); done.Set(); })) done.Wait(TimeSpan.FromSeconds(2));
     }
 
     public void Dispose()
     {
         _udp.Dispose();
         _loop.Dispose();
-        _seal?.Dispose();
+        _cipher?.Dispose();
     }
 
-    private void TakeRemovals(Now now)
+    private void ApplyRemovals(Now now)
     {
         _core.OnRemovals(now, _removals, _outbox);
-        Drain();
+        ProcessOutputs();
     }
 
     private void OnTimer(Now now, NodeTimer timer)
     {
         _core.OnTimer(now, timer, _outbox);
-        Drain();
+        ProcessOutputs();
     }
 
-    private void Drain()
+    private void ProcessOutputs()
     {
         var outputs = _outbox.Items.ToArray();
         _outbox.Clear();
-        foreach (var output in outputs) Carry(output);
-        Feed.Take(outputs, HostClock.Now.WallMs);
+        foreach (var output in outputs) Execute(output);
+        Feed.Publish(outputs, HostClock.Now.WallMs);
     }
 
-    private void Carry(Output output)
+    private void Execute(Output output)
     {
         switch (output)
         {
@@ -265,24 +265,24 @@ internal sealed class MembershipLoop : IDisposable
             case SendDatagram datagram: _udp.Send(datagram.Host, datagram.UdpPort, datagram.Packet); break;
             case SendPushPull call: BeginCall(call); break;
             case SendStreamPing ping: _ = Faults.TryAsync("Pinging a member", () => PingAsync(ping)); break;
-            case ListSeeds: _ = ListAsync(); break;
+            case ListSeeds: _ = ResolveSeedsAsync(); break;
             case RemoveDropped dropped: Dropped?.Invoke(dropped); break;
-            case AnswerPushPull answer: Complete(answer.RequestId, answer.Body); break;
-            case RefusePushPull refusal: Complete(refusal.RequestId, null); break;
+            case AnswerPushPull response: Complete(response.RequestId, response.Body); break;
+            case RefusePushPull rejection: Complete(rejection.RequestId, null); break;
             case MembersChanged changed: Publish(changed.Snapshot); break;
             case Ready: OnReady(); break;
             case DeclaredLeft left: DeclaredLeft?.Invoke(left.Epoch); break;
-            case PersistKnown known: SaveKnown(known.Snapshot); break;
+            case PersistKnown known: SaveMembers(known.Snapshot); break;
             case PersistEpoch epoch:
-                Identity.SaveEpoch(_disk, _core.Self.Id, epoch.Epoch);
-                _seal?.BeginEpoch(epoch.Epoch);
+                NodeIdentity.SaveEpoch(_disk, _core.Self.Id, epoch.Epoch);
+                _cipher?.BeginEpoch(epoch.Epoch);
                 break;
             case Notice notice:
                 _metrics.Membership.On(notice);
-                if (notice is RoundTripMeasured trip) Measured(trip.Id, _roundTrips[trip.Id] = trip.Took);
+                if (notice is RoundTripMeasured trip) OnRoundTripMeasured(trip.Id, _roundTrips[trip.Id] = trip.Took);
                 // These occur every second in a healthy cluster, so they go only to the metrics and not to the log.
                 if (notice is ProbeAnswered or RoundTripMeasured or StreamPingAnswered) break;
-                DoubtAddress(notice);
+                RefreshAddress(notice);
                 _counters.Add("notice_" + notice.GetType().Name);
                 _log.Notice(notice);
                 break;
@@ -293,8 +293,8 @@ internal sealed class MembershipLoop : IDisposable
     private void OnReady()
     {
         // Discovery tells clusters apart by the members that they know, so a node saves its member list before it has any data.
-        if (Discovery is not null) SaveKnown(_core.Members);
-        if (!_core.HasJoined) BeganAlone?.Invoke();
+        if (Discovery is not null) SaveMembers(_core.Members);
+        if (!_core.HasJoined) StartedAlone?.Invoke();
         // A thread that sees the node as ready must also see the members that it has joined.
         _members = _core.Members;
         _isReady = true;
@@ -303,7 +303,7 @@ internal sealed class MembershipLoop : IDisposable
     }
 
     // Resolves a member's host name again when its state changes. A pod keeps its name, but may come back at another address.
-    private void DoubtAddress(Notice notice)
+    private void RefreshAddress(Notice notice)
     {
         var id = notice switch
         {
@@ -312,22 +312,22 @@ internal sealed class MembershipLoop : IDisposable
             MemberRefuted refuted => refuted.Id,
             _ => NodeId.None,
         };
-        if (_core.Members.Members.TryGetValue(id, out var member)) _udp.Doubt(member.Meta.Host, member.Meta.UdpPort);
+        if (_core.Members.Members.TryGetValue(id, out var member)) _udp.RefreshAddress(member.Meta.Host, member.Meta.UdpPort);
     }
 
     // A full disk isn't fatal here. After a restart, the node uses the previous member list or its seeds.
-    private void SaveKnown(MembersSnapshot members)
+    private void SaveMembers(MembersSnapshot members)
     {
         try
         {
-            Identity.SaveKnown(_disk, members);
-            _isKnownSaved = true;
+            NodeIdentity.SaveMembers(_disk, members);
+            _areMembersSaved = true;
         }
         catch (DiskFullException)
         {
-            if (_isKnownSaved) _log.MembersNotSaved();
-            _isKnownSaved = false;
-            _loop.Post(now => { _core.OnKnownNotSaved(now, _outbox); Drain(); });
+            if (_areMembersSaved) _log.MembersNotSaved();
+            _areMembersSaved = false;
+            _loop.Post(now => { _core.OnKnownNotSaved(now, _outbox); ProcessOutputs(); });
         }
     }
 
@@ -339,7 +339,7 @@ internal sealed class MembershipLoop : IDisposable
 
     private void Complete(long request, ReadOnlyMemory<byte>? body)
     {
-        if (_requests.Remove(request, out var waiting)) waiting.SetResult(body);
+        if (_pendingRequests.Remove(request, out var waiting)) waiting.SetResult(body);
     }
 
     private void BeginCall(SendPushPull call)
@@ -351,15 +351,15 @@ internal sealed class MembershipLoop : IDisposable
     private async Task CallAsync(SendPushPull call)
     {
         // The core waits for every call to complete, so a call that throws must be reported as failed too.
-        IReadOnlyList<ReadOnlyMemory<byte>> answers = [];
+        IReadOnlyList<ReadOnlyMemory<byte>> responses = [];
         var expected = Discovery?.ExpectedAt(call.Address, _core.Members) ?? [];
-        async Task AskPeerAsync() => answers = await _pushPull.CallAsync(call.Address, call.Body, expected).ConfigureAwait(false);
-        await Faults.TryAsync("Exchanging the members with a node", AskPeerAsync).ConfigureAwait(false);
-        if (answers.Count == 0) _loop.Post(now => { _core.OnPushPullFailed(now, call.Address, _outbox); Drain(); });
-        foreach (var answer in answers) _loop.Post(now => { _core.OnPushPullReply(now, call.Address, answer, _outbox); Drain(); });
+        async Task CallPeerAsync() => responses = await _pushPull.CallAsync(call.Address, call.Body, expected).ConfigureAwait(false);
+        await Faults.TryAsync("Exchanging the members with a node", CallPeerAsync).ConfigureAwait(false);
+        if (responses.Count == 0) _loop.Post(now => { _core.OnPushPullFailed(now, call.Address, _outbox); ProcessOutputs(); });
+        foreach (var response in responses) _loop.Post(now => { _core.OnPushPullReply(now, call.Address, response, _outbox); ProcessOutputs(); });
     }
 
-    private async Task ListAsync()
+    private async Task ResolveSeedsAsync()
     {
         SeedList? list = null;
         async Task ResolveAsync() => list = Seeds.IsEmpty ? Discovery?.Running : await Seeds.ListAsync().ConfigureAwait(false);
@@ -367,21 +367,21 @@ internal sealed class MembershipLoop : IDisposable
         _loop.Post(now =>
         {
             _core.OnSeedsListed(now, list, _outbox);
-            Drain();
+            ProcessOutputs();
         });
     }
 
     private async Task PingAsync(SendStreamPing ping)
     {
-        var answer = await _pushPull.PingAsync(ping.Address, ping.Body, _pingDeadline).ConfigureAwait(false);
-        if (answer is { } body) Count(_loop.TryPost(now => { _core.OnStreamPong(now, body, _outbox); Drain(); }));
+        var response = await _pushPull.PingAsync(ping.Address, ping.Body, _pingDeadline).ConfigureAwait(false);
+        if (response is { } body) CountIfDropped(_loop.TryPost(now => { _core.OnStreamPong(now, body, _outbox); ProcessOutputs(); }));
 
         // A refused TCP connection shows that the member's process has exited.
-        else if (await PushPullClient.IsRefusedAsync(ping.Address, _pingDeadline).ConfigureAwait(false)) Count(_loop.TryPost(now => { _core.OnStreamRefused(now, ping.Seq, _outbox); Drain(); }));
+        else if (await PushPullClient.IsConnectionRefusedAsync(ping.Address, _pingDeadline).ConfigureAwait(false)) CountIfDropped(_loop.TryPost(now => { _core.OnStreamRefused(now, ping.Seq, _outbox); ProcessOutputs(); }));
     }
 
-    private void Count(bool taken)
+    private void CountIfDropped(bool isQueued)
     {
-        if (!taken) _counters.Add("membership_inputs_dropped");
+        if (!isQueued) _counters.Add("membership_inputs_dropped");
     }
 }

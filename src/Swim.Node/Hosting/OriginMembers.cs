@@ -16,17 +16,17 @@ internal static class OriginMembers
     /// <summary>
     /// Returns the settings with the members from the file, or with the node's last known members if there is no such file.
     /// </summary>
-    public static ReplicaSettings Recall(IDisk disk, Identity identity, ReplicaSettings settings) =>
-        AtomicFile.TryRead(disk, FileName) is { } bytes && KnownMembers.TryDecode(bytes, out var kept)
-            ? settings with { KnownMembers = [.. kept.Select(static member => member.Id)], OwesOrigin = true }
-            : settings with { KnownMembers = [.. identity.Known.Select(static member => member.Id)] };
+    public static ReplicaSettings Load(IDisk disk, NodeIdentity identity, ReplicaSettings settings) =>
+        AtomicFile.TryRead(disk, FileName) is { } bytes && KnownMembers.TryDecode(bytes, out var saved)
+            ? settings with { KnownMembers = [.. saved.Select(static member => member.Id)], HasPendingOrigin = true }
+            : settings with { KnownMembers = [.. identity.SavedMembers.Select(static member => member.Id)] };
 
     /// <summary>Saves the known members. Call this before the node contacts any other node.</summary>
-    public static void Keep(IDisk disk, Identity identity)
+    public static void Save(IDisk disk, NodeIdentity identity)
     {
         try
         {
-            AtomicFile.Write(disk, FileName, KnownMembers.Encode(MembersSnapshot.Of(identity.Known)));
+            AtomicFile.Write(disk, FileName, KnownMembers.Encode(MembersSnapshot.Of(identity.SavedMembers)));
         }
         catch (DiskFullException)
         {

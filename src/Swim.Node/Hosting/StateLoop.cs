@@ -46,11 +46,11 @@ internal sealed class StateLoop : IDisposable
     private readonly InputLoop _loop;
     private readonly HeapTrimmer _heap = new();
     private readonly ToolRunner _tools;
-    private readonly ConcurrentDictionary<long, (TaskCompletionSource<Reply> Answer, AnswerLease? Lease)> _commands = new();
-    private readonly LargeAnswers _largeAnswers;
-    private readonly Admission _admission;
+    private readonly ConcurrentDictionary<long, (TaskCompletionSource<Reply> Completion, ResponseLease? Lease)> _pendingCommands = new();
+    private readonly LargeResponseLimiter _largeResponses;
+    private readonly AdmissionController _admission;
     private readonly Lock _admissionLock = new();
-    private readonly long _framesBytesMax;
+    private readonly long _queuedFrameBytesMax;
     private readonly Counters _counters;
     private readonly NodeMetrics _metrics;
     private readonly NodeLog _log;
@@ -59,33 +59,33 @@ internal sealed class StateLoop : IDisposable
     private StateKernel _kernel;
     private ReplicaCore _replica;
     private SchedulerCore _scheduler;
-    private HistoryWatch _historyWatch;
+    private DiskSpaceMonitor _diskSpace;
     private HistoryThreads? _history;
     private IndexSwap? _swap;
     private DiskWriter? _disk;
     private PeerStreams? _peers;
     private long _nextCommand;
-    private ulong _ring;
-    private volatile int _plansAmong;
+    private ulong _ringFingerprint;
+    private volatile int _planningMembers;
     private volatile IReadOnlySet<NodeId> _flapping = new SortedSet<NodeId>();
     private volatile PoolDirectory _pools = PoolDirectory.Empty;
     private volatile IReadOnlySet<ulong> _revoked = new SortedSet<ulong>();
     private volatile IReadOnlyList<Removal> _removals = [];
     private volatile IReadOnlyList<PoolPause> _poolPauses = [];
-    private volatile string? _whyUnsettled;
-    private volatile string? _whyDegraded;
+    private volatile string? _unsettledReason;
+    private volatile string? _degradedReason;
     private volatile string? _methodTrouble;
     private volatile bool _awaitsPartner;
     private volatile bool _isClockOff;
-    private volatile bool _areStampsRefused;
+    private volatile bool _areTimestampsRejected;
     private volatile bool _isClusterPaused;
     private volatile bool _isDiskFull;
     private volatile bool _waitsForDisk;
-    private volatile Refused? _refusal;
+    private volatile Refused? _rejection;
     private volatile BucketMap? _mapWhileIdle;
-    private long _framesBytes;
-    private bool _isToldFull;
-    private long _timerTicks;
+    private long _queuedFrameBytes;
+    private bool _isKernelDiskFull;
+    private long _lastTimerTicks;
 
     public StateLoop(NodeId self, ReplicaCore replica, SchedulerCore scheduler, NodeOptions options, Counters counters, NodeMetrics metrics, NodeLog log, Action<Exception> onFatal)
     {
@@ -93,18 +93,18 @@ internal sealed class StateLoop : IDisposable
         (_counters, _metrics, _log) = (counters, metrics, log);
         _spans = new SpanQueue(log.Faults);
         (_replica, _scheduler) = (replica, scheduler);
-        _whyUnsettled = replica.WhyUnsettled;
+        _unsettledReason = replica.WhyUnsettled;
         _isDebugged = options.IsDebugged;
-        _historyWatch = new HistoryWatch(replica, options, log.History);
+        _diskSpace = new DiskSpaceMonitor(replica, options, log.History);
         _newHistoryThreads = disk =>
             new HistoryThreads(disk, options.Memory.OfPackCache, done => Post(now => _kernel.OnHistoryDone(now, done)), onFatal);
-        _framesBytesMax = Math.Min(Admission.BytesMax, options.Memory.OfBuffer);
-        _admission = new Admission(_framesBytesMax);
-        _largeAnswers = new LargeAnswers(options.Memory);
+        _queuedFrameBytesMax = Math.Min(AdmissionController.BytesMax, options.Memory.OfBuffer);
+        _admission = new AdmissionController(_queuedFrameBytesMax);
+        _largeResponses = new LargeResponseLimiter(options.Memory);
         _loop = new InputLoop("swim-state", InputsMax, ThreadPriority.Normal, OnTimer, onFatal)
         {
             OnTurnEnded = EndTurn,
-            Coalesced = TimerQueue.TurnRequest,
+            CoalescedTimer = TimerQueue.TurnRequest,
             Clock = options.Clock,
         };
         _tools = new ToolRunner(
@@ -129,7 +129,7 @@ internal sealed class StateLoop : IDisposable
     /// <summary>
     /// The workflow or schedule that the core is currently processing, which the watchdog blames for a hang or an exception.
     /// </summary>
-    public InHand InHand => _replica.InHand;
+    public InHand CurrentWork => _replica.InHand;
 
     /// <summary>
     /// Flags this node's entry in the discovery table, which protects the node from automatic removal, and returns true if that succeeded
@@ -144,24 +144,24 @@ internal sealed class StateLoop : IDisposable
     /// If not null, the reply to every command, including the commands that are already waiting. It is set when the node has stalled or
     /// failed.
     /// </summary>
-    public Refused? Refusal
+    public Refused? Rejection
     {
-        get => _refusal;
+        get => _rejection;
         set
         {
-            if ((_refusal = value) is null) return;
-            foreach (var (_, waiting) in _commands) waiting.Answer.TrySetResult(value!);
+            if ((_rejection = value) is null) return;
+            foreach (var (_, waiting) in _pendingCommands) waiting.Completion.TrySetResult(value!);
         }
     }
 
     /// <summary>Raised when a workflow or schedule is deleted that was quarantined for crashing or hanging this node.</summary>
-    public event Action<WorkflowId>? OffenderDeleted;
+    public event Action<WorkflowId>? QuarantinedWorkflowDeleted;
 
     /// <summary>
     /// The number of live members that share the planning of workflows, including this node. It is 0 while the node waits to exchange state
     /// with them.
     /// </summary>
-    public int PlansAmong => _plansAmong;
+    public int PlansAmong => _planningMembers;
 
     /// <summary>
     /// The assignment of buckets to nodes while this node prefers to plan new workflows itself. Otherwise, it is null. That preference
@@ -183,10 +183,10 @@ internal sealed class StateLoop : IDisposable
     public IReadOnlyList<Removal> Removals => _removals;
 
     /// <summary>Returns the workers that are connected to this node, or null before the node has a ring.</summary>
-    public Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync() => LookAtRingAsync((_, _) => _scheduler.WorkerGroups);
+    public Task<IReadOnlyList<WorkerGroup>?> GetWorkersAsync() => InspectRingAsync((_, _) => _scheduler.WorkerGroups);
 
     /// <summary>Runs a callback against the scheduler on the loop's thread. Returns null before the node has a ring.</summary>
-    public Task<T?> LookAtSchedulerAsync<T>(Func<SchedulerCore, T> look) where T : class => LookAtRingAsync((_, _) => look(_scheduler));
+    public Task<T?> InspectSchedulerAsync<T>(Func<SchedulerCore, T> inspect) where T : class => InspectRingAsync((_, _) => inspect(_scheduler));
 
     /// <summary>True while the disk is full.</summary>
     public bool IsDiskFull => _isDiskFull;
@@ -200,10 +200,10 @@ internal sealed class StateLoop : IDisposable
     }
 
     /// <inheritdoc cref="ReplicaView.WhyUnsettled"/>
-    public string? WhyUnsettled => _whyUnsettled;
+    public string? UnsettledReason => _unsettledReason;
 
-    /// <inheritdoc cref="ReplicaView.WhyDegraded"/>
-    public string? WhyDegraded => _whyDegraded;
+    /// <inheritdoc cref="ReplicaView.DegradedReason"/>
+    public string? DegradedReason => _degradedReason;
 
     /// <summary>Describes the runs of workflow methods that need an operator's attention. It is null if there are none.</summary>
     public string? MethodTrouble => _methodTrouble;
@@ -216,8 +216,8 @@ internal sealed class StateLoop : IDisposable
     /// </summary>
     public bool IsClockOff => _isClockOff;
 
-    /// <inheritdoc cref="ReplicaView.AreStampsRefused"/>
-    public bool AreStampsRefused => _areStampsRefused;
+    /// <inheritdoc cref="ReplicaView.AreTimestampsRejected"/>
+    public bool AreTimestampsRejected => _areTimestampsRejected;
 
     /// <summary>True from a restore until the cluster is resumed.</summary>
     public bool IsClusterPaused => _isClusterPaused;
@@ -237,7 +237,7 @@ internal sealed class StateLoop : IDisposable
     public LogReceiver Receiver => _kernel.Receiver;
 
     /// <summary>Receives the logs that were quarantined when this node was removed from its cluster, before <see cref="Start"/>.</summary>
-    public LogReceiver AsideReceiver => _replica.AsideReceiver;
+    public LogReceiver QuarantinedLogReceiver => _replica.AsideReceiver;
 
     /// <summary>Reports that all quarantined logs have been read, so that the core can check whether other nodes have their data.</summary>
     public void BeginUnreplicatedData() => _replica.BeginUnreplicatedData();
@@ -252,13 +252,13 @@ internal sealed class StateLoop : IDisposable
     public int Level { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>Raised for the core's notices about clock problems and flapping members.</summary>
-    public event Action<Notice>? AboutMembers;
+    public event Action<Notice>? MemberNoticeRaised;
 
     /// <summary>Returns true if a member is repeatedly declared dead and then comes back. Any thread can call this.</summary>
     public bool IsFlapping(NodeId member) => _flapping.Contains(member);
 
     /// <summary>Raised when other nodes have all the data in the quarantined logs, so that those files can be deleted.</summary>
-    public event Action? AllCovered;
+    public event Action? QuarantinedDataReplicated;
 
     /// <summary>
     /// Calls <see cref="ReplicaCore.RebuildIndex"/>, which recovers the index of archived workflows from the history files.
@@ -269,15 +269,15 @@ internal sealed class StateLoop : IDisposable
     public void OnRecovered(long position) => _kernel.OnRecovered(position);
 
     /// <summary>Takes a snapshot of the loop's statistics. The task never completes if the loop has stalled or stopped.</summary>
-    public Task<StateSnapshot> LookAsync()
+    public Task<StateSnapshot> GetSnapshotAsync()
     {
-        var look = new TaskCompletionSource<StateSnapshot>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Post(_ => look.SetResult(Look()));
-        return look.Task;
+        var snapshot = new TaskCompletionSource<StateSnapshot>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Post(_ => snapshot.SetResult(TakeSnapshot()));
+        return snapshot.Task;
     }
 
     /// <summary>The number of queued inputs.</summary>
-    public int InputsWaiting => _loop.Waiting;
+    public int InputsWaiting => _loop.QueueLength;
 
     /// <summary>
     /// Stops or resumes accepting new tasks. <paramref name="announce"/> runs on the loop's thread, so announcements are made in the order
@@ -290,27 +290,27 @@ internal sealed class StateLoop : IDisposable
     });
 
     /// <summary>Returns, for each owner, the number of buckets that this node still has to hand over to it.</summary>
-    public Task<IReadOnlyDictionary<NodeId, int>> LookAtHandoffAsync()
+    public Task<IReadOnlyDictionary<NodeId, int>> GetPendingHandoffAsync()
     {
-        var seen = new TaskCompletionSource<IReadOnlyDictionary<NodeId, int>>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Post(_ => seen.SetResult(_replica.HandoffMissing));
-        return seen.Task;
+        var result = new TaskCompletionSource<IReadOnlyDictionary<NodeId, int>>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Post(_ => result.SetResult(_replica.HandoffMissing));
+        return result.Task;
     }
 
     /// <summary>
     /// Runs a callback against the current ring and the replica core on the loop's thread. Returns null before the node has a ring.
     /// </summary>
-    public Task<T?> LookAtRingAsync<T>(Func<Placement, ReplicaCore, T> look) where T : class
+    public Task<T?> InspectRingAsync<T>(Func<Placement, ReplicaCore, T> inspect) where T : class
     {
-        var seen = new TaskCompletionSource<T?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Post(_ => seen.SetResult(_replica.Placement is { } placement ? look(placement, _replica) : null));
-        return seen.Task;
+        var result = new TaskCompletionSource<T?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Post(_ => result.SetResult(_replica.Placement is { } placement ? inspect(placement, _replica) : null));
+        return result.Task;
     }
 
     public void Start(DiskWriter disk, PeerStreams peers)
     {
         (_disk, _peers, _revoked) = (disk, peers, _replica.RevokedTokens);
-        _timerTicks = HostClock.Read(_loop.Clock).Ticks;
+        _lastTimerTicks = HostClock.Read(_loop.Clock).Ticks;
         Post(_kernel.Start);
         _loop.Start();
     }
@@ -322,22 +322,22 @@ internal sealed class StateLoop : IDisposable
         // Otherwise the replies that depend on the next record would leave before it is on disk.
         Invariant.Holds(position <= _kernel.Appended, "the log confirms only records that were appended");
         _kernel.OnPersisted(now, position);
-        CarryOutputs();
+        ExecuteOutputs();
     });
 
     /// <summary>Starts a checkpoint.</summary>
-    public void OnCheckpointDue() => Post(GivePiece);
+    public void OnCheckpointDue() => Post(WriteCheckpointPiece);
 
     /// <summary>Continues or completes the checkpoint after the disk writer has processed one piece.</summary>
     public void OnPieceWritten(CheckpointStep step) => Post(now =>
     {
-        if (step == CheckpointStep.Written) GivePiece(now);
+        if (step == CheckpointStep.Written) WriteCheckpointPiece(now);
         else _kernel.OnCheckpointEnded(step == CheckpointStep.Completed);
     });
 
     public void OnMembers(MembersSnapshot members) => Post(now =>
     {
-        _peers!.Keep(members);
+        _peers!.RetainMembers(members);
         _kernel.OnMembers(now, members);
     });
 
@@ -348,7 +348,7 @@ internal sealed class StateLoop : IDisposable
         _kernel.OnMembers(now, members);
     });
 
-    public void OnRoundTrip(NodeId node, TimeSpan took) => _loop.TryPost(_ => _replica.OnRoundTrip(node, took));
+    public void OnRoundTrip(NodeId node, TimeSpan roundTrip) => _loop.TryPost(_ => _replica.OnRoundTrip(node, roundTrip));
 
     /// <summary>Queues a batch of frames from another node, without waiting. Frames that don't fit in the queue are dropped.</summary>
     public void OnFrames(NodeId from, IEnumerable<ReadOnlyMemory<byte>> frames)
@@ -362,104 +362,104 @@ internal sealed class StateLoop : IDisposable
         }
 
         var dropped = 0;
-        _loop.PostTogether(() => dropped = messages.Count(one => !TryPost(from, one.Message, one.Bytes)));
+        _loop.PostTogether(() => dropped = messages.Count(entry => !TryPost(from, entry.Message, entry.Bytes)));
         for (; dropped > 0; dropped--) _counters.Add("peer_frames_refused");
     }
 
     // A frame of any size is accepted if no other frames are queued.
     private bool TryPost(NodeId from, PeerMessage message, int bytes)
     {
-        var isTaken = Interlocked.Add(ref _framesBytes, bytes) - bytes < _framesBytesMax && _loop.TryPost(now =>
+        var isQueued = Interlocked.Add(ref _queuedFrameBytes, bytes) - bytes < _queuedFrameBytesMax && _loop.TryPost(now =>
         {
-            Interlocked.Add(ref _framesBytes, -bytes);
+            Interlocked.Add(ref _queuedFrameBytes, -bytes);
             _kernel.OnMessage(now, from, message);
         });
-        if (!isTaken) Interlocked.Add(ref _framesBytes, -bytes);
-        return isTaken;
+        if (!isQueued) Interlocked.Add(ref _queuedFrameBytes, -bytes);
+        return isQueued;
     }
 
     /// <summary>
     /// Sends a command to the state core, and returns its reply. Returns null if the loop's queue is full or the loop has stopped. A
     /// submission that would wait too long is rejected immediately.
     /// </summary>
-    public Task<Reply?> AskAsync(Command command, CancellationToken cancellation) =>
-        command is SubmitCommand submit ? AdmitAsync(submit, cancellation) : AnswerAsync(command, null, cancellation);
+    public Task<Reply?> SendAsync(Command command, CancellationToken cancellation) =>
+        command is SubmitCommand submit ? AdmitAsync(submit, cancellation) : PostCommandAsync(command, null, cancellation);
 
     /// <summary>
     /// Sends a read-only command. If the reply is large, this method waits for memory, and the <paramref name="lease"/> then holds the
     /// reservation.
     /// </summary>
-    public async Task<Reply?> ReadAsync(Command command, AnswerLease lease, CancellationToken cancellation)
+    public async Task<Reply?> ReadAsync(Command command, ResponseLease lease, CancellationToken cancellation)
     {
-        var reply = await AnswerAsync(command, lease, cancellation).ConfigureAwait(false);
-        if (reply is not LargeAnswers.Withheld withheld) return reply;
-        await _largeAnswers.WaitAsync(withheld, lease, cancellation).ConfigureAwait(false);
+        var reply = await PostCommandAsync(command, lease, cancellation).ConfigureAwait(false);
+        if (reply is not LargeResponseLimiter.DeferredReply deferred) return reply;
+        await _largeResponses.WaitAsync(deferred, lease, cancellation).ConfigureAwait(false);
         var again = command is GetCommand get ? get with { Wait = TimeSpan.Zero } : command;
-        return await AnswerAsync(again, null, cancellation).ConfigureAwait(false);
+        return await PostCommandAsync(again, null, cancellation).ConfigureAwait(false);
     }
 
     private async Task<Reply?> AdmitAsync(SubmitCommand submit, CancellationToken cancellation)
     {
-        if (Enter(submit, out var comeBack) is not { } place) return Busy(comeBack);
+        if (TryAdmit(submit, out var retryAfter) is not { } ticket) return Busy(retryAfter);
         Reply? reply = null;
         try
         {
-            return reply = await AnswerAsync(submit, null, cancellation).ConfigureAwait(false);
+            return reply = await PostCommandAsync(submit, null, cancellation).ConfigureAwait(false);
         }
         finally
         {
             var now = HostClock.Now;
-            lock (_admissionLock) _admission.Leave(now, place, isAnswered: reply is Submitted);
+            lock (_admissionLock) _admission.Leave(now, ticket, isAnswered: reply is Submitted);
         }
     }
 
-    private LinkedListNode<(long, long)>? Enter(SubmitCommand submit, out TimeSpan comeBack)
+    private LinkedListNode<(long, long)>? TryAdmit(SubmitCommand submit, out TimeSpan retryAfter)
     {
         var now = HostClock.Now;
-        lock (_admissionLock) return _admission.Enter(now, submit.Definition.Length + submit.Input.Length, out comeBack);
+        lock (_admissionLock) return _admission.Enter(now, submit.Definition.Length + submit.Input.Length, out retryAfter);
     }
 
     // Acknowledges a forwarded job only after this node is protected from removal. If no reply is sent, the forwarding node tries the next
     // owner.
-    private async Task SendWhenFlaggedAsync(SendToPeer answer)
+    private async Task SendWhenFlaggedAsync(SendToPeer send)
     {
-        if (await FlagRegistration!().ConfigureAwait(false)) _loop.TryPost(_ => _peers!.Send(answer.To, answer.Message));
+        if (await FlagRegistration!().ConfigureAwait(false)) _loop.TryPost(_ => _peers!.Send(send.To, send.Message));
     }
 
-    private Refused Busy(TimeSpan comeBack)
+    private Refused Busy(TimeSpan retryAfter)
     {
-        _metrics.Tasks.Answered(null, TimeSpan.Zero);
+        _metrics.Tasks.OnReply(null, TimeSpan.Zero);
         return new Refused(RefusalReason.ResourceExhausted, "BUSY", string.Create(
             CultureInfo.InvariantCulture,
-            $"This node is overloaded with submissions. Try again in {Math.Ceiling(comeBack.TotalSeconds)} s, or use another node."))
-        { RetryAfter = comeBack };
+            $"This node is overloaded with submissions. Try again in {Math.Ceiling(retryAfter.TotalSeconds)} s, or use another node."))
+        { RetryAfter = retryAfter };
     }
 
-    private async Task<Reply?> AnswerAsync(Command command, AnswerLease? lease, CancellationToken cancellation)
+    private async Task<Reply?> PostCommandAsync(Command command, ResponseLease? lease, CancellationToken cancellation)
     {
         var id = Interlocked.Increment(ref _nextCommand);
-        var answer = new TaskCompletionSource<Reply>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _commands[id] = (answer, lease);
-        var asked = HostClock.Now;
+        var completion = new TaskCompletionSource<Reply>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _pendingCommands[id] = (completion, lease);
+        var startedAt = HostClock.Now;
         try
         {
-            if (_refusal is { } refusal) return refusal;
+            if (_rejection is { } rejection) return rejection;
             if (!_loop.TryPost(now => Serve(now, id, command)))
             {
-                _metrics.Tasks.Answered(null, TimeSpan.Zero);
+                _metrics.Tasks.OnReply(null, TimeSpan.Zero);
                 return null;
             }
 
             using var waiting = cancellation.UnsafeRegister(
-                static (source, token) => ((TaskCompletionSource<Reply>)source!).TrySetCanceled(token), answer);
-            var reply = await answer.Task.ConfigureAwait(false);
-            _metrics.Tasks.Answered(reply, HostClock.Now.Since(asked.Ticks));
-            Tell(command, reply);
+                static (source, token) => ((TaskCompletionSource<Reply>)source!).TrySetCanceled(token), completion);
+            var reply = await completion.Task.ConfigureAwait(false);
+            _metrics.Tasks.OnReply(reply, HostClock.Now.Since(startedAt.Ticks));
+            LogCommand(command, reply);
             return reply;
         }
         finally
         {
-            _commands.TryRemove(id, out _);
+            _pendingCommands.TryRemove(id, out _);
         }
     }
 
@@ -474,15 +474,15 @@ internal sealed class StateLoop : IDisposable
     }
 
     /// <summary>Frees the state of a disposed loop for its successor, even while clients or requests still refer to this node.</summary>
-    public void ReleaseState() => (_kernel, _replica, _scheduler, _historyWatch, _swap) = (null!, null!, null!, null!, null);
+    public void ReleaseState() => (_kernel, _replica, _scheduler, _diskSpace, _swap) = (null!, null!, null!, null!, null);
 
     // Skips the command if its caller gave up while it was queued.
     private void Serve(Now now, long id, Command command)
     {
-        if (_commands.ContainsKey(id)) _kernel.OnCommand(now, id, command);
+        if (_pendingCommands.ContainsKey(id)) _kernel.OnCommand(now, id, command);
     }
 
-    private void Tell(Command command, Reply reply)
+    private void LogCommand(Command command, Reply reply)
     {
         if (reply is Submitted submitted) _log.Work.Submitted(submitted.Id, submitted.Acked, submitted.Existing);
         if (command is CancelCommand cancel && reply is CancelAccepted accepted) _log.Work.CancelAsked(cancel.Id, accepted.State);
@@ -492,28 +492,28 @@ internal sealed class StateLoop : IDisposable
 
     private void OnTimer(Now now, NodeTimer timer)
     {
-        if (now.Since(_timerTicks) is var gap && gap > TimerGapMax && _isDebugged()) _scheduler.OnHeldByDebugger(gap);
-        _timerTicks = now.Ticks;
-        _historyWatch.Tend(now, _disk!.CheckpointBytes);
+        if (now.Since(_lastTimerTicks) is var gap && gap > TimerGapMax && _isDebugged()) _scheduler.OnHeldByDebugger(gap);
+        _lastTimerTicks = now.Ticks;
+        _diskSpace.OnTick(now, _disk!.CheckpointBytes);
         _kernel.OnTimer(now, timer);
-        _whyDegraded = _replica.WhyDegraded;
+        _degradedReason = _replica.DegradedReason;
         _methodTrouble = _replica.Methods.Report;
         EndTurn(now);
     }
 
     // Ends the turn first, so that the writer gets all earlier log records before the piece.
-    private void GivePiece(Now now)
+    private void WriteCheckpointPiece(Now now)
     {
         EndTurn(now);
         _disk!.Write(_kernel.NextPiece());
     }
 
-    private StateSnapshot Look() => StateSnapshot.Of(_kernel, _replica, _scheduler, _disk!) with
+    private StateSnapshot TakeSnapshot() => StateSnapshot.Of(_kernel, _replica, _scheduler, _disk!) with
     {
         Flapping = _flapping.Count,
-        DiskFreeBytes = _historyWatch.Space.FreeBytes,
-        IsDiskShort = _historyWatch.Space.IsShort,
-        DiskLasts = _historyWatch.Space.Lasts,
+        DiskFreeBytes = _diskSpace.Space.FreeBytes,
+        IsDiskLow = _diskSpace.Space.IsLow,
+        TimeUntilDiskLow = _diskSpace.Space.TimeUntilLow,
     };
 
     private void EndTurn(Now now)
@@ -522,7 +522,7 @@ internal sealed class StateLoop : IDisposable
         if (_loop.IsAbandoned) return;
         // The change is passed on here instead of through the input queue. The inputs ahead of it would keep filling the writer's queue,
         // and the loop would then block on that queue.
-        if (_isToldFull != _isDiskFull) _kernel.OnDiskFull(now, _isToldFull = !_isToldFull);
+        if (_isKernelDiskFull != _isDiskFull) _kernel.OnDiskFull(now, _isKernelDiskFull = !_isKernelDiskFull);
         _kernel.EndTurn(now);
         if (_loop.IsAbandoned) return;
         // Publish these values before the outputs report a change of them.
@@ -530,21 +530,21 @@ internal sealed class StateLoop : IDisposable
         _isClusterPaused = _replica.IsClusterPaused;
         _poolPauses = _replica.PoolPauses;
         _pools = _replica.Pools;
-        CarryOutputs();
+        ExecuteOutputs();
         _isClockOff = _replica.ClockOffByMs != 0;
-        _areStampsRefused = _replica.AreStampsRefused;
-        _whyUnsettled = _replica.WhyUnsettled;
+        _areTimestampsRejected = _replica.AreTimestampsRejected;
+        _unsettledReason = _replica.WhyUnsettled;
         _awaitsPartner = _replica.AwaitsPartner;
         _revoked = _replica.RevokedTokens;
         // This is checked after every turn, because a timer can change the ring too.
-        if (_replica.RingFingerprint != _ring) _metrics.Membership.RingChanged();
-        _ring = _replica.RingFingerprint;
-        _plansAmong = _replica is { IsReady: true, Placement: { } placement } ? placement.LiveMembers : 0;
-        var isIdle = _plansAmong > 1 && _replica.BacklogCount < IdleBacklogMax && !_scheduler.IsDraining && _loop.Waiting < IdleInputsMax;
-        _mapWhileIdle = isIdle && AreAllAlike(_replica.Placement!.Map) ? _replica.Placement.Map : null;
+        if (_replica.RingFingerprint != _ringFingerprint) _metrics.Membership.RingChanged();
+        _ringFingerprint = _replica.RingFingerprint;
+        _planningMembers = _replica is { IsReady: true, Placement: { } placement } ? placement.LiveMembers : 0;
+        var isIdle = _planningMembers > 1 && _replica.BacklogCount < IdleBacklogMax && !_scheduler.IsDraining && _loop.QueueLength < IdleInputsMax;
+        _mapWhileIdle = isIdle && AreMembersEquivalent(_replica.Placement!.Map) ? _replica.Placement.Map : null;
     }
 
-    private static bool AreAllAlike(BucketMap map)
+    private static bool AreMembersEquivalent(BucketMap map)
     {
         if (map.Replicas != map.Members.Length || map.Members.IsEmpty || map.Centre is not null) return false;
         foreach (var member in map.Members)
@@ -555,9 +555,9 @@ internal sealed class StateLoop : IDisposable
         return true;
     }
 
-    private void CarryOutputs()
+    private void ExecuteOutputs()
     {
-        while (!_loop.IsAbandoned && _kernel.TryTake(out var output)) Carry(output!);
+        while (!_loop.IsAbandoned && _kernel.TryTake(out var output)) Execute(output!);
         _peers!.Flush();
     }
 
@@ -571,7 +571,7 @@ internal sealed class StateLoop : IDisposable
         _waitsForDisk = false;
     }
 
-    private void Carry(Output output)
+    private void Execute(Output output)
     {
         switch (output)
         {
@@ -579,7 +579,7 @@ internal sealed class StateLoop : IDisposable
                 Append(persist);
                 break;
             case Core.Api.OffenderDeleted deleted:
-                OffenderDeleted?.Invoke(deleted.Id);
+                QuarantinedWorkflowDeleted?.Invoke(deleted.Id);
                 break;
             case HistoryJob job:
                 _history!.Start(job);
@@ -596,17 +596,17 @@ internal sealed class StateLoop : IDisposable
             case StartTask task:
                 _tools.Start(task);
                 break;
-            case WorkerOutput said:
-                Connections.Send(said);
+            case WorkerOutput workerOutput:
+                Connections.Send(workerOutput);
                 break;
             case TakeClockBack back:
-                HostClock.TakeBack(back.MostMs);
+                HostClock.AcceptBackwardJump(back.MostMs);
                 break;
             case JoinSlew slew:
                 HostClock.JoinSlew(slew.AheadMs);
                 break;
             case FollowClockStep:
-                HostClock.FollowStep();
+                HostClock.AcceptForwardJump();
                 break;
             case StopTask task:
                 _tools.Stop(task.Attempt);
@@ -620,11 +620,11 @@ internal sealed class StateLoop : IDisposable
                 LevelRaised?.Invoke(raised.Level);
                 break;
             case AsideCovered:
-                AllCovered?.Invoke();
+                QuarantinedDataReplicated?.Invoke();
                 break;
             case Answer answer:
-                if (_commands.TryGetValue(answer.CommandId, out var waiting))
-                    waiting.Answer.TrySetResult(waiting.Lease is null ? answer.Reply : _largeAnswers.Admit(answer.Reply, waiting.Lease));
+                if (_pendingCommands.TryGetValue(answer.CommandId, out var waiting))
+                    waiting.Completion.TrySetResult(waiting.Lease is null ? answer.Reply : _largeResponses.Admit(answer.Reply, waiting.Lease));
                 break;
             case SpanEnded span:
                 _spans.Add(span);
@@ -632,7 +632,7 @@ internal sealed class StateLoop : IDisposable
             case Notice notice:
                 _metrics.Tasks.On(notice);
                 _log.Notice(notice);
-                if (notice is ClockIsOff or StampRefused or MemberFlaps or MemberSteady) AboutMembers?.Invoke(notice);
+                if (notice is ClockIsOff or StampRefused or MemberFlaps or MemberSteady) MemberNoticeRaised?.Invoke(notice);
                 break;
             default:
                 throw new InvariantException($"the host can do what the kernel asks, and {output.GetType().Name} it cannot");

@@ -26,15 +26,15 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
     public long? DiskFreeBytes { get; init; }
 
     /// <summary>
-    /// True if the free space is below the reserve, so that new workflows are rejected. See <see cref="DiskSpace.IsShort"/>.
+    /// True if the free space is below the reserve, so that new workflows are rejected. See <see cref="DiskSpace.IsLow"/>.
     /// </summary>
-    public bool IsDiskShort { get; init; }
+    public bool IsDiskLow { get; init; }
 
-    /// <summary>The estimated time until the free space falls below the reserve. See <see cref="DiskSpace.Lasts"/>.</summary>
-    public TimeSpan? DiskLasts { get; init; }
+    /// <summary>The estimated time until the free space falls below the reserve. See <see cref="DiskSpace.TimeUntilLow"/>.</summary>
+    public TimeSpan? TimeUntilDiskLow { get; init; }
 
     /// <summary>The workflows and schedules that are quarantined because they crashed or hung this node.</summary>
-    public IReadOnlyList<Offender> Offenders { get; init; } = [];
+    public IReadOnlyList<Offender> Quarantined { get; init; } = [];
 
     /// <summary>The number of attempts that are running on this node's workers.</summary>
     public int WorkerAttempts { get; init; }
@@ -51,13 +51,13 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
     /// </summary>
     public long ClockOffMs { get; init; }
 
-    /// <inheritdoc cref="ReplicaView.StampsAheadMs"/>
-    public long StampsAheadMs { get; init; }
+    /// <inheritdoc cref="ReplicaView.TimestampsAheadMs"/>
+    public long TimestampsAheadMs { get; init; }
 
     /// <summary>
     /// The number of members that rejected this node's writes in the last minute, because their timestamps were too far ahead.
     /// </summary>
-    public int ClockRefusedBy { get; init; }
+    public int ClockRejectedBy { get; init; }
 
     /// <summary>The number of tasks planned here that are waiting for a slot.</summary>
     public int TasksWaiting { get; init; }
@@ -75,7 +75,7 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
     public int OnOtherRings { get; init; }
 
     /// <summary>The number of times that this node changed its ring although other members hadn't agreed to the change.</summary>
-    public int RingsAlone { get; init; }
+    public int UnilateralRingChanges { get; init; }
 
     /// <summary>The number of members that are repeatedly declared dead and then come back.</summary>
     public int Flapping { get; init; }
@@ -98,7 +98,7 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
     public bool IsLeaving { get; init; }
 
     /// <summary>True if this node is leaving, has handed over all its data, and has no work in progress.</summary>
-    public bool HasLeftNothing { get; init; }
+    public bool IsHandoffComplete { get; init; }
 
     /// <summary>The number of buckets that are stored here but must be handed over to their owners.</summary>
     public int HandoffBuckets { get; init; }
@@ -113,7 +113,7 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
     public int InitialSync { get; init; }
 
     /// <summary>The total number of frames that were dropped because the buffer for early frames was full.</summary>
-    public long FramesWithoutRoom { get; init; }
+    public long FramesOverCapacity { get; init; }
 
     /// <summary>
     /// The number of cells that this node stored before it was removed from its cluster, and that no reachable owner has.
@@ -132,16 +132,16 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
     /// <summary>
     /// The total number of unknown workflows that were rejected because they are so old that they were probably deleted here already.
     /// </summary>
-    public long WorkflowsBelowFloor { get; init; }
+    public long WorkflowsBelowLowWaterMark { get; init; }
 
     /// <summary>The total number of workflows that were quarantined because every other owner rejects them.</summary>
-    public long WorkflowsSetAside { get; init; }
+    public long WorkflowsQuarantined { get; init; }
 
     /// <summary>The age of the low-water mark: the time up to which this node has received every member's writes.</summary>
-    public TimeSpan FloorLag { get; init; }
+    public TimeSpan LowWaterMarkLag { get; init; }
 
     /// <summary>The highest number of writer IDs in the causal context of any bucket.</summary>
-    public int WritersMost { get; init; }
+    public int MaxWriterIds { get; init; }
 
     /// <summary>The total number of unused writer IDs that were removed from causal contexts here.</summary>
     public long WritersRetired { get; init; }
@@ -158,15 +158,15 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
         WorkerAttempts = scheduler.WorkerAttempts,
         WorkerSlots = scheduler.WorkerGroups.Sum(static group => (long)group.Slots),
         OnOtherRings = replica.OnOtherRings.Count,
-        RingsAlone = replica.Keeper.RoundsAlone,
+        UnilateralRingChanges = replica.Keeper.RoundsAlone,
         HeldBytes = replica.HeldBytes,
         History = replica.History,
-        Offenders = replica.Offenders,
+        Quarantined = replica.Offenders,
         LostCells = replica.Lost.Cells,
         LostWorkflows = replica.Lost.Workflows,
         ClockOffMs = replica.ClockOffByMs,
-        StampsAheadMs = replica.StampsAheadMs,
-        ClockRefusedBy = replica.RefusedByCount,
+        TimestampsAheadMs = replica.TimestampsAheadMs,
+        ClockRejectedBy = replica.RefusedByCount,
         CheckpointBytes = disk.CheckpointBytes,
         FramesHeld = replica.HeldFrameCount,
         CellsMalformed = replica.MalformedCount,
@@ -174,17 +174,17 @@ internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long
         RepairsUnexplained = replica.UnexplainedCount,
         Tombstones = replica.TombstoneCount,
         WorkflowsCollected = replica.CollectedCount,
-        WorkflowsBelowFloor = replica.BelowFloorCount,
-        WorkflowsSetAside = replica.SetAsideCount,
-        FloorLag = replica.FloorLag,
-        WritersMost = replica.WritersMost,
+        WorkflowsBelowLowWaterMark = replica.BelowFloorCount,
+        WorkflowsQuarantined = replica.SetAsideCount,
+        LowWaterMarkLag = replica.FloorLag,
+        MaxWriterIds = replica.WritersMost,
         WritersRetired = replica.RetiredCount,
         IsLeaving = replica.Placement is { IsLeaving: true },
-        HasLeftNothing = kernel.HasLeftNothing,
+        IsHandoffComplete = kernel.HasLeftNothing,
         HandoffBuckets = replica.Handoff.Left,
         HandoffWaiting = replica.Handoff.Waiting.Values.Sum(),
         BucketsHandedOver = replica.Handoff.Dropped,
         InitialSync = replica.InitialSyncCount,
-        FramesWithoutRoom = replica.RejectedCount - replica.MalformedCount - replica.TooFarAheadCount,
+        FramesOverCapacity = replica.RejectedCount - replica.MalformedCount - replica.TooFarAheadCount,
     };
 }

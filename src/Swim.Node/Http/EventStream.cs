@@ -21,19 +21,19 @@ internal sealed class EventStream(HttpResponse response, TimeSpan keepAlive)
     private long _reconnectMs = ReconnectMs;
 
     /// <summary>Returns true if a request accepts an event stream, as a request from a browser's <c>EventSource</c> does.</summary>
-    public static bool IsAskedFor(HttpRequest request) => HttpMethods.IsGet(request.Method)
+    public static bool IsRequested(HttpRequest request) => HttpMethods.IsGet(request.Method)
         && request.Headers.Accept.Any(static accept => accept?.Contains(ContentType, StringComparison.OrdinalIgnoreCase) is true);
 
     /// <summary>
     /// Writes all events until the channel completes. If the channel fails before anything has been written, its exception is thrown.
     /// </summary>
-    public async Task TellAsync(ChannelReader<ServerEvent> events, CancellationToken cancellation)
+    public async Task WriteAllAsync(ChannelReader<ServerEvent> events, CancellationToken cancellation)
     {
         try
         {
-            while (await IsThereMoreAsync(events, cancellation).ConfigureAwait(false))
+            while (await WaitWithKeepAliveAsync(events, cancellation).ConfigureAwait(false))
             {
-                while (events.TryRead(out var news)) await SendAsync(news.Text, cancellation).ConfigureAwait(false);
+                while (events.TryRead(out var serverEvent)) await SendAsync(serverEvent.Text, cancellation).ConfigureAwait(false);
             }
         }
         catch (RpcException failure) when (response.HasStarted)
@@ -46,13 +46,13 @@ internal sealed class EventStream(HttpResponse response, TimeSpan keepAlive)
     /// Sends an empty but successful stream that tells the client when to reconnect. An <c>EventSource</c> reconnects automatically after a
     /// successful response, whereas any other status stops it permanently.
     /// </summary>
-    public Task PutOffAsync(Problem problem, CancellationToken cancellation)
+    public Task RequestReconnectAsync(Problem problem, CancellationToken cancellation)
     {
         _reconnectMs = Math.Max(ReconnectMs, problem.Error.RetryAfterMs);
         return SendAsync($": {problem.Text()}\n\n", cancellation);
     }
 
-    private async Task<bool> IsThereMoreAsync(ChannelReader<ServerEvent> events, CancellationToken cancellation)
+    private async Task<bool> WaitWithKeepAliveAsync(ChannelReader<ServerEvent> events, CancellationToken cancellation)
     {
         var more = events.WaitToReadAsync(cancellation).AsTask();
         while (true)
@@ -78,7 +78,7 @@ internal sealed class EventStream(HttpResponse response, TimeSpan keepAlive)
             text = string.Create(CultureInfo.InvariantCulture, $"retry: {_reconnectMs}\n\n{text}");
         }
 
-        await Transfer.WriteAsync(response, Encoding.UTF8.GetBytes(text), cancellation).ConfigureAwait(false);
+        await TransferMonitor.WriteAsync(response, Encoding.UTF8.GetBytes(text), cancellation).ConfigureAwait(false);
         await response.Body.FlushAsync(cancellation).ConfigureAwait(false);
     }
 }

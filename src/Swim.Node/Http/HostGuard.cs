@@ -14,10 +14,10 @@ namespace Swim.Node.Http;
 internal sealed class HostGuard(NodeOptions options)
 {
     // Nobody can register a name below .localhost or .internal.
-    private readonly StringSegment[] _names =
+    private readonly StringSegment[] _allowedNames =
     [
-        "localhost", "*.localhost", "*.internal", Dns.GetHostName(), $"{Dns.GetHostName()}.local", .. Domain(),
-        Advertised.HostOf(options), .. options.HttpHosts.Select(static name => new StringSegment(name)),
+        "localhost", "*.localhost", "*.internal", Dns.GetHostName(), $"{Dns.GetHostName()}.local", .. FullyQualifiedName(),
+        AdvertisedHost.HostOf(options), .. options.HttpHosts.Select(static name => new StringSegment(name)),
         .. new NamespaceRules(options.HttpNamespace).Hosts.Select(static name => new StringSegment(name)),
     ];
 
@@ -26,7 +26,7 @@ internal sealed class HostGuard(NodeOptions options)
     {
         // HTTP/2 carries only gRPC here. A request without a host, which HTTP/1.0 allows, doesn't come from a browser.
         var isGuarded = !HttpProtocol.IsHttp2(context.Request.Protocol) && IsLoopback(context.Connection.LocalIpAddress);
-        if (!isGuarded || !context.Request.Host.HasValue || IsOurs(context.Request.Host)) return next(context);
+        if (!isGuarded || !context.Request.Host.HasValue || IsAllowed(context.Request.Host)) return next(context);
         throw new HttpRefusal(StatusCodes.Status421MisdirectedRequest, "HOST_NOT_ALLOWED",
             $"The host name '{context.Request.Host.Host}' is not allowed here. Use localhost or an IP address, or start the node with --http-host {context.Request.Host.Host}.");
     }
@@ -34,8 +34,8 @@ internal sealed class HostGuard(NodeOptions options)
     // On a dual-stack port, an IPv4 address arrives as an IPv4-mapped IPv6 address.
     private static bool IsLoopback(IPAddress? address) => address is not null && IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
 
-    private bool IsOurs(HostString host) => IPAddress.TryParse(host.Host, out _) || HostString.MatchesAny(host.Host.TrimEnd('.'), _names);
+    private bool IsAllowed(HostString host) => IPAddress.TryParse(host.Host, out _) || HostString.MatchesAny(host.Host.TrimEnd('.'), _allowedNames);
 
-    private static IEnumerable<StringSegment> Domain() =>
+    private static IEnumerable<StringSegment> FullyQualifiedName() =>
         IPGlobalProperties.GetIPGlobalProperties().DomainName is { Length: > 0 } domain ? [$"{Dns.GetHostName()}.{domain}"] : [];
 }

@@ -13,11 +13,11 @@ internal sealed class HttpCall(HttpContext context, CancellationToken cancellati
     public HttpContext Http => context;
 
     /// <summary>True if error messages should name the application's settings instead of the flags of <c>swim node</c>.</summary>
-    public bool NamesSettings { get; init; }
+    public bool UsesSettingNames { get; init; }
 
     /// <summary>Returns a feature of the request behind any kind of call. A direct call has none.</summary>
-    public static T? FeatureOf<T>(ServerCallContext any)
-        where T : class => any is DirectContext ? null : (any is HttpCall call ? call.Http : any.GetHttpContext()).Features.Get<T>();
+    public static T? FeatureOf<T>(ServerCallContext callContext)
+        where T : class => callContext is DirectContext ? null : (callContext is HttpCall call ? call.Http : callContext.GetHttpContext()).Features.Get<T>();
 
     protected override string MethodCore => context.Request.Path;
 

@@ -22,15 +22,15 @@ internal static class HttpFailures
 
         context.Response.Headers.XContentTypeOptions = "nosniff";
         context.Response.Headers.CacheControl = "no-store";
-        if (await FailureOfAsync(context, next).ConfigureAwait(false) is { } problem) await problem.WriteAsync(context).ConfigureAwait(false);
+        if (await RunAndCatchAsync(context, next).ConfigureAwait(false) is { } problem) await problem.WriteAsync(context).ConfigureAwait(false);
     }
 
-    private static async Task<Problem?> FailureOfAsync(HttpContext context, RequestDelegate next)
+    private static async Task<Problem?> RunAndCatchAsync(HttpContext context, RequestDelegate next)
     {
         try
         {
             await next(context).ConfigureAwait(false);
-            return BareStatusOf(context.Response);
+            return ProblemForEmptyError(context.Response);
         }
         catch (Exception failure) when (context.RequestAborted.IsCancellationRequested && failure is OperationCanceledException or RpcException or IOException)
         {
@@ -42,11 +42,11 @@ internal static class HttpFailures
         {
             return Problem.Of(failure);
         }
-        catch (HttpRefusal refusal)
+        catch (HttpRefusal rejection)
         {
             // The audit trail reads this feature when the response starts.
-            context.Features.Set(refusal);
-            return Problem.Of(refusal.Status, refusal.Code, refusal.Message);
+            context.Features.Set(rejection);
+            return Problem.Of(rejection.Status, rejection.Code, rejection.Message);
         }
         catch (BadHttpRequestException failure) when (!context.Response.HasStarted)
         {
@@ -55,10 +55,10 @@ internal static class HttpFailures
     }
 
     // Routing and the gRPC services set some error statuses without a body, so this method supplies one.
-    private static Problem? BareStatusOf(HttpResponse response)
+    private static Problem? ProblemForEmptyError(HttpResponse response)
     {
-        var isBare = response is { HasStarted: false, StatusCode: >= StatusCodes.Status400BadRequest, ContentType: null };
-        return !isBare ? null : response.StatusCode == StatusCodes.Status405MethodNotAllowed
+        var isEmptyError = response is { HasStarted: false, StatusCode: >= StatusCodes.Status400BadRequest, ContentType: null };
+        return !isEmptyError ? null : response.StatusCode == StatusCodes.Status405MethodNotAllowed
             ? Problem.Of(response.StatusCode, "METHOD_NOT_ALLOWED", $"This path supports only {response.Headers[HeaderNames.Allow]}.")
             : OfStatus(response.StatusCode);
     }

@@ -33,10 +33,10 @@ internal record HttpOperation(string Method, string Pattern, string Summary)
     public IReadOnlyList<(string Name, string Meaning)> Headers { get; init; } = [];
 
     /// <summary>The statuses of successful responses, with their descriptions.</summary>
-    public IReadOnlyList<(int Status, string Meaning)> Successes { get; init; } = [(StatusCodes.Status200OK, "The answer.")];
+    public IReadOnlyList<(int Status, string Meaning)> SuccessStatuses { get; init; } = [(StatusCodes.Status200OK, "The answer.")];
 
     /// <summary>
     /// The error statuses to expect. Each has a <see cref="Problem"/> as its body, except that health probes respond with text.
     /// </summary>
-    public IReadOnlyList<int> Refusals { get; init; } = [];
+    public IReadOnlyList<int> ErrorStatuses { get; init; } = [];
 }

@@ -37,7 +37,7 @@ internal sealed record HttpRoute : HttpOperation
     /// </summary>
     public Task ServeAsync(HttpContext context)
     {
-        if (Method != HttpMethods.Get && context.Request.Headers.Origin is { Count: > 0 } origin && !IsOwn(origin, context.Request))
+        if (Method != HttpMethods.Get && context.Request.Headers.Origin is { Count: > 0 } origin && !IsSameOrigin(origin, context.Request))
             throw new HttpRefusal(StatusCodes.Status403Forbidden, "PERMISSION_DENIED",
                 "Web pages of another origin cannot change anything here. A proxy in between must pass the Host header on.");
         return Handle(context);
@@ -45,7 +45,7 @@ internal sealed record HttpRoute : HttpOperation
 
     // Browsers send Sec-Fetch-Site over HTTPS and to localhost, and a page can't set that header. It stays valid even if a proxy rewrites
     // the host.
-    private static bool IsOwn(StringValues origin, HttpRequest request) => request.Headers["Sec-Fetch-Site"] is ["same-origin"]
+    private static bool IsSameOrigin(StringValues origin, HttpRequest request) => request.Headers["Sec-Fetch-Site"] is ["same-origin"]
         || (origin is [var text] && Uri.TryCreate(text, UriKind.Absolute, out var page)
             && page.Authority.Equals(request.Host.Value, StringComparison.OrdinalIgnoreCase));
 }

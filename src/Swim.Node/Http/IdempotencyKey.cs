@@ -25,20 +25,20 @@ internal static class IdempotencyKey
     private static string Unquote(string text)
     {
         var key = new StringBuilder();
-        for (var at = 1; at < text.Length; at++)
+        for (var index = 1; index < text.Length; index++)
         {
-            switch (text[at])
+            switch (text[index])
             {
-                case '"' when at == text.Length - 1 && key.Length > 0: return key.ToString();
-                case '"': throw Broken();
-                case '\\' when at + 1 < text.Length && text[at + 1] is '"' or '\\': key.Append(text[++at]); break;
-                case '\\': throw Broken();
-                default: key.Append(text[at]); break;
+                case '"' when index == text.Length - 1 && key.Length > 0: return key.ToString();
+                case '"': throw Malformed();
+                case '\\' when index + 1 < text.Length && text[index + 1] is '"' or '\\': key.Append(text[++index]); break;
+                case '\\': throw Malformed();
+                default: key.Append(text[index]); break;
             }
         }
 
-        throw Broken();
+        throw Malformed();
     }
 
-    private static RpcException Broken() => ApiErrors.Invalid($"{Header} is not a valid quoted string: write \"key\", with \\\" and \\\\ for these characters.");
+    private static RpcException Malformed() => ApiErrors.Invalid($"{Header} is not a valid quoted string: write \"key\", with \\\" and \\\\ for these characters.");
 }

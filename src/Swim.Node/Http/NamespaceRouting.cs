@@ -9,28 +9,28 @@ namespace Swim.Node.Http;
 /// </summary>
 internal sealed class NamespaceRouting(NamespaceRules rules)
 {
-    private const string Key = "swimNamespace";
+    private const string NamespaceKey = "swimNamespace";
     private const string AffinityHeader = "X-Cascade-Affinity";
 
     /// <summary>Returns the namespace that the rules selected for a request, or null if they selected none.</summary>
-    public static string? FoundIn(HttpContext context) => context.Items[Key] as string;
+    public static string? NamespaceOf(HttpContext context) => context.Items[NamespaceKey] as string;
 
     /// <summary>Returns the route with the rules applied, plus a copy under each path prefix that contains a namespace.</summary>
     public IEnumerable<HttpRoute> Apply(HttpRoute route)
     {
         if (rules.All.Count == 0 || !route.Pattern.StartsWith("/v1/", StringComparison.Ordinal)) return [route];
-        var bases = rules.All.Where(static rule => rule.Kind == "path").Select(static rule => $"/{rule.Value.Trim('/')}".TrimEnd('/'))
+        var basePaths = rules.All.Where(static rule => rule.Kind == "path").Select(static rule => $"/{rule.Value.Trim('/')}".TrimEnd('/'))
             .Distinct();
-        return bases.Select(path => $"{path}/{{{Key}}}").Prepend("")
-            .Select(prefix => Ruled(route) with { Pattern = prefix + route.Pattern });
+        return basePaths.Select(path => $"{path}/{{{NamespaceKey}}}").Prepend("")
+            .Select(prefix => WithRules(route) with { Pattern = prefix + route.Pattern });
     }
 
     /// <summary>Returns the route with the rules applied, without adding any prefixed copies.</summary>
-    public HttpRoute Ruled(HttpRoute route) => route with
+    public HttpRoute WithRules(HttpRoute route) => route with
     {
         Handle = context =>
         {
-            context.Items[Key] = rules.All.Select(rule => Find(rule, context.Request, route.Pattern))
+            context.Items[NamespaceKey] = rules.All.Select(rule => Find(rule, context.Request, route.Pattern))
                 .FirstOrDefault(static name => name is [_, ..]);
             return route.Handle(context);
         },
@@ -42,7 +42,7 @@ internal sealed class NamespaceRouting(NamespaceRules rules)
             && host.EndsWith("." + rule.Value, StringComparison.OrdinalIgnoreCase)
             ? host[..^(rule.Value.Length + 1)].Split('.')[^1]
             : null,
-        "path" => PathSegments.ValueOf(request, $"{{{Key}}}{pattern}", Key),
+        "path" => PathSegments.ValueOf(request, $"{{{NamespaceKey}}}{pattern}", NamespaceKey),
         "header" => request.Headers[rule.Value.Length == 0 ? AffinityHeader : rule.Value],
         _ => rule.Value,
     };

@@ -16,9 +16,9 @@ internal sealed class OpenApi
 {
     // The API already has a message named Problem.
     private const string ProblemName = "HttpProblem";
-    private const string TokenMeaning = "A token of 'swim token user'. A node with --tls on needs it. Send it only by https.";
-    private static readonly string[] OfTheBody = ["document", "format"];
-    private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true };
+    private const string TokenDescription = "A token of 'swim token user'. A node with --tls on needs it. Send it only by https.";
+    private static readonly string[] BodyFields = ["document", "format"];
+    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
     private readonly OpenApiSchemas _schemas = new();
 
     private OpenApi()
@@ -29,17 +29,17 @@ internal sealed class OpenApi
     public static string Write(IReadOnlyList<HttpRoute> routes)
     {
         var document = DocumentOf(routes, "/");
-        var bearer = new JsonObject { ["type"] = "http", ["scheme"] = "bearer", ["description"] = TokenMeaning };
+        var bearer = new JsonObject { ["type"] = "http", ["scheme"] = "bearer", ["description"] = TokenDescription };
         document["components"]!["securitySchemes"] = new JsonObject { ["token"] = bearer };
         // The empty requirement makes the token optional, so that one description fits nodes with and without TLS.
         document["security"] = new JsonArray(new JsonObject { ["token"] = new JsonArray() }, new JsonObject());
         foreach (var probe in routes.Where(static route => route.Rule.Audience == Audience.Probes))
             document["paths"]![probe.Pattern]!["get"]!["security"] = new JsonArray();
-        return document.ToJsonString(Readable) + "\n";
+        return document.ToJsonString(Indented) + "\n";
     }
 
     /// <summary>Returns the description of the routes in an application, which has its own authentication.</summary>
-    public static string Write(IReadOnlyList<HttpRoute> routes, string server) => DocumentOf(routes, server).ToJsonString(Readable) + "\n";
+    public static string Write(IReadOnlyList<HttpRoute> routes, string server) => DocumentOf(routes, server).ToJsonString(Indented) + "\n";
 
     private static JsonObject DocumentOf(IReadOnlyList<HttpRoute> routes, string server)
     {
@@ -84,7 +84,7 @@ internal sealed class OpenApi
     private JsonArray ParametersOf(HttpRoute route)
     {
         if (route.TakesEntries) return [];
-        var fields = route.Request?.Fields.InDeclarationOrder().Where(field => !route.TakesDocument || !OfTheBody.Contains(field.Name)) ?? [];
+        var fields = route.Request?.Fields.InDeclarationOrder().Where(field => !route.TakesDocument || !BodyFields.Contains(field.Name)) ?? [];
         var parameters = fields.Select(field => ParameterOf(field, route.Pattern.Contains($"{{{field.Name}}}", StringComparison.Ordinal)));
         var headers = route.Headers.Select(static header => new JsonObject
         {
@@ -100,7 +100,7 @@ internal sealed class OpenApi
     {
         var parameter = new JsonObject { ["name"] = field.Name, ["in"] = isInPath ? "path" : "query" };
         if (isInPath) parameter["required"] = true;
-        if (_schemas.MeaningOf(field) is { } text) parameter["description"] = text;
+        if (_schemas.DescriptionOf(field) is { } text) parameter["description"] = text;
         parameter["schema"] = field.IsMap ? MapInQuery() : _schemas.Of(field);
         return parameter;
     }
@@ -137,8 +137,8 @@ internal sealed class OpenApi
     private JsonObject ResponsesOf(HttpRoute route)
     {
         var responses = new JsonObject();
-        foreach (var (status, meaning) in route.Successes) responses[Text(status)] = SuccessOf(route, status, meaning);
-        foreach (var status in route.Refusals) responses[Text(status)] = RefusalOf(route, status);
+        foreach (var (status, meaning) in route.SuccessStatuses) responses[Text(status)] = SuccessOf(route, status, meaning);
+        foreach (var status in route.ErrorStatuses) responses[Text(status)] = ErrorResponseOf(route, status);
         if (route.Response is not null) responses["default"] = ProblemOf("Any other error.");
         return responses;
     }
@@ -147,12 +147,12 @@ internal sealed class OpenApi
     {
         var response = new JsonObject { ["description"] = meaning };
         if (status == StatusCodes.Status204NoContent) return response;
-        var schema = route.Response is { } message ? _schemas.Answer(message) : new JsonObject { ["type"] = route.ContentType == ProtoJson.ContentType ? "object" : "string" };
+        var schema = route.Response is { } message ? _schemas.Response(message) : new JsonObject { ["type"] = route.ContentType == ProtoJson.ContentType ? "object" : "string" };
         response["content"] = new JsonObject { [MediaTypeOf(route.ContentType)] = new JsonObject { ["schema"] = schema } };
         return response;
     }
 
-    private JsonObject RefusalOf(HttpRoute route, int status)
+    private JsonObject ErrorResponseOf(HttpRoute route, int status)
     {
         var response = route.Response is not null ? ProblemOf(ReasonPhrases.GetReasonPhrase(status)) : SuccessOf(route, status, "Not ready.");
         if (status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)

@@ -26,10 +26,10 @@ internal sealed class OpenApiSchemas
     /// Describes a message as a node writes it. Every field that can't be absent is required. Unknown fields are allowed, because later
     /// versions may add some.
     /// </summary>
-    public JsonObject Answer(MessageDescriptor message)
+    public JsonObject Response(MessageDescriptor message)
     {
         if (_schemas.ContainsKey(message.Name)) return Reference(message.Name);
-        var schema = _schemas[message.Name] = Described(new JsonObject { ["type"] = "object" }, message.Name);
+        var schema = _schemas[message.Name] = WithDescription(new JsonObject { ["type"] = "object" }, message.Name);
         schema["properties"] = PropertiesOf(message);
         schema["required"] = new JsonArray([.. message.Fields.InDeclarationOrder().Where(static field => !field.HasPresence).Select(static field => (JsonNode)field.Name)]);
         return Reference(message.Name);
@@ -41,7 +41,7 @@ internal sealed class OpenApiSchemas
     /// </summary>
     public JsonObject Request(MessageDescriptor message, string required)
     {
-        var schema = Described(new JsonObject { ["type"] = "object" }, message.Name);
+        var schema = WithDescription(new JsonObject { ["type"] = "object" }, message.Name);
         schema["properties"] = PropertiesOf(message);
         schema["required"] = new JsonArray(required);
         schema["additionalProperties"] = false;
@@ -51,23 +51,23 @@ internal sealed class OpenApiSchemas
     /// <summary>Returns the schema of a field's value, without a description.</summary>
     public JsonObject Of(FieldDescriptor field)
     {
-        if (field.IsMap) return new JsonObject { ["type"] = "object", ["additionalProperties"] = OfOne(field.MessageType.FindFieldByNumber(2)) };
-        return field.IsRepeated ? new JsonObject { ["type"] = "array", ["items"] = OfOne(field) } : OfOne(field);
+        if (field.IsMap) return new JsonObject { ["type"] = "object", ["additionalProperties"] = OfSingleValue(field.MessageType.FindFieldByNumber(2)) };
+        return field.IsRepeated ? new JsonObject { ["type"] = "array", ["items"] = OfSingleValue(field) } : OfSingleValue(field);
     }
 
     /// <summary>Returns a field's comment from the proto files.</summary>
-    public string? MeaningOf(FieldDescriptor field) => _comments.Of(NameOf(field));
+    public string? DescriptionOf(FieldDescriptor field) => _comments.Of(NameOf(field));
 
     private static string NameOf(FieldDescriptor field) => $"{field.ContainingType.Name}.{field.Name}";
 
     private static JsonObject Reference(string name) => new() { ["$ref"] = "#/components/schemas/" + name };
 
     private JsonObject PropertiesOf(MessageDescriptor message) =>
-        new(message.Fields.InDeclarationOrder().Select(field => KeyValuePair.Create(field.Name, (JsonNode?)Described(Of(field), NameOf(field)))));
+        new(message.Fields.InDeclarationOrder().Select(field => KeyValuePair.Create(field.Name, (JsonNode?)WithDescription(Of(field), NameOf(field)))));
 
-    private JsonObject OfOne(FieldDescriptor field) => field.FieldType switch
+    private JsonObject OfSingleValue(FieldDescriptor field) => field.FieldType switch
     {
-        FieldType.Message => Answer(field.MessageType),
+        FieldType.Message => Response(field.MessageType),
         FieldType.Enum => OfEnum(field.EnumType),
         FieldType.Bool => new JsonObject { ["type"] = "boolean" },
         FieldType.Bytes => new JsonObject { ["type"] = "string", ["contentEncoding"] = "base64" },
@@ -88,7 +88,7 @@ internal sealed class OpenApiSchemas
         return Add(type.Name, schema);
     }
 
-    private JsonObject Described(JsonObject schema, string name)
+    private JsonObject WithDescription(JsonObject schema, string name)
     {
         if (_comments.Of(name) is { } text) schema["description"] = text;
         return schema;

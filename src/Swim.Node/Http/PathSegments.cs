@@ -29,15 +29,15 @@ internal static class PathSegments
 
     private static string Decode(HttpRequest request, string segment, int fromEnd)
     {
-        var decoded = WithSlashes(segment);
+        var decoded = DecodeSlashes(segment);
         if (decoded == segment) return segment;
         var raw = Split((request.HttpContext.Features.Get<IHttpRequestFeature>()?.RawTarget ?? "").Split('?', 2)[0]);
         var sent = fromEnd <= raw.Length ? Uri.UnescapeDataString(raw[^fromEnd]) : "";
         // The raw path and the route value differ if middleware has rewritten the path.
-        return WithSlashes(sent) == decoded ? sent : decoded;
+        return DecodeSlashes(sent) == decoded ? sent : decoded;
     }
 
     private static string[] Split(string path) => path.TrimEnd('/').Split('/');
 
-    private static string WithSlashes(string text) => text.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
+    private static string DecodeSlashes(string text) => text.Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
 }

@@ -22,7 +22,7 @@ internal sealed record Problem(int Status, V1.Error Error)
 
     private const int ClientClosedRequest = 499;
     // No browser renders this content type as a page, so quotes don't need to be escaped for HTML.
-    private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions RelaxedEscaping = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Converts an error that a gRPC service has thrown.</summary>
     public static Problem Of(RpcException failure)
@@ -72,7 +72,7 @@ internal sealed record Problem(int Status, V1.Error Error)
         };
         if (Error.HasHolder) json["holder"] = Error.Holder;
         if (Error.HasSuccessor) json["successor"] = Error.Successor;
-        return json.ToJsonString(Plain);
+        return json.ToJsonString(RelaxedEscaping);
     }
 
     /// <summary>Writes the problem as the whole response, which must not have started yet.</summary>

@@ -8,9 +8,9 @@ namespace Swim.Node.Http;
 /// </summary>
 internal sealed partial class ProtoComments
 {
-    private readonly Dictionary<string, string> _texts = new(StringComparer.Ordinal);
-    private readonly List<string> _above = [];
-    private string _owner = "";
+    private readonly Dictionary<string, string> _commentsByName = new(StringComparer.Ordinal);
+    private readonly List<string> _precedingLines = [];
+    private string _currentType = "";
 
     private ProtoComments()
     {
@@ -33,33 +33,33 @@ internal sealed partial class ProtoComments
     /// Returns the comment of a message or an enum, or of a member if the name has the form <c>Type.member</c>. Returns null if there is
     /// none.
     /// </summary>
-    public string? Of(string name) => _texts.GetValueOrDefault(name);
+    public string? Of(string name) => _commentsByName.GetValueOrDefault(name);
 
     private void Add(string line)
     {
-        if (Remark().Match(line) is { Success: true } remark)
+        if (CommentLine().Match(line) is { Success: true } comment)
         {
-            _above.Add(remark.Groups[1].Value);
+            _precedingLines.Add(comment.Groups[1].Value);
             return;
         }
 
-        if (Opening().Match(line) is { Success: true } opening) Keep(_owner = opening.Groups[1].Value, "");
-        else if (Member().Match(line) is { Success: true } member) Keep($"{_owner}.{member.Groups[1].Value}", member.Groups[2].Value);
-        _above.Clear();
+        if (TypeDeclaration().Match(line) is { Success: true } declaration) Store(_currentType = declaration.Groups[1].Value, "");
+        else if (MemberDeclaration().Match(line) is { Success: true } member) Store($"{_currentType}.{member.Groups[1].Value}", member.Groups[2].Value);
+        _precedingLines.Clear();
     }
 
-    private void Keep(string name, string beside)
+    private void Store(string name, string trailingComment)
     {
-        var text = string.Join(' ', [.. _above, beside]).Trim();
-        if (text.Length > 0) _texts[name] = text;
+        var text = string.Join(' ', [.. _precedingLines, trailingComment]).Trim();
+        if (text.Length > 0) _commentsByName[name] = text;
     }
 
     [GeneratedRegex(@"^\s*// ?(.*)$")]
-    private static partial Regex Remark();
+    private static partial Regex CommentLine();
 
     [GeneratedRegex(@"^(?:message|enum) (\w+) \{")]
-    private static partial Regex Opening();
+    private static partial Regex TypeDeclaration();
 
     [GeneratedRegex(@"^\s+(?:[\w.<>, ]+ )?(\w+) = \d+;(?:\s*// ?(.*))?$")]
-    private static partial Regex Member();
+    private static partial Regex MemberDeclaration();
 }

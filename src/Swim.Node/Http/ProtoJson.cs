@@ -29,6 +29,6 @@ internal static class ProtoJson
         var bytes = Encoding.UTF8.GetBytes(text);
         context.Response.ContentType = contentType;
         context.Response.ContentLength = bytes.Length;
-        return Transfer.WriteAsync(context.Response, bytes, context.RequestAborted);
+        return TransferMonitor.WriteAsync(context.Response, bytes, context.RequestAborted);
     }
 }

@@ -29,8 +29,8 @@ internal static class RequestBody
     public static async Task ReadAsync(HttpRequest request, RequestFields fields)
     {
         var format = FormatOf(request);
-        var text = await TextOfAsync(request).ConfigureAwait(false);
-        if (format == "json" && MessageOf(text) is { } message)
+        var text = await ReadTextAsync(request).ConfigureAwait(false);
+        if (format == "json" && TryParseRequestMessage(text) is { } message)
         {
             foreach (var (name, value) in message) fields.Set(name, value);
             return;
@@ -44,7 +44,7 @@ internal static class RequestBody
     /// <summary>
     /// Rejects a request that has a body although its route doesn't read one. The body's content would otherwise be silently ignored.
     /// </summary>
-    public static void RefuseAny(HttpRequest request)
+    public static void ThrowIfPresent(HttpRequest request)
     {
         if (HasBody(request))
             throw ApiErrors.Invalid("This path accepts no body. Put the fields into the query.");
@@ -55,21 +55,21 @@ internal static class RequestBody
     {
         if (!HasBody(request)) return;
         if (!request.HasJsonContentType()) throw Unsupported("Content-Type must be application/json.");
-        fields.Set(field, await TextOfAsync(request).ConfigureAwait(false));
+        fields.Set(field, await ReadTextAsync(request).ConfigureAwait(false));
     }
 
     /// <summary>Reads a body that is a whole request message, by the protobuf JSON mapping.</summary>
     public static async Task ReadMessageAsync(HttpRequest request, IMessage message)
     {
         if (!request.HasJsonContentType()) throw Unsupported("Content-Type must be application/json.");
-        var text = await TextOfAsync(request).ConfigureAwait(false);
+        var text = await ReadTextAsync(request).ConfigureAwait(false);
         try
         {
             message.MergeFrom(JsonParser.Default.Parse(text, message.Descriptor).ToByteArray());
         }
-        catch (Exception fault) when (fault is InvalidProtocolBufferException or InvalidJsonException)
+        catch (Exception problem) when (problem is InvalidProtocolBufferException or InvalidJsonException)
         {
-            throw ApiErrors.Invalid($"The body is no {message.Descriptor.Name} in JSON: {DocumentPath.Shorten(fault.Message)}");
+            throw ApiErrors.Invalid($"The body is no {message.Descriptor.Name} in JSON: {DocumentPath.Shorten(problem.Message)}");
         }
     }
 
@@ -94,32 +94,32 @@ internal static class RequestBody
 
     private static HttpRefusal TooLarge(string message) => new(StatusCodes.Status413PayloadTooLarge, "RESOURCE_EXHAUSTED", message);
 
-    private static async Task<string> TextOfAsync(HttpRequest request)
+    private static async Task<string> ReadTextAsync(HttpRequest request)
     {
         if (request.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit) limit.MaxRequestBodySize = BytesMax;
         using var bytes = new MemoryStream();
-        var piece = new byte[16 << 10];
-        var counted = request.HttpContext.Features.Get<Transfer>();
+        var buffer = new byte[16 << 10];
+        var transfer = request.HttpContext.Features.Get<TransferMonitor>();
         // The size is checked here too. In an application, the server's limit may already be read-only, or middleware may decompress the
         // body.
-        while (await request.Body.ReadAsync(piece, request.HttpContext.RequestAborted).ConfigureAwait(false) is > 0 and var length)
+        while (await request.Body.ReadAsync(buffer, request.HttpContext.RequestAborted).ConfigureAwait(false) is > 0 and var length)
         {
-            counted?.EndWait(length);
+            transfer?.EndWait(length);
             if (bytes.Length + length > BytesMax) throw TooLarge($"The body has more than {BytesMax} bytes. Pass large data by reference.");
-            counted?.OnArrived(bytes.Length + length);
-            bytes.Write(piece, 0, length);
-            if (counted is { Bytes: > 0 }) counted.BeginWait();
+            transfer?.OnArrived(bytes.Length + length);
+            bytes.Write(buffer, 0, length);
+            if (transfer is { Bytes: > 0 }) transfer.BeginWait();
         }
 
-        counted?.EndWait(0);
-        return TextDecoding.Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length), out var fault) ?? throw ApiErrors.Invalid($"The body {fault}.");
+        transfer?.EndWait(0);
+        return TextDecoding.Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length), out var problem) ?? throw ApiErrors.Invalid($"The body {problem}.");
     }
 
     // Returns null unless the body is a request message. Malformed JSON is left to the document parser, which reports the error's position.
-    private static JsonObject? MessageOf(string text)
+    private static JsonObject? TryParseRequestMessage(string text)
     {
         var utf8 = Encoding.UTF8.GetBytes(text);
-        if (utf8.Length > DocumentLimits.JsonBytesMax && IsMessage(utf8))
+        if (utf8.Length > DocumentLimits.JsonBytesMax && IsRequestMessage(utf8))
             throw TooLarge($"The request has {utf8.Length} bytes, with its document and input; as JSON it can have "
                 + $"{DocumentLimits.JsonBytesMax}. Pass large data by reference.");
         return JsonDocumentReader.Read(utf8).TryGet(out var root, out _) && root.Members.Any(static member => member.Name == DocumentField)
@@ -128,7 +128,7 @@ internal static class RequestBody
     }
 
     // Looks for a top-level `document` property without building a tree, because the body is too large to parse.
-    private static bool IsMessage(byte[] utf8)
+    private static bool IsRequestMessage(byte[] utf8)
     {
         var reader = new Utf8JsonReader(utf8);
         try

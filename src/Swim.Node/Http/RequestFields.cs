@@ -16,24 +16,24 @@ namespace Swim.Node.Http;
 internal sealed class RequestFields(IMessage message)
 {
     private static readonly JsonParser Parser = new(JsonParser.Settings.Default);
-    private readonly Dictionary<string, JsonNode?> _given = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, JsonNode?> _valuesByField = new(StringComparer.Ordinal);
 
     /// <summary>Returns true if the field already has a value.</summary>
-    public bool Has(string name) => _given.ContainsKey(name);
+    public bool Has(string name) => _valuesByField.ContainsKey(name);
 
     /// <summary>Sets a field. Setting the same value twice is allowed, but two different values are rejected.</summary>
     public void Set(string name, JsonNode? value)
     {
         var field = FieldOf(name);
-        if (_given.TryGetValue(field.Name, out var before))
+        if (_valuesByField.TryGetValue(field.Name, out var previous))
         {
             // One value can have several spellings, such as "5" in the query and 5 in the body.
-            if (!JsonNode.DeepEquals(before, value) && !Parse(field, before).Equals(Parse(field, value)))
+            if (!JsonNode.DeepEquals(previous, value) && !Parse(field, previous).Equals(Parse(field, value)))
                 throw ApiErrors.Invalid($"{field.Name} is given twice, with different values.");
             return;
         }
 
-        _given[field.Name] = value;
+        _valuesByField[field.Name] = value;
         if (field is { FieldType: FieldType.String, IsRepeated: false } && value?.GetValueKind() == JsonValueKind.String)
         {
             // This has the same result as the JSON parser, but avoids three more copies of a long document.
@@ -53,8 +53,8 @@ internal sealed class RequestFields(IMessage message)
         catch (InvalidProtocolBufferException)
         {
             var kind = field.IsMap ? "an object of strings" : field.IsRepeated ? $"a list, each item {KindOf(field)}" : KindOf(field);
-            var found = DocumentPath.Shorten(value?.ToJsonString() ?? "null");
-            throw ApiErrors.Invalid($"{field.Name} must be {kind}, and this is {found}: correct it.");
+            var actual = DocumentPath.Shorten(value?.ToJsonString() ?? "null");
+            throw ApiErrors.Invalid($"{field.Name} must be {kind}, and this is {actual}: correct it.");
         }
     }
 

@@ -10,19 +10,19 @@ namespace Swim.Node.Mcp;
 /// <param name="hasEvents">
 /// True if the body consists of server-sent events. Each event is then a separate message, and ends with an empty line.
 /// </param>
-internal sealed class McpBodyStream(Stream inner, bool hasEvents) : WatchedStream(inner)
+internal sealed class McpBodyStream(Stream inner, bool hasEvents) : FilteringStream(inner)
 {
-    private int _bytes;
-    private byte _last;
+    private int _messageBytes;
+    private byte _previousByte;
 
     protected override int OnRead(Span<byte> bytes)
     {
         foreach (var value in bytes)
         {
-            var endsEmptyLine = (_last, value) is ((byte)'\n', (byte)'\n' or (byte)'\r') or ((byte)'\r', (byte)'\r');
-            _bytes = hasEvents && endsEmptyLine ? 0 : _bytes + 1;
-            _last = value;
-            if (_bytes > McpTooLargeException.BytesMax) throw new McpTooLargeException();
+            var endsEmptyLine = (_previousByte, value) is ((byte)'\n', (byte)'\n' or (byte)'\r') or ((byte)'\r', (byte)'\r');
+            _messageBytes = hasEvents && endsEmptyLine ? 0 : _messageBytes + 1;
+            _previousByte = value;
+            if (_messageBytes > McpTooLargeException.BytesMax) throw new McpTooLargeException();
         }
 
         return bytes.Length;

@@ -16,18 +16,18 @@ internal sealed class McpHttpHandler(HttpMessageHandler inner) : DelegatingHandl
 {
     private const string SessionHeader = "Mcp-Session-Id";
 
-    private long _pauseEndsMs;
+    private long _retryAtMs;
 
     /// <summary>The remaining part of the last delay that the server requested with Retry-After.</summary>
-    public TimeSpan Pause => TimeSpan.FromMilliseconds(Math.Max(0, Volatile.Read(ref _pauseEndsMs) - Environment.TickCount64));
+    public TimeSpan RetryAfterRemaining => TimeSpan.FromMilliseconds(Math.Max(0, Volatile.Read(ref _retryAtMs) - Environment.TickCount64));
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var response = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
         try
         {
-            response.Content = await BoundedAsync(response.Content, cancellationToken).ConfigureAwait(false);
-            if (!response.IsSuccessStatusCode) await JudgeAsync(request, response, cancellationToken).ConfigureAwait(false);
+            response.Content = await LimitSizeAsync(response.Content, cancellationToken).ConfigureAwait(false);
+            if (!response.IsSuccessStatusCode) await ThrowIfRejectedAsync(request, response, cancellationToken).ConfigureAwait(false);
             return response;
         }
         catch
@@ -37,7 +37,7 @@ internal sealed class McpHttpHandler(HttpMessageHandler inner) : DelegatingHandl
         }
     }
 
-    private static async Task<HttpContent> BoundedAsync(HttpContent content, CancellationToken cancel)
+    private static async Task<HttpContent> LimitSizeAsync(HttpContent content, CancellationToken cancel)
     {
         if (content.Headers.ContentLength > McpTooLargeException.BytesMax) throw new McpTooLargeException();
         var body = await content.ReadAsStreamAsync(cancel).ConfigureAwait(false);
@@ -46,25 +46,25 @@ internal sealed class McpHttpHandler(HttpMessageHandler inner) : DelegatingHandl
         return bounded;
     }
 
-    private static bool IsAboutArguments(byte[] body) => CanonicalJson.TryRead(body, out var answer)
-        && answer is JsonObject fields && fields["error"] is JsonObject error && $"{error["code"]}" == $"{(int)McpErrorCode.InvalidParams}";
+    private static bool IsInvalidParamsError(byte[] body) => CanonicalJson.TryRead(body, out var json)
+        && json is JsonObject fields && fields["error"] is JsonObject error && $"{error["code"]}" == $"{(int)McpErrorCode.InvalidParams}";
 
     // Throws McpRefusal if the response has a Retry-After header or may mean an expired session. The SDK must not see such a 404, because
     // it would abort all other calls too, including calls that could be retried in a new session.
-    private async Task JudgeAsync(HttpRequestMessage request, HttpResponseMessage response, CancellationToken cancel)
+    private async Task ThrowIfRejectedAsync(HttpRequestMessage request, HttpResponseMessage response, CancellationToken cancel)
     {
-        var (status, pause) = (response.StatusCode, RetryAfter.Of(response));
-        if (pause is { } asked) Volatile.Write(ref _pauseEndsMs, Environment.TickCount64 + (long)asked.TotalMilliseconds);
+        var (status, retryAfter) = (response.StatusCode, RetryAfter.Of(response));
+        if (retryAfter is { } delay) Volatile.Write(ref _retryAtMs, Environment.TickCount64 + (long)delay.TotalMilliseconds);
         // The specification requires 404 for an unknown session, but its reference server returns 400.
-        var doubtsSession = request.Headers.Contains(SessionHeader) && status is HttpStatusCode.NotFound or HttpStatusCode.BadRequest;
-        if (!doubtsSession && (pause is null || status == HttpStatusCode.BadRequest)) return;
+        var mayBeUnknownSession = request.Headers.Contains(SessionHeader) && status is HttpStatusCode.NotFound or HttpStatusCode.BadRequest;
+        if (!mayBeUnknownSession && (retryAfter is null || status == HttpStatusCode.BadRequest)) return;
         var body = await response.Content.ReadAsByteArrayAsync(cancel).ConfigureAwait(false);
-        if (status == HttpStatusCode.BadRequest && IsAboutArguments(body)) return;
-        var said = AttemptOutbox.Cut(Encoding.UTF8.GetString(body));
-        throw new McpRefusal(status, $"The server answered {(int)status} {response.ReasonPhrase}. {said}".TrimEnd())
+        if (status == HttpStatusCode.BadRequest && IsInvalidParamsError(body)) return;
+        var bodyText = AttemptOutbox.Truncate(Encoding.UTF8.GetString(body));
+        throw new McpRefusal(status, $"The server answered {(int)status} {response.ReasonPhrase}. {bodyText}".TrimEnd())
         {
-            RetryAfter = pause ?? default,
-            DoubtsSession = doubtsSession,
+            RetryAfter = retryAfter ?? default,
+            MayBeUnknownSession = mayBeUnknownSession,
         };
     }
 }

@@ -8,14 +8,14 @@ namespace Swim.Node.Mcp;
 /// line of any length. A line that is too long is truncated, so the SDK drops it as malformed, and later lines still arrive.
 /// </summary>
 /// <param name="inner">The pipe.</param>
-/// <param name="onCut">Receives the start and the end of a truncated line, one of which contains the message's ID.</param>
-internal sealed class McpLineStream(Stream inner, Action<string> onCut) : WatchedStream(inner)
+/// <param name="onTruncated">Receives the start and the end of a truncated line, one of which contains the message's ID.</param>
+internal sealed class McpLineStream(Stream inner, Action<string> onTruncated) : FilteringStream(inner)
 {
     private const int EdgeBytes = 128;
 
     // The first bytes of the current line, and a ring buffer with its last bytes.
     private readonly byte[] _start = new byte[EdgeBytes], _end = new byte[EdgeBytes];
-    private long _length;
+    private long _lineLength;
 
     protected override int OnRead(Span<byte> bytes)
     {
@@ -23,23 +23,23 @@ internal sealed class McpLineStream(Stream inner, Action<string> onCut) : Watche
         foreach (var value in bytes)
         {
             if (value is (byte)'\n' or (byte)'\r') EndLine();
-            else Note(value);
-            if (_length <= McpTooLargeException.BytesMax) bytes[kept++] = value;
+            else Record(value);
+            if (_lineLength <= McpTooLargeException.BytesMax) bytes[kept++] = value;
         }
 
         return kept;
     }
 
-    private void Note(byte value)
+    private void Record(byte value)
     {
-        if (_length < EdgeBytes) _start[_length] = value;
-        _end[_length++ % EdgeBytes] = value;
+        if (_lineLength < EdgeBytes) _start[_lineLength] = value;
+        _end[_lineLength++ % EdgeBytes] = value;
     }
 
     private void EndLine()
     {
-        var oldest = (int)(_length % EdgeBytes);
-        if (_length > McpTooLargeException.BytesMax) onCut(Encoding.UTF8.GetString([.. _start, .. _end[oldest..], .. _end[..oldest]]));
-        _length = 0;
+        var oldest = (int)(_lineLength % EdgeBytes);
+        if (_lineLength > McpTooLargeException.BytesMax) onTruncated(Encoding.UTF8.GetString([.. _start, .. _end[oldest..], .. _end[..oldest]]));
+        _lineLength = 0;
     }
 }

@@ -14,7 +14,7 @@ namespace Swim.Node.Mcp;
 /// </summary>
 internal sealed class McpOffer
 {
-    private int _room = HelloRules.SchemasLengthMax;
+    private int _remainingSchemaLength = HelloRules.SchemasLengthMax;
 
     public McpOffer(McpServerSettings server, IEnumerable<Tool> tools)
     {
@@ -32,14 +32,14 @@ internal sealed class McpOffer
     public List<(string Tool, string Problem)> Problems { get; } = [];
 
     // The schemas are sent to every member, and descriptions make up most of their size.
-    private static JsonNode? WithoutProse(JsonNode? schema) => schema switch
+    private static JsonNode? WithoutDescriptions(JsonNode? schema) => schema switch
     {
-        JsonArray items => new JsonArray([.. items.Select(WithoutProse)]),
+        JsonArray items => new JsonArray([.. items.Select(WithoutDescriptions)]),
         JsonObject members => new JsonObject(
             from member in members
             where member.Key is not ("description" or "title") || member.Value?.GetValueKind() != JsonValueKind.String
             let isData = member.Key is "const" or "enum" or "default"
-            select KeyValuePair.Create(member.Key, isData ? member.Value?.DeepClone() : WithoutProse(member.Value))),
+            select KeyValuePair.Create(member.Key, isData ? member.Value?.DeepClone() : WithoutDescriptions(member.Value))),
         _ => schema?.DeepClone(),
     };
 
@@ -48,10 +48,10 @@ internal sealed class McpOffer
         if (!WorkerTool.Is($"{Pool.Name}:{tool.Name}")) return $"is left out: its name must have {WorkerTool.McpNameRule}";
         if (Pool.Tasks.Count == HelloRules.HandlersMax) return $"is left out: a server can have {HelloRules.HandlersMax} tools";
         Pool.Tasks.Add(new V1.WorkerTask { Name = tool.Name });
-        var read = JsonDocumentReader.Read(JsonSerializer.SerializeToUtf8Bytes(tool.InputSchema)).Root?.ToJsonNode();
-        if (WithoutProse(read)?.ToJsonString() is not { } schema || schema.Length > _room)
+        var parsed = JsonDocumentReader.Read(JsonSerializer.SerializeToUtf8Bytes(tool.InputSchema)).Root?.ToJsonNode();
+        if (WithoutDescriptions(parsed)?.ToJsonString() is not { } schema || schema.Length > _remainingSchemaLength)
             return "is not checked at submission: its schema is too large, or malformed";
-        _room -= schema.Length;
+        _remainingSchemaLength -= schema.Length;
         Pool.Tasks[^1].InputSchemaJson = schema;
         return null;
     }

@@ -14,9 +14,9 @@ namespace Swim.Node.Mcp;
 /// </summary>
 internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog log, PoolMetrics metrics)
 {
-    private static readonly TimeSpan DrainPatience = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     // The last worker serves the current tool list. The others are finishing calls that started under an earlier list.
     private readonly List<McpWorker> _workers = [];
@@ -26,54 +26,54 @@ internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog
 
     // True while the tools are unavailable because the server rejected the list request.
     private bool _isWithdrawn;
-    private List<(string Tool, string Problem)> _told = [];
+    private List<(string Tool, string Problem)> _loggedProblems = [];
 
     /// <summary>Serves the pool until the token is cancelled.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
         metrics.AddServer(server.Name);
-        var pause = new RestartPause();
+        var backoff = new RestartPause();
 
         // If a connection fails before it lists any tools, the next attempt uses the other kind of handshake.
         for (var skipsDiscovery = false; ; skipsDiscovery ^= _offered is null)
         {
             _offered = null;
             var connection = new McpConnection(server, log);
-            await using (connection.ConfigureAwait(false)) await UseAsync(connection, skipsDiscovery, stopping).ConfigureAwait(false);
-            await Task.Delay(pause.Next(hadConnected: _offered is not null), stopping).ConfigureAwait(false);
-            await Task.Delay(connection.Pause, stopping).ConfigureAwait(false);
+            await using (connection.ConfigureAwait(false)) await ConnectAndServeAsync(connection, skipsDiscovery, stopping).ConfigureAwait(false);
+            await Task.Delay(backoff.Next(hadConnected: _offered is not null), stopping).ConfigureAwait(false);
+            await Task.Delay(connection.RetryAfter, stopping).ConfigureAwait(false);
         }
     }
 
-    private static AttemptOutcomeKind KindOf(V1.WorkerMessage end) =>
-        end.HasOutputJson ? AttemptOutcomeKind.Succeeded : end.Stopped ? AttemptOutcomeKind.Stopped : AttemptOutcomeKind.Failed;
+    private static AttemptOutcomeKind KindOf(V1.WorkerMessage result) =>
+        result.HasOutputJson ? AttemptOutcomeKind.Succeeded : result.Stopped ? AttemptOutcomeKind.Stopped : AttemptOutcomeKind.Failed;
 
-    private async Task UseAsync(McpConnection connection, bool skipsDiscovery, CancellationToken stopping)
+    private async Task ConnectAndServeAsync(McpConnection connection, bool skipsDiscovery, CancellationToken stopping)
     {
         try
         {
             var link = await connection.OpenAsync(skipsDiscovery, stopping).ConfigureAwait(false);
             await ServeAsync(connection, link, stopping).ConfigureAwait(false);
         }
-        catch (Exception fault) when (!stopping.IsCancellationRequested)
+        catch (Exception exception) when (!stopping.IsCancellationRequested)
         {
             // A misbehaving server must only end its own connection, and never the node.
-            log.Unavailable(server.Name, AttemptOutbox.Cut(await connection.ExplainAsync(fault).ConfigureAwait(false)));
+            log.Unavailable(server.Name, AttemptOutbox.Truncate(await connection.ExplainAsync(exception).ConfigureAwait(false)));
         }
     }
 
     // Serves the tools until the connection ends, and then throws the reason.
-    private async Task ServeAsync(McpConnection connection, McpLink link, CancellationToken stopping)
+    private async Task ServeAsync(McpConnection connection, McpRenewingClient link, CancellationToken stopping)
     {
-        using var over = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var reader = new McpToolReader(server, link);
-        var calls = new McpCalls(link, reader);
-        connection.Cut += calls.OnCut;
-        var tools = new McpToolList(link, reader, calls, () => connection.Pause);
-        var following = tools.FollowAsync(list => OfferAsync(list, CallAsync), OnListRefused, over.Token);
-        var first = await Task.WhenAny(following, calls.Broken, link.ClosedAsync()).ConfigureAwait(false);
-        await over.CancelAsync().ConfigureAwait(false);
-        await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var calls = new McpToolCaller(link, reader);
+        connection.MessageTruncated += calls.OnMessageTruncated;
+        var tools = new McpToolWatcher(link, reader, calls, () => connection.RetryAfter);
+        var refreshing = tools.WatchAsync(list => OfferAsync(list, CallAsync), OnListRejected, linked.Token);
+        var first = await Task.WhenAny(refreshing, calls.Broken, link.ClosedAsync()).ConfigureAwait(false);
+        await linked.CancelAsync().ConfigureAwait(false);
+        await refreshing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (stopping.IsCancellationRequested) await DrainAsync().ConfigureAwait(false);
         await RemoveAsync(static _ => true).ConfigureAwait(false);
         metrics.Tools(server.Name, 0);
@@ -82,20 +82,20 @@ internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog
 
         async Task<V1.WorkerMessage> CallAsync(V1.Assignment task, string node, AttemptOutbox outbox, CancellationToken stop)
         {
-            var end = await calls.RunAsync(task, outbox, stop).ConfigureAwait(false);
-            metrics.Called(server.Name, KindOf(end));
+            var result = await calls.RunAsync(task, outbox, stop).ConfigureAwait(false);
+            metrics.Called(server.Name, KindOf(result));
             // The server may be hanging, or may no longer have the tool, so its list is refreshed early.
-            if (!end.HasOutputJson && end.Failure?.Code != McpResult.ToolError) tools.AskSoon();
-            return end;
+            if (!result.HasOutputJson && result.Failure?.Code != McpResult.ToolError) tools.RequestRefresh();
+            return result;
         }
     }
 
     // Behind a proxy, a server that is down shows only as an HTTP error status. Its tools are then withdrawn, so that new tasks wait
     // instead of failing one by one.
-    private void OnListRefused(Exception refusal)
+    private void OnListRejected(Exception exception)
     {
-        log.ListRefused(server.Name, AttemptOutbox.Cut(refusal.Message));
-        if (refusal is not HttpRequestException { StatusCode: not HttpStatusCode.TooManyRequests }) return;
+        log.ListRefused(server.Name, AttemptOutbox.Truncate(exception.Message));
+        if (exception is not HttpRequestException { StatusCode: not HttpStatusCode.TooManyRequests }) return;
         _workers.ForEach(static worker => worker.State.Drain());
         _isWithdrawn = true;
         metrics.Tools(server.Name, 0);
@@ -106,19 +106,19 @@ internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog
         var offer = new McpOffer(server, tools.Usable);
         await RemoveAsync(static worker => worker.State is { IsDraining: true, IsDrained: true }).ConfigureAwait(false);
         var problems = tools.Problems.Concat(offer.Problems).ToList();
-        foreach (var (tool, problem) in problems.Except(_told)) log.ToolLimited(server.Name, tool, problem);
-        _told = problems;
+        foreach (var (tool, problem) in problems.Except(_loggedProblems)) log.ToolLimited(server.Name, tool, problem);
+        _loggedProblems = problems;
         if (offer.Pool.Equals(_offered) && !_isWithdrawn) return;
         (_offered, _isWithdrawn) = (offer.Pool, false);
         _workers.ForEach(static worker => worker.State.Drain());
         metrics.Tools(server.Name, offer.Pool.Tasks.Count);
         log.Offers(server.Name, offer.Pool.Tasks.Count);
-        if (offer.Pool.Tasks.Count > 0) _workers.Add(new McpWorker(parts, offer.Pool, run, why => log.Unavailable(server.Name, why)));
+        if (offer.Pool.Tasks.Count > 0) _workers.Add(new McpWorker(parts, offer.Pool, run, reason => log.Unavailable(server.Name, reason)));
     }
 
-    private async Task RemoveAsync(Predicate<McpWorker> isDue)
+    private async Task RemoveAsync(Predicate<McpWorker> shouldRemove)
     {
-        foreach (var worker in _workers.FindAll(isDue))
+        foreach (var worker in _workers.FindAll(shouldRemove))
         {
             _workers.Remove(worker);
             await worker.DisposeAsync().ConfigureAwait(false);
@@ -128,14 +128,14 @@ internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog
     private async Task DrainAsync()
     {
         _workers.ForEach(static worker => worker.State.Drain());
-        await UntilDrainedAsync(Task.Delay(DrainPatience)).ConfigureAwait(false);
+        await WaitUntilDrainedAsync(Task.Delay(DrainTimeout)).ConfigureAwait(false);
         _workers.ForEach(static worker => worker.State.StopAll("the node stops."));
-        await UntilDrainedAsync(Task.Delay(StopPatience)).ConfigureAwait(false);
+        await WaitUntilDrainedAsync(Task.Delay(StopTimeout)).ConfigureAwait(false);
     }
 
-    private async Task UntilDrainedAsync(Task limit)
+    private async Task WaitUntilDrainedAsync(Task timeout)
     {
-        while (!limit.IsCompleted && !_workers.TrueForAll(static worker => worker.State.IsDrained))
-            await Task.Delay(LookPeriod).ConfigureAwait(false);
+        while (!timeout.IsCompleted && !_workers.TrueForAll(static worker => worker.State.IsDrained))
+            await Task.Delay(PollInterval).ConfigureAwait(false);
     }
 }

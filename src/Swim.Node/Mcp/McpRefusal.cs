@@ -12,5 +12,5 @@ internal sealed class McpRefusal(HttpStatusCode status, string message) : HttpRe
     public TimeSpan RetryAfter { get; init; }
 
     /// <summary>True if the server may no longer know the request's session, such as after a restart.</summary>
-    public bool DoubtsSession { get; init; }
+    public bool MayBeUnknownSession { get; init; }
 }

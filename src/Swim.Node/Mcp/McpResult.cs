@@ -27,41 +27,41 @@ internal static class McpResult
     {
         if (result?["resultType"] is { } type && $"{type}" != "complete")
             return Failure(OtherError, $"The server's result has the type '{type}'; only 'complete' is supported.", isPermanent: false);
-        var isText = (result?["content"]?.AsArray() ?? []).OfType<JsonObject>().ToLookup(static block => $"{block["type"]}" == "text");
-        var text = string.Join('\n', isText[true].Select(static block => $"{block["text"]}"));
+        var blocksByIsText = (result?["content"]?.AsArray() ?? []).OfType<JsonObject>().ToLookup(static block => $"{block["type"]}" == "text");
+        var text = string.Join('\n', blocksByIsText[true].Select(static block => $"{block["text"]}"));
         if (result?["isError"]?.GetValueKind() == JsonValueKind.True)
             return Failure(ToolError, ErrorText(text, result["structuredContent"]), isPermanent: false);
         var output = new JsonObject
         {
             ["text"] = text,
-            ["json"] = result?["structuredContent"]?.DeepClone() ?? JsonIn(text),
-            ["content"] = new JsonArray([.. isText[false].Select(static block => block.DeepClone())]),
+            ["json"] = result?["structuredContent"]?.DeepClone() ?? TryParseJson(text),
+            ["content"] = new JsonArray([.. blocksByIsText[false].Select(static block => block.DeepClone())]),
         };
         return new V1.WorkerMessage { OutputJson = output.ToJsonString(Unescaped) };
     }
 
-    public static V1.WorkerMessage Of(Exception fault)
+    public static V1.WorkerMessage Of(Exception exception)
     {
-        var end = fault switch
+        var message = exception switch
         {
-            McpProtocolException { ErrorCode: McpErrorCode.InvalidParams } => Failure("INVALID_ARGUMENT", fault.Message, isPermanent: true),
-            McpTooLargeException => Failure(ToolFailureCode.ResultTooLarge, fault.Message, isPermanent: true),
-            _ => Failure(OtherError, fault.Message, isPermanent: false),
+            McpProtocolException { ErrorCode: McpErrorCode.InvalidParams } => Failure("INVALID_ARGUMENT", exception.Message, isPermanent: true),
+            McpTooLargeException => Failure(ToolFailureCode.ResultTooLarge, exception.Message, isPermanent: true),
+            _ => Failure(OtherError, exception.Message, isPermanent: false),
         };
-        if (fault is McpRefusal refusal) end.Failure.RetryAfterMs = (long)refusal.RetryAfter.TotalMilliseconds;
-        return end;
+        if (exception is McpRefusal rejection) message.Failure.RetryAfterMs = (long)rejection.RetryAfter.TotalMilliseconds;
+        return message;
     }
 
     // Many servers repeat the structured content as the text.
     private static string ErrorText(string text, JsonNode? details)
     {
-        if (details is not null && !JsonNode.DeepEquals(JsonIn(text), details))
+        if (details is not null && !JsonNode.DeepEquals(TryParseJson(text), details))
             return $"{text}\n{details.ToJsonString(Unescaped)}".TrimStart();
         return text.Length > 0 ? text : "The tool reported an error without a text.";
     }
 
-    private static JsonNode? JsonIn(string text) => JsonDocumentReader.Read(Encoding.UTF8.GetBytes(text)).Root?.ToJsonNode();
+    private static JsonNode? TryParseJson(string text) => JsonDocumentReader.Read(Encoding.UTF8.GetBytes(text)).Root?.ToJsonNode();
 
     private static V1.WorkerMessage Failure(string code, string message, bool isPermanent) =>
-        new() { Failure = new V1.AttemptFailure { Code = code, Message = AttemptOutbox.Cut(message), Permanent = isPermanent } };
+        new() { Failure = new V1.AttemptFailure { Code = code, Message = AttemptOutbox.Truncate(message), Permanent = isPermanent } };
 }

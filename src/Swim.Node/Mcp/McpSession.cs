@@ -10,18 +10,18 @@ namespace Swim.Node.Mcp;
 /// </summary>
 internal sealed class McpSession(McpClient client)
 {
-    private static readonly TimeSpan CancelPatience = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan ClosePatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CancelTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
     // The connection holds the first reference.
-    private int _users = 1;
+    private int _references = 1;
 
     public McpClient Client => client;
 
-    /// <summary>Adds a reference, which must be released with <see cref="LeaveAsync"/>.</summary>
-    public McpSession Enter()
+    /// <summary>Adds a reference, which must be released with <see cref="ReleaseAsync"/>.</summary>
+    public McpSession Acquire()
     {
-        Interlocked.Increment(ref _users);
+        Interlocked.Increment(ref _references);
         return this;
     }
 
@@ -29,14 +29,14 @@ internal sealed class McpSession(McpClient client)
     /// Releases a reference, and closes the session if it was the last. This never throws, because a server doesn't have to cooperate in
     /// closing a session.
     /// </summary>
-    public async Task LeaveAsync()
+    public async Task ReleaseAsync()
     {
-        if (Interlocked.Decrement(ref _users) > 0) return;
-        await client.DisposeAsync().AsTask().WaitAsync(ClosePatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (Interlocked.Decrement(ref _references) > 0) return;
+        await client.DisposeAsync().AsTask().WaitAsync(CloseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Sends a request and returns its result. If a tool call is cancelled, the server is notified.</summary>
-    public async Task<JsonNode?> AskAsync(JsonRpcRequest request, CancellationToken cancel)
+    public async Task<JsonNode?> SendAsync(JsonRpcRequest request, CancellationToken cancel)
     {
         try
         {
@@ -52,8 +52,8 @@ internal sealed class McpSession(McpClient client)
     // The SDK doesn't send this notification while an HTTP request is open. If it does send it, the server ignores the duplicate.
     private async Task CancelAsync(RequestId id)
     {
-        using var limit = new CancellationTokenSource(CancelPatience);
-        var notice = new CancelledNotificationParams { RequestId = id };
-        await client.SendNotificationAsync(NotificationMethods.CancelledNotification, notice, null, limit.Token).ConfigureAwait(false);
+        using var timeout = new CancellationTokenSource(CancelTimeout);
+        var notification = new CancelledNotificationParams { RequestId = id };
+        await client.SendNotificationAsync(NotificationMethods.CancelledNotification, notification, null, timeout.Token).ConfigureAwait(false);
     }
 }

@@ -23,14 +23,14 @@ internal sealed class McpToolReader
 {
     private const int PagesMax = 10_000;
 
-    private readonly ConcurrentDictionary<string, Tool> _known = new();
+    private readonly ConcurrentDictionary<string, Tool> _knownTools = new();
     private readonly McpServerSettings _server;
-    private readonly McpLink _link;
+    private readonly McpRenewingClient _link;
 
-    public McpToolReader(McpServerSettings server, McpLink link)
+    public McpToolReader(McpServerSettings server, McpRenewingClient link)
     {
         (_server, _link) = (server, link);
-        link.ForEachSession(client => client.AddKnownTools(_known.Values));
+        link.ForEachSession(client => client.AddKnownTools(_knownTools.Values));
     }
 
     public async Task<McpTools> ReadAsync(CancellationToken cancel)
@@ -40,7 +40,7 @@ internal sealed class McpToolReader
         JsonNode? cursor = null;
         do
         {
-            var page = await _link.AskAsync(() => RequestOf(cursor), cancel).ConfigureAwait(false);
+            var page = await _link.SendAsync(() => CreateRequest(cursor), cancel).ConfigureAwait(false);
             length += page?.ToJsonString().Length ?? 0;
             if (length > McpTooLargeException.BytesMax) throw new McpTooLargeException();
             if (++pages > PagesMax) throw new McpException($"Its list of tools has more than {PagesMax} pages.");
@@ -49,13 +49,13 @@ internal sealed class McpToolReader
         }
         while (cursor is not null);
 
-        var gone = _known.Keys.Except(tools.Usable.Select(static tool => tool.Name)).ToList();
-        _link.Client.RemoveKnownTools(gone);
-        gone.ForEach(name => _known.TryRemove(name, out _));
+        var removed = _knownTools.Keys.Except(tools.Usable.Select(static tool => tool.Name)).ToList();
+        _link.Client.RemoveKnownTools(removed);
+        removed.ForEach(name => _knownTools.TryRemove(name, out _));
         return tools;
     }
 
-    private static JsonRpcRequest RequestOf(JsonNode? cursor) => new()
+    private static JsonRpcRequest CreateRequest(JsonNode? cursor) => new()
     {
         Method = RequestMethods.ToolsList,
         Params = cursor is null ? [] : new JsonObject { ["cursor"] = cursor.DeepClone() },
@@ -69,11 +69,11 @@ internal sealed class McpToolReader
         {
             var tool = entry.Deserialize<Tool>(McpJsonUtilities.DefaultOptions) ?? throw new JsonException("It is null.");
             _link.Client.AddKnownTools([tool]);
-            tools.Usable.Add(_known[name] = tool);
+            tools.Usable.Add(_knownTools[name] = tool);
         }
-        catch (Exception fault) when (fault is JsonException or ArgumentException or InvalidOperationException)
+        catch (Exception exception) when (exception is JsonException or ArgumentException or InvalidOperationException)
         {
-            tools.Problems.Add((DocumentPath.Shorten(name), AttemptOutbox.Cut($"is left out: it breaks the protocol. {fault.Message}")));
+            tools.Problems.Add((DocumentPath.Shorten(name), AttemptOutbox.Truncate($"is left out: it breaks the protocol. {exception.Message}")));
         }
     }
 }

@@ -12,20 +12,20 @@ namespace Swim.Node.Mcp;
 /// </summary>
 internal sealed class McpWorker : IAsyncDisposable
 {
-    private static readonly TimeSpan ReconnectPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(200);
 
-    private readonly CancellationTokenSource _over = new();
+    private readonly CancellationTokenSource _stopping = new();
     private readonly NodeParts _parts;
     private readonly Task _serving;
 
-    public McpWorker(NodeParts parts, V1.WorkerPool pool, RunAttempt run, Action<string> onRefused)
+    public McpWorker(NodeParts parts, V1.WorkerPool pool, RunAttempt run, Action<string> onRejected)
     {
         _parts = parts;
         State = new WorkerState((id, tokens) => new() { WorkerId = id, Pools = { pool }, Tokens = { tokens } }, run, NullLogger.Instance)
         {
             Id = $"{pool.Name}-{Random.Shared.GetHexString(6, lowercase: true)}",
         };
-        _serving = ServeAsync(onRefused);
+        _serving = ServeAsync(onRejected);
     }
 
     public WorkerState State { get; }
@@ -33,25 +33,25 @@ internal sealed class McpWorker : IAsyncDisposable
     /// <summary>Disconnects the worker. Attempts that are still running count as lost.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _over.CancelAsync().ConfigureAwait(false);
+        await _stopping.CancelAsync().ConfigureAwait(false);
         await _serving.ConfigureAwait(false);
-        _parts.State.Connections.Tell(new WorkerExited(State.Id));
+        _parts.State.Connections.Post(new WorkerExited(State.Id));
         State.StopAll("the connection has ended.");
-        _over.Dispose();
+        _stopping.Dispose();
     }
 
     // A node rejects workers before it has joined its cluster, and when it is at its limits. Only the latter is reported, at exponentially
     // growing intervals.
-    private async Task ServeAsync(Action<string> onRefused)
+    private async Task ServeAsync(Action<string> onRejected)
     {
         var service = new WorkersService(_parts);
-        for (var refusals = 0; !_over.IsCancellationRequested;)
+        for (var rejections = 0; !_stopping.IsCancellationRequested;)
         {
             var hadJoined = _parts.State.PlansAmong > 0;
             var reason = await ServeOnceAsync(service).ConfigureAwait(false);
             State.OnDisconnected();
-            if (hadJoined && !_over.IsCancellationRequested && int.IsPow2(++refusals)) onRefused(reason);
-            await Task.Delay(ReconnectPause, _over.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (hadJoined && !_stopping.IsCancellationRequested && int.IsPow2(++rejections)) onRejected(reason);
+            await Task.Delay(ReconnectDelay, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -60,11 +60,11 @@ internal sealed class McpWorker : IAsyncDisposable
     {
         try
         {
-            return await service.ServeInProcessAsync(State.OutgoingAsync(), State.OnMessage, _over.Token).ConfigureAwait(false);
+            return await service.ServeInProcessAsync(State.OutgoingAsync(), State.OnMessage, _stopping.Token).ConfigureAwait(false);
         }
-        catch (Exception fault)
+        catch (Exception exception)
         {
-            return fault.Message;
+            return exception.Message;
         }
     }
 }

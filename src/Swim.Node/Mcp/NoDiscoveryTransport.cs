@@ -15,9 +15,9 @@ internal sealed class NoDiscoveryTransport(IClientTransport inner) : IClientTran
     public string Name => inner.Name;
 
     public async Task<ITransport> ConnectAsync(CancellationToken cancellationToken = default) =>
-        new Connected(await inner.ConnectAsync(cancellationToken).ConfigureAwait(false));
+        new FilteringTransport(await inner.ConnectAsync(cancellationToken).ConfigureAwait(false));
 
-    private sealed class Connected(ITransport inner) : ITransport
+    private sealed class FilteringTransport(ITransport inner) : ITransport
     {
         public string? SessionId => inner.SessionId;
 

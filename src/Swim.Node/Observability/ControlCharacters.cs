@@ -16,17 +16,17 @@ internal static class ControlCharacters
         '\u061C', '\u200E', '\u200F', .. Between('\u2028', '\u202E'), .. Between('\u2066', '\u2069'),
     ]);
 
-    public static bool Has(Rune rune) => rune.IsBmp && All.Contains((char)rune.Value);
+    public static bool Contains(Rune rune) => rune.IsBmp && All.Contains((char)rune.Value);
 
     /// <summary>Replaces each such character with its JSON escape sequence. JSON text therefore stays valid and keeps its value.</summary>
     public static string Escape(string text)
     {
         if (!text.AsSpan().ContainsAny(All)) return text;
         var escaped = new StringBuilder(text.Length);
-        foreach (var unit in text)
+        foreach (var character in text)
         {
-            if (All.Contains(unit)) escaped.Append(CultureInfo.InvariantCulture, $"\\u{(int)unit:x4}");
-            else escaped.Append(unit);
+            if (All.Contains(character)) escaped.Append(CultureInfo.InvariantCulture, $"\\u{(int)character:x4}");
+            else escaped.Append(character);
         }
 
         return escaped.ToString();

@@ -12,10 +12,10 @@ internal sealed class FailureMetrics(Meter meter)
 {
     private const string Other = "other";
 
-    private readonly Histogram<double> _stages = Durations.Create(
+    private readonly Histogram<double> _stages = DurationHistogram.Create(
         meter, "swim_stage_seconds", "Duration of stages, by their ID.");
 
-    private readonly Histogram<double> _workflows = Durations.Create(
+    private readonly Histogram<double> _workflows = DurationHistogram.Create(
         meter, "swim_workflow_seconds", "Duration of workflows, by the length of their longest chain of stages or tasks.");
 
     private readonly Counter<long> _failures = meter.CreateCounter<long>(
@@ -30,9 +30,9 @@ internal sealed class FailureMetrics(Meter meter)
         "swim_schedule_skipped_total", description: "Occurrences of schedules that had no run, by reason.");
 
     // A metric has at most 256 series, and each breaker category has three, one per state.
-    private readonly KeptValues<string> _stageIds = new(100), _categories = new(80);
-    private readonly KeptValues<int> _lengths = new(100);
-    private readonly KeptValues<(string, string)> _errors = new(100);
+    private readonly LabelValueLimit<string> _stageIds = new(100), _categories = new(80);
+    private readonly LabelValueLimit<int> _lengths = new(100);
+    private readonly LabelValueLimit<(string, string)> _errors = new(100);
 
     public void BeginAtZero()
     {
@@ -45,14 +45,14 @@ internal sealed class FailureMetrics(Meter meter)
         switch (notice)
         {
             case StageEnded stage:
-                _stages.Record(stage.Took.TotalSeconds, NodeMetrics.Label("stage", _stageIds.Keeps(stage.Stage) ? stage.Stage : Other));
+                _stages.Record(stage.Took.TotalSeconds, NodeMetrics.Label("stage", _stageIds.TryAdmit(stage.Stage) ? stage.Stage : Other));
                 break;
             case WorkflowEnded ended:
-                var length = _lengths.Keeps(ended.Stages) ? ended.Stages.ToString(CultureInfo.InvariantCulture) : Other;
+                var length = _lengths.TryAdmit(ended.Stages) ? ended.Stages.ToString(CultureInfo.InvariantCulture) : Other;
                 _workflows.Record(ended.Took.TotalSeconds, NodeMetrics.Label("stages", length));
                 break;
             case AttemptFailed failed:
-                var (tool, code) = _errors.Keeps((failed.Tool, failed.Code)) ? (failed.Tool, failed.Code) : (Other, Other);
+                var (tool, code) = _errors.TryAdmit((failed.Tool, failed.Code)) ? (failed.Tool, failed.Code) : (Other, Other);
                 _failures.Add(1, NodeMetrics.Label("tool", tool), NodeMetrics.Label("code", code));
                 break;
             case BreakerMoved moved: OnBreaker(moved.Category, moved.State); break;
@@ -66,13 +66,13 @@ internal sealed class FailureMetrics(Meter meter)
 
     private void OnBreaker(string category, BreakerState state) =>
         _breakers.Add(
-            1, NodeMetrics.Label("category", _categories.Keeps(category) ? category : Other), NodeMetrics.Label("to", $"{state}"));
+            1, NodeMetrics.Label("category", _categories.TryAdmit(category) ? category : Other), NodeMetrics.Label("to", $"{state}"));
 
     /// <summary>Admits the first distinct values of a label, up to a maximum. The caller reports later values as "other".</summary>
-    private sealed class KeptValues<T>(int max)
+    private sealed class LabelValueLimit<T>(int max)
     {
         private readonly HashSet<T> _values = [];
 
-        public bool Keeps(T value) => _values.Contains(value) || (_values.Count < max && _values.Add(value));
+        public bool TryAdmit(T value) => _values.Contains(value) || (_values.Count < max && _values.Add(value));
     }
 }

@@ -8,7 +8,7 @@ namespace Swim.Node.Observability;
 /// </summary>
 internal sealed partial class FaultLog(ILogger logger)
 {
-    private readonly RecentNames _told = new();
+    private readonly RecentNames _recentlyLogged = new();
 
     /// <summary>
     /// If set, handles an out-of-memory failure instead of the log, because the node can't continue without its background loops.
@@ -16,10 +16,10 @@ internal sealed partial class FaultLog(ILogger logger)
     public Action<Exception>? OnOutOfMemory { get; set; }
 
     /// <summary>Logs an exception, at most once a minute for each kind of work, because most work is retried.</summary>
-    public void Tell(string work, Exception fault)
+    public void Report(string work, Exception exception)
     {
-        if (OnOutOfMemory is { } fail && OutOfMemory.Caused(fault)) fail(fault);
-        else if (_told.TryAdd(work)) Failed(work, fault.Message, fault);
+        if (OnOutOfMemory is { } fail && OutOfMemory.Caused(exception)) fail(exception);
+        else if (_recentlyLogged.TryAdd(work)) Failed(work, exception.Message, exception);
     }
 
     /// <summary>Runs <paramref name="step"/>, and logs any exception that it throws.</summary>
@@ -29,9 +29,9 @@ internal sealed partial class FaultLog(ILogger logger)
         {
             step();
         }
-        catch (Exception fault)
+        catch (Exception exception)
         {
-            Tell(work, fault);
+            Report(work, exception);
         }
     }
 
@@ -42,9 +42,9 @@ internal sealed partial class FaultLog(ILogger logger)
         {
             await step().ConfigureAwait(false);
         }
-        catch (Exception fault)
+        catch (Exception exception)
         {
-            Tell(work, fault);
+            Report(work, exception);
         }
     }
 

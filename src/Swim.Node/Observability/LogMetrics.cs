@@ -14,19 +14,19 @@ internal sealed class LogMetrics
     private readonly Histogram<double> _sync;
     private readonly Counter<long> _checkpoints;
     private readonly Counter<long> _damaged;
-    private readonly Counter<long> _damagedPlaces;
+    private readonly Counter<long> _damagedRanges;
     private volatile bool _isFull;
 
     public LogMetrics(Meter meter)
     {
         _records = meter.CreateCounter<long>("swim_log_records_total", description: "Log records written to disk.");
         _bytes = meter.CreateCounter<long>("swim_log_written_bytes_total", description: "Bytes of log records written to disk.");
-        _flush = Durations.Create(meter, "swim_log_flush_seconds", "Time to write and sync a batch of records.");
-        _sync = Durations.Create(meter, "swim_disk_sync_seconds", "Time of the disk to sync a file.");
+        _flush = DurationHistogram.Create(meter, "swim_log_flush_seconds", "Time to write and sync a batch of records.");
+        _sync = DurationHistogram.Create(meter, "swim_disk_sync_seconds", "Time of the disk to sync a file.");
         _checkpoints = meter.CreateCounter<long>("swim_checkpoints_total", description: "Checkpoints that ended, by result.");
         _damaged =
             meter.CreateCounter<long>("swim_damaged_buckets_total", description: "Damaged buckets found in the checkpoint at start.");
-        _damagedPlaces = meter.CreateCounter<long>("swim_log_damage_total", description: "Damaged places found in the log at start.");
+        _damagedRanges = meter.CreateCounter<long>("swim_log_damage_total", description: "Damaged places found in the log at start.");
         meter.CreateObservableGauge("swim_disk_full", () => _isFull ? 1 : 0, description: "1 while the disk is full.");
     }
 
@@ -37,19 +37,19 @@ internal sealed class LogMetrics
         _checkpoints.Add(0, Completed);
         _checkpoints.Add(0, GivenUp);
         _damaged.Add(0);
-        _damagedPlaces.Add(0);
+        _damagedRanges.Add(0);
     }
 
     /// <summary>Records a batch of log records that has become durable.</summary>
-    public void Flushed(int records, long bytes, TimeSpan took)
+    public void Flushed(int records, long bytes, TimeSpan duration)
     {
         _records.Add(records);
         _bytes.Add(bytes);
-        _flush.Record(took.TotalSeconds);
+        _flush.Record(duration.TotalSeconds);
     }
 
     /// <summary>Records the duration of one file sync.</summary>
-    public void Synced(TimeSpan took) => _sync.Record(took.TotalSeconds);
+    public void Synced(TimeSpan duration) => _sync.Record(duration.TotalSeconds);
 
     /// <summary>
     /// Records the outcome of writing a checkpoint piece. Only a piece that completes or abandons the checkpoint is counted.
@@ -61,10 +61,10 @@ internal sealed class LogMetrics
     }
 
     /// <summary>Records how many buckets of the checkpoint, and how many ranges of the log, were unreadable at startup.</summary>
-    public void Damaged(int buckets, int places)
+    public void Damaged(int buckets, int ranges)
     {
         _damaged.Add(buckets);
-        _damagedPlaces.Add(places);
+        _damagedRanges.Add(ranges);
     }
 
     public void FullChanged(bool isFull) => _isFull = isFull;

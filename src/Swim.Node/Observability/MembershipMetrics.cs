@@ -10,9 +10,9 @@ namespace Swim.Node.Observability;
 internal sealed class MembershipMetrics(Meter meter)
 {
     private readonly Histogram<double> _probes =
-        Durations.Create(meter, "swim_probe_seconds", "Time from the first ping of a probe to the answer, over UDP or gRPC.");
+        DurationHistogram.Create(meter, "swim_probe_seconds", "Time from the first ping of a probe to the answer, over UDP or gRPC.");
     private readonly Histogram<double> _roundTrips =
-        Durations.Create(meter, "swim_rtt_seconds", "Round-trip time of pings that were answered directly over UDP, in time.", unit: "s");
+        DurationHistogram.Create(meter, "swim_rtt_seconds", "Round-trip time of pings that were answered directly over UDP, in time.", unit: "s");
     private readonly Counter<long> _withheld = meter.CreateCounter<long>("swim_votes_withheld_total", "{vote}", "Times that this node did not report a silent member as suspect because it doubted itself, by reason.");
     private readonly Counter<long> _changes = meter.CreateCounter<long>("swim_member_changes_total", description: "Changes of member states that this node learned of, by kind.");
     private readonly Counter<long> _streamPings = meter.CreateCounter<long>("swim_stream_probes_answered_total", description: "Probes that were answered over gRPC, but not over UDP in time.");

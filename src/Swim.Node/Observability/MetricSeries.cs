@@ -17,24 +17,24 @@ internal sealed class MetricSeries(Instrument instrument)
     public const int SeriesMax = 256;
 
     private const int LabelsMax = 2;
-    private static readonly double[] Bounds = Durations.Bounds;
+    private static readonly double[] Bounds = DurationHistogram.Bounds;
     private readonly bool _isHistogram = instrument.GetType().GetGenericTypeDefinition() == typeof(Histogram<>);
     private readonly bool _isSum = instrument.GetType().GetGenericTypeDefinition() == typeof(Counter<>);
     private readonly Lock _gate = new();
 
     // Both dictionaries hold the same arrays. This one is keyed by the label values, so that the labels are formatted only once. An
     // instrument always passes its labels in the same order.
-    private readonly Dictionary<(string First, string Second), double[]> _cells = [];
-    private readonly SortedDictionary<string, double[]> _texts = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string First, string Second), double[]> _valuesByLabels = [];
+    private readonly SortedDictionary<string, double[]> _valuesByLabelText = new(StringComparer.Ordinal);
 
     /// <summary>Records one measurement.</summary>
     public void Record(double value, ReadOnlySpan<KeyValuePair<string, object?>> labels)
     {
         lock (_gate)
         {
-            if (GetOrAdd(labels) is not { } cells) return;
-            if (_isHistogram) Observe(cells, value);
-            else cells[0] = _isSum ? cells[0] + value : value;
+            if (GetOrAdd(labels) is not { } values) return;
+            if (_isHistogram) Observe(values, value);
+            else values[0] = _isSum ? values[0] + value : value;
         }
     }
 
@@ -45,13 +45,13 @@ internal sealed class MetricSeries(Instrument instrument)
     }
 
     /// <summary>Clears the values of an observable instrument, so that a series that it no longer reports disappears.</summary>
-    public void Refresh()
+    public void ResetIfObservable()
     {
         if (!instrument.IsObservable) return;
         lock (_gate)
         {
-            _cells.Clear();
-            _texts.Clear();
+            _valuesByLabels.Clear();
+            _valuesByLabelText.Clear();
         }
     }
 
@@ -61,10 +61,10 @@ internal sealed class MetricSeries(Instrument instrument)
         text.Append(CultureInfo.InvariantCulture, $"# HELP {instrument.Name} {instrument.Description}\n# TYPE {instrument.Name} {Kind}\n");
         lock (_gate)
         {
-            foreach (var (labels, cells) in _texts)
+            foreach (var (labels, values) in _valuesByLabelText)
             {
-                if (_isHistogram) WriteHistogram(text, labels, cells);
-                else Line(text, instrument.Name, labels, cells[0]);
+                if (_isHistogram) WriteHistogram(text, labels, values);
+                else WriteLine(text, instrument.Name, labels, values[0]);
             }
         }
     }
@@ -77,10 +77,10 @@ internal sealed class MetricSeries(Instrument instrument)
     {
         Invariant.Holds(labels.Length <= LabelsMax, "a metric has two labels at most");
         var key = (ValueOf(labels, 0), ValueOf(labels, 1));
-        if (_cells.TryGetValue(key, out var cells)) return cells;
-        if (_cells.Count >= SeriesMax) return null;
+        if (_valuesByLabels.TryGetValue(key, out var values)) return values;
+        if (_valuesByLabels.Count >= SeriesMax) return null;
         // A histogram stores a cumulative count for each bucket boundary, followed by the total count and the sum.
-        return _cells[key] = _texts[TextOf(labels)] = new double[_isHistogram ? Bounds.Length + 2 : 1];
+        return _valuesByLabels[key] = _valuesByLabelText[TextOf(labels)] = new double[_isHistogram ? Bounds.Length + 2 : 1];
     }
 
     private static string ValueOf(ReadOnlySpan<KeyValuePair<string, object?>> labels, int index) =>
@@ -101,27 +101,27 @@ internal sealed class MetricSeries(Instrument instrument)
     private static string Escape(string value) =>
         value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
 
-    private static void Observe(double[] cells, double value)
+    private static void Observe(double[] values, double value)
     {
         for (var i = 0; i < Bounds.Length; i++)
         {
-            if (value <= Bounds[i]) cells[i]++;
+            if (value <= Bounds[i]) values[i]++;
         }
 
-        cells[^2]++;
-        cells[^1] += value;
+        values[^2]++;
+        values[^1] += value;
     }
 
-    private void WriteHistogram(StringBuilder text, string labels, double[] cells)
+    private void WriteHistogram(StringBuilder text, string labels, double[] values)
     {
-        var before = labels.Length == 0 ? "" : labels + ",";
-        for (var i = 0; i < Bounds.Length; i++) Line(text, instrument.Name + "_bucket", string.Create(CultureInfo.InvariantCulture, $"{before}le=\"{Bounds[i]}\""), cells[i]);
-        Line(text, instrument.Name + "_bucket", before + "le=\"+Inf\"", cells[^2]);
-        Line(text, instrument.Name + "_sum", labels, cells[^1]);
-        Line(text, instrument.Name + "_count", labels, cells[^2]);
+        var labelPrefix = labels.Length == 0 ? "" : labels + ",";
+        for (var i = 0; i < Bounds.Length; i++) WriteLine(text, instrument.Name + "_bucket", string.Create(CultureInfo.InvariantCulture, $"{labelPrefix}le=\"{Bounds[i]}\""), values[i]);
+        WriteLine(text, instrument.Name + "_bucket", labelPrefix + "le=\"+Inf\"", values[^2]);
+        WriteLine(text, instrument.Name + "_sum", labels, values[^1]);
+        WriteLine(text, instrument.Name + "_count", labels, values[^2]);
     }
 
-    private static void Line(StringBuilder text, string name, string labels, double value)
+    private static void WriteLine(StringBuilder text, string name, string labels, double value)
     {
         text.Append(name);
         if (labels.Length > 0) text.Append('{').Append(labels).Append('}');

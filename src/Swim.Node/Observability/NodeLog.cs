@@ -9,7 +9,7 @@ using Swim.Core.Replication;
 using Swim.Core.Replication.Handoff;
 using Swim.Core.Replication.Repair;
 using Swim.Core.Replication.Writers;
-using Swim.Node.Sealing;
+using Swim.Node.Encryption;
 
 namespace Swim.Node.Observability;
 

@@ -14,7 +14,7 @@ namespace Swim.Node.Observability;
 internal sealed class NodeLogger(ILogger inner, string node) : ILogger
 {
     /// <summary>True in an application, where messages should name configuration keys instead of the flags of <c>swim node</c>.</summary>
-    public bool NamesSettings { get; init; }
+    public bool UsesSettingNames { get; init; }
 
     public IDisposable? BeginScope<TState>(TState state) where TState : notnull => inner.BeginScope(state);
 
@@ -25,7 +25,7 @@ internal sealed class NodeLogger(ILogger inner, string node) : ILogger
         if (!inner.IsEnabled(logLevel)) return;
         try
         {
-            var line = new Line<TState>(node, state, formatter, NamesSettings && eventId.Id != PoolLog.PrintedId);
+            var line = new EntryState<TState>(node, state, formatter, UsesSettingNames && eventId.Id != PoolLog.PrintedId);
             inner.Log(logLevel, eventId, line, Clean(exception), static (line, exception) => line.Format(exception));
         }
         catch (AggregateException)
@@ -47,7 +47,7 @@ internal sealed class NodeLogger(ILogger inner, string node) : ILogger
         public override string ToString() => text;
     }
 
-    private sealed class Line<TState>(string node, TState state, Func<TState, Exception?, string> formatter, bool namesSettings)
+    private sealed class EntryState<TState>(string node, TState state, Func<TState, Exception?, string> formatter, bool usesSettingNames)
         : IReadOnlyList<KeyValuePair<string, object?>>
     {
         private readonly IReadOnlyList<KeyValuePair<string, object?>> _fields = state as IReadOnlyList<KeyValuePair<string, object?>> ?? [];
@@ -56,10 +56,10 @@ internal sealed class NodeLogger(ILogger inner, string node) : ILogger
 
         // String fields are rewritten too, because some providers format their own text from the fields.
         public KeyValuePair<string, object?> this[int index] => index == 0 ? new("Node", node)
-            : _fields[index - 1] is { Value: string text } field ? new(field.Key, Word(text))
+            : _fields[index - 1] is { Value: string text } field ? new(field.Key, Rewrite(text))
             : _fields[index - 1];
 
-        public string Format(Exception? exception) => Word(formatter(state, exception));
+        public string Format(Exception? exception) => Rewrite(formatter(state, exception));
 
         public IEnumerator<KeyValuePair<string, object?>> GetEnumerator()
         {
@@ -70,6 +70,6 @@ internal sealed class NodeLogger(ILogger inner, string node) : ILogger
 
         public override string ToString() => Format(null);
 
-        private string Word(string text) => Clean(namesSettings ? SettingNames.InPlaceOfFlags(text) : text);
+        private string Rewrite(string text) => Clean(usesSettingNames ? SettingNames.ReplaceFlags(text) : text);
     }
 }

@@ -31,13 +31,13 @@ internal static class NodeLogging
 
     /// <summary>Creates the log for the node <paramref name="self"/>.</summary>
     public static NodeLog LogOf(ILoggerFactory loggers, NodeId self, bool isInApplication = false) =>
-        new(new NodeLogger(loggers.CreateLogger(Category), self.ToString()) { NamesSettings = isInApplication });
+        new(new NodeLogger(loggers.CreateLogger(Category), self.ToString()) { UsesSettingNames = isInApplication });
 
     /// <summary>Creates a log for a node that hasn't read its identity yet.</summary>
     public static DeploymentLog BeforeStart(ILoggerFactory loggers) => new(new NodeLogger(loggers.CreateLogger(Category), ""));
 
     public static RestartLog OfRestarts(ILoggerFactory loggers, NodeId self) =>
-        new(new NodeLogger(loggers.CreateLogger(Category), self.ToString()) { NamesSettings = true });
+        new(new NodeLogger(loggers.CreateLogger(Category), self.ToString()) { UsesSettingNames = true });
 
     private static void AddConsole(ILoggingBuilder logging, LogFormat format)
     {

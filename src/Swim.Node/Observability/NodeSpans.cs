@@ -14,11 +14,11 @@ internal static class NodeSpans
     private static readonly ActivitySource Source = new(SourceName);
 
     /// <summary>True if a listener, such as OpenTelemetry, has subscribed to these spans.</summary>
-    public static bool AreWanted => Source.HasListeners();
+    public static bool HasListeners => Source.HasListeners();
 
     public static void Record(SpanEnded ended)
     {
-        if (!AreWanted) return;
+        if (!HasListeners) return;
         var isAttempt = ended.Task.Length > 0;
         var (name, start) = (isAttempt ? ended.Name : $"workflow {ended.Name}", TimeOf(ended.StartedUnixMs));
         using var span = Start(name, ended, start);

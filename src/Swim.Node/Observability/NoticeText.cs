@@ -21,7 +21,7 @@ internal static class NoticeText
         AccusationRefuted m =>
             Text($"Another node reported this node as {m.Told.ToString().ToLowerInvariant()}; refuted with incarnation {m.Incarnation}"),
         EpochAdopted m => Text($"This node continues with epoch {m.Epoch}: the others already know the one before"),
-        VoteWithheld m => $"{m.Name} ({m.Id}) did not answer, but this node does not report it as suspect yet: {DoubtOf(m.Reason)}",
+        VoteWithheld m => $"{m.Name} ({m.Id}) did not answer, but this node does not report it as suspect yet: {DescribeSelfDoubt(m.Reason)}",
         HearsNobody m => Text(
             $"This node is isolated: it has received nothing for {m.For.TotalMilliseconds:0} ms. It reports no member as suspect for now"),
         LoopWasLate m => Text($"This node was delayed by {m.By.TotalMilliseconds:0} ms: it is overloaded, or was suspended"),
@@ -33,7 +33,7 @@ internal static class NoticeText
     /// <summary>
     /// Explains why this node, after a probe got no response, suspects a problem of its own instead of the member's failure.
     /// </summary>
-    public static string DoubtOf(DoubtReason reason) => reason switch
+    public static string DescribeSelfDoubt(DoubtReason reason) => reason switch
     {
         DoubtReason.RecentTraffic => "other messages from it arrived meanwhile",
         DoubtReason.NacksMissing => "no other member confirmed that it is silent",

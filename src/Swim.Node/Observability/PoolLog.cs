@@ -13,11 +13,11 @@ internal sealed partial class PoolLog(ILogger logger)
     /// <summary>The ID of the event that contains a worker's own output, in which flags must not be replaced with setting names.</summary>
     public const int PrintedId = 1304;
 
-    public void Exited(string worker, ExitReason reason, string how)
+    public void Exited(string worker, ExitReason reason, string exitDetails)
     {
         if (reason == ExitReason.Idle) Stopped(worker);
-        else if (reason == ExitReason.Crashed) Crashed(worker, how);
-        else Killed(worker, WordsOf(reason), how);
+        else if (reason == ExitReason.Crashed) Crashed(worker, exitDetails);
+        else Killed(worker, DescribeKillReason(reason), exitDetails);
     }
 
     [LoggerMessage(1117, LogLevel.Warning, "{Count} tasks wait for {Tool}, which no worker has served for five minutes. {Reason}")]
@@ -50,7 +50,7 @@ internal sealed partial class PoolLog(ILogger logger)
     [LoggerMessage(1313, LogLevel.Warning, "MCP server {Server} does not list its tools, asking again; running calls go on: {Reason}")]
     public partial void ListRefused(string server, string reason);
 
-    private static string WordsOf(ExitReason reason) => reason switch
+    private static string DescribeKillReason(ExitReason reason) => reason switch
     {
         ExitReason.Hung => "a handler ignored its cancel",
         ExitReason.Silent => "it answered no pings",

@@ -46,7 +46,7 @@ internal sealed class PrometheusScrape : IDisposable
     {
         lock (_gate)
         {
-            foreach (var series in _metrics.Values) series.Refresh();
+            foreach (var series in _metrics.Values) series.ResetIfObservable();
             _listener.RecordObservableInstruments();
             var text = new StringBuilder();
             foreach (var series in _metrics.Values) series.Write(text);

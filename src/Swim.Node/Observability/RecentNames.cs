@@ -7,22 +7,22 @@ namespace Swim.Node.Observability;
 internal sealed class RecentNames
 {
     private const int Max = 64, LifeMs = 60_000;
-    private readonly Dictionary<string, long> _noted = [];
+    private readonly Dictionary<string, long> _addedAtByName = [];
 
     public IReadOnlyList<string> All
     {
         get
         {
-            lock (_noted) return [.. Current().Keys.Order(StringComparer.Ordinal)];
+            lock (_addedAtByName) return [.. RemoveExpired().Keys.Order(StringComparer.Ordinal)];
         }
     }
 
     /// <summary>Adds a name, or restarts its minute if it is already present.</summary>
-    public void Note(string name)
+    public void AddOrRefresh(string name)
     {
-        lock (_noted)
+        lock (_addedAtByName)
         {
-            if (_noted.ContainsKey(name) || Current().Count < Max) _noted[name] = Environment.TickCount64;
+            if (_addedAtByName.ContainsKey(name) || RemoveExpired().Count < Max) _addedAtByName[name] = Environment.TickCount64;
         }
     }
 
@@ -32,16 +32,16 @@ internal sealed class RecentNames
     /// </summary>
     public bool TryAdd(string name)
     {
-        lock (_noted) return Current().Count < Max && _noted.TryAdd(name, Environment.TickCount64);
+        lock (_addedAtByName) return RemoveExpired().Count < Max && _addedAtByName.TryAdd(name, Environment.TickCount64);
     }
 
-    private Dictionary<string, long> Current()
+    private Dictionary<string, long> RemoveExpired()
     {
-        foreach (var (name, at) in _noted)
+        foreach (var (name, addedAt) in _addedAtByName)
         {
-            if (Environment.TickCount64 - at > LifeMs) _noted.Remove(name);
+            if (Environment.TickCount64 - addedAt > LifeMs) _addedAtByName.Remove(name);
         }
 
-        return _noted;
+        return _addedAtByName;
     }
 }

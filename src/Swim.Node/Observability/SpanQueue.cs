@@ -20,9 +20,9 @@ internal sealed class SpanQueue(FaultLog faults) : IDisposable
 
     public void Add(SpanEnded span)
     {
-        if (!NodeSpans.AreWanted) return;
+        if (!NodeSpans.HasListeners) return;
         _recording ??= Task.Run(RecordAllAsync);
-        if (!_spans.Writer.TryWrite(span)) faults.Tell(Work, Full);
+        if (!_spans.Writer.TryWrite(span)) faults.Report(Work, Full);
     }
 
     public void Dispose()

@@ -14,11 +14,11 @@ internal sealed class TaskMetrics(Meter meter)
     private const string Busy = nameof(Busy);
     private const string OtherTool = "other";
     private readonly Histogram<double> _submits =
-        Durations.Create(meter, "swim_submit_seconds", "Time from a submission to its answer, by acknowledgement level.");
+        DurationHistogram.Create(meter, "swim_submit_seconds", "Time from a submission to its answer, by acknowledgement level.");
     private readonly Counter<long> _refusals = meter.CreateCounter<long>("swim_refusals_total", description: "Valid requests that were rejected, by reason.");
     private readonly Counter<long> _claims = meter.CreateCounter<long>("swim_claims_total", description: "Attempts that this node assigned to executors.");
     private readonly Histogram<double> _queue =
-        Durations.Create(meter, "swim_task_queue_seconds", "Time that ready tasks waited for a slot.");
+        DurationHistogram.Create(meter, "swim_task_queue_seconds", "Time that ready tasks waited for a slot.");
     private readonly Counter<long> _retries = meter.CreateCounter<long>("swim_task_retries_total", description: "Failed attempts that are retried, planned here.");
     private readonly Counter<long> _lost = meter.CreateCounter<long>("swim_attempts_lost_total", description: "Attempts lost with their executor, planned here.");
     private readonly Counter<long> _stolen =
@@ -30,7 +30,7 @@ internal sealed class TaskMetrics(Meter meter)
     private readonly Counter<long> _started = meter.CreateCounter<long>("swim_tasks_started_total", description: "Attempts started on this node.");
     private readonly Counter<long> _ended = meter.CreateCounter<long>("swim_tasks_ended_total", description: "Attempts ended on this node, by outcome and tool.");
     private readonly Histogram<double> _run =
-        Durations.Create(meter, "swim_task_run_seconds", "Duration of attempts, by outcome and tool.");
+        DurationHistogram.Create(meter, "swim_task_run_seconds", "Duration of attempts, by outcome and tool.");
 
     private readonly FailureMetrics _failures = new(meter);
 
@@ -55,9 +55,9 @@ internal sealed class TaskMetrics(Meter meter)
     }
 
     /// <summary>Records the reply to a command. The reply is null if the node was overloaded.</summary>
-    public void Answered(Reply? reply, TimeSpan took)
+    public void OnReply(Reply? reply, TimeSpan duration)
     {
-        if (reply is Submitted submitted) _submits.Record(took.TotalSeconds, NodeMetrics.Label("acked", submitted.Acked.ToString()));
+        if (reply is Submitted submitted) _submits.Record(duration.TotalSeconds, NodeMetrics.Label("acked", submitted.Acked.ToString()));
         else if (reply is Refused refused) _refusals.Add(1, NodeMetrics.Label("reason", refused.Reason.ToString()));
         else if (reply is null) _refusals.Add(1, NodeMetrics.Label("reason", Busy));
     }
@@ -84,11 +84,11 @@ internal sealed class TaskMetrics(Meter meter)
 
     public void Started() => _started.Add(1);
 
-    public void Ended(string tool, AttemptOutcomeKind kind, TimeSpan took)
+    public void Ended(string tool, AttemptOutcomeKind kind, TimeSpan duration)
     {
         // A planner with another version may send tools that this node doesn't have, and those must not become label values.
-        var (ofOutcome, ofTool) = (NodeMetrics.Label("outcome", kind.ToString()), NodeMetrics.Label("tool", ToolCatalog.Find(tool) is null ? OtherTool : tool));
-        _ended.Add(1, ofOutcome, ofTool);
-        _run.Record(took.TotalSeconds, ofOutcome, ofTool);
+        var (outcomeLabel, toolLabel) = (NodeMetrics.Label("outcome", kind.ToString()), NodeMetrics.Label("tool", ToolCatalog.Find(tool) is null ? OtherTool : tool));
+        _ended.Add(1, outcomeLabel, toolLabel);
+        _run.Record(duration.TotalSeconds, outcomeLabel, toolLabel);
     }
 }

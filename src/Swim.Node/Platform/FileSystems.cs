@@ -10,8 +10,8 @@ namespace Swim.Node.Platform;
 internal static class FileSystems
 {
     private const string Network = "network";
-    private const int LooksMax = 10;
-    private static readonly TimeSpan LookPause = TimeSpan.FromMilliseconds(100);
+    private const int ChecksMax = 10;
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Returns the type of a directory's file system, such as <c>ext4</c>, or an empty string if it is unknown.</summary>
     public static string KindOf(string directory)
@@ -22,7 +22,7 @@ internal static class FileSystems
             var drive = new DriveInfo(directory);
             return OperatingSystem.IsWindows() && drive.DriveType == DriveType.Network ? Network : drive.DriveFormat;
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ArgumentException)
         {
             return "";
         }
@@ -64,10 +64,10 @@ internal static class FileSystems
     /// </summary>
     public static bool StaysMissing(params string[] paths)
     {
-        for (var look = 0; look < LooksMax; look++)
+        for (var check = 0; check < ChecksMax; check++)
         {
             if (!paths.All(IsMissing)) return false;
-            Thread.Sleep(LookPause);
+            Thread.Sleep(CheckInterval);
         }
 
         return true;
@@ -81,9 +81,9 @@ internal static class FileSystems
             _ = File.GetAttributes(path);
             return false;
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return fault is FileNotFoundException or DirectoryNotFoundException;
+            return exception is FileNotFoundException or DirectoryNotFoundException;
         }
     }
 }

@@ -25,17 +25,17 @@ internal static class HostClock
     }
 
     /// <summary>Follows a forward jump of the system clock.</summary>
-    public static void FollowStep()
+    public static void AcceptForwardJump()
     {
         var (wall, boot) = (WallMs, BootMs);
         lock (Gate) Physical.Follow(wall, boot);
     }
 
     /// <summary>Follows a backward jump of the system clock, by at most the given number of milliseconds.</summary>
-    public static void TakeBack(long mostMs)
+    public static void AcceptBackwardJump(long maxMs)
     {
         var (wall, boot) = (WallMs, BootMs);
-        lock (Gate) Physical.TakeBack(wall, boot, mostMs);
+        lock (Gate) Physical.StepBack(wall, boot, maxMs);
     }
 
     /// <inheritdoc cref="PhysicalClock.JoinSlew"/>

@@ -61,19 +61,19 @@ internal interface IPlatform
     long FreeBytesOf(string directory);
 
     /// <summary>Configures a new UDP socket, so that a receive blocks until a packet arrives or the socket is disposed.</summary>
-    void PrepareDatagrams(Socket socket);
+    void ConfigureUdpSocket(Socket socket);
 
     /// <summary>Configures a new TCP socket, so that connecting to a closed port fails immediately instead of retrying.</summary>
-    void PrepareProbe(Socket socket);
+    void ConfigureProbeSocket(Socket socket);
 
     /// <summary>
-    /// Takes ownership of a certificate whose private key is only in memory, and returns one that TLS can use until <see cref="Discard"/>
+    /// Takes ownership of a certificate whose private key is only in memory, and returns one that TLS can use until <see cref="ReleaseCertificate"/>
     /// is called.
     /// </summary>
-    X509Certificate2 ForHandshakes(X509Certificate2 certificate);
+    X509Certificate2 PrepareCertificate(X509Certificate2 certificate);
 
-    /// <summary>Removes anything that <see cref="ForHandshakes"/> has stored in the operating system.</summary>
-    void Discard(X509Certificate2 certificate);
+    /// <summary>Removes anything that <see cref="PrepareCertificate"/> has stored in the operating system.</summary>
+    void ReleaseCertificate(X509Certificate2 certificate);
 
     /// <summary>Starts a program so that it can later be killed together with all its descendants.</summary>
     /// <exception cref="System.ComponentModel.Win32Exception">The operating system couldn't start the program.</exception>

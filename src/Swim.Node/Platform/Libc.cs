@@ -23,12 +23,12 @@ internal static partial class Libc
     private const int AttemptsMax = 100;
 
     /// <summary>Repeats <paramref name="call"/> while it is interrupted. Any other failure is a <see cref="DiskSyncException"/>.</summary>
-    public static void Sync(Func<int> call, string what)
+    public static void Sync(Func<int> call, string description)
     {
         for (var attempt = 1; call() != 0; attempt++)
         {
             var error = Marshal.GetLastPInvokeError();
-            if (error != EINTR || attempt == AttemptsMax) throw new DiskSyncException(SystemError.Describe(what, error));
+            if (error != EINTR || attempt == AttemptsMax) throw new DiskSyncException(SystemError.Describe(description, error));
         }
     }
 

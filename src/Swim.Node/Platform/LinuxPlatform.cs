@@ -59,19 +59,19 @@ internal sealed partial class LinuxPlatform : IPlatform
 
     public long FreeBytesOf(string directory) => UnixFiles.FreeBytesOf(directory);
 
-    public void PrepareDatagrams(Socket socket)
+    public void ConfigureUdpSocket(Socket socket)
     {
         // The default behavior is already correct.
     }
 
-    public void PrepareProbe(Socket socket)
+    public void ConfigureProbeSocket(Socket socket)
     {
         // The default behavior is already correct.
     }
 
-    public X509Certificate2 ForHandshakes(X509Certificate2 certificate) => certificate;
+    public X509Certificate2 PrepareCertificate(X509Certificate2 certificate) => certificate;
 
-    public void Discard(X509Certificate2 certificate)
+    public void ReleaseCertificate(X509Certificate2 certificate)
     {
         // The certificate's key exists only in memory, so there is nothing to remove.
     }

@@ -68,20 +68,20 @@ internal sealed partial class MacPlatform : IPlatform
 
     // On macOS, disposing of a UDP socket doesn't interrupt a receive that is blocked in the kernel. Once a socket has been non-blocking,
     // .NET emulates blocking itself, and can interrupt it.
-    public void PrepareDatagrams(Socket socket)
+    public void ConfigureUdpSocket(Socket socket)
     {
         socket.Blocking = false;
         socket.Blocking = true;
     }
 
-    public void PrepareProbe(Socket socket)
+    public void ConfigureProbeSocket(Socket socket)
     {
         // The default behavior is already correct.
     }
 
-    public X509Certificate2 ForHandshakes(X509Certificate2 certificate) => StoredKey.Reload(certificate);
+    public X509Certificate2 PrepareCertificate(X509Certificate2 certificate) => StoredKey.Reload(certificate);
 
-    public void Discard(X509Certificate2 certificate) => certificate.Dispose();
+    public void ReleaseCertificate(X509Certificate2 certificate) => certificate.Dispose();
 
     public IRunningProgram Start(ProcessStartInfo program) => new ProcessTree(Process.Start(program)!);
 

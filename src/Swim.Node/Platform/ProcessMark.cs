@@ -15,22 +15,22 @@ namespace Swim.Node.Platform;
 /// </remarks>
 internal static partial class ProcessMark
 {
-    private const int LimitOfLocks = 10;
+    private const int RLIMIT_LOCKS = 10;
 
     // Each round kills the processes that were forked during the previous round. More than a few rounds are needed only if programs fork
     // endlessly.
     private const int RoundsMax = 100;
 
     // All marks that this process assigns start with the same nine digits, which `ShellGuard` searches for.
-    private const ulong MarksOfOneProcess = 1_000_000_000;
-    private static readonly ulong First = (ulong)RandomNumberGenerator.GetInt32(100_000_000, 1_000_000_000) * MarksOfOneProcess;
+    private const ulong MarksPerProcess = 1_000_000_000;
+    private static readonly ulong FirstMark = (ulong)RandomNumberGenerator.GetInt32(100_000_000, 1_000_000_000) * MarksPerProcess;
     private static ulong _count;
 
     /// <summary>The decimal digits that all marks from this process start with.</summary>
-    public static string Beginning => (First / MarksOfOneProcess).ToString(CultureInfo.InvariantCulture);
+    public static string Prefix => (FirstMark / MarksPerProcess).ToString(CultureInfo.InvariantCulture);
 
     /// <summary>Returns a new, unique mark.</summary>
-    public static ulong Next() => First + (Interlocked.Increment(ref _count) % MarksOfOneProcess);
+    public static ulong Next() => FirstMark + (Interlocked.Increment(ref _count) % MarksPerProcess);
 
     /// <summary>Returns the mark of a process, or null if it can't be read.</summary>
     public static ulong? Of(int process) => TryExchange(process, null, out var old) ? old.Soft : null;
@@ -38,7 +38,7 @@ internal static partial class ProcessMark
     /// <summary>
     /// Sets the mark of a process, or of this process if the ID is 0. Returns the previous value, or null if the mark can't be set.
     /// </summary>
-    public static ulong? Put(int process, ulong mark) =>
+    public static ulong? Set(int process, ulong mark) =>
         TryExchange(process, null, out var old) && TryExchange(process, old with { Soft = mark }, out _) ? old.Soft : null;
 
     /// <summary>
@@ -58,7 +58,7 @@ internal static partial class ProcessMark
     /// </summary>
     public static void Release(ulong mark)
     {
-        foreach (var process in Running())
+        foreach (var process in ProcessIds())
         {
             if (process != Environment.ProcessId && TryExchange(process, null, out var limit) && limit.Soft == mark) _ = TryExchange(process, limit with { Soft = limit.Hard }, out _);
         }
@@ -67,7 +67,7 @@ internal static partial class ProcessMark
     private static bool KillMore(ulong mark, HashSet<int> killed)
     {
         var before = killed.Count;
-        foreach (var process in Running())
+        foreach (var process in ProcessIds())
         {
             if (process != Environment.ProcessId && Of(process) == mark && killed.Add(process)) _ = Libc.SendSignal(process, Libc.SIGKILL);
         }
@@ -75,7 +75,7 @@ internal static partial class ProcessMark
         return killed.Count > before;
     }
 
-    private static IEnumerable<int> Running()
+    private static IEnumerable<int> ProcessIds()
     {
         foreach (var directory in Directory.EnumerateDirectories("/proc"))
         {
@@ -85,10 +85,10 @@ internal static partial class ProcessMark
 
     private static unsafe bool TryExchange(int process, Limit? value, out Limit old)
     {
-        var (given, before) = (value.GetValueOrDefault(), default(Limit));
+        var (newLimit, oldLimit) = (value.GetValueOrDefault(), default(Limit));
         // The layout of `Limit` matches struct rlimit only on 64-bit Linux.
-        var isDone = OperatingSystem.IsLinux() && Environment.Is64BitProcess && SetLimit(process, LimitOfLocks, value is null ? null : &given, &before) == 0;
-        old = before;
+        var isDone = OperatingSystem.IsLinux() && Environment.Is64BitProcess && SetLimit(process, RLIMIT_LOCKS, value is null ? null : &newLimit, &oldLimit) == 0;
+        old = oldLimit;
         return isDone;
     }
 

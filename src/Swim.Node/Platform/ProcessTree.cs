@@ -18,7 +18,7 @@ internal sealed class ProcessTree(Process process) : IRunningProgram
         {
             if (!root.HasExited) root.Kill(entireProcessTree: true);
         }
-        catch (Exception fault) when (fault is InvalidOperationException or Win32Exception or AggregateException)
+        catch (Exception exception) when (exception is InvalidOperationException or Win32Exception or AggregateException)
         {
             // The process exited between the check and the signal.
         }

@@ -6,10 +6,10 @@ namespace Swim.Node.Platform;
 internal static class ProgramSearch
 {
     // Batch files are excluded, because Windows passes them to its shell, which would interpret the arguments as commands.
-    private static readonly string[] WindowsEndings = [".exe", ".com"];
+    private static readonly string[] WindowsExtensions = [".exe", ".com"];
 
     /// <summary>The comparer for the names of environment variables.</summary>
-    public static StringComparer VariableNames { get; } = OperatingSystem.IsWindows() ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
+    public static StringComparer VariableNameComparer { get; } = OperatingSystem.IsWindows() ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
 
     /// <summary>The variables that every program inherits. Without <c>SystemRoot</c>, a program can't open a socket on Windows.</summary>
     public static IReadOnlyList<string> SystemVariables { get; } =
@@ -29,28 +29,28 @@ internal static class ProgramSearch
     /// directory.
     /// </summary>
     public static string? Find(string name, string directory, string path) =>
-        PlacesOf(name, directory, path).SelectMany(WithEndings).FirstOrDefault(IsProgram);
+        CandidatesOf(name, directory, path).SelectMany(WithExtensions).FirstOrDefault(IsExecutable);
 
     /// <summary>Returns the batch file with this name on Windows, or null if there is none.</summary>
     public static string? FindBatchFile(string name, string directory, string path) => OperatingSystem.IsWindows()
-        ? PlacesOf(name, directory, path).SelectMany(static file => new[] { file, file + ".cmd", file + ".bat" })
+        ? CandidatesOf(name, directory, path).SelectMany(static file => new[] { file, file + ".cmd", file + ".bat" })
             .FirstOrDefault(static file => Path.GetExtension(file).ToUpperInvariant() is ".CMD" or ".BAT" && File.Exists(file))
         : null;
 
     /// <summary>Returns true if a file exists and is executable.</summary>
-    public static bool IsProgram(string file)
+    public static bool IsExecutable(string file)
     {
         const UnixFileMode Execute = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
         if (!File.Exists(file)) return false;
         return OperatingSystem.IsWindows()
-            ? WindowsEndings.Contains(Path.GetExtension(file), StringComparer.OrdinalIgnoreCase)
+            ? WindowsExtensions.Contains(Path.GetExtension(file), StringComparer.OrdinalIgnoreCase)
             : (File.GetUnixFileMode(file) & Execute) != 0;
     }
 
-    private static IEnumerable<string> PlacesOf(string name, string directory, string path) => IsPath(name)
+    private static IEnumerable<string> CandidatesOf(string name, string directory, string path) => IsPath(name)
         ? [Path.GetFullPath(name, directory)]
         : path.Split(Path.PathSeparator).Where(Path.IsPathFullyQualified).Select(folder => Path.Combine(folder, name));
 
-    private static IEnumerable<string> WithEndings(string file) =>
-        OperatingSystem.IsWindows() ? [file, .. WindowsEndings.Select(ending => file + ending)] : [file];
+    private static IEnumerable<string> WithExtensions(string file) =>
+        OperatingSystem.IsWindows() ? [file, .. WindowsExtensions.Select(extension => file + extension)] : [file];
 }

@@ -15,7 +15,7 @@ internal static partial class ProgramStart
     private const int GetFlags = 1, SetFlags = 2, CloseOnExec = 1;
 
     // The maximum number of process IDs to check that were assigned while a program was starting. Any further ones are ignored.
-    private const int MeanwhileMax = 1_000;
+    private const int ConcurrentPidsMax = 1_000;
     private static readonly Lock Gate = new();
     private static bool _isPrepared;
 
@@ -26,9 +26,9 @@ internal static partial class ProgramStart
         lock (Gate)
         {
             Prepare();
-            var newest = NewestProcess();
+            var lastPidBefore = LastProcessId();
             // A child inherits its parent's mark, so this process has the mark temporarily.
-            if (ProcessMark.Put(0, mark) is not { } own) return StartUnblocked(program);
+            if (ProcessMark.Set(0, mark) is not { } originalMark) return StartUnblocked(program);
             Process? process = null;
             try
             {
@@ -36,8 +36,8 @@ internal static partial class ProgramStart
             }
             finally
             {
-                ProcessMark.Put(0, own);
-                TakeFromOthers(newest, process?.Id, mark, own);
+                ProcessMark.Set(0, originalMark);
+                UnmarkUnrelatedChildren(lastPidBefore, process?.Id, mark, originalMark);
             }
         }
     }
@@ -53,7 +53,7 @@ internal static partial class ProgramStart
         {
             if (_isPrepared) return;
             _isPrepared = true;
-            _ = SetHandler(PipeSignal, DoNothing());
+            _ = SetHandler(PipeSignal, NoOpHandler());
             foreach (var file in Directory.GetFiles(OpenFiles.Folder).Select(static path => int.Parse(Path.GetFileName(path), CultureInfo.InvariantCulture)).Where(static file => file > 2))
             {
                 if (ControlFile(file, GetFlags, 0) is >= 0 and var flags) _ = ControlFile(file, SetFlags, flags | CloseOnExec);
@@ -77,18 +77,18 @@ internal static partial class ProgramStart
 
     // A process that other code in this process started at the same moment has inherited the mark too, and must not be killed with the
     // program.
-    private static void TakeFromOthers(int newest, int? program, ulong mark, ulong own)
+    private static void UnmarkUnrelatedChildren(int lastPidBefore, int? program, ulong mark, ulong originalMark)
     {
-        var last = Math.Min(NewestProcess(), newest + MeanwhileMax);
-        for (var process = newest + 1; process <= last; process++)
+        var last = Math.Min(LastProcessId(), lastPidBefore + ConcurrentPidsMax);
+        for (var process = lastPidBefore + 1; process <= last; process++)
         {
             // The program's threads have IDs from the same sequence, and must keep the mark.
-            if (process != program && ProcessMark.Of(process) == mark && !Directory.Exists($"/proc/{program}/task/{process}") && IsChild(process)) ProcessMark.Put(process, own);
+            if (process != program && ProcessMark.Of(process) == mark && !Directory.Exists($"/proc/{program}/task/{process}") && IsChild(process)) ProcessMark.Set(process, originalMark);
         }
     }
 
     // The last field of /proc/loadavg is the most recently assigned process ID. IDs increase until they wrap around.
-    private static int NewestProcess() => int.Parse(File.ReadAllText("/proc/loadavg").Split(' ')[^1], CultureInfo.InvariantCulture);
+    private static int LastProcessId() => int.Parse(File.ReadAllText("/proc/loadavg").Split(' ')[^1], CultureInfo.InvariantCulture);
 
     private static bool IsChild(int process)
     {
@@ -105,7 +105,7 @@ internal static partial class ProgramStart
     }
 
     // A signal handler can't be managed code. Any native function that takes an integer and has no side effects will do.
-    private static nint DoNothing() => NativeLibrary.GetExport(NativeLibrary.Load("libc", typeof(ProgramStart).Assembly, null), "abs");
+    private static nint NoOpHandler() => NativeLibrary.GetExport(NativeLibrary.Load("libc", typeof(ProgramStart).Assembly, null), "abs");
 
     [LibraryImport("libc", EntryPoint = "signal")]
     private static partial nint SetHandler(int signal, nint handler);

@@ -32,7 +32,7 @@ internal sealed class ShellGuard
         done
         """;
 
-    private static readonly Lazy<ShellGuard> OfThisProcess = new(static () => new ShellGuard());
+    private static readonly Lazy<ShellGuard> Instance = new(static () => new ShellGuard());
 
     private readonly string _value = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16));
 
@@ -41,7 +41,7 @@ internal sealed class ShellGuard
 
     private ShellGuard()
     {
-        var start = new ProcessStartInfo("/bin/sh", ["-c", Script, "swim-guard", $"{Variable}={_value}", ProcessMark.Beginning]) { RedirectStandardInput = true, WorkingDirectory = "/" };
+        var start = new ProcessStartInfo("/bin/sh", ["-c", Script, "swim-guard", $"{Variable}={_value}", ProcessMark.Prefix]) { RedirectStandardInput = true, WorkingDirectory = "/" };
         // The guard must not inherit this process's open files, because other processes may be waiting for them to close.
         ProgramStart.Prepare();
         try
@@ -57,6 +57,6 @@ internal sealed class ShellGuard
     /// <summary>Adds the guard's variable to a program that is about to start, and starts the guard if necessary.</summary>
     public static void Watch(ProcessStartInfo program)
     {
-        if (OfThisProcess.Value._guard is not null) program.Environment[Variable] = OfThisProcess.Value._value;
+        if (Instance.Value._guard is not null) program.Environment[Variable] = Instance.Value._value;
     }
 }

@@ -15,20 +15,20 @@ internal sealed class SteeredClock(long wallMs, long counterMs)
     /// <summary>A difference of at least this size is treated as a jump of the wall clock instead of drift.</summary>
     public const long StepMs = 500;
 
-    private long _aheadMs = wallMs - counterMs;
-    private long _steeredAtMs = counterMs;
+    private long _wallOffsetMs = wallMs - counterMs;
+    private long _lastAdjustedMs = counterMs;
     private long _correctionMs;
 
     /// <summary>Returns the adjusted counter for these readings. The raw counter must never be less than in the previous call.</summary>
     public long Read(long wallMs, long counterMs)
     {
         // A whole period has passed for each millisecond that is skipped, so the result can't be less than the previous one.
-        var periods = (counterMs - _steeredAtMs) / PeriodMs;
+        var periods = (counterMs - _lastAdjustedMs) / PeriodMs;
         if (periods > 0)
         {
-            _steeredAtMs += periods * PeriodMs;
-            var differenceMs = wallMs - _aheadMs - (counterMs + _correctionMs);
-            if (Math.Abs(differenceMs) >= StepMs) _aheadMs += differenceMs;
+            _lastAdjustedMs += periods * PeriodMs;
+            var differenceMs = wallMs - _wallOffsetMs - (counterMs + _correctionMs);
+            if (Math.Abs(differenceMs) >= StepMs) _wallOffsetMs += differenceMs;
             else _correctionMs += Math.Clamp(differenceMs, -periods, periods);
         }
 

@@ -6,7 +6,7 @@ namespace Swim.Node.Platform;
 internal static class SystemError
 {
     /// <summary>Describes the error of the last system call on this thread.</summary>
-    public static string Describe(string what) => Describe(what, Marshal.GetLastPInvokeError());
+    public static string Describe(string operation) => Describe(operation, Marshal.GetLastPInvokeError());
 
-    public static string Describe(string what, int error) => $"{what}: {Marshal.GetPInvokeErrorMessage(error).TrimEnd('.')} (error {error}).";
+    public static string Describe(string operation, int error) => $"{operation}: {Marshal.GetPInvokeErrorMessage(error).TrimEnd('.')} (error {error}).";
 }

@@ -14,34 +14,34 @@ internal static class WindowsErrors
     private const int Facility = unchecked((int)0x80070000);
 
     // Virus scanners and indexers briefly open new files.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2), Pause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(2), RetryDelay = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Creates the exception that .NET would throw for an error code.</summary>
     public static IOException Of(int error) => new(Marshal.GetPInvokeErrorMessage(error), Facility | error);
 
     /// <summary>Returns an exception's Windows error code, or 0 if it has none.</summary>
-    public static int NumberOf(Exception failure) => (failure.HResult & ~0xFFFF) == Facility ? failure.HResult & 0xFFFF : 0;
+    public static int CodeOf(Exception failure) => (failure.HResult & ~0xFFFF) == Facility ? failure.HResult & 0xFFFF : 0;
 
-    public static bool IsDiskFull(Exception failure) => NumberOf(failure) is HandleDiskFull or DiskFull or QuotaExceeded;
+    public static bool IsDiskFull(Exception failure) => CodeOf(failure) is HandleDiskFull or DiskFull or QuotaExceeded;
 
     /// <summary>Retries a file operation for up to two seconds while another program has the file open.</summary>
     /// <param name="operation">The operation, which must change nothing if it fails.</param>
     /// <param name="sleep">The callback that waits between attempts.</param>
-    public static T WhenFree<T>(Func<T> operation, Action<TimeSpan> sleep)
+    public static T RetryWhileBlocked<T>(Func<T> operation, Action<TimeSpan> sleep)
     {
-        for (var waited = TimeSpan.Zero; ; waited += Pause)
+        for (var waited = TimeSpan.Zero; ; waited += RetryDelay)
         {
             try
             {
                 return operation();
             }
-            catch (Exception failure) when (waited < Patience && IsBlocked(failure))
+            catch (Exception failure) when (waited < RetryTimeout && IsBlocked(failure))
             {
-                sleep(Pause);
+                sleep(RetryDelay);
             }
         }
     }
 
     // Windows also reports "access denied" for an attempt to replace a file that is open.
-    private static bool IsBlocked(Exception failure) => NumberOf(failure) is AccessDenied or SharingViolation or LockViolation or UserMappedFile;
+    private static bool IsBlocked(Exception failure) => CodeOf(failure) is AccessDenied or SharingViolation or LockViolation or UserMappedFile;
 }

@@ -41,25 +41,25 @@ internal static partial class WindowsFiles
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            if (WindowsErrors.NumberOf(failure) == WindowsErrors.SharingViolation) return null;
+            if (WindowsErrors.CodeOf(failure) == WindowsErrors.SharingViolation) return null;
             throw new DiskException($"open {path}: {failure.Message}", failure);
         }
     }
 
     public static SafeFileHandle Open(string path) =>
-        WindowsErrors.WhenFree(() => File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, Shared), Thread.Sleep);
+        WindowsErrors.RetryWhileBlocked(() => File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, Shared), Thread.Sleep);
 
-    public static void Rename(string from, string to) => WhenFree(() =>
+    public static void Rename(string from, string to) => RetryWhileBlocked(() =>
     {
-        if (!MoveFile(OfAnyLength(from), OfAnyLength(to), MOVEFILE_REPLACE_EXISTING | MOVEFILE_WRITE_THROUGH))
+        if (!MoveFile(ToExtendedPath(from), ToExtendedPath(to), MOVEFILE_REPLACE_EXISTING | MOVEFILE_WRITE_THROUGH))
             throw WindowsErrors.Of(Marshal.GetLastPInvokeError());
     });
 
-    public static void Delete(string path) => WhenFree(() => File.Delete(path));
+    public static void Delete(string path) => RetryWhileBlocked(() => File.Delete(path));
 
     // DriveInfo supports only drive letters, and not shares or volumes that are mounted in a folder.
     public static long FreeBytesOf(string directory) =>
-        GetDiskFreeSpace(OfAnyLength(directory + '\\'), out var free, out _, out _) ? free : throw WindowsErrors.Of(Marshal.GetLastPInvokeError());
+        GetDiskFreeSpace(ToExtendedPath(directory + '\\'), out var free, out _, out _) ? free : throw WindowsErrors.Of(Marshal.GetLastPInvokeError());
 
     // Flushing requires one of these two write permissions. In the root of a drive, ordinary users have only the second.
     private static SafeFileHandle OpenDirectory(string path)
@@ -67,7 +67,7 @@ internal static partial class WindowsFiles
         var error = 0;
         foreach (var right in (ReadOnlySpan<int>)[FILE_ADD_FILE, FILE_ADD_SUBDIRECTORY])
         {
-            var directory = CreateFile(OfAnyLength(path), right, Shared, 0, FileMode.Open, FILE_FLAG_BACKUP_SEMANTICS, 0);
+            var directory = CreateFile(ToExtendedPath(path), right, Shared, 0, FileMode.Open, FILE_FLAG_BACKUP_SEMANTICS, 0);
             if (!directory.IsInvalid) return directory;
             error = Marshal.GetLastPInvokeError();
             directory.Dispose();
@@ -76,7 +76,7 @@ internal static partial class WindowsFiles
         throw new DiskException(SystemError.Describe($"open directory {path}", error));
     }
 
-    private static void WhenFree(Action operation) => WindowsErrors.WhenFree(
+    private static void RetryWhileBlocked(Action operation) => WindowsErrors.RetryWhileBlocked(
         () =>
         {
             operation();
@@ -85,7 +85,7 @@ internal static partial class WindowsFiles
         Thread.Sleep);
 
     // Without this prefix, a path is limited to 259 characters.
-    private static string OfAnyLength(string path) => Path.GetFullPath(path) switch
+    private static string ToExtendedPath(string path) => Path.GetFullPath(path) switch
     {
         ['\\', '\\', '?' or '.', '\\', ..] device => device,
         ['\\', '\\', .. var share] => $@"\\?\UNC\{share}",

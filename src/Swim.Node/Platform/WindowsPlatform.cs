@@ -17,7 +17,7 @@ internal sealed class WindowsPlatform : IPlatform
 
     // A TCP_INITIAL_RTO_PARAMETERS structure: two bytes that keep the default round-trip time, one that turns off SYN retransmissions, and
     // padding.
-    private static readonly byte[] OneSyn = [0xFF, 0xFF, 0xFE, 0];
+    private static readonly byte[] NoSynRetransmissions = [0xFF, 0xFF, 0xFE, 0];
 
     private readonly Lock _gate = new();
     private readonly SteeredClock _clock = new(WallMs, CounterMs);
@@ -49,9 +49,9 @@ internal sealed class WindowsPlatform : IPlatform
 
     public SafeFileHandle OpenFile(string path) => WindowsFiles.Open(path);
 
-    public FileStream OpenPrivate(string path, FileMode mode) => OwnerOnly.OpenFile(path, mode);
+    public FileStream OpenPrivate(string path, FileMode mode) => WindowsPrivateFiles.OpenFile(path, mode);
 
-    public void CreatePrivateDirectory(string path) => OwnerOnly.CreateDirectory(path);
+    public void CreatePrivateDirectory(string path) => WindowsPrivateFiles.CreateDirectory(path);
 
     public void Rename(string from, string to) => WindowsFiles.Rename(from, to);
 
@@ -62,13 +62,13 @@ internal sealed class WindowsPlatform : IPlatform
     public long FreeBytesOf(string directory) => WindowsFiles.FreeBytesOf(directory);
 
     // Otherwise, each packet that is sent to a closed port makes a later receive fail.
-    public void PrepareDatagrams(Socket socket) => socket.IOControl(SIO_UDP_CONNRESET, new byte[sizeof(int)], null);
+    public void ConfigureUdpSocket(Socket socket) => socket.IOControl(SIO_UDP_CONNRESET, new byte[sizeof(int)], null);
 
-    public void PrepareProbe(Socket socket)
+    public void ConfigureProbeSocket(Socket socket)
     {
         try
         {
-            socket.IOControl(SIO_TCP_INITIAL_RTO, OneSyn, null);
+            socket.IOControl(SIO_TCP_INITIAL_RTO, NoSynRetransmissions, null);
         }
         catch (SocketException)
         {
@@ -76,9 +76,9 @@ internal sealed class WindowsPlatform : IPlatform
         }
     }
 
-    public X509Certificate2 ForHandshakes(X509Certificate2 certificate) => StoredKey.Reload(certificate);
+    public X509Certificate2 PrepareCertificate(X509Certificate2 certificate) => StoredKey.Reload(certificate);
 
-    public void Discard(X509Certificate2 certificate) => certificate.Dispose();
+    public void ReleaseCertificate(X509Certificate2 certificate) => certificate.Dispose();
 
-    public IRunningProgram Start(ProcessStartInfo program) => new JobProgram(program);
+    public IRunningProgram Start(ProcessStartInfo program) => new WindowsProgram(program);
 }

@@ -54,17 +54,17 @@ internal sealed class ElasticPool(PoolSettings pool, StateLoop state, HostPort n
 
     private async Task TickAsync(CancellationToken stopping)
     {
-        foreach (var (number, child) in _children.Where(static entry => entry.Value.Ended.IsCompleted).ToList())
+        foreach (var (number, child) in _children.Where(static entry => entry.Value.Exited.IsCompleted).ToList())
         {
-            OnExit(number, await child.Ended.ConfigureAwait(false));
+            OnExit(number, await child.Exited.ConfigureAwait(false));
             await child.DisposeAsync().ConfigureAwait(false);
         }
 
         var ids = _children.Keys.ToDictionary(static number => number, IdOf);
-        var look = state.LookAtSchedulerAsync(scheduler =>
+        var inspection = state.InspectSchedulerAsync(scheduler =>
             new { scheduler.IsDraining, Loads = ids.ToDictionary(static id => id.Key, id => scheduler.LoadOf(id.Value)) });
-        if (await look.WaitAsync(stopping).ConfigureAwait(false) is not { } seen) return;
-        foreach (var (number, action) in _scaler.Tick(number => seen.Loads[number], !seen.IsDraining)) Perform(number, action);
+        if (await inspection.WaitAsync(stopping).ConfigureAwait(false) is not { } status) return;
+        foreach (var (number, action) in _scaler.Tick(number => status.Loads[number], !status.IsDraining)) Perform(number, action);
         metrics.Processes(pool.Name, _children.Count);
     }
 
@@ -73,7 +73,7 @@ internal sealed class ElasticPool(PoolSettings pool, StateLoop state, HostPort n
         switch (action)
         {
             case ProcessAction.Start: Start(number); break;
-            case ProcessAction.Retire: state.Connections.Tell(new WorkerRetired(IdOf(number))); break;
+            case ProcessAction.Retire: state.Connections.Post(new WorkerRetired(IdOf(number))); break;
             case ProcessAction.Terminate: _children[number].Terminate(); break;
             case ProcessAction.Kill: _children[number].Kill(); break;
         }
@@ -94,27 +94,27 @@ internal sealed class ElasticPool(PoolSettings pool, StateLoop state, HostPort n
             var child = _children[number] = new ChildProcess(program, IsInherited, line => log.Printed(id, line), keepsOutput: false);
             log.Started(id, child.Id);
         }
-        catch (IOException fault)
+        catch (IOException exception)
         {
-            OnExit(number, fault.Message);
+            OnExit(number, exception.Message);
         }
     }
 
-    private void OnExit(int number, string how)
+    private void OnExit(int number, string exitDetails)
     {
         _children.Remove(number);
         var reason = _scaler.OnExit(number);
         metrics.Exited(pool.Name, reason);
-        log.Exited(IdOf(number), reason, how);
-        state.Connections.Tell(new WorkerExited(IdOf(number)));
+        log.Exited(IdOf(number), reason, exitDetails);
+        state.Connections.Post(new WorkerExited(IdOf(number)));
     }
 
     private async Task StopAsync(int number)
     {
         var child = _children[number];
-        state.Connections.Tell(new WorkerRetired(IdOf(number)));
+        state.Connections.Post(new WorkerRetired(IdOf(number)));
         child.Terminate();
-        await child.EndsWithinAsync(PoolScaler.StopGrace).ConfigureAwait(false);
+        await child.ExitsWithinAsync(PoolScaler.StopGrace).ConfigureAwait(false);
         await child.DisposeAsync().ConfigureAwait(false);
     }
 }

@@ -43,9 +43,9 @@ internal sealed class PoolSupervisor(PoolFiles files, Action<Exception> onFatal)
         {
             await Task.Run(() => run(_stopping.Token)).ConfigureAwait(false);
         }
-        catch (Exception fault) when (!_stopping.IsCancellationRequested)
+        catch (Exception exception) when (!_stopping.IsCancellationRequested)
         {
-            onFatal(fault);
+            onFatal(exception);
         }
         catch (OperationCanceledException)
         {

@@ -19,20 +19,20 @@ internal sealed class CronPattern : ICronPattern
     {
         // An alternative that never occurs, such as February 30, is dropped. It would cost a search up to the year 9999 for each occurrence
         // of the other alternative.
-        _alternatives = [.. alternatives.Select(Parse).Where(static one => one.GetNextOccurrence(LastYears) is not null)];
+        _alternatives = [.. alternatives.Select(Parse).Where(static alternative => alternative.GetNextOccurrence(LastYears) is not null)];
         var times = fields is [['@', ..]] ? _alternatives[0].ToString().Split(' ') : fields;
         IsInterval = times[..^3].Any(static field => field.AsSpan().ContainsAny("*?-/"));
     }
 
     public bool IsInterval { get; }
 
-    public IEnumerable<string[]> Spelled => _alternatives.Select(static one => one.ToString().Split(' '))
+    public IEnumerable<string[]> Expanded => _alternatives.Select(static alternative => alternative.ToString().Split(' '))
         .Select(static fields => fields.Length == 6 ? fields : ["0", .. fields]);
 
     /// <summary>Parses an expression of any dialect. If it is invalid, returns null and an error message.</summary>
-    public static ICronPattern? Read(string cron, out string fault)
+    public static ICronPattern? TryCreate(string cron, out string error)
     {
-        fault = "";
+        error = "";
         try
         {
             var (dialect, expression) = ScheduleSyntax.Split(cron);
@@ -44,17 +44,17 @@ internal sealed class CronPattern : ICronPattern
                 _ => new CronPattern(fields, AlternativesOf(fields)),
             };
         }
-        catch (Exception wrong) when (wrong is FormatException or ArgumentException or MissingSeedException)
+        catch (Exception exception) when (exception is FormatException or ArgumentException or MissingSeedException)
         {
-            fault = wrong.Message;
+            error = exception.Message;
             return null;
         }
     }
 
-    public long? FirstFrom(long local)
+    public long? FirstMatchFrom(long localSeconds)
     {
-        var from = DateTime.UnixEpoch.AddTicks(local * TimeSpan.TicksPerSecond);
-        var first = _alternatives.Min(one => one.GetNextOccurrence(from, inclusive: true));
+        var from = DateTime.UnixEpoch.AddTicks(localSeconds * TimeSpan.TicksPerSecond);
+        var first = _alternatives.Min(alternative => alternative.GetNextOccurrence(from, inclusive: true));
         return (first - DateTime.UnixEpoch)?.Ticks / TimeSpan.TicksPerSecond;
     }
 

@@ -16,8 +16,8 @@ internal interface ICronPattern
     /// The expression's alternatives, which differ only in day and weekday. Each has six fields and an optional year, with every number
     /// listed and Sunday as 0. Alternatives that can never match a date are omitted.
     /// </summary>
-    IEnumerable<string[]> Spelled { get; }
+    IEnumerable<string[]> Expanded { get; }
 
     /// <summary>Returns the first match at or after a local time, or null if there is none.</summary>
-    long? FirstFrom(long local);
+    long? FirstMatchFrom(long localSeconds);
 }

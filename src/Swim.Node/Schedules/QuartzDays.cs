@@ -6,10 +6,10 @@ namespace Swim.Node.Schedules;
 /// One of the rules by which a Quartz.NET cron expression selects days. A date matches if any rule selects it. In these expressions,
 /// <c>L</c> means last, <c>W</c> means the nearest working day, and <c>#</c> selects the nth weekday of the month.
 /// </summary>
-/// <param name="Day">The rule's day field in <see cref="ICronPattern.Spelled"/>.</param>
+/// <param name="Day">The rule's day field in <see cref="ICronPattern.Expanded"/>.</param>
 /// <param name="Weekday">The rule's weekday field in the same format.</param>
-/// <param name="In">Returns the selected days of a month. Callers ignore days that the month doesn't have.</param>
-internal sealed partial record QuartzDays(string Day, string Weekday, Func<QuartzDays.Month, IEnumerable<int>> In)
+/// <param name="DaysIn">Returns the selected days of a month. Callers ignore days that the month doesn't have.</param>
+internal sealed partial record QuartzDays(string Day, string Weekday, Func<QuartzDays.Month, IEnumerable<int>> DaysIn)
 {
     private static readonly QuartzField Offset = new("offset from the last day", 0, 30);
     private static readonly QuartzField Week = new("number after '#'", 1, 5);
@@ -17,31 +17,31 @@ internal sealed partial record QuartzDays(string Day, string Weekday, Func<Quart
     /// <exception cref="FormatException">A field is not valid.</exception>
     public static List<QuartzDays> Parse(string day, string weekday)
     {
-        List<QuartzDays> rules = IsWildcard(day) ? [] : [.. OfDayField(day.TrimEnd(','))];
-        if (!IsWildcard(weekday)) rules.Add(OfWeekdayField(weekday));
-        return rules.Count > 0 ? rules : [.. OfDayField("*")];
+        List<QuartzDays> rules = IsWildcard(day) ? [] : [.. ParseDayField(day.TrimEnd(','))];
+        if (!IsWildcard(weekday)) rules.Add(ParseWeekdayField(weekday));
+        return rules.Count > 0 ? rules : [.. ParseDayField("*")];
     }
 
     private static bool IsWildcard(string field) => field == "?" || field.Split(',').Contains("*");
 
-    private static IEnumerable<QuartzDays> OfDayField(string field)
+    private static IEnumerable<QuartzDays> ParseDayField(string field)
     {
         var special = field.Split(',').Where(static item => item is ['L', ..] or [.., 'W']).Distinct().ToList();
         if (field.Split(',').Except(special).ToList() is [_, ..] plain)
         {
             var days = QuartzField.Day.ValuesOf(string.Join(',', plain));
-            yield return new(QuartzField.Day.Spell(days), "*", _ => days);
+            yield return new(QuartzField.Day.Format(days), "*", _ => days);
         }
 
-        foreach (var item in special) yield return item[0] == 'L' ? OfLastDay(item) : OfNearest(QuartzField.Day.ValueOf(item[..^1]));
+        foreach (var item in special) yield return item[0] == 'L' ? ParseLastDay(item) : NearestWorkingDayRule(QuartzField.Day.ValueOf(item[..^1]));
     }
 
     // Unlike the other dialects, Quartz.NET falls back to the last day in a month that is too short. The '<' prefix passes that on to
     // CronDescriber.
-    private static QuartzDays OfNearest(int day) =>
+    private static QuartzDays NearestWorkingDayRule(int day) =>
         new(day > 28 ? $"<{day}W" : $"{day}W", "*", month => [month.NearestWorkingDay(Math.Min(day, month.Length))]);
 
-    private static QuartzDays OfLastDay(string item)
+    private static QuartzDays ParseLastDay(string item)
     {
         if (LastDay().Match(item) is not { Success: true, Groups: var parts })
             throw new FormatException($"'{item}' is not a valid day: write L, L-3, LW or LW-3.");
@@ -55,7 +55,7 @@ internal sealed partial record QuartzDays(string Day, string Weekday, Func<Quart
         static int OffsetOf(Group digits) => digits.Success ? Offset.ValueOf(digits.Value) : 0;
     }
 
-    private static QuartzDays OfWeekdayField(string field)
+    private static QuartzDays ParseWeekdayField(string field)
     {
         if (field.Split('#') is [var name, var number])
         {
@@ -70,7 +70,7 @@ internal sealed partial record QuartzDays(string Day, string Weekday, Func<Quart
         }
 
         var weekdays = Array.ConvertAll(QuartzField.Weekday.ValuesOf(field == "L" ? "SAT" : field), static value => value - 1);
-        return new("*", QuartzField.Weekday.Spell(weekdays), month => weekdays.SelectMany(month.DaysOn));
+        return new("*", QuartzField.Weekday.Format(weekdays), month => weekdays.SelectMany(month.DaysOn));
     }
 
     [GeneratedRegex("^L(-(?<offset>[0-9]+))?(W(-(?<shift>[0-9]+))?)?$", RegexOptions.CultureInvariant)]

@@ -29,7 +29,7 @@ internal sealed class QuartzField(string name, int min, int max, params string[]
     }
 
     /// <summary>Formats values as a list, or as an asterisk if they cover the whole range.</summary>
-    public string Spell(int[] values) => values.Length == Size ? "*" : string.Join(',', values);
+    public string Format(int[] values) => values.Length == Size ? "*" : string.Join(',', values);
 
     private IEnumerable<int> Expand(string item)
     {

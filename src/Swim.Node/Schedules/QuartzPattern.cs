@@ -36,25 +36,25 @@ internal sealed class QuartzPattern : ICronPattern
 
     public bool IsInterval { get; }
 
-    public IEnumerable<string[]> Spelled => _rules.Where(CanOccur).Select(rule => new[]
+    public IEnumerable<string[]> Expanded => _rules.Where(CanOccur).Select(rule => new[]
     {
-        QuartzField.Second.Spell(_seconds), QuartzField.Minute.Spell(_minutes), QuartzField.Hour.Spell(_hours), rule.Day,
-        QuartzField.Month.Spell(_months), rule.Weekday, _years is null ? "*" : QuartzField.Year.Spell(_years),
+        QuartzField.Second.Format(_seconds), QuartzField.Minute.Format(_minutes), QuartzField.Hour.Format(_hours), rule.Day,
+        QuartzField.Month.Format(_months), rule.Weekday, _years is null ? "*" : QuartzField.Year.Format(_years),
     });
 
-    public long? FirstFrom(long local)
+    public long? FirstMatchFrom(long localSeconds)
     {
-        var from = DateTime.UnixEpoch.AddTicks(local * TimeSpan.TicksPerSecond);
+        var from = DateTime.UnixEpoch.AddTicks(localSeconds * TimeSpan.TicksPerSecond);
         var laterToday = FirstTimeFrom((int)from.TimeOfDay.TotalSeconds);
         if (FirstDateFrom(laterToday is null ? from.Date.AddDays(1) : from.Date) is not { } date) return null;
         return ((long)(date - DateTime.UnixEpoch).Days * DaySeconds) + (date == from.Date ? laterToday : FirstTimeFrom(0));
     }
 
-    private static uint BitsOf(IEnumerable<int> days, QuartzDays.Month month) =>
+    private static uint ToBitmask(IEnumerable<int> days, QuartzDays.Month month) =>
         days.Where(day => day >= 1 && day <= month.Length).Aggregate(0u, static (bits, day) => bits | (1u << day));
 
     private bool CanOccur(QuartzDays rule) => Enumerable.Range(2000, SearchedYears).SelectMany(_ => _months, QuartzDays.Month.Of)
-        .Distinct().Any(month => BitsOf(rule.In(month), month) != 0);
+        .Distinct().Any(month => ToBitmask(rule.DaysIn(month), month) != 0);
 
     // Times are seconds since midnight.
     private int? FirstTimeFrom(int time)
@@ -72,7 +72,7 @@ internal sealed class QuartzPattern : ICronPattern
         return null;
     }
 
-    private int FirstSecondFrom(int least) => Array.Find(_seconds, second => second >= least);
+    private int FirstSecondFrom(int minimum) => Array.Find(_seconds, second => second >= minimum);
 
     private DateTime? FirstDateFrom(DateTime from)
     {
@@ -94,7 +94,7 @@ internal sealed class QuartzPattern : ICronPattern
     private uint DaysIn(QuartzDays.Month month)
     {
         ref var days = ref _days[((month.Length - 28) * 7) + month.FirstWeekday];
-        if (days == 0) days = 1 | BitsOf(_rules.SelectMany(rule => rule.In(month)), month);
+        if (days == 0) days = 1 | ToBitmask(_rules.SelectMany(rule => rule.DaysIn(month)), month);
         return days;
     }
 }

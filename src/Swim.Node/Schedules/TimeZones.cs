@@ -22,11 +22,11 @@ internal static class TimeZones
     // Some machines have a second copy of all zones under these prefixes.
     private static readonly string[] Folders = ["posix/", "right/"];
 
-    private static readonly ConcurrentDictionary<string, NamedZone> OfThisMachine = new(StringComparer.Ordinal);
+    private static readonly ConcurrentDictionary<string, NamedZone> SystemZones = new(StringComparer.Ordinal);
 
     // Maps each accepted name to an IANA name. An IANA alias keeps its own name, because a user who wrote Europe/Oslo doesn't expect to see
     // Europe/Berlin.
-    private static readonly Lazy<FrozenDictionary<string, string>> Names = new(static () =>
+    private static readonly Lazy<FrozenDictionary<string, string>> IanaNames = new(static () =>
     {
         var source = TzdbDateTimeZoneSource.Default;
         var names = source.GetIds().ToDictionary(static id => id, StringComparer.OrdinalIgnoreCase);
@@ -38,27 +38,27 @@ internal static class TimeZones
     public static NamedZone? Find(string name)
     {
         if (name.Length == 0 || name.Equals(Utc.Name, StringComparison.OrdinalIgnoreCase)) return Utc;
-        var folder = Array.Find(Folders, one => name.StartsWith(one, StringComparison.Ordinal)) ?? "";
-        return Names.Value.TryGetValue(name, out var id) || Names.Value.TryGetValue(name[folder.Length..].Replace(' ', '_'), out id)
+        var folder = Array.Find(Folders, candidate => name.StartsWith(candidate, StringComparison.Ordinal)) ?? "";
+        return IanaNames.Value.TryGetValue(name, out var id) || IanaNames.Value.TryGetValue(name[folder.Length..].Replace(' ', '_'), out id)
             ? new NamedZone(id, DateTimeZoneProviders.Tzdb[id])
-            : FindOnThisMachine(name);
+            : FindSystemZone(name);
     }
 
     /// <summary>Returns a "did you mean" suggestion to append to the error message for an unknown zone.</summary>
     public static string Suggest(string name)
     {
         var known = DateTimeZoneProviders.Tzdb.Ids;
-        var city = known.FirstOrDefault(one => one.EndsWith("/" + name.Replace(' ', '_'), StringComparison.OrdinalIgnoreCase));
+        var city = known.FirstOrDefault(candidate => candidate.EndsWith("/" + name.Replace(' ', '_'), StringComparison.OrdinalIgnoreCase));
         return NearestName.Suggest(city ?? name, known);
     }
 
     /// <summary>
     /// Looks up a zone in the operating system, for zones that are newer than the embedded database. Returns null if it isn't found.
     /// </summary>
-    internal static NamedZone? FindOnThisMachine(string name)
+    internal static NamedZone? FindSystemZone(string name)
     {
         // "localtime" is rejected, because it means a different zone on each machine.
-        if (name == "localtime" || name.Length > NameLengthMax || !TimeZoneInfo.TryFindSystemTimeZoneById(name, out var found)) return null;
-        return OfThisMachine.GetOrAdd(found.Id, id => new NamedZone(id, BclDateTimeZone.FromTimeZoneInfo(found)));
+        if (name == "localtime" || name.Length > NameLengthMax || !TimeZoneInfo.TryFindSystemTimeZoneById(name, out var systemZone)) return null;
+        return SystemZones.GetOrAdd(systemZone.Id, id => new NamedZone(id, BclDateTimeZone.FromTimeZoneInfo(systemZone)));
     }
 }

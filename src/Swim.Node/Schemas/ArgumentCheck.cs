@@ -11,25 +11,25 @@ namespace Swim.Node.Schemas;
 /// </summary>
 internal sealed class ArgumentCheck(IEnumerable<WorkerGroup> groups)
 {
-    private const int FaultsMax = 10;
+    private const int ErrorsMax = 10;
 
     // Time is limited, because even a small schema can require any amount of work.
-    private static readonly TimeSpan Budget = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TimeBudget = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<string, List<ArgumentSchema>> _byTool = [];
-    private readonly Stopwatch _spent = new();
+    private readonly Dictionary<string, List<ArgumentSchema>> _schemasByTool = [];
+    private readonly Stopwatch _elapsed = new();
 
     /// <summary>
     /// Returns no errors if any version of the tool might accept the arguments. Otherwise, returns the errors for the version that fits
     /// best.
     /// </summary>
-    public IReadOnlyList<SchemaFault> FaultsIn(string tool, JsonObject arguments)
+    public IReadOnlyList<SchemaFault> Validate(string tool, JsonObject arguments)
     {
-        if (!_byTool.TryGetValue(tool, out var schemas)) schemas = _byTool[tool] = SchemasOf(tool);
+        if (!_schemasByTool.TryGetValue(tool, out var schemas)) schemas = _schemasByTool[tool] = SchemasOf(tool);
         if (schemas.Count == 0) return [];
-        _spent.Start();
-        var fewest = schemas.Select(schema => schema.Check(arguments).Take(FaultsMax).ToList()).MinBy(static faults => faults.Count)!;
-        _spent.Stop();
+        _elapsed.Start();
+        var fewest = schemas.Select(schema => schema.Check(arguments).Take(ErrorsMax).ToList()).MinBy(static errors => errors.Count)!;
+        _elapsed.Stop();
         return fewest;
     }
 
@@ -37,8 +37,8 @@ internal sealed class ArgumentCheck(IEnumerable<WorkerGroup> groups)
     // is validated.
     private List<ArgumentSchema> SchemasOf(string tool)
     {
-        var takesTasks = groups.Where(group => group.Has(tool)).ToLookup(static group => group.Slots > 0);
-        var schemas = takesTasks[takesTasks.Contains(true)].Select(group => group.SchemaOf(tool)).Distinct().ToList();
-        return schemas.Contains("") ? [] : schemas.ConvertAll(schema => new ArgumentSchema(schema, () => _spent.Elapsed < Budget));
+        var groupsByHasSlots = groups.Where(group => group.Has(tool)).ToLookup(static group => group.Slots > 0);
+        var schemas = groupsByHasSlots[groupsByHasSlots.Contains(true)].Select(group => group.SchemaOf(tool)).Distinct().ToList();
+        return schemas.Contains("") ? [] : schemas.ConvertAll(schema => new ArgumentSchema(schema, () => _elapsed.Elapsed < TimeBudget));
     }
 }

@@ -12,8 +12,8 @@ namespace Swim.Node.Schemas;
 /// <c>$INPUT</c>, which aren't resolved yet.
 /// </summary>
 /// <param name="node">The value as it is stored, including its references.</param>
-/// <param name="steps">The member names and array indexes that lead to the value.</param>
-internal sealed class SchemaValue(JsonNode? node, ImmutableList<object> steps)
+/// <param name="path">The member names and array indexes that lead to the value.</param>
+internal sealed class SchemaValue(JsonNode? node, ImmutableList<object> path)
 {
     private readonly ValueTemplate? _template = node?.GetValueKind() == JsonValueKind.String && ValueTemplate.IsIn(node.GetValue<string>())
         ? ValueTemplate.Parse(node.GetValue<string>(), out _)
@@ -39,13 +39,13 @@ internal sealed class SchemaValue(JsonNode? node, ImmutableList<object> steps)
     };
 
     /// <summary>The value's quoted path, for error messages.</summary>
-    public string Name => steps.IsEmpty
+    public string Name => path.IsEmpty
         ? "'arguments'"
-        : $"'{string.Concat(steps.Select(static step => step is string name ? DocumentPath.Member(name) : $"[{step}]")).TrimStart('.')}'";
+        : $"'{string.Concat(path.Select(static segment => segment is string name ? DocumentPath.Member(name) : $"[{segment}]")).TrimStart('.')}'";
 
-    public SchemaValue Member(string name) => new(node![name], steps.Add(name));
+    public SchemaValue Member(string name) => new(node![name], path.Add(name));
 
-    public SchemaValue Item(int index) => new(node![index], steps.Add(index));
+    public SchemaValue Item(int index) => new(node![index], path.Add(index));
 
-    public SchemaFault Fault(Wording predicate) => new(steps, $"{Name} {predicate}") { Suggestion = predicate.Meant };
+    public SchemaFault CreateError(Wording description) => new(path, $"{Name} {description}") { Suggestion = description.Meant };
 }

@@ -13,23 +13,23 @@ namespace Swim.Node.Schemas;
 internal static class ValueRules
 {
     private const int NamedMax = 12;
-    private static readonly TimeSpan MatchPatience = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MatchTimeout = TimeSpan.FromMilliseconds(100);
     private static readonly string[] Types = ["object", "array", "string", "number", "integer", "boolean", "null"];
 
     /// <summary>Returns the error message without its subject, which is the value's name, or null if the value is valid.</summary>
-    public static Wording? BrokenBy(SchemaValue value, JsonObject schema)
+    public static Wording? FindViolation(SchemaValue value, JsonObject schema)
     {
-        var fault = TypeFault(value, schema);
-        if (fault is null && value is { IsLiteral: true, Node: null or JsonValue } && ChoiceFault(value.Node, schema) is { } choice)
+        var error = CheckType(value, schema);
+        if (error is null && value is { IsLiteral: true, Node: null or JsonValue } && CheckEnum(value.Node, schema) is { } choice)
             return choice;
-        fault ??= value switch
+        error ??= value switch
         {
-            { Node: JsonArray items } => SizeFault(items.Count, items.Count, schema, "Items", "elements"),
-            { Node: JsonObject members } => SizeFault(members.Count, members.Count, schema, "Properties", "members"),
-            { IsLiteral: true } => RangeFault(NumberOf(value.Node), schema) ?? TextFault(value, schema),
+            { Node: JsonArray items } => CheckSize(items.Count, items.Count, schema, "Items", "elements"),
+            { Node: JsonObject members } => CheckSize(members.Count, members.Count, schema, "Properties", "members"),
+            { IsLiteral: true } => CheckRange(NumberOf(value.Node), schema) ?? CheckString(value, schema),
             _ => null,
         };
-        return fault is null ? null : new Wording(fault);
+        return error is null ? null : new Wording(error);
     }
 
     public static string? TextOf(JsonNode? node) => node?.GetValueKind() == JsonValueKind.String ? node.GetValue<string>() : null;
@@ -40,7 +40,7 @@ internal static class ValueRules
     private static double? NumberOf(JsonNode? node) =>
         node?.GetValueKind() == JsonValueKind.Number ? double.Parse(node.ToJsonString(), CultureInfo.InvariantCulture) : null;
 
-    private static string? TypeFault(SchemaValue value, JsonObject schema)
+    private static string? CheckType(SchemaValue value, JsonObject schema)
     {
         List<string> types = schema["type"] is JsonArray several ? [.. several.Select(static type => $"{type}")] : [$"{schema["type"]}"];
         if (types.Count == 0 || types.Except(Types).Any() || types.Contains(value.Type)) return null;
@@ -48,10 +48,10 @@ internal static class ValueRules
         // 'nullable' is an OpenAPI keyword, and many servers are generated from OpenAPI documents.
         if (value.Node is null && schema["nullable"]?.GetValueKind() == JsonValueKind.True) return null;
         var advice = types.Contains("string") && value.Type is "number" or "boolean" ? ": put it in quotes" : "";
-        return $"must be {string.Join(" or ", types.Select(WordOf))}, and this is {WordOf(value.Type)}{advice}.";
+        return $"must be {string.Join(" or ", types.Select(DescribeType))}, and this is {DescribeType(value.Type)}{advice}.";
     }
 
-    private static string WordOf(string type) => type switch
+    private static string DescribeType(string type) => type switch
     {
         "object" => "an object",
         "array" => "a list",
@@ -60,17 +60,17 @@ internal static class ValueRules
         _ => $"a {type}",
     };
 
-    private static Wording? ChoiceFault(JsonNode? value, JsonObject schema)
+    private static Wording? CheckEnum(JsonNode? value, JsonObject schema)
     {
         var choices = schema.TryGetPropertyValue("const", out var only) ? [only] : (schema["enum"] as JsonArray)?.ToList();
         if (choices is null || choices.Exists(choice => JsonNode.DeepEquals(choice, value))) return null;
-        var meant = TextOf(value) is { } wrong ? Wording.Near(wrong, choices.Select(TextOf).OfType<string>()) : "";
-        return $"must be {(choices.Count > 1 ? "one of " : "")}{ListOf(choices.Select(CanonicalJson.ToText))}." + meant;
+        var suggestion = TextOf(value) is { } text ? Wording.Near(text, choices.Select(TextOf).OfType<string>()) : "";
+        return $"must be {(choices.Count > 1 ? "one of " : "")}{ListOf(choices.Select(CanonicalJson.ToText))}." + suggestion;
     }
 
     // Rounding to double can make two large numbers equal, but can't reverse their order. Exclusive bounds are therefore checked only for
     // small numbers.
-    private static string? RangeFault(double? number, JsonObject schema)
+    private static string? CheckRange(double? number, JsonObject schema)
     {
         var isExact = Math.Abs(number ?? 0) < 1e15;
         if (number < NumberOf(schema["minimum"])) return $"must be at least {schema["minimum"]}.";
@@ -79,20 +79,20 @@ internal static class ValueRules
         return isExact && number >= NumberOf(schema["exclusiveMaximum"]) ? $"must be less than {schema["exclusiveMaximum"]}." : null;
     }
 
-    private static string? SizeFault(int least, int most, JsonObject schema, string keyword, string units)
+    private static string? CheckSize(int minSize, int maxSize, JsonObject schema, string keyword, string units)
     {
         var (min, max) = (schema["min" + keyword], schema["max" + keyword]);
-        if (most < NumberOf(min)) return $"has too few {units}: give at least {min}.";
-        return least > NumberOf(max) ? $"has too many {units}: give at most {max}." : null;
+        if (maxSize < NumberOf(min)) return $"has too few {units}: give at least {min}.";
+        return minSize > NumberOf(max) ? $"has too many {units}: give at most {max}." : null;
     }
 
-    private static string? TextFault(SchemaValue value, JsonObject schema)
+    private static string? CheckString(SchemaValue value, JsonObject schema)
     {
         if (TextOf(value.Node) is not { } text) return null;
         if (TextOf(schema["pattern"]) is { } pattern && !MayMatch(text, pattern)) return $"must match {DocumentPath.Shorten(pattern)}.";
         // The standard counts code points, but some validators count a letter with its accents as one character. A string is rejected only
         // if both counts fail.
-        return SizeFault(new StringInfo(text).LengthInTextElements, text.EnumerateRunes().Count(), schema, "Length", "characters");
+        return CheckSize(new StringInfo(text).LengthInTextElements, text.EnumerateRunes().Count(), schema, "Length", "characters");
     }
 
     // Regex dialects disagree on non-ASCII text and on nested character classes, so those cases are assumed to match.
@@ -101,9 +101,9 @@ internal static class ValueRules
         if (text.AsSpan().ContainsAnyExceptInRange(' ', '~') || pattern.Contains("[:", StringComparison.Ordinal)) return true;
         try
         {
-            return Regex.IsMatch(text, pattern, RegexOptions.ECMAScript, MatchPatience);
+            return Regex.IsMatch(text, pattern, RegexOptions.ECMAScript, MatchTimeout);
         }
-        catch (Exception fault) when (fault is RegexParseException or RegexMatchTimeoutException)
+        catch (Exception exception) when (exception is RegexParseException or RegexMatchTimeoutException)
         {
             return true;
         }

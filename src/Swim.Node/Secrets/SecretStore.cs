@@ -16,15 +16,15 @@ internal sealed class SecretStore(string? source)
 {
     public const string NotFound = "SECRET_NOT_FOUND";
 
-    private const string NoFile = "the directory of --secrets has no such file";
-    private const string FromEnvironment = "env:";
+    private const string NoFileReason = "the directory of --secrets has no such file";
+    private const string EnvironmentSourcePrefix = "env:";
     private const int BytesMax = 64 * 1024;
-    private const int ListedMax = 1_000;
+    private const int FilesMax = 1_000;
 
     private string? Prefix =>
-        source?.StartsWith(FromEnvironment, StringComparison.Ordinal) == true ? source[FromEnvironment.Length..] : null;
+        source?.StartsWith(EnvironmentSourcePrefix, StringComparison.Ordinal) == true ? source[EnvironmentSourcePrefix.Length..] : null;
 
-    public IEnumerable<string> Faults => Prefix switch
+    public IEnumerable<string> ConfigurationErrors => Prefix switch
     {
         "" => ["--secrets env: needs a prefix, such as env:SECRET_. Without one, workflows could read every variable."],
         null when source is not null && !Directory.Exists(source) => [$"--secrets '{source}' is not a directory: give one, or env:PREFIX."],
@@ -35,7 +35,7 @@ internal sealed class SecretStore(string? source)
     /// Replaces the secret placeholders in an attempt's arguments, and returns a mask for the values that were used. A missing secret is a
     /// retryable failure, because another node may have it.
     /// </summary>
-    public (ReadOnlyMemory<byte> Arguments, SecretMask Mask, TaskFailure? Failure) Fill(ReadOnlyMemory<byte> arguments, CallTerms? call)
+    public (ReadOnlyMemory<byte> Arguments, SecretMask Mask, TaskFailure? Failure) Substitute(ReadOnlyMemory<byte> arguments, CallTerms? call)
     {
         if (call is not { SecretMark.Length: > 0 }) return (arguments, SecretMask.None, null);
 
@@ -44,11 +44,11 @@ internal sealed class SecretStore(string? source)
         var (filled, values) = (new StringBuilder(parts[0]), new Dictionary<string, string>());
         foreach (var part in parts.Skip(1).Select(static part => part.Split(']', 2)))
         {
-            var why = "it makes the arguments too large";
+            var reason = "it makes the arguments too large";
             if (filled.Length > 2 * Core.Workflows.WorkflowLimits.ArgumentsBytesMax
-                || (values.GetValueOrDefault(part[0]) ?? Find(call.Namespace, part[0], out why)) is not { } value)
-                return (default, SecretMask.None, new TaskFailure(NotFound, $"This node cannot use the secret '{part[0]}': {why}.", true));
-            filled.Append(SecretMask.InJson(values[part[0]] = value)).Append(part[^1]);
+                || (values.GetValueOrDefault(part[0]) ?? Find(call.Namespace, part[0], out reason)) is not { } value)
+                return (default, SecretMask.None, new TaskFailure(NotFound, $"This node cannot use the secret '{part[0]}': {reason}.", true));
+            filled.Append(SecretMask.EscapeForJson(values[part[0]] = value)).Append(part[^1]);
         }
 
         return (Encoding.UTF8.GetBytes(filled.ToString()), new SecretMask(values.Values), null);
@@ -58,47 +58,47 @@ internal sealed class SecretStore(string? source)
     /// Returns a mask for all secrets. It is used for attempts that another node assigned to a worker, because their secrets aren't known
     /// here.
     /// </summary>
-    public SecretMask MaskOfAll() => new(All().OfType<string>().Where(static value => value.Length >= SecretMask.DistinctLength));
+    public SecretMask CreateMaskForAll() => new(ReadAll().OfType<string>().Where(static value => value.Length >= SecretMask.MinFragmentLength));
 
-    private IEnumerable<string?> All()
+    private IEnumerable<string?> ReadAll()
     {
         if (Prefix is { } prefix)
             return Environment.GetEnvironmentVariables().Keys.Cast<string>()
                 .Where(name => name.StartsWith(prefix, StringComparison.Ordinal)).Select(Environment.GetEnvironmentVariable);
         var twoLevels = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 1 };
         return Directory.Exists(source)
-            ? Directory.EnumerateFiles(source, "*", twoLevels).Take(ListedMax).Select(file => Read(file, out _))
+            ? Directory.EnumerateFiles(source, "*", twoLevels).Take(FilesMax).Select(file => Read(file, out _))
             : [];
     }
 
-    private string? Find(string @namespace, string name, out string why)
+    private string? Find(string @namespace, string name, out string reason)
     {
-        why = "start it with --secrets";
-        if (source is null || !IsPlain(name)) return null;
-        if (Prefix is null) return FindFile(source, FolderOf(@namespace), name, out why);
+        reason = "start it with --secrets";
+        if (source is null || !IsValidName(name)) return null;
+        if (Prefix is null) return FindFile(source, FolderOf(@namespace), name, out reason);
         var variable = Prefix + name.ToUpperInvariant().Replace('-', '_').Replace('.', '_');
-        why = $"the variable {variable} is not set";
+        reason = $"the variable {variable} is not set";
         return Environment.GetEnvironmentVariable(variable) is [_, ..] value ? value : null;
     }
 
     /// <summary>Reads a secret from the namespace's folder, or else from the top-level directory that all namespaces share.</summary>
-    private static string? FindFile(string directory, string folder, string name, out string why)
+    private static string? FindFile(string directory, string folder, string name, out string reason)
     {
-        var own = Path.Combine(directory, folder, name);
-        if (IsSpelledSo(directory, folder) && IsSpelledSo(Path.Combine(directory, folder), name) && File.Exists(own)) return Read(own, out why);
-        why = NoFile;
-        return IsSpelledSo(directory, name) ? Read(Path.Combine(directory, name), out why) : null;
+        var namespacePath = Path.Combine(directory, folder, name);
+        if (HasExactName(directory, folder) && HasExactName(Path.Combine(directory, folder), name) && File.Exists(namespacePath)) return Read(namespacePath, out reason);
+        reason = NoFileReason;
+        return HasExactName(directory, name) ? Read(Path.Combine(directory, name), out reason) : null;
     }
 
     // Compares the name case-sensitively. Otherwise, the namespace 'Shop' would read the secrets of 'shop' on Windows and macOS.
-    private static bool IsSpelledSo(string directory, string name)
+    private static bool HasExactName(string directory, string name)
     {
         try
         {
             return HostPlatform.Current.HasExactFileNames
                 || Directory.EnumerateFileSystemEntries(directory).Any(entry => Path.GetFileName(entry) == name);
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             return false;
         }
@@ -112,26 +112,26 @@ internal sealed class SecretStore(string? source)
         return folder.StartsWith('.') ? $"%2E{folder[1..]}" : folder;
     }
 
-    private static bool IsPlain(string name) => WorkerTool.IsName(name) && name[0] != '.';
+    private static bool IsValidName(string name) => WorkerTool.IsName(name) && name[0] != '.';
 
     // Trailing line breaks and blank lines aren't part of a secret, but spaces at the end of its last line may be.
-    private static string? WithoutEnd(string text) => string.IsNullOrWhiteSpace(text) ? null
+    private static string? TrimTrailingLines(string text) => string.IsNullOrWhiteSpace(text) ? null
         : text.IndexOfAny(['\r', '\n'], text.TrimEnd().Length) is >= 0 and var end ? text[..end] : text;
 
     // The file is decoded and trimmed, because editors add a final line break, and some write UTF-16.
-    private static string? Read(string file, out string why)
+    private static string? Read(string file, out string reason)
     {
         try
         {
             using var stream = File.OpenRead(file);
             var bytes = new byte[BytesMax + 1];
             var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-            why = $"its file must have 1 to {BytesMax} bytes of Unicode text";
-            return length <= BytesMax ? WithoutEnd(TextDecoding.Decode(bytes.AsSpan(0, length), out _) ?? "") : null;
+            reason = $"its file must have 1 to {BytesMax} bytes of Unicode text";
+            return length <= BytesMax ? TrimTrailingLines(TextDecoding.Decode(bytes.AsSpan(0, length), out _) ?? "") : null;
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            why = fault is FileNotFoundException ? NoFile : "its file cannot be read";
+            reason = exception is FileNotFoundException ? NoFileReason : "its file cannot be read";
             return null;
         }
     }

@@ -17,41 +17,41 @@ namespace Swim.Node.Security;
 /// </summary>
 internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters counters, SecurityLog log) : IAsyncDisposable
 {
-    public static readonly TimeSpan JoinTokenLife = TimeSpan.FromHours(1);
+    public static readonly TimeSpan JoinTokenLifetime = TimeSpan.FromHours(1);
 
     // The grants of the node's pool processes. The last two are for the workflows that handlers return. Withholding them would protect
     // nothing, because these processes run as the node's user.
     private const string PoolGrants = "serve=* http:private secret:*";
-    private static readonly TimeSpan OwnTokenLife = TimeSpan.FromDays(7);
+    private static readonly TimeSpan ApplicationTokenLifetime = TimeSpan.FromDays(7);
     private readonly PeriodicTimer _timer = new(TimeSpan.FromSeconds(1));
     private readonly SecurityFiles _files = new(options.DataDirectory);
-    private readonly Dictionary<string, string> _written = [];
-    private Task _tending = Task.CompletedTask;
+    private readonly Dictionary<string, string> _writtenTextByPath = [];
+    private Task _maintenance = Task.CompletedTask;
     private MembershipLoop _membership = null!;
     private int _grpcPort;
-    private volatile string _ownToken = "", _workerToken = "";
+    private volatile string _applicationToken = "", _workerToken = "";
 
     /// <summary>The node's certificates and TLS handshakes, which are ready before the ports open.</summary>
     public NodeTls Tls { get; } = new(options, self, ClusterKeys.Read(options)!, log);
 
     public CallLimits Limits { get; } = new(options.CallsPerSecond);
 
-    public Gate Gate { get; private set; } = null!;
+    public AccessGate Gate { get; private set; } = null!;
 
-    public Contact Contact => Contact.Of(options, self, _membership.Members, _grpcPort);
+    public ClusterContact Contact => ClusterContact.Of(options, self, _membership.Members, _grpcPort);
 
     /// <summary>The token of the application that hosts this node. This node doesn't apply rate limits to it.</summary>
-    public string OwnToken => _ownToken;
+    public string ApplicationToken => _applicationToken;
 
-    public ulong OwnTokenId { get; } = ClusterToken.NewId();
+    public ulong ApplicationTokenId { get; } = ClusterToken.NewId();
 
     /// <summary>
     /// The environment variables that tell a pool's processes where to find their token. The token itself isn't put in the environment.
     /// </summary>
     public Dictionary<string, string> PoolVariables =>
-        new() { [Credential.FileVariable] = _files.WorkerToken, ["SWIM_CA_FILE"] = _files.Roots };
+        new() { [Credential.FileVariable] = _files.WorkerToken, ["SWIM_CA_FILE"] = _files.RootCertificates };
 
-    public string NewJoinToken() => Tls.Trust.Primary.Sign(Contact.NewToken(ClusterToken.Join, options.Clock.GetUtcNow() + JoinTokenLife));
+    public string NewJoinToken() => Tls.Trust.Primary.Sign(Contact.NewToken(ClusterToken.JoinPrefix, options.Clock.GetUtcNow() + JoinTokenLifetime));
 
     /// <summary>Creates the access checks and starts the background loop. Call this before the first call is served.</summary>
     public void Start(StateLoop state, MembershipLoop membership, PeerChannels channels, int grpcPort, Action<Exception> onFatal)
@@ -59,53 +59,53 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters co
         (_membership, _grpcPort) = (membership, grpcPort);
         var path = options.Audit ?? (options.Tls == TlsMode.On ? _files.Audit : NodeOptions.NoAudit);
         var audit = path == NodeOptions.NoAudit ? null : new AuditTrail(new AuditFile(path, log), self, options.Clock);
-        Gate = new Gate(options, counters, new CallerCheck(options, state, membership, Tls), this, audit);
+        Gate = new AccessGate(options, counters, new CallerAuthenticator(options, state, membership, Tls), this, audit);
         Tls.Renewed += channels.Renew;
         Tls.Renewed += SignTokens;
         SignTokens();
-        _tending = TendAsync(onFatal);
+        _maintenance = MaintainAsync(onFatal);
     }
 
     public async ValueTask DisposeAsync()
     {
         _timer.Dispose();
-        await _tending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _maintenance.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Limits.Dispose();
         Tls.Discard();
     }
 
     // Without this loop, certificates would expire, and calls with revoked tokens would stay open.
-    private async Task TendAsync(Action<Exception> onFatal)
+    private async Task MaintainAsync(Action<Exception> onFatal)
     {
         try
         {
             while (await _timer.WaitForNextTickAsync().ConfigureAwait(false))
             {
                 Tls.RenewIfDue();
-                Gate.Tend();
+                Gate.OnTick();
                 WriteFiles();
             }
         }
-        catch (Exception fault)
+        catch (Exception exception)
         {
-            onFatal(fault);
+            onFatal(exception);
         }
     }
 
     private void SignTokens()
     {
-        var (trust, token) = (Tls.Trust, new ClusterToken(ClusterToken.User, OwnTokenId, Tls.Trust.Made + OwnTokenLife));
-        _ownToken = trust.Primary.Sign(token with { Name = "application", Grants = "admin" });
+        var (trust, token) = (Tls.Trust, new ClusterToken(ClusterToken.UserPrefix, ApplicationTokenId, Tls.Trust.CreatedAt + ApplicationTokenLifetime));
+        _applicationToken = trust.Primary.Sign(token with { Name = "application", Grants = "admin" });
         _workerToken = trust.Primary.Sign(token with { Id = ClusterToken.NewId(), Name = "pools", Grants = PoolGrants });
         WriteFiles();
     }
 
     private void WriteFiles()
     {
-        lock (_written)
+        lock (_writtenTextByPath)
         {
             Write(_files.Contact, Contact.ToJson());
-            Write(_files.Roots, Authority.PemOf(Tls.Trust.Authorities));
+            Write(_files.RootCertificates, Authority.PemOf(Tls.Trust.Authorities));
             if (options.PoolsFile is not null) Write(_files.WorkerToken, _workerToken + "\n");
         }
     }
@@ -115,8 +115,8 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters co
     {
         try
         {
-            if (_written.GetValueOrDefault(path) != text) PrivateFile.Replace(path, text);
-            _written[path] = text;
+            if (_writtenTextByPath.GetValueOrDefault(path) != text) PrivateFile.Replace(path, text);
+            _writtenTextByPath[path] = text;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or Swim.Core.Storage.DiskException)
         {

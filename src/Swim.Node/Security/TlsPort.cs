@@ -13,48 +13,48 @@ namespace Swim.Node.Security;
 
 /// <summary>
 /// Connection middleware that serves both TLS and plaintext on one port, by checking a connection's first byte. The <c>AccessGate</c> later
-/// decides what a plaintext connection may do. This middleware must come after <see cref="ConnectionPlaces"/>, which limits the wait for
+/// decides what a plaintext connection may do. This middleware must come after <see cref="ConnectionLimiter"/>, which limits the wait for
 /// the first byte.
 /// </summary>
 internal sealed class TlsPort(Func<NodeSecurity> security, Counters counters)
 {
     private const byte HandshakeRecord = 22;
-    private ConnectionDelegate _http = null!;
+    private ConnectionDelegate _afterTls = null!;
 
     public void Serve(ListenOptions listen)
     {
         // Only the HTTP/2 port, which peers use, requests a client certificate. On the other port, a browser would show a dialog.
         var isForPeers = listen.Protocols == HttpProtocols.Http2;
-        listen.Use(handshake => connection => SortAsync(connection, handshake));
+        listen.Use(handshake => connection => RouteByFirstByteAsync(connection, handshake));
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
-            OnConnection = hello => ValueTask.FromResult(security().Tls.Answer(hello, isForPeers)),
+            OnConnection = hello => ValueTask.FromResult(security().Tls.CreateServerOptions(hello, isForPeers)),
             HandshakeTimeout = TimeSpan.FromSeconds(5),
         });
 
         // This runs after the handshake, or directly for plaintext. It releases the permit that limits concurrent handshakes.
-        listen.Use(http => _http = connection =>
+        listen.Use(http => _afterTls = connection =>
         {
             connection.Features.Get<RateLimitLease>()?.Dispose();
             return http(connection);
         });
     }
 
-    private async Task SortAsync(ConnectionContext connection, ConnectionDelegate handshake)
+    private async Task RouteByFirstByteAsync(ConnectionContext connection, ConnectionDelegate handshake)
     {
         var first = (await connection.Transport.Input.ReadAsync().ConfigureAwait(false)).Buffer;
         var isTls = first.FirstSpan is [HandshakeRecord, ..];
         connection.Transport.Input.AdvanceTo(first.Start);
-        await (isTls ? ShakeHandsAsync(connection, handshake) : _http(connection)).ConfigureAwait(false);
+        await (isTls ? HandshakeAsync(connection, handshake) : _afterTls(connection)).ConfigureAwait(false);
     }
 
-    private async Task ShakeHandsAsync(ConnectionContext connection, ConnectionDelegate handshake)
+    private async Task HandshakeAsync(ConnectionContext connection, ConnectionDelegate handshake)
     {
-        using var turn = security().Limits.EnterHandshake(ApiCall.TextOf((connection.RemoteEndPoint as IPEndPoint)?.Address));
-        connection.Features.Set(turn);
+        using var permit = security().Limits.EnterHandshake(ApiCall.FormatAddress((connection.RemoteEndPoint as IPEndPoint)?.Address));
+        connection.Features.Set(permit);
         try
         {
-            if (turn.IsAcquired) await handshake(connection).ConfigureAwait(false);
+            if (permit.IsAcquired) await handshake(connection).ConfigureAwait(false);
             else counters.Add("handshakes_refused");
         }
         catch (NotSupportedException) when (connection.Features.Get<TlsLink>() is null)

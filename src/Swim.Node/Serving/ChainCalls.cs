@@ -18,16 +18,16 @@ internal sealed class ChainCalls(IApiNode node, CoreCalls core)
     private const int RunsCheckedMax = 32;
 
     /// <summary>Sends a command that is safe to repeat, such as a cancellation, to the newest run.</summary>
-    public async Task<T> AskAsync<T>(WorkflowCommand command, ServerCallContext context)
+    public async Task<T> SendAsync<T>(WorkflowCommand command, ServerCallContext context)
         where T : Reply
     {
         for (var runs = 1; ; runs++)
         {
             try
             {
-                return await core.AskAsync<T>(command, context).ConfigureAwait(false);
+                return await core.SendAsync<T>(command, context).ConfigureAwait(false);
             }
-            catch (RpcException ended) when (runs < RunsMax && ApiErrors.SuccessorOf(ended) is { } successor)
+            catch (RpcException finished) when (runs < RunsMax && ApiErrors.SuccessorOf(finished) is { } successor)
             {
                 command = command with { Id = successor };
             }
@@ -48,10 +48,10 @@ internal sealed class ChainCalls(IApiNode node, CoreCalls core)
         {
             try
             {
-                return (signal.Id, await core.AskAsync<Submitted>(signal, context, signal.Wait).ConfigureAwait(false));
+                return (signal.Id, await core.SendAsync<Submitted>(signal, context, signal.Wait).ConfigureAwait(false));
             }
-            catch (RpcException ended) when (
-                !(callerFollows && signal.MaySkipRuns) && runs < RunsMax && ApiErrors.SuccessorOf(ended) is { } successor)
+            catch (RpcException finished) when (
+                !(callerFollows && signal.MaySkipRuns) && runs < RunsMax && ApiErrors.SuccessorOf(finished) is { } successor)
             {
                 previous = signal.Id;
                 signal = signal with { Id = successor, MaySkipRuns = signal.MaySkipRuns || runs >= RunsCheckedMax };

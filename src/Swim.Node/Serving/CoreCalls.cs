@@ -15,12 +15,12 @@ namespace Swim.Node.Serving;
 /// </summary>
 internal sealed class CoreCalls(IApiNode node)
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
 
     public static RpcException Stopping() => ApiErrors.Of(StatusCode.Unavailable, "STOPPING", "This node is stopping. Use another node.", true);
 
     /// <summary>Returns the error of a call that a core's loop didn't accept, because it is full or has stopped.</summary>
-    public static RpcException Unanswered(IApiNode node) => node.Stopping.IsCancellationRequested ? Stopping() : ApiErrors.Busy();
+    public static RpcException NotAccepted(IApiNode node) => node.Stopping.IsCancellationRequested ? Stopping() : ApiErrors.Busy();
 
     /// <summary>Returns the error of a call whose token was cancelled.</summary>
     public static RpcException Interrupted(IApiNode node) => node.Stopping.IsCancellationRequested
@@ -31,31 +31,31 @@ internal sealed class CoreCalls(IApiNode node)
     /// Sends a command, and returns its reply or throws an API error. <paramref name="wait"/> is the time that the command itself asks to
     /// wait, which extends the timeout.
     /// </summary>
-    public async Task<T> AskAsync<T>(Command command, ServerCallContext context, TimeSpan wait = default) where T : Reply
+    public async Task<T> SendAsync<T>(Command command, ServerCallContext context, TimeSpan wait = default) where T : Reply
     {
-        if (node is NodeParts { HasJoined: false } searching && (searching.Options.Discovery is not null || searching.Membership.HadLeft))
-            throw ApiErrors.Of(StatusCode.Unavailable, "NOT_READY", searching.WhyNotJoined, true);
+        if (node is NodeParts { HasJoined: false } joining && (joining.Options.Discovery is not null || joining.Membership.HadLeft))
+            throw ApiErrors.Of(StatusCode.Unavailable, "NOT_READY", joining.NotJoinedReason, true);
         if (!node.HasJoined)
             throw ApiErrors.Of(StatusCode.Unavailable, "NOT_READY",
                 "This node has not joined the cluster: no address in --seeds answered. Check --seeds, or use another node.", true);
         using var deadline = DeadlineOf(context, wait);
         var cancel = deadline?.Token ?? context.CancellationToken;
         // A call that came over the network keeps the memory reservation for its response until the response has been sent.
-        var request = HttpCall.FeatureOf<Transfer>(context);
-        var lease = MayHaveLargeAnswer(command) ? request?.Answer ?? new AnswerLease() : null;
+        var transfer = HttpCall.FeatureOf<TransferMonitor>(context);
+        var lease = MayHaveLargeAnswer(command) ? transfer?.Lease ?? new ResponseLease() : null;
         lease?.Release();
         try
         {
-            var asked = lease is null ? node.AskAsync(command, cancel) : node.ReadAsync(command, lease, cancel);
-            var answer = await asked.ConfigureAwait(false);
-            if (answer is Submitted submitted) await GuardAsync(command, submitted, cancel).ConfigureAwait(false);
-            return answer switch
+            var pending = lease is null ? node.SendAsync(command, cancel) : node.ReadAsync(command, lease, cancel);
+            var result = await pending.ConfigureAwait(false);
+            if (result is Submitted submitted) await EnsureSafeToAcknowledgeAsync(command, submitted, cancel).ConfigureAwait(false);
+            return result switch
             {
                 T reply => reply,
                 Refused { Code: Denial.ForbiddenCode } refused when ApiCall.Of(context) is { } call =>
                     throw call.Deny(Denial.Forbidden(refused.Message)),
                 Refused refused => throw ApiErrors.Of(refused),
-                _ => throw Unanswered(node),
+                _ => throw NotAccepted(node),
             };
         }
         catch (OperationCanceledException)
@@ -64,7 +64,7 @@ internal sealed class CoreCalls(IApiNode node)
         }
         finally
         {
-            if (request is null) lease?.Close();
+            if (transfer is null) lease?.Close();
         }
     }
 
@@ -76,14 +76,14 @@ internal sealed class CoreCalls(IApiNode node)
     {
         if (context is DirectContext) return null;
         var deadline = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, node.Stopping);
-        if (node.HasDeadlines) deadline.CancelAfter(wait + Patience);
+        if (node.HasDeadlines) deadline.CancelAfter(wait + CallTimeout);
         return deadline;
     }
 
     /// <summary>
     /// With discovery, an ephemeral node must not acknowledge a job if the other members might remove the node with the only copy.
     /// </summary>
-    private async ValueTask GuardAsync(Command command, Submitted submitted, CancellationToken cancel)
+    private async ValueTask EnsureSafeToAcknowledgeAsync(Command command, Submitted submitted, CancellationToken cancel)
     {
         if (node is not NodeParts { Membership.Discovery: { } discovery }) return;
         if (!await discovery.MayAcknowledgeAsync(command, submitted, cancel).ConfigureAwait(false))

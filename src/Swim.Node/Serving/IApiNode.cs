@@ -40,25 +40,25 @@ internal interface IApiNode
     IReadOnlyList<string> McpPools { get; }
 
     /// <summary>The names of the handlers in the application that hosts this node, whether they are connected or not.</summary>
-    IReadOnlySet<string> OwnTools { get; }
+    IReadOnlySet<string> ApplicationTools { get; }
 
-    DeclarationBook Declarations { get; }
+    DeclarationRegistry Declarations { get; }
 
-    WatchPlaces Watches { get; }
+    WatchLimiter Watches { get; }
 
-    ReadingRoom Reading { get; }
+    DocumentMemoryQuota DocumentMemory { get; }
 
     /// <summary>The cache of recently validated documents.</summary>
-    ReadDocuments Documents { get; }
+    ParsedDocumentCache Documents { get; }
 
     /// <summary>The current members and workers.</summary>
-    ClusterSight Sight { get; }
+    ClusterSnapshot ClusterSnapshot { get; }
 
     /// <summary>The number of a batch's entries that are processed concurrently while the batch is paced.</summary>
     int BatchConcurrency { get; }
 
     /// <summary>The access checks for calls, or null if the node has no TLS.</summary>
-    Gate? Gate { get; }
+    AccessGate? Gate { get; }
 
     /// <summary>A token that is cancelled when the node starts to shut down.</summary>
     CancellationToken Stopping { get; }
@@ -70,13 +70,13 @@ internal interface IApiNode
     MemberRecord? FindMember(NodeId node);
 
     /// <summary>Sends a command to the state core, and returns its reply. Returns null if the node is overloaded.</summary>
-    Task<Reply?> AskAsync(Command command, CancellationToken cancel);
+    Task<Reply?> SendAsync(Command command, CancellationToken cancel);
 
     /// <summary>Sends a read-only command whose reply may be large. The lease holds the memory for that reply.</summary>
-    Task<Reply?> ReadAsync(Command command, AnswerLease lease, CancellationToken cancel) => AskAsync(command, cancel);
+    Task<Reply?> ReadAsync(Command command, ResponseLease lease, CancellationToken cancel) => SendAsync(command, cancel);
 
     /// <summary>Returns the workers that are connected to this node, or null before the node has a ring.</summary>
-    Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync();
+    Task<IReadOnlyList<WorkerGroup>?> GetWorkersAsync();
 
     /// <summary>Returns an invoker for calling the API of a member.</summary>
     /// <exception cref="RpcException">The member is already known to be unreachable.</exception>

@@ -14,7 +14,7 @@ internal static class JournalMapping
         After = request.After,
         TimeUnixMs = request.TimeMs,
         Inputs = { request.Inputs.Select(ToProto) },
-        Needs = request.Needs,
+        Needs = request.MinVersion,
     };
 
     public static V1.JournalPage ToProto(JournalPage page) =>
@@ -67,7 +67,7 @@ internal static class JournalMapping
         Inputs = { decision.Inputs.Select(ToProto) },
         Commands = { decision.Commands.Select(ToProto) },
         Version = decision.Version,
-        Needs = decision.Needs,
+        Needs = decision.MinVersion,
     };
 
     private static V1.DecisionInput ToProto(DecisionInput input) => new()

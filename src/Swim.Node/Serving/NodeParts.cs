@@ -5,11 +5,11 @@ using Swim.Core.Pools;
 using Swim.Core.Primitives;
 using Swim.Node.Calls;
 using Swim.Node.Configuration;
+using Swim.Node.Encryption;
 using Swim.Node.Hosting;
 using Swim.Node.Hosting.Stalls;
 using Swim.Node.Observability;
 using Swim.Node.Platform;
-using Swim.Node.Sealing;
 using Swim.Node.Security;
 using Swim.Node.Security.Access;
 using Swim.Node.Transport;
@@ -24,22 +24,22 @@ internal sealed record NodeParts(
     : IApiNode
 {
     /// <summary>The limit on concurrent workflow watches.</summary>
-    public WatchPlaces Watches { get; } = new();
+    public WatchLimiter Watches { get; } = new();
 
     /// <summary>The component that takes the node out of its cluster.</summary>
-    public required Departure Departure { get; init; }
+    public required LeaveCoordinator Departure { get; init; }
 
     /// <summary>The component that detects a stalled loop.</summary>
     public required Watchdog Watchdog { get; init; }
 
     /// <summary>The memory quota for documents that are being validated.</summary>
-    public ReadingRoom Reading { get; } = new(Options.Memory);
+    public DocumentMemoryQuota DocumentMemory { get; } = new(Options.Memory);
 
     /// <summary>The gRPC channels to the other nodes.</summary>
     public required PeerChannels Channels { get; init; }
 
     /// <summary>The cluster keys that encrypt membership packets, or null if the node has none.</summary>
-    public KeyKeeper? Keys { get; init; }
+    public KeyRingUpdater? Keys { get; init; }
 
     /// <summary>
     /// The name of the cluster from whose backup the data directory was restored, or an empty string if it wasn't restored.
@@ -58,14 +58,14 @@ internal sealed record NodeParts(
     /// <summary>
     /// True if the node can accept new work: it has joined, it hasn't stalled, its clock is correct, and its disk isn't full.
     /// </summary>
-    public bool IsReady => WhyNotReady is null;
+    public bool IsReady => NotReadyReason is null;
 
     /// <summary>The reason why the node isn't ready, with advice. It is null while the node is ready.</summary>
-    public string? WhyNotReady =>
+    public string? NotReadyReason =>
         Watchdog.Stall is { } stall ? $"{stall} Restart the node if it doesn't recover."
-        : !Membership.IsReady ? WhyNotJoined
+        : !Membership.IsReady ? NotJoinedReason
         : State.IsClockOff ? "The node's clock differs from the cluster's; it accepts no writes. Correct the clock."
-        : State.AreStampsRefused ? "The node's data has timestamps in the future; it accepts no writes. "
+        : State.AreTimestampsRejected ? "The node's data has timestamps in the future; it accepts no writes. "
             + "Check the clocks. If they are right, stop the node and run 'swim log restamp' on its data directory."
         : State.IsDiskFull ? "The node's disk is full; it accepts no writes. Free some space."
         : null;
@@ -74,17 +74,17 @@ internal sealed record NodeParts(
     /// The reason why the node isn't ready, or else why a rolling update should still wait after this node's start. It is null if there is
     /// neither.
     /// </summary>
-    public string? WhyNotSettled => WhyNotReady ?? State.WhyUnsettled;
+    public string? NotSettledReason => NotReadyReason ?? State.UnsettledReason;
 
-    public string WhyNotJoined => $"The node has not joined the cluster: {JoinAdvice.For(Options, Membership)}";
+    public string NotJoinedReason => $"The node has not joined the cluster: {JoinAdvice.For(Options, Membership)}";
 
-    public IReadOnlySet<string> OwnTools => Options.OwnTools;
+    public IReadOnlySet<string> ApplicationTools => Options.ApplicationTools;
 
-    public DeclarationBook Declarations { get; } = new();
+    public DeclarationRegistry Declarations { get; } = new();
 
-    public ReadDocuments Documents { get; } = new();
+    public ParsedDocumentCache Documents { get; } = new();
 
-    public ClusterSight Sight => new(Membership.Members, State.Pools);
+    public ClusterSnapshot ClusterSnapshot => new(Membership.Members, State.Pools);
 
     public int BatchConcurrency => 128;
 
@@ -94,11 +94,11 @@ internal sealed record NodeParts(
 
     public long NowMs => HostClock.Now.WallMs;
 
-    public IEnumerable<MemberRecord> Members => Membership.Members.Members.Values.Where(member => !Membership.IsForgotten(member));
+    public IEnumerable<MemberRecord> Members => Membership.Members.Members.Values.Where(member => !Membership.IsRemoved(member));
 
     public PoolDirectory Pools => State.Pools;
 
-    public Gate? Gate => Security?.Gate;
+    public AccessGate? Gate => Security?.Gate;
 
     public bool HasDeadlines => !Options.IsDebugged();
 
@@ -111,17 +111,17 @@ internal sealed record NodeParts(
 
     public MemberRecord? FindMember(NodeId node) => Membership.Members.Members.GetValueOrDefault(node);
 
-    public Task<Reply?> AskAsync(Command command, CancellationToken cancel) => State.AskAsync(command, cancel);
+    public Task<Reply?> SendAsync(Command command, CancellationToken cancel) => State.SendAsync(command, cancel);
 
-    public Task<Reply?> ReadAsync(Command command, AnswerLease lease, CancellationToken cancel) => State.ReadAsync(command, lease, cancel);
+    public Task<Reply?> ReadAsync(Command command, ResponseLease lease, CancellationToken cancel) => State.ReadAsync(command, lease, cancel);
 
-    public Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync() => State.LookAtWorkersAsync();
+    public Task<IReadOnlyList<WorkerGroup>?> GetWorkersAsync() => State.GetWorkersAsync();
 
     public CallInvoker InvokerOf(MemberRecord member) =>
-        member.Id == Self && OwnInvoker is { } own ? own(this) : Channels.To(member.Meta.GrpcAddress).CreateCallInvoker();
+        member.Id == Self && SelfInvoker is { } createInvoker ? createInvoker(this) : Channels.To(member.Meta.GrpcAddress).CreateCallInvoker();
 
     /// <summary>Creates the invoker through which a node without ports calls itself.</summary>
-    public Func<NodeParts, CallInvoker>? OwnInvoker { get; init; }
+    public Func<NodeParts, CallInvoker>? SelfInvoker { get; init; }
 
     public Guid NewGuid() => Guid.NewGuid();
 }

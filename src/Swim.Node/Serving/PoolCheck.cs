@@ -16,7 +16,7 @@ namespace Swim.Node.Serving;
 internal sealed class PoolCheck(IApiNode node)
 {
     private const int NamedMax = 20;
-    private static readonly TimeSpan AskPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
 
     private IEnumerable<WorkerGroup> Groups => node.Pools.GroupsOn(member => node.FindMember(member) is { IsLive: true });
 
@@ -32,74 +32,74 @@ internal sealed class PoolCheck(IApiNode node)
             RetentionAbove = 2 * node.Options.Forgetting.Grace,
             AllowShell = node.Members.Any(static member => member.IsLive && member.Meta.Has(ToolCatalog.ShellCapability)),
             IsServed = IsServed,
-            SchemaFaults = new ArgumentCheck(Groups).FaultsIn,
+            SchemaFaults = new ArgumentCheck(Groups).Validate,
         };
         var reading = WorkflowDocument.Read(document, format, options, included);
         if (!reading.TryGet(out var definition)) return reading;
-        var unknown = await UnknownAsync(definition, cancel).ConfigureAwait(false);
+        var unknown = await FindUnknownToolsAsync(definition, cancel).ConfigureAwait(false);
         if (unknown.Count == 0) return reading;
         options = options with
         {
-            UnknownTools = unknown.ToDictionary(static one => one.Key, static one => one.Value.ToString()),
-            MeantTools = unknown.ToDictionary(static one => one.Key, static one => one.Value.Meant),
+            UnknownTools = unknown.ToDictionary(static entry => entry.Key, static entry => entry.Value.ToString()),
+            MeantTools = unknown.ToDictionary(static entry => entry.Key, static entry => entry.Value.Meant),
         };
         return WorkflowDocument.Read(document, format, options, included);
     }
 
     /// <summary>Returns warnings about tasks that would wait for a worker, and about likely mistakes.</summary>
     public IEnumerable<string> Warnings(WorkflowDefinition definition, ReadOnlyMemory<byte> input = default) =>
-        NeedsOf(definition).Where(need => !IsOwn(need)).Select(need => PoolWords.Missing(need, Groups)).OfType<string>().Take(NamedMax)
+        NeedsOf(definition).Where(need => !IsServedByApplication(need)).Select(need => PoolWords.Missing(need, Groups)).OfType<string>().Take(NamedMax)
             .Select(static missing => $"{missing} A task will wait.")
             .Concat(WorkflowWarnings.Of(definition, input).Take(NamedMax)).Distinct();
 
     /// <summary>
     /// Returns true if validating the document queries other nodes. The result may then differ next time, and must not be cached.
     /// </summary>
-    public bool Doubts(WorkflowDefinition definition) => Doubted(definition).Any();
+    public bool HasUnconfirmedTools(WorkflowDefinition definition) => UnconfirmedNeeds(definition).Any();
 
-    private IEnumerable<TaskNeed> Doubted(WorkflowDefinition definition) => NeedsOf(definition).DistinctBy(static need => need.Tool)
+    private IEnumerable<TaskNeed> UnconfirmedNeeds(WorkflowDefinition definition) => NeedsOf(definition).DistinctBy(static need => need.Tool)
         .Where(need => !IsServed(need.Tool) && (WorkerTool.IsMcp(need.Pool) || Groups.Any(group => group.Pool == need.Pool)));
 
-    private bool IsOwn(TaskNeed need) => node.OwnTools.Contains(need.Tool) && need.CapabilityList().Length == 0;
+    private bool IsServedByApplication(TaskNeed need) => node.ApplicationTools.Contains(need.Tool) && need.CapabilityList().Length == 0;
 
     // Returns true if a worker has the tool, had it a moment ago, or is about to connect from this process.
-    private bool IsServed(string tool) => node.OwnTools.Contains(tool) || Groups.Any(group => group.Has(tool));
+    private bool IsServed(string tool) => node.ApplicationTools.Contains(tool) || Groups.Any(group => group.Has(tool));
 
     /// <summary>
     /// Returns the tools that their pools don't have, and the tools of unknown MCP servers, each with an error message. All reachable nodes
     /// are queried before a tool is rejected, because a worker with a new version may have just connected to one of them.
     /// </summary>
-    private async Task<Dictionary<string, Wording>> UnknownAsync(WorkflowDefinition definition, CancellationToken cancel)
+    private async Task<Dictionary<string, Wording>> FindUnknownToolsAsync(WorkflowDefinition definition, CancellationToken cancel)
     {
-        var doubted = Doubted(definition).Take(NamedMax).ToList();
-        if (doubted.Count == 0) return [];
-        var asked = node.Members.Where(static member => member.IsLive && member.Meta.Level >= WorkerTool.Level);
-        var answers = await Task.WhenAll(asked.Select(member => AskAsync(member, cancel))).ConfigureAwait(false);
-        var pools = answers.SelectMany(static groups => groups).ToLookup(static group => group.Pool);
-        return doubted.Select(need => (need.Tool, Why: WhyUnknown(need, pools))).Where(static one => !one.Why.IsEmpty).ToDictionary();
+        var unconfirmed = UnconfirmedNeeds(definition).Take(NamedMax).ToList();
+        if (unconfirmed.Count == 0) return [];
+        var members = node.Members.Where(static member => member.IsLive && member.Meta.Level >= WorkerTool.Level);
+        var responses = await Task.WhenAll(members.Select(member => ListWorkersOfAsync(member, cancel))).ConfigureAwait(false);
+        var pools = responses.SelectMany(static groups => groups).ToLookup(static group => group.Pool);
+        return unconfirmed.Select(need => (need.Tool, Reason: DescribeUnknownTool(need, pools))).Where(static entry => !entry.Reason.IsEmpty).ToDictionary();
     }
 
     // Returns an empty message if the task may simply wait for a worker.
-    private static Wording WhyUnknown(TaskNeed need, ILookup<string, V1.WorkerGroup> pools)
+    private static Wording DescribeUnknownTool(TaskNeed need, ILookup<string, V1.WorkerGroup> pools)
     {
         var pool = pools[need.Pool];
         if (WorkerTool.IsMcp(need.Pool) && !pool.Any()) return PoolWords.NoSuchServer(need, pools.Select(static known => known.Key));
-        return Lacks(pool, need) ? PoolWords.NoSuchTool(need, pool.SelectMany(static group => group.Tasks)) : "";
+        return IsMissingFromPool(pool, need) ? PoolWords.NoSuchTool(need, pool.SelectMany(static group => group.Tasks)) : "";
     }
 
-    private static bool Lacks(IEnumerable<V1.WorkerGroup> pool, TaskNeed need) =>
+    private static bool IsMissingFromPool(IEnumerable<V1.WorkerGroup> pool, TaskNeed need) =>
         pool.Any(static group => group.Workers > 0) && !pool.Any(group => group.Tasks.Contains(need.Tool[(need.Pool.Length + 1)..]));
 
     private static IEnumerable<TaskNeed> NeedsOf(WorkflowDefinition definition) =>
         definition.Level == 0 ? [] : definition.AllTasks.Select(static task => task.Need).Where(static need => need.IsForWorker).Distinct();
 
-    private async Task<IEnumerable<V1.WorkerGroup>> AskAsync(MemberRecord member, CancellationToken cancel)
+    private async Task<IEnumerable<V1.WorkerGroup>> ListWorkersOfAsync(MemberRecord member, CancellationToken cancel)
     {
         try
         {
             var client = new V1.Workers.WorkersClient(node.InvokerOf(member));
             using var call =
-                client.ListWorkersAsync(new V1.ListWorkersRequest { Local = true }, null, DateTime.UtcNow + AskPatience, cancel);
+                client.ListWorkersAsync(new V1.ListWorkersRequest { Local = true }, null, DateTime.UtcNow + CallTimeout, cancel);
             return (await call.ConfigureAwait(false)).Groups;
         }
         catch (RpcException)

@@ -21,11 +21,11 @@ internal sealed record WorkflowSource(string Document, string Format, IReadOnlyD
 
     /// <summary>The number of characters in all the documents, and in the paths of the included documents.</summary>
     public int Length { get; } =
-        Document.Length + (Included is { Count: > 0 } ? Included.Sum(static one => one.Key.Length + one.Value.Length) : 0);
+        Document.Length + (Included is { Count: > 0 } ? Included.Sum(static pair => pair.Key.Length + pair.Value.Length) : 0);
 }
 
 /// <summary>A validated workflow, with its definition and input in the canonical form that is stored.</summary>
-internal sealed record CompiledWorkflow(ReadDocument Read, byte[] Definition, byte[] Input);
+internal sealed record CompiledWorkflow(ParsedDocument Parsed, byte[] Definition, byte[] Input);
 
 /// <summary>
 /// Parses and validates workflow documents for this cluster, and converts them to the canonical form that is stored. It caches the results,
@@ -59,16 +59,16 @@ internal sealed class WorkflowCompiler(IApiNode node)
     {
         var consistency = ReadConsistency(request.Consistency);
         var source = new WorkflowSource(request.Document, request.Format, request.Documents, request.InputJson);
-        var compiled = await CompileAsync(source, Admit, context.CancellationToken).ConfigureAwait(false);
+        var compiled = await CompileAsync(source, Authorize, context.CancellationToken).ConfigureAwait(false);
         return WithinLimit(compiled);
 
-        ReadDocument Admit(ReadDocument read)
+        ParsedDocument Authorize(ParsedDocument parsed)
         {
-            ApiCall.Of(context)?.RequireTools(read.Guarded);
-            if (request.Labels.Count == 0 && consistency is null) return read;
-            var labelled = request.Labels.Count > 0 ? WithLabels(read.Definition, request.Labels) : read.Definition;
+            ApiCall.Of(context)?.RequireTools(parsed.RequiredGrants);
+            if (request.Labels.Count == 0 && consistency is null) return parsed;
+            var labelled = request.Labels.Count > 0 ? WithLabels(parsed.Definition, request.Labels) : parsed.Definition;
             var changed = labelled with { Consistency = consistency ?? labelled.Consistency };
-            return new ReadDocument(changed) { Warnings = WarningsOf(read) };
+            return new ParsedDocument(changed) { Warnings = WarningsOf(parsed) };
         }
     }
 
@@ -77,51 +77,51 @@ internal sealed class WorkflowCompiler(IApiNode node)
     /// because the cache is shared by all callers. The caller must check the size of the result.
     /// </summary>
     public async ValueTask<CompiledWorkflow> CompileAsync(
-        WorkflowSource source, Func<ReadDocument, ReadDocument> admit, CancellationToken cancel)
+        WorkflowSource source, Func<ParsedDocument, ParsedDocument> authorize, CancellationToken cancel)
     {
-        using var room = await EnterIfLargeAsync(source, cancel).ConfigureAwait(false);
+        using var reservation = await ReserveIfLargeAsync(source, cancel).ConfigureAwait(false);
         var input = ReadInput(source.InputJson);
-        var read = admit(await FindOrReadAsync(source, input, cancel).ConfigureAwait(false));
-        return new CompiledWorkflow(read, read.Canonical, input.IsGiven ? CanonicalJson.Write(input.Value) : []);
+        var parsed = authorize(await FindOrReadAsync(source, input, cancel).ConfigureAwait(false));
+        return new CompiledWorkflow(parsed, parsed.Canonical, input.IsGiven ? CanonicalJson.Write(input.Value) : []);
     }
 
     /// <summary>Parses a document, unless it is cached. The caller must have reserved the memory for parsing.</summary>
-    public async ValueTask<ReadDocument> FindOrReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel) =>
-        node.Documents.Find(source, input, node.Sight) ?? await ReadAsync(source, input, cancel).ConfigureAwait(false);
+    public async ValueTask<ParsedDocument> FindOrReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel) =>
+        node.Documents.Find(source, input, node.ClusterSnapshot) ?? await ReadAsync(source, input, cancel).ConfigureAwait(false);
 
     /// <summary>
     /// Waits until the memory for parsing these strings is reserved. Returns null if they are too small to need a reservation.
     /// </summary>
-    public async ValueTask<IDisposable?> EnterIfLargeAsync(string[] texts, CancellationToken cancel) =>
-        texts.Sum(static text => text.Length) <= SmallLength ? null : await EnterAsync(texts, cancel).ConfigureAwait(false);
+    public async ValueTask<IDisposable?> ReserveIfLargeAsync(string[] texts, CancellationToken cancel) =>
+        texts.Sum(static text => text.Length) <= SmallLength ? null : await ReserveAsync(texts, cancel).ConfigureAwait(false);
 
     /// <summary>Returns either the definition or all errors. The input isn't known yet, so references to it aren't checked.</summary>
     public async Task<(WorkflowDefinition? Definition, IReadOnlyList<DocumentError> Problems)> ValidateAsync(
         ValidateWorkflowRequest request, CancellationToken cancel)
     {
-        using var room = await EnterAsync([request.Document, .. request.Documents.Values], cancel).ConfigureAwait(false);
+        using var reservation = await ReserveAsync([request.Document, .. request.Documents.Values], cancel).ConfigureAwait(false);
         var options = new ReaderOptions { ErrorsMax = ProblemsMax };
         var reading = await _pools.ReadAsync(request.Document, request.Format, request.Documents, options, cancel).ConfigureAwait(false);
-        if (!reading.TryGet(out var read)) return (null, reading.Errors);
-        return CanonicalWorkflow.CheckSize(CanonicalWorkflow.Write(read), []) is { } tooLarge ? (null, [tooLarge]) : (read, []);
+        if (!reading.TryGet(out var parsed)) return (null, reading.Errors);
+        return CanonicalWorkflow.CheckSize(CanonicalWorkflow.Write(parsed), []) is { } tooLarge ? (null, [tooLarge]) : (parsed, []);
     }
 
     /// <inheritdoc cref="PoolCheck.Warnings"/>
     public IEnumerable<string> Warnings(WorkflowDefinition definition) => _pools.Warnings(definition);
 
     /// <inheritdoc cref="PoolCheck.Warnings"/>
-    public IEnumerable<string> Warnings(ReadDocument read, ReadOnlyMemory<byte> input) =>
-        !input.IsEmpty && read.Waits.FaultsWith(input).Any() ? _pools.Warnings(read.Definition, input) : WarningsOf(read);
+    public IEnumerable<string> Warnings(ParsedDocument parsed, ReadOnlyMemory<byte> input) =>
+        !input.IsEmpty && parsed.Waits.Validate(input).Any() ? _pools.Warnings(parsed.Definition, input) : WarningsOf(parsed);
 
     public static RunInput ReadInput(string json, string field = InputField) => InputOf(Parse(json, field));
 
-    private static RunInput InputOf(DocumentNode? parsed) => new(parsed is not null, parsed?.ToJsonNode());
+    private static RunInput InputOf(DocumentNode? node) => new(node is not null, node?.ToJsonNode());
 
     private static DocumentNode? Parse(string json, string field) =>
         json.Length == 0 ? null : RootOf(JsonDocumentReader.ReadText(json), field);
 
     private static DocumentNode RootOf(DocumentReading reading, string field) =>
-        reading.TryGet(out var root, out var error) ? root : throw Refuse([error with { Message = $"{field}: {error.Message}" }]);
+        reading.TryGet(out var root, out var error) ? root : throw ToApiError([error with { Message = $"{field}: {error.Message}" }]);
 
     private static CompiledWorkflow WithinLimit(CompiledWorkflow compiled) =>
         CanonicalWorkflow.CheckSize(compiled.Definition, compiled.Input) is { } tooLarge
@@ -131,9 +131,9 @@ internal sealed class WorkflowCompiler(IApiNode node)
     private async ValueTask<CompiledWorkflow?> TryShareJobAsync(EncodedJob job, SubmitWorkflowRequest request, ServerCallContext context)
     {
         if (job.ConcurrencyKey is { } key && !VaryingParts.IsLiteral(key)) return null;
-        using var room = job.Input.Length <= SmallLength
+        using var reservation = job.Input.Length <= SmallLength
             ? null
-            : await EnterAsync(ReadingRoom.BytesFor(job.Input), context.CancellationToken).ConfigureAwait(false);
+            : await ReserveAsync(DocumentMemoryQuota.BytesFor(job.Input), context.CancellationToken).ConfigureAwait(false);
         var input = RootOf(JsonDocumentReader.Read(job.Input), InputField);
         return await TryFillAsync(job.Template, job.ConcurrencyKey, input, request, context).ConfigureAwait(false);
     }
@@ -141,10 +141,10 @@ internal sealed class WorkflowCompiler(IApiNode node)
     private async ValueTask<CompiledWorkflow?> TryShareDocumentAsync(SubmitWorkflowRequest request, ServerCallContext context)
     {
         var source = new WorkflowSource(request.Document, request.Format, request.Documents, request.InputJson);
-        if (request.Consistency.Length > 0 || source.Length > ReadDocuments.LengthMax) return null;
-        using var room = await EnterIfLargeAsync(source, context.CancellationToken).ConfigureAwait(false);
+        if (request.Consistency.Length > 0 || source.Length > ParsedDocumentCache.LengthMax) return null;
+        using var reservation = await ReserveIfLargeAsync(source, context.CancellationToken).ConfigureAwait(false);
         var input = Parse(source.InputJson, InputField);
-        var (template, key) = KeylessTexts.Split(source.Document, source.Format);
+        var (template, key) = ConcurrencyKeyExtractor.Split(source.Document, source.Format);
         return await TryFillAsync(template, key, input, request, context).ConfigureAwait(false);
     }
 
@@ -154,10 +154,10 @@ internal sealed class WorkflowCompiler(IApiNode node)
         string template, string? key, DocumentNode? input, SubmitWorkflowRequest request, ServerCallContext context)
     {
         var source = new WorkflowSource(template, request.Format, request.Documents, InputJson: "");
-        var read = node.Documents.Find(source, input, node.Sight);
+        var parsed = node.Documents.Find(source, input, node.ClusterSnapshot);
         try
         {
-            read ??= await ReadAsync(source, InputOf(input), context.CancellationToken).ConfigureAwait(false);
+            parsed ??= await ReadAsync(source, InputOf(input), context.CancellationToken).ConfigureAwait(false);
         }
         catch (RpcException) when (key is not null)
         {
@@ -165,41 +165,41 @@ internal sealed class WorkflowCompiler(IApiNode node)
             return null;
         }
 
-        ApiCall.Of(context)?.RequireTools(read.Guarded);
-        var labels = request.Labels.Count == 0 ? [] : LabelsOf(read.Definition, request.Labels);
-        if (labels.Length > 0) read = read.Labelled;
-        var canonical = key is null && labels.Length == 0 ? read.Canonical : read.Template.Fill(labels, key);
-        return canonical is null ? null : WithinLimit(new(read, canonical, input is null ? [] : CanonicalJson.Write(input)));
+        ApiCall.Of(context)?.RequireTools(parsed.RequiredGrants);
+        var labels = request.Labels.Count == 0 ? [] : LabelsOf(parsed.Definition, request.Labels);
+        if (labels.Length > 0) parsed = parsed.Labelled;
+        var canonical = key is null && labels.Length == 0 ? parsed.Canonical : parsed.Template.Fill(labels, key);
+        return canonical is null ? null : WithinLimit(new(parsed, canonical, input is null ? [] : CanonicalJson.Write(input)));
     }
 
-    private async ValueTask<IDisposable?> EnterIfLargeAsync(WorkflowSource source, CancellationToken cancel) =>
+    private async ValueTask<IDisposable?> ReserveIfLargeAsync(WorkflowSource source, CancellationToken cancel) =>
         source.Length + source.InputJson.Length <= SmallLength
             ? null
-            : await EnterAsync([source.Document, source.InputJson, .. source.Included?.Values ?? []], cancel).ConfigureAwait(false);
+            : await ReserveAsync([source.Document, source.InputJson, .. source.Included?.Values ?? []], cancel).ConfigureAwait(false);
 
-    private async Task<ReadDocument> ReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel)
+    private async Task<ParsedDocument> ReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel)
     {
-        var sight = node.Sight;
+        var snapshot = node.ClusterSnapshot;
         var options = new ReaderOptions { Input = input with { Questions = new InputQuestions() }, IsStep = source.IsStep };
         var reading = await _pools.ReadAsync(source.Document, source.Format, source.Included, options, cancel).ConfigureAwait(false);
-        if (!reading.TryGet(out var definition)) throw Refuse(reading.Errors);
-        var read = new ReadDocument(definition) { Questions = options.Input.Questions };
+        if (!reading.TryGet(out var definition)) throw ToApiError(reading.Errors);
+        var parsed = new ParsedDocument(definition) { Questions = options.Input.Questions };
         // Don't cache a document that is valid only as a step, because a submission with the same text would then be accepted.
         var isOnlyForSteps = source.IsStep && definition.AllTasks.Any(static task => task is { RunsWorkflow: true, Compensation: not null });
-        if (!isOnlyForSteps && !_pools.Doubts(definition)) node.Documents.Keep(source, options.Input, sight, read);
-        return read;
+        if (!isOnlyForSteps && !_pools.HasUnconfirmedTools(definition)) node.Documents.Add(source, options.Input, snapshot, parsed);
+        return parsed;
     }
 
-    private string[] WarningsOf(ReadDocument read) => read.Warnings ??= [.. _pools.Warnings(read.Definition)];
+    private string[] WarningsOf(ParsedDocument parsed) => parsed.Warnings ??= [.. _pools.Warnings(parsed.Definition)];
 
-    private ValueTask<IDisposable> EnterAsync(IEnumerable<string> texts, CancellationToken cancel) =>
-        EnterAsync(ReadingRoom.BytesFor(texts), cancel);
+    private ValueTask<IDisposable> ReserveAsync(IEnumerable<string> texts, CancellationToken cancel) =>
+        ReserveAsync(DocumentMemoryQuota.BytesFor(texts), cancel);
 
-    private ValueTask<IDisposable> EnterAsync(long bytes, CancellationToken cancel) => node.Reading.WhyNever(bytes) is { } why
-        ? throw ApiErrors.Of(StatusCode.ResourceExhausted, Core.Cells.MemoryShares.NotEnough, why)
-        : node.Reading.EnterAsync(bytes, cancel);
+    private ValueTask<IDisposable> ReserveAsync(long bytes, CancellationToken cancel) => node.DocumentMemory.FindTooLargeReason(bytes) is { } reason
+        ? throw ApiErrors.Of(StatusCode.ResourceExhausted, Core.Cells.MemoryShares.NotEnough, reason)
+        : node.DocumentMemory.ReserveAsync(bytes, cancel);
 
-    private static RpcException Refuse(IReadOnlyList<DocumentError> errors)
+    private static RpcException ToApiError(IReadOnlyList<DocumentError> errors)
     {
         var status = errors[0].Code switch
         {
@@ -211,14 +211,14 @@ internal sealed class WorkflowCompiler(IApiNode node)
         return ApiErrors.Of(status, errors[0].Code, string.Join('\n', errors));
     }
 
-    private static WorkflowDefinition WithLabels(WorkflowDefinition definition, IReadOnlyDictionary<string, string> given) =>
-        RunLabels.Put(definition, LabelsOf(definition, given).ToDictionary());
+    private static WorkflowDefinition WithLabels(WorkflowDefinition definition, IReadOnlyDictionary<string, string> submitted) =>
+        RunLabels.Put(definition, LabelsOf(definition, submitted).ToDictionary());
 
-    private static KeyValuePair<string, string>[] LabelsOf(WorkflowDefinition definition, IReadOnlyDictionary<string, string> given)
+    private static KeyValuePair<string, string>[] LabelsOf(WorkflowDefinition definition, IReadOnlyDictionary<string, string> submitted)
     {
-        var all = definition.Labels.Count == 0 ? given : given.UnionBy(RunLabels.ToMap(definition.Labels), static label => label.Key);
-        var labels = all.ToArray();
-        return RunLabels.FaultIn(labels) is { } fault ? throw ApiErrors.Invalid(fault) : labels;
+        var merged = definition.Labels.Count == 0 ? submitted : submitted.UnionBy(RunLabels.ToMap(definition.Labels), static label => label.Key);
+        var labels = merged.ToArray();
+        return RunLabels.Validate(labels) is { } error ? throw ApiErrors.Invalid(error) : labels;
     }
 
     // Returns null if the document's own setting applies.

@@ -12,12 +12,12 @@ namespace Swim.Node.Startup;
 /// </summary>
 internal sealed class DirectoryWait(NodeOptions options, ILoggerFactory? loggers, Action? onWaiting)
 {
-    private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(50);
 
-    private readonly long _begun = Stopwatch.GetTimestamp();
-    private bool _isTold;
+    private readonly long _startedAt = Stopwatch.GetTimestamp();
+    private bool _hasReported;
 
-    private bool HasTime => Stopwatch.GetElapsedTime(_begun) < options.LockWait;
+    private bool HasTime => Stopwatch.GetElapsedTime(_startedAt) < options.LockWait;
 
     /// <exception cref="DirectoryInUseException">The directory is still locked after <see cref="NodeOptions.LockWait"/>.</exception>
     public async Task<NodeHost> RunAsync(Func<Task<NodeHost>> start, CancellationToken cancel)
@@ -33,16 +33,16 @@ internal sealed class DirectoryWait(NodeOptions options, ILoggerFactory? loggers
                 // A third process took the directory first.
             }
 
-            if (!_isTold) Tell();
-            await Task.Delay(LookPeriod, cancel).ConfigureAwait(false);
+            if (!_hasReported) ReportWaiting();
+            await Task.Delay(PollPeriod, cancel).ConfigureAwait(false);
         }
     }
 
-    private void Tell()
+    private void ReportWaiting()
     {
-        _isTold = true;
-        using var own = loggers is null ? LoggerFactory.Create(logging => NodeLogging.Configure(logging, options)) : null;
-        NodeLogging.BeforeStart(loggers ?? own!).WaitsForLock(Path.GetFullPath(options.DataDirectory), (long)options.LockWait.TotalSeconds);
+        _hasReported = true;
+        using var temporaryLoggers = loggers is null ? LoggerFactory.Create(logging => NodeLogging.Configure(logging, options)) : null;
+        NodeLogging.BeforeStart(loggers ?? temporaryLoggers!).WaitsForLock(Path.GetFullPath(options.DataDirectory), (long)options.LockWait.TotalSeconds);
         onWaiting?.Invoke();
     }
 }

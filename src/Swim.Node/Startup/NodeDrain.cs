@@ -9,12 +9,12 @@ namespace Swim.Node.Startup;
 /// </summary>
 internal sealed class NodeDrain(NodeParts node)
 {
-    private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan LookPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan SnapshotTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan HandOverTime = TimeSpan.FromMilliseconds(300);
 
     /// <inheritdoc cref="Core.Execution.SchedulerCore.OnStopSignal"/>
-    public void OnStopSignal() => _ = node.State.LookAtSchedulerAsync(static scheduler =>
+    public void OnStopSignal() => _ = node.State.InspectSchedulerAsync(static scheduler =>
     {
         scheduler.OnStopSignal();
         return scheduler;
@@ -29,10 +29,10 @@ internal sealed class NodeDrain(NodeParts node)
     /// <summary>Starts draining, and waits up to <paramref name="time"/> for the built-in tools to finish.</summary>
     public async Task RunAsync(TimeSpan time, CancellationToken cancel)
     {
-        var begun = Stopwatch.GetTimestamp();
+        var startedAt = Stopwatch.GetTimestamp();
         Begin();
-        while (Stopwatch.GetElapsedTime(begun) < time && !cancel.IsCancellationRequested && await MayBeBusyAsync().ConfigureAwait(false))
-            await Task.Delay(LookPeriod, CancellationToken.None).ConfigureAwait(false);
+        while (Stopwatch.GetElapsedTime(startedAt) < time && !cancel.IsCancellationRequested && await MayBeBusyAsync().ConfigureAwait(false))
+            await Task.Delay(PollPeriod, CancellationToken.None).ConfigureAwait(false);
     }
 
     /// <summary>Waits briefly for the last results to reach the other owners, which would otherwise run those tasks again.</summary>
@@ -44,8 +44,8 @@ internal sealed class NodeDrain(NodeParts node)
     // A stalled state loop never responds, so the wait has a timeout.
     private async Task<bool> MayBeBusyAsync()
     {
-        var look = node.State.LookAsync();
-        var first = await Task.WhenAny(look, Task.Delay(LookPatience)).ConfigureAwait(false);
-        return first != look || (await look.ConfigureAwait(false)).SlotsBusy > 0;
+        var snapshot = node.State.GetSnapshotAsync();
+        var first = await Task.WhenAny(snapshot, Task.Delay(SnapshotTimeout)).ConfigureAwait(false);
+        return first != snapshot || (await snapshot.ConfigureAwait(false)).SlotsBusy > 0;
     }
 }

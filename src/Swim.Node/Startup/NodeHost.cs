@@ -24,6 +24,7 @@ using Swim.Node.Api.Pages;
 using Swim.Node.Calls;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
+using Swim.Node.Encryption;
 using Swim.Node.Grpc;
 using Swim.Node.Hosting;
 using Swim.Node.Hosting.Discovery;
@@ -32,7 +33,6 @@ using Swim.Node.Http;
 using Swim.Node.Observability;
 using Swim.Node.Platform;
 using Swim.Node.Pools;
-using Swim.Node.Sealing;
 using Swim.Node.Security;
 using Swim.Node.Security.Access;
 using Swim.Node.Security.Joining;
@@ -54,7 +54,7 @@ namespace Swim.Node;
 public sealed class NodeHost : IAsyncDisposable
 {
     private const int Http2PrefaceBytes = 24;
-    private const int TriesWithoutMemory = 60;
+    private const int OutOfMemoryRetriesMax = 60;
     private const int Stopped = 1, Aborted = 2;
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly NodeOptions _options;
@@ -63,7 +63,7 @@ public sealed class NodeHost : IAsyncDisposable
     private readonly ILoggerFactory? _loggers;
     private readonly Counters _counters = new();
     private readonly PeerChannels _channels = new();
-    private readonly ConnectionPlaces _grpcPlaces;
+    private readonly ConnectionLimiter _grpcConnections;
     private readonly PoolSupervisor _pools;
     private LinuxDisk _disk = null!;
     private DiskWriter _writer = null!;
@@ -74,11 +74,11 @@ public sealed class NodeHost : IAsyncDisposable
     private WebApplication _web = null!;
     private NodeLog _log = null!;
     private NodeMetrics _metrics = null!;
-    private MetricsPage _page = null!;
-    private ConnectionFaults _connectionFaults = null!;
+    private MetricsPage _metricsPage = null!;
+    private ConnectionErrorCounter _connectionErrors = null!;
     private readonly CancellationTokenSource _stopping = new();
-    private DeploymentWatch _deployment = null!;
-    private Task _watching = Task.CompletedTask;
+    private DeploymentMonitor _deployment = null!;
+    private Task _monitoring = Task.CompletedTask;
     private Task _discovering = Task.CompletedTask;
     private Task _searching = Task.CompletedTask;
     private NodeSecurity? _security;
@@ -90,7 +90,7 @@ public sealed class NodeHost : IAsyncDisposable
     private int _isRemoved;
 
     // 0 while the node runs, and then `Stopped` or `Aborted`.
-    private int _endedAs;
+    private int _stopState;
     private volatile bool _hasSyncFailed;
     private UdpPort? _udp;
     private ShutdownSequence? _shutdown;
@@ -98,7 +98,7 @@ public sealed class NodeHost : IAsyncDisposable
     private NodeHost(NodeOptions options, ILoggerFactory? loggers)
     {
         (_options, _loggers) = (options, loggers);
-        _grpcPlaces = new ConnectionPlaces(_counters, Http2PrefaceBytes);
+        _grpcConnections = new ConnectionLimiter(_counters, Http2PrefaceBytes);
         _pools = new PoolSupervisor(new PoolFiles(options), OnFatal);
     }
 
@@ -145,7 +145,7 @@ public sealed class NodeHost : IAsyncDisposable
 
     /// <summary>True if a restart can't help, because the node was stopped or removed, or can't trust its directory.</summary>
     internal bool HasFailedPermanently =>
-        Volatile.Read(ref _endedAs) == Stopped || Volatile.Read(ref _isRemoved) != 0 || Volatile.Read(ref _isDataLost) != 0
+        Volatile.Read(ref _stopState) == Stopped || Volatile.Read(ref _isRemoved) != 0 || Volatile.Read(ref _isDataLost) != 0
         || _hasSyncFailed;
 
     /// <summary>True if one of the node's loops was still hanging when the node stopped.</summary>
@@ -175,9 +175,9 @@ public sealed class NodeHost : IAsyncDisposable
         NodeOptions options, ILoggerFactory? loggers, CancellationToken cancellation, Action<NodeHost>? onStarted = null,
         DirectoryFence? fence = null)
     {
-        var faults = options.Validate().ToList();
-        if (faults.Count > 0) throw new ArgumentException(string.Join('\n', faults), nameof(options));
-        var host = new NodeHost(await Enrolment.CompleteAsync(options, cancellation).ConfigureAwait(false), loggers);
+        var errors = options.Validate().ToList();
+        if (errors.Count > 0) throw new ArgumentException(string.Join('\n', errors), nameof(options));
+        var host = new NodeHost(await Enrollment.CompleteAsync(options, cancellation).ConfigureAwait(false), loggers);
         try
         {
             await host.StartAsync(fence, cancellation).ConfigureAwait(false);
@@ -186,7 +186,7 @@ public sealed class NodeHost : IAsyncDisposable
         catch
         {
             // Release the directory and the ports, because the next attempt needs them.
-            for (var tries = 0; tries < TriesWithoutMemory; tries++)
+            for (var tries = 0; tries < OutOfMemoryRetriesMax; tries++)
             {
                 try
                 {
@@ -212,7 +212,7 @@ public sealed class NodeHost : IAsyncDisposable
     /// </remarks>
     public async Task StopAsync()
     {
-        if (Interlocked.CompareExchange(ref _endedAs, Stopped, 0) != 0) return;
+        if (Interlocked.CompareExchange(ref _stopState, Stopped, 0) != 0) return;
         await ReleaseAsync().ConfigureAwait(false);
         _completion.TrySetResult();
     }
@@ -225,7 +225,7 @@ public sealed class NodeHost : IAsyncDisposable
     /// </summary>
     internal async Task AbortAsync()
     {
-        if (Interlocked.CompareExchange(ref _endedAs, Aborted, 0) == Stopped) return;
+        if (Interlocked.CompareExchange(ref _stopState, Aborted, 0) == Stopped) return;
 
         // A node that never started has no running loop, and its partly loaded state may be what fills the heap.
         if (_membership is null && _state is not null)
@@ -251,20 +251,20 @@ public sealed class NodeHost : IAsyncDisposable
         .Close("the watchdog", _watchdog)
         .Await("Stopping the pools", () => _pools.DisposeAsync().AsTask())
         .Await("Ending the open calls", _stopping.CancelAsync)
-        .Run("Saying farewell", () => (CountsAsCrash ? null : _membership)?.Farewell())
+        .Run("Saying farewell", () => (CountsAsCrash ? null : _membership)?.AnnounceStop())
         .Close("the state loop", _state)
         .Await("Closing the ports", () => _web?.StopAsync(new CancellationTokenSource(2_000).Token))
         .Await("Stopping TLS", () => _security?.DisposeAsync().AsTask())
         .Await("Closing the streams to peers", () => _peers?.DisposeAsync().AsTask())
-        .Await("Ending the background work", () => Task.WhenAll(_discovering, _searching, _watching))
+        .Await("Ending the background work", () => Task.WhenAll(_discovering, _searching, _monitoring))
         .Close("the membership loop", _membership)
         .Close("the UDP port", _udp)
         .Close("the log", _writer)
         .Close("the channels to peers", _channels)
         .Close("the directory", _disk)
-        .Close("the connection metrics", _connectionFaults)
+        .Close("the connection metrics", _connectionErrors)
         .Await("Closing the web server", () => _web?.DisposeAsync().AsTask())
-        .Close("the metrics", _page)).RunAsync();
+        .Close("the metrics", _metricsPage)).RunAsync();
 
     // A restarted node inherits its predecessor's fence, so that it can't take the directory back from a newer process.
     private void OpenDirectory(DirectoryFence? fence)
@@ -286,31 +286,31 @@ public sealed class NodeHost : IAsyncDisposable
     {
         // A single node in an application is called only in-process, so it needs less warm-up.
         var expectsCalls = _loggers is null || _options.Seeds.Count > 0 || _options.Discovery is not null;
-        _ = expectsCalls ? WarmUp.OfClusterAsync() : WarmUp.OfOneNodeAsync();
+        _ = expectsCalls ? WarmUp.RunClusterAsync() : WarmUp.RunSingleNodeAsync();
         _web = BuildWeb();
-        MeasureFromHere();
+        StartMetrics();
         OpenDirectory(fence);
-        var identity = Identity.Open(_disk);
+        var identity = NodeIdentity.Open(_disk);
         Id = identity.Id;
-        _stateSince = QuarantinedLog.Prepare(_disk, identity.Epoch, Identity.Files);
+        _stateSince = QuarantinedLog.Prepare(_disk, identity.Epoch, NodeIdentity.Files);
         _log = NodeLogging.LogOf(_loggers ?? _web.Services.GetRequiredService<ILoggerFactory>(), Id, isInApplication: _loggers != null);
         if (_loggers is not null) _log.Faults.OnOutOfMemory = OnFatal;
-        _deployment = new DeploymentWatch(_options, _disk, _log.Deployment);
+        _deployment = new DeploymentMonitor(_options, _disk, _log.Deployment);
         _security = _options.HasTls ? new NodeSecurity(_options, Id, _counters, _log.Security) : null;
         _channels.Tls = _security?.Tls;
-        var clusterId = Identity.ClusterIdOf(_options.Cluster);
-        var incidents = new Incidents(_disk, _log.Limits);
+        var clusterId = NodeIdentity.ClusterIdOf(_options.Cluster);
+        var incidents = new IncidentStore(_disk, _log.Limits);
         // In an application, OpenTelemetry begins to listen only after the node has started.
-        var mayBeTraced = _loggers is not null || NodeSpans.AreWanted;
-        var settings = _options.ForReplica(Id, clusterId) with { Offenders = incidents.Offenders, TellsOfSpans = mayBeTraced };
-        settings = OriginMembers.Recall(_disk, identity, settings);
+        var mayBeTraced = _loggers is not null || NodeSpans.HasListeners;
+        var settings = _options.ForReplica(Id, clusterId) with { Offenders = incidents.IdsToQuarantine, TellsOfSpans = mayBeTraced };
+        settings = OriginMembers.Load(_disk, identity, settings);
         var replica = new ReplicaCore(settings, NewPrng());
         var scheduler = new SchedulerCore(_options.Slots) { HasWorkerBreakers = _options.WorkerBreaker };
         _state = new StateLoop(Id, replica, scheduler, _options, _counters, _metrics, _log, OnFatal);
         _state.Loop.IsInApplication = _loggers is not null;
-        var log = new LogOpening(_options, _disk, _state, _log, _metrics).Open(identity, out var report);
-        _hadData = identity.Known.Count > 0 || replica.CellCount > 0 || replica.History.Workflows > 0;
-        if (!settings.OwesOrigin && replica.LacksOrigin(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds())) OriginMembers.Keep(_disk, identity);
+        var log = new LogOpener(_options, _disk, _state, _log, _metrics).Open(identity, out var report);
+        _hadData = identity.SavedMembers.Count > 0 || replica.CellCount > 0 || replica.History.Workflows > 0;
+        if (!settings.HasPendingOrigin && replica.IsMissingOrigin(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds())) OriginMembers.Save(_disk, identity);
         var queue = new DiskWriterOptions { QueueBytesMax = Math.Min(new DiskWriterOptions().QueueBytesMax, _options.Memory.OfBuffer) };
         _writer = new DiskWriter(log, queue, new DiskEvents(_state.OnPersisted, OnFatal, OnFullChanged)
         {
@@ -321,24 +321,24 @@ public sealed class NodeHost : IAsyncDisposable
         var udp = _udp = new UdpPort(IPAddress.Parse(_options.Bind), _options.NoPorts ? null : _options.UdpPort, _counters, _metrics.Peers);
         UdpPort = udp.Port;
         MapServices(expectsCalls);
-        _connectionFaults = new ConnectionFaults(_web.Services.GetRequiredService<IMeterFactory>(), _counters);
+        _connectionErrors = new ConnectionErrorCounter(_web.Services.GetRequiredService<IMeterFactory>(), _counters);
         // The server starts before the loops, because the node announces its ports. Requests wait until `_parts` has been published.
         await _web.StartAsync(cancellation).ConfigureAwait(false);
         (GrpcPort, HttpPort) = WebHosting.PortsOf(_web);
         replica.SetSearchingForPeers(identity.WasMember);
         StartLoops(identity, clusterId, udp, incidents);
         _log.Started(Id.ToString(), Name, GrpcPort, HttpPort, UdpPort, identity.Epoch, report.LastPosition);
-        foreach (var offender in settings.Offenders) _log.Limits.SetAside(offender);
-        if (Openness.AdviceFor(_options) is { } advice) _log.Insecure(_options.Bind, advice);
+        foreach (var quarantined in settings.Offenders) _log.Limits.SetAside(quarantined);
+        if (OpenAccessCheck.AdviceFor(_options) is { } advice) _log.Insecure(_options.Bind, advice);
         if (!HostPlatform.Current.IsForProduction) _log.ForDevelopment(HostPlatform.Current.Name);
         _pools.Start(Parts, GrpcPort, _log.Pools, _metrics.Pools);
-        _deployment.TellOfFileSystem();
+        _deployment.WarnOfFileSystem();
         _deployment.WarnOfSettings();
-        _watching = Faults.TryAsync("Watching the deployment", () => _deployment.RunAsync(_membership, OnFatal, _stopping.Token));
+        _monitoring = Faults.TryAsync("Watching the deployment", () => _deployment.RunAsync(_membership, OnFatal, _stopping.Token));
         if (_membership.Discovery is { } discovery)
             _discovering = Faults.TryAsync("Discovery", () => discovery.RunAsync(
-                _hadData && !_membership.HadLeft, () => Parts.Departure.HasLeft || (_options.Ephemeral && _endedAs != Aborted),
-                () => Parts.State.WhyDegraded is not null, _stopping.Token));
+                _hadData && !_membership.HadLeft, () => Parts.Departure.HasLeft || (_options.Ephemeral && _stopState != Aborted),
+                () => Parts.State.DegradedReason is not null, _stopping.Token));
         if (identity.WasMember) _searching = Faults.TryAsync("Searching for peers", SearchForPeersAsync);
     }
 
@@ -350,7 +350,7 @@ public sealed class NodeHost : IAsyncDisposable
         QuarantinedLog.MarkRemoved(_disk, epoch);
         if (_options.Tls == TlsMode.On)
         {
-            OnFatal(new IOException(Enrolment.ShutOut));
+            OnFatal(new IOException(Enrollment.RemovedMessage));
             return;
         }
 
@@ -358,23 +358,23 @@ public sealed class NodeHost : IAsyncDisposable
         _completion.TrySetException(new RemovedFromClusterException(epoch));
     }
 
-    private void OnRefused(string peer, RpcException refusal, ulong epoch)
+    private void OnPeerRejected(string peer, RpcException rejection, ulong epoch)
     {
-        if (_options.Tls == TlsMode.On && ApiErrors.CodeOf(refusal) == Denial.Removed.Code) OnDeclaredLeft(epoch);
-        else if (refusal.StatusCode == StatusCode.Unauthenticated) _log.Security.NoTrust(peer, $"it says: {refusal.Status.Detail}");
+        if (_options.Tls == TlsMode.On && ApiErrors.CodeOf(rejection) == Denial.Removed.Code) OnDeclaredLeft(epoch);
+        else if (rejection.StatusCode == StatusCode.Unauthenticated) _log.Security.NoTrust(peer, $"it says: {rejection.Status.Detail}");
     }
 
     // This must run before anything is measured, because earlier measurements would be missed.
-    private void MeasureFromHere()
+    private void StartMetrics()
     {
         _metrics = new NodeMetrics(_web.Services.GetRequiredService<IMeterFactory>(), _counters);
-        _page = new MetricsPage(_metrics, () => _parts.Task.IsCompletedSuccessfully ? _parts.Task.Result : null, _options.Slots);
+        _metricsPage = new MetricsPage(_metrics, () => _parts.Task.IsCompletedSuccessfully ? _parts.Task.Result : null, _options.Slots);
     }
 
-    private void StartLoops(Identity identity, ulong clusterId, UdpPort udp, Incidents incidents)
+    private void StartLoops(NodeIdentity identity, ulong clusterId, UdpPort udp, IncidentStore incidents)
     {
-        var seal = SealOf(identity);
-        var meta = OwnMeta.Of(_options, GrpcPort, HttpPort, UdpPort) with { StateSince = _stateSince };
+        var cipher = CreatePacketCipher(identity);
+        var meta = LocalMemberMeta.Of(_options, GrpcPort, HttpPort, UdpPort) with { StateSince = _stateSince };
         Name = meta.Name;
         var setup = new MembershipSetup
         {
@@ -389,35 +389,35 @@ public sealed class NodeHost : IAsyncDisposable
             InitialMembers = _options.InitialMembers ?? 0,
             RemoveDeadAfter = _options.RemoveDeadAfter,
             WasMember = identity.WasMember || (_hadData && _options.Discovery is not null),
-            Known = identity.Known,
+            Known = identity.SavedMembers,
             StoppedEpochs = identity.StoppedEpochs,
-            Seal = seal,
+            Seal = cipher,
         };
-        var header = PeerStreams.IdentityOf(Id, clusterId);
-        var pulls = new PushPullClient(_channels, header, (peer, refusal) => OnRefused(peer, refusal, identity.Epoch));
+        var identityHeaders = PeerStreams.IdentityOf(Id, clusterId);
+        var pushPull = new PushPullClient(_channels, identityHeaders, (peer, rejection) => OnPeerRejected(peer, rejection, identity.Epoch));
         _membership = new MembershipLoop(
-            new MembershipCore(setup, _options.Membership, NewPrng()), udp, seal, pulls, _options.Membership.ProtocolPeriod,
+            new MembershipCore(setup, _options.Membership, NewPrng()), udp, cipher, pushPull, _options.Membership.ProtocolPeriod,
             _disk, _counters, _metrics, _log, OnFatal)
         {
-            Seeds = new SeedNames(_options.Seeds, IPAddress.Parse(_options.Bind), meta),
+            Seeds = new SeedResolver(_options.Seeds, IPAddress.Parse(_options.Bind), meta),
             HadLeft = setup.HasLeft,
         };
-        _peers = new PeerStreams(_channels, () => _membership.Members, header, _counters, _metrics.Peers, _membership.OnConnectionLost)
+        _peers = new PeerStreams(_channels, () => _membership.Members, identityHeaders, _counters, _metrics.Peers, _membership.OnConnectionLost)
         {
-            QueueBytesMax = Math.Min(PeerStream.UsualQueueBytes, _options.Memory.OfBuffer),
-            OnFault = fault => _log.Faults.Tell("Sending to a peer", fault),
+            QueueBytesMax = Math.Min(PeerStream.DefaultQueueBytes, _options.Memory.OfBuffer),
+            OnError = exception => _log.Faults.Report("Sending to a peer", exception),
         };
-        if (setup.HasDiscovery) _membership.Discovery = new DiscoveryLoop(_options, Id, meta, _membership, seal, _log.Deployment);
+        if (setup.HasDiscovery) _membership.Discovery = new DiscoveryLoop(_options, Id, meta, _membership, cipher, _log.Deployment);
         if (_options.Ephemeral && _membership.Discovery is { } discovery) _state.FlagRegistration = () => discovery.FlagAsync(default);
-        if (!_hadData) _membership.BeganAlone += _deployment.OnFounded;
+        if (!_hadData) _membership.StartedAlone += _deployment.OnClusterCreated;
         _membership.Changed += _state.OnMembers;
-        _membership.Measured = _state.OnRoundTrip;
+        _membership.OnRoundTripMeasured = _state.OnRoundTrip;
         _membership.DeclaredLeft += OnDeclaredLeft;
-        _membership.Dropped += new DroppedRemover(_state, _log, _stopping.Token).OnDropped;
+        _membership.Dropped += new DroppedMemberRemover(_state, _log, _stopping.Token).OnDropped;
         _state.Removed += _membership.OnRemovals;
         _state.LevelRaised += _membership.OnLevelRaised;
-        _state.AboutMembers += notice => _membership.Feed.Take([notice], HostClock.Now.WallMs);
-        _state.AllCovered += () => QuarantinedLog.Delete(_disk);
+        _state.MemberNoticeRaised += notice => _membership.Feed.Publish([notice], HostClock.Now.WallMs);
+        _state.QuarantinedDataReplicated += () => QuarantinedLog.Delete(_disk);
         _watchdog = new Watchdog(_state, _membership, incidents, _log.Limits, _options.StallTimes, OnFatal) { Disk = _disk.Pending };
         _state.Start(_writer, _peers);
         _membership.Start();
@@ -427,12 +427,12 @@ public sealed class NodeHost : IAsyncDisposable
             Stopping = _stopping.Token,
             Watchdog = _watchdog,
             Channels = _channels,
-            OwnInvoker = _options.NoPorts ? node => new LocalInvoker(node, node.Stopping) : null,
-            RestoredFrom = RestoredDirectory.PredecessorOf(_disk!),
+            SelfInvoker = _options.NoPorts ? node => new LocalInvoker(node, node.Stopping) : null,
+            RestoredFrom = DirectoryRestorer.SourceClusterOf(_disk!),
             McpPools = _pools.McpPools,
-            Keys = seal is null ? null : new KeyKeeper(seal, _options.KeysFile, OnKeysChanged),
+            Keys = cipher is null ? null : new KeyRingUpdater(cipher, _options.KeysFile, OnKeysChanged),
             Security = _security,
-            Departure = new Departure(_state, _membership, _log.Ephemeral, _options.Clock, StopAsync, _stopping.Token),
+            Departure = new LeaveCoordinator(_state, _membership, _log.Ephemeral, _options.Clock, StopAsync, _stopping.Token),
         };
         _security?.Start(_state, _membership, _channels, GrpcPort, OnFatal);
         // This comes last. A waiting call could otherwise post an input before the loops have started.
@@ -441,15 +441,15 @@ public sealed class NodeHost : IAsyncDisposable
 
     private void OnKeysChanged(KeyRing ring, bool isSaved)
     {
-        _security?.Tls.OnKeys(ring);
+        _security?.Tls.OnKeysChanged(ring);
         _log.KeysChanged(ring, isSaved);
     }
 
-    private AesGcmSeal? SealOf(Identity identity)
+    private AesGcmPacketCipher? CreatePacketCipher(NodeIdentity identity)
     {
         if ((_security?.Tls.Trust.Ring ?? ClusterKeys.Read(_options)) is not { } ring) return null;
         _log.Sealing(ring.Keys.Count, ring.Primary.Fingerprint);
-        return new AesGcmSeal(ring, _options.Cluster, Id, identity.Epoch);
+        return new AesGcmPacketCipher(ring, _options.Cluster, Id, identity.Epoch);
     }
 
     private readonly TaskCompletionSource<NodeParts> _parts = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -461,13 +461,13 @@ public sealed class NodeHost : IAsyncDisposable
         if (_loggers is not null) builder.Services.AddSingleton<LoggerFactory>().AddSingleton<ILoggerFactory, GuardedLoggerFactory>();
         GrpcSetup.Add(builder.Services);
         builder.Services.AddSingleton(_ => _parts.Task.Result).AddSingleton<IApiNode>(_ => _parts.Task.Result);
-        builder.Services.AddSingleton(new Readiness(_parts.Task, _grpcPlaces));
+        builder.Services.AddSingleton(new Readiness(_parts.Task, _grpcConnections));
         StandardServices.Add(builder.Services);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             var bind = IPAddress.Parse(_options.Bind);
-            kestrel.Listen(bind, _options.GrpcPort, listen => Serve(listen, HttpProtocols.Http2, _grpcPlaces));
-            kestrel.Listen(bind, _options.HttpPort, listen => Serve(listen, HttpProtocols.Http1, new ConnectionPlaces(_counters, 1)));
+            kestrel.Listen(bind, _options.GrpcPort, listen => Serve(listen, HttpProtocols.Http2, _grpcConnections));
+            kestrel.Listen(bind, _options.HttpPort, listen => Serve(listen, HttpProtocols.Http1, new ConnectionLimiter(_counters, 1)));
             // Swim's clients perform the TLS handshake below their HTTP handler, so their requests have the scheme http.
             kestrel.AllowAlternateSchemes = _options.HasTls;
             kestrel.Limits.Http2.MaxStreamsPerConnection = 1_024;
@@ -479,25 +479,25 @@ public sealed class NodeHost : IAsyncDisposable
         return builder.Build();
     }
 
-    private void Serve(ListenOptions listen, HttpProtocols protocols, ConnectionPlaces places)
+    private void Serve(ListenOptions listen, HttpProtocols protocols, ConnectionLimiter connections)
     {
         listen.Protocols = protocols;
-        listen.Use(next => connection => places.ServeAsync(connection, next));
+        listen.Use(next => connection => connections.ServeAsync(connection, next));
         if (_options.HasTls) new TlsPort(() => _security!, _counters).Serve(listen);
     }
 
     private void MapServices(bool expectsCalls)
     {
-        ServerRefusals.AddTo(_web.Services.GetRequiredService<DiagnosticListener>());
-        _web.Use(ConnectionPlaces.KeepPlaceAsync);
+        BadRequestObserver.AddTo(_web.Services.GetRequiredService<DiagnosticListener>());
+        _web.Use(ConnectionLimiter.TrackCallAsync);
         _web.Use(new ApiCallMeter(_metrics).InvokeAsync);
         _web.Use(ErrorTrailer.InvokeAsync);
-        if (_security is not null) Guard(_security);
+        if (_security is not null) UseAccessGate(_security);
         _web.Use(HttpFailures.InvokeAsync);
         var hosts = new Lazy<HostGuard>(() => new HostGuard(_options));
         _web.Use((HttpContext http, RequestDelegate next) => hosts.Value.InvokeAsync(http, next));
-        var large = new LargeRequests(_options.Memory, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes) { Log = () => _log?.Transfers };
-        _web.Use((http, next) => large.InvokeAsync(http, ApiMethods.RuleOf(http.GetEndpoint()), next));
+        var largeRequests = new LargeRequestLimiter(_options.Memory, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes) { Log = () => _log?.Transfers };
+        _web.Use((http, next) => largeRequests.InvokeAsync(http, ApiMethods.RuleOf(http.GetEndpoint()), next));
         if (expectsCalls) MapEndpoints(_web);
         else ((IEndpointRouteBuilder)_web).DataSources.Add(new LazyEndpoints(_web, MapEndpoints));
     }
@@ -512,24 +512,24 @@ public sealed class NodeHost : IAsyncDisposable
         routes.MapGrpcService<SchedulesService>();
         routes.MapGrpcService<NamespacesService>();
         StandardServices.Map(routes);
-        new HttpApi(_parts.Task, _web.Services.GetRequiredService<Readiness>(), _page.Route)
+        new HttpApi(_parts.Task, _web.Services.GetRequiredService<Readiness>(), _metricsPage.Route)
             .Map(routes, new(_options.HttpNamespace));
-        MapPage(routes);
+        MapDashboard(routes);
     }
 
-    private void MapPage(IEndpointRouteBuilder routes)
+    private void MapDashboard(IEndpointRouteBuilder routes)
     {
         var login = _options.Tls == TlsMode.On ? new LoginPages(_parts.Task, _security!, _options.Clock) : null;
         login?.Map(routes);
         var routing = new NamespaceRouting(new(_options.HttpNamespace));
-        foreach (var route in new WebSite(login is null ? AnybodyAsync : login.VisitorOfAsync).Routes) routing.Ruled(route).Map(routes);
+        foreach (var route in new WebSite(login is null ? AnonymousVisitorAsync : login.AuthenticateAsync).Routes) routing.WithRules(route).Map(routes);
 
-        async Task<Visitor?> AnybodyAsync(HttpContext http) =>
+        async Task<Visitor?> AnonymousVisitorAsync(HttpContext http) =>
             Visitor.Of(http, await _parts.Task.WaitAsync(http.RequestAborted).ConfigureAwait(false), isInApplication: false);
     }
 
     // Adds the access checks, which apply to all middleware that is added afterward.
-    private void Guard(NodeSecurity security)
+    private void UseAccessGate(NodeSecurity security)
     {
         _web.Use(async (HttpContext http, RequestDelegate next) =>
         {
@@ -565,7 +565,7 @@ public sealed class NodeHost : IAsyncDisposable
                 Fail(failure);
                 return;
             }
-            catch (OutOfMemoryException) when (_loggers is not null && tries < TriesWithoutMemory)
+            catch (OutOfMemoryException) when (_loggers is not null && tries < OutOfMemoryRetriesMax)
             {
                 OutOfMemory.Pause();
             }
@@ -577,7 +577,7 @@ public sealed class NodeHost : IAsyncDisposable
         if (failure is DiskException && _deployment.FindLoss() is { } loss)
         {
             if (Interlocked.Exchange(ref _isDataLost, 1) != 0 && Completion.IsCompleted) return;
-            _state.Refusal = new Refused(RefusalReason.Unavailable, "NOT_READY", loss);
+            _state.Rejection = new Refused(RefusalReason.Unavailable, "NOT_READY", loss);
             failure = failure.Message == loss ? failure : new DiskException(loss, failure);
         }
 

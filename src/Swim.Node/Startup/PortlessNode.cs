@@ -20,7 +20,7 @@ internal static class PortlessNode
     /// <exception cref="IOException">The data directory belongs to a cluster with other members.</exception>
     public static void CheckIsAlone(NodeOptions options, IDisk disk)
     {
-        if (Identity.KnowsOthers(disk))
+        if (NodeIdentity.KnowsOthers(disk))
             throw new IOException("--no-ports needs a cluster of one node. Start without it, and remove the other members first.");
         // Configured seeds fail validation, so these were saved when the node joined with a token.
         if (options.Seeds.Count > 0)

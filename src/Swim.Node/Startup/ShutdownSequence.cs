@@ -36,14 +36,14 @@ internal sealed class ShutdownSequence(FaultLog? faults)
             {
                 if (step.Run() is { } running) await running.ConfigureAwait(false);
             }
-            catch (Exception fault) when (OutOfMemory.Caused(fault) && ++_tries < TriesPerStep)
+            catch (Exception exception) when (OutOfMemory.Caused(exception) && ++_tries < TriesPerStep)
             {
                 OutOfMemory.Pause();
                 continue;
             }
-            catch (Exception fault)
+            catch (Exception exception)
             {
-                faults?.Tell(step.Name, fault);
+                faults?.Report(step.Name, exception);
             }
 
             _steps.Dequeue();

@@ -30,8 +30,8 @@ internal sealed class WarmUp(int nodes, string document, string format)
 
     private const string Json = """{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}],"output":"$OUTPUT[a]"}""";
 
-    private static readonly Lazy<Task<V1.Workflow?>> OfCluster = Once(3, Yaml, "yaml");
-    private static readonly Lazy<Task<V1.Workflow?>> OfOneNode = Once(1, Json, "json");
+    private static readonly Lazy<Task<V1.Workflow?>> ClusterRun = Once(3, Yaml, "yaml");
+    private static readonly Lazy<Task<V1.Workflow?>> SingleNodeRun = Once(1, Json, "json");
 
     private readonly Dictionary<NodeId, StateKernel> _kernels = [];
     private readonly PriorityQueue<(NodeId Node, NodeTimer Timer), long> _timers = new();
@@ -41,20 +41,20 @@ internal sealed class WarmUp(int nodes, string document, string format)
     private Now Now => new(_ticks, 1_700_000_000_000 + (_ticks / Now.TicksPerMs));
 
     /// <summary>Starts the warm-up with three nodes, once per process. The result is the finished workflow.</summary>
-    public static Task<V1.Workflow?> OfClusterAsync() => OfCluster.Value;
+    public static Task<V1.Workflow?> RunClusterAsync() => ClusterRun.Value;
 
     /// <summary>Starts a warm-up without replication and YAML, which a single instance of an application may never need.</summary>
-    public static Task<V1.Workflow?> OfOneNodeAsync() => OfOneNode.Value;
+    public static Task<V1.Workflow?> RunSingleNodeAsync() => SingleNodeRun.Value;
 
     private static Lazy<Task<V1.Workflow?>> Once(int nodes, string document, string format) =>
         new(() => Task.Run(new WarmUp(nodes, document, format).RunAsync));
 
     private static async Task<AttemptOutcome> RunAsync(StartTask task)
     {
-        var ended = new TaskCompletionSource<AttemptOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var tools = new ToolRunner(allowShell: false, new HttpAccess([]), (_, outcome) => ended.SetResult(outcome));
+        var completion = new TaskCompletionSource<AttemptOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var tools = new ToolRunner(allowShell: false, new HttpAccess([]), (_, outcome) => completion.SetResult(outcome));
         tools.Start(task);
-        return await ended.Task.ConfigureAwait(false);
+        return await completion.Task.ConfigureAwait(false);
     }
 
     private async Task<V1.Workflow?> RunAsync()
@@ -76,26 +76,26 @@ internal sealed class WarmUp(int nodes, string document, string format)
 
         var definition = CanonicalWorkflow.Write(WorkflowDocument.Read(document, format, new ReaderOptions()).Definition!);
         var id = WorkflowId.FromKey("default", "key", definition, []);
-        await AskAsync(new SubmitCommand(id, "default", "key", definition, default, AckLevel.K)).ConfigureAwait(false);
-        await AskAsync(new GetCommand("default", id, TimeSpan.FromSeconds(10))).ConfigureAwait(false);
+        await SendAsync(new SubmitCommand(id, "default", "key", definition, default, AckLevel.K)).ConfigureAwait(false);
+        await SendAsync(new GetCommand("default", id, TimeSpan.FromSeconds(10))).ConfigureAwait(false);
         return _reply is Shown shown ? ProtoMapping.ToProto(shown.View) : null;
     }
 
     // The command is sent to every node, so that the forwarding code runs too.
-    private async Task AskAsync(Command command)
+    private async Task SendAsync(Command command)
     {
         _reply = null;
         foreach (var kernel in _kernels.Values) kernel.OnCommand(Now, 1, command);
         for (var timers = 0; timers < TimersMax; timers++)
         {
-            while (await CarryAsync().ConfigureAwait(false)) continue;
+            while (await ExecuteNextOutputAsync().ConfigureAwait(false)) continue;
             if (_reply is not null || !_timers.TryDequeue(out var due, out _ticks)) return;
             _kernels[due.Node].OnTimer(Now, due.Timer);
         }
     }
 
     // Executes one output of any node. Returns false if there is none.
-    private async Task<bool> CarryAsync()
+    private async Task<bool> ExecuteNextOutputAsync()
     {
         foreach (var (node, kernel) in _kernels)
         {

@@ -6,9 +6,9 @@ namespace Swim.Node.Transport;
 /// </summary>
 internal static class CauseText
 {
-    public static string Of(Exception fault)
+    public static string Of(Exception exception)
     {
-        var cause = fault.GetBaseException().Message;
-        return fault.Message.Contains(cause, StringComparison.Ordinal) ? fault.Message : $"{fault.Message} {cause}";
+        var cause = exception.GetBaseException().Message;
+        return exception.Message.Contains(cause, StringComparison.Ordinal) ? exception.Message : $"{exception.Message} {cause}";
     }
 }

@@ -16,7 +16,7 @@ internal sealed class PeerChannels : IDisposable
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     // A replaced channel stays open this long, which exceeds the deadline of any call between nodes.
-    private static readonly TimeSpan Overlap = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan CloseDelay = TimeSpan.FromSeconds(6);
     private volatile Generation _current = new();
 
     /// <summary>The node's TLS configuration, or null for plaintext. Set it before the first call.</summary>
@@ -35,7 +35,7 @@ internal sealed class PeerChannels : IDisposable
     {
         var old = Interlocked.Exchange(ref _current, new Generation());
         _ = old.Replaced.CancelAsync();
-        _ = Task.Delay(Overlap).ContinueWith(_ => old.Close(), TaskScheduler.Default);
+        _ = Task.Delay(CloseDelay).ContinueWith(_ => old.Close(), TaskScheduler.Default);
     }
 
     /// <summary>
@@ -44,11 +44,11 @@ internal sealed class PeerChannels : IDisposable
     public void Drop(string address, GrpcChannel channel)
     {
         if (_current.Channels.TryRemove(KeyValuePair.Create(address, channel)))
-            _ = Task.Delay(Overlap).ContinueWith(_ => channel.Dispose(), TaskScheduler.Default);
+            _ = Task.Delay(CloseDelay).ContinueWith(_ => channel.Dispose(), TaskScheduler.Default);
     }
 
     /// <summary>Closes the channels to all other addresses. Calls in progress can finish, and a later call opens a new channel.</summary>
-    public void Keep(IReadOnlySet<string> addresses)
+    public void RetainOnly(IReadOnlySet<string> addresses)
     {
         foreach (var (address, channel) in _current.Channels)
         {
@@ -73,9 +73,9 @@ internal sealed class PeerChannels : IDisposable
             InitialHttp2StreamWindowSize = ServerPool.StreamWindowBytes,
             KeepAlivePingDelay = TimeSpan.FromSeconds(10),
             KeepAlivePingTimeout = TimeSpan.FromSeconds(5),
-            ConnectTimeout = Tls is null ? ConnectTimeout : TlsDial.Patience,
+            ConnectTimeout = Tls is null ? ConnectTimeout : TlsConnector.Timeout,
             ConnectCallback = (context, cancel) => Tls is null
-                ? EachAddress.ConnectAsync(context.DnsEndPoint, ConnectTimeout, cancel) : Tls.ConnectAsync(context.DnsEndPoint, cancel),
+                ? MultiAddressConnector.ConnectAsync(context.DnsEndPoint, ConnectTimeout, cancel) : Tls.ConnectAsync(context.DnsEndPoint, cancel),
         },
     });
 

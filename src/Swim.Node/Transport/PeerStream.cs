@@ -18,7 +18,7 @@ namespace Swim.Node.Transport;
 internal sealed class PeerStream : IAsyncDisposable
 {
     /// <summary>The queue's size limit on a node that has enough memory.</summary>
-    public const long UsualQueueBytes = 64 << 20;
+    public const long DefaultQueueBytes = 64 << 20;
 
     private const int QueueMax = 8_192;
     private const int BatchFramesMax = 64;
@@ -30,7 +30,7 @@ internal sealed class PeerStream : IAsyncDisposable
     private readonly List<byte[]> _unflushed = [];
 
     // Keeps the sender from taking the first frames of a flush without the rest.
-    private readonly Lock _flushing = new();
+    private readonly Lock _flushLock = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly Func<Peer.PeerClient> _client;
     private readonly Metadata _identity;
@@ -53,10 +53,10 @@ internal sealed class PeerStream : IAsyncDisposable
     public Func<CancellationToken> Replaced { get; init; } = static () => CancellationToken.None;
 
     /// <summary>The queue's size limit. An empty queue also accepts one frame that is larger.</summary>
-    public long QueueBytesMax { get; init; } = UsualQueueBytes;
+    public long QueueBytesMax { get; init; } = DefaultQueueBytes;
 
     /// <summary>A callback that receives the exception that broke a stream, unless it was a network error.</summary>
-    public Action<Exception> OnFault { get; init; } = static _ => { };
+    public Action<Exception> OnError { get; init; } = static _ => { };
 
     /// <summary>A callback that runs, on any thread, if a different node than the peer responds at the address.</summary>
     public Action OnWrongNode { get; init; } = static () => { };
@@ -72,7 +72,7 @@ internal sealed class PeerStream : IAsyncDisposable
 
     public void Flush()
     {
-        lock (_flushing) _unflushed.RemoveAll(_queue.Writer.TryWrite);
+        lock (_flushLock) _unflushed.RemoveAll(_queue.Writer.TryWrite);
         _unflushed.ForEach(Drop);
         _unflushed.Clear();
     }
@@ -85,8 +85,8 @@ internal sealed class PeerStream : IAsyncDisposable
     }
 
     // A call that has ended rejects further writes with InvalidOperationException.
-    private static bool IsOfNetwork(Exception fault) =>
-        fault is RpcException or HttpRequestException or IOException or OperationCanceledException or InvalidOperationException;
+    private static bool IsNetworkError(Exception exception) =>
+        exception is RpcException or HttpRequestException or IOException or OperationCanceledException or InvalidOperationException;
 
     private void Drop(byte[] frame)
     {
@@ -101,29 +101,29 @@ internal sealed class PeerStream : IAsyncDisposable
             try
             {
                 await _queue.Reader.WaitToReadAsync(_stop.Token).ConfigureAwait(false);
-                using var over = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, Replaced());
+                using var closing = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, Replaced());
                 using var call = _client().Exchange(_identity, cancellationToken: _stop.Token);
-                await PumpAsync(call, over.Token).ConfigureAwait(false);
+                await PumpAsync(call, closing.Token).ConfigureAwait(false);
             }
-            catch (Exception fault)
+            catch (Exception exception)
             {
                 // The gRPC client passes on exceptions from HTTP, TLS and the socket, so no list of types would be complete.
                 if (_stop.IsCancellationRequested) return;
                 _counters.Add("peer_streams_broken");
-                if (!IsOfNetwork(fault)) OnFault(fault);
+                if (!IsNetworkError(exception)) OnError(exception);
                 await Task.Delay(ReopenAfter, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }
 
-    private async Task PumpAsync(AsyncDuplexStreamingCall<PeerFrames, PeerCredit> call, CancellationToken over)
+    private async Task PumpAsync(AsyncDuplexStreamingCall<PeerFrames, PeerCredit> call, CancellationToken closing)
     {
         var window = new SendWindow(WindowFrames);
-        var credits = ReadCreditsAsync(call.ResponseStream, window, over);
-        while (await HasMoreAsync(over).ConfigureAwait(false))
+        var credits = ReadCreditsAsync(call.ResponseStream, window, closing);
+        while (await HasMoreAsync(closing).ConfigureAwait(false))
         {
             var batch = NextBatch();
-            await window.TakeAsync(batch.Frames.Count, _stop.Token).ConfigureAwait(false);
+            await window.ReserveAsync(batch.Frames.Count, _stop.Token).ConfigureAwait(false);
             await call.RequestStream.WriteAsync(batch, _stop.Token).ConfigureAwait(false);
             if (credits.IsCompleted) await credits.ConfigureAwait(false);
         }
@@ -133,11 +133,11 @@ internal sealed class PeerStream : IAsyncDisposable
         await credits.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async ValueTask<bool> HasMoreAsync(CancellationToken over)
+    private async ValueTask<bool> HasMoreAsync(CancellationToken closing)
     {
         try
         {
-            return await _queue.Reader.WaitToReadAsync(over).ConfigureAwait(false);
+            return await _queue.Reader.WaitToReadAsync(closing).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!_stop.IsCancellationRequested)
         {
@@ -148,7 +148,7 @@ internal sealed class PeerStream : IAsyncDisposable
     private PeerFrames NextBatch()
     {
         var batch = new PeerFrames();
-        using var whole = _flushing.EnterScope();
+        using var scope = _flushLock.EnterScope();
         for (var bytes = 0; bytes < BatchBytesMax && batch.Frames.Count < BatchFramesMax && _queue.Reader.TryRead(out var frame); bytes += frame.Length)
         {
             Interlocked.Add(ref _queuedBytes, -frame.Length);
@@ -158,7 +158,7 @@ internal sealed class PeerStream : IAsyncDisposable
         return batch;
     }
 
-    private async Task ReadCreditsAsync(IAsyncStreamReader<PeerCredit> credits, SendWindow window, CancellationToken over)
+    private async Task ReadCreditsAsync(IAsyncStreamReader<PeerCredit> credits, SendWindow window, CancellationToken closing)
     {
         var wasOpen = false;
         try
@@ -166,12 +166,12 @@ internal sealed class PeerStream : IAsyncDisposable
             while (await credits.MoveNext(CancellationToken.None).ConfigureAwait(false))
             {
                 wasOpen = true;
-                window.OnTaken((long)credits.Current.Taken);
+                window.OnAcknowledged((long)credits.Current.Taken);
             }
 
             throw new RpcException(new Status(StatusCode.Unavailable, "The peer closed the stream."));
         }
-        catch (RpcException refusal) when (refusal.StatusCode == StatusCode.NotFound)
+        catch (RpcException rejection) when (rejection.StatusCode == StatusCode.NotFound)
         {
             OnWrongNode();
             throw;
@@ -179,7 +179,7 @@ internal sealed class PeerStream : IAsyncDisposable
         finally
         {
             // Closing the window lets the sender open the next stream, so the end of this one is reported first.
-            if (wasOpen && !_stop.IsCancellationRequested && !over.IsCancellationRequested) _onClosed();
+            if (wasOpen && !_stop.IsCancellationRequested && !closing.IsCancellationRequested) _onClosed();
             window.Close();
         }
     }

@@ -32,10 +32,10 @@ internal sealed class PeerStreams(
     private (PeerMessage? Message, int Level, byte[] Frame) _lastPush;
 
     /// <inheritdoc cref="PeerStream.QueueBytesMax"/>
-    public long QueueBytesMax { get; init; } = PeerStream.UsualQueueBytes;
+    public long QueueBytesMax { get; init; } = PeerStream.DefaultQueueBytes;
 
-    /// <inheritdoc cref="PeerStream.OnFault"/>
-    public Action<Exception> OnFault { get; init; } = static _ => { };
+    /// <inheritdoc cref="PeerStream.OnError"/>
+    public Action<Exception> OnError { get; init; } = static _ => { };
 
     /// <summary>Creates the headers that every call between nodes carries.</summary>
     public static Metadata IdentityOf(NodeId self, ulong clusterId) => new()
@@ -75,7 +75,7 @@ internal sealed class PeerStreams(
     }
 
     /// <summary>Closes the streams and channels to members that left, and to addresses that no member has any more.</summary>
-    public void Keep(MembersSnapshot known)
+    public void RetainMembers(MembersSnapshot known)
     {
         foreach (var key in _streams.Keys.ToList())
         {
@@ -83,8 +83,8 @@ internal sealed class PeerStreams(
             if (!isCurrent && _streams.Remove(key, out var stream)) _ = stream.DisposeAsync().AsTask();
         }
 
-        var staying = known.Members.Values.Where(static member => member.State != Swim.Core.Membership.MemberState.Left);
-        channels.Keep(staying.Select(static member => member.Meta.GrpcAddress).ToHashSet(StringComparer.Ordinal));
+        var current = known.Members.Values.Where(static member => member.State != Swim.Core.Membership.MemberState.Left);
+        channels.RetainOnly(current.Select(static member => member.Meta.GrpcAddress).ToHashSet(StringComparer.Ordinal));
     }
 
     public async ValueTask DisposeAsync()
@@ -100,7 +100,7 @@ internal sealed class PeerStreams(
         {
             Replaced = () => channels.Replaced,
             QueueBytesMax = QueueBytesMax,
-            OnFault = OnFault,
+            OnError = OnError,
             // DNS returned an outdated address, which now belongs to another node, so resolve the name again. That is skipped for a dead
             // member, whose name may really belong to its replacement.
             OnWrongNode = () =>

@@ -31,8 +31,8 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
         Metadata headers = [.. identity];
         if (string.Join(' ', expected) is { Length: > 0 } recipients) headers.Add(PeerStreams.RecipientHeader, recipients);
         var calls = (await ResolveAsync(address).ConfigureAwait(false)).Select(target => CallOneAsync(target, body, headers));
-        var answers = await Task.WhenAll(calls).ConfigureAwait(false);
-        return [.. answers.Where(static answer => answer is not null).Select(static answer => answer!.Value)];
+        var responses = await Task.WhenAll(calls).ConfigureAwait(false);
+        return [.. responses.Where(static response => response is not null).Select(static response => response!.Value)];
     }
 
     /// <summary>Sends a ping, and returns the response, or null if there was none in time.</summary>
@@ -53,20 +53,20 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
     /// Returns true if the machine at an address refuses a TCP connection, as it does after a process has exited. Any other failure proves
     /// nothing.
     /// </summary>
-    public static async Task<bool> IsRefusedAsync(string address, TimeSpan deadline)
+    public static async Task<bool> IsConnectionRefusedAsync(string address, TimeSpan deadline)
     {
         if (!HostPort.TryParse(address, 7400, out var target)) return false;
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        HostPlatform.Current.PrepareProbe(socket);
-        using var late = new CancellationTokenSource(deadline);
+        HostPlatform.Current.ConfigureProbeSocket(socket);
+        using var timeout = new CancellationTokenSource(deadline);
         try
         {
-            await socket.ConnectAsync(target.Host, target.Port, late.Token).ConfigureAwait(false);
+            await socket.ConnectAsync(target.Host, target.Port, timeout.Token).ConfigureAwait(false);
             return false;
         }
-        catch (SocketException refusal)
+        catch (SocketException exception)
         {
-            return refusal.SocketErrorCode == SocketError.ConnectionRefused;
+            return exception.SocketErrorCode == SocketError.ConnectionRefused;
         }
         catch (OperationCanceledException)
         {
@@ -80,8 +80,8 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
         {
             var request = new PeerBody { Body = UnsafeByteOperations.UnsafeWrap(body) };
             var client = new Peer.PeerClient(channels.To(target));
-            var answer = await client.PushPullAsync(request, headers, DateTime.UtcNow + Deadline).ConfigureAwait(false);
-            return answer.Body.Memory;
+            var response = await client.PushPullAsync(request, headers, DateTime.UtcNow + Deadline).ConfigureAwait(false);
+            return response.Body.Memory;
         }
         catch (RpcException failure)
         {
@@ -95,10 +95,10 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
         if (!HostPort.TryParse(address, 7400, out var target) || IPAddress.TryParse(target.Host, out _)) return [address];
         try
         {
-            var found = await Dns.GetHostAddressesAsync(target.Host).ConfigureAwait(false);
-            return [.. found.Take(AddressesMax).Select(ip => new HostPort(ip.ToString(), target.Port).ToString())];
+            var addresses = await Dns.GetHostAddressesAsync(target.Host).ConfigureAwait(false);
+            return [.. addresses.Take(AddressesMax).Select(ip => new HostPort(ip.ToString(), target.Port).ToString())];
         }
-        catch (Exception fault) when (fault is SocketException or ArgumentException)
+        catch (Exception exception) when (exception is SocketException or ArgumentException)
         {
             return [];
         }

@@ -7,42 +7,42 @@ namespace Swim.Node.Transport;
 internal sealed class SendWindow(long frames)
 {
     private readonly object _gate = new();
-    private TaskCompletionSource _moved = New();
+    private TaskCompletionSource _changed = NewSignal();
     private long _sent;
-    private long _taken;
+    private long _acknowledged;
     private bool _isClosed;
 
     /// <summary>
     /// Waits until the window has space, and then counts <paramref name="count"/> frames as sent. Throws <see cref="IOException"/> once the
     /// window is closed.
     /// </summary>
-    public async ValueTask TakeAsync(int count, CancellationToken cancellation)
+    public async ValueTask ReserveAsync(int count, CancellationToken cancellation)
     {
         while (true)
         {
-            Task moved;
+            Task changed;
             lock (_gate)
             {
                 if (_isClosed) throw new IOException("The stream has ended.");
-                if (_sent - _taken < frames)
+                if (_sent - _acknowledged < frames)
                 {
                     _sent += count;
                     return;
                 }
 
-                moved = _moved.Task;
+                changed = _changed.Task;
             }
 
-            await moved.WaitAsync(cancellation).ConfigureAwait(false);
+            await changed.WaitAsync(cancellation).ConfigureAwait(false);
         }
     }
 
     /// <summary>Records the total number of frames that the receiver has acknowledged since the stream started.</summary>
-    public void OnTaken(long taken)
+    public void OnAcknowledged(long acknowledged)
     {
         lock (_gate)
         {
-            _taken = Math.Clamp(taken, _taken, _sent);
+            _acknowledged = Math.Clamp(acknowledged, _acknowledged, _sent);
             Signal();
         }
     }
@@ -59,9 +59,9 @@ internal sealed class SendWindow(long frames)
 
     private void Signal()
     {
-        _moved.TrySetResult();
-        _moved = New();
+        _changed.TrySetResult();
+        _changed = NewSignal();
     }
 
-    private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

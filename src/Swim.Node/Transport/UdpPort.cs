@@ -15,13 +15,13 @@ internal sealed class UdpPort : IDisposable
     /// <summary>No valid packet is longer. A longer one is truncated, and then rejected by the core.</summary>
     private const int PacketBytesMax = 2_048;
 
-    private static readonly TimeSpan ResolveAgainAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(30);
 
     // A name is resolved frequently for this long, because a DNS server may return the old address until its cache expires.
-    private static readonly TimeSpan DoubtTime = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan ResolveInDoubtAfter = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan FastRefreshDuration = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan FastRefreshInterval = TimeSpan.FromMilliseconds(500);
 
-    private readonly Dictionary<(string Host, int Port), long> _doubtedSince = [];
+    private readonly Dictionary<(string Host, int Port), long> _fastRefreshSince = [];
     private readonly Socket _socket;
     private readonly Counters _counters;
     private readonly PeerMetrics _metrics;
@@ -34,7 +34,7 @@ internal sealed class UdpPort : IDisposable
     {
         (_counters, _metrics) = (counters, metrics);
         _socket = new Socket(bind.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-        HostPlatform.Current.PrepareDatagrams(_socket);
+        HostPlatform.Current.ConfigureUdpSocket(_socket);
         // Accept IPv4 too, as the TCP ports do.
         if (bind.Equals(IPAddress.IPv6Any)) _socket.DualMode = true;
         if (port is null) return;
@@ -77,10 +77,10 @@ internal sealed class UdpPort : IDisposable
     /// Reports that a host name may have a new address. The name is resolved again now, and frequently for a while. Call this on the
     /// sending thread.
     /// </summary>
-    public void Doubt(string host, int port)
+    public void RefreshAddress(string host, int port)
     {
         if (IPAddress.TryParse(host, out _)) return;
-        _doubtedSince[(host, port)] = HostClock.Now.Ticks;
+        _fastRefreshSince[(host, port)] = HostClock.Now.Ticks;
         if (_addresses.ContainsKey((host, port))) Resolve(host, port);
     }
 
@@ -121,36 +121,36 @@ internal sealed class UdpPort : IDisposable
     private SocketAddress? Resolve(string host, int port)
     {
         var now = HostClock.Now;
-        if (_addresses.TryGetValue((host, port), out var known) && (IPAddress.TryParse(host, out _) || IsFresh())) return known.Address;
+        if (_addresses.TryGetValue((host, port), out var cached) && (IPAddress.TryParse(host, out _) || IsFresh())) return cached.Address;
         if (IPAddress.TryParse(host, out var ip))
         {
             _addresses[(host, port)] = (AddressOf(ip, port), now.Ticks);
             return _addresses[(host, port)].Address;
         }
 
-        _addresses[(host, port)] = (known.Address, now.Ticks);
+        _addresses[(host, port)] = (cached.Address, now.Ticks);
         _ = ResolveAsync(host, port);
-        return known.Address;
+        return cached.Address;
 
-        bool IsFresh() => now.Since(known.Ticks) < (known.Address is null || IsDoubted() ? ResolveInDoubtAfter : ResolveAgainAfter);
+        bool IsFresh() => now.Since(cached.Ticks) < (cached.Address is null || IsFastRefresh() ? FastRefreshInterval : RefreshInterval);
 
-        bool IsDoubted() => _doubtedSince.TryGetValue((host, port), out var since) && now.Since(since) < DoubtTime;
+        bool IsFastRefresh() => _fastRefreshSince.TryGetValue((host, port), out var since) && now.Since(since) < FastRefreshDuration;
     }
 
     private async Task ResolveAsync(string host, int port)
     {
         try
         {
-            var found = await Lookup(host, HasBoth ? AddressFamily.Unspecified : _socket.AddressFamily).ConfigureAwait(false);
-            if (found.Length > 0) _addresses[(host, port)] = (AddressOf(found[0], port), HostClock.Now.Ticks);
+            var resolved = await Lookup(host, IsDualStack ? AddressFamily.Unspecified : _socket.AddressFamily).ConfigureAwait(false);
+            if (resolved.Length > 0) _addresses[(host, port)] = (AddressOf(resolved[0], port), HostClock.Now.Ticks);
         }
-        catch (Exception fault) when (fault is SocketException or ArgumentException)
+        catch (Exception exception) when (exception is SocketException or ArgumentException)
         {
             _counters.Add("udp_resolve_failures");
         }
     }
 
-    private bool HasBoth => _socket is { AddressFamily: AddressFamily.InterNetworkV6, DualMode: true };
+    private bool IsDualStack => _socket is { AddressFamily: AddressFamily.InterNetworkV6, DualMode: true };
 
-    private SocketAddress AddressOf(IPAddress ip, int port) => new IPEndPoint(HasBoth ? ip.MapToIPv6() : ip, port).Serialize();
+    private SocketAddress AddressOf(IPAddress ip, int port) => new IPEndPoint(IsDualStack ? ip.MapToIPv6() : ip, port).Serialize();
 }

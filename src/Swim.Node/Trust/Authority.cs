@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
-using Swim.Node.Sealing;
+using Swim.Node.Encryption;
 
 namespace Swim.Node.Trust;
 
@@ -20,7 +20,7 @@ internal sealed class Authority
     /// A certificate is valid for this long both before and after its creation. A node whose clock is hours off must be able to connect, so
     /// that it can learn of the problem.
     /// </summary>
-    public static readonly TimeSpan CertificateLife = TimeSpan.FromDays(1);
+    public static readonly TimeSpan CertificateLifetime = TimeSpan.FromDays(1);
 
     private static readonly BigInteger CurveOrder =
         Number(Convert.FromHexString("FFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551"));
@@ -30,10 +30,10 @@ internal sealed class Authority
     public Authority(EncryptionKey key)
     {
         Key = key;
-        (_joinKey, _userKey) = (Derive($"swim token 1 {ClusterToken.Join}", 32), Derive($"swim token 1 {ClusterToken.User}", 32));
+        (_joinKey, _userKey) = (Derive($"swim token 1 {ClusterToken.JoinPrefix}", 32), Derive($"swim token 1 {ClusterToken.UserPrefix}", 32));
         _signer = X509SignatureGenerator.CreateForECDsa(RootKey());
-        Pin = NodeProof.PinOf(_signer.PublicKey);
-        Root = MakeRoot();
+        Pin = NodeCertificateCheck.PinOf(_signer.PublicKey);
+        Root = CreateRoot();
     }
 
     public EncryptionKey Key { get; }
@@ -48,8 +48,8 @@ internal sealed class Authority
     public X509Certificate2 Root { get; }
 
     /// <summary>Returns the root certificates as a PEM file for other TLS clients.</summary>
-    public static string PemOf(IEnumerable<Authority> all) =>
-        string.Concat(all.Select(static one => one.Root.ExportCertificatePem() + "\n"));
+    public static string PemOf(IEnumerable<Authority> authorities) =>
+        string.Concat(authorities.Select(static authority => authority.Root.ExportCertificatePem() + "\n"));
 
     public string Sign(ClusterToken token) => (token with { Key = Key.Fingerprint, Pin = Pin }).Sign(KeyFor(token));
 
@@ -71,15 +71,15 @@ internal sealed class Authority
                 X509AuthorityKeyIdentifierExtension.CreateFromCertificate(Root, includeKeyIdentifier: true, includeIssuerAndSerial: false),
             },
         };
-        using var bare = request.Create(Root.SubjectName, _signer, now - CertificateLife, now + CertificateLife, NewSerial());
-        return bare.CopyWithPrivateKey(key);
+        using var withoutKey = request.Create(Root.SubjectName, _signer, now - CertificateLifetime, now + CertificateLifetime, NewSerial());
+        return withoutKey.CopyWithPrivateKey(key);
     }
 
     private X509Extension NamesOf(NodeId node, IEnumerable<string> hosts)
     {
         var names = new SubjectAlternativeNameBuilder();
-        names.AddUri(new Uri(NodeProof.NodeUri + node));
-        names.AddUri(new Uri(NodeProof.RootUri + Base64Url.EncodeToString(Root.RawData)));
+        names.AddUri(new Uri(NodeCertificateCheck.NodeUri + node));
+        names.AddUri(new Uri(NodeCertificateCheck.RootUri + Base64Url.EncodeToString(Root.RawData)));
         foreach (var host in hosts)
         {
             if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
@@ -89,7 +89,7 @@ internal sealed class Authority
         return names.Build();
     }
 
-    private X509Certificate2 MakeRoot()
+    private X509Certificate2 CreateRoot()
     {
         var request = new CertificateRequest(new X500DistinguishedName($"CN=swim {Pin[..16]}"), _signer.PublicKey, HashAlgorithmName.SHA256)
         {
@@ -111,7 +111,7 @@ internal sealed class Authority
         return ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = [.. new byte[32 - number.Length], .. number] });
     }
 
-    private byte[] KeyFor(ClusterToken token) => token.Prefix == ClusterToken.Join ? _joinKey : _userKey;
+    private byte[] KeyFor(ClusterToken token) => token.Prefix == ClusterToken.JoinPrefix ? _joinKey : _userKey;
 
     private byte[] Derive(string salt, int bytes) =>
         HKDF.DeriveKey(HashAlgorithmName.SHA256, Key.Secret.ToArray(), bytes, Encoding.ASCII.GetBytes(salt));

@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Node.Configuration;
+using Swim.Node.Encryption;
 using Swim.Node.Observability;
-using Swim.Node.Sealing;
 
 namespace Swim.Node.Trust;
 
@@ -14,7 +14,7 @@ namespace Swim.Node.Trust;
 internal sealed class TlsLink
 {
     /// <summary>The caller's certificate, as validated during the handshake. It is null if the caller presented none.</summary>
-    public NodeProof? Proof { get; set; }
+    public NodeCertificateCheck? Proof { get; set; }
 }
 
 /// <summary>
@@ -24,7 +24,7 @@ internal sealed class TlsLink
 internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, SecurityLog log)
 {
     // Replaced certificates are kept this long, because a handshake that started before a renewal still signs with the old key.
-    private static readonly TimeSpan ReplacedStays = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReplacedRetention = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
     private readonly Queue<(NodeTrust Trust, long Timestamp)> _replaced = [];
@@ -35,7 +35,7 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
 
     public NodeTrust Trust => _trust;
 
-    public void OnKeys(KeyRing ring)
+    public void OnKeysChanged(KeyRing ring)
     {
         lock (_lock)
         {
@@ -50,8 +50,8 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
     {
         lock (_lock)
         {
-            if (_trust.IsDue(options.Clock.GetUtcNow())) OnKeys(_trust.Ring);
-            while (_replaced.TryPeek(out var oldest) && Stopwatch.GetElapsedTime(oldest.Timestamp) >= ReplacedStays) _replaced.Dequeue().Trust.Discard();
+            if (_trust.IsRenewalDue(options.Clock.GetUtcNow())) OnKeysChanged(_trust.Ring);
+            while (_replaced.TryPeek(out var oldest) && Stopwatch.GetElapsedTime(oldest.Timestamp) >= ReplacedRetention) _replaced.Dequeue().Trust.Discard();
         }
     }
 
@@ -69,7 +69,7 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
     public async ValueTask<Stream> ConnectAsync(DnsEndPoint target, CancellationToken cancel)
     {
         var trust = _trust;
-        var dial = new TlsDial(trust.Primary.Key.Fingerprint, trust.Trusts, options.Clock.GetUtcNow()) { Own = trust.Certificate };
+        var dial = new TlsConnector(trust.Primary.Key.Fingerprint, trust.Trusts, options.Clock.GetUtcNow()) { ClientCertificate = trust.Certificate };
         try
         {
             return await dial.ConnectAsync(target, cancel).ConfigureAwait(false);
@@ -79,14 +79,14 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
             if (failure.HasCertificate || options.Tls == TlsMode.On)
                 log.NoTrust($"{new HostPort(target.Host, target.Port)}", failure.Message);
             if (options.Tls == TlsMode.On) throw;
-            return await TlsDial.ConnectTcpAsync(target, cancel).ConfigureAwait(false);
+            return await TlsConnector.ConnectTcpAsync(target, cancel).ConfigureAwait(false);
         }
     }
 
     /// <summary>
     /// Returns the options for an incoming handshake. A client certificate is requested but not required, because only nodes have one.
     /// </summary>
-    public SslServerAuthenticationOptions Answer(TlsHandshakeCallbackContext hello, bool asksForCertificate)
+    public SslServerAuthenticationOptions CreateServerOptions(TlsHandshakeCallbackContext hello, bool asksForCertificate)
     {
         var (trust, link) = (_trust, new TlsLink());
         hello.Connection.Features.Set(link);
@@ -94,13 +94,13 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
         {
             ServerCertificateContext = trust.CertificateFor(hello.ClientHelloInfo.ServerName),
             ClientCertificateRequired = asksForCertificate,
-            CertificateChainPolicy = NodeProof.OfflinePolicy(),
+            CertificateChainPolicy = NodeCertificateCheck.OfflinePolicy(),
             AllowTlsResume = false,
 #pragma warning disable CA5359 // TLS 1.3 cannot tell a caller why it is refused. So the handshake passes, and the gate refuses its calls.
             RemoteCertificateValidationCallback = (_, leaf, _, _) =>
             {
-                link.Proof = leaf is null ? null : NodeProof.Of(leaf, trust.Trusts, options.Clock.GetUtcNow());
-                if (link.Proof is { Node: not "", Fault: { } fault }) log.NoTrust($"node {link.Proof.Node}", $"its certificate {fault}");
+                link.Proof = leaf is null ? null : NodeCertificateCheck.Validate(leaf, trust.Trusts, options.Clock.GetUtcNow());
+                if (link.Proof is { Node: not "", Error: { } problem }) log.NoTrust($"node {link.Proof.Node}", $"its certificate {problem}");
                 return true;
             },
 #pragma warning restore CA5359

@@ -4,8 +4,8 @@ using System.Net.Security;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Node.Configuration;
+using Swim.Node.Encryption;
 using Swim.Node.Platform;
-using Swim.Node.Sealing;
 
 namespace Swim.Node.Trust;
 
@@ -15,21 +15,21 @@ namespace Swim.Node.Trust;
 /// </summary>
 internal sealed class NodeTrust
 {
-    private readonly Dictionary<string, SslStreamCertificateContext> _certificates;
+    private readonly Dictionary<string, SslStreamCertificateContext> _certificatesByServerName;
 
     public NodeTrust(KeyRing ring, NodeId self, NodeOptions options)
     {
-        (Ring, Made) = (ring, options.Clock.GetUtcNow());
+        (Ring, CreatedAt) = (ring, options.Clock.GetUtcNow());
         Authorities = [.. ring.Keys.Select(static key => new Authority(key))];
         var hosts = HostsOf(options).ToList();
-        _certificates = Authorities.ToDictionary(
-            static one => TlsDial.ServerNameOf(one.Key.Fingerprint),
-            one => SslStreamCertificateContext.Create(HostPlatform.Current.ForHandshakes(one.Issue(self, hosts, Made)), null, offline: true));
+        _certificatesByServerName = Authorities.ToDictionary(
+            static authority => TlsConnector.ServerNameOf(authority.Key.Fingerprint),
+            authority => SslStreamCertificateContext.Create(HostPlatform.Current.PrepareCertificate(authority.Issue(self, hosts, CreatedAt)), null, offline: true));
     }
 
     public KeyRing Ring { get; }
 
-    public DateTimeOffset Made { get; }
+    public DateTimeOffset CreatedAt { get; }
 
     /// <summary>The authority of each cluster key. All of them are trusted.</summary>
     public IReadOnlyList<Authority> Authorities { get; }
@@ -38,20 +38,20 @@ internal sealed class NodeTrust
     public Authority Primary => Authorities[0];
 
     /// <summary>This node's certificate for the primary key.</summary>
-    public SslStreamCertificateContext Certificate => _certificates[TlsDial.ServerNameOf(Primary.Key.Fingerprint)];
+    public SslStreamCertificateContext Certificate => _certificatesByServerName[TlsConnector.ServerNameOf(Primary.Key.Fingerprint)];
 
     /// <summary>
     /// Returns the certificate for the key that a client names in the handshake, so that the tokens of every key keep working during a key
     /// rotation.
     /// </summary>
-    public SslStreamCertificateContext CertificateFor(string? serverName) => _certificates.GetValueOrDefault(serverName ?? "", Certificate);
+    public SslStreamCertificateContext CertificateFor(string? serverName) => _certificatesByServerName.GetValueOrDefault(serverName ?? "", Certificate);
 
     public bool Trusts(string pin) => Find(pin) is not null;
 
-    public Authority? Find(string pin) => Authorities.FirstOrDefault(one => one.Pin == pin);
+    public Authority? Find(string pin) => Authorities.FirstOrDefault(authority => authority.Pin == pin);
 
     /// <summary>Returns true if the certificates should be renewed, which includes when the clock has been set back.</summary>
-    public bool IsDue(DateTimeOffset now) => (now - Made).Duration() >= Authority.CertificateLife / 3;
+    public bool IsRenewalDue(DateTimeOffset now) => (now - CreatedAt).Duration() >= Authority.CertificateLifetime / 3;
 
     /// <summary>
     /// Removes the private keys from the operating system's key store, on systems that need them there. No handshake can use them
@@ -59,13 +59,13 @@ internal sealed class NodeTrust
     /// </summary>
     public void Discard()
     {
-        foreach (var context in _certificates.Values) HostPlatform.Current.Discard(context.TargetCertificate);
+        foreach (var context in _certificatesByServerName.Values) HostPlatform.Current.ReleaseCertificate(context.TargetCertificate);
     }
 
     // Returns the names and addresses to put in the certificate, for clients that check host names. Swim's own clients don't.
     private static IEnumerable<string> HostsOf(NodeOptions options) => NetworkInterface.GetAllNetworkInterfaces()
-        .SelectMany(static port => port.GetIPProperties().UnicastAddresses).Select(static unicast => unicast.Address.ToString())
-        .Concat([Advertised.HostOf(options), Dns.GetHostName(), "localhost", "127.0.0.1", "::1", .. options.HttpHosts])
+        .SelectMany(static adapter => adapter.GetIPProperties().UnicastAddresses).Select(static unicast => unicast.Address.ToString())
+        .Concat([AdvertisedHost.HostOf(options), Dns.GetHostName(), "localhost", "127.0.0.1", "::1", .. options.HttpHosts])
         .Concat(new NamespaceRules(options.HttpNamespace).Hosts)
         .Where(static host => HostPort.IsHost(host.StartsWith("*.", StringComparison.Ordinal) ? host[2..] : host)).Distinct();
 }

@@ -14,82 +14,82 @@ namespace Swim.Node.Web;
 /// </summary>
 internal sealed class LivePages
 {
-    private const int OpenMax = 100;
-    private const int ComeBackMs = 10_000;
+    private const int StreamsMax = 100;
+    private const int RetryAfterMs = 10_000;
 
     // The delay after a render is a multiple of the render's duration, so that a large page can't keep the node busy. The multiple is
     // higher if the page hadn't changed.
-    private const int RestFactor = 20, IdleRestFactor = 100;
+    private const int DelayFactor = 20, UnchangedDelayFactor = 100;
 
-    private static readonly TimeSpan RestMin = TimeSpan.FromSeconds(1), RestMax = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan DelayMin = TimeSpan.FromSeconds(1), DelayMax = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(15);
 
     // The browser reconnects when a stream ends, which makes a hosting application authorize the user again.
-    private static readonly TimeSpan Life = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan StreamLifetime = TimeSpan.FromMinutes(5);
 
     // Relaxed escaping is safe, because the browser parses the event's data as JSON and not as markup.
     private static readonly JsonSerializerOptions Json = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    private int _open;
+    private int _streamCount;
 
     public async Task FollowAsync(HttpContext http, Visitor visitor, PageAddress address)
     {
         var stream = new EventStream(http.Response, KeepAlive);
         try
         {
-            if (Interlocked.Increment(ref _open) <= OpenMax) await TellAsync(http, stream, visitor, address).ConfigureAwait(false);
-            else await stream.PutOffAsync(Full(), http.RequestAborted).ConfigureAwait(false);
+            if (Interlocked.Increment(ref _streamCount) <= StreamsMax) await StreamAsync(http, stream, visitor, address).ConfigureAwait(false);
+            else await stream.RequestReconnectAsync(BusyProblem(), http.RequestAborted).ConfigureAwait(false);
         }
         finally
         {
-            Interlocked.Decrement(ref _open);
+            Interlocked.Decrement(ref _streamCount);
         }
     }
 
     /// <summary>Tells an open page that the user is no longer logged in.</summary>
-    public static Task EndAsync(HttpContext http) =>
+    public static Task SendSessionEndedAsync(HttpContext http) =>
         ProtoJson.WriteAsync(http, EventStream.ContentType, new ServerEvent("ended", "", "{}").Text);
 
-    private static Problem Full() => new(
+    private static Problem BusyProblem() => new(
         StatusCodes.Status429TooManyRequests,
-        new V1.Error { Code = "BUSY", Message = $"{OpenMax} pages are open here.", Retryable = true, RetryAfterMs = ComeBackMs });
+        new V1.Error { Code = "BUSY", Message = $"{StreamsMax} pages are open here.", Retryable = true, RetryAfterMs = RetryAfterMs });
 
-    private static async Task TellAsync(HttpContext http, EventStream stream, Visitor visitor, PageAddress address)
+    private static async Task StreamAsync(HttpContext http, EventStream stream, Visitor visitor, PageAddress address)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, visitor.Ending);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, visitor.Stopping);
         var events = Channel.CreateBounded<ServerEvent>(1);
-        var making = MakeAsync(http.Request, visitor, address, events.Writer, end.Token);
+        var rendering = RenderLoopAsync(http.Request, visitor, address, events.Writer, stop.Token);
         try
         {
-            await stream.TellAsync(events.Reader, http.RequestAborted).ConfigureAwait(false);
+            await stream.WriteAllAsync(events.Reader, http.RequestAborted).ConfigureAwait(false);
         }
         finally
         {
-            await end.CancelAsync().ConfigureAwait(false);
-            await making.ConfigureAwait(false);
+            await stop.CancelAsync().ConfigureAwait(false);
+            await rendering.ConfigureAwait(false);
         }
     }
 
-    private static async Task MakeAsync(
-        HttpRequest request, Visitor visitor, PageAddress address, ChannelWriter<ServerEvent> events, CancellationToken end)
+    private static async Task RenderLoopAsync(
+        HttpRequest request, Visitor visitor, PageAddress address, ChannelWriter<ServerEvent> events, CancellationToken stop)
     {
-        var (opened, sent) = (Stopwatch.GetTimestamp(), "");
+        var (openedAt, lastHtml) = (Stopwatch.GetTimestamp(), "");
         try
         {
-            while (Stopwatch.GetElapsedTime(opened) < Life)
+            while (Stopwatch.GetElapsedTime(openedAt) < StreamLifetime)
             {
-                var begun = Stopwatch.GetTimestamp();
+                var renderStartedAt = Stopwatch.GetTimestamp();
                 var visit = await Visit.BeginAsync(request, visitor, address).ConfigureAwait(false);
                 var screen = await Screen.LoadAsync(visit).ConfigureAwait(false);
                 var html = await new Page(screen, visit).RenderAsync(request).ConfigureAwait(false);
-                var rest = Stopwatch.GetElapsedTime(begun) * (html == sent ? IdleRestFactor : RestFactor);
-                end.ThrowIfCancellationRequested();
-                if (html != sent) await events.WriteAsync(new("page", "", JsonSerializer.Serialize(html, Json)), end).ConfigureAwait(false);
-                sent = html;
-                await Task.Delay(new TimeSpan(Math.Clamp(rest.Ticks, RestMin.Ticks, RestMax.Ticks)), end).ConfigureAwait(false);
+                var delay = Stopwatch.GetElapsedTime(renderStartedAt) * (html == lastHtml ? UnchangedDelayFactor : DelayFactor);
+                stop.ThrowIfCancellationRequested();
+                if (html != lastHtml) await events.WriteAsync(new("page", "", JsonSerializer.Serialize(html, Json)), stop).ConfigureAwait(false);
+                lastHtml = html;
+                await Task.Delay(new TimeSpan(Math.Clamp(delay.Ticks, DelayMin.Ticks, DelayMax.Ticks)), stop).ConfigureAwait(false);
             }
         }
-        catch (OperationCanceledException) when (end.IsCancellationRequested)
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
             // The browser has disconnected, or the server is stopping.
         }

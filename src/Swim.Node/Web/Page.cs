@@ -19,7 +19,7 @@ namespace Swim.Node.Web;
 /// <param name="Visit">The context of the request, or null on the login page.</param>
 internal sealed record Page(Screen Screen, Visit? Visit)
 {
-    private const string Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
+    private const string ContentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
         + "form-action 'self'; base-uri 'none'; frame-ancestors 'self'";
 
     // The hosting application's services aren't used, because it may have its own Razor components and settings.
@@ -56,7 +56,7 @@ internal sealed record Page(Screen Screen, Visit? Visit)
     {
         var html = await RenderAsync(http.Request).ConfigureAwait(false);
         http.Response.StatusCode = Dialog?.Status ?? Screen.Status;
-        http.Response.Headers.ContentSecurityPolicy = Policy;
+        http.Response.Headers.ContentSecurityPolicy = ContentSecurityPolicy;
         http.Response.Headers["Referrer-Policy"] = "same-origin";
         await ProtoJson.WriteAsync(http, "text/html; charset=utf-8", html).ConfigureAwait(false);
     }

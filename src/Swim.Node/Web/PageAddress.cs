@@ -22,7 +22,7 @@ internal sealed class PageAddress(ImmutableSortedDictionary<string, string> fiel
     public PageAddress Home => new PageAddress(None).With("namespace", this["namespace"]);
 
     /// <summary>The same address without the parameters for a dialog or a confirmation message.</summary>
-    public PageAddress Plain => Without("do", "on", "done", "count");
+    public PageAddress WithoutDialog => Without("do", "on", "done", "count");
 
     public static PageAddress Of(IQueryCollection query) => query.Aggregate(
         new PageAddress(None), static (address, field) => address.WithInput(field.Key.ToLowerInvariant(), field.Value[^1] ?? ""));
@@ -37,22 +37,22 @@ internal sealed class PageAddress(ImmutableSortedDictionary<string, string> fiel
     /// <summary>
     /// Returns the address that opens an action's dialog. <paramref name="on"/> optionally selects one task, event or schedule.
     /// </summary>
-    public PageAddress Asking(string action, string on = "") => Plain.With("do", action).With("on", on);
+    public PageAddress WithDialog(string action, string on = "") => WithoutDialog.With("do", action).With("on", on);
 
     /// <summary>
     /// Returns a parameter's value as it must appear in a link or a form, where a name with surrounding spaces is quoted.
     /// </summary>
-    public string TextOf(string name) => HoldsName(name) ? TypedName.Format(this[name]) : this[name];
+    public string TextOf(string name) => IsNameField(name) ? TypedName.Format(this[name]) : this[name];
 
     /// <summary>Returns a parameter as a non-negative integer, or 0 if it isn't one.</summary>
     public int Number(string name) => int.TryParse(this[name], out var number) ? Math.Max(0, number) : 0;
 
     public override string ToString() =>
-        "?" + string.Join('&', Fields.Select(static one => $"{Uri.EscapeDataString(one.Key)}={Uri.EscapeDataString(one.Value)}"));
+        "?" + string.Join('&', Fields.Select(static field => $"{Uri.EscapeDataString(field.Key)}={Uri.EscapeDataString(field.Value)}"));
 
-    private static bool HoldsName(string field) => field is "namespace" or "key" or "label" or "on" or "code";
+    private static bool IsNameField(string field) => field is "namespace" or "key" or "label" or "on" or "code";
 
     // RunSearch decides whether the spaces around the search text count.
     private PageAddress WithInput(string name, string text) =>
-        With(name, name == "q" ? text : HoldsName(name) ? TypedName.Parse(text) : text.Trim());
+        With(name, name == "q" ? text : IsNameField(name) ? TypedName.Parse(text) : text.Trim());
 }

@@ -28,16 +28,16 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
     public IReadOnlyList<PausedPool> PausedPools { get; private set; } = [];
 
     /// <summary>The namespace in the URL, or else the first namespace that the user is granted, or else "default".</summary>
-    public string Namespace => address["namespace"] is [_, ..] asked ? asked : visitor.Grants.Namespaces is [var one, ..] ? one : "default";
+    public string Namespace => address["namespace"] is [_, ..] requested ? requested : visitor.Grants.Namespaces is [var first, ..] ? first : "default";
 
     public static async Task<Visit> BeginAsync(HttpRequest request, Visitor visitor, PageAddress address)
     {
-        var known = await Answer.OfAsync(visitor.Cluster.GetMembersAsync(new GetMembersRequest())).ConfigureAwait(false);
-        var members = known.Value?.Members.Where(static member => member.State != MemberState.Left) ?? [];
+        var response = await ApiResult.CaptureAsync(visitor.Cluster.GetMembersAsync(new GetMembersRequest())).ConfigureAwait(false);
+        var members = response.Value?.Members.Where(static member => member.State != MemberState.Left) ?? [];
         // Sorting by length first puts n2 before n10.
         var ordered = members.OrderBy(static member => member.Name.Length).ThenBy(static member => member.Name, StringComparer.Ordinal);
         var clock = PageClock.Of(request, visitor.NowMs());
-        var visit = new Visit(visitor, address, clock, [.. ordered]) { IsClusterPaused = known.Value?.Paused == true };
+        var visit = new Visit(visitor, address, clock, [.. ordered]) { IsClusterPaused = response.Value?.Paused == true };
         await visit.LoadPausedPoolsAsync().ConfigureAwait(false);
         return visit;
     }
@@ -45,18 +45,18 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
     public async Task LoadPausedPoolsAsync()
     {
         var paused = visitor.Workers.ListPausedPoolsAsync(new() { Namespace = Namespace, Local = true });
-        PausedPools = (await Answer.OfAsync(paused).ConfigureAwait(false)).Value?.Pools ?? [];
+        PausedPools = (await ApiResult.CaptureAsync(paused).ConfigureAwait(false)).Value?.Pools ?? [];
     }
 
-    public static string Short(string id) => id[..Math.Min(id.Length, ShortIdLength)];
+    public static string ShortId(string id) => id[..Math.Min(id.Length, ShortIdLength)];
 
-    public string NameOf(string nodeId) => members.FirstOrDefault(member => member.NodeId == nodeId)?.Name ?? Short(nodeId);
+    public string NameOf(string nodeId) => members.FirstOrDefault(member => member.NodeId == nodeId)?.Name ?? ShortId(nodeId);
 
     /// <summary>Returns the list entry, with details, for the workflow that has this ID or ID prefix, or null if there is none.</summary>
     public async Task<WorkflowSummary?> SummaryAsync(string id)
     {
         var request = new ListWorkflowsRequest { Namespace = Namespace, IdPrefix = id, Details = true, PageSize = 1 };
-        var list = await Answer.OfAsync(visitor.Workflows.ListWorkflowsAsync(request)).ConfigureAwait(false);
+        var list = await ApiResult.CaptureAsync(visitor.Workflows.ListWorkflowsAsync(request)).ConfigureAwait(false);
         return list.Value?.Workflows.FirstOrDefault();
     }
 }

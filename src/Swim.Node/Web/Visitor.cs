@@ -17,14 +17,14 @@ namespace Swim.Node.Web;
 /// <param name="Name">The user's name, or an empty string if no login is required.</param>
 /// <param name="Grants">The user's permissions. Here they only determine which buttons are shown; the invoker enforces them.</param>
 /// <param name="NowMs">Returns the cluster's time, which is virtual in tests.</param>
-/// <param name="Ending">A token that is cancelled when the server stops.</param>
-internal sealed record Visitor(CallInvoker Invoker, string Name, Grants Grants, Func<long> NowMs, CancellationToken Ending)
+/// <param name="Stopping">A token that is cancelled when the server stops.</param>
+internal sealed record Visitor(CallInvoker Invoker, string Name, Grants Grants, Func<long> NowMs, CancellationToken Stopping)
 {
     /// <summary>True if the user logged in through the login form.</summary>
     public bool CanLogOut { get; init; }
 
     /// <summary>True if the server allows no changes, regardless of the user's grants.</summary>
-    public bool OnlyReads { get; init; }
+    public bool IsReadOnly { get; init; }
 
     public V1.Workflows.WorkflowsClient Workflows => field ??= new(Invoker);
 
@@ -48,5 +48,5 @@ internal sealed record Visitor(CallInvoker Invoker, string Name, Grants Grants, 
     }
 
     /// <summary>Returns true if the user may call the API method with this name.</summary>
-    public bool May(string method) => ApiMethods.RoleOf(method) is var role && Grants.Role >= role && (!OnlyReads || role <= Role.Read);
+    public bool CanCall(string method) => ApiMethods.RoleOf(method) is var role && Grants.Role >= role && (!IsReadOnly || role <= Role.Read);
 }

@@ -11,8 +11,8 @@ namespace Swim.Node.Web;
 /// The HTTP endpoint of the dashboard. It has a single path, on which GET renders a page and POST performs an action. For the design, see
 /// docs/internals/web-page.md.
 /// </summary>
-/// <param name="visitorOf">Authenticates a request. It returns null if it has already responded with a login form.</param>
-internal sealed class WebSite(Func<HttpContext, Task<Visitor?>> visitorOf)
+/// <param name="authenticate">Authenticates a request. It returns null if it has already responded with a login form.</param>
+internal sealed class WebSite(Func<HttpContext, Task<Visitor?>> authenticate)
 {
     private readonly LivePages _live = new();
 
@@ -21,44 +21,44 @@ internal sealed class WebSite(Func<HttpContext, Task<Visitor?>> visitorOf)
     /// </summary>
     public IReadOnlyList<HttpRoute> Routes =>
     [
-        new(new(HttpMethods.Get, "/", ""), new("GetPage", Audience.Visitors), http => AssetFiles.TryServe(http) ?? ShowAsync(http)),
-        new(new(HttpMethods.Post, "/", ""), new("UsePage", Audience.Users, Role.Read), ActAsync),
+        new(new(HttpMethods.Get, "/", ""), new("GetPage", Audience.Visitors), http => AssetFiles.TryServe(http) ?? HandleGetAsync(http)),
+        new(new(HttpMethods.Post, "/", ""), new("UsePage", Audience.Users, Role.Read), HandlePostAsync),
     ];
 
     // The routing rules of --http-namespace apply to the dashboard in the same way as to the API.
     private static PageAddress AddressOf(HttpContext http)
     {
         var address = PageAddress.Of(http.Request.Query);
-        if (NamespaceRouting.FoundIn(http) is not { } ruled) return address;
-        return address["namespace"] is "" || address["namespace"] == ruled
-            ? address.With("namespace", ruled)
-            : throw new HttpRefusal(StatusCodes.Status400BadRequest, "INVALID_ARGUMENT", $"The only namespace here is '{ruled}'.");
+        if (NamespaceRouting.NamespaceOf(http) is not { } routedNamespace) return address;
+        return address["namespace"] is "" || address["namespace"] == routedNamespace
+            ? address.With("namespace", routedNamespace)
+            : throw new HttpRefusal(StatusCodes.Status400BadRequest, "INVALID_ARGUMENT", $"The only namespace here is '{routedNamespace}'.");
     }
 
-    private async Task ShowAsync(HttpContext http)
+    private async Task HandleGetAsync(HttpContext http)
     {
-        if (await visitorOf(http).ConfigureAwait(false) is not { } visitor) return;
+        if (await authenticate(http).ConfigureAwait(false) is not { } visitor) return;
         var address = AddressOf(http);
-        if (EventStream.IsAskedFor(http.Request))
+        if (EventStream.IsRequested(http.Request))
         {
-            await _live.FollowAsync(http, visitor, address.Plain).ConfigureAwait(false);
+            await _live.FollowAsync(http, visitor, address.WithoutDialog).ConfigureAwait(false);
             return;
         }
 
         var visit = await Visit.BeginAsync(http.Request, visitor, address).ConfigureAwait(false);
         var screen = await Screen.LoadAsync(visit).ConfigureAwait(false);
-        var dialog = await Questions.AskAsync(visit, screen).ConfigureAwait(false);
+        var dialog = await DialogBuilder.BuildAsync(visit, screen).ConfigureAwait(false);
         await new Page(screen, visit) { Dialog = dialog }.WriteAsync(http).ConfigureAwait(false);
     }
 
-    private async Task ActAsync(HttpContext http)
+    private async Task HandlePostAsync(HttpContext http)
     {
-        if (await visitorOf(http).ConfigureAwait(false) is not { } visitor) return;
+        if (await authenticate(http).ConfigureAwait(false) is not { } visitor) return;
         var form = await PostedForm.ReadAsync(http).ConfigureAwait(false);
         var visit = await Visit.BeginAsync(http.Request, visitor, AddressOf(http)).ConfigureAwait(false);
         var (next, page) = visit.Address["view"] == "submit"
-            ? await SubmitScreen.ActAsync(visit, form).ConfigureAwait(false)
-            : await Deeds.RunAsync(visit, form).ConfigureAwait(false);
+            ? await SubmitScreen.HandlePostAsync(visit, form).ConfigureAwait(false)
+            : await ActionExecutor.RunAsync(visit, form).ConfigureAwait(false);
         if (page is not null) await page.WriteAsync(http).ConfigureAwait(false);
         else (http.Response.StatusCode, http.Response.Headers.Location) = (StatusCodes.Status303SeeOther, $"{next}");
     }

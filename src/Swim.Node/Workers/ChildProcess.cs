@@ -16,12 +16,12 @@ internal sealed class ChildProcess : IAsyncDisposable
     private const int TailLengthMax = 1_024;
 
     // The wait for the rest of the output is limited, because a descendant that couldn't be killed may keep the pipes open.
-    private static readonly TimeSpan OutputPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan OutputTimeout = TimeSpan.FromSeconds(1);
 
     private readonly IRunningProgram _program;
     private readonly Process _process;
     private readonly Action<string> _onLine;
-    private readonly Task _printed;
+    private readonly Task _reading;
     private readonly Lock _lock = new();
     private string _tail = "";
 
@@ -32,10 +32,10 @@ internal sealed class ChildProcess : IAsyncDisposable
     /// <param name="keepsOutput">True if the caller reads <see cref="Output"/> itself.</param>
     public ChildProcess(ProgramSettings program, Func<string, bool> inherits, Action<string> onLine, bool keepsOutput)
     {
-        _program = Start(StartOf(program, inherits));
+        _program = Start(CreateStartInfo(program, inherits));
         (_process, _onLine) = (_program.Process, onLine);
-        _printed = Task.WhenAll(ReadAsync(_process.StandardError), keepsOutput ? Task.CompletedTask : ReadAsync(_process.StandardOutput));
-        Ended = EndAsync();
+        _reading = Task.WhenAll(ReadAsync(_process.StandardError), keepsOutput ? Task.CompletedTask : ReadAsync(_process.StandardOutput));
+        Exited = WaitForExitAsync();
     }
 
     public int Id => _process.Id;
@@ -45,7 +45,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     public Stream Output => _process.StandardOutput.BaseStream;
 
     /// <summary>A task that completes when the program has exited, with a description of its exit code and its last output.</summary>
-    public Task<string> Ended { get; }
+    public Task<string> Exited { get; }
 
     public void Terminate()
     {
@@ -54,30 +54,30 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     public void Kill() => _program.Kill();
 
-    public async Task<bool> EndsWithinAsync(TimeSpan time) => await Task.WhenAny(Ended, Task.Delay(time)).ConfigureAwait(false) == Ended;
+    public async Task<bool> ExitsWithinAsync(TimeSpan time) => await Task.WhenAny(Exited, Task.Delay(time)).ConfigureAwait(false) == Exited;
 
     /// <summary>Kills the program if it is still running.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (!Ended.IsCompleted) Kill();
-        if (!await EndsWithinAsync(2 * OutputPatience).ConfigureAwait(false)) return;
+        if (!Exited.IsCompleted) Kill();
+        if (!await ExitsWithinAsync(2 * OutputTimeout).ConfigureAwait(false)) return;
         // Process doesn't close the streams that its caller has accessed.
         foreach (var owned in new IDisposable[] { Input, Output, _process.StandardError, _process }) owned.Dispose();
     }
 
-    private static ProcessStartInfo StartOf(ProgramSettings program, Func<string, bool> inherits)
+    private static ProcessStartInfo CreateStartInfo(ProgramSettings program, Func<string, bool> inherits)
     {
         var variables = new ProcessStartInfo().Environment.Where(pair => inherits(pair.Key))
-            .ToDictionary(static pair => pair.Key, static pair => pair.Value ?? "", ProgramSearch.VariableNames);
+            .ToDictionary(static pair => pair.Key, static pair => pair.Value ?? "", ProgramSearch.VariableNameComparer);
         foreach (var (name, value) in program.Variables) variables[name] = value;
         if (!Directory.Exists(program.Folder)) throw new IOException($"there is no directory '{program.Folder}': correct 'cwd'.");
         var path = variables.GetValueOrDefault("PATH", "/usr/bin:/bin");
         var file = ProgramSearch.Find(program.Argv[0], program.Folder, path)
-            ?? throw NotStarted(ProgramFile.WhyNotFound(program.Argv[0], program.Folder, path));
-        return ShellCommand.StartOf(file, [.. program.Argv], variables, program.Folder);
+            ?? throw NotStarted(ProgramDiagnostics.ExplainNotFound(program.Argv[0], program.Folder, path));
+        return ShellCommand.CreateStartInfo(file, [.. program.Argv], variables, program.Folder);
     }
 
-    private static IOException NotStarted(string why) => new(why.Replace("'argv'", "'command'", StringComparison.Ordinal));
+    private static IOException NotStarted(string reason) => new(reason.Replace("'argv'", "'command'", StringComparison.Ordinal));
 
     private static IRunningProgram Start(ProcessStartInfo start)
     {
@@ -85,17 +85,17 @@ internal sealed class ChildProcess : IAsyncDisposable
         {
             return HostPlatform.Current.Start(start);
         }
-        catch (Win32Exception fault)
+        catch (Win32Exception exception)
         {
-            throw NotStarted(ProgramFile.WhyNotStarted(start.FileName, fault));
+            throw NotStarted(ProgramDiagnostics.ExplainNotStarted(start.FileName, exception));
         }
     }
 
-    private async Task<string> EndAsync()
+    private async Task<string> WaitForExitAsync()
     {
         await _process.WaitForExitAsync().ConfigureAwait(false);
         Kill();
-        await _printed.WaitAsync(OutputPatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _reading.WaitAsync(OutputTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_lock) return $"exit code {_process.ExitCode}{(_tail.Length > 0 ? ", last output: " : "")}{_tail.Trim()}";
     }
 
@@ -106,10 +106,10 @@ internal sealed class ChildProcess : IAsyncDisposable
         var (buffer, line) = (new char[LineLengthMax], new StringBuilder());
         while (await output.ReadAsync(buffer).ConfigureAwait(false) is > 0 and var length)
         {
-            foreach (var unit in buffer.AsSpan(0, length))
+            foreach (var character in buffer.AsSpan(0, length))
             {
-                line.Append(char.IsControl(unit) ? ' ' : unit);
-                if (unit == '\n' || line.Length == LineLengthMax) Flush(line);
+                line.Append(char.IsControl(character) ? ' ' : character);
+                if (character == '\n' || line.Length == LineLengthMax) Flush(line);
             }
         }
 

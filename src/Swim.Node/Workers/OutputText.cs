@@ -14,7 +14,7 @@ internal static class OutputText
     public static string Of(ReadOnlySpan<byte> bytes)
     {
         var text = new StringBuilder(bytes.Length);
-        for (bytes = bytes[RestOfCharacter(bytes)..]; !bytes.IsEmpty;)
+        for (bytes = bytes[PartialCharacterLength(bytes)..]; !bytes.IsEmpty;)
         {
             if (Rune.DecodeFromUtf8(bytes, out var rune, out var length) == OperationStatus.Done) text.Append(rune.ToString());
             else foreach (var value in bytes[..length]) text.Append(CultureInfo.InvariantCulture, $"\\x{value:X2}");
@@ -28,7 +28,7 @@ internal static class OutputText
     public static string WithoutLineEnd(string text) => text.EndsWith('\n') ? text[..^1].TrimEnd('\r') : text;
 
     // The tail of a longer output may start in the middle of a character, whose remaining bytes are skipped.
-    private static int RestOfCharacter(ReadOnlySpan<byte> bytes)
+    private static int PartialCharacterLength(ReadOnlySpan<byte> bytes)
     {
         const int RestMax = 3;
         if (bytes.Length < OutputTail.BytesMax) return 0;

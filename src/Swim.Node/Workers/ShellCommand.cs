@@ -21,38 +21,38 @@ internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
     /// An explanation if the script that runs, either directly or as the interpreter's first argument, has Windows line endings. Otherwise,
     /// it is null.
     /// </summary>
-    public string? ScriptFault => ProgramFile.EndOfLineFault(Start.FileName)
-        ?? (Start.ArgumentList is [var script, ..] && !script.Contains('\0', StringComparison.Ordinal) ? ProgramFile.EndOfLineFault(Path.GetFullPath(script, Start.WorkingDirectory)) : null);
+    public string? ScriptProblem => ProgramDiagnostics.FindLineEndingProblem(Start.FileName)
+        ?? (Start.ArgumentList is [var script, ..] && !script.Contains('\0', StringComparison.Ordinal) ? ProgramDiagnostics.FindLineEndingProblem(Path.GetFullPath(script, Start.WorkingDirectory)) : null);
 
     /// <summary>
     /// Validates a task's arguments. If they are invalid or the program doesn't exist, returns null and provides a failure that isn't
     /// retried.
     /// </summary>
-    public static ShellCommand? Read(JsonObject arguments, out ToolOutcome refusal)
+    public static ShellCommand? Read(JsonObject arguments, out ToolOutcome failure)
     {
-        refusal = ToolOutcome.Failed(ToolFailureCode.InvalidArgument, "");
-        if (ToolCatalog.Find(ToolCatalog.Shell)!.Prepare(arguments) is { } fault) return Refuse(fault.Message, out refusal);
+        failure = ToolOutcome.Failed(ToolFailureCode.InvalidArgument, "");
+        if (ToolCatalog.Find(ToolCatalog.Shell)!.Prepare(arguments) is { } error) return Reject(error.Message, out failure);
         var argv = arguments["argv"]!.AsArray().Select(Text).ToList();
-        var environment = new Dictionary<string, string>(ProgramSearch.VariableNames);
+        var environment = new Dictionary<string, string>(ProgramSearch.VariableNameComparer);
         foreach (var (variable, value) in arguments["env"]?.AsObject() ?? []) environment[variable] = Text(value);
         if (argv.Concat(environment.Values).Append(Text(arguments["cwd"])).Any(text => text.Contains('\0', StringComparison.Ordinal)))
-            return Refuse("shell:exec: argv, env and cwd cannot hold a zero character: remove it.", out refusal);
+            return Reject("shell:exec: argv, env and cwd cannot hold a zero character: remove it.", out failure);
         if (environment.Keys.FirstOrDefault(IsBadName) is { } name)
-            return Refuse($"shell:exec: '{name}' cannot name an environment variable: remove the equals sign or zero character.", out refusal);
-        if (TooLong(argv, environment) is { } tooLong) return Refuse(tooLong, out refusal);
+            return Reject($"shell:exec: '{name}' cannot name an environment variable: remove the equals sign or zero character.", out failure);
+        if (FindTooLongValue(argv, environment) is { } tooLong) return Reject(tooLong, out failure);
         environment.TryAdd("PATH", Environment.GetEnvironmentVariable("PATH") ?? "/usr/local/bin:/usr/bin:/bin");
         var directory = arguments["cwd"] is { } cwd ? Path.GetFullPath(Text(cwd)) : Environment.CurrentDirectory;
-        if (!Directory.Exists(directory)) return Refuse($"shell:exec: there is no directory '{directory}' on this node: correct 'cwd'.", out refusal);
+        if (!Directory.Exists(directory)) return Reject($"shell:exec: there is no directory '{directory}' on this node: correct 'cwd'.", out failure);
         if (ProgramSearch.Find(argv[0], directory, environment["PATH"]) is not { } program)
         {
-            refusal = ToolOutcome.Failed(ShellTool.NotFound, $"shell:exec: {ProgramFile.WhyNotFound(argv[0], directory, environment["PATH"])}");
+            failure = ToolOutcome.Failed(ShellTool.NotFound, $"shell:exec: {ProgramDiagnostics.ExplainNotFound(argv[0], directory, environment["PATH"])}");
             return null;
         }
-        return new ShellCommand(StartOf(program, argv, environment, directory), Text(arguments["stdin"]));
+        return new ShellCommand(CreateStartInfo(program, argv, environment, directory), Text(arguments["stdin"]));
     }
 
     // The operating system's limit includes the terminating null byte, and for a variable also its name and the equals sign.
-    private static string? TooLong(List<string> argv, Dictionary<string, string> environment)
+    private static string? FindTooLongValue(List<string> argv, Dictionary<string, string> environment)
     {
         var argument = argv.FindIndex(static text => Encoding.UTF8.GetByteCount(text) > TextBytesMax);
         if (argument >= 0)
@@ -61,7 +61,7 @@ internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
         return variable is null ? null : $"shell:exec: 'env.{DocumentPath.Shorten(variable)}' has more than the {TextBytesMax} bytes that the system allows per variable. Pass it in 'stdin', or write it to a file.";
     }
 
-    public static ProcessStartInfo StartOf(string program, List<string> argv, Dictionary<string, string> environment, string directory)
+    public static ProcessStartInfo CreateStartInfo(string program, List<string> argv, Dictionary<string, string> environment, string directory)
     {
         var start = new ProcessStartInfo(program)
         {
@@ -86,9 +86,9 @@ internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
 
     private static bool IsBadName(string name) => name.Length == 0 || name.AsSpan().ContainsAny('=', '\0');
 
-    private static ShellCommand? Refuse(string message, out ToolOutcome refusal)
+    private static ShellCommand? Reject(string message, out ToolOutcome failure)
     {
-        refusal = ToolOutcome.Failed(ToolFailureCode.InvalidArgument, message);
+        failure = ToolOutcome.Failed(ToolFailureCode.InvalidArgument, message);
         return null;
     }
 }

@@ -18,7 +18,7 @@ internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask
 
     private readonly MemoryStream _output = new();
     private readonly MemoryStream _error = new();
-    private readonly CancellationTokenSource _enough = new();
+    private readonly CancellationTokenSource _limitReached = new();
     private int _bytes;
 
     /// <summary>True if the program has exceeded the output limit.</summary>
@@ -30,8 +30,8 @@ internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask
     /// <summary>True if a secret was masked in the program's output.</summary>
     public bool HadSecret { get; private set; }
 
-    /// <summary>The last bytes of both streams. Read this only after <see cref="EndedAsync"/> has returned.</summary>
-    public OutputTail Tail => new(EndOf(_output), EndOf(_error));
+    /// <summary>The last bytes of both streams. Read this only after <see cref="ReadToEndAsync"/> has returned.</summary>
+    public OutputTail Tail => new(TailOf(_output), TailOf(_error));
 
     /// <summary>
     /// Adds both streams to a task's result, as <c>stdout</c> and <c>stderr</c>. A stream that isn't valid UTF-8 is added as
@@ -43,7 +43,7 @@ internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask
         Write(result, "stdout", _output);
         Write(result, "stderr", _error);
         if (!IsJson) return null;
-        if (TextDecoding.Decode(_output.GetBuffer().AsSpan(0, (int)_output.Length), out var fault) is not { } text) return $"It {fault}.";
+        if (TextDecoding.Decode(_output.GetBuffer().AsSpan(0, (int)_output.Length), out var problem) is not { } text) return $"It {problem}.";
         var reading = JsonDocumentReader.Read(Encoding.UTF8.GetBytes(text));
         result["json"] = reading.Root?.ToJsonNode();
         return reading.Error?.ToString();
@@ -53,9 +53,9 @@ internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask
     /// Reads until the program has exited and both streams have ended, waiting at most <paramref name="grace"/> after the exit. It returns
     /// early if the output exceeds the limit.
     /// </summary>
-    public async Task EndedAsync(TimeSpan grace, CancellationToken cancellation)
+    public async Task ReadToEndAsync(TimeSpan grace, CancellationToken cancellation)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _enough.Token);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _limitReached.Token);
         var reading = Task.WhenAll(
             ReadAsync(process.StandardOutput.BaseStream, _output, "stdout", stop.Token),
             ReadAsync(process.StandardError.BaseStream, _error, "stderr", stop.Token));
@@ -77,9 +77,9 @@ internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask
         }
     }
 
-    public void Dispose() => _enough.Dispose();
+    public void Dispose() => _limitReached.Dispose();
 
-    private static ReadOnlyMemory<byte> EndOf(MemoryStream stream)
+    private static ReadOnlyMemory<byte> TailOf(MemoryStream stream)
     {
         var length = (int)Math.Min(stream.Length, OutputTail.BytesMax);
         return stream.GetBuffer().AsMemory((int)stream.Length - length, length);
@@ -96,18 +96,18 @@ internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask
 
     private async Task ReadAsync(Stream stream, MemoryStream into, string name, CancellationToken cancellation)
     {
-        using var lines = new OutputLines(into, text => onLines?.Invoke(name, text));
+        using var lines = new OutputLineReporter(into, text => onLines?.Invoke(name, text));
         var buffer = new byte[4_096];
         for (int read; (read = await stream.ReadAsync(buffer, cancellation).ConfigureAwait(false)) > 0;)
         {
             // Store the bytes before checking the limit, so that the tail is available even if the program wrote too much.
             into.Write(buffer, 0, read);
-            var recent = into.GetBuffer().AsSpan(Math.Max(0, (int)into.Length - read - mask.Reach)..(int)into.Length);
+            var recent = into.GetBuffer().AsSpan(Math.Max(0, (int)into.Length - read - mask.MaxOverlap)..(int)into.Length);
             if (mask.Hide(recent)) HadSecret = true;
-            lines.Tell(keep: mask.OpenEndOf(recent));
+            lines.Report(keep: mask.PartialMatchLength(recent));
             if (Interlocked.Add(ref _bytes, read) > bytesMax)
             {
-                await _enough.CancelAsync().ConfigureAwait(false);
+                await _limitReached.CancelAsync().ConfigureAwait(false);
                 return;
             }
         }

@@ -43,54 +43,54 @@ internal static class ShellTool
     private const int TailChars = 1_024;
 
     // The time to wait for more output after the program has exited, because a background child may keep the pipes open.
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan OutputGrace = TimeSpan.FromSeconds(1);
 
     // The exit codes after SIGHUP, SIGINT and SIGTERM. A signal to this node's terminal or service reaches its programs at the same time as
     // the node. So the attempt waits briefly for the node to stop it, instead of failing.
-    private static readonly int[] ExitsByRequest = [128 + 1, 128 + 2, 128 + 15];
-    private static readonly TimeSpan StopFollowsWithin = TimeSpan.FromSeconds(1);
+    private static readonly int[] TerminationExitCodes = [128 + 1, 128 + 2, 128 + 15];
+    private static readonly TimeSpan StopWaitTime = TimeSpan.FromSeconds(1);
 
     /// <summary>Runs the program until it exits. The callback receives the tail of its output, even if the program is killed.</summary>
     /// <exception cref="OperationCanceledException">The attempt was cancelled, and the program has been killed.</exception>
     public static async Task<ToolOutcome> RunAsync(
-        JsonObject arguments, SecretMask mask, Action<OutputTail> onWritten, Action<string, string>? onLines,
+        JsonObject arguments, SecretMask mask, Action<OutputTail> onOutputTail, Action<string, string>? onLines,
         CancellationToken cancellation)
     {
-        if (ShellCommand.Read(arguments, out var refusal) is not { } command) return refusal;
+        if (ShellCommand.Read(arguments, out var failure) is not { } command) return failure;
         try
         {
             var program = HostPlatform.Current.Start(command.Start);
             using var process = program.Process;
             using var output = new ShellOutput(process, OutputBytesMax, mask, onLines) { IsJson = arguments.ContainsKey("output") };
-            return await AttendAsync(program, command, output, onWritten, cancellation).ConfigureAwait(false);
+            return await SuperviseAsync(program, command, output, onOutputTail, cancellation).ConfigureAwait(false);
         }
-        catch (Win32Exception fault)
+        catch (Win32Exception exception)
         {
-            var why = ProgramFile.WhyNotStarted(command.Start.FileName, fault);
-            return ToolOutcome.Failed(NotStarted, $"shell:exec: {why}", retryable: !ProgramFile.IsTooMuch(fault));
+            var reason = ProgramDiagnostics.ExplainNotStarted(command.Start.FileName, exception);
+            return ToolOutcome.Failed(NotStarted, $"shell:exec: {reason}", retryable: !ProgramDiagnostics.AreArgumentsTooLong(exception));
         }
     }
 
-    private static async Task<ToolOutcome> AttendAsync(
-        IRunningProgram program, ShellCommand command, ShellOutput output, Action<OutputTail> onWritten, CancellationToken cancellation)
+    private static async Task<ToolOutcome> SuperviseAsync(
+        IRunningProgram program, ShellCommand command, ShellOutput output, Action<OutputTail> onOutputTail, CancellationToken cancellation)
     {
         var process = program.Process;
-        var hasEnded = false;
+        var hasExited = false;
         try
         {
-            var written = WriteAsync(process.StandardInput.BaseStream, command.Input);
-            await output.EndedAsync(Grace, cancellation).ConfigureAwait(false);
+            var writingInput = WriteAsync(process.StandardInput.BaseStream, command.Input);
+            await output.ReadToEndAsync(OutputGrace, cancellation).ConfigureAwait(false);
             if (output.IsTooLarge) return ToolOutcome.Failed(OutputTooLarge, $"shell:exec: the program wrote more than {OutputBytesMax} bytes. Write less, or write to a file.");
-            if (written.IsCompleted) await written.ConfigureAwait(false);
-            if (ExitsByRequest.Contains(process.ExitCode)) await Task.Delay(StopFollowsWithin, cancellation).ConfigureAwait(false);
-            hasEnded = true;
+            if (writingInput.IsCompleted) await writingInput.ConfigureAwait(false);
+            if (TerminationExitCodes.Contains(process.ExitCode)) await Task.Delay(StopWaitTime, cancellation).ConfigureAwait(false);
+            hasExited = true;
             return process.ExitCode == 0 ? Succeeded(output) : Failed(process.ExitCode, command, output.Tail);
         }
         finally
         {
-            if (hasEnded) program.Release();
+            if (hasExited) program.Release();
             else program.Kill();
-            onWritten(output.Tail);
+            onOutputTail(output.Tail);
         }
     }
 
@@ -98,19 +98,19 @@ internal static class ShellTool
     {
         var result = new JsonObject { ["exit_code"] = 0 };
         if (output.HadSecret) return ToolOutcome.Failed(SecretMask.InOutput.Code, SecretMask.InOutput.Message);
-        return output.WriteTo(result) is { } fault
+        return output.WriteTo(result) is { } problem
             ? ToolOutcome.Failed(
-                NotJson, $"shell:exec has 'output: json', but the program printed something else: {fault}", retryable: true)
+                NotJson, $"shell:exec has 'output: json', but the program printed something else: {problem}", retryable: true)
             : ToolOutcome.Succeeded(result);
     }
 
-    private static ToolOutcome Failed(int exitCode, ShellCommand command, OutputTail written)
+    private static ToolOutcome Failed(int exitCode, ShellCommand command, OutputTail tail)
     {
         // Fall back to standard output, where test runners and compilers report their errors.
-        var said = OutputText.Of(written.StandardError.Span).TrimEnd() is { Length: > 0 } error ? error : OutputText.Of(written.StandardOutput.Span).TrimEnd();
-        if (said.Length > TailChars) said = "..." + said[^TailChars..];
-        var hint = command.ScriptFault is { } fault ? $" ({fault})" : "";
-        return ToolOutcome.Failed(Exit, string.Create(CultureInfo.InvariantCulture, $"The program ended with exit code {exitCode}{hint}{(said.Length == 0 ? "." : ": " + said)}"), retryable: true);
+        var detail = OutputText.Of(tail.StandardError.Span).TrimEnd() is { Length: > 0 } error ? error : OutputText.Of(tail.StandardOutput.Span).TrimEnd();
+        if (detail.Length > TailChars) detail = "..." + detail[^TailChars..];
+        var hint = command.ScriptProblem is { } problem ? $" ({problem})" : "";
+        return ToolOutcome.Failed(Exit, string.Create(CultureInfo.InvariantCulture, $"The program ended with exit code {exitCode}{hint}{(detail.Length == 0 ? "." : ": " + detail)}"), retryable: true);
     }
 
     private static async Task WriteAsync(Stream stdin, string input)

@@ -16,9 +16,9 @@ namespace Swim.Node.Workers;
 /// Runs the attempts of built-in tools, such as <c>shell:exec</c> and <c>http:get</c>, on the thread pool. Each attempt is reported exactly
 /// once, as succeeded, failed or stopped. The scheduler in the core limits how many run at once.
 /// </summary>
-internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<AttemptId, AttemptOutcome> onEnded, WorkLog? log = null, TaskMetrics? metrics = null) : IDisposable
+internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<AttemptId, AttemptOutcome> onFinished, WorkLog? log = null, TaskMetrics? metrics = null) : IDisposable
 {
-    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
     private readonly ConcurrentDictionary<AttemptId, Run> _running = new();
     private readonly HttpTool _http = new(httpAccess);
 
@@ -42,7 +42,7 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
         metrics?.Started();
         log?.Begun(task.Attempt.Workflow, task.TaskName, task.Attempt.Attempt, task.Tool);
         _running[task.Attempt] = run;
-        run.Ended = Task.Run(() => RunAsync(task, run.Stop.Token));
+        run.Completion = Task.Run(() => RunAsync(task, run.Stop.Token));
     }
 
     /// <summary>Stops an attempt if it is still running.</summary>
@@ -57,7 +57,7 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
     {
         var runs = _running.Values;
         foreach (var run in runs) _ = run.Stop.CancelAsync();
-        Task.WhenAll(runs.Select(run => run.Ended)).Wait(StopPatience);
+        Task.WhenAll(runs.Select(run => run.Completion)).Wait(StopTimeout);
         _http.Dispose();
         _publicHttp.Dispose();
     }
@@ -65,18 +65,18 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
     private async Task RunAsync(StartTask task, CancellationToken stop)
     {
         var started = HostClock.Now;
-        var written = OutputTail.Empty;
-        var (kind, outcome) = await EndAsync(task, tail => written = tail, stop).ConfigureAwait(false);
+        var outputTail = OutputTail.Empty;
+        var (kind, outcome) = await RunWithTimeoutAsync(task, tail => outputTail = tail, stop).ConfigureAwait(false);
         _running.TryRemove(task.Attempt, out _);
-        var took = HostClock.Now.Since(started.Ticks);
-        metrics?.Ended(task.Tool, kind, took);
-        log?.Finished(task.Attempt.Workflow, task.TaskName, task.Attempt.Attempt, kind, outcome.Failure?.Code ?? "", (long)took.TotalMilliseconds);
-        onEnded(task.Attempt, new AttemptOutcome(
-            kind, outcome.IsSuccess || written.IsEmpty ? outcome.OutputJson : written.Encode(), outcome.Failure ?? TaskFailure.None, started.WallMs, WallMsAfter(started)));
+        var duration = HostClock.Now.Since(started.Ticks);
+        metrics?.Ended(task.Tool, kind, duration);
+        log?.Finished(task.Attempt.Workflow, task.TaskName, task.Attempt.Attempt, kind, outcome.Failure?.Code ?? "", (long)duration.TotalMilliseconds);
+        onFinished(task.Attempt, new AttemptOutcome(
+            kind, outcome.IsSuccess || outputTail.IsEmpty ? outcome.OutputJson : outputTail.Encode(), outcome.Failure ?? TaskFailure.None, started.WallMs, WallMsAfter(started)));
     }
 
     // Adds the environment variables that let a program be idempotent. The key is the same for every attempt of the task.
-    private static JsonObject WithAttempt(JsonObject arguments, StartTask task)
+    private static JsonObject AddAttemptVariables(JsonObject arguments, StartTask task)
     {
         var attempt = task.Attempt;
         if (!arguments.ContainsKey("env")) arguments["env"] = new JsonObject();
@@ -99,22 +99,22 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
     private static async Task WaitAsync(TimeSpan delay, CancellationToken cancellation)
     {
         var due = HostClock.Now.After(delay);
-        while (due - HostClock.Now.Ticks is > 0 and var left) await Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(TimeSpan.FromTicks(left).TotalMilliseconds)), cancellation).ConfigureAwait(false);
+        while (due - HostClock.Now.Ticks is > 0 and var remaining) await Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(TimeSpan.FromTicks(remaining).TotalMilliseconds)), cancellation).ConfigureAwait(false);
     }
 
-    private async Task<(AttemptOutcomeKind Kind, ToolOutcome Outcome)> EndAsync(
-        StartTask task, Action<OutputTail> onWritten, CancellationToken stop)
+    private async Task<(AttemptOutcomeKind Kind, ToolOutcome Outcome)> RunWithTimeoutAsync(
+        StartTask task, Action<OutputTail> onOutputTail, CancellationToken stop)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var mask = SecretMask.None;
         try
         {
             timeout.CancelAfter(task.Timeout);
-            (var arguments, mask, var missing) = Secrets.Fill(task.Arguments, task.Call);
+            (var arguments, mask, var missing) = Secrets.Substitute(task.Arguments, task.Call);
             if (missing is not null)
                 return (AttemptOutcomeKind.Failed, ToolOutcome.Failed(missing.Code, missing.Message, missing.Retryable));
             task = task with { Arguments = arguments };
-            var outcome = mask.Guard(await RunToolAsync(task, mask, onWritten, timeout.Token).ConfigureAwait(false));
+            var outcome = mask.Sanitize(await RunToolAsync(task, mask, onOutputTail, timeout.Token).ConfigureAwait(false));
             return (outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -134,7 +134,7 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
     }
 
     private async Task<ToolOutcome> RunToolAsync(
-        StartTask task, SecretMask mask, Action<OutputTail> onWritten, CancellationToken cancellation)
+        StartTask task, SecretMask mask, Action<OutputTail> onOutputTail, CancellationToken cancellation)
     {
         if (!CanonicalJson.TryRead(task.Arguments.Span, out var arguments) || arguments is not JsonObject fields)
             return ToolOutcome.Failed(ToolFailureCode.InvalidArgument, $"{task.Tool}: the arguments are not a JSON object.");
@@ -142,7 +142,7 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
         {
             void OnLines(string stream, string text) => OnOutput?.Invoke(task.Attempt, stream, text);
             return allowShell
-                ? await ShellTool.RunAsync(WithAttempt(fields, task), mask, onWritten, OnLines, cancellation).ConfigureAwait(false)
+                ? await ShellTool.RunAsync(AddAttemptVariables(fields, task), mask, onOutputTail, OnLines, cancellation).ConfigureAwait(false)
                 : ToolOutcome.Failed(ToolFailureCode.ToolUnavailable, "shell:exec is disabled on this node. Start the node with --allow-shell.");
         }
         if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost)
@@ -158,6 +158,6 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
         // to free.
         public CancellationTokenSource Stop { get; } = new();
 
-        public Task Ended { get; set; } = Task.CompletedTask;
+        public Task Completion { get; set; } = Task.CompletedTask;
     }
 }

@@ -18,13 +18,13 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
     private const int InputsMax = 64;
 
     // The capacity of a worker's output queue beyond what its attempts need.
-    private const int OutputsSpare = 4_096;
+    private const int SpareOutputCapacity = 4_096;
 
     private static readonly Refused NotReading =
         new(RefusalReason.ResourceExhausted, "WORKER_TOO_SLOW", "The worker does not read its messages. Read them while tasks run.");
 
-    private readonly ConcurrentDictionary<long, Connection> _open = new();
-    private readonly ConcurrentQueue<string> _supervised = new();
+    private readonly ConcurrentDictionary<long, Connection> _connectionsByNumber = new();
+    private readonly ConcurrentQueue<string> _supervisedPrefixes = new();
     private long _lastNumber;
 
     public SecretStore Secrets { get; init; } = new(null);
@@ -32,16 +32,16 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
     /// <summary>Queues an output for its worker, or disconnects the worker if its queue is full. The state loop calls this.</summary>
     public void Send(WorkerOutput output)
     {
-        if (!_open.TryGetValue(output.Connection, out var connection)) return;
+        if (!_connectionsByNumber.TryGetValue(output.Connection, out var connection)) return;
         if (output is DismissWorker dismissal) connection.Dismissed.TrySetResult(dismissal.Why);
         else if (!connection.Outputs.Writer.TryWrite(output)) connection.Dismissed.TrySetResult(NotReading);
     }
 
     /// <summary>Marks the workers whose IDs start with this prefix as processes of an elastic pool.</summary>
-    public void Supervise(string prefix) => _supervised.Enqueue(prefix);
+    public void Supervise(string prefix) => _supervisedPrefixes.Enqueue(prefix);
 
     /// <summary>Posts a pool supervisor's input to the loop, with the connection number 0, which no worker has.</summary>
-    public void Tell(SupervisorInput input) => post(0, input, static () => { });
+    public void Post(SupervisorInput input) => post(0, input, static () => { });
 
     /// <summary>
     /// Serves a worker until it disconnects or is dismissed. Returns the reason for a dismissal, or null. An exception from reading or
@@ -50,49 +50,49 @@ internal sealed class WorkerConnections(Action<long, WorkerInput, Action> post)
     /// <param name="hello">The worker's first message, which has been validated.</param>
     /// <param name="inputs">The worker's later messages.</param>
     /// <param name="write">Sends one message to the worker.</param>
-    /// <param name="over">Stops both directions. This method cancels it before it returns.</param>
+    /// <param name="closing">Stops both directions. This method cancels it before it returns.</param>
     public async Task<Refused?> ServeAsync(
-        WorkerHello hello, IAsyncEnumerable<WorkerInput> inputs, Func<WorkerOutput, Task> write, CancellationTokenSource over)
+        WorkerHello hello, IAsyncEnumerable<WorkerInput> inputs, Func<WorkerOutput, Task> write, CancellationTokenSource closing)
     {
-        hello = hello with { IsSupervised = _supervised.Any(prefix => hello.Id.StartsWith(prefix, StringComparison.Ordinal)) };
+        hello = hello with { IsSupervised = _supervisedPrefixes.Any(prefix => hello.Id.StartsWith(prefix, StringComparison.Ordinal)) };
         var number = Interlocked.Increment(ref _lastNumber);
-        var room = OutputsSpare + (4 * (hello.Tokens.Count + hello.Pools.Sum(static pool => pool.Slots)));
-        var connection = _open[number] = new Connection(room);
+        var capacity = SpareOutputCapacity + (4 * (hello.Tokens.Count + hello.Pools.Sum(static pool => pool.Slots)));
+        var connection = _connectionsByNumber[number] = new Connection(capacity);
         var secrets = new WorkerSecrets(Secrets, hello);
         Action<WorkerInput> fail = failure => post(number, failure, static () => { });
-        Task SendAsync(WorkerOutput output) => secrets.Fill(output, fail) is { } filled ? write(filled) : Task.CompletedTask;
+        Task SendAsync(WorkerOutput output) => secrets.Substitute(output, fail) is { } filled ? write(filled) : Task.CompletedTask;
         post(number, hello, static () => { });
-        Task[] both = [ReadAsync(number, inputs, secrets, over.Token), WriteAsync(connection.Outputs.Reader, SendAsync, over.Token)];
-        var first = await Task.WhenAny([connection.Dismissed.Task, .. both]).ConfigureAwait(false);
+        Task[] pumps = [ReadAsync(number, inputs, secrets, closing.Token), WriteAsync(connection.Outputs.Reader, SendAsync, closing.Token)];
+        var first = await Task.WhenAny([connection.Dismissed.Task, .. pumps]).ConfigureAwait(false);
         if (first.IsFaulted && hello.IsInProcess) OutOfMemory.Pause();
-        _open.TryRemove(number, out _);
-        await over.CancelAsync().ConfigureAwait(false);
+        _connectionsByNumber.TryRemove(number, out _);
+        await closing.CancelAsync().ConfigureAwait(false);
         post(number, new WorkerGone(), static () => { });
-        await Task.WhenAll(both).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(pumps).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await first.ConfigureAwait(false);
         return connection.Dismissed.Task.IsCompleted ? await connection.Dismissed.Task.ConfigureAwait(false) : null;
     }
 
-    private static async Task WriteAsync(ChannelReader<WorkerOutput> outputs, Func<WorkerOutput, Task> write, CancellationToken over)
+    private static async Task WriteAsync(ChannelReader<WorkerOutput> outputs, Func<WorkerOutput, Task> write, CancellationToken closing)
     {
-        await foreach (var output in outputs.ReadAllAsync(over).ConfigureAwait(false)) await write(output).ConfigureAwait(false);
+        await foreach (var output in outputs.ReadAllAsync(closing).ConfigureAwait(false)) await write(output).ConfigureAwait(false);
     }
 
-    private async Task ReadAsync(long number, IAsyncEnumerable<WorkerInput> inputs, WorkerSecrets secrets, CancellationToken over)
+    private async Task ReadAsync(long number, IAsyncEnumerable<WorkerInput> inputs, WorkerSecrets secrets, CancellationToken closing)
     {
         // The semaphore is never disposed, because the loop may release it later. It has no wait handle to free.
-        var places = new SemaphoreSlim(InputsMax);
-        Action done = () => places.Release();
+        var permits = new SemaphoreSlim(InputsMax);
+        Action done = () => permits.Release();
         await foreach (var input in inputs.ConfigureAwait(false))
         {
-            await places.WaitAsync(over).ConfigureAwait(false);
-            post(number, secrets.Guard(input), done);
+            await permits.WaitAsync(closing).ConfigureAwait(false);
+            post(number, secrets.Sanitize(input), done);
         }
     }
 
-    private sealed class Connection(int room)
+    private sealed class Connection(int capacity)
     {
-        public Channel<WorkerOutput> Outputs { get; } = Channel.CreateBounded<WorkerOutput>(room);
+        public Channel<WorkerOutput> Outputs { get; } = Channel.CreateBounded<WorkerOutput>(capacity);
 
         public TaskCompletionSource<Refused> Dismissed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

@@ -11,10 +11,10 @@ namespace Swim.Simulation.Disk;
 /// </summary>
 public sealed class SimDisk : IDisk
 {
-    private readonly SortedDictionary<string, SimFileContent> _names = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, SimFileContent> _durableNames = new(StringComparer.Ordinal);
-    private readonly List<Action<SortedDictionary<string, SimFileContent>>> _unsyncedNameChanges = [];
-    private readonly List<SimFile> _open = [];
+    private readonly SortedDictionary<string, SimFileContent> _files = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, SimFileContent> _durableFiles = new(StringComparer.Ordinal);
+    private readonly List<Action<SortedDictionary<string, SimFileContent>>> _unsyncedDirectoryChanges = [];
+    private readonly List<SimFile> _openFiles = [];
 
     // The number of modifying operations until the power fails, or null if no failure is planned.
     private long? _operationsLeft;
@@ -45,7 +45,7 @@ public sealed class SimDisk : IDisk
     internal long HangsUntilTicks { get; set; }
 
     /// <summary>Returns a copy of the durable contents, which any crash would preserve.</summary>
-    public SimDiskImage Save() => new([.. _durableNames.Select(static file => KeyValuePair.Create(file.Key, file.Value.Durable))]);
+    public SimDiskImage Save() => new([.. _durableFiles.Select(static file => KeyValuePair.Create(file.Key, file.Value.Durable))]);
 
     /// <summary>
     /// Replaces the disk's contents with <paramref name="image"/>, except for the files that <c>stays</c> selects. The process that used
@@ -55,10 +55,10 @@ public sealed class SimDisk : IDisk
     {
         Kill();
         image = new SimDiskImage([.. image.Files.Where(file => !stays(file.Key)), .. Save().Files.Where(file => stays(file.Key))]);
-        _unsyncedNameChanges.Clear();
-        _names.Clear();
-        _durableNames.Clear();
-        foreach (var (name, bytes) in image.Files) _names[name] = _durableNames[name] = new SimFileContent(bytes);
+        _unsyncedDirectoryChanges.Clear();
+        _files.Clear();
+        _durableFiles.Clear();
+        foreach (var (name, bytes) in image.Files) _files[name] = _durableFiles[name] = new SimFileContent(bytes);
     }
 
     /// <summary>
@@ -74,14 +74,14 @@ public sealed class SimDisk : IDisk
     public void Crash(Prng prng)
     {
         Kill();
-        var survivingChanges = prng.Next(_unsyncedNameChanges.Count + 1);
-        foreach (var change in _unsyncedNameChanges.Take(survivingChanges)) change(_durableNames);
-        _unsyncedNameChanges.Clear();
-        _names.Clear();
-        foreach (var (name, content) in _durableNames)
+        var survivingChanges = prng.Next(_unsyncedDirectoryChanges.Count + 1);
+        foreach (var change in _unsyncedDirectoryChanges.Take(survivingChanges)) change(_durableFiles);
+        _unsyncedDirectoryChanges.Clear();
+        _files.Clear();
+        foreach (var (name, content) in _durableFiles)
         {
             content.Crash(prng);
-            _names[name] = content;
+            _files[name] = content;
         }
     }
 
@@ -92,7 +92,7 @@ public sealed class SimDisk : IDisk
     public void Kill()
     {
         LifeCount++;
-        _open.Clear();
+        _openFiles.Clear();
         _operationsLeft = null;
     }
 
@@ -102,37 +102,37 @@ public sealed class SimDisk : IDisk
     /// <inheritdoc/>
     public IReadOnlyList<string> List()
     {
-        DemandPower();
-        return [.. _names.Keys];
+        EnsurePower();
+        return [.. _files.Keys];
     }
 
     /// <inheritdoc/>
     public IDiskFile Create(string name, long length)
     {
-        Change();
-        if (_names.ContainsKey(name)) throw new DiskException($"create {name}: it exists.");
-        DemandSpace(length);
+        BeginModification();
+        if (_files.ContainsKey(name)) throw new DiskException($"create {name}: it exists.");
+        EnsureSpace(length);
         var content = new SimFileContent();
         content.Truncate(length);
-        Apply(names => names[name] = content);
+        ChangeDirectory(names => names[name] = content);
         return Open(name, content);
     }
 
     /// <inheritdoc/>
     public IDiskFile Open(string name)
     {
-        DemandPower();
+        EnsurePower();
         return Open(name, Find(name));
     }
 
     /// <inheritdoc/>
     public void Rename(string from, string to)
     {
-        Change();
+        BeginModification();
         Find(from);
-        DemandClosed(from);
-        DemandClosed(to);
-        Apply(names =>
+        EnsureClosed(from);
+        EnsureClosed(to);
+        ChangeDirectory(names =>
         {
             names.Remove(from, out var content);
             names[to] = content!;
@@ -142,32 +142,32 @@ public sealed class SimDisk : IDisk
     /// <inheritdoc/>
     public void Delete(string name)
     {
-        Change();
+        BeginModification();
         Find(name);
-        DemandClosed(name);
-        Apply(names => names.Remove(name));
+        EnsureClosed(name);
+        ChangeDirectory(names => names.Remove(name));
     }
 
     /// <inheritdoc/>
     public void SyncDirectory()
     {
         Sync("the directory");
-        foreach (var change in _unsyncedNameChanges) change(_durableNames);
-        _unsyncedNameChanges.Clear();
+        foreach (var change in _unsyncedDirectoryChanges) change(_durableFiles);
+        _unsyncedDirectoryChanges.Clear();
     }
 
     /// <summary>Records that a file is closed. Closing it again has no effect.</summary>
-    internal void Close(SimFile file) => _open.Remove(file);
+    internal void Close(SimFile file) => _openFiles.Remove(file);
 
     /// <summary>Counts a modifying operation, or throws if the power is off.</summary>
-    internal void Change()
+    internal void BeginModification()
     {
-        DemandPower();
+        EnsurePower();
         _operationsLeft--;
     }
 
     /// <summary>Throws if the power is off.</summary>
-    internal void DemandPower()
+    internal void EnsurePower()
     {
         if (_operationsLeft is 0) throw new PowerFailedException();
     }
@@ -175,36 +175,36 @@ public sealed class SimDisk : IDisk
     /// <summary>Counts a sync of <paramref name="what"/>, or throws if syncs are set to fail.</summary>
     internal void Sync(string what)
     {
-        Change();
+        BeginModification();
         if (FailsSyncs) throw new DiskSyncException($"sync {what}: the medium failed.");
         SyncCount++;
     }
 
     /// <summary>Throws unless <paramref name="more"/> bytes are free.</summary>
-    internal void DemandSpace(long more)
+    internal void EnsureSpace(long more)
     {
         if (more > 0 && UsedBytes + more > CapacityBytes) throw new DiskFullException("the disk is full.");
     }
 
-    private long UsedBytes => _names.Values.Sum(static content => content.Length);
+    private long UsedBytes => _files.Values.Sum(static content => content.Length);
 
     private SimFile Open(string name, SimFileContent content)
     {
         var file = new SimFile(this, name, content);
-        _open.Add(file);
+        _openFiles.Add(file);
         return file;
     }
 
-    private void DemandClosed(string name) =>
-        Invariant.Holds(!_open.Exists(file => file.Name == name), "a file is closed before it is renamed, replaced or deleted");
+    private void EnsureClosed(string name) =>
+        Invariant.Holds(!_openFiles.Exists(file => file.Name == name), "a file is closed before it is renamed, replaced or deleted");
 
-    private void Apply(Action<SortedDictionary<string, SimFileContent>> change)
+    private void ChangeDirectory(Action<SortedDictionary<string, SimFileContent>> change)
     {
-        change(_names);
-        _unsyncedNameChanges.Add(change);
+        change(_files);
+        _unsyncedDirectoryChanges.Add(change);
     }
 
-    private SimFileContent Find(string name) => _names.TryGetValue(name, out var content) ? content : throw new DiskException($"{name}: no such file.");
+    private SimFileContent Find(string name) => _files.TryGetValue(name, out var content) ? content : throw new DiskException($"{name}: no such file.");
 }
 
 /// <summary>

@@ -7,7 +7,7 @@ namespace Swim.Simulation.Disk;
 internal sealed class SimFile(SimDisk disk, string name, SimFileContent content) : IDiskFile
 {
     // The disk's crash count when the file was opened. A different count means that the process has ended.
-    private readonly int _life = disk.LifeCount;
+    private readonly int _lifeCountAtOpen = disk.LifeCount;
     private bool _isClosed;
 
     /// <inheritdoc/>
@@ -19,31 +19,31 @@ internal sealed class SimFile(SimDisk disk, string name, SimFileContent content)
     /// <inheritdoc/>
     public int Read(long offset, Span<byte> destination)
     {
-        DemandSameLife();
-        disk.DemandPower();
+        EnsureValidHandle();
+        disk.EnsurePower();
         return content.Read(offset, destination);
     }
 
     /// <inheritdoc/>
     public void Write(long offset, ReadOnlySpan<byte> bytes)
     {
-        Change();
-        disk.DemandSpace(offset + bytes.Length - content.Length);
+        BeginModification();
+        disk.EnsureSpace(offset + bytes.Length - content.Length);
         content.Write(offset, bytes);
     }
 
     /// <inheritdoc/>
     public void Truncate(long length)
     {
-        Change();
-        disk.DemandSpace(length - content.Length);
+        BeginModification();
+        disk.EnsureSpace(length - content.Length);
         content.Truncate(length);
     }
 
     /// <inheritdoc/>
     public void SyncData()
     {
-        DemandSameLife();
+        EnsureValidHandle();
         disk.Sync(name);
         content.Sync();
     }
@@ -55,15 +55,15 @@ internal sealed class SimFile(SimDisk disk, string name, SimFileContent content)
         disk.Close(this);
     }
 
-    private void Change()
+    private void BeginModification()
     {
-        DemandSameLife();
-        disk.Change();
+        EnsureValidHandle();
+        disk.BeginModification();
     }
 
-    private void DemandSameLife()
+    private void EnsureValidHandle()
     {
-        if (_life != disk.LifeCount) throw new PowerFailedException();
+        if (_lifeCountAtOpen != disk.LifeCount) throw new PowerFailedException();
         Invariant.Holds(!_isClosed, "a closed file is not used");
     }
 }

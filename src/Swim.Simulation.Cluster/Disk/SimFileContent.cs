@@ -64,7 +64,7 @@ internal sealed class SimFileContent
     /// <summary>Simulates a power failure, which keeps each unsynced change completely, partly or not at all.</summary>
     public void Crash(Prng prng)
     {
-        foreach (var change in _unsynced) Survive(change, prng);
+        foreach (var change in _unsynced) ApplyRandomPart(change, prng);
         _unsynced.Clear();
         _bytes.Clear();
         _bytes.AddRange(_durable);
@@ -78,7 +78,7 @@ internal sealed class SimFileContent
         _durable[(int)offset] ^= (byte)(1 << bit);
     }
 
-    private void Survive(Change change, Prng prng)
+    private void ApplyRandomPart(Change change, Prng prng)
     {
         switch (prng.Next(4))
         {
@@ -91,13 +91,13 @@ internal sealed class SimFileContent
                 (change with { Bytes = change.Bytes[..prng.Next(change.Bytes.Length)] }).ApplyTo(_durable);
                 break;
             default:
-                SurviveBySectors(change, prng);
+                ApplyRandomSectors(change, prng);
                 break;
         }
     }
 
     // Sectors can reach the disk in any order, so any subset of them may survive.
-    private void SurviveBySectors(Change change, Prng prng)
+    private void ApplyRandomSectors(Change change, Prng prng)
     {
         if (change.Length is not null && prng.Chance(500)) change.ApplyTo(_durable);
         for (var start = 0; start < change.Bytes.Length;)

@@ -6,10 +6,10 @@ namespace Swim.Simulation.Network;
 /// </summary>
 public sealed class Cuts(int nodes)
 {
-    private readonly int[] _causes = new int[nodes * nodes];
+    private readonly int[] _cutCounts = new int[nodes * nodes];
 
     /// <summary>Returns true if the link from one node to the other is cut.</summary>
-    public bool Has(int from, int to) => _causes[(from * nodes) + to] > 0;
+    public bool Has(int from, int to) => _cutCounts[(from * nodes) + to] > 0;
 
     /// <summary>Cuts every link from a node in <c>from</c> to a node in <c>to</c>, in this direction only.</summary>
     public void Cut(IReadOnlyList<int> from, IReadOnlyList<int> to) => Change(from, to, 1);
@@ -18,7 +18,7 @@ public sealed class Cuts(int nodes)
     public void Mend(IReadOnlyList<int> from, IReadOnlyList<int> to) => Change(from, to, -1);
 
     /// <summary>Repairs all links.</summary>
-    public void Clear() => Array.Clear(_causes);
+    public void Clear() => Array.Clear(_cutCounts);
 
     /// <summary>
     /// Restricts the two sides of a cut to the first <paramref name="count"/> nodes. Returns null if a side becomes empty.
@@ -29,14 +29,14 @@ public sealed class Cuts(int nodes)
         return left.Count > 0 && right.Count > 0 ? (left, right) : null;
     }
 
-    private void Change(IReadOnlyList<int> from, IReadOnlyList<int> to, int by)
+    private void Change(IReadOnlyList<int> from, IReadOnlyList<int> to, int delta)
     {
         foreach (var source in from)
         {
             foreach (var target in to)
             {
-                ref var causes = ref _causes[(source * nodes) + target];
-                causes = Math.Max(0, causes + by);
+                ref var cutCount = ref _cutCounts[(source * nodes) + target];
+                cutCount = Math.Max(0, cutCount + delta);
             }
         }
     }

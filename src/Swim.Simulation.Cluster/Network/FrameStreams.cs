@@ -10,7 +10,7 @@ namespace Swim.Simulation.Network;
 internal sealed class FrameStreams(Timeline timeline, SimNetwork network, int nodes)
 {
     private const int Lanes = 2;
-    private const int WaitingMax = 10_000;
+    private const int InFlightMax = 10_000;
 
     private static readonly TimeSpan HoldStep = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan HoldMax = TimeSpan.FromSeconds(15);
@@ -20,11 +20,11 @@ internal sealed class FrameStreams(Timeline timeline, SimNetwork network, int no
     /// <summary>Sends a frame, which arrives after <paramref name="delay"/> at the earliest.</summary>
     public void Send(int from, int to, PeerLane lane, ReadOnlyMemory<byte> frame, TimeSpan delay)
     {
-        var stream = _streams[PlaceOf(from, to, (int)lane)] ??= new FrameStream(from, to);
-        if (stream.Waiting.Count >= WaitingMax) Break(stream);
+        var stream = _streams[IndexOf(from, to, (int)lane)] ??= new FrameStream(from, to);
+        if (stream.InFlight.Count >= InFlightMax) Break(stream);
         stream.LastDueTicks = Math.Max(stream.LastDueTicks, timeline.Ticks + delay.Ticks);
-        stream.Waiting.Enqueue((frame, timeline.Ticks));
-        Expect(stream, stream.LastDueTicks);
+        stream.InFlight.Enqueue((frame, timeline.Ticks));
+        ScheduleDelivery(stream, stream.LastDueTicks);
     }
 
     /// <summary>Breaks every stream from or to the node. Returns the peers that had a stream to it.</summary>
@@ -35,48 +35,48 @@ internal sealed class FrameStreams(Timeline timeline, SimNetwork network, int no
         {
             for (var lane = 0; lane < Lanes; lane++)
             {
-                if (_streams[PlaceOf(node, other, lane)] is { } outward) Break(outward);
-                if (_streams[PlaceOf(other, node, lane)] is { } inward) Break(inward);
+                if (_streams[IndexOf(node, other, lane)] is { } outward) Break(outward);
+                if (_streams[IndexOf(other, node, lane)] is { } inward) Break(inward);
             }
 
-            if (_streams[PlaceOf(other, node, 0)] is not null) peers.Add(other);
+            if (_streams[IndexOf(other, node, 0)] is not null) peers.Add(other);
         }
 
         return peers;
     }
 
-    private int PlaceOf(int from, int to, int lane) => (((from * nodes) + to) * Lanes) + lane;
+    private int IndexOf(int from, int to, int lane) => (((from * nodes) + to) * Lanes) + lane;
 
     private void Break(FrameStream stream)
     {
-        network.Counters.Lost += stream.Waiting.Count;
-        stream.Waiting.Clear();
+        network.Counters.Lost += stream.InFlight.Count;
+        stream.InFlight.Clear();
         stream.Connection++;
         stream.LastDueTicks = 0;
     }
 
-    private void Expect(FrameStream stream, long dueTicks)
+    private void ScheduleDelivery(FrameStream stream, long dueTicks)
     {
         var connection = stream.Connection;
         timeline.At(dueTicks, new SimEvent(EventKind.Frame, stream.To, null, default, () =>
         {
-            if (connection == stream.Connection) Take(stream);
+            if (connection == stream.Connection) DeliverNext(stream);
         }));
     }
 
     // Each delivery event takes the oldest frame, regardless of the frame that it was scheduled for, which preserves the order.
-    private void Take(FrameStream stream)
+    private void DeliverNext(FrameStream stream)
     {
-        var (frame, sentTicks) = stream.Waiting.Peek();
+        var (frame, sentTicks) = stream.InFlight.Peek();
         if (!network.Cuts.Has(stream.From, stream.To))
         {
-            stream.Waiting.Dequeue();
+            stream.InFlight.Dequeue();
             timeline.Trace.Add(timeline.Ticks, stream.To, EventKind.Frame, frame.Span);
-            network.Arrive(stream.From, stream.To, EventKind.Frame, frame);
+            network.Deliver(stream.From, stream.To, EventKind.Frame, frame);
         }
         else if (network.Manner == StreamManner.Holds && timeline.Ticks - sentTicks < HoldMax.Ticks)
         {
-            Expect(stream, timeline.Ticks + HoldStep.Ticks);
+            ScheduleDelivery(stream, timeline.Ticks + HoldStep.Ticks);
         }
         else
         {
@@ -90,7 +90,7 @@ internal sealed class FrameStreams(Timeline timeline, SimNetwork network, int no
 
         public int To => to;
 
-        public Queue<(ReadOnlyMemory<byte> Frame, long SentTicks)> Waiting { get; } = new();
+        public Queue<(ReadOnlyMemory<byte> Frame, long SentTicks)> InFlight { get; } = new();
 
         public long LastDueTicks { get; set; }
 

@@ -45,7 +45,7 @@ public sealed class SimNetwork
     {
         Counters.Datagrams++;
         Counters.Bytes += packet.Length;
-        Scatter(from, to, EventKind.Datagram, packet);
+        SendUnreliably(from, to, EventKind.Datagram, packet);
     }
 
     /// <summary>Sends a frame over the stream for the given lane.</summary>
@@ -53,7 +53,7 @@ public sealed class SimNetwork
     {
         Counters.Frames++;
         Counters.Bytes += frame.Length;
-        if (Manner == StreamManner.Harsh) Scatter(from, to, EventKind.Frame, frame);
+        if (Manner == StreamManner.Harsh) SendUnreliably(from, to, EventKind.Frame, frame);
         else _streams.Send(from, to, lane, frame, Delay());
     }
 
@@ -101,7 +101,7 @@ public sealed class SimNetwork
     /// Delivers a packet or frame to a node, or drops it if the node is down or cut off. If the node is paused, the delivery waits until it
     /// resumes.
     /// </summary>
-    internal void Arrive(int from, int to, EventKind kind, ReadOnlyMemory<byte> bytes)
+    internal void Deliver(int from, int to, EventKind kind, ReadOnlyMemory<byte> bytes)
     {
         var receiver = _receivers[to];
         if (receiver.Life is not { } life || Cuts.Has(from, to) || (kind == EventKind.Datagram && PacketCuts.Has(from, to)))
@@ -110,36 +110,36 @@ public sealed class SimNetwork
             return;
         }
 
-        void Take()
+        void Receive()
         {
             if (kind == EventKind.Datagram) receiver.OnDatagram(bytes);
             else receiver.OnFrame(from, bytes);
         }
 
-        if (life.ResumesAtTicks > _timeline.Ticks) _timeline.After(TimeSpan.Zero, new SimEvent(kind, to, life, bytes, Take));
-        else Take();
+        if (life.ResumesAtTicks > _timeline.Ticks) _timeline.After(TimeSpan.Zero, new SimEvent(kind, to, life, bytes, Receive));
+        else Receive();
     }
 
     private void Serve(EventKind kind, int to, ReadOnlyMemory<byte> body, Action<ReadOnlyMemory<byte>?> reply, Action refuse)
     {
         if (_receivers[to].Life is not { } life) refuse();
-        else if (life.ResumesAtTicks > _timeline.Ticks) _timeline.After(TimeSpan.Zero, new SimEvent(kind, to, life, body, Take));
-        else Take();
+        else if (life.ResumesAtTicks > _timeline.Ticks) _timeline.After(TimeSpan.Zero, new SimEvent(kind, to, life, body, Receive));
+        else Receive();
 
-        void Take()
+        void Receive()
         {
             if (kind == EventKind.PushPull) _receivers[to].OnPushPull(body, reply);
             else _receivers[to].OnStreamPing(body, reply);
         }
     }
 
-    private void Scatter(int from, int to, EventKind kind, ReadOnlyMemory<byte> bytes)
+    private void SendUnreliably(int from, int to, EventKind kind, ReadOnlyMemory<byte> bytes)
     {
         var copies = _prng.Chance(Conditions.DoubledPerMille) ? 2 : 1;
         for (; copies > 0; copies--)
         {
             if (_prng.Chance(Conditions.LostPerMille)) Counters.Lost++;
-            else _timeline.After(Conditions.Delay(_prng), new SimEvent(kind, to, null, bytes, () => Arrive(from, to, kind, bytes)));
+            else _timeline.After(Conditions.Delay(_prng), new SimEvent(kind, to, null, bytes, () => Deliver(from, to, kind, bytes)));
         }
     }
 }

@@ -13,15 +13,15 @@ namespace Swim.Simulation.Nodes;
 /// </summary>
 internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess process)
 {
-    private static readonly TimeSpan Silence = 3 * DiscoveryTable.Period;
+    private static readonly TimeSpan ExpiryTime = 3 * DiscoveryTable.Period;
     private static readonly TimeSpan Timeout = DiscoveryTable.Period / 3;
     private static readonly Refused Vetoed =
         new(RefusalReason.Unavailable, "NO_REPLICA_REACHABLE", "This node may be removed with the only copy of the job.");
 
     private readonly DiscoveryTable _table = world.Discovery!;
-    private readonly AcknowledgmentVeto _veto = new(Silence) { HoldTime = TimeSpan.FromSeconds(40) };
-    private readonly SortedDictionary<int, (TimeSpan RenewedAt, TimeSpan SeenAt)> _seen = [];
-    private readonly List<Action> _waiting = [];
+    private readonly AcknowledgmentVeto _veto = new(ExpiryTime) { HoldTime = TimeSpan.FromSeconds(40) };
+    private readonly SortedDictionary<int, (TimeSpan RenewedAt, TimeSpan SeenAt)> _observedRows = [];
+    private readonly List<Action> _pendingAcknowledgments = [];
     private bool _wantsFlag;
 
     // True if the table has this node's flag, and the flag permits acknowledgments.
@@ -85,10 +85,10 @@ internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess 
             return;
         }
 
-        _waiting.Add(acknowledge);
+        _pendingAcknowledgments.Add(acknowledge);
         After(Timeout, () =>
         {
-            if (_waiting.Remove(acknowledge)) onTimeout?.Invoke();
+            if (_pendingAcknowledgments.Remove(acknowledge)) onTimeout?.Invoke();
         });
     }
 
@@ -110,12 +110,12 @@ internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess 
 
     private void Renew()
     {
-        var reachesMost = AcknowledgmentVeto.ReachesMost(Members, setup.Id);
-        _wantsFlag = _veto.BeginRenewal(Elapsed, hasCopies: reachesMost && process.State.Replica.WhyDegraded is null);
+        var reachesMajority = AcknowledgmentVeto.ReachesMajority(Members, setup.Id);
+        _wantsFlag = _veto.BeginRenewal(Elapsed, isFullyReplicated: reachesMajority && process.State.Replica.DegradedReason is null);
         _isProtected &= _wantsFlag;
         if (_table.CutOff.Contains(setup.Index))
         {
-            _seen.Clear();
+            _observedRows.Clear();
             Running = null;
             RenewAfter(Timeout);
             return;
@@ -123,12 +123,12 @@ internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess 
 
         _table.Rows[setup.Index] = (Elapsed, _wantsFlag);
         var addresses = ReadAddresses();
-        Running = reachesMost ? new SeedList(addresses, IsOnlySelf: false) : null;
+        Running = reachesMajority ? new SeedList(addresses, IsOnlySelf: false) : null;
         RenewAfter(DiscoveryTable.Period);
-        if (!_veto.OnRenewed(Elapsed, reachesMost) || !_wantsFlag) return;
+        if (!_veto.OnRenewed(Elapsed, reachesMajority) || !_wantsFlag) return;
         _isProtected = true;
-        foreach (var acknowledge in _waiting) acknowledge();
-        _waiting.Clear();
+        foreach (var acknowledge in _pendingAcknowledgments) acknowledge();
+        _pendingAcknowledgments.Clear();
     }
 
     // A registration expires only when this node has itself seen it unchanged for long enough.
@@ -137,14 +137,14 @@ internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess 
         var addresses = new HashSet<string>();
         foreach (var (node, row) in _table.Rows)
         {
-            if (!_seen.TryGetValue(node, out var seen) || seen.RenewedAt != row.RenewedAt) _seen[node] = seen = (row.RenewedAt, Elapsed);
+            if (!_observedRows.TryGetValue(node, out var seen) || seen.RenewedAt != row.RenewedAt) _observedRows[node] = seen = (row.RenewedAt, Elapsed);
             var isMember = Members.StateOf(world.IdOf(node)) is not (null or MemberState.Left);
-            if ((row.IsFlagged && isMember) || Elapsed - seen.SeenAt < Silence) addresses.Add(world.AddressOf(node));
+            if ((row.IsFlagged && isMember) || Elapsed - seen.SeenAt < ExpiryTime) addresses.Add(world.AddressOf(node));
         }
 
         return addresses;
     }
 
-    private void After(TimeSpan delay, Action happen) =>
-        world.Timeline.After(delay, new SimEvent(EventKind.MembershipTimer, setup.Index, process.Life, default, happen));
+    private void After(TimeSpan delay, Action action) =>
+        world.Timeline.After(delay, new SimEvent(EventKind.MembershipTimer, setup.Index, process.Life, default, action));
 }

@@ -12,27 +12,27 @@ namespace Swim.Simulation.Nodes;
 /// its result arrives after another, so that other changes can overtake it at both points. If the scenario asks for it, some operations are
 /// slow and some fail.
 /// </summary>
-internal sealed class HistoryHost(int node, ProcessLife life, SimWorld world, SimDisk disk, PackCopies copies, Prng prng)
+internal sealed class HistoryHost(int node, ProcessLife life, SimWorld world, SimDisk disk, ArchiveCopies copies, Prng prng)
 {
     private const int CacheBytes = 2 << 10;
-    private static readonly TimeSpan UsualMax = TimeSpan.FromMilliseconds(2), SlowMax = TimeSpan.FromMilliseconds(400);
-    private static readonly TimeSpan SlowRead = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan NormalDelayMax = TimeSpan.FromMilliseconds(2), SlowDelayMax = TimeSpan.FromMilliseconds(400);
+    private static readonly TimeSpan SlowReadThreshold = TimeSpan.FromMilliseconds(100);
 
     private readonly HistoryDisk _files = new(disk, CacheBytes);
 
     // For each lane, the time at which its last operation completes. A lane runs one operation at a time.
-    private readonly long[] _freeTicks = new long[Enum.GetValues<HistoryLane>().Length];
-    private WriteFile? _writing;
+    private readonly long[] _laneFreeAtTicks = new long[Enum.GetValues<HistoryLane>().Length];
+    private WriteFileJob? _writing;
 
     public required Action<HistoryDone> OnDone { get; init; }
 
     public void Start(HistoryJob job)
     {
-        if (job is WriteFile write) _writing = write;
-        var runTicks = Math.Max(_freeTicks[(int)job.Lane], world.Timeline.Ticks) + Delay();
-        var doneTicks = _freeTicks[(int)job.Lane] = runTicks + Delay();
+        if (job is WriteFileJob write) _writing = write;
+        var runTicks = Math.Max(_laneFreeAtTicks[(int)job.Lane], world.Timeline.Ticks) + Delay();
+        var doneTicks = _laneFreeAtTicks[(int)job.Lane] = runTicks + Delay();
         var (now, doneAt) = (new TimeSpan(world.Timeline.Ticks), new TimeSpan(doneTicks));
-        if (world.HasShakyHistory && job is ReadPacks && doneAt - now > SlowRead) world.SlowHistoryReads.Add((now, doneAt));
+        if (world.HasFlakyHistory && job is ReadArchiveEntries && doneAt - now > SlowReadThreshold) world.SlowHistoryReads.Add((now, doneAt));
         At(runTicks, () =>
         {
             var done = Run(job);
@@ -55,24 +55,24 @@ internal sealed class HistoryHost(int node, ProcessLife life, SimWorld world, Si
         }
     }
 
-    private long Delay() => prng.Between(TimeSpan.Zero, world.HasShakyHistory && prng.Chance(100) ? SlowMax : UsualMax).Ticks;
+    private long Delay() => prng.Between(TimeSpan.Zero, world.HasFlakyHistory && prng.Chance(100) ? SlowDelayMax : NormalDelayMax).Ticks;
 
-    private void At(long ticks, Action happen) => world.Timeline.At(ticks, new SimEvent(EventKind.History, node, life, default, happen));
+    private void At(long ticks, Action action) => world.Timeline.At(ticks, new SimEvent(EventKind.History, node, life, default, action));
 
     private HistoryDone Run(HistoryJob job)
     {
-        if (job is WriteFile write)
+        if (job is WriteFileJob write)
         {
             _writing = null;
-            if (world.Sealing is not null) copies.Add(write);
+            if (world.Archiving is not null) copies.Add(write);
         }
 
-        if (job is ReadPacks && world.FailingPackReads > 0)
+        if (job is ReadArchiveEntries && world.FailingArchiveReads > 0)
         {
-            world.FailingPackReads--;
+            world.FailingArchiveReads--;
             return job.Fail("the read has failed.");
         }
 
-        return world.HasShakyHistory && prng.Chance(20) ? job.Fail("the medium has failed.") : job.Run(_files);
+        return world.HasFlakyHistory && prng.Chance(20) ? job.Fail("the medium has failed.") : job.Run(_files);
     }
 }

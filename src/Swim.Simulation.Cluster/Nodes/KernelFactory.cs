@@ -9,23 +9,23 @@ namespace Swim.Simulation.Nodes;
 internal static class KernelFactory
 {
     /// <summary>Creates the core that stores and plans workflows.</summary>
-    public static ReplicaCore Replica(ReplicaSettings settings, SimWorld world, Prng prng, PackCopies copies) =>
-        world.Sealing is null ? new ReplicaCore(settings, prng) : new ReplicaCore(settings, prng, copies.WithPacks);
+    public static ReplicaCore CreateReplica(ReplicaSettings settings, SimWorld world, Prng prng, ArchiveCopies copies) =>
+        world.Archiving is null ? new ReplicaCore(settings, prng) : new ReplicaCore(settings, prng, copies.WithArchivedCells);
 
     /// <summary>Creates the settings for <c>ReplicaCore</c>, including the scenario's overrides.</summary>
-    public static ReplicaSettings Settings(NodeSetup setup, SimWorld world, IEnumerable<NodeId> known) =>
-        world.Settings(SettingsOf(setup, world) with { KnownMembers = [.. known] });
+    public static ReplicaSettings CreateSettings(NodeSetup setup, SimWorld world, IEnumerable<NodeId> knownMembers) =>
+        world.Settings(SettingsOf(setup, world) with { KnownMembers = [.. knownMembers] });
 
     private static ReplicaSettings SettingsOf(NodeSetup setup, SimWorld world) => new(setup.Id, setup.ClusterId, world.Replicas)
     {
-        Forgetting = world.Forgetting,
-        Sealing = world.Sealing,
+        Forgetting = world.Retention,
+        Sealing = world.Archiving,
         Aging = SimWorld.Aging,
-        WritersFull = world.WritersFull,
+        WritersLimit = world.WritersFull,
         Level = setup.Meta.Level,
         HastensSettling = setup.InitialMembers > 0,
     };
 
     /// <summary>Creates the core that manages the node's slots and runs attempts.</summary>
-    public static SchedulerCore Scheduler(NodeSetup setup) => new(setup.Meta.Slots);
+    public static SchedulerCore CreateScheduler(NodeSetup setup) => new(setup.Meta.Slots);
 }

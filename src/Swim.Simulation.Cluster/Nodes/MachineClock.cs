@@ -27,21 +27,21 @@ internal sealed class MachineClock(TimeSpan skew)
     public long DriftPpm { get; private set; }
 
     /// <summary>Changes the drift rate from now on, and keeps the drift that has accumulated.</summary>
-    public void Drift(long nowTicks, long ppm)
+    public void SetDrift(long nowTicks, long ppm)
     {
-        _driftedTicks = Drifted(nowTicks);
+        _driftedTicks = AccumulatedDriftTicks(nowTicks);
         (_driftFromTicks, DriftPpm) = (nowTicks, ppm);
     }
 
     /// <summary>Returns the milliseconds since the machine started.</summary>
-    public long BootMs(long nowTicks) => (nowTicks + Drifted(nowTicks)) / Now.TicksPerMs;
+    public long BootMs(long nowTicks) => (nowTicks + AccumulatedDriftTicks(nowTicks)) / Now.TicksPerMs;
 
     /// <summary>Returns the wall clock's time in Unix milliseconds.</summary>
     public long WallMs(long nowTicks) =>
-        StartUnixMs + ((nowTicks + Drifted(nowTicks) + skew.Ticks + Ahead.Ticks + Step.Ticks) / Now.TicksPerMs);
+        StartUnixMs + ((nowTicks + AccumulatedDriftTicks(nowTicks) + skew.Ticks + Ahead.Ticks + Step.Ticks) / Now.TicksPerMs);
 
     /// <summary>Returns the time that a correct clock would show, in Unix milliseconds.</summary>
     public static long TrueMs(long nowTicks) => StartUnixMs + (nowTicks / Now.TicksPerMs);
 
-    private long Drifted(long nowTicks) => _driftedTicks + ((nowTicks - _driftFromTicks) / Million * DriftPpm);
+    private long AccumulatedDriftTicks(long nowTicks) => _driftedTicks + ((nowTicks - _driftFromTicks) / Million * DriftPpm);
 }

@@ -26,24 +26,24 @@ internal sealed class MembershipHost
     private readonly IDisk _disk;
     private readonly MembershipCore _core;
     private readonly Outbox _outbox = new();
-    private readonly SortedDictionary<long, Action<ReadOnlyMemory<byte>?>> _calls = [];
+    private readonly SortedDictionary<long, Action<ReadOnlyMemory<byte>?>> _replyCallbacks = [];
 
     // The epoch in which the node's current log was started.
     private readonly ulong _stateSince;
     private readonly bool _hasData;
-    private long _lastCall;
+    private long _lastCallId;
 
     /// <summary>Prepares a new process from the files that earlier processes left on the disk, and increments the epoch.</summary>
-    public MembershipHost(NodeSetup setup, ulong number, ProcessLife life, NodeClock clock, SimWorld world, IDisk disk)
+    public MembershipHost(NodeSetup setup, ulong processNumber, ProcessLife life, NodeClock clock, SimWorld world, IDisk disk)
     {
         (_setup, _life, _clock, _world, _disk) = (setup, life, clock, world, disk);
         Epoch = ReadEpoch() + 1;
         WriteEpoch(Epoch);
         _stateSince = QuarantinedLog.Prepare(disk, Epoch, [EpochFile, KnownFile]);
-        if (_stateSince == Epoch) world.Observers.OnBeganAnew(setup.Index);
+        if (_stateSince == Epoch) world.Observers.OnLogQuarantined(setup.Index);
         var saved = ReadSetup();
         _hasData = saved.WasMember && _stateSince != Epoch;
-        _core = new MembershipCore(saved, new SwimOptions(), new Prng(StableHash.Of(world.Seed, setup.Id.Value, number)));
+        _core = new MembershipCore(saved, new SwimOptions(), new Prng(StableHash.Of(world.Seed, setup.Id.Value, processNumber)));
     }
 
     /// <summary>The epoch of this process.</summary>
@@ -71,63 +71,63 @@ internal sealed class MembershipHost
     public DiscoveryHost? Discovery { get; set; }
 
     /// <summary>Starts the membership protocol.</summary>
-    public void Start() => Give((now, outbox) => _core.Start(now, outbox));
+    public void Start() => RunCore((now, outbox) => _core.Start(now, outbox));
 
     /// <summary>Passes the removed members that the state core knows of to the membership core.</summary>
     public void OnRemovals(IReadOnlyList<Removal> removals) =>
-        Give((now, outbox) => _core.OnRemovals(now, removals.Select(static removal => KeyValuePair.Create(removal.Node, removal.Epoch)), outbox));
+        RunCore((now, outbox) => _core.OnRemovals(now, removals.Select(static removal => KeyValuePair.Create(removal.Node, removal.Epoch)), outbox));
 
     /// <summary>Passes the cluster's language level from the state core to the membership core.</summary>
     public void OnLevelRaised(int level) => _core.OnLevelRaised(level);
 
     /// <summary>Announces that this node is leaving, so that it no longer owns any bucket.</summary>
-    public void AnnounceLeaving() => Give((now, outbox) => _core.Announce(now, _core.Self.Meta with { IsDraining = true, IsLeaving = true }, outbox));
+    public void AnnounceLeaving() => RunCore((now, outbox) => _core.Announce(now, _core.Self.Meta with { IsDraining = true, IsLeaving = true }, outbox));
 
     /// <summary>Announces a new weight for this node.</summary>
-    public void AnnounceWeight(int weight) => Give((now, outbox) => _core.Announce(now, _core.Self.Meta with { Weight = weight }, outbox));
+    public void AnnounceWeight(int weight) => RunCore((now, outbox) => _core.Announce(now, _core.Self.Meta with { Weight = weight }, outbox));
 
     /// <summary>True if another node has received this node's latest announcement.</summary>
-    public bool IsHeard => _core.IsHeard;
+    public bool IsAnnouncementReceived => _core.IsHeard;
 
     /// <summary>Announces that this node has left the cluster.</summary>
-    public void Leave() => Give((now, outbox) => _core.Leave(now, outbox));
+    public void Leave() => RunCore((now, outbox) => _core.Leave(now, outbox));
 
     /// <summary>Announces that this node takes no new tasks.</summary>
-    public void AnnounceDraining() => Give((now, outbox) => _core.Announce(now, _core.Self.Meta with { IsDraining = true }, outbox));
+    public void AnnounceDraining() => RunCore((now, outbox) => _core.Announce(now, _core.Self.Meta with { IsDraining = true }, outbox));
 
     /// <summary>Announces that this node is shutting down, but remains a member.</summary>
-    public void Stop() => Give((now, outbox) => _core.Stop(now, outbox));
+    public void Stop() => RunCore((now, outbox) => _core.Stop(now, outbox));
 
     /// <summary>Handles the loss of the connection to another node.</summary>
-    public void OnConnectionLost(NodeId id) => Give((now, outbox) => _core.OnConnectionLost(now, id, outbox));
+    public void OnConnectionLost(NodeId id) => RunCore((now, outbox) => _core.OnConnectionLost(now, id, outbox));
 
     /// <summary>Handles a UDP packet.</summary>
-    public void OnDatagram(ReadOnlyMemory<byte> packet) => Give((now, outbox) => _core.OnDatagram(now, packet, outbox));
+    public void OnDatagram(ReadOnlyMemory<byte> packet) => RunCore((now, outbox) => _core.OnDatagram(now, packet, outbox));
 
     /// <summary>Handles a push-pull request, in which another node exchanges its member list with this one.</summary>
     public void OnPushPull(ReadOnlyMemory<byte> body, Action<ReadOnlyMemory<byte>?> answer)
     {
-        var call = ++_lastCall;
-        _calls[call] = answer;
-        Give((now, outbox) => _core.OnPushPullRequest(now, body, call, outbox));
+        var call = ++_lastCallId;
+        _replyCallbacks[call] = answer;
+        RunCore((now, outbox) => _core.OnPushPullRequest(now, body, call, outbox));
     }
 
     /// <summary>Handles a ping over gRPC.</summary>
     public void OnStreamPing(ReadOnlyMemory<byte> body, Action<ReadOnlyMemory<byte>?> answer)
     {
-        var call = ++_lastCall;
-        _calls[call] = answer;
-        Give((now, outbox) => _core.OnStreamPing(now, body, call, outbox));
+        var call = ++_lastCallId;
+        _replyCallbacks[call] = answer;
+        RunCore((now, outbox) => _core.OnStreamPing(now, body, call, outbox));
     }
 
-    private void Give(Action<Now, Outbox> input)
+    private void RunCore(Action<Now, Outbox> input)
     {
         input(_clock.Now, _outbox);
-        foreach (var output in _outbox.Items) Do(output);
+        foreach (var output in _outbox.Items) Perform(output);
         _outbox.Clear();
     }
 
-    private void Do(Output output)
+    private void Perform(Output output)
     {
         switch (output)
         {
@@ -136,13 +136,13 @@ internal sealed class MembershipHost
                 break;
             case SetTimer timer:
                 _world.Timeline.At(_clock.ToVirtual(timer.DueTicks), new SimEvent(
-                    EventKind.MembershipTimer, _setup.Index, _life, default, () => Give((now, outbox) => _core.OnTimer(now, timer.Timer, outbox))));
+                    EventKind.MembershipTimer, _setup.Index, _life, default, () => RunCore((now, outbox) => _core.OnTimer(now, timer.Timer, outbox))));
                 break;
             case SendPushPull call:
                 Call(call);
                 break;
             case ListSeeds:
-                _world.Timeline.After(_world.Network.Delay(), new SimEvent(EventKind.PushPull, _setup.Index, _life, default, AnswerList));
+                _world.Timeline.After(_world.Network.Delay(), new SimEvent(EventKind.PushPull, _setup.Index, _life, default, ResolveSeeds));
                 break;
             case RemoveDropped dropped:
                 _world.Timeline.After(TimeSpan.Zero, new SimEvent(EventKind.Client, _setup.Index, _life, default, () => OnDropped?.Invoke(dropped.Id)));
@@ -151,10 +151,10 @@ internal sealed class MembershipHost
                 Ping(ping);
                 break;
             case AnswerPushPull answer:
-                TakeCall(answer.RequestId)(answer.Body);
+                TakeReplyCallback(answer.RequestId)(answer.Body);
                 break;
-            case RefusePushPull refusal:
-                TakeCall(refusal.RequestId)(null);
+            case RefusePushPull rejection:
+                TakeReplyCallback(rejection.RequestId)(null);
                 break;
             // As on a real node, the state core learns of members only after the node has joined.
             case MembersChanged changed when IsReady:
@@ -190,49 +190,49 @@ internal sealed class MembershipHost
         }
         catch (DiskFullException)
         {
-            _world.Timeline.After(TimeSpan.Zero, new SimEvent(EventKind.MembershipTimer, _setup.Index, _life, default, () => Give((now, outbox) => _core.OnKnownNotSaved(now, outbox))));
+            _world.Timeline.After(TimeSpan.Zero, new SimEvent(EventKind.MembershipTimer, _setup.Index, _life, default, () => RunCore((now, outbox) => _core.OnKnownNotSaved(now, outbox))));
         }
     }
 
     // Simulates resolving the seeds. The name server is reachable from every side of a partition.
-    private void AnswerList()
+    private void ResolveSeeds()
     {
         var list = Discovery is not null && IsReady
             ? Discovery.Running
-            : new SeedList(_world.Listed.Select(_world.AddressOf).ToHashSet(), _world.Listed.SetEquals([_setup.Index]));
-        Give((now, outbox) => _core.OnSeedsListed(now, list, outbox));
+            : new SeedList(_world.SeedIndexes.Select(_world.AddressOf).ToHashSet(), _world.SeedIndexes.SetEquals([_setup.Index]));
+        RunCore((now, outbox) => _core.OnSeedsListed(now, list, outbox));
     }
 
     private void Call(SendPushPull call)
     {
-        IEnumerable<int> targets = call.Address == NodeSetup.SeedName ? _world.Listed : [NodeSetup.IndexOf(call.Address)];
+        IEnumerable<int> targets = call.Address == NodeSetup.SeedName ? _world.SeedIndexes : [NodeSetup.IndexOf(call.Address)];
         foreach (var to in targets) Call(call, to);
     }
 
     private void Call(SendPushPull call, int to)
     {
-        void Fail() => Give((now, outbox) => _core.OnPushPullFailed(now, call.Address, outbox));
+        void Fail() => RunCore((now, outbox) => _core.OnPushPullFailed(now, call.Address, outbox));
         Invariant.Holds(to >= 0, "every address of a simulated cluster is a node's");
-        _world.Network.Call(_setup.Index, to, call.Body, reply => Give((now, outbox) => _core.OnPushPullReply(now, call.Address, reply, outbox)), Fail);
+        _world.Network.Call(_setup.Index, to, call.Body, reply => RunCore((now, outbox) => _core.OnPushPullReply(now, call.Address, reply, outbox)), Fail);
     }
 
     private void Ping(SendStreamPing ping)
     {
         var to = NodeSetup.IndexOf(ping.Address);
         Invariant.Holds(to >= 0, "every address of a simulated cluster is a node's");
-        _world.Network.Call(_setup.Index, to, ping.Body, reply => Give((now, outbox) => _core.OnStreamPong(now, reply, outbox)), static () => { }, EventKind.StreamPing,
-            () => Give((now, outbox) => _core.OnStreamRefused(now, ping.Seq, outbox)));
+        _world.Network.Call(_setup.Index, to, ping.Body, reply => RunCore((now, outbox) => _core.OnStreamPong(now, reply, outbox)), static () => { }, EventKind.StreamPing,
+            () => RunCore((now, outbox) => _core.OnStreamRefused(now, ping.Seq, outbox)));
     }
 
-    private Action<ReadOnlyMemory<byte>?> TakeCall(long call)
+    private Action<ReadOnlyMemory<byte>?> TakeReplyCallback(long call)
     {
-        Invariant.Holds(_calls.Remove(call, out var answer), "a push-pull request is answered once");
+        Invariant.Holds(_replyCallbacks.Remove(call, out var answer), "a push-pull request is answered once");
         return answer;
     }
 
     /// <summary>Returns the members that are saved on a node's disk.</summary>
-    public static IEnumerable<NodeId> KnownOn(IDisk disk) =>
-        AtomicFile.TryRead(disk, KnownFile) is { } saved && KnownMembers.TryDecode(saved, out var known) ? known.Select(static one => one.Id) : [];
+    public static IEnumerable<NodeId> ReadKnownMembers(IDisk disk) =>
+        AtomicFile.TryRead(disk, KnownFile) is { } saved && KnownMembers.TryDecode(saved, out var known) ? known.Select(static member => member.Id) : [];
 
     private MembershipSetup ReadSetup()
     {

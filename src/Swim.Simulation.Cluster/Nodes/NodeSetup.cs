@@ -37,7 +37,7 @@ internal sealed record NodeSetup(
     /// <summary>
     /// Generates the random configuration of node <paramref name="index"/> in a cluster of <paramref name="nodes"/> nodes.
     /// </summary>
-    public static NodeSetup Draw(ulong runSeed, int index, int nodes)
+    public static NodeSetup Generate(ulong runSeed, int index, int nodes)
     {
         var prng = new Prng(StableHash.Of(runSeed, (ulong)index, seed: 1));
         var id = new NodeId(prng.NextUInt64() | 1);

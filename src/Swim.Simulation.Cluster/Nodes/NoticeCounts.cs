@@ -15,7 +15,7 @@ public sealed class NoticeCounts
     public IEnumerable<KeyValuePair<string, long>> All => _counts;
 
     /// <summary>A callback that receives each notice and its node's index, for debugging and logging.</summary>
-    internal Action<int, Notice>? Watch { get; set; }
+    internal Action<int, Notice>? OnNotice { get; set; }
 
     /// <summary>Returns the number of notices of the given type.</summary>
     public long Of<T>() where T : Notice => _counts.GetValueOrDefault(typeof(T).Name);
@@ -31,6 +31,6 @@ public sealed class NoticeCounts
         if (notice is TaskClaimed claimed) _slotWaitsMs.Add((long)claimed.Waited.TotalMilliseconds);
         var name = notice.GetType().Name;
         _counts[name] = _counts.GetValueOrDefault(name) + 1;
-        Watch?.Invoke(node, notice);
+        OnNotice?.Invoke(node, notice);
     }
 }

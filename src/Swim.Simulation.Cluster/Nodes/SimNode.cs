@@ -18,14 +18,14 @@ namespace Swim.Simulation.Nodes;
 public sealed class SimNode : IReceiver
 {
     private readonly SimDisk _disk = new();
-    private readonly PackCopies _copies = new();
-    private readonly HashSet<string> _rotten = [];
+    private readonly ArchiveCopies _archiveCopies = new();
+    private readonly HashSet<string> _damagedHistoryFiles = [];
     private readonly MachineClock _clock;
     private NodeSetup _setup;
     private SimWorld? _world;
     private SimProcess? _process;
     private long _checkpointsBefore;
-    private ulong _lives;
+    private ulong _startCount;
     private SimDiskImage? _backup;
     private Action? _restoreCopies;
 
@@ -54,7 +54,7 @@ public sealed class SimNode : IReceiver
     internal TimeSpan ClockStep { get => _clock.Step; set => _clock.Step = value; }
 
     /// <summary>Makes the machine's clocks run too fast from now on, by the given parts per million.</summary>
-    public void Drift(long ppm) => _clock.Drift(_world!.Timeline.Ticks, ppm);
+    public void Drift(long ppm) => _clock.SetDrift(_world!.Timeline.Ticks, ppm);
 
     /// <summary>If positive, syncs of the disk are slow, and take up to this long.</summary>
     public TimeSpan SlowSyncMax
@@ -85,13 +85,13 @@ public sealed class SimNode : IReceiver
     internal SimDisk Disk => _disk;
 
     /// <summary>The contents of the node's history files, unaffected by faults.</summary>
-    internal PackCopies Copies => _copies;
+    internal ArchiveCopies ArchiveCopies => _archiveCopies;
 
     /// <summary>The number of times that <see cref="Decay"/> has damaged the log and checkpoint.</summary>
     internal int DecayCount { get; private set; }
 
     /// <summary>The history files that <see cref="Rot"/> has damaged or deleted.</summary>
-    internal IReadOnlySet<string> DamagedHistory => _rotten;
+    internal IReadOnlySet<string> DamagedHistory => _damagedHistoryFiles;
 
     /// <summary>The process, or null while the node is down.</summary>
     internal SimProcess? Process => _process;
@@ -128,7 +128,7 @@ public sealed class SimNode : IReceiver
     public int DamagedBuckets => _process?.State.DamagedBuckets ?? 0;
 
     /// <summary>The number of damaged regions that the process found in the log at startup. It is 0 while the node is down.</summary>
-    public int DamagedPlaces => _process?.State.DamagedPlaces ?? 0;
+    public int DamagedPlaces => _process?.State.DamagedRegions ?? 0;
 
     /// <summary>False from a power failure until the next start, while the machine itself is off.</summary>
     public bool HasPower { get; private set; } = true;
@@ -142,19 +142,19 @@ public sealed class SimNode : IReceiver
     {
         if (_process is not null || IsAbsent || HasVanished) return;
         (HasLeft, HasPower) = (false, true);
-        if (Begin() is not { } process) return;
+        if (TryCreateProcess() is not { } process) return;
         _process = process;
         LastReplica = _process.State.Replica;
-        _process.Membership.OnDeclaredLeft = BeginAnew;
+        _process.Membership.OnDeclaredLeft = RestartAfterRemoval;
         _process.Start();
     }
 
     // Returns null if the disk is too full to start. The start is then retried after a second, as a supervisor would.
-    private SimProcess? Begin()
+    private SimProcess? TryCreateProcess()
     {
         try
         {
-            return new SimProcess(_setup, _clock, ++_lives, _world!, new SimStorage(_disk, _copies, DecayCount > 0));
+            return new SimProcess(_setup, _clock, ++_startCount, _world!, new SimStorage(_disk, _archiveCopies, DecayCount > 0));
         }
         catch (DiskFullException)
         {
@@ -165,7 +165,7 @@ public sealed class SimNode : IReceiver
     }
 
     // Like a real node that learns of its removal, the process exits, and restarts with its data quarantined.
-    private void BeginAnew(ulong epoch)
+    private void RestartAfterRemoval(ulong epoch)
     {
         _process!.Membership.OnDeclaredLeft = null;
         MarkRemoved(epoch);
@@ -247,7 +247,7 @@ public sealed class SimNode : IReceiver
         void End()
         {
             if (HasLeft) return;
-            if (_process?.State.HasLeftNothing != true) Wipe();
+            if (_process?.State.IsHandoverComplete != true) Wipe();
             Vanish();
             ended();
         }
@@ -282,21 +282,21 @@ public sealed class SimNode : IReceiver
     public void Wipe()
     {
         Crash(losesPower: true);
-        _disk.Load(SimDiskImage.Empty, IsIdentity);
-        _world!.Observers.OnDiskSetBack(Index, toBackup: false);
+        _disk.Load(SimDiskImage.Empty, IsEpochFile);
+        _world!.Observers.OnDiskReplaced(Index, toBackup: false);
     }
 
-    private static bool IsIdentity(string file) => file == MembershipHost.EpochFile;
+    private static bool IsEpochFile(string file) => file == MembershipHost.EpochFile;
 
     /// <summary>Copies the history files that a restore has written to the disk, so that checkers can see their contents.</summary>
-    internal void CopyPacksFromDisk() => _copies.AddAll(new HistoryDisk(_disk, 0), RottenFiles.ToHashSet());
+    internal void CopyArchivesFromDisk() => _archiveCopies.AddAll(new HistoryDisk(_disk, 0), RottenFiles.ToHashSet());
 
     /// <summary>Saves a copy of the disk's durable contents, for <c>Restore</c>.</summary>
     public void Backup()
     {
         _backup = _disk.Save();
-        var files = _copies.Files;
-        _restoreCopies = () => _copies.Files = files;
+        var files = _archiveCopies.Files;
+        _restoreCopies = () => _archiveCopies.Files = files;
         _world!.Observers.OnBackup(Index);
     }
 
@@ -304,9 +304,9 @@ public sealed class SimNode : IReceiver
     public void Restore()
     {
         Crash(losesPower: true);
-        _disk.Load(_backup ?? SimDiskImage.Empty, IsIdentity);
+        _disk.Load(_backup ?? SimDiskImage.Empty, IsEpochFile);
         _restoreCopies?.Invoke();
-        _world!.Observers.OnDiskSetBack(Index, toBackup: _backup is not null);
+        _world!.Observers.OnDiskReplaced(Index, toBackup: _backup is not null);
     }
 
     /// <summary>
@@ -317,8 +317,8 @@ public sealed class SimNode : IReceiver
     {
         Invariant.Holds(_process is null, "what is written while it decays is not the matter here");
         DecayCount++;
-        _world!.Observers.OnDecayed(Index);
-        var parts = _disk.List().Where(IsState).ToList();
+        _world!.Observers.OnDiskCorrupted(Index);
+        var parts = _disk.List().Where(IsLogOrCheckpoint).ToList();
         foreach (var name in parts)
         {
             using var file = _disk.Open(name);
@@ -338,7 +338,7 @@ public sealed class SimNode : IReceiver
             using (var file = _disk.Open(name)) length = (int)file.Length;
             if (length == 0 || prng.Chance(150)) _disk.Delete(name);
             else _disk.FlipBit(name, prng.Next(length), prng.Next(8));
-            _rotten.Add(name);
+            _damagedHistoryFiles.Add(name);
         }
 
         _world!.Observers.OnHistoryDamaged(Index);
@@ -346,15 +346,15 @@ public sealed class SimNode : IReceiver
 
     /// <summary>The damaged history files that are still on the disk.</summary>
     public IEnumerable<string> RottenFiles =>
-        _rotten.Count == 0 ? [] : _disk.List().Where(name => _rotten.Contains(name) && !IsWhole(name));
+        _damagedHistoryFiles.Count == 0 ? [] : _disk.List().Where(name => _damagedHistoryFiles.Contains(name) && !IsIntact(name));
 
-    private bool IsWhole(string history)
+    private bool IsIntact(string history)
     {
         using var file = _disk.Open(history);
-        return HistoryFormat.IsWhole(file, HistoryFile.NumberOf(history)!.Value);
+        return HistoryFormat.IsIntact(file, HistoryFile.NumberOf(history)!.Value);
     }
 
-    private static bool IsState(string name) =>
+    private static bool IsLogOrCheckpoint(string name) =>
         (name.StartsWith("state-", StringComparison.Ordinal) || name.StartsWith("cells-", StringComparison.Ordinal)) && !name.EndsWith(".tmp", StringComparison.Ordinal);
 
     /// <summary>Suspends the process for the given time, like SIGSTOP.</summary>
@@ -374,14 +374,14 @@ public sealed class SimNode : IReceiver
     /// </summary>
     public void Ask(Command command, Action<Reply> onReply)
     {
-        var askedAt = new TimeSpan(_world!.Timeline.Ticks);
-        _world.Observers.OnAsked(command);
+        var sentAt = new TimeSpan(_world!.Timeline.Ticks);
+        _world.Observers.OnCommandSent(command);
         if (_world.InterceptRequest(command) is { } forged) OnReply(forged);
-        else _process!.State.Ask(command, OnReply);
+        else _process!.State.HandleCommand(command, OnReply);
 
         void OnReply(Reply reply)
         {
-            _world.Observers.OnAnswered(command, askedAt, reply);
+            _world.Observers.OnReplyReceived(command, sentAt, reply);
             onReply(reply);
         }
     }

@@ -11,22 +11,22 @@ namespace Swim.Simulation.Nodes;
 /// </summary>
 internal sealed class SimProcess
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LeavePollInterval = TimeSpan.FromMilliseconds(100);
     private readonly SimDisk _disk;
     private readonly NodeClock _clock;
 
-    /// <summary>Creates the process from the contents of the disk. <paramref name="number"/> counts the node's starts.</summary>
-    public SimProcess(NodeSetup setup, MachineClock machine, ulong number, SimWorld world, SimStorage storage)
+    /// <summary>Creates the process from the contents of the disk. <paramref name="processNumber"/> counts the node's starts.</summary>
+    public SimProcess(NodeSetup setup, MachineClock machine, ulong processNumber, SimWorld world, SimStorage storage)
     {
         _disk = storage.Disk;
         var originTicks = (long)(StableHash.Of(setup.Id.Value, (ulong)world.Timeline.Ticks, world.Seed) >> 20);
         var clock = _clock = new NodeClock(world.Timeline, machine, originTicks);
-        Membership = new MembershipHost(setup, number, Life, clock, world, _disk);
-        State = new StateHost(setup, number, Life, clock, world, storage);
+        Membership = new MembershipHost(setup, processNumber, Life, clock, world, _disk);
+        State = new StateHost(setup, processNumber, Life, clock, world, storage);
         State.Replica.WatchWrites((cell, now) => world.Observers.OnWriting(setup.Index, cell, now));
         Membership.OnMembers = State.OnMembers;
         Membership.OnRoundTrip = State.Replica.OnRoundTrip;
-        Membership.OnDropped = id => State.Ask(new RemoveMemberCommand(id, Force: true), static _ => { });
+        Membership.OnDropped = id => State.HandleCommand(new RemoveMemberCommand(id, Force: true), static _ => { });
         State.OnRemovals = Membership.OnRemovals;
         State.OnLevelRaised = Membership.OnLevelRaised;
         if (world.Discovery is not null && setup.Meta.IsEphemeral)
@@ -56,27 +56,27 @@ internal sealed class SimProcess
     public bool IsLeaving { get; private set; }
 
     /// <summary>
-    /// Starts leaving the cluster. <paramref name="hasLeft"/> is called after the node has handed over its data and announced its
+    /// Starts leaving the cluster. <paramref name="onLeft"/> is called after the node has handed over its data and announced its
     /// departure, or at <paramref name="latestTicks"/> if the handover takes longer.
     /// </summary>
-    public void BeginLeaving(SimWorld world, int node, Action hasLeft, long latestTicks = long.MaxValue)
+    public void BeginLeaving(SimWorld world, int node, Action onLeft, long latestTicks = long.MaxValue)
     {
         if (IsLeaving) return;
         IsLeaving = true;
         State.Stop();
         Membership.AnnounceLeaving();
-        Look();
+        Poll();
 
-        void Look() => world.Timeline.After(LookEvery, new SimEvent(EventKind.StateTimer, node, Life, default, () =>
+        void Poll() => world.Timeline.After(LeavePollInterval, new SimEvent(EventKind.StateTimer, node, Life, default, () =>
         {
-            if ((!State.HasLeftNothing || !Membership.IsHeard) && world.Timeline.Ticks < latestTicks)
+            if ((!State.IsHandoverComplete || !Membership.IsAnnouncementReceived) && world.Timeline.Ticks < latestTicks)
             {
-                Look();
+                Poll();
                 return;
             }
 
             Membership.Leave();
-            hasLeft();
+            onLeft();
         }));
     }
 

@@ -20,7 +20,7 @@ namespace Swim.Simulation.Nodes;
 /// </summary>
 internal sealed class StateHost
 {
-    private static readonly TimeSpan HandOverMax = TimeSpan.FromMilliseconds(0.5);
+    private static readonly TimeSpan CrossThreadDelayMax = TimeSpan.FromMilliseconds(0.5);
 
     private readonly NodeSetup _setup;
     private readonly ProcessLife _life;
@@ -29,19 +29,19 @@ internal sealed class StateHost
     private readonly SimDisk _disk;
     private readonly Prng _prng;
     private readonly StateKernel _kernel;
-    private readonly DiskLog _log;
+    private readonly SimLogWriter _log;
     private readonly TaskRunner _tasks;
     private readonly HistoryHost _history;
-    private readonly TurnLengths? _turns;
+    private readonly TurnLengthGenerator? _turns;
     private readonly ReplyTrace? _replies;
-    private readonly SortedDictionary<long, Action<Reply>> _asked = [];
+    private readonly SortedDictionary<long, Action<Reply>> _replyCallbacks = [];
     private readonly List<Action<WorkerOutput>> _workers = [];
-    private readonly Admission _admission;
+    private readonly AdmissionController _admission;
     private readonly TimerQueue _timers = new();
     private readonly Action<NodeTimer> _fire;
     private readonly Action _fireDue;
-    private long _lastAsked;
-    private long _membersDueTicks;
+    private long _lastCommandId;
+    private long _crossThreadDueTicks;
     private long _framesDueTicks;
     private MembersSnapshot _members = MembersSnapshot.Empty;
 
@@ -51,12 +51,12 @@ internal sealed class StateHost
         var (disk, copies, acceptsDamage) = storage;
         (_setup, _life, _clock, _world, _disk) = (setup, life, clock, world, disk);
         _prng = new Prng(StableHash.Of(world.Seed, setup.Id.Value, seed: number + 1_000));
-        var settings = KernelFactory.Settings(setup, world, MembershipHost.KnownOn(disk));
-        _admission = new Admission(Math.Min(Admission.BytesMax, new MemoryShares(settings.MemoryBytes).OfBuffer));
+        var settings = KernelFactory.CreateSettings(setup, world, MembershipHost.ReadKnownMembers(disk));
+        _admission = new AdmissionController(Math.Min(AdmissionController.BytesMax, new MemoryShares(settings.MemoryBytes).OfBuffer));
         _fire = Fire;
         _fireDue = FireDue;
-        Replica = KernelFactory.Replica(settings, world, new Prng(_prng.NextUInt64()), copies);
-        Scheduler = KernelFactory.Scheduler(setup);
+        Replica = KernelFactory.CreateReplica(settings, world, new Prng(_prng.NextUInt64()), copies);
+        Scheduler = KernelFactory.CreateScheduler(setup);
         _kernel = new StateKernel(setup.Id, Replica, Scheduler) { HasLongTurns = world.HasLongTurns };
         _tasks = new TaskRunner(setup, life, clock, world, new Prng(_prng.NextUInt64()), OnTaskEnd);
         _history = new HistoryHost(setup.Index, life, world, disk, copies, new Prng(StableHash.Of(world.Seed, setup.Id.Value, ~number)))
@@ -67,15 +67,15 @@ internal sealed class StateHost
         // failure.
         Replica.SwapIndexTo(new IndexSwap(new SimDisk()));
         Replica.ReadHistoryFrom(disk);
-        _log = new DiskLog(setup, life, world, new Prng(_prng.NextUInt64()), disk, _kernel, OnDurable, acceptsDamage)
+        _log = new SimLogWriter(setup, life, world, new Prng(_prng.NextUInt64()), disk, _kernel, OnDurable, acceptsDamage)
         {
             OnFullChanged = OnFullChanged,
             EndTurn = EndTurn,
         };
-        _turns = world.HasLongTurns ? new TurnLengths(new Prng(_prng.NextUInt64())) : null;
+        _turns = world.HasLongTurns ? new TurnLengthGenerator(new Prng(_prng.NextUInt64())) : null;
         _replies = world.TracesReplies ? new ReplyTrace(world.Timeline, setup.Index) : null;
-        Processor = world.Costs is { } costs ? new Processor(costs, world.Timeline, setup.Index, life, EndTurn) : null;
-        _log.ReadAside(Replica);
+        Processor = world.Costs is { } costs ? new SimProcessor(costs, world.Timeline, setup.Index, life, EndTurn) : null;
+        _log.ReadQuarantinedLogs(Replica);
     }
 
     /// <summary>Called with the removed members whenever the state core learns of a removal.</summary>
@@ -97,22 +97,22 @@ internal sealed class StateHost
     public int DamagedBuckets => _log.DamagedBuckets;
 
     /// <summary>The number of damaged regions that this process found in the log.</summary>
-    public int DamagedPlaces => _log.DamagedPlaces;
+    public int DamagedRegions => _log.DamagedRegions;
 
     /// <summary>The core that manages the node's slots, for checkers to inspect.</summary>
     public SchedulerCore Scheduler { get; }
 
     /// <summary>The simulated CPU, or null if work takes no time.</summary>
-    public Processor? Processor { get; }
+    public SimProcessor? Processor { get; }
 
     /// <summary>The time until the first attempt of a built-in tool finishes, or null if none is running.</summary>
     public TimeSpan? UntilTaskEnd => _tasks.UntilEnd;
 
     /// <summary>The number of frames that couldn't be decoded.</summary>
-    public long Malformed { get; private set; }
+    public long MalformedFrameCount { get; private set; }
 
     /// <summary>Starts the kernel.</summary>
-    public void Start() => Give(() => _kernel.Start(_clock.Now));
+    public void Start() => RunInput(() => _kernel.Start(_clock.Now));
 
     /// <summary>
     /// Passes a new member list to the kernel. It arrives slightly later, because a real node runs the two cores on separate threads.
@@ -120,14 +120,14 @@ internal sealed class StateHost
     public void OnMembers(MembersSnapshot members)
     {
         _members = members;
-        HandOver(() => Give(() => _kernel.OnMembers(_clock.Now, members)));
+        PostAcrossThreads(() => RunInput(() => _kernel.OnMembers(_clock.Now, members)));
     }
 
     // Simulates passing an event between the node's two threads, with a short delay and in order.
-    private void HandOver(Action happen)
+    private void PostAcrossThreads(Action action)
     {
-        _membersDueTicks = Math.Max(_membersDueTicks, _world.Timeline.Ticks + _prng.Between(TimeSpan.Zero, HandOverMax).Ticks);
-        _world.Timeline.At(_membersDueTicks, new SimEvent(EventKind.Members, _setup.Index, _life, default, happen));
+        _crossThreadDueTicks = Math.Max(_crossThreadDueTicks, _world.Timeline.Ticks + _prng.Between(TimeSpan.Zero, CrossThreadDelayMax).Ticks);
+        _world.Timeline.At(_crossThreadDueTicks, new SimEvent(EventKind.Members, _setup.Index, _life, default, action));
     }
 
     /// <summary>How long each incoming frame waits before the kernel handles it.</summary>
@@ -137,19 +137,19 @@ internal sealed class StateHost
     public void OnFrame(NodeId from, ReadOnlyMemory<byte> frame)
     {
         _framesDueTicks = Math.Max(_framesDueTicks, _world.Timeline.Ticks + FrameDelay.Ticks);
-        if (_framesDueTicks == _world.Timeline.Ticks) Take(from, frame);
-        else _world.Timeline.At(_framesDueTicks, new SimEvent(EventKind.Frame, _setup.Index, _life, default, () => Take(from, frame)));
+        if (_framesDueTicks == _world.Timeline.Ticks) DecodeFrame(from, frame);
+        else _world.Timeline.At(_framesDueTicks, new SimEvent(EventKind.Frame, _setup.Index, _life, default, () => DecodeFrame(from, frame)));
     }
 
-    private void Take(NodeId from, ReadOnlyMemory<byte> frame)
+    private void DecodeFrame(NodeId from, ReadOnlyMemory<byte> frame)
     {
         if (PeerCodec.TryDecode(frame, out var message))
-            Give(() => _kernel.OnMessage(_clock.Now, from, message!), Processor is null ? 0 : PeerBatch.PartsOf(message!).Count);
-        else Give(() => Malformed++);
+            RunInput(() => _kernel.OnMessage(_clock.Now, from, message!), Processor is null ? 0 : PeerBatch.PartsOf(message!).Count);
+        else RunInput(() => MalformedFrameCount++);
     }
 
     /// <summary>Handles a client's command. <paramref name="onReply"/> is called once, or never if the process ends first.</summary>
-    public void Ask(Command command, Action<Reply> onReply)
+    public void HandleCommand(Command command, Action<Reply> onReply)
     {
         var guarded = Discovery is { } discovery ? reply => discovery.Guard(command, reply, onReply) : onReply;
         if (_world.ShedsLoad && command is SubmitCommand submit) Admit(submit, guarded);
@@ -158,7 +158,7 @@ internal sealed class StateHost
 
     private void Admit(SubmitCommand submit, Action<Reply> onReply)
     {
-        if (_admission.Enter(_clock.Now, submit.Definition.Length + submit.Input.Length, out var retryAfter) is not { } place)
+        if (_admission.Enter(_clock.Now, submit.Definition.Length + submit.Input.Length, out var retryAfter) is not { } ticket)
         {
             _world.Notices.Count(_setup.Index, new AdmissionRejected(submit.Id));
             onReply(new Refused(RefusalReason.ResourceExhausted, "BUSY", "This node is overloaded.") { RetryAfter = retryAfter });
@@ -167,16 +167,16 @@ internal sealed class StateHost
 
         Serve(submit, reply =>
         {
-            _admission.Leave(_clock.Now, place, isAnswered: reply is Submitted);
+            _admission.Leave(_clock.Now, ticket, isAnswered: reply is Submitted);
             onReply(reply);
         });
     }
 
     private void Serve(Command command, Action<Reply> onReply)
     {
-        var id = ++_lastAsked;
-        _asked[id] = onReply;
-        Give(() => _kernel.OnCommand(_clock.Now, id, command), messages: 1);
+        var id = ++_lastCommandId;
+        _replyCallbacks[id] = onReply;
+        RunInput(() => _kernel.OnCommand(_clock.Now, id, command), messages: 1);
     }
 
     /// <summary>Connects a worker. Returns the callback through which the worker sends its messages.</summary>
@@ -184,14 +184,14 @@ internal sealed class StateHost
     {
         var connection = _workers.Count;
         _workers.Add(onOutput);
-        return input => Give(() => _kernel.OnWorker(_clock.Now, connection, input), messages: 1);
+        return input => RunInput(() => _kernel.OnWorker(_clock.Now, connection, input), messages: 1);
     }
 
     /// <summary>Drains the node, so that it takes no new tasks.</summary>
-    public void Stop() => Give(() => _kernel.Drain(_clock.Now, true));
+    public void Stop() => RunInput(() => _kernel.Drain(_clock.Now, true));
 
     /// <summary>True if the node is leaving, and has handed over all its data and finished its tasks.</summary>
-    public bool HasLeftNothing => _kernel.HasLeftNothing;
+    public bool IsHandoverComplete => _kernel.HasLeftNothing;
 
     /// <summary>Simulates the effect of a crash on the disk.</summary>
     public void End(SimDisk disk, bool losesPower)
@@ -201,13 +201,13 @@ internal sealed class StateHost
         else _log.Kill(disk);
     }
 
-    private void OnTaskEnd(AttemptId attempt, AttemptOutcome outcome) => Give(() => _kernel.OnTaskFinished(_clock.Now, attempt, outcome));
+    private void OnTaskEnd(AttemptId attempt, AttemptOutcome outcome) => RunInput(() => _kernel.OnTaskFinished(_clock.Now, attempt, outcome));
 
-    private void OnHistoryDone(HistoryDone done) => Give(() => _kernel.OnHistoryDone(_clock.Now, done));
+    private void OnHistoryDone(HistoryDone done) => RunInput(() => _kernel.OnHistoryDone(_clock.Now, done));
 
-    private void OnFullChanged(bool isFull) => Give(() => _kernel.OnDiskFull(_clock.Now, isFull));
+    private void OnFullChanged(bool isFull) => RunInput(() => _kernel.OnDiskFull(_clock.Now, isFull));
 
-    private void OnDurable(long position) => Give(() => _kernel.OnPersisted(_clock.Now, position));
+    private void OnDurable(long position) => RunInput(() => _kernel.OnPersisted(_clock.Now, position));
 
     private void Schedule(SetTimer timer)
     {
@@ -223,9 +223,9 @@ internal sealed class StateHost
         if (saved > 0) _world.Notices.Count(_setup.Index, new TimersMerged(saved));
     }
 
-    private void Fire(NodeTimer timer) => Give(() => _kernel.OnTimer(_clock.Now, timer));
+    private void Fire(NodeTimer timer) => RunInput(() => _kernel.OnTimer(_clock.Now, timer));
 
-    private void Give(Action input, int messages = 0)
+    private void RunInput(Action input, int messages = 0)
     {
         if (Processor is not null)
         {
@@ -240,15 +240,15 @@ internal sealed class StateHost
     private void AfterInput()
     {
         // Zero ends the turn now, a positive time ends it later, and null means that its end is already scheduled.
-        var left = _turns is null ? TimeSpan.Zero : _turns.OnInput();
-        if (left == TimeSpan.Zero)
+        var remaining = _turns is null ? TimeSpan.Zero : _turns.OnInput();
+        if (remaining == TimeSpan.Zero)
         {
             EndTurn();
             return;
         }
 
-        if (left is { } time) EndTurnAfter(time, _turns!.Number);
-        Drain();
+        if (remaining is { } time) EndTurnAfter(time, _turns!.Number);
+        PerformOutputs();
     }
 
     private void EndTurnAfter(TimeSpan time, long number) => _world.Timeline.After(
@@ -261,20 +261,20 @@ internal sealed class StateHost
     {
         _turns?.End();
         _kernel.EndTurn(_clock.Now);
-        Drain();
+        PerformOutputs();
     }
 
-    private void Drain()
+    private void PerformOutputs()
     {
-        while (_kernel.TryTake(out var output)) Do(output!);
+        while (_kernel.TryTake(out var output)) Perform(output!);
     }
 
-    private void Do(Output output)
+    private void Perform(Output output)
     {
         switch (output)
         {
             case Persist persist:
-                Processor?.Spend(messages: 0, persist.OwnCells);
+                Processor?.Spend(messages: 0, persist.LocalCellCount);
                 _log.Append(persist);
                 break;
             case HistoryJob job:
@@ -290,10 +290,10 @@ internal sealed class StateHost
                 Schedule(timer);
                 break;
             case RemovalsChanged changed:
-                HandOver(() => OnRemovals?.Invoke(changed.Removals));
+                PostAcrossThreads(() => OnRemovals?.Invoke(changed.Removals));
                 break;
             case LevelRaised raised:
-                HandOver(() => OnLevelRaised?.Invoke(raised.Level));
+                PostAcrossThreads(() => OnLevelRaised?.Invoke(raised.Level));
                 break;
             case AsideCovered:
                 QuarantinedLog.Delete(_disk);
@@ -301,9 +301,9 @@ internal sealed class StateHost
             case StartTask start:
                 _tasks.Start(start);
                 break;
-            case WorkerOutput said:
-                _replies?.Add(said);
-                _workers[(int)said.Connection](said);
+            case WorkerOutput workerOutput:
+                _replies?.Add(workerOutput);
+                _workers[(int)workerOutput.Connection](workerOutput);
                 break;
             case TakeClockBack back:
                 _clock.TakeBack(back.MostMs);
@@ -318,7 +318,7 @@ internal sealed class StateHost
                 _tasks.Stop(stop);
                 break;
             case Answer answer:
-                Invariant.Holds(_asked.Remove(answer.CommandId, out var onReply), "a command is answered once");
+                Invariant.Holds(_replyCallbacks.Remove(answer.CommandId, out var onReply), "a command is answered once");
                 Processor?.Spend(messages: 1, cells: 0);
                 _replies?.Add(answer.CommandId, answer.Reply);
                 onReply(answer.Reply);
@@ -345,7 +345,7 @@ internal sealed class StateHost
         if (to < 0) return;
         foreach (var part in PeerBatch.PartsOf(send.Message)) _world.Observers.OnSent(_setup.Index, to, part);
         Processor?.Spend(PeerBatch.PartsOf(send.Message).Count, cells: 0);
-        var frame = PeerCodec.Encode(_world.OnWire(_setup.Index, send.Message), Replica.Placement?.LevelOf(send.To) ?? 0);
+        var frame = PeerCodec.Encode(_world.RewriteMessage(_setup.Index, send.Message), Replica.Placement?.LevelOf(send.To) ?? 0);
         _world.Network.SendFrame(_setup.Index, to, send.Message.Lane, frame);
     }
 }
@@ -354,4 +354,4 @@ internal sealed class StateHost
 /// The storage that a new process inherits from its machine. <c>AcceptsDamage</c> is true only if the disk was corrupted on purpose, and
 /// otherwise no durable data may be missing.
 /// </summary>
-internal sealed record SimStorage(SimDisk Disk, PackCopies Copies, bool AcceptsDamage);
+internal sealed record SimStorage(SimDisk Disk, ArchiveCopies Copies, bool AcceptsDamage);

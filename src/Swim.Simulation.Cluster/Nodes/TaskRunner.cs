@@ -16,9 +16,9 @@ internal sealed class TaskRunner(NodeSetup setup, ProcessLife life, NodeClock cl
     private static readonly TimeSpan WorkMin = TimeSpan.FromMilliseconds(0.05);
     private static readonly TimeSpan WorkMax = TimeSpan.FromMilliseconds(2);
 
-    private readonly SortedDictionary<AttemptId, Running> _running = [];
+    private readonly SortedDictionary<AttemptId, ActiveAttempt> _running = [];
 
-    private sealed record Running(StartTask Task, long StartedUnixMs)
+    private sealed record ActiveAttempt(StartTask Task, long StartedUnixMs)
     {
         public long EndTicks { get; set; }
     }
@@ -32,15 +32,15 @@ internal sealed class TaskRunner(NodeSetup setup, ProcessLife life, NodeClock cl
         Invariant.Holds(!_running.ContainsKey(task.Attempt), "an attempt is started once in a life");
         if (world.SkipsHandler(task.Arguments)) task = task with { Tool = "builtin:delay", Arguments = """{"ms":0}"""u8.ToArray() };
         world.Observers.OnTaskStarted(setup.Index, task);
-        var running = new Running(task, clock.Now.WallMs);
+        var running = new ActiveAttempt(task, clock.Now.WallMs);
         _running[task.Attempt] = running;
         var result = Run(task);
         var work = prng.Between(WorkMin, WorkMax);
-        var isLate = result.Delay > task.Timeout;
-        var wait = isLate ? task.Timeout : result.Delay + work;
-        if (isLate) result = ToolOutcome.Failed(ToolFailureCode.Timeout, $"The attempt ran longer than {task.Timeout}.", retryable: true);
+        var timesOut = result.Delay > task.Timeout;
+        var wait = timesOut ? task.Timeout : result.Delay + work;
+        if (timesOut) result = ToolOutcome.Failed(ToolFailureCode.Timeout, $"The attempt ran longer than {task.Timeout}.", retryable: true);
         running.EndTicks = world.Timeline.Ticks + wait.Ticks;
-        End(running, wait, result);
+        ScheduleCompletion(running, wait, result);
     }
 
     /// <summary>Stops an attempt, if it is still running.</summary>
@@ -50,7 +50,7 @@ internal sealed class TaskRunner(NodeSetup setup, ProcessLife life, NodeClock cl
         // Replacing the object with a copy cancels the completion that is already scheduled, which compares references.
         running = running with { };
         _running[stop.Attempt] = running;
-        End(running, TimeSpan.Zero, null);
+        ScheduleCompletion(running, TimeSpan.Zero, null);
     }
 
     private ToolOutcome Run(StartTask task) =>
@@ -58,7 +58,7 @@ internal sealed class TaskRunner(NodeSetup setup, ProcessLife life, NodeClock cl
             ? world.Tools(setup.Index, task.Tool, members) ?? BuiltinTools.Run(task.Tool, members)
             : ToolOutcome.Failed(ToolFailureCode.InvalidArgument, "The arguments are not a JSON object.");
 
-    private void End(Running running, TimeSpan after, ToolOutcome? result) =>
+    private void ScheduleCompletion(ActiveAttempt running, TimeSpan after, ToolOutcome? result) =>
         world.Timeline.After(after, new SimEvent(EventKind.TaskEnd, setup.Index, life, default, () =>
         {
             var attempt = running.Task.Attempt;
@@ -69,7 +69,7 @@ internal sealed class TaskRunner(NodeSetup setup, ProcessLife life, NodeClock cl
             onEnd(attempt, outcome);
         }));
 
-    private AttemptOutcome Outcome(Running running, ToolOutcome? result)
+    private AttemptOutcome Outcome(ActiveAttempt running, ToolOutcome? result)
     {
         var kind = result switch
         {

@@ -60,5 +60,5 @@ public enum EventKind : byte
 /// always runs.
 /// </param>
 /// <param name="Bytes">The data to add to the trace hash, in addition to the time, node and kind.</param>
-/// <param name="Happen">The action to run.</param>
-internal readonly record struct SimEvent(EventKind Kind, int Node, ProcessLife? Life, ReadOnlyMemory<byte> Bytes, Action Happen);
+/// <param name="Run">The action to run.</param>
+internal readonly record struct SimEvent(EventKind Kind, int Node, ProcessLife? Life, ReadOnlyMemory<byte> Bytes, Action Run);

@@ -19,13 +19,13 @@ public sealed class Timeline
     public TraceHash Trace { get; } = new();
 
     /// <summary>A callback that receives each event before it runs, for debugging.</summary>
-    internal Action<long, SimEvent>? Watch { get; set; }
+    internal Action<long, SimEvent>? OnEvent { get; set; }
 
-    /// <summary>Schedules <paramref name="what"/> after <paramref name="delay"/>, which must not be negative.</summary>
-    internal void After(TimeSpan delay, SimEvent what) => At(Ticks + delay.Ticks, what);
+    /// <summary>Schedules <paramref name="simEvent"/> after <paramref name="delay"/>, which must not be negative.</summary>
+    internal void After(TimeSpan delay, SimEvent simEvent) => At(Ticks + delay.Ticks, simEvent);
 
-    /// <summary>Schedules <paramref name="what"/> at <paramref name="dueTicks"/>, or now if that time has passed.</summary>
-    internal void At(long dueTicks, SimEvent what) => _events.Enqueue(what, (Math.Max(dueTicks, Ticks), _sequence++));
+    /// <summary>Schedules <paramref name="simEvent"/> at <paramref name="dueTicks"/>, or now if that time has passed.</summary>
+    internal void At(long dueTicks, SimEvent simEvent) => _events.Enqueue(simEvent, (Math.Max(dueTicks, Ticks), _sequence++));
 
     /// <summary>Runs all events that are due up to <paramref name="ticks"/>, and then advances the clock to that time.</summary>
     public void RunUntil(long ticks)
@@ -33,25 +33,25 @@ public sealed class Timeline
         while (_events.TryPeek(out _, out var next) && next.Due <= ticks)
         {
             Ticks = next.Due;
-            Happen(_events.Dequeue());
+            Execute(_events.Dequeue());
         }
 
         Ticks = Math.Max(Ticks, ticks);
     }
 
-    private void Happen(in SimEvent what)
+    private void Execute(in SimEvent simEvent)
     {
-        if (what.Life is { IsOver: true }) return;
-        if (what.Life is { } life && life.ResumesAtTicks > Ticks)
+        if (simEvent.Life is { IsOver: true }) return;
+        if (simEvent.Life is { } life && life.ResumesAtTicks > Ticks)
         {
             // Postponed events are requeued in the order in which they were dequeued, so they keep their order.
-            At(life.ResumesAtTicks, what);
+            At(life.ResumesAtTicks, simEvent);
             return;
         }
 
-        Trace.Add(Ticks, what.Node, what.Kind, what.Bytes.Span);
-        Watch?.Invoke(Ticks, what);
-        what.Happen();
+        Trace.Add(Ticks, simEvent.Node, simEvent.Kind, simEvent.Bytes.Span);
+        OnEvent?.Invoke(Ticks, simEvent);
+        simEvent.Run();
     }
 
     // This is faster than the default tuple comparer, which makes two virtual calls for each comparison.

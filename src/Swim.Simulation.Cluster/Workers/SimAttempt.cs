@@ -22,7 +22,7 @@ internal sealed class SimAttempt(AssignToWorker assignment)
     public TimeSpan? LeaseExpiredAt { get; set; }
 
     /// <summary>The attempt's result, or null while it is running.</summary>
-    public ResultInput? End { get; set; }
+    public ResultInput? Result { get; set; }
 
     /// <summary>The nodes to which the result was sent.</summary>
     public List<NodeId> ReportedTo { get; } = [];

@@ -14,12 +14,12 @@ internal sealed class WorkerStream
     private readonly SimNode _node;
     private readonly ProcessLife _life;
     private readonly TimeSpan _delay;
-    private readonly Action<WorkerInput> _give;
+    private readonly Action<WorkerInput> _sendToNode;
 
     public WorkerStream(Timeline timeline, SimNode node, TimeSpan delay, Action<WorkerOutput> onOutput)
     {
         (_timeline, _node, _life, _delay) = (timeline, node, node.Process!.Life, delay);
-        _give = node.Process.State.Connect(output => Pass(null, () =>
+        _sendToNode = node.Process.State.Connect(output => Transmit(null, () =>
         {
             if (!IsCut) onOutput(output);
         }));
@@ -35,7 +35,7 @@ internal sealed class WorkerStream
 
     public void Send(WorkerInput input)
     {
-        if (!IsCut) Pass(_life, () => _give(input));
+        if (!IsCut) Transmit(_life, () => _sendToNode(input));
     }
 
     public void Close()
@@ -44,6 +44,6 @@ internal sealed class WorkerStream
         IsCut = true;
     }
 
-    private void Pass(ProcessLife? to, Action arrive) =>
-        _timeline.After(_delay, new SimEvent(EventKind.Worker, _node.Index, to, default, arrive));
+    private void Transmit(ProcessLife? receiver, Action deliver) =>
+        _timeline.After(_delay, new SimEvent(EventKind.Worker, _node.Index, receiver, default, deliver));
 }

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Swim.Client.Chores;
+using Swim.Client.Hosting;
 using Swim.Core.Contract;
 using Swim.Node.Calls;
 using Swim.Node.Hosting;
@@ -18,93 +18,93 @@ internal sealed class Driver : IDisposable
 {
     // After a call that creates work, the driver waits this long in real time for the test's next call. Calls in quick succession then
     // don't race with the simulation, so a seed reproduces the run.
-    private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan NextCallGrace = TimeSpan.FromMilliseconds(250);
 
     private readonly Mailbox<Action<Driver>> _inbox = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly List<TaskCompletionSource> _resting = [];
-    private readonly Turns _turns;
-    private readonly Calls _calls;
-    private readonly ChoreTurns _chores;
-    private readonly TimeSpan _patience;
+    private readonly List<TaskCompletionSource> _idleWaiters = [];
+    private readonly UserCodeRunner _runner;
+    private readonly CallDispatcher _calls;
+    private readonly PeriodicServiceRunner _periodicServices;
+    private readonly TimeSpan _handlerTimeout;
     private readonly ILogger _log;
-    private volatile IReadOnlyList<NodeSight> _sights;
+    private volatile IReadOnlyList<NodeSnapshot> _snapshots;
     private long? _graceFrom;
-    private bool _isRestWanted;
+    private bool _isIdleRequested;
     private bool _hasReportedRetry;
 
     /// <summary>Starts the nodes, and returns once they have formed a cluster.</summary>
-    public Driver(Setting setting)
+    public Driver(TestClusterContext context)
     {
-        _patience = setting.Test.HandlerPatience;
-        _log = setting.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Swim.Testing");
-        Reading = new ReadingRoom(setting.Node.Memory);
-        _turns = new Turns(Post, _patience);
-        Machines = new Machines(setting);
-        Pace = Machines.Pace;
-        Faults = new Faults(setting.Test, Machines);
-        _calls = new Calls(Machines);
-        _chores = new ChoreTurns(_turns, Pace);
-        Machines.Boot(node => new TestWorker(setting, Machines, _turns, Faults, node).Connect());
-        _sights = Machines.Look();
+        _handlerTimeout = context.Test.HandlerPatience;
+        _log = context.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Swim.Testing");
+        Reading = new DocumentMemoryQuota(context.Node.Memory);
+        _runner = new UserCodeRunner(Post, _handlerTimeout);
+        Cluster = new ClusterController(context);
+        Clock = Cluster.Clock;
+        Faults = new FaultInjector(context.Test, Cluster);
+        _calls = new CallDispatcher(Cluster);
+        _periodicServices = new PeriodicServiceRunner(_runner, Clock);
+        Cluster.Boot(node => new TestWorker(context, Cluster, _runner, Faults, node).Connect());
+        _snapshots = Cluster.TakeSnapshots();
         new Thread(Run) { IsBackground = true, Name = "Swim test cluster" }.UnsafeStart();
     }
 
-    public Machines Machines { get; }
+    public ClusterController Cluster { get; }
 
-    public Pace Pace { get; }
+    public TimeController Clock { get; }
 
-    public Faults Faults { get; }
+    public FaultInjector Faults { get; }
 
-    public ReadingRoom Reading { get; }
+    public DocumentMemoryQuota Reading { get; }
 
     /// <summary>A snapshot of the nodes for other threads, taken the last time that the driver let another thread continue.</summary>
-    public IReadOnlyList<NodeSight> Sights => _sights;
+    public IReadOnlyList<NodeSnapshot> Snapshots => _snapshots;
 
     public CancellationToken Stopping => _stopping.Token;
 
     /// <summary>
     /// Queues an action for the driver's thread. Like all public methods of this class, it can be called from any thread.
     /// </summary>
-    public void Post(Action<Driver> act) => _inbox.Add(act);
+    public void Post(Action<Driver> action) => _inbox.Add(action);
 
     /// <summary>
     /// Registers the background services and runs them once, so that the application's schedules exist when it has started.
     /// </summary>
-    public Task BeginChoresAsync(IServiceProvider services)
+    public Task StartPeriodicServicesAsync(IServiceProvider services)
     {
-        var chores = services.GetServices<Chore>().ToList();
-        foreach (var chore in chores) chore.Woken += () => Post(_ => OnWoken(chore));
-        return RestAsync(_ => _chores.Add(chores));
+        var periodicServices = services.GetServices<PeriodicService>().ToList();
+        foreach (var service in periodicServices) service.Woken += () => Post(_ => OnWoken(service));
+        return WaitUntilIdleAsync(_ => _periodicServices.Add(periodicServices));
     }
 
     /// <summary>Runs an optional action on the driver's thread, and then waits until the cluster is idle.</summary>
-    public async Task RestAsync(Action<Driver>? act)
+    public async Task WaitUntilIdleAsync(Action<Driver>? action)
     {
-        if (Turn.Current is { } turn)
-            throw new InvalidOperationException($"{turn.Name} cannot wait for the cluster to rest: the cluster waits for it.");
-        var rest = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (UserWorkItem.Current is { } workItem)
+            throw new InvalidOperationException($"{workItem.Name} cannot wait for the cluster to rest: the cluster waits for it.");
+        var idle = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Post(_ =>
         {
-            Pace.OnNewWork();
-            act?.Invoke(this);
-            _chores.OnRestWanted();
-            _resting.Add(rest);
-            _isRestWanted = true;
+            Clock.OnNewWork();
+            action?.Invoke(this);
+            _periodicServices.OnIdleRequested();
+            _idleWaiters.Add(idle);
+            _isIdleRequested = true;
         });
-        await (await Task.WhenAny(rest.Task, _ended.Task).ConfigureAwait(false)).ConfigureAwait(false);
+        await (await Task.WhenAny(idle.Task, _ended.Task).ConfigureAwait(false)).ConfigureAwait(false);
     }
 
-    public async Task<Reply?> AskAsync(int node, Command command, CancellationToken cancel)
+    public async Task<Reply?> SendAsync(int node, Command command, CancellationToken cancel)
     {
-        var call = new Call(node, command, Turn.Current);
+        var call = new ClientCall(node, command, UserWorkItem.Current);
         Post(_ => OnCall(call));
-        var first = Task.WhenAny(call.Answer.Task, _ended.Task).WaitAsync(cancel);
+        var first = Task.WhenAny(call.Completion.Task, _ended.Task).WaitAsync(cancel);
         // A token runs its callbacks in reverse order. This one is registered after the wait's, or it could be disposed before it has run.
-        using var giving = cancel.Register(() => Post(_ => _calls.Drop(call)));
-        if (await first.ConfigureAwait(false) == call.Answer.Task)
-            return await call.Answer.Task.ConfigureAwait(false);
+        using var registration = cancel.Register(() => Post(_ => _calls.Drop(call)));
+        if (await first.ConfigureAwait(false) == call.Completion.Task)
+            return await call.Completion.Task.ConfigureAwait(false);
         throw ApiErrors.Of(StatusCode.FailedPrecondition, "TEST_CLUSTER_STOPPED", _ended.Task.Exception!.InnerException!.Message);
     }
 
@@ -120,104 +120,104 @@ internal sealed class Driver : IDisposable
         {
             while (true)
             {
-                while (Take(0) is { } act) act(this);
-                GoOn();
+                while (Take(0) is { } action) action(this);
+                RunNextStep();
             }
         }
-        catch (Exception failure)
+        catch (Exception exception)
         {
             // Every waiting caller must receive the exception, whatever its type.
-            _ended.SetException(Stopping.IsCancellationRequested ? new ObjectDisposedException(nameof(SwimTestCluster)) : failure);
-            _turns.StopAll();
+            _ended.SetException(Stopping.IsCancellationRequested ? new ObjectDisposedException(nameof(SwimTestCluster)) : exception);
+            _runner.StopAll();
         }
     }
 
     /// <summary>Performs the most urgent next step. The order of the branches defines the priorities.</summary>
-    private void GoOn()
+    private void RunNextStep()
     {
-        if (_calls.HasAnswers) DeliverAnswers();
+        if (_calls.HasReplies) DeliverReplies();
         else if (_calls.HasUnanswered) _calls.Step();
-        else if (_turns.TimeToWait() is { } time) Await(time);
-        else if (GraceLeft() is { } left) Await(left);
-        else if (_turns.HasNext) StartNextTurn();
-        else if (!TryWork() && !_calls.TryLookFor(isOfTurns: false) && !Pace.TryFinishAwaited(_calls.Awaited, _chores.NextTicks)) Rest();
+        else if (_runner.RemainingTimeout() is { } time) WaitForAction(time);
+        else if (RemainingGrace() is { } remaining) WaitForAction(remaining);
+        else if (_runner.HasNext) StartNextWorkItem();
+        else if (!TryWork() && !_calls.TryRecheckPoll(isFromUserCode: false) && !Clock.TryFinishAwaited(_calls.Awaited, _periodicServices.NextTicks)) BecomeIdle();
     }
 
     // A handler that waits for a workflow is resumed before any time is spent on work that may be stuck.
-    private bool TryWork() => _chores.TryQueueDue() || Pace.TryRunOn() || _calls.TryLookFor(isOfTurns: true) || _chores.TryQueuePolls()
-        || Pace.TryAdvance(_chores.NextTicks) || Pace.TryFinishWork(_chores.NextTicks);
+    private bool TryWork() => _periodicServices.TryQueueDue() || Clock.TryContinueWork() || _calls.TryRecheckPoll(isFromUserCode: true) || _periodicServices.TryQueuePolls()
+        || Clock.TryAdvance(_periodicServices.NextTicks) || Clock.TryFinishWork(_periodicServices.NextTicks);
 
     // The caller continues immediately on another thread, and must see the current state of the nodes.
-    private void DeliverAnswers()
+    private void DeliverReplies()
     {
-        _sights = Machines.Look();
-        _calls.DeliverAnswers();
+        _snapshots = Cluster.TakeSnapshots();
+        _calls.DeliverReplies();
     }
 
-    private void StartNextTurn()
+    private void StartNextWorkItem()
     {
-        _sights = Machines.Look();
-        _chores.OnOutsideRan(_turns.StartNext());
+        _snapshots = Cluster.TakeSnapshots();
+        _periodicServices.OnUserCodeRan(_runner.StartNext());
     }
 
-    private void Rest()
+    private void BecomeIdle()
     {
-        _sights = Machines.Look();
-        if (_resting.Count > 0 && !_hasReportedRetry && Pace.IsRetryBehindSchedule)
+        _snapshots = Cluster.TakeSnapshots();
+        if (_idleWaiters.Count > 0 && !_hasReportedRetry && Clock.IsRetryBehindSchedule)
         {
             _hasReportedRetry = true;
             TestClusterLog.RetryBehindSchedule(_log);
         }
 
-        foreach (var rest in _resting) rest.SetResult();
-        _resting.Clear();
-        _isRestWanted = false;
-        if (!Await(_patience) && !Debugger.IsAttached) _calls.GiveUpPolls();
+        foreach (var idle in _idleWaiters) idle.SetResult();
+        _idleWaiters.Clear();
+        _isIdleRequested = false;
+        if (!WaitForAction(_handlerTimeout) && !Debugger.IsAttached) _calls.FailTestPolls();
     }
 
-    private bool Await(TimeSpan time)
+    private bool WaitForAction(TimeSpan time)
     {
-        _sights = Machines.Look();
-        if (Take((int)Math.Min(Math.Ceiling(time.TotalMilliseconds), int.MaxValue)) is not { } act) return false;
-        act(this);
+        _snapshots = Cluster.TakeSnapshots();
+        if (Take((int)Math.Min(Math.Ceiling(time.TotalMilliseconds), int.MaxValue)) is not { } action) return false;
+        action(this);
         return true;
     }
 
     private Action<Driver>? Take(int waitMs)
     {
-        var act = _inbox.Take(waitMs);
+        var action = _inbox.Take(waitMs);
         Stopping.ThrowIfCancellationRequested();
-        return act;
+        return action;
     }
 
-    private TimeSpan? GraceLeft() =>
-        !_isRestWanted && _graceFrom is { } from && Grace - Stopwatch.GetElapsedTime(from) is var left && left > TimeSpan.Zero
-            ? left
+    private TimeSpan? RemainingGrace() =>
+        !_isIdleRequested && _graceFrom is { } from && NextCallGrace - Stopwatch.GetElapsedTime(from) is var remaining && remaining > TimeSpan.Zero
+            ? remaining
             : null;
 
-    private void OnCall(Call call)
+    private void OnCall(ClientCall call)
     {
-        if (call.Turn is null && call.IsPoll) OnAwaited();
-        if (call.Turn is null && !call.IsRead) OnNewWork();
-        if (call.Turn is null) _chores.OnOutsideRan(null);
+        if (call.WorkItem is null && call.IsPoll) OnAwaited();
+        if (call.WorkItem is null && !call.IsRead) OnNewWork();
+        if (call.WorkItem is null) _periodicServices.OnUserCodeRan(null);
         _calls.Add(call);
     }
 
     private void OnAwaited()
     {
-        _isRestWanted = true;
-        Pace.OnAwaited();
+        _isIdleRequested = true;
+        Clock.OnAwaited();
     }
 
-    private void OnWoken(Chore chore)
+    private void OnWoken(PeriodicService service)
     {
-        _chores.Wake(chore);
-        if (!_turns.HasRunning) OnNewWork();
+        _periodicServices.Wake(service);
+        if (!_runner.HasRunning) OnNewWork();
     }
 
     private void OnNewWork()
     {
         _graceFrom = Stopwatch.GetTimestamp();
-        Pace.OnNewWork();
+        Clock.OnNewWork();
     }
 }

@@ -19,58 +19,58 @@ internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
 {
     public NodeOptions Options => nodes.Options;
 
-    public NodeId Self => Seen.Id;
+    public NodeId Self => Snapshot.Id;
 
-    public string Name => Seen.Name;
+    public string Name => Snapshot.Name;
 
     // This is always true, because a call to a node that is still starting waits for it.
     public bool HasJoined => true;
 
-    public int ClusterLevel => Seen.ClusterLevel;
+    public int ClusterLevel => Snapshot.ClusterLevel;
 
     public long NowMs => nodes.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public IEnumerable<MemberRecord> Members => Seen.Members.Members.Values;
+    public IEnumerable<MemberRecord> Members => Snapshot.Members.Members.Values;
 
-    public PoolDirectory Pools => Seen.Pools;
+    public PoolDirectory Pools => Snapshot.Pools;
 
     public IReadOnlyList<string> McpPools => [];
 
-    public IReadOnlySet<string> OwnTools => Options.OwnTools;
+    public IReadOnlySet<string> ApplicationTools => Options.ApplicationTools;
 
-    public DeclarationBook Declarations => nodes.Declarations;
+    public DeclarationRegistry Declarations => nodes.Declarations;
 
-    public WatchPlaces Watches => field ??= new();
+    public WatchLimiter Watches => field ??= new();
 
-    public ReadingRoom Reading => nodes.Driver.Reading;
+    public DocumentMemoryQuota DocumentMemory => nodes.Driver.Reading;
 
-    public ReadDocuments Documents => field ??= new();
+    public ParsedDocumentCache Documents => field ??= new();
 
-    public ClusterSight Sight => new(Seen.Members, Seen.Pools);
+    public ClusterSnapshot ClusterSnapshot => new(Snapshot.Members, Snapshot.Pools);
 
     // Batches are processed sequentially, so that a seed reproduces the order of calls.
     public int BatchConcurrency => 1;
 
-    public Gate? Gate => null;
+    public AccessGate? Gate => null;
 
     public CancellationToken Stopping => nodes.Driver.Stopping;
 
     public bool HasDeadlines => false;
 
-    private NodeSight Seen =>
-        nodes.Driver.Sights is var all && index is { } own ? all[own] : all.FirstOrDefault(static one => one.IsUp, all[0]);
+    private NodeSnapshot Snapshot =>
+        nodes.Driver.Snapshots is var snapshots && index is { } fixedIndex ? snapshots[fixedIndex] : snapshots.FirstOrDefault(static snapshot => snapshot.IsUp, snapshots[0]);
 
-    public MemberRecord? FindMember(NodeId node) => Seen.Members.Members.GetValueOrDefault(node);
+    public MemberRecord? FindMember(NodeId node) => Snapshot.Members.Members.GetValueOrDefault(node);
 
-    public Task<Reply?> AskAsync(Command command, CancellationToken cancel) => nodes.Driver.AskAsync(Seen.Index, command, cancel);
+    public Task<Reply?> SendAsync(Command command, CancellationToken cancel) => nodes.Driver.SendAsync(Snapshot.Index, command, cancel);
 
-    public Task<IReadOnlyList<WorkerGroup>?> LookAtWorkersAsync() =>
+    public Task<IReadOnlyList<WorkerGroup>?> GetWorkersAsync() =>
         Task.FromResult<IReadOnlyList<WorkerGroup>?>([.. Pools.GroupsOn(node => node == Self)]);
 
     public CallInvoker InvokerOf(MemberRecord member)
     {
-        var other = nodes.Driver.Sights.First(sight => sight.Id == member.Id);
-        return other.IsUp && !Seen.CutOffFrom.Contains(other.Index)
+        var other = nodes.Driver.Snapshots.First(snapshot => snapshot.Id == member.Id);
+        return other.IsUp && !Snapshot.CutOffFrom.Contains(other.Index)
             ? new LocalInvoker(new SimulatedApi(nodes, other.Index), Stopping)
             : throw new RpcException(new Status(StatusCode.Unavailable, $"{other.Name} cannot be reached."));
     }
@@ -79,7 +79,7 @@ internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
 }
 
 /// <summary>An immutable snapshot of a simulated node, which threads other than the <c>Driver</c> may read.</summary>
-internal sealed record NodeSight(int Index, NodeId Id, bool IsUp, MembersSnapshot Members, PoolDirectory Pools)
+internal sealed record NodeSnapshot(int Index, NodeId Id, bool IsUp, MembersSnapshot Members, PoolDirectory Pools)
 {
     /// <summary>The nodes on the other side of a partition.</summary>
     public required IReadOnlyList<int> CutOffFrom { get; init; }

@@ -24,7 +24,7 @@ namespace Swim.Testing.Engine;
 /// Replaces an application's embedded node with simulated nodes, and points the application's client at them. <c>AddSwimTestCluster</c>
 /// registers it. The nodes and their <c>Driver</c> start when they are first needed.
 /// </summary>
-internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDisposable
+internal sealed class TestNodes : IApplicationNode, ISimulatedNodes, IHostedService, IDisposable
 {
     // The .invalid domain never resolves, so no real connection can be made by accident.
     private const string Host = "simulated.invalid";
@@ -33,13 +33,13 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
     private readonly IServiceProvider _services;
     private readonly VirtualTime _time;
     private readonly Lazy<Driver> _driver;
-    private long _guids;
+    private long _guidCount;
 
     public TestNodes(SwimTestOptions test, IServiceProvider services)
     {
         (_test, _services) = (test, services);
         _time = new VirtualTime(test.Start);
-        _driver = new Lazy<Driver>(() => new Driver(new Setting(test, Options, services, _time, Stubs)));
+        _driver = new Lazy<Driver>(() => new Driver(new TestClusterContext(test, Options, services, _time, Stubs)));
     }
 
     public int Count => _test.Nodes;
@@ -48,7 +48,7 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
 
     public ToolStubs Stubs { get; } = new();
 
-    public IReadOnlySet<string> Tools => Options.OwnTools;
+    public IReadOnlySet<string> Tools => Options.ApplicationTools;
 
     /// <summary>
     /// The application's own node options. Simulated nodes use the settings that apply to them, such as retention, priority aging, limits
@@ -56,7 +56,7 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
     /// </summary>
     public NodeOptions Options => field ??= ReadOptions();
 
-    public DeclarationBook Declarations => field ??= ReadDeclarations();
+    public DeclarationRegistry Declarations => field ??= ReadDeclarations();
 
     public string Cluster => Options.Cluster;
 
@@ -67,7 +67,7 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
     // On the virtual clock, a wait lasts until something changes. Calls are sequential, so that a seed reproduces their order.
     public SubmitLimits SubmitLimits { get; } = new(WaitMs: 0, Concurrency: 1);
 
-    public string? WhyNoneAnswers => null;
+    public string? UnreachableAdvice => null;
 
     public Task<IApiNode> Api => field ??= Task.FromResult<IApiNode>(new SimulatedApi(this, null));
 
@@ -81,7 +81,7 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
 
     public SwimClient ClientOf(int node) => new(
         _services.GetRequiredService<IOptions<SwimClientOptions>>().Value with { Servers = [AddressOf(node)] },
-        _services.GetService<ILoggerFactory>(), Surroundings.Of(_services));
+        _services.GetService<ILoggerFactory>(), ClientEnvironment.Of(_services));
 
     public CallInvoker? InvokerOf(ServerAddress server, SwimClientOptions options, CancellationToken closed) =>
         // The port of a simulated address is the node's index plus 1.
@@ -89,15 +89,15 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
 
     public V1.GetMembersResponse? MembersAt(int node)
     {
-        var sights = Driver.Sights;
-        if (sights.Skip(node).Concat(sights).FirstOrDefault(static one => one.IsUp) is not { } sight) return null;
-        var members = sight.Members.Members.Values.Select(member => ProtoMapping.ToProto(member, sight.Id, null, isFlapping: false));
+        var snapshots = Driver.Snapshots;
+        if (snapshots.Skip(node).Concat(snapshots).FirstOrDefault(static candidate => candidate.IsUp) is not { } snapshot) return null;
+        var members = snapshot.Members.Members.Values.Select(member => ProtoMapping.ToProto(member, snapshot.Id, null, isFlapping: false));
         return new V1.GetMembersResponse { Cluster = Cluster, Members = { members } };
     }
 
     public Guid NewGuid()
     {
-        var (seed, number) = ((ulong)_test.Seed, (ulong)Interlocked.Increment(ref _guids));
+        var (seed, number) = ((ulong)_test.Seed, (ulong)Interlocked.Increment(ref _guidCount));
         return new Guid(
             [.. BitConverter.GetBytes(StableHash.Of(seed, number, 1)), .. BitConverter.GetBytes(StableHash.Of(seed, number, 2))]);
     }
@@ -107,7 +107,7 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
         var (handlers, schedules) = (_services.GetRequiredService<HandlerTable>(), _services.GetRequiredService<DeclaredSchedules>());
         _services.GetRequiredService<WorkflowRunner>().ChecksReplay = true;
         await ApplicationCheck.RunAsync(handlers, schedules, () => Options, Time).ConfigureAwait(false);
-        await Driver.BeginChoresAsync(_services).ConfigureAwait(false);
+        await Driver.StartPeriodicServicesAsync(_services).ConfigureAwait(false);
     }
 
     public Task StopAsync(CancellationToken cancellationToken)
@@ -117,7 +117,7 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
     }
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(Driver.Sights.Any(static sight => sight.IsUp)
+        Task.FromResult(Driver.Snapshots.Any(static snapshot => snapshot.IsUp)
             ? HealthCheckResult.Healthy()
             : HealthCheckResult.Unhealthy("No node is up."));
 
@@ -135,16 +135,16 @@ internal sealed class TestNodes : IOwnNode, ISimulatedNodes, IHostedService, IDi
         var tools = _services.GetRequiredService<HandlerTable>().Names.ToFrozenSet();
         // Simulated nodes open no files or ports, so only the retention settings need validation.
         var node = EmbeddedSettings.Read(code, configuration, static node => node.Forgetting.Validate());
-        return node with { OwnTools = tools, AllowShell = true };
+        return node with { ApplicationTools = tools, AllowShell = true };
     }
 
-    private DeclarationBook ReadDeclarations()
+    private DeclarationRegistry ReadDeclarations()
     {
-        var book = new DeclarationBook();
-        book.Add([.. _services.GetRequiredService<DeclaredSchedules>().All.Select(static schedule => schedule.Declaration)]);
-        return book;
+        var declarations = new DeclarationRegistry();
+        declarations.Add([.. _services.GetRequiredService<DeclaredSchedules>().All.Select(static schedule => schedule.Declaration)]);
+        return declarations;
     }
 }
 
 /// <summary>The options and services from which a test cluster is built.</summary>
-internal sealed record Setting(SwimTestOptions Test, NodeOptions Node, IServiceProvider Services, VirtualTime Time, ToolStubs Stubs);
+internal sealed record TestClusterContext(SwimTestOptions Test, NodeOptions Node, IServiceProvider Services, VirtualTime Time, ToolStubs Stubs);

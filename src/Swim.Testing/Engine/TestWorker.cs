@@ -16,42 +16,42 @@ namespace Swim.Testing.Engine;
 /// Connects the application's handlers to one process of a simulated node, as an in-process worker. The handlers run as they do on a real
 /// node, except that each attempt is a <c>UserWorkItem</c>, so only one runs at a time.
 /// </summary>
-internal sealed class TestWorker(Setting setting, Machines machines, Turns turns, Faults faults, SimNode node)
+internal sealed class TestWorker(TestClusterContext context, ClusterController cluster, UserCodeRunner runner, FaultInjector faults, SimNode node)
 {
     private static readonly TimeSpan LinkDelay = TimeSpan.FromMilliseconds(0.05);
     private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ResultDelayMax = TimeSpan.FromMilliseconds(20);
 
     private readonly ProcessLife _life = node.Process!.Life;
-    private readonly string _name = NodeSight.NameOf(node.Index);
-    private readonly Prng _prng = machines.Draw($"results of {node.Index} from {machines.Pace.Ticks}");
-    private readonly Dictionary<string, (Turn Turn, AttemptOutbox Outbox)> _attempts = [];
+    private readonly string _name = NodeSnapshot.NameOf(node.Index);
+    private readonly Prng _prng = cluster.Draw($"results of {node.Index} from {cluster.Clock.Ticks}");
+    private readonly Dictionary<string, (UserWorkItem WorkItem, AttemptOutbox Outbox)> _attempts = [];
     private WorkerStream _stream = null!;
     private WorkerSecrets _secrets = null!;
 
-    private SimulatedApi Api => field ??= new(setting.Services.GetRequiredService<TestNodes>(), node.Index);
+    private SimulatedApi Api => field ??= new(context.Services.GetRequiredService<TestNodes>(), node.Index);
 
-    private WorkerDecisions Decisions => field ??= new(Api, null);
+    private WorkerDecisionHandler Decisions => field ??= new(Api, null);
 
     public void Connect()
     {
-        var handlers = setting.Services.GetRequiredService<HandlerTable>();
+        var handlers = context.Services.GetRequiredService<HandlerTable>();
         if (handlers.Count == 0) return;
-        machines.Killed += OnKilled;
-        var hello = WorkerMapping.FromProto(handlers.Hello($"{_name}-{machines.Pace.Ticks}", [])) with { IsInProcess = true };
-        _secrets = new WorkerSecrets(new SecretStore(setting.Node.Secrets), hello);
+        cluster.Killed += OnKilled;
+        var hello = WorkerMapping.FromProto(handlers.CreateHello($"{_name}-{cluster.Clock.Ticks}", [])) with { IsInProcess = true };
+        _secrets = new WorkerSecrets(new SecretStore(context.Node.Secrets), hello);
         Open(hello);
     }
 
     private void Open(WorkerHello hello)
     {
-        _stream = new WorkerStream(machines.Timeline, node, LinkDelay, output => OnOutput(output, hello));
+        _stream = new WorkerStream(cluster.Timeline, node, LinkDelay, output => OnOutput(output, hello));
         _stream.Send(hello);
     }
 
     private void OnOutput(WorkerOutput output, WorkerHello hello)
     {
-        switch (_life.IsOver ? null : _secrets.Fill(output, _stream.Send))
+        switch (_life.IsOver ? null : _secrets.Substitute(output, _stream.Send))
         {
             case PingWorker:
                 _stream.Send(new WorkerHeartbeat());
@@ -65,11 +65,11 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
                 break;
             case CancelAtWorker cancel when _attempts.TryGetValue(cancel.Token, out var cancelled):
                 cancelled.Outbox.CancelReason ??= cancel.Reason;
-                cancelled.Turn.Stop();
+                cancelled.WorkItem.Stop();
                 break;
             case ReleaseWorker release when _attempts.Remove(release.Token, out var released):
                 Decisions.OnOutput(release);
-                released.Turn.Stop();
+                released.WorkItem.Stop();
                 break;
         }
     }
@@ -77,8 +77,8 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
     private void OnKilled(int killed)
     {
         if (killed != node.Index) return;
-        machines.Killed -= OnKilled;
-        foreach (var (turn, _) in _attempts.Values) turn.Stop();
+        cluster.Killed -= OnKilled;
+        foreach (var (workItem, _) in _attempts.Values) workItem.Stop();
     }
 
     private void Queue(string token, V1.Assignment task)
@@ -87,45 +87,45 @@ internal sealed class TestWorker(Setting setting, Machines machines, Turns turns
         {
             Journal = async read => (await Decisions.ReadJournalAsync(token, read, CancellationToken.None).ConfigureAwait(false)).Journal,
         };
-        var turn = new Turn($"The handler of {task.Tool}", stop => RunAsync(token, task, outbox, stop))
+        var workItem = new UserWorkItem($"The handler of {task.Tool}", stop => RunAsync(token, task, outbox, stop))
         {
             OnWaiting = () => SendNotes(outbox),
         };
-        _attempts[token] = (turn, outbox);
-        turns.Add(turn);
+        _attempts[token] = (workItem, outbox);
+        runner.Add(workItem);
     }
 
     // This method runs on a handler thread. The action that it returns runs on the driver's thread.
     private async Task<Action> RunAsync(string token, V1.Assignment task, AttemptOutbox outbox, CancellationToken stop)
     {
-        var end = await setting.Services.GetRequiredService<AttemptRunner>().RunAsync(task, _name, outbox, stop).ConfigureAwait(false);
-        end.Token = token;
-        var result = await ResultOfAsync(end).ConfigureAwait(false);
-        return () => OnReturned(task, outbox, result, end.Decided);
+        var message = await context.Services.GetRequiredService<AttemptRunner>().RunAsync(task, _name, outbox, stop).ConfigureAwait(false);
+        message.Token = token;
+        var result = await ResultOfAsync(message).ConfigureAwait(false);
+        return () => OnReturned(task, outbox, result, message.Decided);
     }
 
-    private Task<ResultInput> ResultOfAsync(V1.WorkerMessage end) => end switch
+    private Task<ResultInput> ResultOfAsync(V1.WorkerMessage message) => message switch
     {
-        { Workflow: { } child } => new ReturnedWorkflows(Api, null).ReadAsync(end.Token, child, CancellationToken.None),
-        { Decided: { } answer } => Decisions.ReadAsync(end.Token, answer, CancellationToken.None),
-        _ => Task.FromResult((ResultInput)WorkerMapping.FromProto(end)!),
+        { Workflow: { } child } => new ReturnedWorkflowValidator(Api, null).ReadAsync(message.Token, child, CancellationToken.None),
+        { Decided: { } answer } => Decisions.ReadAsync(message.Token, answer, CancellationToken.None),
+        _ => Task.FromResult((ResultInput)WorkerMapping.FromProto(message)!),
     };
 
     private void OnReturned(V1.Assignment task, AttemptOutbox outbox, ResultInput result, V1.DecisionAnswer? decided)
     {
         if (_life.IsOver) return;
-        if (decided is not null) machines.Chains.OnDecided(task, decided);
+        if (decided is not null) cluster.Chains.OnDecided(task, decided);
         SendNotes(outbox);
-        After(_prng.Between(TimeSpan.Zero, ResultDelayMax), () => _stream.Send(_secrets.Guard(result)));
-        machines.Pace.KeepRunning(2 * ResultDelayMax);
+        After(_prng.Between(TimeSpan.Zero, ResultDelayMax), () => _stream.Send(_secrets.Sanitize(result)));
+        cluster.Clock.KeepRunning(2 * ResultDelayMax);
         if (result.Kind == AttemptOutcomeKind.Succeeded) faults.OnSucceeded(node.Index, task);
     }
 
     private void SendNotes(AttemptOutbox outbox)
     {
-        foreach (var note in outbox.Take()) _stream.Send(_secrets.Guard(WorkerMapping.FromProto(note)!));
+        foreach (var note in outbox.Take()) _stream.Send(_secrets.Sanitize(WorkerMapping.FromProto(note)!));
     }
 
-    private void After(TimeSpan delay, Action act) =>
-        machines.Timeline.After(delay, new SimEvent(EventKind.Worker, node.Index, _life, default, act));
+    private void After(TimeSpan delay, Action action) =>
+        cluster.Timeline.After(delay, new SimEvent(EventKind.Worker, node.Index, _life, default, action));
 }

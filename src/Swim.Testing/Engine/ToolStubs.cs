@@ -13,9 +13,9 @@ internal sealed class ToolStubs
 {
     private static readonly string[] Tools = [ToolCatalog.HttpGet, ToolCatalog.HttpPost, ToolCatalog.Shell];
 
-    private readonly ConcurrentDictionary<string, Func<JsonObject, object?>> _answers = new();
+    private readonly ConcurrentDictionary<string, Func<JsonObject, object?>> _stubByTool = new();
 
-    public void Set(string tool, Func<JsonObject, object?> answer) => _answers[tool] = Tools.Contains(tool)
+    public void Set(string tool, Func<JsonObject, object?> answer) => _stubByTool[tool] = Tools.Contains(tool)
         ? answer
         : throw new ArgumentException($"Only {string.Join(", ", Tools)} can be stubbed. Add a handler for '{tool}'.", nameof(tool));
 
@@ -23,16 +23,16 @@ internal sealed class ToolStubs
     public ToolOutcome? Run(string tool, JsonObject arguments)
     {
         if (!Tools.Contains(tool)) return null;
-        if (!_answers.TryGetValue(tool, out var answer))
+        if (!_stubByTool.TryGetValue(tool, out var answer))
             return ToolOutcome.Failed(ToolFailureCode.ToolUnavailable, $"A test cluster does not run {tool}. Call Stub(\"{tool}\", ...).");
         try
         {
             return ToolOutcome.Succeeded(JsonSerializer.SerializeToNode(answer(arguments), JsonSerializerOptions.Web));
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            var own = fault as TaskFailedException;
-            return ToolOutcome.Failed(own?.Code ?? fault.GetType().Name, fault.Message, own?.Retryable ?? true);
+            var taskFailure = exception as TaskFailedException;
+            return ToolOutcome.Failed(taskFailure?.Code ?? exception.GetType().Name, exception.Message, taskFailure?.Retryable ?? true);
         }
     }
 }

@@ -18,7 +18,7 @@ internal static class CompensationArguments
     /// </summary>
     public static string? Resolve(string template, string input, string? result)
     {
-        var (given, returned) = (Parse(input), Parse(result));
+        var (inputNode, resultNode) = (Parse(input), Parse(result));
         var isComplete = true;
         var arguments = ArgumentResolver.Resolve(
             Parse(template)?.ToJsonNode(),
@@ -30,13 +30,13 @@ internal static class CompensationArguments
             out _);
         return isComplete && arguments is not null ? CanonicalJson.ToText(arguments) : null;
 
-        JsonNode? ValueOf(ValueReference reference) => Known(reference.Task is [Variables.Formula, .. var text]
-            ? Expression.Parse(text, out _)?.Evaluate(variable => Known(variable.Name == Variables.Input ? given : returned), out _)
+        JsonNode? ValueOf(ValueReference reference) => Require(reference.Task is [Variables.ExpressionPrefix, .. var text]
+            ? Expression.Parse(text, out _)?.Evaluate(variable => Require(variable.Name == Variables.Input ? inputNode : resultNode), out _)
             : reference.Steps.Aggregate(
-                reference.IsInput ? given : returned, static (node, step) => node is null ? null : ValueReference.Step(node, step)))
+                reference.IsInput ? inputNode : resultNode, static (node, step) => node is null ? null : ValueReference.Step(node, step)))
             .ToJsonNode();
 
-        DocumentNode Known(DocumentNode? value)
+        DocumentNode Require(DocumentNode? value)
         {
             isComplete &= value is not null;
             return value ?? DocumentNode.Null(0, 0);

@@ -10,8 +10,8 @@ namespace Swim.Testing.Replay;
 /// </summary>
 internal sealed class KnownHandlers(HandlerTable registered, IEnumerable<HandlerClass> classes)
 {
-    private readonly HandlerClass[] _remote = [.. classes.Where(static one => one.IsRemote)];
-    private readonly Dictionary<HandlerClass, Handler[]> _declared = [];
+    private readonly HandlerClass[] _remoteClasses = [.. classes.Where(static handlerClass => handlerClass.IsRemote)];
+    private readonly Dictionary<HandlerClass, Handler[]> _handlersByClass = [];
 
     public bool IsRegistered(string tool) => registered.Find(tool) is not null;
 
@@ -25,14 +25,14 @@ internal sealed class KnownHandlers(HandlerTable registered, IEnumerable<Handler
     public Handler? Find(string tool, ReplayTrace trace)
     {
         if (registered.Find(tool) is { } local) return local;
-        var called = trace.Handlers.Where(static one => !one.Value.IsLocal).ToList();
-        if (called.Find(one => one.Value.Task.Names.Contains(tool)) is ({ } call, var binding))
+        var called = trace.Handlers.Where(static entry => !entry.Value.IsLocal).ToList();
+        if (called.Find(entry => entry.Value.Task.Names.Contains(tool)) is ({ } call, var binding))
             return new Handler(binding.Task, call.ToString(), call.Method, static _ => null) { Inputs = binding.Inputs };
-        return _remote.Concat(called.Select(static one => new HandlerClass(one.Key.Type, IsRemote: true)))
+        return _remoteClasses.Concat(called.Select(static entry => new HandlerClass(entry.Key.Type, IsRemote: true)))
             .SelectMany(DeclaredBy).FirstOrDefault(handler => handler.Declared.Names.Contains(tool));
     }
 
-    private Handler[] DeclaredBy(HandlerClass type) => _declared.TryGetValue(type, out var known)
-        ? known
-        : _declared[type] = [.. type.Handlers(new ServiceClasses(null)).Select(static one => one.ToHandler())];
+    private Handler[] DeclaredBy(HandlerClass type) => _handlersByClass.TryGetValue(type, out var cached)
+        ? cached
+        : _handlersByClass[type] = [.. type.GetHandlers(new ServiceClassResolver(null)).Select(static declared => declared.ToHandler())];
 }

@@ -34,8 +34,8 @@ internal sealed partial class StoredDataCheck
         _results = new(_pending.Results);
         foreach (var decision in journal.Decisions)
         {
-            foreach (var call in decision.Commands.Where(static one => one.Kind == CommandKind.Call)) _calls[call.Step] = call;
-            foreach (var input in decision.Inputs.Where(static one => one.Kind is InputKind.Succeeded or InputKind.Event))
+            foreach (var call in decision.Commands.Where(static command => command.Kind == CommandKind.Call)) _calls[call.Step] = call;
+            foreach (var input in decision.Inputs.Where(static candidate => candidate.Kind is InputKind.Succeeded or InputKind.Event))
                 _results[input.Step] = input.Json;
         }
     }
@@ -43,18 +43,18 @@ internal sealed partial class StoredDataCheck
     /// <summary>Checks the arguments, results and signals that the method has already received.</summary>
     public IEnumerable<ValueProblem> CheckReceived(Handler method)
     {
-        var least = _pending.StartedByDocument ? RenameEvidence.Weak : RenameEvidence.None;
-        var ofArguments = _arguments.Length == 0 ? [] : _values.OfArguments(_arguments, method, least, $"the arguments of {method.Origin}");
-        return ofArguments.Concat(_trace.Steps.Where(static step => step.Completion.IsCompletedSuccessfully).SelectMany(CheckResult));
+        var minEvidence = _pending.StartedByDocument ? RenameEvidence.Weak : RenameEvidence.None;
+        var argumentProblems = _arguments.Length == 0 ? [] : _values.CheckArguments(_arguments, method, minEvidence, $"the arguments of {method.Origin}");
+        return argumentProblems.Concat(_trace.Steps.Where(static step => step.Completion.IsCompletedSuccessfully).SelectMany(CheckResult));
     }
 
     /// <summary>Checks the unfinished calls, and the signals that the method hasn't received yet.</summary>
     public IEnumerable<ValueProblem> CheckOpen(Handler method, IReadOnlyCollection<string> ignored)
     {
-        var types = new SignalTypes(method.Source!.Owner.Type, _trace.Steps);
+        var types = new SignalTypeFinder(method.Source!.Owner.Type, _trace.Steps);
         return _trace.Steps.Where(static step => step.IsCall && !step.Completion.IsCompleted)
             .SelectMany(step => _results.ContainsKey(step.Number) ? CheckResult(step) : CheckArguments(step))
-            .Concat(_pending.Signals.SelectMany(signal => signal.Json.Length > 0 ? CheckSignal(signal, types) : TooLong(signal, ignored)));
+            .Concat(_pending.Signals.SelectMany(signal => signal.Json.Length > 0 ? CheckSignal(signal, types) : ReportOversizedSignal(signal, ignored)));
     }
 
     /// <summary>
@@ -64,9 +64,9 @@ internal sealed partial class StoredDataCheck
     public IEnumerable<ValueProblem> CheckTasks(bool isReplayed, IReadOnlyCollection<string> ignored) =>
         _pending.Tasks.Where(task => !ignored.Contains(task.Tool)).SelectMany(task => CheckTask(task, isReplayed));
 
-    private static List<ValueProblem> TooLong(PendingSignal signal, IReadOnlyCollection<string> ignored)
+    private static List<ValueProblem> ReportOversizedSignal(PendingSignal signal, IReadOnlyCollection<string> ignored)
     {
-        var name = signal.Name.Split(Subjects.Separator)[0];
+        var name = signal.Name.Split(SubjectNames.Separator)[0];
         var message = $"The unreceived signal '{signal.Name}' is larger than 1 KiB, so its payload can't be checked. Check again when "
             + $"the run has received it. If its type is unchanged, add \"{name}\" to Ignored.";
         return ignored.Contains(name) ? [] : [new(SwimReplay.NotChecked, name, message)];
@@ -84,8 +84,8 @@ internal sealed partial class StoredDataCheck
         if (step.Completion.IsCompleted && !result.Contains('{', StringComparison.Ordinal)) return [];
         var isSameType = step.IsCall && _handlers.Find(step.Name, _trace) is { } handler && handler.Output == step.ResultType
             && (_handlers.IsRegistered(step.Name) || !handler.Method.IsAbstract);
-        var least = isSameType ? RenameEvidence.None : step.IsOfExternalTool ? RenameEvidence.Strong : RenameEvidence.Weak;
-        return _values.OfValue(result, step.ResultType, least, $"the result of {step}");
+        var minEvidence = isSameType ? RenameEvidence.None : step.CallsExternalTool ? RenameEvidence.Strong : RenameEvidence.Weak;
+        return _values.CheckValue(result, step.ResultType, minEvidence, $"the result of {step}");
     }
 
     private IEnumerable<ValueProblem> CheckArguments(Step step)
@@ -95,46 +95,46 @@ internal sealed partial class StoredDataCheck
         if (_handlers.Find(call.Name, _trace) is not { Declared.IsWorkflow: false } handler) return [];
         // A problem that a new call has too isn't caused by the change. Either the code passes more than the handler needs, or the real
         // handler has other types.
-        var unchanged = Check(step.InputJson).Where(problem => problem.Code == ValueCheck.Unread || !_handlers.IsRegistered(call.Name));
-        return Check(call.Json).ExceptBy(unchanged.Select(static problem => problem.Subject), static problem => problem.Subject);
+        var preexisting = Check(step.InputJson).Where(problem => problem.Code == ValueCheck.Unread || !_handlers.IsRegistered(call.Name));
+        return Check(call.Json).ExceptBy(preexisting.Select(static problem => problem.Subject), static problem => problem.Subject);
 
         List<ValueProblem> Check(string input) =>
-            _values.OfArguments(ArgumentsIn(input), handler, RenameEvidence.None, $"the arguments of {step}");
+            _values.CheckArguments(ArgumentsIn(input), handler, RenameEvidence.None, $"the arguments of {step}");
     }
 
     // If a name is used with several types, it is enough that one of them fits.
-    private List<ValueProblem> CheckSignal(PendingSignal signal, SignalTypes types) => types.Of(signal.Name)
-        .Select(type => _values.OfValue(signal.Json, type, RenameEvidence.Weak, $"the unreceived signal '{signal.Name}'"))
+    private List<ValueProblem> CheckSignal(PendingSignal signal, SignalTypeFinder types) => types.Of(signal.Name)
+        .Select(type => _values.CheckValue(signal.Json, type, RenameEvidence.Weak, $"the unreceived signal '{signal.Name}'"))
         .MinBy(static problems => problems.Count) ?? [];
 
     private IEnumerable<ValueProblem> CheckTask(PendingTask task, bool isReplayed)
     {
         if (!WorkerTool.Is(task.Tool) || !_calls.TryGetValue(task.Step, out var call)) return [];
-        var what = $"the {(task.InFlow ? "task" : "compensation")} {task.Tool} of {Step.Describe(isCall: true, call.Name, call.Source)}";
+        var description = $"the {(task.InFlow ? "task" : "compensation")} {task.Tool} of {Step.Describe(isCall: true, call.Name, call.Source)}";
         if (_handlers.Find(task.Tool, _trace) is not { } handler)
         {
-            var message = $"No handler would run {what}. Keep the name in the handler's Aliases, or add its class with AddTasks. "
+            var message = $"No handler would run {description}. Keep the name in the handler's Aliases, or add its class with AddTasks. "
                 + "If another application serves it, put the name into Ignored.";
             return (isReplayed && !task.InFlow) || _handlers.HasPoolOf(task.Tool) ? [new("UNKNOWN_TASK", task.Tool, message)] : [];
         }
 
-        var place = $"the arguments of {what}";
-        var problems = _values.OfNames(task.ArgumentsJson, handler, place);
+        var location = $"the arguments of {description}";
+        var problems = _values.CheckArgumentNames(task.ArgumentsJson, handler, location);
         if (task.InFlow) return problems;
         if (CompensationArguments.Resolve(task.ArgumentsJson, call.Json, _results.GetValueOrDefault(task.Step)) is not { } arguments)
-            return problems.Concat(CheckResultReferences(task, call, place));
+            return problems.Concat(CheckResultReferences(task, call, location));
         // A compensation may receive an object of a derived type, which has more members than its parameter.
         return _handlers.IsRegistered(task.Tool) || _values.CanRead(handler)
-            ? problems.Concat(_values.OfArguments(arguments, handler, RenameEvidence.Weak, place))
+            ? problems.Concat(_values.CheckArguments(arguments, handler, RenameEvidence.Weak, location))
             : problems;
     }
 
     // The step has no result yet. The new handler will produce it, so it must still have the members that the stored compensation refers
     // to.
-    private IEnumerable<ValueProblem> CheckResultReferences(PendingTask task, DecisionCommand call, string place) =>
+    private IEnumerable<ValueProblem> CheckResultReferences(PendingTask task, DecisionCommand call, string location) =>
         from reference in ResultReference().Matches(task.ArgumentsJson)
         let member = reference.Groups["member"].Value
-        where _handlers.Find(call.Name, _trace)?.Output is { } result && _values.Lacks(result, member)
+        where _handlers.Find(call.Name, _trace)?.Output is { } result && _values.IsMissingMember(result, member)
         select new ValueProblem(
-            ValueCheck.Unreadable, place, $"The result no longer has the member '{member}', which {place} need. Keep that member.");
+            ValueCheck.Unreadable, location, $"The result no longer has the member '{member}', which {location} need. Keep that member.");
 }

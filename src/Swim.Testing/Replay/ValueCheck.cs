@@ -24,47 +24,47 @@ internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollect
     private const int QuoteLengthMax = 600;
 
     private readonly ValueJson _json = new(options, NullLogger.Instance);
-    private readonly IgnoredArguments _ignored = new(options, NullLogger.Instance);
+    private readonly IgnoredArgumentLog _ignored = new(options, NullLogger.Instance);
 
-    public List<ValueProblem> OfValue(string stored, Type type, RenameEvidence least, string place) => Check(place, () =>
+    public List<ValueProblem> CheckValue(string stored, Type type, RenameEvidence minEvidence, string location) => Check(location, () =>
     {
         if (type == typeof(NoResult)) return [];
         _json.Read(stored.Length > 0 ? stored : "null", type);
-        return UnreadMembers.Find(stored, type, _json).Where(member => member.Evidence >= least);
+        return UnreadMemberFinder.Find(stored, type, _json).Where(member => member.Evidence >= minEvidence);
     });
 
-    public List<ValueProblem> OfArguments(string stored, Handler handler, RenameEvidence least, string place) => Check(place, () =>
+    public List<ValueProblem> CheckArguments(string stored, Handler handler, RenameEvidence minEvidence, string location) => Check(location, () =>
     {
         var task = new V1.Assignment { Tool = handler.Declared.Name, ArgumentsJson = stored.Length > 0 ? stored : "{}" };
         new ArgumentReader(handler, task, _json).Read(_ignored);
-        return UnreadArguments.Find(handler, JsonMatch.Parse(task.ArgumentsJson), _json).Where(member => member.Evidence >= least);
+        return UnreadArguments.Find(handler, JsonMatcher.Parse(task.ArgumentsJson), _json).Where(member => member.Evidence >= minEvidence);
     });
 
     /// <summary>Checks only the names of arguments whose values aren't known yet.</summary>
-    public List<ValueProblem> OfNames(string template, Handler handler, string place) => Check(place, () =>
+    public List<ValueProblem> CheckArgumentNames(string template, Handler handler, string location) => Check(location, () =>
     {
-        var arguments = JsonMatch.Parse(template);
-        var names = arguments.EnumerateObject().Select(static one => one.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        if (!names.Contains(HandlerInputs.WholeValue) && RequiredBy(handler).FirstOrDefault(one => !names.Overlaps(one)) is { } missing)
+        var arguments = JsonMatcher.Parse(template);
+        var names = arguments.EnumerateObject().Select(static property => property.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        if (!names.Contains(HandlerInputs.WholeValue) && RequiredBy(handler).FirstOrDefault(aliases => !names.Overlaps(aliases)) is { } missing)
             throw new JsonException($"The argument '{missing.First()}' is missing.");
         return UnreadArguments.Find(handler, arguments, _json)
             .Where(member => member.Owner == handler.Declared.Name || member.Evidence > RenameEvidence.None);
     });
 
     /// <summary>Returns true if no value of this type can have the given JSON member.</summary>
-    public bool Lacks(Type type, string member) =>
+    public bool IsMissingMember(Type type, string member) =>
         _json.ReadingContractOf(type) is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } contract
         && !contract.Properties.Any(property => property.Name == member || property.IsExtensionData);
 
     /// <summary>Returns false if the handler is a contract whose parameters only another program can deserialize.</summary>
-    public bool CanRead(Handler handler) => handler.Inputs.All.All(one => UnreadableTypes.FindIn(one.ParameterType, options) is null);
+    public bool CanRead(Handler handler) => handler.Inputs.All.All(parameter => UnreadableTypes.FindIn(parameter.ParameterType, options) is null);
 
     /// <summary>Returns the accepted names of each required argument.</summary>
     private IEnumerable<IEnumerable<string>> RequiredBy(Handler handler) => handler.Inputs.RecordFor(options) is { } record
-        ? _json.ReadingContractOf(record).Properties.Where(static one => one.IsRequired).Select(static one => new[] { one.Name })
-        : handler.Inputs.All.Where(static one => !UnreadArguments.IsOptional(one)).Select(one => handler.Inputs.NamesOf(one, options));
+        ? _json.ReadingContractOf(record).Properties.Where(static property => property.IsRequired).Select(static property => new[] { property.Name })
+        : handler.Inputs.All.Where(static parameter => !UnreadArguments.IsOptional(parameter)).Select(parameter => handler.Inputs.NamesOf(parameter, options));
 
-    private List<ValueProblem> Check(string place, Func<IEnumerable<UnreadMember>> read)
+    private List<ValueProblem> Check(string location, Func<IEnumerable<UnreadMember>> read)
     {
         try
         {
@@ -72,15 +72,15 @@ internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollect
             return [.. names.Select(name => new ValueProblem(
                 Unread,
                 name,
-                $"Nothing reads the stored member '{name}' in {place}. If you renamed it, restore the name or keep it with "
+                $"Nothing reads the stored member '{name}' in {location}. If you renamed it, restore the name or keep it with "
                 + $"[JsonPropertyName]. If you don't need its value, add \"{name}\" to AcceptUnreadMembers."))];
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             // Constructors and converters can throw any exception.
-            var message = $"The code cannot read {place}: {RunLimits.Cut(error.Message, QuoteLengthMax)} "
+            var message = $"The code cannot read {location}: {RunLimits.Truncate(error.Message, QuoteLengthMax)} "
                 + "Keep the stored names and types, and give new members a default value.";
-            return [new(Unreadable, place, message)];
+            return [new(Unreadable, location, message)];
         }
     }
 }

@@ -69,7 +69,7 @@ public sealed class ConfigurationReferenceTests
         var isAccepted = SampleValues.Any(value =>
         {
             var section = new ConfigurationBuilder().AddInMemoryCollection([new(row[Name].Trim('`'), value)]).Build();
-            return ClientSettings.Apply(section, new SwimClientOptions()).Count == 0;
+            return ClientOptionsBinder.Apply(section, new SwimClientOptions()).Count == 0;
         });
 
         Assert.Equal(isAccepted ? row[Name] : "Code only", row[JsonKey]);

@@ -7,8 +7,8 @@ using Swim.Cluster.Tests;
 using Swim.Core.Membership;
 using Swim.EntityFrameworkCore;
 using Swim.Node;
+using Swim.Node.Encryption;
 using Swim.Node.Hosting.Discovery;
-using Swim.Node.Sealing;
 using static Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus;
 using static Swim.Application.Tests.Deployment.Instance;
 
@@ -326,10 +326,10 @@ public sealed class DiscoveryTests(Databases databases)
     {
         var own = new ListedMember("1", "m", "a:1", "1", [], true, DateTimeOffset.UnixEpoch);
         var list = ListedMember.Parse(ListedMember.Format([own, own with { Node = "2", Address = "b:1", HasSoleCopies = isMarked }]));
-        var renewals = new Renewals(TimeSpan.Zero, new SecondsClock());
+        var renewals = new RenewalTracker(TimeSpan.Zero, new SecondsClock());
         renewals.OnRead(list);
 
-        Assert.Equal(isMarked, new ListView(list, own, MembersSnapshot.Empty, renewals).Addresses.Contains("b:1"));
+        Assert.Equal(isMarked, new DiscoveryView(list, own, MembersSnapshot.Empty, renewals).Addresses.Contains("b:1"));
     }
 
     [Fact]
@@ -338,19 +338,19 @@ public sealed class DiscoveryTests(Databases databases)
         var clock = new SecondsClock();
         var guard = new RemovalGuard(TimeSpan.FromSeconds(45), clock);
         Assert.False(RenewAt(0));
-        var marked = guard.MarkAsync();
+        var marked = guard.RequestFlagAsync();
 
         RenewAt(45, isCutOff: true);
         RenewAt(60, isCutOff: true);
         Assert.False(marked.IsCompleted);
         Assert.Equal([true, true, false], [RenewAt(75), RenewAt(104), RenewAt(105)]);
-        Assert.Equal([true, false], [marked.IsCompleted, guard.MarkAsync().IsCompleted]);
+        Assert.Equal([true, false], [marked.IsCompleted, guard.RequestFlagAsync().IsCompleted]);
 
         bool RenewAt(long second, bool isCutOff = false)
         {
             clock.Second = second;
             var mark = guard.BeginRound(hasCopies: !isCutOff);
-            guard.OnRenewed(mark, reachesMost: !isCutOff);
+            guard.OnRenewed(mark, reachesMajority: !isCutOff);
             return mark is not null;
         }
     }
@@ -363,7 +363,7 @@ public sealed class DiscoveryTests(Databases databases)
     public void The_time_in_which_the_database_was_down_is_no_silence()
     {
         var clock = new SecondsClock();
-        var renewals = new Renewals(TimeSpan.FromSeconds(45), clock);
+        var renewals = new RenewalTracker(TimeSpan.FromSeconds(45), clock);
         var entry = new ListedMember("1", "m", "a:1", "1", [], true, DateTimeOffset.UnixEpoch);
 
         Assert.False(IsSilentAt(0));
@@ -412,7 +412,7 @@ public sealed class DiscoveryTests(Databases databases)
             swim.DiscoverThrough<MembersDb>(settings["Name"] ?? "shop");
             swim.Services.AddDbContext<MembersDb>(options => ShopDb.Connect(options, _connection));
             swim.Services.AddSwimNode(o => o.Node = node =>
-                node with { Discovery = node.Discovery! with { Period = period, FarewellTime = TimeSpan.FromSeconds(20) } });
+                node with { Discovery = node.Discovery! with { Period = period, UnregisterTimeout = TimeSpan.FromSeconds(20) } });
         });
     }
 

@@ -22,7 +22,7 @@ public sealed class HostSettingsTests
     [InlineData("169.254.7.2", "169.254.7.2")]
     public void A_link_local_address_is_the_last_choice(string addresses, string expected) => Assert.Equal(
         IPAddress.Parse(expected),
-        Advertised.Choose([.. addresses.Split(' ').Select(static text => (IPAddress.Parse(text.TrimEnd('*')), text.EndsWith('*')))]));
+        AdvertisedHost.Choose([.. addresses.Split(' ').Select(static text => (IPAddress.Parse(text.TrimEnd('*')), text.EndsWith('*')))]));
 
     [Theory]
     [InlineData("fuse", true), InlineData("fuse.blobfuse2", true), InlineData("fuse.fuse-overlayfs", false), InlineData("ext4", false)]

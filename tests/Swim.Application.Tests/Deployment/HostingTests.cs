@@ -39,8 +39,8 @@ public sealed class HostingTests
         await using var all = new Instances();
         using var disk = LinuxDisk.OpenDirectory(all.PathOf("a"));
         disk.Fence.ChecksEveryWrite = true;
-        Identity.SaveEpoch(disk, new NodeId(7), 255);
-        Identity.SaveEpoch(disk, new NodeId(7), 256);
+        NodeIdentity.SaveEpoch(disk, new NodeId(7), 255);
+        NodeIdentity.SaveEpoch(disk, new NodeId(7), 256);
         using var file = disk.Create("data", 1);
 
         RaiseEpoch(all.PathOf("a"));
@@ -49,7 +49,7 @@ public sealed class HostingTests
         Assert.Throws<DiskException>(() => file.Truncate(0));
         Assert.Throws<DiskException>(file.SyncData);
         Assert.Throws<DiskException>(() => disk.Delete("data"));
-        Assert.Throws<DiskException>(() => Identity.SaveEpoch(disk, new NodeId(7), 300));
+        Assert.Throws<DiskException>(() => NodeIdentity.SaveEpoch(disk, new NodeId(7), 300));
         Assert.Equal([0], await File.ReadAllBytesAsync(all.PathOf("a/data")));
     }
 
@@ -75,7 +75,7 @@ public sealed class HostingTests
         var request = new V1.ScheduleRequest { Name = "nightly" };
         Assert.Equal("SCHEDULE_NOT_FOUND", (await Assert.ThrowsAsync<SwimException>(() => app.Client.DeleteScheduleAsync(request))).Code);
 
-        await app.Node.Parts.AskAsync(new Core.Contract.RaiseLevelCommand(Core.Workflows.LanguageLevel.Spoken), default);
+        await app.Node.Parts.SendAsync(new Core.Contract.RaiseLevelCommand(Core.Workflows.LanguageLevel.Spoken), default);
         await Instance.UntilAsync("the level is raised", () => app.Node.Parts.ClusterLevel == Core.Workflows.LanguageLevel.Spoken);
 
         Assert.Contains("nothing was deleted", Assert.Single((await app.Client.DeleteScheduleAsync(request)).Warnings));

@@ -34,7 +34,7 @@ public sealed class NodeRestartTests
         await using var instances = new Instances(RestartingAfter(TimeSpan.FromHours(1)));
         var app = await instances.StartAsync("a");
         await app.StoreJobAsync();
-        var state = await app.Node.Parts.State.LookAtRingAsync(static (_, replica) => new WeakReference(replica.Held.First()));
+        var state = await app.Node.Parts.State.InspectRingAsync(static (_, replica) => new WeakReference(replica.Held.First()));
 
         await FailAsync(app.Node, new InvalidOperationException("A bug."));
 

@@ -142,7 +142,7 @@ public sealed class ReturningInstanceTests
             return Volatile.Read(ref _stored);
         }
 
-        public Task<bool> TryWriteAsync(string scope, StoredMembers? read, string text, CancellationToken cancel) =>
-            Task.FromResult(ReferenceEquals(read, Interlocked.CompareExchange(ref _stored, new(Guid.NewGuid(), text), read)));
+        public Task<bool> TryWriteAsync(string scope, StoredMembers? expected, string text, CancellationToken cancel) =>
+            Task.FromResult(ReferenceEquals(expected, Interlocked.CompareExchange(ref _stored, new(Guid.NewGuid(), text), expected)));
     }
 }

@@ -79,7 +79,7 @@ public sealed class ParameterTests
     {
         await using var cluster = new SwimTestCluster(static swim => swim.AddTasks<Carrier<Dictionary<string, bool>>>());
         var most = Enumerable.Range(11_500, 50)
-            .Last(static count => RecordMembers.Of(Encoding.UTF8.GetBytes(Json(MapOf(count))), null) is not null);
+            .Last(static count => RecordMembers.FindNames(Encoding.UTF8.GetBytes(Json(MapOf(count))), null) is not null);
         var (largest, beyond) = (MapOf(most), MapOf(most + 1));
         var arguments = beyond.Keys.ToDictionary(static key => key, JobArguments.ReferenceTo);
         var document = new { tasks = new[] { new { id = "t", tool = "c:alone", arguments } }, output = "$OUTPUT[t]" };

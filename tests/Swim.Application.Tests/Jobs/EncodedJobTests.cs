@@ -16,7 +16,7 @@ public sealed class EncodedJobTests
         foreach (var (index, (text, variant)) in texts.SelectMany(text => variants.Select(variant => (text, variant))).Index())
         {
             var options = variant with { Key = $"key-{index}", ConcurrencyKey = text };
-            var job = JobCalls.Write(cluster.Client, (Mailer m) => m.Send(7, text ?? new string('x', 5_000)), options);
+            var job = JobCalls.CreateSubmission(cluster.Client, (Mailer m) => m.Send(7, text ?? new string('x', 5_000)), options);
 
             var stored = await job.StartAsync(cluster.Client, default);
             var repeated = await cluster.Client.SubmitAsync(job.Request.ToWire());
@@ -29,7 +29,7 @@ public sealed class EncodedJobTests
     [Fact]
     public void The_keys_of_a_large_batch_are_unique_and_share_buckets_evenly()
     {
-        var source = new RandomKeys(static _ => true);
+        var source = new RandomKeyGenerator(static _ => true);
 
         var keys = Enumerable.Range(0, 100_000).Select(_ => source.NextInBatch("default")).ToList();
 
@@ -42,7 +42,7 @@ public sealed class EncodedJobTests
     [Fact]
     public void A_node_gets_keys_even_if_it_prefers_no_bucket()
     {
-        var source = new RandomKeys(static _ => false);
+        var source = new RandomKeyGenerator(static _ => false);
 
         Assert.Distinct(Enumerable.Range(0, 1_000).Select(_ => source.NextInBatch("default")).Append(source.Next("default")));
     }

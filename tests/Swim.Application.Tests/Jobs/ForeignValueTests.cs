@@ -97,13 +97,13 @@ public sealed class ForeignValueTests : IDisposable
     {
         var order = JObject.Parse("""{"id":7,"note":null,"address":{"city":"Oslo"},"lines":[1,{"count":2}]}""");
         var arguments = new { order, token = (JToken)order, text = new StringBuilder("note") };
-        var made = JsonMatch.Parse(Client.WriteJson(arguments));
+        var made = JsonMatcher.Parse(Client.WriteJson(arguments));
 
-        Assert.Null(JsonMatch.Difference(made, System.Text.Json.JsonSerializer.SerializeToElement(arguments)));
-        Assert.Equal(".order.id", JsonMatch.Difference(made, JsonMatch.Parse("""{"order":{"id":[7]}}""")));
-        Assert.Equal(".order.lines", JsonMatch.Difference(made, JsonMatch.Parse("""{"order":{"lines":[]}}""")));
-        Assert.Equal(".token", JsonMatch.Difference(made, JsonMatch.Parse("""{"token":[]}""")));
-        Assert.Equal(".text", JsonMatch.Difference(made, JsonMatch.Parse("""{"text":{"capacity":8,"room":1}}""")));
+        Assert.Null(JsonMatcher.FindDifference(made, System.Text.Json.JsonSerializer.SerializeToElement(arguments)));
+        Assert.Equal(".order.id", JsonMatcher.FindDifference(made, JsonMatcher.Parse("""{"order":{"id":[7]}}""")));
+        Assert.Equal(".order.lines", JsonMatcher.FindDifference(made, JsonMatcher.Parse("""{"order":{"lines":[]}}""")));
+        Assert.Equal(".token", JsonMatcher.FindDifference(made, JsonMatcher.Parse("""{"token":[]}""")));
+        Assert.Equal(".text", JsonMatcher.FindDifference(made, JsonMatcher.Parse("""{"text":{"capacity":8,"room":1}}""")));
     }
 
     [Fact]

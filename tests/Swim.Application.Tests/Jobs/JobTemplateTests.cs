@@ -34,7 +34,7 @@ public sealed class JobTemplateTests
             var values = allNames[random.Next(allNames.Length)].ToDictionary(static name => name, _ => round);
             Expression<Action<IOpen>> call = open => open.Take(values);
 
-            Assert.Equal(Write(HandlerLookup.Without(NullLogger.Instance)), Write(client.Handlers));
+            Assert.Equal(Write(HandlerLookup.CreateEmpty(NullLogger.Instance)), Write(client.Handlers));
 
             V1.SubmitWorkflowRequest Write(HandlerLookup handlers) =>
                 JobDocument.Write(JobCall.Read(call), options, client.Json.ForHandlers, handlers).Request;

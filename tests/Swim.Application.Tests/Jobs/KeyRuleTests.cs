@@ -126,7 +126,7 @@ public sealed class KeyRuleTests
     {
         await using var cluster = Clusters.Mailing(out _);
 
-        var sent = JobCalls.Write(cluster.Client, (Mailer m) => m.Send(7), new() { Key = "k" }, null).Sealed(cluster.Client.Surroundings);
+        var sent = JobCalls.CreateSubmission(cluster.Client, (Mailer m) => m.Send(7), new() { Key = "k" }, null).Finalized(cluster.Client.Environment);
 
         var plain = new V1.SubmitWorkflowRequest { Format = "json", IdempotencyKey = "k" };
         Assert.Equal(plain, new V1.SubmitWorkflowRequest(sent.Request) { Document = "", InputJson = "" });

@@ -32,7 +32,7 @@ public sealed class RestoredJobsTests : IDisposable
         file.Position = 0;
         var backup = CheckedBackup.Of(file, static _ => { });
         file.Position = 0;
-        new RestoredDirectory(new NodeOptions { DataDirectory = _data.FullName, Cluster = "new" }).Write(file, backup, static _ => { });
+        new DirectoryRestorer(new NodeOptions { DataDirectory = _data.FullName, Cluster = "new" }).Write(file, backup, static _ => { });
         await using var app = await TestApp.NodeAsync(AddHandler, null, $"Swim:Node:Data={_data.FullName}", "Swim:Node:Cluster=new");
         var health = app.Web.Services.GetRequiredService<HealthCheckService>();
         await app.Client.SignalAsync(new() { WorkflowId = id, Name = "go" });

@@ -14,11 +14,11 @@ internal sealed class SkewedClock(ILocalNodes nodes, TimeSpan skew) : TimeProvid
 
     public SubmitLimits SubmitLimits => nodes.SubmitLimits;
 
-    public string? WhyNoneAnswers => null;
+    public string? UnreachableAdvice => null;
 
     public static SwimClient ClientOf(SwimTestCluster cluster, TimeSpan skew)
     {
-        var usual = Surroundings.Of(cluster.Services);
+        var usual = ClientEnvironment.Of(cluster.Services);
         var options = cluster.Services.GetRequiredService<IOptions<SwimClientOptions>>().Value;
         return new SwimClient(options, null, usual with { Nodes = new SkewedClock(usual.Nodes!, skew) });
     }

@@ -14,7 +14,7 @@ internal sealed class FullHeapPool : IThreadPoolWorkItem
     {
         // A thread that starts on a full heap aborts any process.
         Assert.True(ThreadPool.SetMinThreads(1, 1) && ThreadPool.SetMaxThreads(1, 1));
-        Assert.True(RuntimeEvents.TryStartAsync().AsTask().Result);
+        Assert.True(RuntimeEventListener.TryStartAsync().AsTask().Result);
         var work = new FullHeapPool();
         work.Execute();
         work.AwaitRuns(1_000);

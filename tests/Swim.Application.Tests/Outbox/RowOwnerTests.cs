@@ -121,7 +121,7 @@ public sealed class RowOwnerTests(Databases databases) : IDisposable
         file.Position = 0;
         var backup = CheckedBackup.Of(file, static _ => { });
         file.Position = 0;
-        new RestoredDirectory(new NodeOptions { DataDirectory = _data.FullName, Cluster = "new" }).Write(file, backup, static _ => { });
+        new DirectoryRestorer(new NodeOptions { DataDirectory = _data.FullName, Cluster = "new" }).Write(file, backup, static _ => { });
 
         await using var app = await TestApp.NodeAsync(
             swim => Shops.Add(swim, connection), null, $"Swim:Node:Data={_data.FullName}", "Swim:Node:Cluster=new");

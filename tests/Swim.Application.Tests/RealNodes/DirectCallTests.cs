@@ -18,7 +18,7 @@ public sealed class DirectCallTests
         using var stopping = new CancellationTokenSource();
         var node = await app.Web.Services.GetRequiredService<EmbeddedNode>().Parts with { Stopping = stopping.Token };
         var ended = new List<string>();
-        var client = new V1.Workflows.WorkflowsClient(new LocalInvoker(node, default) { OnEnded = (_, status) => ended.Add(status) });
+        var client = new V1.Workflows.WorkflowsClient(new LocalInvoker(node, default) { OnCallFinished = (_, status) => ended.Add(status) });
         var stored = await client.SubmitWorkflowAsync(new() { Document = Waiting });
         var wait = new V1.GetWorkflowRequest { WorkflowId = stored.WorkflowId, WaitMs = 30_000 };
 

@@ -9,9 +9,9 @@ namespace Swim.Application.Tests.RealNodes;
 /// </summary>
 public sealed class EscapeTrackingPause : IAsyncLifetime
 {
-    private static EventSource Source => EventSource.GetSources().Single(static source => source.Name == RuntimeEvents.SourceName);
+    private static EventSource Source => EventSource.GetSources().Single(static source => source.Name == RuntimeEventListener.SourceName);
 
-    public async Task InitializeAsync() => (await RuntimeEvents.Listener.Value)!.DisableEvents(Source);
+    public async Task InitializeAsync() => (await RuntimeEventListener.Listener.Value)!.DisableEvents(Source);
 
-    public async Task DisposeAsync() => (await RuntimeEvents.Listener.Value)!.Subscribe(Source);
+    public async Task DisposeAsync() => (await RuntimeEventListener.Listener.Value)!.Subscribe(Source);
 }

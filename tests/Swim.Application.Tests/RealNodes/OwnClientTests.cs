@@ -169,7 +169,7 @@ public sealed class OwnClientTests
         async Task HoldAsync(TaskContext task)
         {
             var parts = await task.Services.GetRequiredService<EmbeddedNode>().Parts;
-            await parts.State.LookAtRingAsync((ring, _) =>
+            await parts.State.InspectRingAsync((ring, _) =>
             {
                 holding.TrySetResult();
                 clock.Skip(TimeSpan.FromSeconds(11));

@@ -58,7 +58,7 @@ public sealed class SharedCompilationTests
                 return string.Join('\n', [
                     Encoding.Latin1.GetString([.. definition, .. input]),
                     $"{read.UsesTrace} {read.Definition.MembersLevel}",
-                    .. read.Guarded,
+                    .. read.RequiredGrants,
                     .. compiler.Warnings(read, input),
                 ]);
             }
@@ -74,7 +74,7 @@ public sealed class SharedCompilationTests
     {
         await using var app = await TestApp.NodeAsync(static _ => { });
         var compiler = new WorkflowCompiler(await app.Web.Services.GetRequiredService<EmbeddedNode>().Parts);
-        var job = JobCalls.Write(app.Client, (Mailer m) => m.Send(7), new() { ConcurrencyKey = "tenant-7" });
+        var job = JobCalls.CreateSubmission(app.Client, (Mailer m) => m.Send(7), new() { ConcurrencyKey = "tenant-7" });
 
         var (read, definition, _) = await compiler.CompileSharedAsync(job.Request, new DirectContext(("", ""), default));
 

@@ -44,7 +44,7 @@ public sealed class ScheduleWarningTests : IDisposable
         var invalid = await Assert.ThrowsAsync<SwimException>(() => cluster.Client.CreateScheduleAsync(request));
 
         Assert.Equal(StatusCode.InvalidArgument, invalid.Status);
-        Assert.Contains("Upgrade all nodes to 0.6", OlderNodes.Explain(ofOldNode, request)?.Message);
+        Assert.Contains("Upgrade all nodes to 0.6", NodeCompatibility.Explain(ofOldNode, request)?.Message);
     }
 
     [Fact]

@@ -51,7 +51,7 @@ public sealed partial class CommandDocsTests
             .Where(field => !_sections["Exit codes"].Contains($"\n| {field.GetRawConstantValue()} |", StringComparison.Ordinal))
             .Select(field => field.Name));
 
-    private static RootCommand Root() => CommandLine.Root(new Terminal(() => Stream.Null, TextWriter.Null, TextWriter.Null, static _ => null));
+    private static RootCommand Root() => CommandLine.CreateRoot(new Terminal(() => Stream.Null, TextWriter.Null, TextWriter.Null, static _ => null));
 
     // The commands that do something, with the words one types for them.
     private static IEnumerable<(string Path, Command Command)> Leaves(Command command, string path) =>

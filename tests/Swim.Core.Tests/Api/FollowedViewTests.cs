@@ -31,7 +31,7 @@ public sealed class FollowedViewTests
             foreach (var (node, replica) in cluster.Replicas)
             {
                 if (replica.Find(submit.Id) is not { Run: { } run } cells) continue;
-                var (followed, whole) = (WorkflowViews.OfFollowed(cells, run, AckLevel.K), WorkflowViews.Of(cells, run, AckLevel.K));
+                var (followed, whole) = (WorkflowViews.OfWatched(cells, run, AckLevel.K), WorkflowViews.Of(cells, run, AckLevel.K));
                 Assert.Equal(whole.Fingerprint(), hashers.Of(followed));
                 Assert.Equal(
                     whole.Tasks.Select(static task => task.Attempts.Count), followed.Tasks.Select(static task => task.Attempts.Count));

@@ -75,7 +75,7 @@ public sealed class IdempotencyKeyTests
             Assert.Equal((first, true), (again.Id, again.Existing));
             var refused = Assert.IsType<Refused>(cluster.Ask(node, Above(Slow, SlowToo)));
             Assert.Equal((RefusalReason.AlreadyExists, "KEY_TAKEN"), (refused.Reason, refused.Code));
-            Assert.Equal((first, first), (refused.Holder, OldTexts.HolderIn(refused)));
+            Assert.Equal((first, first), (refused.Holder, LegacyMessageParser.ParseKeyHolder(refused)));
         }
     }
 

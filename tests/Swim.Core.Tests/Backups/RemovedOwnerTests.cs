@@ -24,7 +24,7 @@ public sealed class RemovedOwnerTests
         cluster.Gone(3);
         cluster.RunFor(3_000);
 
-        Assert.Equal(OwnerChecks.OwnersMissing, Assert.IsType<Refused>(cluster.Ask(1, backup)).Code);
+        Assert.Equal(BackupCompletenessChecker.OwnersMissingCode, Assert.IsType<Refused>(cluster.Ask(1, backup)).Code);
 
         cluster.Revive(2);
         cluster.RunFor(3_000);

@@ -50,7 +50,7 @@ public sealed class BucketProperties() : LatticeLaws<IReadOnlyList<Cell>>(CellLa
     public bool Who_has_a_tombstone_has_nothing_else(History history)
     {
         var bucket = CellLattice.Merged(history.Steps.Select(Write));
-        return bucket.Forgotten.Tombstones.All(tombstone => bucket.Find(tombstone.Cell.Key.Workflow) is null)
+        return bucket.Tombstones.All.All(tombstone => bucket.Find(tombstone.Cell.Key.Workflow) is null)
             && bucket.CellsAndTombstones.Zip(bucket.CellsAndTombstones.Skip(1)).All(static pair => pair.First.Key < pair.Second.Key);
     }
 

@@ -18,7 +18,7 @@ public sealed class CellListTests
     public void It_holds_what_a_sorted_dictionary_holds_whatever_order_cells_come_in(ulong seed, int puts, int keys)
     {
         var prng = new Prng(seed);
-        var (list, model) = (new CellList(default, new CellPages(new PageSource())), new SortedDictionary<CellKey, Cell>());
+        var (list, model) = (new CellList(default, new CellPages(new CellPagePool())), new SortedDictionary<CellKey, Cell>());
         for (ulong seq = 1; seq <= (ulong)puts; seq++)
         {
             var key = Key(prng, keys);
@@ -41,7 +41,7 @@ public sealed class CellListTests
     public void It_holds_what_a_sorted_dictionary_holds_where_cells_come_in_order(bool isDescending)
     {
         var keys = Enumerable.Range(0, 5_000).Select(static i => new CellKey(default, (CellKind)(1 + (i / 2_000)), new Subkey((ulong)i))).ToList();
-        var list = new CellList(default, new CellPages(new PageSource()));
+        var list = new CellList(default, new CellPages(new CellPagePool()));
         foreach (var key in isDescending ? Enumerable.Reverse(keys) : keys) list.Put(list.Locate(key.Kind, key.Subkey), CellOf(key, 1));
         Assert.Equal(keys, list.All.Select(static cell => cell.Key));
         Assert.All(keys, key => Assert.Equal(key, list.At(list.Locate(key.Kind, key.Subkey))!.Key));

@@ -37,7 +37,7 @@ public sealed class CheckpointStateTests
         Assert.Equal(store.Buckets.Select(static bucket => (bucket.Number, bucket.Signature(), bucket.CellCount)), again.Buckets.Select(static bucket => (bucket.Number, bucket.Signature(), bucket.CellCount)));
         Assert.Equal(store.CellCount, again.CellCount);
         // Only what the log told is still to be saved.
-        Assert.Equal(Enumerable.Range(30, 31).Select(BucketOf).Distinct().Order(), again.TakeUnsaved());
+        Assert.Equal(Enumerable.Range(30, 31).Select(BucketOf).Distinct().Order(), again.TakeDirtyBuckets());
     }
 
     [Theory]
@@ -83,10 +83,10 @@ public sealed class CheckpointStateTests
         checkpointer.Begin(log.Position);
         checkpointer.Next(log.Position);
         checkpointer.End(isCompleted: false);
-        Assert.Equal(Enumerable.Range(1, 10).Select(BucketOf).Distinct().Count(), store.TakeUnsaved().Count);
+        Assert.Equal(Enumerable.Range(1, 10).Select(BucketOf).Distinct().Count(), store.TakeDirtyBuckets().Count);
         Write(store, log, 1, 10);
         Checkpoint(store, log);
-        Assert.Empty(store.TakeUnsaved());
+        Assert.Empty(store.TakeDirtyBuckets());
     }
 
     [Fact]
@@ -102,12 +102,12 @@ public sealed class CheckpointStateTests
         var record = outbox.Items.OfType<Persist>().Single().Record;
 
         var lost = new CellStore(new HybridLogicalClock());
-        lost.LoseBlock(BucketOf(1));
+        lost.OnBucketDamaged(BucketOf(1));
         lost.Recover(record);
         Assert.True(lost.IsDamaged);
         Assert.Equal(1, lost.CellCount);
         Assert.True(lost.Find(BucketOf(1))!.Context.IsEmpty);
-        Assert.Contains(BucketOf(1), lost.TakeUnsaved());
+        Assert.Contains(BucketOf(1), lost.TakeDirtyBuckets());
         var whole = new CellStore(new HybridLogicalClock());
         whole.Recover(record);
         Assert.Equal(7UL, whole.Find(BucketOf(1))!.Context.SeenUpTo(9));
@@ -170,8 +170,8 @@ public sealed class CheckpointStateTests
         {
             OnMeta = store.RecoverMeta,
             OnBlock = (_, block) => store.RecoverBlock(block),
-            OnDamagedBucket = store.LoseBlock,
-            OnAllDamaged = store.LoseAll,
+            OnDamagedBucket = store.OnBucketDamaged,
+            OnAllDamaged = store.OnAllDamaged,
         };
         log = CellLog.Open(_disk, _options, receiver, out report);
         return store;

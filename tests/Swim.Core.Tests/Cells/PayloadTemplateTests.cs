@@ -8,15 +8,15 @@ public sealed class PayloadTemplateTests
     [Fact]
     public void Edited_payloads_come_back_whole_and_take_less_memory()
     {
-        var (random, pages) = (new Random(11), new CellPages(new PageSource()));
+        var (random, pages) = (new Random(11), new CellPages(new CellPagePool()));
         var originals = Enumerable.Range(0, 60).Select(at => Noise(random, 40 + (35 * at), alphabet: at % 2 == 0 ? 256 : 2)).ToList();
         var cells = Enumerable.Range(0, 5_000).Select(at => CellOf(Edited(random, originals[at % originals.Count]), at)).ToList();
 
-        var rows = cells.ConvertAll(cell => pages.Add(cell, mayShare: true));
+        var rows = cells.ConvertAll(cell => pages.Add(cell, mayUseTemplate: true));
 
-        Assert.All(rows, row => Assert.True(pages.SharedBytesOf(row) >= 0));
-        Assert.True(rows.Count(row => pages.SharedBytesOf(row) > 0) > 500);
-        var detached = pages.Detached(rows.Count);
+        Assert.All(rows, row => Assert.True(pages.TemplateSavedBytesOf(row) >= 0));
+        Assert.True(rows.Count(row => pages.TemplateSavedBytesOf(row) > 0) > 500);
+        var detached = pages.CreateDetached(rows.Count);
         foreach (var (row, cell) in rows.Zip(cells))
         {
             var read = detached.CellAt(pages.MoveTo(detached, row), cell.Key.Workflow);

@@ -23,7 +23,7 @@ public sealed class RecordOrderTests
 
     public RecordOrderTests()
     {
-        _store.Cut = () => _store.Commit(_outbox);
+        _store.CloseRecord = () => _store.Commit(_outbox);
         _store.UseWriter(9);
     }
 
@@ -32,7 +32,7 @@ public sealed class RecordOrderTests
     {
         var tombstone = CellPayloads.Encode(new TombstoneValue(Stamp, WorkflowState.Cancelled));
         _store.Write(Node, Stamp, new CellKey(Child, CellKind.Tombstone, default), tombstone);
-        _store.Forget(new Forgetting(Bucket, Stamp, [Child], []));
+        _store.Purge(new PurgeRecord(Bucket, Stamp, [Child], []));
         var key = Add(Child, 1, isOwn);
         Assert.Equal(key, Assert.Single(Replay().CellsAndTombstones).Key);
     }
@@ -41,10 +41,10 @@ public sealed class RecordOrderTests
     public void Replay_quarantines_only_the_cells_that_came_before_the_quarantine(bool isOwn)
     {
         var before = Add(Child, 1, isOwn);
-        _store.Forget(new Forgetting(Bucket, HlcTimestamp.Zero, [], [Child]));
+        _store.Purge(new PurgeRecord(Bucket, HlcTimestamp.Zero, [], [Child]));
         var after = Add(Child, 2, isOwn);
         var replayed = Replay();
-        Assert.Equal(before, Assert.Single(replayed.Forgotten.Aside).Key);
+        Assert.Equal(before, Assert.Single(replayed.Tombstones.QuarantinedCells).Key);
         Assert.Equal(after, Assert.Single(replayed.Cells).Key);
     }
 
@@ -52,7 +52,7 @@ public sealed class RecordOrderTests
     public void A_writer_that_is_seen_again_after_its_retirement_survives_replay()
     {
         _store.Merge(new DeltaFrame(Bucket, OtherWriter, 1, 5, [], null));
-        _store.Forget(new Forgetting(Bucket, HlcTimestamp.Zero, [], []) { Retired = [(OtherWriter, 5)] });
+        _store.Purge(new PurgeRecord(Bucket, HlcTimestamp.Zero, [], []) { RetiredWriters = [(OtherWriter, 5)] });
         _store.Merge(new DeltaFrame(Bucket, OtherWriter, 1, 3, [], null));
         Assert.Equal(3UL, Replay().Context.SeenUpTo(OtherWriter));
     }
@@ -60,28 +60,28 @@ public sealed class RecordOrderTests
     [Fact]
     public void The_writes_after_a_removal_share_one_record()
     {
-        _store.DropOutlived(Bucket, [Child]);
+        _store.DropReusedTombstones(Bucket, [Child]);
         Add(Parent, 1);
         Add(Child, 1);
-        Assert.Equal([0, 2], Commit().Select(static record => record.OwnCells));
+        Assert.Equal([0, 2], Commit().Select(static record => record.LocalCellCount));
     }
 
     [Fact]
     public void Raising_the_low_water_mark_does_not_end_the_record()
     {
         Add(Parent, 1);
-        _store.Forget(new Forgetting(Bucket, Stamp, [], []));
+        _store.Purge(new PurgeRecord(Bucket, Stamp, [], []));
         Add(Child, 1);
         Assert.Single(Commit());
         var replayed = Replay();
-        Assert.Equal((Stamp, 2), (replayed.Forgotten.Floor, replayed.CellCount));
+        Assert.Equal((Stamp, 2), (replayed.Tombstones.LowWaterMark, replayed.CellCount));
     }
 
     [Theory, InlineData(true), InlineData(false)]
     public void A_record_rejects_a_cell_after_a_removal(bool isOwn)
     {
-        _store.Cut = null;
-        _store.DropOutlived(Bucket, [Child]);
+        _store.CloseRecord = null;
+        _store.DropReusedTombstones(Bucket, [Child]);
         var error = Assert.ThrowsAny<Exception>(() => Add(Child, 1, isOwn));
         Assert.Contains("follows a removal", error.Message, StringComparison.Ordinal);
     }

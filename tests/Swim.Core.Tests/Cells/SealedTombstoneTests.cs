@@ -45,9 +45,9 @@ public sealed class SealedTombstoneTests
     private static Bucket LoadAfterWrite(Cell inPack, Cell written)
     {
         var bucket = new Bucket(Buckets.BucketOf(Child.Place));
-        var pack = new Pack(new PackAddress(bucket.Number, bucket.Commons.History.Named(1), 0), [inPack], inPack.Payload.Length);
+        var pack = new ArchiveEntry(new ArchiveAddress(bucket.Number, bucket.Resources.History.GetOrAdd(1), 0), [inPack], inPack.Payload.Length);
         bucket.Merge(inPack);
-        bucket.Seal(pack.Address, pack.Outline, bucket.Version);
+        bucket.MoveToArchive(pack.Address, pack.Outline, bucket.Version);
         Assert.Empty(bucket.CellsAndTombstones);
 
         bucket.Merge(written);

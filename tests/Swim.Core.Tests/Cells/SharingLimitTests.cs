@@ -27,8 +27,8 @@ public sealed class SharingLimitTests
 
         while (_cluster.Ask(1, KernelCluster.Submission(Job, $"job-{ids.Count}")) is Submitted submitted) ids.Add(submitted.Id);
 
-        var wholeBytes = replica.HeldBytes + ids.Sum(id => (long)replica.Find(id)!.SharedBytes);
-        Assert.InRange(wholeBytes, Shares.StartOf(MemoryPressure.Severe), Shares.StartOf(MemoryPressure.Critical) + 20_000);
+        var wholeBytes = replica.HeldBytes + ids.Sum(id => (long)replica.Find(id)!.TemplateSavedBytes);
+        Assert.InRange(wholeBytes, Shares.ThresholdOf(MemoryPressure.Severe), Shares.ThresholdOf(MemoryPressure.Critical) + 20_000);
     }
 
     [Fact]
@@ -38,12 +38,12 @@ public sealed class SharingLimitTests
         _cluster.Ask(1, KernelCluster.Submission(Job, "template"));
         var id = Assert.IsType<Submitted>(_cluster.Ask(1, KernelCluster.Submission(Job, "other"))).Id;
         var cells = _cluster.Replicas[new NodeId(1)].Find(id)!;
-        var memory = cells.Home!.Commons.Memory;
-        Assert.InRange(memory.SharedBytes, 3_500, 4_096);
+        var memory = cells.OwningBucket!.Resources.Memory;
+        Assert.InRange(memory.TemplateSavedBytes, 3_500, 4_096);
 
-        cells.OnTaken();
-        cells.OnTaken();
+        cells.OnRemoved();
+        cells.OnRemoved();
 
-        Assert.Equal(0, memory.SharedBytes);
+        Assert.Equal(0, memory.TemplateSavedBytes);
     }
 }

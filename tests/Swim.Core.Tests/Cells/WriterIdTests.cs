@@ -36,10 +36,10 @@ public sealed class WriterIdTests
     {
         const int hourMs = 3_600_000;
         var state = new WriterStates().State;
-        state.Writes.Tick();
+        state.Writes.NextTimestamp();
         var clock = new ClockMonitor(state.Call);
-        clock.OnTell(new NodeId(2), new ClockTell(state.Now.Ticks, state.Now.WallMs - hourMs, IsRight: true));
-        new OwnWriter(state.Call, state.Store, clock, new ReplicationAcks(state.Call, state.Store)).Renew();
+        clock.OnTimeResponse(new NodeId(2), new ClockTell(state.Now.Ticks, state.Now.WallMs - hourMs, IsRight: true));
+        new LocalWriterId(state.Call, state.Store, clock, new ReplicationAcks(state.Call, state.Store)).Renew();
         Assert.InRange(WriterId.TimeOf(WriterId.BirthOf(state.Store.Writer)).PhysicalMs - WriterStates.WallMs + hourMs, 0, 1_100);
     }
 
@@ -56,10 +56,10 @@ public sealed class WriterIdTests
     [Fact]
     public void An_id_is_given_up_for_the_next_one_of_its_family_and_for_no_other()
     {
-        var writers = new Writers();
-        foreach (var id in new[] { WriterId.Of(7, 10), WriterId.Of(7, 30), WriterId.Of(7, 20), WriterId.Of(8, 15) }) writers.Note(id);
+        var writers = new WriterIdRegistry();
+        foreach (var id in new[] { WriterId.Of(7, 10), WriterId.Of(7, 30), WriterId.Of(7, 20), WriterId.Of(8, 15) }) writers.Add(id);
         Assert.Equal(WriterId.TimeOf(20), writers.SupersededAt(WriterId.Of(7, 10)));
-        Assert.Equal(WriterId.Of(7, 30), writers.NextOf(WriterId.Of(7, 20)));
+        Assert.Equal(WriterId.Of(7, 30), writers.SuccessorOf(WriterId.Of(7, 20)));
         Assert.Null(writers.SupersededAt(WriterId.Of(7, 30)));
         Assert.Null(writers.SupersededAt(WriterId.Of(8, 15)));
         Assert.Null(writers.SupersededAt(WriterId.Of(9, 1)));
@@ -68,24 +68,24 @@ public sealed class WriterIdTests
     [Fact]
     public void The_ids_of_who_was_removed_or_has_left_are_given_up_and_later_ones_of_its_next_life_are_not()
     {
-        var writers = new Writers();
+        var writers = new WriterIdRegistry();
         var family = WriterId.FamilyOf(_node);
         var old = WriterId.Of(family, WriterId.BirthAt(WallMs - 5_000));
-        writers.Note(old);
-        writers.NoteLeft([_node], WallMs);
-        writers.NoteLeft([_node], WallMs + 60_000);
+        writers.Add(old);
+        writers.SetDepartedNodes([_node], WallMs);
+        writers.SetDepartedNodes([_node], WallMs + 60_000);
         Assert.Equal(WriterId.TimeOf(WriterId.BirthAt(WallMs)), writers.SupersededAt(old));
         Assert.False(writers.IsSuperseded(WriterId.Of(family, WriterId.BirthAt(WallMs + 10_000))));
-        writers.NoteRemoved(_node, WallMs + 20_000);
+        writers.OnNodeRemoved(_node, WallMs + 20_000);
         Assert.True(writers.IsSuperseded(WriterId.Of(family, WriterId.BirthAt(WallMs + 10_000))));
     }
 
     [Fact]
     public void Of_one_family_the_latest_births_are_kept()
     {
-        var writers = new Writers();
-        for (ulong birth = 1; birth <= Writers.BirthsMax + 10; birth++) writers.Note(WriterId.Of(7, birth));
-        Assert.Equal(WriterId.Of(7, 11), writers.NextOf(WriterId.Of(7, 1)));
-        Assert.Equal(WriterId.Of(7, Writers.BirthsMax + 10), writers.NewestOf(7));
+        var writers = new WriterIdRegistry();
+        for (ulong birth = 1; birth <= WriterIdRegistry.BirthsMax + 10; birth++) writers.Add(WriterId.Of(7, birth));
+        Assert.Equal(WriterId.Of(7, 11), writers.SuccessorOf(WriterId.Of(7, 1)));
+        Assert.Equal(WriterId.Of(7, WriterIdRegistry.BirthsMax + 10), writers.NewestOf(7));
     }
 }

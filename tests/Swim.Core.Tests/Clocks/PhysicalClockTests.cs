@@ -34,7 +34,7 @@ public sealed class PhysicalClockTests
     public void A_step_forward_ends_the_slewing()
     {
         var clock = new PhysicalClock(100_000, 0);
-        clock.TakeBack(95_000, 0, 1);
+        clock.StepBack(95_000, 0, 1);
         clock.Follow(105_000, 0);
         Assert.Equal(105_000, clock.Read(0));
         Assert.Equal(0, clock.SetBackMs(105_000, 1));

@@ -143,7 +143,7 @@ public sealed class ChildTests
             "{tasks:[{id:a, echo(big)}, {id:b, foreach:`${{ range(30) }}`, input:$OUTPUT[a], run:{tasks:[{id:c, echo($INPUT.n)}]}}]}");
         Assert.Equal(WorkflowState.Succeeded, cluster.End().State);
         var largest = Enumerable.Range(1, 3).SelectMany(cluster.Nodes.LogOf).Max(static record => record.Length);
-        Assert.InRange(largest, 900_000, CallBudget.BytesMax + 1_000_000);
+        Assert.InRange(largest, 900_000, TurnBudget.BytesMax + 1_000_000);
     }
 
     [Fact]

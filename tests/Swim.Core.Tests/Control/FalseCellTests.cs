@@ -51,7 +51,7 @@ public sealed class FalseCellTests
     {
         _cluster.Submit(Loop).Pass(500);
         var (chain, cells) = (new List<WorkflowId> { _cluster.Id }, new List<Cell>());
-        for (var depth = 1; depth <= Kinship.DepthMax + 1; depth++)
+        for (var depth = 1; depth <= LineageValidator.DepthMax + 1; depth++)
         {
             chain.Add(new WorkflowId(Lineage.PlaceOf(chain[^1], 0, 0), 7));
             cells.AddRange(CopyOfChild(chain[^1], Child.Lineage! with { Parent = chain[^2] }));
@@ -107,7 +107,7 @@ public sealed class FalseCellTests
     public void A_task_with_an_impossible_status_is_left_as_it_is(string task, int generation, TaskState state, int attempt, int? round)
     {
         _cluster.Submit($"{{tasks:[{{id:t, {task}}}]}}").Pass(500);
-        var follows = ControlStatus.Encode(new FollowedChild(default, round ?? 0)) with { StartedUnixMs = 1 };
+        var follows = ControlStatus.Encode(new ChildTarget(default, round ?? 0)) with { StartedUnixMs = 1 };
         var lie = Status(generation, state, attempt, round is null ? TaskStatusDetail.Empty : follows);
         Tell(lie);
         _cluster.Pass(70_000);
@@ -118,7 +118,7 @@ public sealed class FalseCellTests
     public void A_retry_in_a_generation_to_come_does_not_lift_the_limit_of_rounds()
     {
         _cluster.Submit("{tasks:[{id:t, after(1000, 1), until:`$OUTPUT[t] == 2`, every:0s, max_rounds:3}]}").Pass(500);
-        Tell(False(_cluster.Id, CellKind.Reopened, Generations.KeyOf(0, 1_000_000, 0, 0), Note.Encode("")));
+        Tell(False(_cluster.Id, CellKind.Reopened, Generations.KeyOf(0, 1_000_000, 0, 0), NotePayload.Encode("")));
         Assert.Equal(FlowCodes.TooManyRounds, _cluster.End().Tasks[0].Failure?.Code);
     }
 
@@ -136,7 +136,7 @@ public sealed class FalseCellTests
         _cluster.Submit(Saga).Pass(500);
         var effect = Root.OfKind(CellKind.Effect).First().Key.Subkey;
         // The fact fits into a cell. The lineage of its undo would not.
-        var fact = new AttemptFact(EffectFactKind.Succeeded, _cluster.Id, 0, 0, 0) { Given = [.. new GivenEnd[16_372]] };
+        var fact = new AttemptFact(EffectFactKind.Succeeded, _cluster.Id, 0, 0, 0) { InputOutcomes = [.. new DependencyOutcome[16_372]] };
         Tell(False(_cluster.Id, CellKind.Effect, effect with { C = 1 }, fact.Encode(), Root.Created));
         Assert.Equal(WorkflowState.Failed, _cluster.End().State);
         Assert.DoesNotContain("undo", _cluster.Values);
@@ -146,12 +146,12 @@ public sealed class FalseCellTests
     public void A_result_that_names_its_own_workflow_as_child_gives_no_values()
     {
         _cluster.Submit("{tasks:[{id:t, foreach:[1], after(9000, 1)}], output:$OUTPUT[t]}").Pass(500);
-        var result = new ResultValue(0, 1, NodeId.None, 0, Blob.Of(Loose.Bytes($"{{child:`{_cluster.Id}`}}"))) { NamesChild = true };
+        var result = new ResultValue(0, 1, NodeId.None, 0, Blob.Of(Loose.Bytes($"{{child:`{_cluster.Id}`}}"))) { RefersToChild = true };
         var dot = new Dot(99, _writes + 1);
         Tell(
             False(_cluster.Id, CellKind.Result, CellPayloads.ResultKey(0, dot), RunPayloads.Encode(result)),
             Status(0, TaskState.Succeeded, 1, TaskStatusDetail.Empty with { Result = dot }));
-        var values = new FlowValues();
+        var values = new FlowValueResolver();
         values.Resolve(Root.Definition!.Output, new ValueScope(Root, 0));
         Assert.Equal(FlowCodes.NotHereYet, values.Failure);
     }

@@ -36,8 +36,8 @@ public sealed class LargeMergeTests
         foreach (var replica in cluster.Nodes.Replicas.Values)
         {
             // As if each answer filled a quarter of a call.
-            var budget = replica.Find(cluster.Id)!.Home!.Budget;
-            replica.WatchWrites((cell, _) => budget.Spend(AnswersIn(cell.Payload) * CallBudget.BytesMax / 4));
+            var budget = replica.Find(cluster.Id)!.OwningBucket!.Budget;
+            replica.WatchWrites((cell, _) => budget.Spend(AnswersIn(cell.Payload) * TurnBudget.BytesMax / 4));
         }
 
         cluster.Ask = static _ => "2";

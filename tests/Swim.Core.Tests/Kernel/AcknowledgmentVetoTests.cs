@@ -31,31 +31,31 @@ public sealed class AcknowledgmentVetoTests
     [Fact]
     public void A_flag_lasts_from_the_request_until_all_work_has_been_replicated_for_a_while()
     {
-        Assert.False(_veto.BeginRenewal(At(0), hasCopies: false));
+        Assert.False(_veto.BeginRenewal(At(0), isFullyReplicated: false));
         _veto.RequestFlag(At(1));
 
-        Assert.True(_veto.BeginRenewal(At(100), hasCopies: false));
-        Assert.True(_veto.BeginRenewal(At(144), hasCopies: true));
-        Assert.False(_veto.BeginRenewal(At(145), hasCopies: true));
+        Assert.True(_veto.BeginRenewal(At(100), isFullyReplicated: false));
+        Assert.True(_veto.BeginRenewal(At(144), isFullyReplicated: true));
+        Assert.False(_veto.BeginRenewal(At(145), isFullyReplicated: true));
     }
 
     [Fact]
     public void After_a_silence_a_flag_counts_only_once_the_node_reaches_a_majority()
     {
-        Assert.True(_veto.OnRenewed(At(0), reachesMost: true));
-        Assert.True(_veto.OnRenewed(At(44), reachesMost: false));
-        Assert.False(_veto.OnRenewed(At(89), reachesMost: false));
-        Assert.False(_veto.OnRenewed(At(90), reachesMost: false));
-        Assert.True(_veto.OnRenewed(At(91), reachesMost: true));
+        Assert.True(_veto.OnRenewed(At(0), reachesMajority: true));
+        Assert.True(_veto.OnRenewed(At(44), reachesMajority: false));
+        Assert.False(_veto.OnRenewed(At(89), reachesMajority: false));
+        Assert.False(_veto.OnRenewed(At(90), reachesMajority: false));
+        Assert.True(_veto.OnRenewed(At(91), reachesMajority: true));
     }
 
     [Fact]
     public void A_member_that_could_never_register_counts_as_silent()
     {
-        _veto.BeginRenewal(At(0), hasCopies: true);
-        _veto.BeginRenewal(At(45), hasCopies: false);
+        _veto.BeginRenewal(At(0), isFullyReplicated: true);
+        _veto.BeginRenewal(At(45), isFullyReplicated: false);
 
-        Assert.False(_veto.OnRenewed(At(45), reachesMost: false));
+        Assert.False(_veto.OnRenewed(At(45), reachesMajority: false));
     }
 
     private static TimeSpan At(int second) => TimeSpan.FromSeconds(second);

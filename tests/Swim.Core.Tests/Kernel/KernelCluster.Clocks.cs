@@ -38,7 +38,7 @@ internal sealed partial class KernelCluster
 
     private void Follow(NodeId node, Output step)
     {
-        if (step is TakeClockBack back) _physical[node].TakeBack(WallMsOf(node), BootMs, back.MostMs);
+        if (step is TakeClockBack back) _physical[node].StepBack(WallMsOf(node), BootMs, back.MostMs);
         else if (step is JoinSlew slew) _physical[node].JoinSlew(WallMsOf(node), BootMs, slew.AheadMs);
         else _physical[node].Follow(WallMsOf(node), BootMs);
     }

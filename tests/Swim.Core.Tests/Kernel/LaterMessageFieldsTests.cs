@@ -28,7 +28,7 @@ public sealed class LaterMessageFieldsTests
     [Fact]
     public void Every_type_of_command_is_read_with_more_fields()
     {
-        var withPage = new Forward(1, new GetCommand("default", default, default) { TakesChanges = true, Page = (0, 1) });
+        var withPage = new Forward(1, new GetCommand("default", default, default) { AcceptsDelta = true, Page = (0, 1) });
         var longest = LongestOfEachType(PeerSamples.All().OfType<Forward>().Append(withPage), 2);
         Assert.Equal(Enum.GetValues<CommandType>().Length, longest.Count);
         Assert.All(longest, static message => AssertSkips(message, 2));
@@ -39,7 +39,7 @@ public sealed class LaterMessageFieldsTests
     {
         Reply[] views =
         [
-            new Shown(PeerSamples.View()) { IsChanges = true, Page = (0, 1) },
+            new Shown(PeerSamples.View()) { IsDelta = true, Page = (0, 1) },
             new Shown(PeerSamples.View() with { Facts = new RunFacts([], true, null) }),
         ];
         var answers = PeerSamples.All().OfType<ForwardAnswer>().Concat(views.Select(static one => new ForwardAnswer(1, one)));

@@ -1,9 +1,9 @@
-using Swim.Core.Agreement;
 using Swim.Core.Api;
 using Swim.Core.Backups;
 using Swim.Core.Cells;
 using Swim.Core.Cells.Journals;
 using Swim.Core.Clocks;
+using Swim.Core.Consensus;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Crdt;
@@ -49,7 +49,7 @@ internal static class PeerSamples
         new ForwardAnswer(1, new PoolPausesShown([new PoolPause("default", "mail:send", false, "5/1s")], AckLevel.K)),
         new Forward(1, new SubmitCommand(Workflow, "default", "k", "{}"u8.ToArray(), default, AckLevel.K)
         {
-            Terms = new JobTerms { After = Workflow, EvenIfCancelled = true, MaxDelayMs = 5, DueByMs = 9 },
+            Options = new SubmissionOptions { After = Workflow, EvenIfCancelled = true, MaxDelayMs = 5, DueByMs = 9 },
         }),
         new Forward(1, new ListCommand("a", ListPlace.Start, 9, 0, "", "", BucketSet.All()) { Finished = new(1, 2), Due = new(3, 4) }),
         new Forward(1, new ListSchedulesCommand("default", ListPlace.Start, 9, BucketSet.All()) { NamePart = "report" }),
@@ -58,13 +58,13 @@ internal static class PeerSamples
             new("s", "w", new("@daily"), false, default, default, "", "") { LastRun = new(Workflow, 5, default) }, AckLevel.K)),
         new Forward(1, new DiscardSignalCommand("default", Workflow, "go", "1")),
         new ForwardAnswer(1, new RunStatus(default, 0, [], 0, [], 0, [], "", "") { DiscardedEvents = [("go", "1")] }),
-        new ForwardAnswer(1, new ScheduleShown(null, AckLevel.K) { ReplacedTerms = new JobTerms() }),
+        new ForwardAnswer(1, new ScheduleShown(null, AckLevel.K) { ReplacedOptions = new SubmissionOptions() }),
         new Forward(1, new ScheduleCommand("default", "s", ScheduleAction.Get) { WithDocument = true }),
         new ForwardAnswer(1, new ScheduleShown(null, AckLevel.K) { Definition = "{}"u8.ToArray(), Input = "1"u8.ToArray() }),
         new ForwardAnswer(1, new InputShown(default, default, "{}"u8.ToArray(), 1) { Checkpoint = "2"u8.ToArray() }),
         new Forward(1, new SubmitCommand(Workflow, "default", "k", "{}"u8.ToArray(), default, AckLevel.K)
         {
-            Terms = new JobTerms { Policy = KeyPolicy.Replace, Call = new CallId(9, 1), ChainStart = new CallId(7, 1) },
+            Options = new SubmissionOptions { Policy = KeyPolicy.Replace, Call = new CallId(9, 1), ChainStart = new CallId(7, 1) },
             EnqueuedBy = Workflow,
         }),
         new Forward(1, new SignalCommand("default", Workflow, "ask", "1", "2"u8.ToArray())
@@ -248,7 +248,7 @@ internal static class PeerSamples
         var withGap = new DotContext();
         withGap.AddRange(5, 3, 9);
         var (call, headers) = (new CallId(1_800_000_000_000_000, ulong.MaxValue), """{"a":"b"}"""u8.ToArray());
-        var terms = new JobTerms { Policy = KeyPolicy.Replace, Call = call, Headers = headers, After = Workflow, FailureHandler = "a:b" };
+        var terms = new SubmissionOptions { Policy = KeyPolicy.Replace, Call = call, Headers = headers, After = Workflow, FailureHandler = "a:b" };
         var snooze = new TaskFailure("SNOOZED", "", true, TimeSpan.FromMinutes(1)) { IsSnooze = true };
         var brief = new RunBrief(RunActivity.Retrying, 1_700_000_000_000, "order-7", "orderId: 7");
         var details = new RunDetails(Concerns.Approval, null, [new("a", "sign-off") { NeedsApproval = true }], 1, false)
@@ -261,25 +261,25 @@ internal static class PeerSamples
         var part = new OverviewPart(7, 99, [new(1, 2, 3) { Scheduled = 2 }], [1, 2], [], [], []) { Activities = [0, 1, 2] };
         return
         [
-            new RepairAsk(1, 17, new DotContext(), null, []) { Old = [new(Workflow, new(ulong.MaxValue))] },
+            new RepairAsk(1, 17, new DotContext(), null, []) { OldWorkflows = [new(Workflow, new(ulong.MaxValue))] },
             new WorkflowsRefused(17, [Workflow]) { Origins = ulong.MaxValue },
             new RepairAsk(1, 17, withGap, null, []),
-            new RepairCells(1, DeltaFrame.Repair(17, [], null), 0, true) { Floor = new(ulong.MaxValue) },
-            new MemoryReport(1L << 36, 1) { CanSeal = true },
+            new RepairCells(1, DeltaFrame.Repair(17, [], null), 0, true) { LowWaterMark = new(ulong.MaxValue) },
+            new MemoryReport(1L << 36, 1) { CanArchive = true },
             new MemoryReport(1L << 36, 1) { AwaitsCheckpoint = true },
             new Forward(1, new BackupCommand(17, 0) { SkipsUnreadable = true }),
-            new ForwardAnswer(1, new BackupPage(default, DeltaFrame.Repair(17, [], null), IsSealed: true, IsLast: true) { LeftOut = 3 }),
+            new ForwardAnswer(1, new BackupPage(default, DeltaFrame.Repair(17, [], null), IsArchived: true, IsLast: true) { SkippedWorkflows = 3 }),
             late,
             late with { IsFromWorker = true },
             .. OfMethods(),
             new AttemptEndedAck(Attempt) { AwaitsHandler = true },
             new Forward(1, new SubmitCommand(Workflow, "default", "k", headers, default, AckLevel.K)
             {
-                Terms = terms,
+                Options = terms,
                 IsNewCall = true,
                 Aliases = ["a:c"],
             }),
-            new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Create) { Terms = terms }),
+            new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Create) { Options = terms }),
             new Forward(1, new CancelKeyCommand("default", "k", call) { IsNewCall = true }),
             new Forward(1, new RescheduleCommand("default", Workflow, 1_800_000_000_000) { RequestId = "r" }),
             new ForwardAnswer(1, new Refused(RefusalReason.FailedPrecondition, "CALL_OUT_OF_ORDER", "") { Call = call }),
@@ -292,7 +292,7 @@ internal static class PeerSamples
             new Forward(1, new ListCommand("default", ListPlace.Start, 10, 6, "", "", SomeBuckets()) { Activities = 6, Key = "order-7" }),
             new ForwardAnswer(1, new Listed([row with { Details = details, Brief = brief }], false, SomeBuckets())),
             new ForwardAnswer(1, new Shown(View() with { Brief = brief })),
-            new ForwardAnswer(1, new Shown(View() with { Brief = brief }) { IsChanges = true }),
+            new ForwardAnswer(1, new Shown(View() with { Brief = brief }) { IsDelta = true }),
             new ForwardAnswer(1, new Explained(Workflow, WorkflowState.Running, new NodeId(7), new NodeId(8), [waits], 0)),
             new ForwardAnswer(1, new Overview([part], false, SomeBuckets())),
         ];
@@ -318,8 +318,8 @@ internal static class PeerSamples
         new ForwardAnswer(1, new VotesCounted([new VoteCount(new NodeId(9), 3)])),
         new Forward(1, new ResumeClusterCommand()),
         new ForwardAnswer(1, new ClusterResumed(WasPaused: true, AckLevel.K)),
-        new Forward(1, new BackupCommand(17, 1_700_000_000_000, new PagePlace(new NodeId(7), 5, 2))),
-        new ForwardAnswer(1, new BackupPage(new PagePlace(new NodeId(7), 5, 2), DeltaFrame.Repair(17, [], null), IsSealed: true, IsLast: false)),
+        new Forward(1, new BackupCommand(17, 1_700_000_000_000, new PageCursor(new NodeId(7), 5, 2))),
+        new ForwardAnswer(1, new BackupPage(new PageCursor(new NodeId(7), 5, 2), DeltaFrame.Repair(17, [], null), IsArchived: true, IsLast: false)),
         new WritesAsk(1, 17),
         new WritesTell(1, new DotContext(), IsComplete: true, HasCopiedFromAll: false),
         new RepairCells(1, DeltaFrame.Repair(17, [], null), 0, true) { Pause = DeltaFrame.Repair(Buckets.System, [], null) },
@@ -356,7 +356,7 @@ internal static class PeerSamples
         var permit = new PermitId(new LimitKey("default", "db", TimeSpan.FromMinutes(1)), Attempt, 9);
         Command[] commands =
         [
-            new GetCommand("default", Workflow, default, 7) { TakesChanges = true },
+            new GetCommand("default", Workflow, default, 7) { AcceptsDelta = true },
             new PauseCommand("default", Workflow, true),
             new PauseCommand("default", Workflow, false),
             new DeleteCommand("default", Workflow) { Reason = "why" },
@@ -372,7 +372,7 @@ internal static class PeerSamples
         Reply[] replies =
         [
             new Shown(View() with { Tasks = [task], Merges = merges, Facts = facts, SubmittedBy = "ada" }) { Page = (0, 2) },
-            new Shown(View()) { IsChanges = true },
+            new Shown(View()) { IsDelta = true },
             new Listed([new(place, "name", WorkflowState.Running, 3, 2, 1, 0) { Facts = facts, Details = details }], false, SomeBuckets()),
             new SchedulesListed([new ListedSchedule(place, schedule)], true, SomeBuckets()),
             new ScheduleShown(schedule, AckLevel.K),

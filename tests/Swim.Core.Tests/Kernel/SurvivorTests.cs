@@ -175,5 +175,5 @@ public sealed class SurvivorTests
 
     private static string CodeOf(Reply reply) => Assert.IsType<Refused>(reply).Code;
 
-    private static string? ReportOf(KernelCluster cluster, int node) => cluster.Replicas[new NodeId((ulong)node)].WhyDegraded;
+    private static string? ReportOf(KernelCluster cluster, int node) => cluster.Replicas[new NodeId((ulong)node)].DegradedReason;
 }

@@ -138,7 +138,7 @@ public sealed class TurnTests
         var input = Encoding.UTF8.GetBytes($"\"{new string('x', 600_000)}\"");
         for (var key = 0; key < 12; key++) node.Ask(Submission($"{key}") with { Input = input });
         node.Settle();
-        Assert.True(node.Records.TrueForAll(static record => record.Record.Length < CallBudget.BytesMax));
+        Assert.True(node.Records.TrueForAll(static record => record.Record.Length < TurnBudget.BytesMax));
         Assert.Equal(12, node.Replayed().WorkflowCount);
     }
 

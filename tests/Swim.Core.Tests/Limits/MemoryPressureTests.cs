@@ -28,7 +28,7 @@ public sealed class MemoryPressureTests
     {
         var shares = SharesOf(size);
         foreach (var level in Levels.Skip(1))
-            Assert.Equal((level - 1, level), (shares.PressureAt(shares.StartOf(level) - 1), shares.PressureAt(shares.StartOf(level))));
+            Assert.Equal((level - 1, level), (shares.PressureAt(shares.ThresholdOf(level) - 1), shares.PressureAt(shares.ThresholdOf(level))));
     }
 
     // These are the limits of 0.5.0. Schedules, signals and results all count as values.
@@ -52,11 +52,11 @@ public sealed class MemoryPressureTests
     public void Every_level_can_load_what_it_deletes_and_awaits_only_a_due_checkpoint(DoNotSize<uint> size, DoNotSize<uint> freed)
     {
         var shares = SharesOf(size);
-        foreach (var use in Boundaries(shares).Select(held => new MemoryUse(shares, held, 0, freed.Item % (shares.Bytes / 4))))
+        foreach (var use in Boundaries(shares).Select(held => new MemoryUsage(shares, held, 0, freed.Item % (shares.Bytes / 4))))
         {
             Assert.True(use.CanLoad(shares.OfBuffer));
-            Assert.True(!use.AwaitsCheckpoint || use.Freed >= shares.OfCheckpoint);
-            Assert.False((use with { Freed = 0 }).AwaitsCheckpoint);
+            Assert.True(!use.AwaitsCheckpoint || use.FreedBytes >= shares.CheckpointThreshold);
+            Assert.False((use with { FreedBytes = 0 }).AwaitsCheckpoint);
         }
     }
 
@@ -94,15 +94,15 @@ public sealed class MemoryPressureTests
     private static MemoryShares SharesOf(DoNotSize<uint> size) => new((1L << 20) + size.Item);
 
     private static IEnumerable<long> Boundaries(MemoryShares shares) =>
-        Levels.Skip(1).Select(shares.StartOf).SelectMany(static start => new[] { start - 1, start, start + 1 });
+        Levels.Skip(1).Select(shares.ThresholdOf).SelectMany(static start => new[] { start - 1, start, start + 1 });
 
     private static KernelCluster NewNode() => new(1, adjust: static (_, usual) => usual with { MemoryBytes = 256 << 20 });
 
-    private static Commons Fill(KernelCluster nodes, WorkflowId any, MemoryPressure level)
+    private static StoreResources Fill(KernelCluster nodes, WorkflowId any, MemoryPressure level)
     {
-        var commons = nodes.Replicas.Values.Single().FindInMemory(Buckets.BucketOf(any.Place))!.Commons;
-        commons.Memory.Add(commons.Shares.StartOf(level));
-        commons.History.CanSeal = true;
+        var commons = nodes.Replicas.Values.Single().FindInMemory(Buckets.BucketOf(any.Place))!.Resources;
+        commons.Memory.Add(commons.Shares.ThresholdOf(level));
+        commons.History.CanArchive = true;
         Assert.Equal(level, commons.Pressure);
         return commons;
     }

@@ -13,7 +13,7 @@ public sealed class MemoryReportTests
     public void What_a_node_says_of_its_sealing_is_left_out_for_earlier_releases(bool canSeal, bool awaitsCheckpoint)
     {
         var plain = new MemoryReport(1L << 36, 1L << 35);
-        var report = plain with { CanSeal = canSeal, AwaitsCheckpoint = awaitsCheckpoint };
+        var report = plain with { CanArchive = canSeal, AwaitsCheckpoint = awaitsCheckpoint };
 
         Assert.True(PeerCodec.TryDecode(PeerCodec.Encode(report), out var decoded));
 

@@ -31,9 +31,9 @@ public sealed class ConfirmationTests
         for (var i = 0; i < further; i++) Assert.Equal(i < 3, suspicions.Confirm(Suspect.Id, [Samples.Id(4), Samples.Id(5 + i)], 10, new Now(1000 + i, 0), outbox));
         var last = outbox.Items.OfType<SetTimer>().Last();
         Assert.Equal(_node.Options.SuspicionTimeout(10, Math.Min(3, further)).Ticks, last.DueTicks);
-        Assert.True(suspicions.HasRunOut(last.Timer, 10, null, false, new Now(last.DueTicks, 0), outbox, out _));
+        Assert.True(suspicions.HasExpired(last.Timer, 10, null, false, new Now(last.DueTicks, 0), outbox, out _));
         var stale = outbox.Items.OfType<SetTimer>().SkipLast(1).ToList();
-        Assert.All(stale, timer => Assert.False(suspicions.HasRunOut(timer.Timer, 10, null, false, new Now(timer.DueTicks, 0), outbox, out _)));
+        Assert.All(stale, timer => Assert.False(suspicions.HasExpired(timer.Timer, 10, null, false, new Now(timer.DueTicks, 0), outbox, out _)));
     }
 
     [Theory]
@@ -141,10 +141,10 @@ public sealed class ConfirmationTests
         return told.Reporters.ToArray().Select(static id => (int)id.Value).Order();
     }
 
-    private (Suspicions Suspicions, Outbox Outbox) Started()
+    private (SuspicionTracker Suspicions, Outbox Outbox) Started()
     {
         var outbox = new Outbox();
-        var suspicions = new Suspicions(_node.Options, new LoopWatch(_node.Options.LoopLateness), new UpdateSpread(_node.Options, new LossMeter()));
+        var suspicions = new SuspicionTracker(_node.Options, new LoopStallDetector(_node.Options.LoopLateness), new GossipLatencyEstimator(_node.Options, new LossMeter()));
         suspicions.Start(Suspect.Id, [Samples.Id(4)], 10, TimeSpan.Zero, new Now(0, 0), outbox);
         return (suspicions, outbox);
     }

@@ -56,34 +56,34 @@ public sealed class CoordinateTests
             other.MeasureOnce(50);
         }
 
-        Assert.Equal(one.Nodes.Select(static node => Convert.ToHexString(node.Encoded.Span)), other.Nodes.Select(static node => Convert.ToHexString(node.Encoded.Span)));
+        Assert.Equal(one.Nodes.Select(static node => Convert.ToHexString(node.EncodedCoordinate.Span)), other.Nodes.Select(static node => Convert.ToHexString(node.EncodedCoordinate.Span)));
     }
 
     [Fact]
     public void Of_two_nodes_both_predict_the_same_and_nearly_what_they_measure()
     {
-        var (one, other) = (new PeerDistances(Samples.Id(1)), new PeerDistances(Samples.Id(2)));
+        var (one, other) = (new PeerDistanceTracker(Samples.Id(1)), new PeerDistanceTracker(Samples.Id(2)));
         for (var round = 0; round < 100; round++)
         {
-            Assert.True(one.OnRoundTrip(Samples.Id(2), TimeSpan.FromMilliseconds(30), other.Encoded.Span, default));
-            Assert.True(other.OnRoundTrip(Samples.Id(1), TimeSpan.FromMilliseconds(30), one.Encoded.Span, default));
+            Assert.True(one.OnRoundTrip(Samples.Id(2), TimeSpan.FromMilliseconds(30), other.EncodedCoordinate.Span, default));
+            Assert.True(other.OnRoundTrip(Samples.Id(1), TimeSpan.FromMilliseconds(30), one.EncodedCoordinate.Span, default));
         }
 
-        Assert.Equal(one.Own.DistanceTo(other.Own), other.Own.DistanceTo(one.Own));
-        Assert.InRange(one.Own.DistanceTo(other.Own).TotalMilliseconds, 27, 33);
-        Assert.InRange(one.Own.Error, 0, 0.2);
+        Assert.Equal(one.LocalCoordinate.DistanceTo(other.LocalCoordinate), other.LocalCoordinate.DistanceTo(one.LocalCoordinate));
+        Assert.InRange(one.LocalCoordinate.DistanceTo(other.LocalCoordinate).TotalMilliseconds, 27, 33);
+        Assert.InRange(one.LocalCoordinate.Error, 0, 0.2);
     }
 
     [Fact]
     public void What_is_encoded_takes_at_most_40_bytes_and_is_read_again_to_the_microsecond()
     {
         var place = Enumerable.Range(0, Coordinate.Dimensions).Select(static i => (i % 2 == 0 ? 1 : -1) * i * 611.123).ToArray();
-        var coordinate = Coordinate.TryMake(place, 3.25, 0.5, -7.001)!;
+        var coordinate = Coordinate.TryCreate(place, 3.25, 0.5, -7.001)!;
         var bytes = coordinate.Encode();
         Assert.InRange(SwimCodec.CoordinateFieldBytes, bytes.Length, 40);
         var read = Coordinate.TryDecode(bytes)!;
         Assert.Equal(bytes, read.Encode());
-        Assert.InRange(Math.Abs(read.PlainMsTo(Coordinate.Origin) - coordinate.PlainMsTo(Coordinate.Origin)), 0, 0.01);
+        Assert.InRange(Math.Abs(read.UnadjustedMsTo(Coordinate.Origin) - coordinate.UnadjustedMsTo(Coordinate.Origin)), 0, 0.01);
     }
 
     [Theory]
@@ -98,8 +98,8 @@ public sealed class CoordinateTests
     [InlineData(0, 1, 1, double.NegativeInfinity)]
     public void What_is_no_number_or_out_of_range_is_no_coordinate(double component, double height, double error, double adjustment)
     {
-        Assert.Null(Coordinate.TryMake([component, .. new double[Coordinate.Dimensions - 1]], height, error, adjustment));
-        Assert.NotNull(Coordinate.TryMake(new double[Coordinate.Dimensions], 1, 1, 0));
+        Assert.Null(Coordinate.TryCreate([component, .. new double[Coordinate.Dimensions - 1]], height, error, adjustment));
+        Assert.NotNull(Coordinate.TryCreate(new double[Coordinate.Dimensions], 1, 1, 0));
     }
 
     [Theory]
@@ -110,30 +110,30 @@ public sealed class CoordinateTests
     public void A_round_trip_that_is_none_moves_nothing(double tookMs)
     {
         var vivaldi = new Vivaldi(new Prng(1));
-        Assert.False(vivaldi.Move(Coordinate.Origin, tookMs));
-        Assert.Same(Coordinate.Origin, vivaldi.Own);
-        Assert.True(vivaldi.Move(Coordinate.Origin, 10));
+        Assert.False(vivaldi.TryUpdate(Coordinate.Origin, tookMs));
+        Assert.Same(Coordinate.Origin, vivaldi.Current);
+        Assert.True(vivaldi.TryUpdate(Coordinate.Origin, 10));
     }
 
     [Fact]
     public void Random_bytes_move_nothing_that_is_out_of_range_and_never_throw()
     {
         var prng = new Prng(7);
-        var distances = new PeerDistances(Samples.Id(1));
+        var distances = new PeerDistanceTracker(Samples.Id(1));
         var refused = 0;
         for (var i = 0; i < 20_000; i++)
         {
             var bytes = new byte[prng.Chance(900) ? Coordinate.EncodedBytes : 1 + prng.Next(64)];
             for (var at = 0; at < bytes.Length; at++) bytes[at] = (byte)prng.NextUInt64();
             if (prng.Chance(800)) bytes[0] = 1;
-            var before = distances.Own;
+            var before = distances.LocalCoordinate;
             if (distances.OnRoundTrip(Samples.Id(2), TimeSpan.FromMilliseconds(prng.Next(20_000)), bytes, default)) continue;
-            Assert.Same(before, distances.Own);
+            Assert.Same(before, distances.LocalCoordinate);
             refused++;
         }
 
         Assert.InRange(refused, 10_000, 20_000);
-        Assert.NotNull(Coordinate.TryDecode(distances.Encoded.Span));
+        Assert.NotNull(Coordinate.TryDecode(distances.EncodedCoordinate.Span));
     }
 
     [Fact]
@@ -157,7 +157,7 @@ public sealed class CoordinateTests
         Assert.Equal((1, 0), (_node.Core.Rejects[RejectReason.BadCoordinate], _node.Core.Rejects[RejectReason.Malformed]));
         Assert.Same(Coordinate.Origin, _node.Core.Look.Coordinate);
         Assert.Null(Distance().Coordinate);
-        Answer(Coordinate.TryMake([.. Enumerable.Repeat(10.0, Coordinate.Dimensions)], 1, 0.1, 0)!.Encode());
+        Answer(Coordinate.TryCreate([.. Enumerable.Repeat(10.0, Coordinate.Dimensions)], 1, 0.1, 0)!.Encode());
         Assert.NotSame(Coordinate.Origin, _node.Core.Look.Coordinate);
         Assert.NotNull(Distance().Coordinate);
         Assert.Equal(TimeSpan.FromMilliseconds(3), Distance().Latest);
@@ -197,7 +197,7 @@ public sealed class CoordinateTests
         private readonly Prng _prng = new(seed);
         private readonly double[] _doorMs = [.. DoorsOf(new Prng(seed + 1000), nodes)];
 
-        public PeerDistances[] Nodes { get; } = [.. Enumerable.Range(0, nodes).Select(static node => new PeerDistances(Samples.Id(node + 1)))];
+        public PeerDistanceTracker[] Nodes { get; } = [.. Enumerable.Range(0, nodes).Select(static node => new PeerDistanceTracker(Samples.Id(node + 1)))];
 
         /// <summary>Each node pings another at random, as in a protocol period; of 1,000 answers so many take a second more.</summary>
         public void MeasureOnce(int noisePerMille)
@@ -206,7 +206,7 @@ public sealed class CoordinateTests
             {
                 var other = (node + 1 + _prng.Next(nodes - 1)) % nodes;
                 var tookMs = TrueMs(node, other) * (1 + _prng.Next(100) / 1000.0) + (_prng.Chance(noisePerMille) ? 1000 : 0);
-                Nodes[node].OnRoundTrip(Samples.Id(other + 1), TimeSpan.FromMilliseconds(tookMs), Nodes[other].Encoded.Span, default);
+                Nodes[node].OnRoundTrip(Samples.Id(other + 1), TimeSpan.FromMilliseconds(tookMs), Nodes[other].EncodedCoordinate.Span, default);
             }
         }
 
@@ -218,7 +218,7 @@ public sealed class CoordinateTests
             {
                 for (var other = 0; other < one; other++)
                 {
-                    if (counts(one, other)) misses.Add(Math.Abs(Nodes[one].Own.DistanceTo(Nodes[other].Own).TotalMilliseconds - TrueMs(one, other)) / TrueMs(one, other));
+                    if (counts(one, other)) misses.Add(Math.Abs(Nodes[one].LocalCoordinate.DistanceTo(Nodes[other].LocalCoordinate).TotalMilliseconds - TrueMs(one, other)) / TrueMs(one, other));
                 }
             }
 

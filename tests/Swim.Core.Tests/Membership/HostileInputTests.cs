@@ -78,7 +78,7 @@ public sealed class HostileInputTests
             {
                 _node.Core.OnPushPullRequest(now, body, i, outbox);
                 Assert.Single(outbox.Items, static output => output is AnswerPushPull or RefusePushPull);
-            }, static outputs => outputs.OfType<AnswerPushPull>().Where(static answer => PacketHeader.VersionsIn(answer.Body.Span, 7) is null));
+            }, static outputs => outputs.OfType<AnswerPushPull>().Where(static answer => PacketHeader.TryReadVersionsResponse(answer.Body.Span, 7) is null));
             _node.Do((now, outbox) => _node.Core.OnPushPullReply(now, "h9:1", body, outbox));
         }
 

@@ -12,11 +12,11 @@ public sealed class LocalHealthTests
     public void The_score_stays_between_zero_and_its_bound()
     {
         var health = new LocalHealth(8);
-        health.OnAnswer();
+        health.Improve();
         Assert.Equal(0, health.Score);
-        for (var i = 0; i < 20; i++) health.OnTrouble();
+        for (var i = 0; i < 20; i++) health.Worsen();
         Assert.Equal(8, health.Score);
-        health.OnAnswer();
+        health.Improve();
         Assert.Equal(7, health.Score);
     }
 
@@ -27,7 +27,7 @@ public sealed class LocalHealthTests
     public void Times_grow_by_one_more_than_the_score(int score, int times)
     {
         var health = new LocalHealth(8);
-        for (var i = 0; i < score; i++) health.OnTrouble();
+        for (var i = 0; i < score; i++) health.Worsen();
         Assert.Equal(TimeSpan.FromSeconds(times), health.Scale(TimeSpan.FromSeconds(1)));
     }
 

@@ -55,7 +55,7 @@ public sealed class RecordCodecTests
         Assert.Equal(Written(19), RecordCodec.EncodeMeta(read));
         Assert.True(RecordCodec.TryDecodeMeta(Written(19), out var again));
         Assert.Equal(read, again);
-        Assert.NotEqual(read, read with { Later = default });
+        Assert.NotEqual(read, read with { Unknown = default });
     }
 
     [Theory]

@@ -16,7 +16,7 @@ public sealed class TableGroupsTests
         Assert.Empty(TableGroups.SumsOf(TableOf(63)));
         Assert.Equal(8 * TableGroups.SumBytes, TableGroups.SumsOf(TableOf(64)).Length);
         Assert.Equal(64 * TableGroups.SumBytes, TableGroups.SumsOf(TableOf(Members)).Length);
-        Assert.All(new[] { 64, Members }, static members => Assert.True(TableGroups.AreSums(TableGroups.SumsOf(TableOf(members)).Length)));
+        Assert.All(new[] { 64, Members }, static members => Assert.True(TableGroups.IsValidSumsLength(TableGroups.SumsOf(TableOf(members)).Length)));
     }
 
     [Fact]
@@ -26,10 +26,10 @@ public sealed class TableGroupsTests
         Assert.DoesNotContain(TableGroups.Differing(mine, TableGroups.SumsOf(theirs)), static bits => bits != 0);
         theirs.Merge(Samples.Alive(17) with { Incarnation = 1 });
         var groups = TableGroups.Differing(mine, TableGroups.SumsOf(theirs));
-        Assert.True(TableGroups.AreBits(groups.Length));
-        Assert.True(TableGroups.Has(groups, Samples.Id(17)));
+        Assert.True(TableGroups.IsValidBitmapLength(groups.Length));
+        Assert.True(TableGroups.Contains(groups, Samples.Id(17)));
         Assert.Equal(1, groups.Sum(static bits => int.PopCount(bits)));
-        Assert.InRange(Enumerable.Range(1, Members).Count(number => TableGroups.Has(groups, Samples.Id(number))), 1, 20);
+        Assert.InRange(Enumerable.Range(1, Members).Count(number => TableGroups.Contains(groups, Samples.Id(number))), 1, 20);
     }
 
     [Theory]
@@ -37,7 +37,7 @@ public sealed class TableGroupsTests
     [InlineData(8)]
     [InlineData(24 * 8)]
     [InlineData(1024 * 8)]
-    public void Sums_of_another_length_are_none(int bytes) => Assert.False(TableGroups.AreSums(bytes));
+    public void Sums_of_another_length_are_none(int bytes) => Assert.False(TableGroups.IsValidSumsLength(bytes));
 
     [Fact]
     public void Two_nodes_that_differ_in_a_few_records_exchange_a_few_and_hold_the_same()
@@ -68,7 +68,7 @@ public sealed class TableGroupsTests
         public Core(int number)
         {
             var met = MembersSnapshot.Of(Enumerable.Range(1, Members).Select(Samples.Alive));
-            var setup = new MembershipSetup { Id = Samples.Id(number), Epoch = 1, ClusterId = OneNode.ClusterId, Meta = Samples.Meta(number), Met = met, WasMember = true };
+            var setup = new MembershipSetup { Id = Samples.Id(number), Epoch = 1, ClusterId = OneNode.ClusterId, Meta = Samples.Meta(number), ConvergedMembers = met, WasMember = true };
             _core = new MembershipCore(setup, new SwimOptions(), new Prng((ulong)number));
             _core.Start(new Now(0, 0), new Outbox());
         }

@@ -1,5 +1,5 @@
 using System.Text;
-using Swim.Core.Agreement;
+using Swim.Core.Consensus;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;

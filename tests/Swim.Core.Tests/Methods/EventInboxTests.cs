@@ -38,7 +38,7 @@ public sealed class EventInboxTests
         Assert.False(_inbox.HasDeliverable);
         Assert.DoesNotContain(waits, _inbox.HasEventFor);
 
-        foreach (var wait in waits) _inbox.Close(wait);
+        foreach (var wait in waits) _inbox.RemoveWait(wait);
         OpenWait("newer", OlderSignalMs + 1);
         OpenWait("older", OlderSignalMs + 1);
 
@@ -65,7 +65,7 @@ public sealed class EventInboxTests
     private Step OpenWait(string name, long deadlineMs)
     {
         var wait = new Step(HandRun.Wait(1, name, deadlineMs), null!, 0);
-        _inbox.Open(wait);
+        _inbox.AddWait(wait);
         return wait;
     }
 }

@@ -115,5 +115,5 @@ public sealed class StepPageTests
 
     private static string TextOf(StepRow row) => $"{row.Kind} {row.State} {TextOf(row.Arguments)}{TextOf(row.Result)}{row.Code}".Trim();
 
-    private static string TextOf(ShownValue? value) => value is null ? "" : Encoding.UTF8.GetString(value.Json.Span);
+    private static string TextOf(StepValueView? value) => value is null ? "" : Encoding.UTF8.GetString(value.Json.Span);
 }

@@ -23,7 +23,7 @@ public sealed class WorkerChoiceTests
         for (var round = 0; round < 5; round++)
         {
             var given = run.TryTake("method", 500)!;
-            Assert.Equal((Newer, 1, 2), (given.Assignment.Connection, given.Assignment.Dispatch.Attempt.Attempt, given.Request.Needs));
+            Assert.Equal((Newer, 1, 2), (given.Assignment.Connection, given.Assignment.Dispatch.Attempt.Attempt, given.Request.MinVersion));
             if (round == 4) run.Cluster.Say(ofNewer, Newer, new WorkerDrains());
             Continue(run, given);
         }
@@ -83,7 +83,7 @@ public sealed class WorkerChoiceTests
     // The answer is a delay that is due at once.
     private void Continue(HandRun run, Given given, int needs = 0)
     {
-        var answer = new DecisionAnswer([], [Wait(++_steps, deadlineMs: 1)]) { Version = needs, Needs = needs };
+        var answer = new DecisionAnswer([], [Wait(++_steps, deadlineMs: 1)]) { Version = needs, MinVersion = needs };
         var result = new ResultInput(given.Assignment.Token, AttemptOutcomeKind.Succeeded, answer.Encode(), TaskFailure.None);
         run.Cluster.Say(given.Node, given.Assignment.Connection, result);
     }

@@ -67,7 +67,7 @@ public sealed class ActivityTests
         var slots = SlotsOf(cluster.Pass(80_000));
 
         Assert.Equal((6, 4), (slots.Sum(static slot => slot.Open), slots.Sum(static slot => slot.Scheduled)));
-        Assert.Equal(new AddedCount(1, 1), List(cluster, All)[0].Details!.Added);
+        Assert.Equal(new AddedTaskCount(1, 1), List(cluster, All)[0].Details!.Added);
     }
 
     [Fact]

@@ -51,14 +51,14 @@ public sealed class RunBriefTests
     [InlineData("page-0123456789abcdef0123456789abcdef-7f", true)]
     [InlineData("order-0123456789abcdef0123456789abcdef", false)]
     [InlineData("01234567-89ab-cdef-0123-456789abcdef", false)]
-    public void Drawn_keys_are_known_by_their_form(string key, bool isDrawn) => Assert.Equal(isDrawn, DrawnKeys.Has(key));
+    public void Drawn_keys_are_known_by_their_form(string key, bool isDrawn) => Assert.Equal(isDrawn, GeneratedKeyFormat.Matches(key));
 
     [Theory]
     [InlineData("pay-1 then-1 value-2.7 echo-1", "1 2")]
     [InlineData("first value-1", "")]
     [InlineData("value-1", "")]
     public void Tasks_count_as_added_only_among_those_of_a_flow(string ids, string expected) =>
-        Assert.Equal(expected, string.Join(' ', AddedTasks.Among(ids.Split(' '), static id => (id, "builtin:echo"))));
+        Assert.Equal(expected, string.Join(' ', AddedTasks.FindIndexes(ids.Split(' '), static id => (id, "builtin:echo"))));
 
     [Fact]
     public void A_row_of_release_0_4_is_read_keeps_its_bytes_and_is_found_by_its_key()
@@ -71,7 +71,7 @@ public sealed class RunBriefTests
 
         Assert.Equal((2, null), (details.Tasks, details.Brief));
         Assert.Equal(old, CellPayloads.Write(details.Write));
-        Assert.True(list.AdmitsKey(WorkflowId.FromKey("default", "order-7", [], []), ""));
-        Assert.False(list.AdmitsKey(WorkflowId.FromKey("default", "order-8", [], []), ""));
+        Assert.True(list.MatchesKey(WorkflowId.FromKey("default", "order-7", [], []), ""));
+        Assert.False(list.MatchesKey(WorkflowId.FromKey("default", "order-8", [], []), ""));
     }
 }

@@ -50,10 +50,10 @@ public sealed partial class ScheduleTests
         var state = new Replication.LoneReplica(settings, new Prng(1)) { Now = new Now(0, StartMs), Outbox = new Outbox() };
         state.Store.UseWriter(1);
         var saving = Saving(new("@every 1s", JitterMs: jitter * 1_000, CatchUp: policy), 0);
-        Assert.Null(new ScheduleEdits(state.Call, state.Store, state.Writes, saving).Apply());
+        Assert.Null(new ScheduleEditor(state.Call, state.Store, state.Writes, saving).Apply());
         state.Now = new Now(0, NowMs);
         var due = ScheduleState.Of(state.Call, state.Store, saving.Id)!.Next()!.Value;
-        Assert.InRange((NowMs - due.TickMs) / 1_000, least, most);
+        Assert.InRange((NowMs - due.OccurrenceMs) / 1_000, least, most);
         Assert.InRange(asks, 1, 1_100);
     }
 

@@ -97,12 +97,12 @@ public sealed partial class ScheduleTests
             Outbox = new Outbox(),
         };
         node.Store.UseWriter(1);
-        new ScheduleEdits(node.Call, node.Store, node.Writes, Version('a')).Apply();
+        new ScheduleEditor(node.Call, node.Store, node.Writes, Version('a')).Apply();
         var first = ScheduleVersions.CurrentOf(node.Store.Find(ScheduleId))!;
-        new ScheduleEdits(node.Call, node.Store, node.Writes, Version('b')).Apply();
+        new ScheduleEditor(node.Call, node.Store, node.Writes, Version('b')).Apply();
         node.Writes.Write(first.Key, first.PayloadBytes);
 
-        node.Store.FreesSchedules = true;
+        node.Store.PurgesOldSchedules = true;
 
         Assert.True(HoldsOnly(node.Store.Find(ScheduleId), 'a'));
     }
@@ -208,11 +208,11 @@ public sealed partial class ScheduleTests
         Do(ScheduleAction.Delete);
         _cluster.RunFor(1_000);
         var sinceMs = ScheduleVersions.SavedAt(Copies[0]!).PhysicalMs;
-        Assert.Empty(LateCells.Of(Copies[0]!.All, sinceMs));
+        Assert.Empty(SecondPassFilter.Filter(Copies[0]!.All, sinceMs));
 
         SaveVersion('b');
 
-        Assert.Contains(ScheduleVersions.CurrentOf(Copies[0])!.Dot, LateCells.Of(Copies[0]!.All, sinceMs).Select(static cell => cell.Dot));
+        Assert.Contains(ScheduleVersions.CurrentOf(Copies[0])!.Dot, SecondPassFilter.Filter(Copies[0]!.All, sinceMs).Select(static cell => cell.Dot));
     }
 
     [Fact]

@@ -156,7 +156,7 @@ public sealed partial class ScheduleTests
     // As an owner does that crashes before it notes the tick.
     private WorkflowId SubmitTick(int tick, int takesMs)
     {
-        var (key, definition) = ($"schedule/s/{MomentText.Of(StartMs + (tick * 1_000))}", Saving(EveryTen, takesMs).Definition);
+        var (key, definition) = ($"schedule/s/{Rfc3339Text.Format(StartMs + (tick * 1_000))}", Saving(EveryTen, takesMs).Definition);
         var id = WorkflowId.FromKey("default", key, definition.Span, []);
         return Assert.IsType<Submitted>(_cluster.Ask(_door, new SubmitCommand(id, "default", key, definition, default, AckLevel.K))).Id;
     }

@@ -129,9 +129,9 @@ public sealed partial class ScheduleTests
         for (var node = 1; node <= 3; node++)
         {
             var headers = System.Text.Encoding.UTF8.GetBytes($$"""{"tenant":"{{node}}"}""");
-            var replace = Saving(EveryTen, 0) with { Action = ScheduleAction.Replace, Terms = new JobTerms { Headers = headers } };
+            var replace = Saving(EveryTen, 0) with { Action = ScheduleAction.Replace, Options = new SubmissionOptions { Headers = headers } };
 
-            Assert.Equal(previous, Assert.IsType<ScheduleShown>(_cluster.Ask(node, replace)).ReplacedTerms?.Headers.ToArray());
+            Assert.Equal(previous, Assert.IsType<ScheduleShown>(_cluster.Ask(node, replace)).ReplacedOptions?.Headers.ToArray());
             previous = headers;
         }
 

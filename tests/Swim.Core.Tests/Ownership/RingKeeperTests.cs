@@ -105,9 +105,9 @@ public sealed class RingKeeperTests
 
         var outbox = new Outbox();
         var flaps = See(3);
-        FlapNotices.Tell(before, flaps, outbox);
-        FlapNotices.Tell(flaps, See(2), outbox);
-        FlapNotices.Tell(flaps, After(300_000)!, outbox);
+        FlapNotices.ReportChanges(before, flaps, outbox);
+        FlapNotices.ReportChanges(flaps, See(2), outbox);
+        FlapNotices.ReportChanges(flaps, After(300_000)!, outbox);
         Assert.Equal([new MemberFlaps(new(3), "n3"), new MemberSteady(new(3), "n3")], outbox.Items);
     }
 

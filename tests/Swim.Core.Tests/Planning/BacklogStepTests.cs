@@ -22,8 +22,8 @@ public sealed class BacklogStepTests
         foreach (var replica in cluster.Replicas.Values)
         {
             Assert.Equal(Jobs, replica.RunningCount);
-            Assert.All(ids, id => Assert.False(DerivedRun.Of(replica.Find(id)!).IsAwake));
-            Assert.InRange(ids.Average(id => replica.Find(id)!.HeldBytes), 900, 1_200);
+            Assert.All(ids, id => Assert.False(DerivedRun.Of(replica.Find(id)!).HasTaskStates));
+            Assert.InRange(ids.Average(id => replica.Find(id)!.MemoryBytes), 900, 1_200);
         }
     }
 
@@ -99,7 +99,7 @@ public sealed class BacklogStepTests
     public void Timers_keep_up_with_a_stream_of_short_delays()
     {
         const string Job = """{"tasks":[{"id":"a","wait_for":{"delay":"50ms"}}]}""";
-        var cluster = new KernelCluster(1, adjust: static (_, usual) => usual with { StepWorkflows = 2 });
+        var cluster = new KernelCluster(1, adjust: static (_, usual) => usual with { WorkflowsPerStep = 2 });
 
         for (var job = 0; job < 3_000; job++)
         {
@@ -153,7 +153,7 @@ public sealed class BacklogStepTests
         Assert.Equal(Jobs, overview.Parts.Sum(static part => part.Activities[(int)RunActivity.Scheduled]));
         Assert.Equal(ids.AsEnumerable().Reverse(), listed.Workflows.Select(static one => one.Place.Id));
         Assert.All(listed.Workflows, static one => Assert.Equal(RunActivity.Scheduled, one.Brief!.Activity));
-        Assert.All(ids, id => Assert.False(DerivedRun.Of(cluster.Replicas[new NodeId(1)].Find(id)!).IsAwake));
+        Assert.All(ids, id => Assert.False(DerivedRun.Of(cluster.Replicas[new NodeId(1)].Find(id)!).HasTaskStates));
     }
 
     private static string Delayed(string second = "00", string more = "") => $$$"""
@@ -163,7 +163,7 @@ public sealed class BacklogStepTests
 
     private (KernelCluster Cluster, List<WorkflowId> Ids) Filled(int nodes)
     {
-        var cluster = new KernelCluster(nodes, adjust: static (_, usual) => usual with { StepWorkflows = 2 })
+        var cluster = new KernelCluster(nodes, adjust: static (_, usual) => usual with { WorkflowsPerStep = 2 })
         {
             OnStart = task => _started.Add(task.Attempt.Workflow),
         };

@@ -15,7 +15,7 @@ public sealed class AscendingTests
     public void A_list_sorted_once_is_what_a_sorted_set_is(int[] values)
     {
         List<int> list = [.. values];
-        list.SortOnce();
+        list.SortDistinct();
         Assert.Equal(new SortedSet<int>(values), list);
     }
 }

@@ -41,7 +41,7 @@ public sealed class ClockMonitorTests
         Tell(2, 0, isRight: true);
         Assert.False(_watch.AcceptsWrites);
         Pass(TimeSpan.FromSeconds(1));
-        _watch.Tend();
+        _watch.OnTick();
         Assert.True(_watch.AcceptsWrites);
     }
 
@@ -58,7 +58,7 @@ public sealed class ClockMonitorTests
         Assert.Equal(mayOriginate, _watch.AcceptsWrites);
         Assert.Equal(mayOriginate ? 0 : -offset, _watch.OffByMs);
         Assert.Equal(mayOriginate ? 0 : 3, Sent<ClockOff>().Count());
-        Assert.Equal(mayOriginate ? [] : [_self], _watch.Off);
+        Assert.Equal(mayOriginate ? [] : [_self], _watch.ReadOnlyMembers);
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class ClockMonitorTests
         Tell(2, 0, isRight: true);
         Tell(3, 0, isRight: true);
         Pass(TimeSpan.FromSeconds(13));
-        _watch.Tend();
+        _watch.OnTick();
         Tell(2, 9_000, isRight: true);
         Assert.True(_watch.AcceptsWrites);
         Tell(3, 9_000, isRight: true);
@@ -115,7 +115,7 @@ public sealed class ClockMonitorTests
         Begin(1);
         var asked = _state.Now.Ticks;
         Pass(TimeSpan.FromSeconds(4));
-        _watch.OnTell(new NodeId(2), new ClockTell(asked, Wall + toldMs, IsRight: true));
+        _watch.OnTimeResponse(new NodeId(2), new ClockTell(asked, Wall + toldMs, IsRight: true));
         Assert.Equal(mayOriginate, _watch.AcceptsWrites);
     }
 
@@ -163,15 +163,15 @@ public sealed class ClockMonitorTests
     public void Whoever_says_that_its_clock_is_off_counts_as_off_until_it_says_otherwise_or_is_silent()
     {
         Begin(2);
-        Assert.True(_watch.OnOff(new NodeId(2), new ClockOff(900)));
-        Assert.False(_watch.OnOff(new NodeId(2), new ClockOff(900)));
-        Assert.Equal([new NodeId(2)], _watch.Off);
-        Assert.True(_watch.OnOff(new NodeId(2), new ClockOff(0)));
-        Assert.Empty(_watch.Off);
-        _watch.OnOff(new NodeId(2), new ClockOff(900));
+        Assert.True(_watch.OnClockOff(new NodeId(2), new ClockOff(900)));
+        Assert.False(_watch.OnClockOff(new NodeId(2), new ClockOff(900)));
+        Assert.Equal([new NodeId(2)], _watch.ReadOnlyMembers);
+        Assert.True(_watch.OnClockOff(new NodeId(2), new ClockOff(0)));
+        Assert.Empty(_watch.ReadOnlyMembers);
+        _watch.OnClockOff(new NodeId(2), new ClockOff(900));
         Pass(TimeSpan.FromSeconds(4));
-        Assert.True(_watch.Tend());
-        Assert.Empty(_watch.Off);
+        Assert.True(_watch.OnTick());
+        Assert.Empty(_watch.ReadOnlyMembers);
     }
 
     [Fact]
@@ -207,12 +207,12 @@ public sealed class ClockMonitorTests
     public void Whoever_is_refused_notices_it_once()
     {
         Begin(1);
-        for (var i = 0; i < 3; i++) _watch.OnAhead(new NodeId(2), new ClockAhead(20_000));
+        for (var i = 0; i < 3; i++) _watch.OnClockAhead(new NodeId(2), new ClockAhead(20_000));
         Assert.Equal(new StampRefused(new NodeId(2), 20_000), Assert.Single(_outbox.Items.OfType<StampRefused>()));
-        Assert.Equal(1, _watch.RefusedBy);
+        Assert.Equal(1, _watch.RejectingPeerCount);
         Pass(TimeSpan.FromSeconds(60));
-        _watch.Tend();
-        Assert.Equal(0, _watch.RefusedBy);
+        _watch.OnTick();
+        Assert.Equal(0, _watch.RejectingPeerCount);
     }
 
     private void Begin(int peers)
@@ -225,10 +225,10 @@ public sealed class ClockMonitorTests
         }
 
         _state.Placement = Placement.Build(7, 3, _self, new MembersSnapshot(1, members, 1), null);
-        _watch.Begin();
+        _watch.Start();
     }
 
-    private void Tell(ulong peer, long offset, bool isRight) => _watch.OnTell(new NodeId(peer), new ClockTell(_state.Now.Ticks, _state.Now.WallMs + offset, isRight));
+    private void Tell(ulong peer, long offset, bool isRight) => _watch.OnTimeResponse(new NodeId(peer), new ClockTell(_state.Now.Ticks, _state.Now.WallMs + offset, isRight));
 
     private void Pass(TimeSpan time) => _state.Now = new Now(_state.Now.Ticks + time.Ticks, _state.Now.WallMs + (long)time.TotalMilliseconds);
 
@@ -236,7 +236,7 @@ public sealed class ClockMonitorTests
     {
         Pass(TimeSpan.FromSeconds(1));
         _state.Now = _state.Now with { SteppedMs = ahead };
-        _watch.Tend();
+        _watch.OnTick();
     }
 
     private IEnumerable<T> Sent<T>() where T : PeerMessage => _outbox.Items.OfType<SendToPeer>().Select(static send => send.Message).OfType<T>();

@@ -8,10 +8,10 @@ namespace Swim.Core.Tests.Replication;
 internal static class Intakes
 {
     /// <summary>For a store that seals nothing.</summary>
-    public static FrameIntake Of(ReplicaCall call, CellStore store, ClockMonitor clock)
+    public static FrameIntake Of(TurnContext call, CellStore store, ClockMonitor clock)
     {
         var user = new NoPackUser();
-        var loads = new PackLoads(call, store, new HistoryJobs(call), user);
-        return new FrameIntake(call, store, clock, new SealedArrivals(call, store, loads, user), static _ => true);
+        var loads = new ArchiveLoader(call, store, new HistoryJobRunner(call), user);
+        return new FrameIntake(call, store, clock, new ArchiveArrivalGate(call, store, loads, user), static _ => true);
     }
 }

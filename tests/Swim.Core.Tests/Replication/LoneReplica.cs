@@ -11,7 +11,7 @@ namespace Swim.Core.Tests.Replication;
 /// <summary>What one part of the state core needs to be tested without the others.</summary>
 internal sealed class LoneReplica(ReplicaSettings settings, Prng prng)
 {
-    public ReplicaCall Call { get; } = new(settings, prng);
+    public TurnContext Call { get; } = new(settings, prng);
 
     public CellStore Store { get; } = new(new HybridLogicalClock());
 
@@ -32,6 +32,6 @@ internal sealed class LoneReplica(ReplicaSettings settings, Prng prng)
     public Placement Placement
     {
         get => Call.Placement;
-        set => Call.See(value);
+        set => Call.SetPlacement(value);
     }
 }

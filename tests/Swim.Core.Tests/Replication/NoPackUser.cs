@@ -6,7 +6,7 @@ using Xunit;
 namespace Swim.Core.Tests.Replication;
 
 /// <summary>Stands in for the rest of the core in tests of single parts, where no workflow is in use and no message waits.</summary>
-internal sealed class NoPackUser : IPackUser
+internal sealed class NoPackUser : IArchiveUser
 {
     public Predicate<WorkflowId> FindInUse() => static _ => false;
 

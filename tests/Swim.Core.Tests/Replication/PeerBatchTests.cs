@@ -20,7 +20,7 @@ public sealed class PeerBatchTests
     [Fact]
     public void Parts_for_one_node_are_joined_whatever_stands_between_them()
     {
-        var joined = PeerBatch.Join([Ack(_ann, 1), Ack(_bob, 2), new Answer(7, new CancelAccepted(WorkflowState.Cancelling)), Ack(_ann, 3)]);
+        var joined = PeerBatch.Combine([Ack(_ann, 1), Ack(_bob, 2), new Answer(7, new CancelAccepted(WorkflowState.Cancelling)), Ack(_ann, 3)]);
         Assert.Equal(3, joined.Count);
         Assert.Equal([1, 3], BucketsOf(joined[0]));
         Assert.Equal([2], BucketsOf(joined[1]));
@@ -31,7 +31,7 @@ public sealed class PeerBatchTests
     public void A_part_overtakes_no_other_message_to_its_node()
     {
         var nudge = new SendToPeer(_ann, new RepairNudge(9, true));
-        var joined = PeerBatch.Join([Ack(_ann, 1), Ack(_ann, 2), nudge, Ack(_ann, 3), Ack(_ann, 4)]);
+        var joined = PeerBatch.Combine([Ack(_ann, 1), Ack(_ann, 2), nudge, Ack(_ann, 3), Ack(_ann, 4)]);
         Assert.Equal(3, joined.Count);
         Assert.Equal([1, 2], BucketsOf(joined[0]));
         Assert.Same(nudge, joined[1]);
@@ -41,9 +41,9 @@ public sealed class PeerBatchTests
     [Fact]
     public void A_batch_is_bounded_in_messages_and_in_bytes()
     {
-        var many = PeerBatch.Join([.. Enumerable.Range(0, PeerBatch.CountMax + 10).Select(static bucket => Ack(_ann, bucket))]);
+        var many = PeerBatch.Combine([.. Enumerable.Range(0, PeerBatch.CountMax + 10).Select(static bucket => Ack(_ann, bucket))]);
         Assert.Equal([PeerBatch.CountMax, 10], many.Select(static output => BucketsOf(output).Count));
-        var large = PeerBatch.Join([.. Enumerable.Range(0, 30).Select(static bucket => Cells(bucket))]);
+        var large = PeerBatch.Combine([.. Enumerable.Range(0, 30).Select(static bucket => Cells(bucket))]);
         Assert.True(large.Count > 2);
         Assert.Equal(Enumerable.Range(0, 30), large.SelectMany(BucketsOf));
         Assert.All(large, static output => Assert.InRange(PeerCodec.Encode(((SendToPeer)output).Message).Length, 1, PeerBatch.BytesMax + Cell.PayloadBytesMax + 1_024));

@@ -104,15 +104,15 @@ public sealed class UnreplicatedDataTests
     [Fact]
     public void It_asks_about_few_buckets_at_once_and_comes_to_all_of_them()
     {
-        var buckets = Enumerable.Range(0, Buckets.Count).Where(bucket => !_state.Placement.Map.IsHomeOwner(bucket, Self)).Take(UnreplicatedData.AskedMax + 10).ToArray();
+        var buckets = Enumerable.Range(0, Buckets.Count).Where(bucket => !_state.Placement.Map.IsHomeOwner(bucket, Self)).Take(UnreplicatedData.RequestedBucketsMax + 10).ToArray();
         PutAside([.. buckets.Select(static bucket => (bucket, 1))]);
         for (var round = 0; round < 3 && _lost.CellCount > 0; round++)
         {
             _state.Outbox.Clear();
             PassSeconds(2);
-            _lost.Tend();
+            _lost.OnTick();
             var asks = _state.Outbox.Items.OfType<SendToPeer>().Select(static send => (send.To, ((ContextAsk)send.Message).Bucket)).ToList();
-            Assert.InRange(asks.Select(static ask => ask.Bucket).Distinct().Count(), 1, UnreplicatedData.AskedMax);
+            Assert.InRange(asks.Select(static ask => ask.Bucket).Distinct().Count(), 1, UnreplicatedData.RequestedBucketsMax);
             foreach (var (owner, bucket) in asks) Tell(owner, bucket, 1);
         }
 
@@ -124,7 +124,7 @@ public sealed class UnreplicatedDataTests
     {
         PutAside((Bucket(0), 2));
         PassSeconds(2);
-        _lost.Tend();
+        _lost.OnTick();
         Assert.Empty(_state.Store.Buckets);
     }
 
@@ -145,7 +145,7 @@ public sealed class UnreplicatedDataTests
         var outbox = new Outbox();
         store.Commit(outbox);
         _lost.Receiver.OnRecord(1, outbox.Items.OfType<Persist>().Single().Record);
-        _lost.Begin();
+        _lost.FinishLoading();
     }
 
     // Longer than what stands among the values of a bucket, so that it is an object of its own. Apart, or the caller's frame would keep it.
@@ -160,7 +160,7 @@ public sealed class UnreplicatedDataTests
     {
         var context = new DotContext();
         if (seen > 0) context.AddRange(Writer, 1, seen);
-        _lost.OnTell(owner, new ContextTell(bucket, context));
+        _lost.OnContextResponse(owner, new ContextTell(bucket, context));
     }
 
     // Whom it asks now.
@@ -168,7 +168,7 @@ public sealed class UnreplicatedDataTests
     {
         PassSeconds(2);
         var before = _state.Outbox.Items.Count;
-        _lost.Tend();
+        _lost.OnTick();
         return [.. _state.Outbox.Items.Skip(before).OfType<SendToPeer>().Where(static send => send.Message is ContextAsk).Select(static send => send.To).Order()];
     }
 

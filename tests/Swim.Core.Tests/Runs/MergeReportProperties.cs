@@ -47,7 +47,7 @@ public sealed class MergeReportProperties
         for (var round = 0; round < 100; round++)
         {
             var cells = Enumerable.Range(1, 40).Select(seq => ResultOf((ulong)seq, prng.Next(3), prng.Next(10), prng.Next(3))).ToArray();
-            var winner = cells.Min(RunOrder.OfResults)!;
+            var winner = cells.Min(ResultOrder.WinnerFirst)!;
             var (digest, kept) = Kept(cells);
             Assert.Equal(ResultValue.PerTaskMax, kept.Count);
             Assert.Contains(kept, cell => cell.SameAs(winner));

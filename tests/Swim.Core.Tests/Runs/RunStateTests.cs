@@ -27,9 +27,9 @@ public sealed class RunStateTests
         cluster.RunFor(1_000);
         var tasks = Assert.IsType<Shown>(cluster.Ask(1, new GetCommand("default", submit.Id, TimeSpan.Zero))).View.Tasks;
         var run = cluster.Replicas.Values.Single().Find(submit.Id)!.Run!;
-        var shown = run.Shown = new ShownTasks(tasks.Count);
-        shown.Keep(Hub, tasks[Hub], default);
-        shown.Keep(Leaf, tasks[Leaf], default);
+        var shown = run.ViewCache = new TaskViewCache(tasks.Count);
+        shown.Set(Hub, tasks[Hub], default);
+        shown.Set(Leaf, tasks[Leaf], default);
         Assert.Equal((TaskState.Skipped, false), (run[Leaf], run[Late].IsTerminal()));
 
         cluster.RunFor(2_000);

@@ -22,7 +22,7 @@ public sealed class RunTableTests
 
     public RunTableTests()
     {
-        _store = new CellStore(new HybridLogicalClock()) { Opened = _table.Add };
+        _store = new CellStore(new HybridLogicalClock()) { WorkflowOpened = _table.Add };
         _store.UseWriter(7);
     }
 
@@ -78,18 +78,18 @@ public sealed class RunTableTests
         var cells = Submit(Document, "1");
         var before = cells.Run!;
         Pass(10);
-        Assert.True(DerivedRun.Of(cells) is { IsRestingJob: true, IsAwake: false });
+        Assert.True(DerivedRun.Of(cells) is { IsIdleJob: true, HasTaskStates: false });
         Assert.Equal(TaskState.Pending, cells.Run![0]);
         Fail(cells);
         Pass(3);
-        Assert.False(DerivedRun.Of(cells).IsAwake);
+        Assert.False(DerivedRun.Of(cells).HasTaskStates);
         Assert.Equal(("d", WorkflowState.Failed, 1),
             (DerivedRun.Of(cells).Summary!.Name, DerivedRun.Of(cells).Summary!.Outcome, DerivedRun.Of(cells).Summary!.Failed));
-        Assert.False(DerivedRun.Of(cells).IsAwake);
+        Assert.False(DerivedRun.Of(cells).HasTaskStates);
         Assert.Equal(WorkflowState.Failed, cells.Run!.Outcome);
         Assert.NotSame(before, cells.Run);
         Pass(3);
-        Assert.False(DerivedRun.Of(cells).IsAwake);
+        Assert.False(DerivedRun.Of(cells).HasTaskStates);
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class RunTableTests
 
     private void Pass(int seconds)
     {
-        for (; seconds > 0; seconds--) _table.Tend(new Now((long)++_seq * TimeSpan.TicksPerSecond, 0));
+        for (; seconds > 0; seconds--) _table.OnTick(new Now((long)++_seq * TimeSpan.TicksPerSecond, 0));
     }
 
     private WorkflowCells Submit(string document, string key)
@@ -121,12 +121,12 @@ public sealed class RunTableTests
     private WeakReference TakeLargeRun(string stage)
     {
         var cells = Submit(Document, "1");
-        cells.Charge(1 << 20);
+        cells.ChargeMemory(1 << 20);
         Assert.NotNull(cells.Run);
         Fail(cells);
         if (stage != "changed") Assert.Empty(_table.Open);
-        if (stage == "about to rest") _table.Tend(new Now(1, 1));
-        cells.Home!.Take(cells.Id);
+        if (stage == "about to rest") _table.OnTick(new Now(1, 1));
+        cells.OwningBucket!.RemoveWorkflow(cells.Id);
         return new WeakReference(cells);
     }
 

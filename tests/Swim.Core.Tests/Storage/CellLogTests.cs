@@ -98,7 +98,7 @@ public sealed class CellLogTests
         disk["node-id"] = [1, 2];
         disk["cells-000000000000000g.log"] = [3];
         Assert.Equal(3, Recover(disk, out _).Count);
-        Assert.Equal([FirstFile, "cells-000000000000000g.log", LogEnd.Name, "node-id"], disk.List());
+        Assert.Equal([FirstFile, "cells-000000000000000g.log", LogEnd.FileName, "node-id"], disk.List());
     }
 
     [Fact]
@@ -158,7 +158,7 @@ public sealed class CellLogTests
                 log.Prepare();
                 if (disk is { FailCreate: null, FailSync: null }) refusals++;
                 (disk.FailCreate, disk.FailSync) = (null, null);
-                Assert.DoesNotContain(Segment.NextName, disk.List());
+                Assert.DoesNotContain(Segment.TemporaryName, disk.List());
             }
         }
 
@@ -213,7 +213,7 @@ public sealed class CellLogTests
         Assert.Equal(0x8A9136AA, Crc32C.Of(new byte[32]));
     }
 
-    private static int Unfinished(MemoryDisk disk) => disk.List().Contains(Segment.NextName) ? disk[Segment.NextName].Length : 0;
+    private static int Unfinished(MemoryDisk disk) => disk.List().Contains(Segment.TemporaryName) ? disk[Segment.TemporaryName].Length : 0;
 
     [Theory]
     [InlineData(0, 0)]

@@ -143,13 +143,13 @@ public sealed class CheckpointTests
     public void Every_flipped_bit_in_the_manifest_is_reported_and_nothing_changed()
     {
         var written = Checkpointed(out _);
-        for (var bit = 0; bit < written[CheckpointManifest.Name].Length * 8; bit++)
+        for (var bit = 0; bit < written[CheckpointManifest.FileName].Length * 8; bit++)
         {
-            var disk = WithFlippedBit(written, CheckpointManifest.Name, bit);
+            var disk = WithFlippedBit(written, CheckpointManifest.FileName, bit);
             var before = disk.Copy();
             var error = Xunit.Record.Exception(() => ToyState.Open(disk, _options, out _));
             Assert.True(error is CorruptLogException or LogFormatException, $"bit {bit}: {error}");
-            Assert.Contains(CheckpointManifest.Name, error.Message, StringComparison.Ordinal);
+            Assert.Contains(CheckpointManifest.FileName, error.Message, StringComparison.Ordinal);
             Assert.Equal(before.List(), disk.List());
             Assert.All(before.List(), name => Assert.Equal(before[name], disk[name]));
         }

@@ -78,7 +78,7 @@ public sealed class LogDamageTests
         var disk = Written(_one);
         var bytes = disk[LogHarness.FirstFile];
         var at = OffsetOf(5);
-        bytes[at + LogHead.SizeMin + 6] ^= 1;
+        bytes[at + RecordHeader.SizeMin + 6] ^= 1;
         disk[LogHarness.FirstFile] = bytes;
         var found = Reading.Of(disk, _one);
         Assert.Equal([5], found.Lost(Last));
@@ -120,7 +120,7 @@ public sealed class LogDamageTests
     [Fact]
     public void A_crash_at_any_step_of_an_opening_with_damage_changes_nothing_of_what_is_read()
     {
-        foreach (var offset in new[] { 20, OffsetOf(5) + 8, OffsetOf(5) + LogHead.SizeMin + 6 })
+        foreach (var offset in new[] { 20, OffsetOf(5) + 8, OffsetOf(5) + RecordHeader.SizeMin + 6 })
         {
             var damaged = Flipped(Written(_one), LogHarness.FirstFile, offset * 8);
             var expected = Reading.Of(damaged.Copy(), _one);
@@ -168,7 +168,7 @@ public sealed class LogDamageTests
         state.Log.Dispose();
         var name = disk.List()[0];
         var bytes = disk[name];
-        bytes[SegmentHeader.Size + LogHead.SizeMin + 4] ^= 1;
+        bytes[SegmentHeader.Size + RecordHeader.SizeMin + 4] ^= 1;
         disk[name] = bytes;
         var again = ToyState.Open(disk, options, out var report);
         Assert.Equal([1], again.Damaged);
@@ -232,7 +232,7 @@ public sealed class LogDamageTests
     private static SortedSet<int> BucketsOf(long position) => [(int)(position % 7), 100 + (int)(position % 3)];
 
     private static int OffsetOf(int ordinal) =>
-        SegmentHeader.Size + Enumerable.Range(1, ordinal - 1).Sum(static i => LogHead.FrameSizeOf(LogHarness.Record(i).Length, TouchedBuckets.Of([.. BucketsOf(i)])));
+        SegmentHeader.Size + Enumerable.Range(1, ordinal - 1).Sum(static i => RecordHeader.TotalSizeOf(LogHarness.Record(i).Length, TouchedBuckets.Of([.. BucketsOf(i)])));
 
     private static MemoryDisk Written(CellLogOptions options)
     {

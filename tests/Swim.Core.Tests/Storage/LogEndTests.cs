@@ -68,14 +68,14 @@ public sealed class LogEndTests
     public void A_record_of_the_end_that_is_old_damaged_or_missing_is_no_damage()
     {
         var whole = Written(Small, 30);
-        foreach (var end in (byte[]?[])[Written(Small, 1)[LogEnd.Name], [.. whole[LogEnd.Name].Select(static one => (byte)~one)], [], null])
+        foreach (var end in (byte[]?[])[Written(Small, 1)[LogEnd.FileName], [.. whole[LogEnd.FileName].Select(static one => (byte)~one)], [], null])
         {
             var disk = whole.Copy();
-            if (end is null) disk.Delete(LogEnd.Name);
-            else disk[LogEnd.Name] = end;
+            if (end is null) disk.Delete(LogEnd.FileName);
+            else disk[LogEnd.FileName] = end;
             Assert.Empty(LogInspection.Of(disk).Faults);
             Assert.Equal(Records(1, 30), Recover(disk, out _));
-            Assert.Equal(30, LogEnd.TryRead(disk)!.Through);
+            Assert.Equal(30, LogEnd.TryRead(disk)!.DurablePosition);
         }
     }
 

@@ -69,7 +69,7 @@ public sealed class LogFuzzTests
         {
             var bytes = written.ToArray();
             var payload = Random(prng, prng.Next(50));
-            LogHead.Write(bytes.AsSpan(OffsetOf(7)), seedOfFile, positions[prng.Next(positions.Length)], (uint)prng.NextUInt64() >> prng.Next(32), payload, TouchedBuckets.Every);
+            RecordHeader.Write(bytes.AsSpan(OffsetOf(7)), seedOfFile, positions[prng.Next(positions.Length)], (uint)prng.NextUInt64() >> prng.Next(32), payload, TouchedBuckets.Every);
             if (prng.Chance(300)) bytes.AsSpan(OffsetOf(7) + 4, 4).Fill((byte)prng.NextUInt64());
             var before = GC.GetAllocatedBytesForCurrentThread();
             var count = RecoveredOrReported(new MemoryDisk { [FirstFile] = bytes }, _oneFile);

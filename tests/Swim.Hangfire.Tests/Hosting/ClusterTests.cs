@@ -99,7 +99,7 @@ public sealed class ClusterTests
         host.Jobs.Requeue(parent);
         await host.WaitForStateAsync(parent, "Succeeded");
 
-        await host.Web.Services.GetServices<Client.Chores.Chore>().OfType<Running.ContinuationSweep>().Single().RunAsync(default);
+        await host.Web.Services.GetServices<Client.Hosting.PeriodicService>().OfType<Running.ContinuationSweep>().Single().RunAsync(default);
 
         await host.WaitForStateAsync(child, "Succeeded");
     }

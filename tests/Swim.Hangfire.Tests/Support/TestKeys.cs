@@ -3,7 +3,7 @@ using Swim.Client;
 using Swim.Client.Security;
 using Swim.Node;
 using Swim.Node.Embedding;
-using Swim.Node.Sealing;
+using Swim.Node.Encryption;
 using Swim.Node.Trust;
 
 namespace Swim.Hangfire.Tests.Support;
@@ -17,7 +17,7 @@ internal static class TestKeys
     public static string[] Settings => ["Swim:Node:Tls=On", $"Swim:Node:Keys={Key}"];
 
     public static string Token(string grants) => new Authority(KeysFile.ParseList("keys", Key).Primary).Sign(
-        new ClusterToken(ClusterToken.User, ClusterToken.NewId(), DateTimeOffset.UtcNow.AddDays(1)) { Name = "test", Grants = grants });
+        new ClusterToken(ClusterToken.UserPrefix, ClusterToken.NewId(), DateTimeOffset.UtcNow.AddDays(1)) { Name = "test", Grants = grants });
 
     public static NodeHost Node(this TestHost host) => host.Get<EmbeddedNode>().Started!;
 

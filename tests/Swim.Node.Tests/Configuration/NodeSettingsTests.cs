@@ -88,7 +88,7 @@ public sealed class NodeSettingsTests
     [InlineData("hybrid", "", 50)]
     [InlineData("Hybrid", "30 %", 30)]
     public void The_mode_says_which_share_a_node_asks_to_plan(string mode, string share, int asked) =>
-        Assert.Equal(asked, OwnMeta.Of(Read(Of(("SWIM_ORCHESTRATOR", mode), ("SWIM_CENTRE_SHARE", share))), 1, 2, 3).CentreShare);
+        Assert.Equal(asked, LocalMemberMeta.Of(Read(Of(("SWIM_ORCHESTRATOR", mode), ("SWIM_CENTRE_SHARE", share))), 1, 2, 3).CentreShare);
 
     private static Func<string, string?> Of(params (string Name, string Value)[] variables) =>
         name => Array.Find(variables, variable => variable.Name == name).Value;

@@ -17,7 +17,7 @@ public sealed class DiskSpaceTests
         foreach (var freeMib in new[] { 81, 79, 85, 91 })
         {
             Look(0, freeMib, 500);
-            states.Add(_space.IsShort);
+            states.Add(_space.IsLow);
         }
 
         Assert.Equal([false, true, true, false], states);
@@ -26,22 +26,22 @@ public sealed class DiskSpaceTests
     [Fact]
     public void A_node_without_history_files_is_never_short()
     {
-        _space.Look(default, 1, new HistoryLook(0, 0, 0), 20 << 20);
+        _space.Update(default, 1, new HistoryLook(0, 0, 0), 20 << 20);
 
-        Assert.False(_space.IsShort);
+        Assert.False(_space.IsLow);
     }
 
     [Fact]
     public void The_disk_lasts_as_long_as_the_growth_of_the_last_day_allows()
     {
         Look(0, 1_180, 100);
-        Assert.Null(_space.Lasts);
+        Assert.Null(_space.TimeUntilLow);
 
         Look(10, 1_080, 200);
-        Assert.Equal(100, _space.Lasts!.Value.TotalHours, precision: 3);
+        Assert.Equal(100, _space.TimeUntilLow!.Value.TotalHours, precision: 3);
 
         Look(30, 1_080, 200);
-        Assert.Null(_space.Lasts);
+        Assert.Null(_space.TimeUntilLow);
     }
 
     [Fact]
@@ -52,5 +52,5 @@ public sealed class DiskSpaceTests
     }
 
     private void Look(int hours, long freeMib, long historyMib) =>
-        _space.Look(new Now(hours * TimeSpan.TicksPerHour, 0), freeMib << 20, new HistoryLook(1, historyMib << 20, 1), 20 << 20);
+        _space.Update(new Now(hours * TimeSpan.TicksPerHour, 0), freeMib << 20, new HistoryLook(1, historyMib << 20, 1), 20 << 20);
 }

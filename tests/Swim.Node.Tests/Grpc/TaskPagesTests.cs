@@ -59,7 +59,7 @@ public sealed class TaskPagesTests
         var delta = feed.Next(Of(WorkflowState.Cancelled, tasks, dependencies, 100))!;
         foreach (var news in new[] { snapshot, delta })
         {
-            var parts = TaskPages.PartsOf(news).Select(static part => (Bytes: part.CalculateSize(), part.More, part.ResumeToken, Tasks: (part.Snapshot?.Tasks ?? part.Delta.Tasks).ToList())).ToList();
+            var parts = TaskPages.SplitEvent(news).Select(static part => (Bytes: part.CalculateSize(), part.More, part.ResumeToken, Tasks: (part.Snapshot?.Tasks ?? part.Delta.Tasks).ToList())).ToList();
             Assert.All(parts, static part => Assert.InRange(part.Bytes, 1, StockBytesMax - 1));
             Assert.All(parts.SkipLast(1), static part => Assert.Equal((true, 0), (part.More, part.ResumeToken.Length)));
             Assert.Equal((false, news.ResumeToken), (parts[^1].More, parts[^1].ResumeToken));

@@ -27,7 +27,7 @@ public sealed class ConnectionPlacesTests(LiveNode node) : IClassFixture<LiveNod
         var idle = new List<Socket>();
         try
         {
-            for (var i = 0; i < PlaceShares.Max + 10; i++)
+            for (var i = 0; i < ConnectionQuota.Max + 10; i++)
             {
                 idle.Add(new Socket(SocketType.Stream, ProtocolType.Tcp));
                 await idle[^1].ConnectAsync(IPAddress.Loopback, node.Host.GrpcPort);

@@ -43,7 +43,7 @@ public sealed class InputLoopTests
     {
         var served = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
         var (often, last, calls) = (new NodeTimer(2, 0, 0), new NodeTimer(1, 0, 0), 0);
-        using var loop = new InputLoop("test", 8, ThreadPriority.Normal, OnTimer, served.SetException) { Coalesced = often };
+        using var loop = new InputLoop("test", 8, ThreadPriority.Normal, OnTimer, served.SetException) { CoalescedTimer = often };
         loop.Post(now => Array.ForEach([often, often, often, last], timer => loop.SetTimer(timer, now.Ticks)));
 
         loop.Start();
@@ -91,7 +91,7 @@ public sealed class InputLoopTests
 
         loop.PostTogether(() =>
         {
-            loop.Post(_ => waiting.SetResult(loop.Waiting));
+            loop.Post(_ => waiting.SetResult(loop.QueueLength));
             Thread.Sleep(20);
             loop.Post(static _ => { });
         });

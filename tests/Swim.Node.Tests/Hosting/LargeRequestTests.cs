@@ -132,9 +132,9 @@ public sealed class LargeRequestTests
     [Fact]
     public void Of_two_that_grow_together_one_goes_on()
     {
-        var all = new LargeRequests(new MemoryShares(1_024 * Mib), heapBytes: 600 * Mib);
-        using var first = new Transfer(all, new DefaultHttpContext());
-        using var second = new Transfer(all, new DefaultHttpContext());
+        var all = new LargeRequestLimiter(new MemoryShares(1_024 * Mib), heapBytes: 600 * Mib);
+        using var first = new TransferMonitor(all, new DefaultHttpContext());
+        using var second = new TransferMonitor(all, new DefaultHttpContext());
         first.OnArrived(8 * Mib);
         second.OnArrived(32 * Mib);
 
@@ -148,9 +148,9 @@ public sealed class LargeRequestTests
     [Fact]
     public void An_application_rejects_only_requests_that_could_fill_its_heap()
     {
-        var all = new LargeRequests(new MemoryShares(96 * Mib), heapBytes: 96 * Mib) { IsInApplication = true };
-        using var first = new Transfer(all, new DefaultHttpContext());
-        using var second = new Transfer(all, new DefaultHttpContext());
+        var all = new LargeRequestLimiter(new MemoryShares(96 * Mib), heapBytes: 96 * Mib) { IsInApplication = true };
+        using var first = new TransferMonitor(all, new DefaultHttpContext());
+        using var second = new TransferMonitor(all, new DefaultHttpContext());
         first.OnArrived(31 * Mib);
         second.OnArrived(Mib);
 

@@ -34,10 +34,10 @@ public sealed class OriginMembersTests : IDisposable
         await (await NodeHost.StartAsync(options with { Forgetting = new() { Grace = grace, HintTtl = grace / 2 } })).DisposeAsync();
 
         using var disk = LinuxDisk.OpenDirectory(_home.FullName);
-        var identity = Identity.Open(disk);
-        MemberRecord[] joined = [.. identity.Known, new(new NodeId(7), 1, 0, MemberState.Alive, new MemberMeta("other", "h", 1, 2, 3, "", 1))];
-        var settings = OriginMembers.Recall(disk, identity with { Known = joined }, new ReplicaSettings(identity.Id, 1));
-        Assert.True(settings.OwesOrigin);
+        var identity = NodeIdentity.Open(disk);
+        MemberRecord[] joined = [.. identity.SavedMembers, new(new NodeId(7), 1, 0, MemberState.Alive, new MemberMeta("other", "h", 1, 2, 3, "", 1))];
+        var settings = OriginMembers.Load(disk, identity with { SavedMembers = joined }, new ReplicaSettings(identity.Id, 1));
+        Assert.True(settings.HasPendingOrigin);
         Assert.Equal([identity.Id], settings.KnownMembers);
     }
 }

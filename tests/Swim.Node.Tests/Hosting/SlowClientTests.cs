@@ -15,7 +15,7 @@ public sealed class SlowClientTests
     private const int Mib = 1 << 20;
 
     private readonly FakeTimeProvider _clock = new();
-    private readonly LargeRequests _all;
+    private readonly LargeRequestLimiter _all;
 
     public SlowClientTests() => _all = new(new MemoryShares(256 * Mib), 256 * Mib) { Clock = _clock };
 
@@ -45,7 +45,7 @@ public sealed class SlowClientTests
     [InlineData(70_000, 16, null)]
     public void A_reader_is_aborted_sooner_as_unread_responses_accumulate(int bytesPerSecond, int mibOfOthers, int? abortedAt)
     {
-        using Transfer reader = Begin(), other = Begin();
+        using TransferMonitor reader = Begin(), other = Begin();
         using IDisposable? response = reader.BeginResponse(20 * Mib), others = other.BeginResponse(mibOfOthers * Mib);
 
         Assert.Equal(abortedAt, SecondsUntilAborted(reader, bytesPerSecond, static () => { }));
@@ -76,15 +76,15 @@ public sealed class SlowClientTests
         var serving = _all.InvokeAsync(call, new("Read", Audience.Users), async http =>
         {
             if (contentType == "application/grpc") http.Response.BodyWriter.Write(sent);
-            else await Transfer.WriteAsync(http.Response, sent, default);
+            else await TransferMonitor.WriteAsync(http.Response, sent, default);
         });
         _clock.Advance(TimeSpan.FromMinutes(1));
-        Assert.Equal(2 * Mib, _all.Unread.Used);
+        Assert.Equal(2 * Mib, _all.UnreadResponses.Used);
         await network.Reader.AsStream().ReadExactlyAsync(received);
         await serving;
 
         Assert.True(sent.AsSpan().SequenceEqual(received));
-        Assert.Equal(0, _all.Unread.Used);
+        Assert.Equal(0, _all.UnreadResponses.Used);
     }
 
     [Fact]
@@ -103,14 +103,14 @@ public sealed class SlowClientTests
         (await small).Dispose();
         first.Dispose();
         lease.Close();
-        lease.Keep(await oversized);
+        lease.Replace(await oversized);
 
         Assert.Equal(0, quota.Used);
     }
 
-    private Transfer Begin() => new(_all, new DefaultHttpContext());
+    private TransferMonitor Begin() => new(_all, new DefaultHttpContext());
 
-    private int? SecondsUntilAborted(Transfer transfer, int bytesPerSecond, Action meanwhile)
+    private int? SecondsUntilAborted(TransferMonitor transfer, int bytesPerSecond, Action meanwhile)
     {
         for (var tick = 1; tick <= 400; tick++)
         {

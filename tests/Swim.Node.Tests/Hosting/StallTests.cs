@@ -120,7 +120,7 @@ public sealed class StallTests : IAsyncLifetime, ILoggerProvider, ILogger
         await client.StartAsync(Delayed);
 
         await UntilAsync(async () => await ProbeAsync(hung, "readyz") == HttpStatusCode.ServiceUnavailable);
-        Assert.Contains("disk", hung.Parts.WhyNotReady, StringComparison.Ordinal);
+        Assert.Contains("disk", hung.Parts.NotReadyReason, StringComparison.Ordinal);
         foreach (var job in jobs) Assert.Equal(WorkflowState.Succeeded, (await job.EndAsync().WaitAsync(Patience)).State);
 
         _released.Set();
@@ -147,9 +147,9 @@ public sealed class StallTests : IAsyncLifetime, ILoggerProvider, ILogger
     [InlineData(0, 0, 0, false)]
     public void A_thread_pool_that_is_idle_or_overloaded_is_not_blocked(int pending, int perLook, int cpuMs, bool isBlocked)
     {
-        var watch = new ThreadPoolWatch();
-        for (var look = 0; look < 80; look++) watch.Look(pending, look * perLook, TimeSpan.FromMilliseconds(look * cpuMs));
-        Assert.Equal(isBlocked, watch.Looks == 80);
+        var watch = new ThreadPoolMonitor();
+        for (var look = 0; look < 80; look++) watch.Sample(pending, look * perLook, TimeSpan.FromMilliseconds(look * cpuMs));
+        Assert.Equal(isBlocked, watch.StalledSamples == 80);
     }
 
     [Fact]
@@ -168,24 +168,24 @@ public sealed class StallTests : IAsyncLifetime, ILoggerProvider, ILogger
     [Fact]
     public void Only_what_was_in_hand_most_of_the_time_is_blamed()
     {
-        var (watch, one, other) = (new StallWatch(), new Core.Cells.Subject(new(1, 1)), new Core.Cells.Subject(new(2, 2)));
-        foreach (var seen in new[] { one, one, other, one, other }) watch.Look(7, seen);
-        Assert.Equal((4, null), (watch.Looks, watch.Culprit));
-        watch.Look(7, other);
+        var (watch, one, other) = (new StallDetector(), new Core.Cells.Subject(new(1, 1)), new Core.Cells.Subject(new(2, 2)));
+        foreach (var seen in new[] { one, one, other, one, other }) watch.Sample(7, seen);
+        Assert.Equal((4, null), (watch.StalledSamples, watch.Culprit));
+        watch.Sample(7, other);
         Assert.Equal(other, watch.Culprit);
-        watch.Look(8, default);
-        watch.Look(8, default);
-        Assert.Equal((0, null), (watch.Looks, watch.Culprit));
+        watch.Sample(8, default);
+        watch.Sample(8, default);
+        Assert.Equal((0, null), (watch.StalledSamples, watch.Culprit));
     }
 
     [Fact]
     public void A_long_pass_over_all_workflows_is_no_stall_until_it_stays_at_one()
     {
-        var watch = new StallWatch();
-        for (var passed = 1; passed <= 100; passed++) watch.Look(7, passed: passed);
-        Assert.Equal(0, watch.Looks);
-        watch.Look(7, passed: 100);
-        Assert.Equal(1, watch.Looks);
+        var watch = new StallDetector();
+        for (var passed = 1; passed <= 100; passed++) watch.Sample(7, progress: passed);
+        Assert.Equal(0, watch.StalledSamples);
+        watch.Sample(7, progress: 100);
+        Assert.Equal(1, watch.StalledSamples);
     }
 
     ILogger ILoggerProvider.CreateLogger(string categoryName) => this;
@@ -233,9 +233,9 @@ public sealed class StallTests : IAsyncLifetime, ILoggerProvider, ILogger
             LogSegmentBytes = 1 << 20,
             Seeds = seed is null ? [] : [new HostPort("127.0.0.1", seed.GrpcPort)],
             StallTimes = isFaulty
-                ? new() { Notice = TimeSpan.FromSeconds(6), DiskNotice = TimeSpan.FromSeconds(6), End = endsAfter ?? TimeSpan.FromHours(1) }
+                ? new() { LoopTimeout = TimeSpan.FromSeconds(6), DiskTimeout = TimeSpan.FromSeconds(6), FatalTimeout = endsAfter ?? TimeSpan.FromHours(1) }
                 : new(),
-            TicksOf = (cron, _) => new ScheduleTicks(afterMs =>
+            ParseCron = (cron, _) => new ScheduleTicks(afterMs =>
             {
                 if (isFaulty && cron == Bad) _fault?.Invoke();
                 return Timetables.Every(cron)!(afterMs);

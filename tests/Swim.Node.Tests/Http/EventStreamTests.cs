@@ -56,7 +56,7 @@ public sealed class EventStreamTests
         Assert.EndsWith("}\n\n", Text(), StringComparison.Ordinal);
     }
 
-    private Task TellAsync(TimeSpan keepAlive) => new EventStream(_context.Response, keepAlive).TellAsync(_events.Reader, CancellationToken.None);
+    private Task TellAsync(TimeSpan keepAlive) => new EventStream(_context.Response, keepAlive).WriteAllAsync(_events.Reader, CancellationToken.None);
 
     private string Text()
     {

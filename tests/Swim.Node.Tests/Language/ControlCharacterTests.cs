@@ -48,7 +48,7 @@ public sealed class ControlCharacterTests(TwoNodes nodes)
     public async Task A_command_cannot_print_them_by_any_method()
     {
         using var printed = new StringWriter();
-        await using var guarded = new GuardedWriter(printed);
+        await using var guarded = new EscapingWriter(printed);
         guarded.Write(Odd.AsSpan());
         guarded.WriteLine(Odd);
         await guarded.WriteLineAsync(Odd);

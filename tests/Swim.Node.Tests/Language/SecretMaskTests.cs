@@ -16,7 +16,7 @@ public sealed class SecretMaskTests
     public void A_secret_is_found_as_a_URL_carries_it(string secret, string echoed)
     {
         var mask = new SecretMask([secret]);
-        Assert.True(mask.IsIn(Encoding.UTF8.GetBytes($"?k={echoed}&")));
+        Assert.True(mask.ContainsSecret(Encoding.UTF8.GetBytes($"?k={echoed}&")));
         Assert.Equal($"?k={new string('*', echoed.Length)}&", mask.Hide($"?k={echoed}&"));
     }
 

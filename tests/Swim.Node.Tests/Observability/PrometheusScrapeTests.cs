@@ -97,7 +97,7 @@ public sealed class PrometheusScrapeTests : IDisposable
     [Fact]
     public void Faults_of_connections_are_no_events()
     {
-        _counters.Add(ConnectionFaults.Prefix + "reset");
+        _counters.Add(ConnectionErrorCounter.Prefix + "reset");
         Assert.Contains("swim_connection_faults_total{fault=\"reset\"} 1", Lines);
         Assert.DoesNotContain(Lines, static line => line.StartsWith("swim_events_total{", StringComparison.Ordinal));
     }

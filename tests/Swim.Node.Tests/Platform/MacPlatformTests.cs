@@ -32,7 +32,7 @@ public sealed class MacPlatformTests
     public async Task A_receive_waits_for_a_packet_and_ends_with_its_socket()
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-        _platform.PrepareDatagrams(socket);
+        _platform.ConfigureUdpSocket(socket);
         socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         Task<int> Receive() => Task.Factory.StartNew(() => socket.Receive(new byte[8]), TaskCreationOptions.LongRunning);
 

@@ -2,8 +2,8 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
+using Swim.Node.Encryption;
 using Swim.Node.Platform;
-using Swim.Node.Sealing;
 using Swim.Node.Trust;
 using Xunit;
 
@@ -20,7 +20,7 @@ public sealed class StoredKeyTests
 
         using var stored = StoredKey.Reload(issued);
 
-        Assert.Equal(new NodeProof($"{new NodeId(7)}", authority.Pin, null), NodeProof.Of(stored, authority.Pin.Equals, DateTimeOffset.UtcNow));
+        Assert.Equal(new NodeCertificateCheck($"{new NodeId(7)}", authority.Pin, null), NodeCertificateCheck.Validate(stored, authority.Pin.Equals, DateTimeOffset.UtcNow));
         using var own = stored.GetECDsaPrivateKey()!;
         using var others = shown.GetECDsaPublicKey()!;
         byte[] data = [1];

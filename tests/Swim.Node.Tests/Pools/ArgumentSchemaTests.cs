@@ -87,6 +87,6 @@ public sealed class ArgumentSchemaTests
     {
         var groups = schemas.Select(static schema =>
             new WorkerGroup(1, "a", ["a:b"], [], false) { Schemas = [Json($"properties: {{ x: {schema} }}").ToJsonString()] });
-        return new ArgumentCheck(groups).FaultsIn("a:b", Json($"x: {value}")).Select(static fault => fault.Message);
+        return new ArgumentCheck(groups).Validate("a:b", Json($"x: {value}")).Select(static fault => fault.Message);
     }
 }

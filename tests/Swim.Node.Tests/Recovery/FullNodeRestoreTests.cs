@@ -92,7 +92,7 @@ public sealed class FullNodeRestoreTests(ITestOutputHelper output) : IDisposable
         return _trees.ConvertAll(place =>
         {
             var bucket = store.Find(Buckets.BucketOf(place))!;
-            store.Packs.LoadAt(bucket, [place]);
+            store.ArchiveRecovery.LoadAt(bucket, [place]);
             return bucket.Workflows.Where(cells => cells.RootId.Place == place).SelectMany(static cells => cells.All)
                 .Aggregate(UInt128.Zero, static (digest, cell) => digest ^ cell.WideDigest);
         });

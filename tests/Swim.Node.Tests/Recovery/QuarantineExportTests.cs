@@ -171,7 +171,7 @@ public sealed class QuarantineExportTests : IDisposable
            orderby cells.Created
            let submission = cells.Submission!
            let schedule = StoredSchedule.Of(cells)
-           let terms = schedule?.Terms ?? submission.Terms ?? new()
+           let terms = schedule?.Options ?? submission.Options ?? new()
            select string.Join(
                '|', submission.Namespace, submission.Key, schedule?.Name, schedule?.Timing, cells.IsPaused,
                terms.Policy, terms.After, terms.EvenIfFailed, terms.FailureHandler, TextOf(terms.Headers),
@@ -192,7 +192,7 @@ public sealed class QuarantineExportTests : IDisposable
     }
 
     // Writes the data directory of a node whose only workflow was rejected by the other owners.
-    private void Quarantine(string canonical, Core.Contract.JobTerms? terms = null)
+    private void Quarantine(string canonical, Core.Contract.SubmissionOptions? terms = null)
     {
         var store = new CellStore(new HybridLogicalClock());
         using var disk = LinuxDisk.OpenDirectory(Data);
@@ -201,12 +201,12 @@ public sealed class QuarantineExportTests : IDisposable
         var empty = Blob.Of(default);
         var submission = new DefinitionValue("default", "key", Core.Contract.AckLevel.K, Blob.Of(Encoding.UTF8.GetBytes(canonical)), empty)
         {
-            Terms = terms,
+            Options = terms,
         };
         store.UseWriter(1);
         store.Write(Owner, HlcTimestamp.From(1, 0), new CellKey(id, CellKind.Definition, default), CellPayloads.Encode(submission));
         store.Write(Owner, HlcTimestamp.From(1, 1), new CellKey(id, CellKind.Plan, default), CellPayloads.Encode(empty));
-        store.Forget(new Forgetting(store.Find(id)!.Bucket, HlcTimestamp.Zero, [], [id]));
+        store.Purge(new PurgeRecord(store.Find(id)!.Bucket, HlcTimestamp.Zero, [], [id]));
         Unsealing.WriteCheckpoint(store, log);
     }
 

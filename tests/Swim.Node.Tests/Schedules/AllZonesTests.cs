@@ -63,7 +63,7 @@ public sealed class AllZonesTests
     [InlineData("Australia/Lord_Howe")]
     public void A_zone_that_is_read_from_the_machine_has_the_same_ticks(string name)
     {
-        var (zone, rules) = (Zones.Value.Single(one => one.Zone == name), TimeZones.FindOnThisMachine(name)!);
+        var (zone, rules) = (Zones.Value.Single(one => one.Zone == name), TimeZones.FindSystemZone(name)!);
         Assert.Equal(4, zone.Changes.Count());
         foreach (var cron in Crons.Keys)
             Assert.Empty(zone.Changes.Select(at => FaultOf(CronTimes.Of(cron, rules, out _)!, cron, zone, at)).OfType<string>());

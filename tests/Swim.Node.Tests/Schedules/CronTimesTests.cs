@@ -27,8 +27,8 @@ public sealed class CronTimesTests
     public void Ticks_follow_real_time_zones(string cron, string name, string after, string ticks)
     {
         var zone = TimeZones.Find(name)!;
-        var next = CronTimes.Of(cron, zone.Name)!.After(CronTimes.TimeOf(after, zone)!.Value).Take(3);
-        Assert.Equal(ticks, string.Join(' ', next.Select(tick => CronTimes.TextOf(tick, zone).Remove(16, 3)[8..])));
+        var next = CronTimes.Of(cron, zone.Name)!.After(CronTimes.ParseTime(after, zone)!.Value).Take(3);
+        Assert.Equal(ticks, string.Join(' ', next.Select(tick => CronTimes.Format(tick, zone).Remove(16, 3)[8..])));
     }
 
     [Theory]
@@ -38,7 +38,7 @@ public sealed class CronTimesTests
     public void A_time_of_a_backfill_is_the_moment_of_its_tick(string given, string moment)
     {
         var zone = TimeZones.Find("Europe/Berlin")!;
-        Assert.Equal(moment, CronTimes.TextOf(CronTimes.TimeOf(given, zone)!.Value, zone));
+        Assert.Equal(moment, CronTimes.Format(CronTimes.ParseTime(given, zone)!.Value, zone));
     }
 
     [Theory]

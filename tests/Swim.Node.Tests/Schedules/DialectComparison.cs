@@ -69,10 +69,10 @@ internal static class DialectComparison
                 afterMs = actual;
             }
 
-            string Text(long unixMs) => CronTimes.TextOf(unixMs, zone);
+            string Text(long unixMs) => CronTimes.Format(unixMs, zone);
         }
 
-        return CronWords.Of(cron).Length > 0 ? null : $"'{cron}' has no description";
+        return CronDescriber.Describe(cron).Length > 0 ? null : $"'{cron}' has no description";
     }
 
     private static long StartIn(NamedZone zone, Random random)

@@ -5,7 +5,7 @@ using Swim.Client;
 using Swim.Client.Security;
 using Swim.Core.Primitives;
 using Swim.Node.Configuration;
-using Swim.Node.Sealing;
+using Swim.Node.Encryption;
 using Swim.Node.Tests.Disk;
 using Swim.Node.Tests.Transport.Sealing;
 using Swim.Node.Trust;
@@ -37,7 +37,7 @@ internal sealed class ClosedCluster : IAsyncDisposable, ILoggerProvider, ILogger
     }
 
     public static ClusterToken Unsigned(string grants) =>
-        new(ClusterToken.User, ClusterToken.NewId(), DateTimeOffset.UtcNow.AddDays(9)) { Name = "ada", Grants = grants };
+        new(ClusterToken.UserPrefix, ClusterToken.NewId(), DateTimeOffset.UtcNow.AddDays(9)) { Name = "ada", Grants = grants };
 
     public static string Token(string grants = "admin") => First.Sign(Unsigned(grants));
 
@@ -80,7 +80,7 @@ internal sealed class ClosedCluster : IAsyncDisposable, ILoggerProvider, ILogger
     public HttpClient Http(string? token = null, Authority? certifier = null)
     {
         var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
-        (handler.SslOptions.CertificateChainPolicy = NodeProof.OfflinePolicy()).CustomTrustStore.Add(First.Root);
+        (handler.SslOptions.CertificateChainPolicy = NodeCertificateCheck.OfflinePolicy()).CustomTrustStore.Add(First.Root);
         if (certifier?.Issue(new NodeId(7), [], DateTimeOffset.UtcNow) is { } own)
             handler.SslOptions.ClientCertificateContext = System.Net.Security.SslStreamCertificateContext.Create(own, null, offline: true);
         var http = Own(new HttpClient(handler) { BaseAddress = new Uri($"https://127.0.0.1:{this[0].HttpPort}") });

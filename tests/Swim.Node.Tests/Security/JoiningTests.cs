@@ -37,7 +37,7 @@ public sealed class JoiningTests
     public async Task Each_bad_join_token_is_refused_with_its_reason_and_so_is_a_good_one_while_keys_change()
     {
         await using var cluster = await StartAsync(1);
-        var token = cluster[0].Parts.Security!.Contact.NewToken(ClusterToken.Join, DateTimeOffset.UtcNow.AddHours(1));
+        var token = cluster[0].Parts.Security!.Contact.NewToken(ClusterToken.JoinPrefix, DateTimeOffset.UtcNow.AddHours(1));
         await cluster.Client(Token()).RevokeTokenAsync((token with { Id = 5 }).IdText);
         await RefusedAsync("expired at", First.Sign(token with { Expires = DateTimeOffset.UtcNow.AddSeconds(-5) }));
         await RefusedAsync("cut off", First.Sign(token)[..^9]);
@@ -64,7 +64,7 @@ public sealed class JoiningTests
         await using var cluster = new ClosedCluster();
         using var impostor = new TcpListener(IPAddress.Loopback, 0);
         impostor.Start();
-        var token = First.Sign(Unsigned("") with { Prefix = ClusterToken.Join, Addresses = $"{impostor.LocalEndpoint}" });
+        var token = First.Sign(Unsigned("") with { Prefix = ClusterToken.JoinPrefix, Addresses = $"{impostor.LocalEndpoint}" });
         var joining = cluster.StartNodeAsync(0, Joining(token));
         await using var stream = new SslStream((await impostor.AcceptTcpClientAsync()).GetStream());
         var read = 0;
@@ -125,8 +125,8 @@ public sealed class JoiningTests
     public void An_open_node_names_the_three_ways_unless_it_is_meant_so(string bind, TlsMode? tls, bool isOpen, string warning)
     {
         var options = new NodeOptions { Bind = bind, Tls = tls };
-        Assert.Equal(isOpen, Openness.IsOpen(options));
-        Assert.Matches(warning, Openness.WarningFor(options));
+        Assert.Equal(isOpen, OpenAccessCheck.IsOpen(options));
+        Assert.Matches(warning, OpenAccessCheck.WarningFor(options));
     }
 
     [Theory]

@@ -43,7 +43,7 @@ public sealed class LateMemberTests : IDisposable
         await using var cluster = new ClosedCluster();
         using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        var token = Unsigned("") with { Prefix = ClusterToken.Join, Addresses = $"{closed.LocalEndPoint}" };
+        var token = Unsigned("") with { Prefix = ClusterToken.JoinPrefix, Addresses = $"{closed.LocalEndPoint}" };
         using var stop = new CancellationTokenSource();
         var joining = JoinAsync(cluster, First.Sign(token), stop.Token);
         await UntilAsync(() => _error.Has("Trying again"));
@@ -58,7 +58,7 @@ public sealed class LateMemberTests : IDisposable
     public async Task A_refusal_or_another_cluster_ends_it_at_once()
     {
         await using var cluster = await StartAsync(1);
-        var token = cluster[0].Parts.Security!.Contact.NewToken(ClusterToken.Join, DateTimeOffset.UtcNow.AddHours(1));
+        var token = cluster[0].Parts.Security!.Contact.NewToken(ClusterToken.JoinPrefix, DateTimeOffset.UtcNow.AddHours(1));
 
         Assert.Equal(ExitCode.Failed, await JoinAsync(cluster, First.Sign(token with { Cluster = "x" }), default));
         Assert.Equal(ExitCode.Failed, await JoinAsync(cluster, Second.Sign(token), default));

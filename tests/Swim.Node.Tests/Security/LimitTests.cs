@@ -36,7 +36,7 @@ public sealed class LimitTests
         using var limits = new CallLimits(5_000);
         var rule = ApiMethods.All.SingleOrDefault(one => one.Rule.Name == method)?.Rule ?? new(method, Audience.Probes);
         var call = new ApiCall(new Microsoft.AspNetCore.Http.DefaultHttpContext(), rule);
-        (call.Token, call.Doubt) = (Unsigned("read"), hasToken ? null : Denial.NoToken);
+        (call.Token, call.AuthenticationFailure) = (Unsigned("read"), hasToken ? null : Denial.TokenRequired);
         var turns = Enumerable.Range(0, 600).Select(_ => limits.Enter(call)!).ToList();
         Assert.Equal(most, turns.Count(static turn => turn.IsAcquired));
         turns[0].Dispose();

@@ -15,7 +15,7 @@ public sealed class ProofTests
     {
         // Computed from docs/internals/protocol.md with other tools.
         Assert.Equal("22f6bd967380a8fe34e047ca01038cbd6f78ff61eb70284681797ce8a5acdc04", First.Pin);
-        Assert.EndsWith("fW3Q5-blSpoBinsyePvqgVmf7VU", First.Sign(new ClusterToken(ClusterToken.User, 1, DateTimeOffset.UnixEpoch)));
+        Assert.EndsWith("fW3Q5-blSpoBinsyePvqgVmf7VU", First.Sign(new ClusterToken(ClusterToken.UserPrefix, 1, DateTimeOffset.UnixEpoch)));
     }
 
     [Fact]
@@ -23,7 +23,7 @@ public sealed class ProofTests
     {
         var text = Token("read@a");
         Assert.True(IsAccepted(WithCheck(SignedOf(text))));
-        Assert.False(IsAccepted(ClusterToken.Join + text[6..]));
+        Assert.False(IsAccepted(ClusterToken.JoinPrefix + text[6..]));
         for (var bit = 0; bit < 8 * SignedOf(text).Length; bit++)
         {
             var bytes = SignedOf(text);
@@ -37,11 +37,11 @@ public sealed class ProofTests
     {
         var now = DateTimeOffset.UtcNow;
         var leaf = First.Issue(new NodeId(7), [], now);
-        Assert.Equal(new NodeProof($"{new NodeId(7)}", First.Pin, null), NodeProof.Of(leaf, First.Pin.Equals, now.AddHours(23)));
-        Assert.All([-25, 25], hours => Assert.Contains("clocks", NodeProof.Of(leaf, First.Pin.Equals, now.AddHours(hours)).Fault));
+        Assert.Equal(new NodeCertificateCheck($"{new NodeId(7)}", First.Pin, null), NodeCertificateCheck.Validate(leaf, First.Pin.Equals, now.AddHours(23)));
+        Assert.All([-25, 25], hours => Assert.Contains("clocks", NodeCertificateCheck.Validate(leaf, First.Pin.Equals, now.AddHours(hours)).Error));
         Assert.All(
             [Forged(), First.Root, Second.Issue(new NodeId(7), [], now), null],
-            other => Assert.True(NodeProof.Of(other, First.Pin.Equals, now) is { Node: "", Fault: not null }));
+            other => Assert.True(NodeCertificateCheck.Validate(other, First.Pin.Equals, now) is { Node: "", Error: not null }));
     }
 
     /// <summary>With the issuer and all the names of a true one.</summary>

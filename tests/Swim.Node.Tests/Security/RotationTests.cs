@@ -23,7 +23,7 @@ public sealed class RotationTests
         {
             clock.By += TimeSpan.FromHours(8);
             await UnderLoadAsync(old, () => UntilAsync(
-                () => !Enumerable.Range(0, 3).Any(node => cluster[node].Parts.Security!.Tls.Trust.IsDue(clock.GetUtcNow()))));
+                () => !Enumerable.Range(0, 3).Any(node => cluster[node].Parts.Security!.Tls.Trust.IsRenewalDue(clock.GetUtcNow()))));
         }
 
         var parcel = KeyParcel.Pack(Second.Key, First.Key);

@@ -45,7 +45,7 @@ public sealed class StrangerFuzzTests
             X509Certificate2? leaf = null;
             if (Record.Exception(() => leaf = X509CertificateLoader.LoadCertificate(Damaged(whole))) is CryptographicException) continue;
             var before = GC.GetAllocatedBytesForCurrentThread();
-            if (NodeProof.Of(leaf, First.Pin.Equals, DateTimeOffset.UtcNow).Fault is null)
+            if (NodeCertificateCheck.Validate(leaf, First.Pin.Equals, DateTimeOffset.UtcNow).Error is null)
                 Assert.Equal(Content(whole), Content(leaf!.RawData));
             // The first ones load the machine's certificate stores.
             if (++judged > 50) Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 4 << 20);
@@ -98,7 +98,7 @@ public sealed class StrangerFuzzTests
         using var tcp = new TcpClient { NoDelay = true };
         await tcp.ConnectAsync(IPAddress.Loopback, port);
         await using Stream stream = byTls ? new SslStream(tcp.GetStream()) : tcp.GetStream();
-        var options = new SslClientAuthenticationOptions { TargetHost = "localhost", CertificateChainPolicy = NodeProof.OfflinePolicy() };
+        var options = new SslClientAuthenticationOptions { TargetHost = "localhost", CertificateChainPolicy = NodeCertificateCheck.OfflinePolicy() };
         options.CertificateChainPolicy.CustomTrustStore.Add(First.Root);
         if (stream is SslStream secured) await secured.AuthenticateAsClientAsync(options);
         await stream.WriteAsync(bytes);
@@ -110,7 +110,7 @@ public sealed class StrangerFuzzTests
     private static async Task<byte[]> HelloAsync()
     {
         var sent = new MemoryStream();
-        await Assert.ThrowsAsync<HandshakeException>(() => TlsDial.For(ClusterToken.Read(Token())!).SecureAsync(sent, default));
+        await Assert.ThrowsAsync<HandshakeException>(() => TlsConnector.For(ClusterToken.Read(Token())!).SecureAsync(sent, default));
         return sent.ToArray();
     }
 

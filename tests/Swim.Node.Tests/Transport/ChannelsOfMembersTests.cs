@@ -20,7 +20,7 @@ public sealed class ChannelsOfMembersTests
         await using var streams = new PeerStreams(channels, () => members, [], new Counters(), new PeerMetrics(meter), static _ => { });
         var before = Enumerable.Range(1, 4).Select(port => channels.To($"127.0.0.1:{port}")).ToList();
 
-        streams.Keep(members);
+        streams.RetainMembers(members);
 
         Assert.Equal([true, true, false, false], before.Select((channel, at) => channel == channels.To($"127.0.0.1:{at + 1}")));
     }

@@ -29,7 +29,7 @@ public sealed class NamesTests
         IPAddress[] answer = wasKnown ? [IPAddress.Parse("127.0.0.2")] : [];
         using var udp = new UdpPort(IPAddress.Loopback, 0, new Counters(), new PeerMetrics(meter)) { Lookup = (_, _) => Task.FromResult(answer) };
         udp.Send("pod", port, new byte[1]);
-        if (wasKnown) udp.Doubt("pod", port);
+        if (wasKnown) udp.RefreshAddress("pod", port);
         // The name server learns of it last.
         answer = [IPAddress.Loopback];
         for (var watch = Stopwatch.StartNew(); member.Available == 0 && watch.Elapsed < Patience; await Task.Delay(50))
@@ -45,11 +45,11 @@ public sealed class NamesTests
     public async Task Only_names_make_the_list_and_every_seed_counts_against_being_alone(string seeds, string listed, bool isOnlySelf)
     {
         HostPort[] parsed = [.. seeds.Split(',').Select(static seed => HostPort.TryParse(seed, 1, out var address) ? address : default)];
-        var list = await new SeedNames(parsed, IPAddress.Loopback, Own).ListAsync();
+        var list = await new SeedResolver(parsed, IPAddress.Loopback, Own).ListAsync();
         Assert.Equal((listed, isOnlySelf), (string.Join(',', list!.Addresses), list.IsOnlySelf));
     }
 
     [Fact]
     public async Task There_is_no_list_while_one_name_cannot_be_resolved() =>
-        Assert.Null(await new SeedNames([new("localhost", 7400), new(new string('a', 300), 7400)], IPAddress.Loopback, Own).ListAsync());
+        Assert.Null(await new SeedResolver([new("localhost", 7400), new(new string('a', 300), 7400)], IPAddress.Loopback, Own).ListAsync());
 }

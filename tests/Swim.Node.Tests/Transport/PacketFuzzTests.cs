@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
-using Swim.Node.Sealing;
+using Swim.Node.Encryption;
 using Swim.Node.Tests.Transport.Sealing;
 using Xunit;
 using Xunit.Abstractions;
@@ -153,11 +153,11 @@ public sealed class PacketFuzzTests(ITestOutputHelper output)
     private sealed class Corpus
     {
         private readonly List<byte[]> _plain;
-        private readonly AesGcmSeal? _seal;
-        private readonly AesGcmSeal _other = SealSamples.Seal(SealSamples.Ring(1), salt: static () => 5);
+        private readonly AesGcmPacketCipher? _seal;
+        private readonly AesGcmPacketCipher _other = SealSamples.Seal(SealSamples.Ring(1), salt: static () => 5);
         private readonly List<byte[]> _sent = [];
 
-        private Corpus(List<byte[]> plain, AesGcmSeal? seal) => (_plain, _seal) = (plain, seal);
+        private Corpus(List<byte[]> plain, AesGcmPacketCipher? seal) => (_plain, _seal) = (plain, seal);
 
         public bool IsSealed => _seal is not null;
 

@@ -77,7 +77,7 @@ public sealed class PeerStreamTests
         var (whole, counters) = (new SilentPeer(), new Counters());
         Peer.PeerClient Open() => (counters["peer_streams_broken"] == 0 ? broken : whole).Client();
         var faults = new List<Exception>();
-        await using var stream = new PeerStream(Open, [], counters, static () => { }) { OnFault = faults.Add };
+        await using var stream = new PeerStream(Open, [], counters, static () => { }) { OnError = faults.Add };
         Send(stream, BitConverter.GetBytes(1));
         await Security.ClosedCluster.UntilAsync(() => counters["peer_streams_broken"] == 1);
         Send(stream, BitConverter.GetBytes(2));

@@ -12,5 +12,5 @@ public sealed class DurationWordsTests
     [InlineData(172_740_000, "1 day 23 hours 59 minutes", "2 days")]
     [InlineData(259_200_000, "3 days", "3 days")]
     public void A_time_is_written_exactly_or_roughly(long ms, string exact, string rough) =>
-        Assert.Equal((exact, rough), (DurationWords.Exact(ms), DurationWords.Rough(ms)));
+        Assert.Equal((exact, rough), (DurationWords.Exact(ms), DurationWords.Approximate(ms)));
 }

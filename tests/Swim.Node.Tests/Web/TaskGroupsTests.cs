@@ -41,10 +41,10 @@ public sealed class TaskGroupsTests
         ];
         Assert.Equal(
             ["charge-1 after ", "ask-1 after charge-1", "check-1 after ask-1", "ship-1 after check-1 charge-1"],
-            TaskGroups.Of(WrittenSteps.Of(tasks)).Select(Words));
+            TaskGroups.Of(AuthoredTasks.Of(tasks)).Select(Words));
 
         tasks[1].State = V1.TaskState.Failed;
-        Assert.Contains(WrittenSteps.Of(tasks), static task => task.Id == "then-1");
+        Assert.Contains(AuthoredTasks.Of(tasks), static task => task.Id == "then-1");
 
         static V1.Task Echo(string id, params string[] after) => new(Of(id, after)) { Tool = "builtin:echo" };
     }
@@ -54,7 +54,7 @@ public sealed class TaskGroupsTests
     {
         var groups = TaskGroups.Of([Of("t0"), .. Enumerable.Range(1, steps - 1).Select(static at => Of($"t{at}", $"t{at - 1}"))]);
         var graph = new Graph(groups, [.. groups.Select(static group => new GraphBox(group.Id, "", Look.Pending, null))]);
-        Assert.Equal((true, isDownward), (graph.Fits, graph.Boxes[^1].At.Y > graph.Boxes[0].At.Y));
+        Assert.Equal((true, isDownward), (graph.Fits, graph.Boxes[^1].Position.Y > graph.Boxes[0].Position.Y));
     }
 
     private static V1.Task Of(string id, params string[] after) => new() { Id = id, Tool = "a:b", DependsOn = { after } };

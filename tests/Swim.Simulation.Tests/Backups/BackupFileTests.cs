@@ -146,9 +146,9 @@ public sealed class BackupFileTests
     {
         var writer = new BackupWriter();
         writer.Begin(new BackupHead(cluster, 1, []));
-        foreach (var frame in frames) writer.Add(new BackupCells(frame, IsSealed: false));
+        foreach (var frame in frames) writer.Add(new BackupCells(frame, IsArchived: false));
         writer.End(2);
-        return writer.Take();
+        return writer.TakeBytes();
     }
 
     private static string FaultOf(byte[] bytes)

@@ -99,7 +99,7 @@ public sealed class BackupTests
     [Trait("Speed", "Long")]
     public void What_the_owner_that_sends_has_missed_is_fetched_first()
     {
-        var cluster = new SealingCluster(3, adjust: static world => world.Sealing = null);
+        var cluster = new SealingCluster(3, adjust: static world => world.Archiving = null);
         var submission = SealingCluster.Submission(KeysIn(0, 1).Single());
         var (lagging, writer) = (cluster.OwnersOf(0)[0], cluster.OwnersOf(0)[1]);
         cluster.Simulator.Network.Cuts.Cut([.. Enumerable.Range(0, 3).Where(node => node != lagging)], [lagging]);
@@ -108,7 +108,7 @@ public sealed class BackupTests
         cluster.Simulator.Network.Cuts.Clear();
         // No repair brings it until the backup has asked, and has been told.
         var hasAsked = false;
-        cluster.Simulator.World.OnWire = (_, message) =>
+        cluster.Simulator.World.RewriteMessage = (_, message) =>
         {
             hasAsked |= message is WritesTell { Seen.IsEmpty: false };
             return !hasAsked && PeerBatch.PartsOf(message).Any(static part => part is RepairCells or PushCells) ? Nothing : message;
@@ -157,7 +157,7 @@ public sealed class BackupTests
     public void A_member_may_not_be_down_before_another_has_copied_from_it(int nodes)
     {
         var isMute = true;
-        var cluster = new SealingCluster(nodes, adjust: world => world.OnWire = (from, message) => isMute && from == 0 ? Nothing : message);
+        var cluster = new SealingCluster(nodes, adjust: world => world.RewriteMessage = (from, message) => isMute && from == 0 ? Nothing : message);
         cluster.Nodes[0].Crash(losesPower: true);
         cluster.Run(40);
         Assert.Equal("OWNERS_MISSING", cluster.TryBackUp(1).Failure?.Code);
@@ -194,11 +194,11 @@ public sealed class BackupTests
     [Fact]
     public void An_owner_that_dies_in_the_middle_of_a_bucket_is_replaced()
     {
-        var cluster = new SealingCluster(3, adjust: static world => world.Sealing = SealingCluster.AtOnce with { StepBytes = 1 });
+        var cluster = new SealingCluster(3, adjust: static world => world.Archiving = SealingCluster.AtOnce with { StepBytes = 1 });
         var ids = cluster.Seal(KeysIn(7, 10));
         var owners = cluster.OwnersOf(7);
         var pages = 0;
-        cluster.Simulator.World.OnWire = (from, message) =>
+        cluster.Simulator.World.RewriteMessage = (from, message) =>
         {
             if (from == owners[0] && message is ForwardAnswer { Reply: BackupPage { Frame.Bucket: 7 } } && ++pages == 4)
                 cluster.Simulator.Post(EventKind.Client, -1, TimeSpan.Zero, () => cluster.Nodes[from].Crash(losesPower: true));
@@ -248,7 +248,7 @@ public sealed class BackupTests
         cluster.Simulator.LookEvery = TimeSpan.FromMilliseconds(5);
         // The last bucket is held up, so that what follows has ended and is sealed before the second pass.
         var isHeld = true;
-        cluster.Simulator.World.OnWire = (_, message) => isHeld && message is WritesAsk { Bucket: Buckets.System } ? Nothing : message;
+        cluster.Simulator.World.RewriteMessage = (_, message) => isHeld && message is WritesAsk { Bucket: Buckets.System } ? Nothing : message;
         var backup = new SimBackup(cluster.Simulator, cluster.Nodes[0]);
         cluster.Run(0.5);
         var late = cluster.Submit(keys[1], Echoes(70_000));

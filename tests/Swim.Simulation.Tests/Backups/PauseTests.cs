@@ -34,7 +34,7 @@ public sealed class PauseTests
     [Fact]
     public void Nothing_starts_fires_times_out_or_expires_until_the_resume()
     {
-        var cluster = new SealingCluster(adjust: static world => world.Forgetting = SealingCluster.Keeping(25));
+        var cluster = new SealingCluster(adjust: static world => world.Retention = SealingCluster.Keeping(25));
         var ended = cluster.SealOne();
         var waiting = cluster.Submit("wait", """{"tasks":[{"id":"w","wait_for":{"event":"go","timeout":"20s"}}]}""");
         var limited = cluster.Submit("limited", """{"timeout":"20s","tasks":[{"id":"w","wait_for":{"event":"go"}}]}""");
@@ -143,7 +143,7 @@ public sealed class PauseTests
         var cluster = new SealingCluster();
         foreach (var key in Enumerable.Range(0, 12)) cluster.Submit($"{key}", Slow);
         var restored = new RestoredCluster(cluster.Simulator, cluster.BackUp(), nodes: 2, batchBytes: 64 << 20);
-        restored.Simulator.World.OnWire = static (_, message) => message is PeerBatch batch
+        restored.Simulator.World.RewriteMessage = static (_, message) => message is PeerBatch batch
             ? new PeerBatch([.. batch.Messages.Select(WithoutSystem)])
             : WithoutSystem(message);
 

@@ -78,13 +78,13 @@ public sealed class RestoredEntityTests
         restored.Run(8);
         restored.Resume();
         restored.Run(10);
-        Assert.Equal(MemoryShares.NotEnough, Assert.Single(OpenRunsOf(restored)).Method!.Block?.Code);
+        Assert.Equal(MemoryShares.NotEnough, Assert.Single(OpenRunsOf(restored)).Method!.BlockReason?.Code);
 
         node.Crash(losesPower: false);
         restored.Simulator.World.Settings = static drawn => drawn with { MemoryBytes = 256 << 20 };
         node.Start();
         restored.Run(120);
-        Assert.Null(Assert.Single(OpenRunsOf(restored)).Method!.Block);
+        Assert.Null(Assert.Single(OpenRunsOf(restored)).Method!.BlockReason);
         Assert.Equal(sent, ledger.Decisions.Select(static made => made.ReceivedEventId).OfType<string>().Distinct());
     }
 
@@ -122,7 +122,7 @@ public sealed class RestoredEntityTests
     // The first pass reads the entity's bucket, and then waits for the last bucket.
     private SimBackup StartHeldBackup()
     {
-        _cluster.World.OnWire = (_, message) =>
+        _cluster.World.RewriteMessage = (_, message) =>
             _isBackupHeld && message is WritesAsk { Bucket: Buckets.System } ? new RepairSymbols(0, 0, 1, 0, []) : message;
         _cluster.RunFor(TimeSpan.FromSeconds(0.2));
         var backup = new SimBackup(_cluster, _cluster.Nodes[0]);

@@ -81,7 +81,7 @@ public sealed class ResumeTests
     public void A_cluster_that_is_not_paused_says_so_while_all_nodes_are_catching_up()
     {
         var cluster = new SealingCluster(3);
-        cluster.Simulator.World.OnWire = (_, message) => Disrupt(message);
+        cluster.Simulator.World.RewriteMessage = (_, message) => Disrupt(message);
         // Each node stores jobs that the others lack.
         for (var key = 0; key < 12; key++) cluster.Ask(SealingCluster.Submission($"{key}"));
         foreach (var node in cluster.Nodes)
@@ -129,7 +129,7 @@ public sealed class ResumeTests
         var cluster = new SealingCluster();
         var id = cluster.Submit("slow", """{"tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":30000,"value":1}}]}""");
         var restored = new RestoredCluster(cluster.Simulator, cluster.BackUp(), nodes, batchBytes: 64 << 20);
-        restored.Simulator.World.OnWire = (_, message) => Disrupt(message);
+        restored.Simulator.World.RewriteMessage = (_, message) => Disrupt(message);
         foreach (var node in restored.Simulator.Nodes) node.Start();
         restored.Run(8);
         Assert.Equal(RestoredNode, Assert.Single(restored.Simulator.Nodes, static node => node.Replica!.IsClusterPaused).Index);

@@ -42,7 +42,7 @@ public sealed class SharedPayloadTests
     {
         var cluster = new SealingCluster(adjust: static world =>
         {
-            world.Sealing = new SealingOptions { BeginBytes = Mib };
+            world.Archiving = new SealingOptions { BeginBytes = Mib };
             world.Settings = static drawn => drawn with { MemoryBytes = 64 * Mib };
             world.LogSizes = new();
         });
@@ -50,7 +50,7 @@ public sealed class SharedPayloadTests
         cluster.Run(5);
         var first = new BackupCommand(SealingCluster.BucketOf(id), 0);
         BackupPage[] pages = [Assert.IsType<BackupPage>(cluster.Ask(first)), Assert.IsType<BackupPage>(cluster.Ask(first))];
-        Assert.All(pages, static page => Assert.False(page.IsSealed || page.IsLast));
+        Assert.All(pages, static page => Assert.False(page.IsArchived || page.IsLast));
         Assert.True(cluster.RunUntil(() => cluster[0].WorkflowCount == 0, seconds: 60));
         cluster.Run(1);
         return (cluster, pages);
@@ -60,7 +60,7 @@ public sealed class SharedPayloadTests
     {
         while (!page.IsLast)
         {
-            var next = page.Place with { Number = page.Place.Number + 1 };
+            var next = page.Cursor with { PageNumber = page.Cursor.PageNumber + 1 };
             page = Assert.IsType<BackupPage>(cluster.Ask(new BackupCommand(page.Frame.Bucket, 0, next)));
         }
     }

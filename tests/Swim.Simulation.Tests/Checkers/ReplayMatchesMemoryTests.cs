@@ -32,7 +32,7 @@ public sealed class ReplayMatchesMemoryTests
     [Fact]
     public void A_lost_quarantined_cell_is_reported()
     {
-        _held.Forgotten.SetAside([CellOf(CellKind.Trace)]);
+        _held.Tombstones.Quarantine([CellOf(CellKind.Trace)]);
         AssertDifference("quarantined");
     }
 
@@ -46,7 +46,7 @@ public sealed class ReplayMatchesMemoryTests
     [Fact]
     public void A_different_low_water_mark_is_reported()
     {
-        _held.Forgotten.Raise(Stamp);
+        _held.Tombstones.RaiseLowWaterMark(Stamp);
         AssertDifference("low-water mark");
     }
 
@@ -54,5 +54,5 @@ public sealed class ReplayMatchesMemoryTests
         new(new CellKey(new WorkflowId(0, 1), kind, default), Stamp, new NodeId(9), new Dot(7, 1), new byte[] { 1 });
 
     private void AssertDifference(string expected) =>
-        Assert.Contains(expected, BucketComparison.FindDifference(_held, _replayed, new PackCopies()), StringComparison.Ordinal);
+        Assert.Contains(expected, BucketComparison.FindDifference(_held, _replayed, new ArchiveCopies()), StringComparison.Ordinal);
 }

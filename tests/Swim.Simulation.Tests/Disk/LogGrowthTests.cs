@@ -34,7 +34,7 @@ public sealed class LogGrowthTests
         var disk = new SimDisk();
         using var log = Open(disk, new CellLogOptions { FirstSegmentBytes = 2 << 20 });
         while (log.Bytes < 2_000_000) Append(log, 50_000);
-        Assert.Equal(4 << 20, SizeOf(disk, Segment.NextName));
+        Assert.Equal(4 << 20, SizeOf(disk, Segment.TemporaryName));
     }
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed class DamageRemnantTests
     [Fact]
     public void Cells_whose_definition_is_nowhere_are_quarantined()
     {
-        var cluster = new SealingCluster(2, adjust: static world => world.Forgetting = Keeping(60));
+        var cluster = new SealingCluster(2, adjust: static world => world.Retention = Keeping(60));
         var remnant = cluster.LateCell(Submission("lost").Id);
         cluster.Push(remnant);
         cluster.Run(0.25);
@@ -21,20 +21,20 @@ public sealed class DamageRemnantTests
         cluster.Run(20);
 
         Assert.False(cluster.Has(remnant, 0) || cluster.Has(remnant, 1));
-        Assert.Equal(remnant.Key, Assert.Single(cluster.OwnBucket(remnant.Key.Workflow).Forgotten.Aside).Key);
+        Assert.Equal(remnant.Key, Assert.Single(cluster.OwnBucket(remnant.Key.Workflow).Tombstones.QuarantinedCells).Key);
     }
 
     [Fact]
     public void Writes_that_no_context_has_are_handed_over()
     {
-        var cluster = new SealingCluster(3, joining: 1, static world => (world.Replicas, world.Sealing) = (2, null));
+        var cluster = new SealingCluster(3, joining: 1, static world => (world.Replicas, world.Archiving) = (2, null));
         var jobs = Enumerable.Range(0, 12).Select(static key => Submission($"k{key}")).ToList();
         foreach (var job in jobs) Assert.IsType<Submitted>(cluster.Ask(job));
         cluster.Run(2);
         foreach (var job in jobs)
         {
-            cluster.OwnBucket(job.Id, 0).LoseKnowledge();
-            cluster.OwnBucket(job.Id, 1).LoseKnowledge();
+            cluster.OwnBucket(job.Id, 0).ResetAfterDataLoss();
+            cluster.OwnBucket(job.Id, 1).ResetAfterDataLoss();
         }
 
         cluster.Join();

@@ -12,8 +12,8 @@ public sealed class FailedRetentionTests
     {
         var cluster = new SealingCluster(adjust: world =>
         {
-            world.Forgetting = SealingCluster.Keeping(10) with { FailedRetention = TimeSpan.FromSeconds(40) };
-            if (!isArchived) world.Sealing = null;
+            world.Retention = SealingCluster.Keeping(10) with { FailedRetention = TimeSpan.FromSeconds(40) };
+            if (!isArchived) world.Archiving = null;
         });
         var (success, failure) = (SealingCluster.Submission("success"), SealingCluster.Submission("failure", SealingCluster.Fails));
         Assert.All([success, failure], submission => Assert.IsType<Submitted>(cluster.Ask(submission)));

@@ -17,7 +17,7 @@ public sealed class FullDiskReadTests
         cluster.Nodes[0].Fill(0);
         foreach (var key in KeysOf(static bucket => bucket == 0).Take(60)) cluster.Nodes[1].Ask(Submission(key), static _ => { });
         cluster.Run(3);
-        Assert.Equal(DiskFull.TakesNothing, cluster.Ask(Submission("refused")));
+        Assert.Equal(DiskFullRejections.WritesRejected, cluster.Ask(Submission("refused")));
         cluster.Simulator.Network.Cuts.Cut([0], [1, 2]);
         cluster.Simulator.Network.Cuts.Cut([1, 2], [0]);
         Assert.True(cluster.RunUntil(() => !cluster[0].Placement!.LivePeers.Any(), 120));

@@ -30,7 +30,7 @@ public sealed class FullNodeTests
     public void A_backlog_drains_although_its_ended_workflows_never_take_a_quarter(int nodes)
     {
         Assert.True(Drains(nodes, restartMib: null));
-        Assert.InRange(_mostBytes, _shares.RefusesAt, _shares.StartOf(MemoryPressure.Critical));
+        Assert.InRange(_mostBytes, _shares.RefusesAt, _shares.ThresholdOf(MemoryPressure.Critical));
     }
 
     [Theory]
@@ -53,7 +53,7 @@ public sealed class FullNodeTests
         var loops = Enumerable.Range(0, 7).Select(number => Submit(cluster, $"k{number}", halves)).ToList();
 
         Assert.True(AllSucceed(cluster, loops));
-        Assert.InRange(_mostBytes, _shares.WaitsAt, _shares.StartOf(MemoryPressure.Critical));
+        Assert.InRange(_mostBytes, _shares.WaitsAt, _shares.ThresholdOf(MemoryPressure.Critical));
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public sealed class FullNodeTests
         Assert.True(Watch(cluster, () => cluster[2].History.Workflows == cluster[0].History.Workflows && cluster[2].InitialSyncCount == 0, 120));
 
         Assert.All(replies, static reply => Assert.Equal(WorkflowState.Succeeded, Assert.IsType<Shown>(reply).View.State));
-        Assert.InRange(_mostBytes, _shares.RefusesAt, _shares.StartOf(MemoryPressure.Severe));
+        Assert.InRange(_mostBytes, _shares.RefusesAt, _shares.ThresholdOf(MemoryPressure.Severe));
 
         // A client tries again after these.
         void Read(WorkflowId id) => cluster.Nodes[0].Ask(Get(id), reply =>
@@ -160,7 +160,7 @@ public sealed class FullNodeTests
     public void Copying_pauses_while_the_disk_is_nearly_full()
     {
         const int Jobs = 400;
-        var cluster = new SealingCluster(3, joining: 1, static world => world.Sealing = AtOnce with { BatchBytes = 1 << 20 });
+        var cluster = new SealingCluster(3, joining: 1, static world => world.Archiving = AtOnce with { BatchBytes = 1 << 20 });
         cluster.Seal(Enumerable.Range(0, Jobs).Select(static number => $"k{number}"), Succeeds.Replace("1", $"\"{Page}{Page}\"", StringComparison.Ordinal));
         cluster.Join();
         cluster[2].OnDiskShort(true);
@@ -214,7 +214,7 @@ public sealed class FullNodeTests
         _shares = new(mib << 20);
         return new(nodes, joining, world =>
         {
-            world.Sealing = new SealingOptions { BeginBytes = beginBytes };
+            world.Archiving = new SealingOptions { BeginBytes = beginBytes };
             world.Settings = drawn => drawn with { MemoryBytes = _shares.Bytes };
             world.LogSizes = new();
         });
@@ -232,7 +232,7 @@ public sealed class FullNodeTests
         var backlog = Fill(cluster);
         if (restartMib is { } mib) Restart(cluster, mib);
         if (!AllSucceed(cluster, backlog)) return false;
-        Assert.True(cluster.RunUntil(() => cluster[0].HeldBytes < _shares.StartOf(MemoryPressure.High)));
+        Assert.True(cluster.RunUntil(() => cluster[0].HeldBytes < _shares.ThresholdOf(MemoryPressure.High)));
         cluster.Run(3);
         Assert.IsType<Submitted>(cluster.Ask(Submission("next")));
         return true;

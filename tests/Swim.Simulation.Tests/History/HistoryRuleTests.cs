@@ -74,7 +74,7 @@ public sealed class HistoryRuleTests
     [Fact]
     public void A_frame_without_room_to_wait_is_not_seen()
     {
-        var cluster = new SealingCluster(adjust: static world => world.Sealing = AtOnce with { WaitingMax = 1 });
+        var cluster = new SealingCluster(adjust: static world => world.Archiving = AtOnce with { WaitingMax = 1 });
         var late = cluster.Seal(["a", "b"]).Select(id => cluster.LateCell(id)).ToList();
         late.ForEach(cluster.Push);
         cluster.Run(1);
@@ -87,7 +87,7 @@ public sealed class HistoryRuleTests
     [Fact]
     public void A_new_owner_gets_the_history()
     {
-        var cluster = new SealingCluster(3, joining: 1, static world => world.Sealing = AtOnce with { StepBytes = 700 });
+        var cluster = new SealingCluster(3, joining: 1, static world => world.Archiving = AtOnce with { StepBytes = 700 });
         var ids = cluster.Seal(KeysIn(static bucket => bucket == 5).Take(12));
         cluster.Join();
         Assert.True(cluster.RunUntil(() => cluster[2].History.Workflows == ids.Length));
@@ -100,7 +100,7 @@ public sealed class HistoryRuleTests
         var cluster = new SealingCluster(2);
         var id = cluster.SealOne();
         var bucket = cluster.OwnBucket(id);
-        bucket.LosePacks(bucket.Sealed!.All.ToHashSet(), new PackSums());
+        bucket.DropUnreadableEntries(bucket.Archive!.All.ToHashSet(), new ArchiveTotals());
         Assert.True(cluster.RunUntil(() => cluster[0].Find(id) is not null, 10));
     }
 
@@ -111,8 +111,8 @@ public sealed class HistoryRuleTests
         var cluster = new SealingCluster(3, joining: 1, static world => world.Replicas = 2);
         foreach (var id in cluster.Seal(Keys().Take(30)))
         {
-            cluster.OwnBucket(id, 0).LoseKnowledge();
-            cluster.OwnBucket(id, 1).LoseKnowledge();
+            cluster.OwnBucket(id, 0).ResetAfterDataLoss();
+            cluster.OwnBucket(id, 1).ResetAfterDataLoss();
         }
 
         cluster.Join();
@@ -127,18 +127,18 @@ public sealed class HistoryRuleTests
     {
         var cluster = new SealingCluster();
         var id = cluster.SealOne();
-        var isNamed = cluster.OwnBucket(id).NamedWriters().Contains(cluster[0].Writer);
+        var isNamed = cluster.OwnBucket(id).ReferencedWriters().Contains(cluster[0].Writer);
         cluster.Ask(Get(id));
-        cluster.OwnBucket(id).Thaw(id.Place);
+        cluster.OwnBucket(id).Unarchive(id.Place);
         Assert.True(isNamed);
-        Assert.False(cluster.OwnBucket(id).Sealed!.Sums.Writers.Any());
+        Assert.False(cluster.OwnBucket(id).Archive!.Totals.Writers.Any());
     }
 
     // A round takes 5 s here.
     [Fact]
     public void All_that_is_due_goes_in_one_round()
     {
-        var cluster = new SealingCluster(adjust: static world => world.Forgetting = Keeping(320));
+        var cluster = new SealingCluster(adjust: static world => world.Retention = Keeping(320));
         var ids = cluster.Seal(Keys().Take(20));
         cluster.Run(310);
         var areKept = cluster[0].CollectedCount == 0;
@@ -181,7 +181,7 @@ public sealed class HistoryRuleTests
     public void A_lost_pack_is_no_longer_seen_and_comes_back()
     {
         var options = AtOnce with { ScrubPeriod = TimeSpan.FromSeconds(5), RewriteAfter = TimeSpan.FromMinutes(2) };
-        var cluster = new SealingCluster(2, adjust: world => world.Sealing = options);
+        var cluster = new SealingCluster(2, adjust: world => world.Archiving = options);
         var id = cluster.SealOne();
         var (write, damaged) = (cluster[0].Find(id)!.All.First().Dot, cluster.FilesOf());
         cluster.DamagePacks();
@@ -222,7 +222,7 @@ public sealed class HistoryRuleTests
     [Fact]
     public void A_workflow_runs_while_its_first_owner_still_copies()
     {
-        var cluster = new SealingCluster(3, joining: 1, static world => world.Sealing = AtOnce with { BatchBytes = 20_000 });
+        var cluster = new SealingCluster(3, joining: 1, static world => world.Archiving = AtOnce with { BatchBytes = 20_000 });
         foreach (var key in Keys().Take(700)) cluster.Nodes[0].Ask(Submission(key), static _ => { });
         cluster.Run(10);
         cluster.Join();

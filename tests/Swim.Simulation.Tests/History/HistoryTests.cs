@@ -26,7 +26,7 @@ public sealed class HistoryTests
         var reads = ReadsOf(cluster.Nodes[0].Replica!).ToList();
         var before = reads.ConvertAll(read => AnswerTo(cluster, read));
 
-        cluster.World.Sealing = AtOnce with { BatchBytes = 60_000, BeginBytes = 60_000 };
+        cluster.World.Archiving = AtOnce with { BatchBytes = 60_000, BeginBytes = 60_000 };
         RestartAll(cluster);
 
         Assert.All(cluster.Nodes, static node => Assert.InRange(node.Replica!.History.Files, 2, 1_000));
@@ -53,8 +53,8 @@ public sealed class HistoryTests
         var cluster = new SealingCluster(3);
         cluster.Seal(["a", "b", "c"]);
 
-        cluster.Simulator.World.Forgetting = Keeping(10);
-        cluster.Simulator.World.Sealing = AtOnce with { RewriteAfter = TimeSpan.FromMinutes(2) };
+        cluster.Simulator.World.Retention = Keeping(10);
+        cluster.Simulator.World.Archiving = AtOnce with { RewriteAfter = TimeSpan.FromMinutes(2) };
         RestartAll(cluster.Simulator);
 
         Assert.True(cluster.RunUntil(() => cluster.Nodes.All(node => cluster.FilesOf(node.Index).Count == 0), 60));
@@ -83,7 +83,7 @@ public sealed class HistoryTests
         Assert.Equal(360, cluster[4].History.Workflows + cluster[4].WorkflowCount);
 
         static SealingCluster Make() =>
-            new(5, joining: 1, static world => (world.Replicas, world.Sealing) = (1, AtOnce with { StepBytes = 200 }));
+            new(5, joining: 1, static world => (world.Replicas, world.Archiving) = (1, AtOnce with { StepBytes = 200 }));
 
         static IEnumerable<string> KeysIn(int bucket) => Enumerable.Range(0, int.MaxValue).Select(static number => $"k{number}")
             .Where(key => Buckets.BucketOf(WorkflowId.PlaceOf("default", key)) == bucket);
@@ -94,7 +94,7 @@ public sealed class HistoryTests
     [Trait("Speed", "Long")]
     public void A_file_takes_no_more_tombstones_than_jobs()
     {
-        var cluster = new SealingCluster(adjust: static world => world.Sealing = AtOnce with { BatchBytes = 15_000 });
+        var cluster = new SealingCluster(adjust: static world => world.Archiving = AtOnce with { BatchBytes = 15_000 });
         var jobs = Enumerable.Range(0, 100).Select(static number => Submission($"k{number}")).ToList();
         jobs.ForEach(job => cluster.Ask(job));
         cluster.Run(5);
@@ -103,14 +103,14 @@ public sealed class HistoryTests
         cluster.Run(5);
 
         var tables = new HistoryDisk(cluster.Nodes[0].Disk, 0).ReadTables().Select(static file => file.Table!).ToList();
-        Assert.Equal(10, tables.Where(static table => table.Sections[(int)SectionKind.Tombstones].Newest.Count > 0).Max(one => one.Packs));
+        Assert.Equal(10, tables.Where(static table => table.Sections[(int)SectionKind.Tombstones].NewestByBlock.Count > 0).Max(one => one.EntryCount));
     }
 
     [Fact]
     public void A_workflow_that_was_deleted_by_hand_leaves_the_disk_and_the_others_of_its_file_stay()
     {
         var options = AtOnce with { BeginBytes = 5_000, BatchBytes = 20_000, RewriteAfter = TimeSpan.FromSeconds(30) };
-        var cluster = new SealingCluster(adjust: world => world.Sealing = options with { Quiet = TimeSpan.FromSeconds(1) });
+        var cluster = new SealingCluster(adjust: world => world.Archiving = options with { Quiet = TimeSpan.FromSeconds(1) });
         var ids = cluster.Seal(["a", "b", "c", "d", "e"]);
         var file = Assert.Single(cluster.FilesOf());
 

@@ -20,7 +20,7 @@ internal sealed class JoiningCluster
         Cluster.Run(10);
     }
 
-    public SealingCluster Cluster { get; } = new(3, joining: 1, static world => world.Sealing = AtOnce with { BatchBytes = 200_000 });
+    public SealingCluster Cluster { get; } = new(3, joining: 1, static world => world.Archiving = AtOnce with { BatchBytes = 200_000 });
 
     /// <summary>One with history that is copied late, from whichever end the node begins.</summary>
     public static int LateBucket { get; } = Keys().Take(Jobs).Select(BucketOfKey).Order().ElementAt(Jobs / 2);

@@ -41,7 +41,7 @@ public sealed class LargeBucketTests
 
         Assert.True(Watch(() => IsSettled, 25));
         Assert.InRange(
-            _mostBytes, Small.StartOf(MemoryPressure.Moderate), loops == 0 ? Small.RefusesAt : Small.StartOf(MemoryPressure.Critical));
+            _mostBytes, Small.ThresholdOf(MemoryPressure.Moderate), loops == 0 ? Small.RefusesAt : Small.ThresholdOf(MemoryPressure.Critical));
         Assert.Equal(0, Warnings);
         HasAll(ids);
     }
@@ -69,7 +69,7 @@ public sealed class LargeBucketTests
         Restart();
 
         Assert.True(Watch(() => IsSettled, 120));
-        Assert.InRange(_mostBytes, Small.StartOf(MemoryPressure.Moderate), Small.StartOf(MemoryPressure.Critical) + Mib);
+        Assert.InRange(_mostBytes, Small.ThresholdOf(MemoryPressure.Moderate), Small.ThresholdOf(MemoryPressure.Critical) + Mib);
         HasAll(ids);
     }
 
@@ -82,7 +82,7 @@ public sealed class LargeBucketTests
         {
             var warnings = Warnings;
             Assert.True(Watch(() => Warnings > warnings, 40));
-            Assert.InRange(_mostBytes, Small.StartOf(MemoryPressure.High), Small.RefusesAt);
+            Assert.InRange(_mostBytes, Small.ThresholdOf(MemoryPressure.High), Small.RefusesAt);
             Assert.Equal((1, "The node is still copying 1 buckets."), (_cluster[2].InitialSyncCount, _cluster[2].WhyUnsettled));
             var job = Submission(key);
             Assert.True(_cluster.Ask(job, node: 2) is Submitted { Acked: AckLevel.K });
@@ -91,7 +91,7 @@ public sealed class LargeBucketTests
         }
 
         Assert.True(Watch(() => IsSettled, 120));
-        Assert.InRange(_mostBytes, Small.StartOf(MemoryPressure.High), Small.StartOf(MemoryPressure.Critical));
+        Assert.InRange(_mostBytes, Small.ThresholdOf(MemoryPressure.High), Small.ThresholdOf(MemoryPressure.Critical));
         _cluster.Run(5);
         HasAll(ids);
     }
@@ -106,7 +106,7 @@ public sealed class LargeBucketTests
         {
             var warnings = Warnings;
             Assert.True(Watch(() => Warnings > warnings, 40));
-            Assert.InRange(_mostBytes, Small.StartOf(MemoryPressure.Critical), Small.StartOf(MemoryPressure.Critical) + Mib);
+            Assert.InRange(_mostBytes, Small.ThresholdOf(MemoryPressure.Critical), Small.ThresholdOf(MemoryPressure.Critical) + Mib);
             Assert.False(IsSettled);
             if (life == 1) _memoryBytes *= 4;
             Restart();
@@ -128,7 +128,7 @@ public sealed class LargeBucketTests
             Restart();
         }
 
-        Assert.InRange(_mostBytes, Small.StartOf(MemoryPressure.Exhausted), Small.StartOf(MemoryPressure.Exhausted) + (Mib / 2));
+        Assert.InRange(_mostBytes, Small.ThresholdOf(MemoryPressure.Exhausted), Small.ThresholdOf(MemoryPressure.Exhausted) + (Mib / 2));
     }
 
     [Fact]
@@ -137,8 +137,8 @@ public sealed class LargeBucketTests
     {
         Join(Waits, [.. AllKeys[..36], .. KeysOf(static bucket => bucket == Large + 1).Take(36)]);
         var losers = new HashSet<int>();
-        _cluster.Simulator.World.OnWire = (node, message) =>
-            message is RepairCells { Last: false } && _cluster[2].HeldBytes >= Small.StartOf(MemoryPressure.Moderate) && losers.Add(node)
+        _cluster.Simulator.World.RewriteMessage = (node, message) =>
+            message is RepairCells { Last: false } && _cluster[2].HeldBytes >= Small.ThresholdOf(MemoryPressure.Moderate) && losers.Add(node)
                 ? new ClockAsk(0)
                 : message;
         Assert.True(Watch(() => IsSettled, 40));
@@ -174,7 +174,7 @@ public sealed class LargeBucketTests
         _cluster = new SealingCluster(2 + joining, joining, world =>
         {
             world.Replicas = 2 + joining;
-            world.Sealing = new SealingOptions { BeginBytes = Mib, Quiet = TimeSpan.FromSeconds(1) };
+            world.Archiving = new SealingOptions { BeginBytes = Mib, Quiet = TimeSpan.FromSeconds(1) };
             world.Settings = drawn => drawn with { MemoryBytes = _memoryBytes };
             world.LogSizes = new();
         });

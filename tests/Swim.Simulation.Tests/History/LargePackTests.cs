@@ -26,7 +26,7 @@ public sealed class LargePackTests
         HistoryFile file = null!;
 
         Assert.InRange(AllocatedBy(() => file = Write(Number, cells)), 0, 4 * Mib);
-        Assert.InRange(AllocatedBy(() => Assert.NotNull(new HistoryDisk(_disk, 0).ReadPack(AddressOf(file, 0)))), 17 * Mib, 19 * Mib);
+        Assert.InRange(AllocatedBy(() => Assert.NotNull(new HistoryDisk(_disk, 0).ReadEntry(AddressOf(file, 0)))), 17 * Mib, 19 * Mib);
     }
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class LargePackTests
         var (file, files) = (Write(Number, packs), new HistoryDisk(_disk, 0));
 
         var whole = new List<IReadOnlyList<Cell>>();
-        for (var block = 0; block < file.Table!.FirstPacks.Length; block++)
+        for (var block = 0; block < file.Table!.FirstOrdinals.Length; block++)
         {
             var reader = new MessagePackReader(files.ReadBlock(file, block));
             while (!reader.End)
@@ -52,7 +52,7 @@ public sealed class LargePackTests
         }
 
         Assert.Equal(packs.Select(Digests), whole.Select(Digests));
-        Assert.Equal(packs.Select(Digests), packs.Select((_, at) => Digests(files.ReadPack(AddressOf(file, at))!.Cells)));
+        Assert.Equal(packs.Select(Digests), packs.Select((_, at) => Digests(files.ReadEntry(AddressOf(file, at))!.Cells)));
     }
 
     [Fact]
@@ -62,11 +62,11 @@ public sealed class LargePackTests
         var content = ContentOf(packs);
         content.Blocks[0].AddRange(content.Blocks[1]);
         content.Blocks.RemoveAt(1);
-        content.FirstPacks.RemoveAt(1);
+        content.FirstOrdinals.RemoveAt(1);
 
         var file = Write(Number, content);
 
-        Assert.Equal(packs.Select(Digests), packs.Select((_, at) => Digests(new HistoryDisk(_disk, 0).ReadPack(AddressOf(file, at))!.Cells)));
+        Assert.Equal(packs.Select(Digests), packs.Select((_, at) => Digests(new HistoryDisk(_disk, 0).ReadEntry(AddressOf(file, at))!.Cells)));
     }
 
     [Theory]
@@ -77,14 +77,14 @@ public sealed class LargePackTests
     {
         var cluster = new SealingCluster();
         var disk = cluster.Nodes[0].Disk;
-        var written = new WriteFile(Number, ContentOf([Cells(1, 40, 60_000)])).Run(new HistoryDisk(disk, 0));
+        var written = new WriteFileJob(Number, ContentOf([Cells(1, 40, 60_000)])).Run(new HistoryDisk(disk, 0));
         var file = new HistoryFile(Number, (HistoryTable)written.Result!);
 
         disk.FlipBit(file.Name, file.Table!.BlocksOffset + offset, 7);
 
-        Assert.Null(new HistoryDisk(disk, 0).ReadPack(AddressOf(file, 0)));
+        Assert.Null(new HistoryDisk(disk, 0).ReadEntry(AddressOf(file, 0)));
         using var opened = disk.Open(file.Name);
-        Assert.False(HistoryFormat.IsWhole(opened, Number));
+        Assert.False(HistoryFormat.IsIntact(opened, Number));
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class LargePackTests
 
         void Recount()
         {
-            var sums = Counted.Of([address], files).Sums;
+            var sums = RecountResult.Of([address], files).Totals;
             Assert.Equal((digest, 30_000, 3, new Dot(1, 30_000)), (sums.Digest, sums.Cells, sums.Workflows, sums.HighestWrites.Single()));
         }
     }
@@ -111,7 +111,7 @@ public sealed class LargePackTests
         return GC.GetAllocatedBytesForCurrentThread() - before;
     }
 
-    private static PackAddress AddressOf(HistoryFile file, int ordinal) => new(0, file, ordinal);
+    private static ArchiveAddress AddressOf(HistoryFile file, int ordinal) => new(0, file, ordinal);
 
     private static ulong[] Digests(IEnumerable<Cell> cells) => [.. cells.Select(static cell => cell.Digest)];
 
@@ -126,15 +126,15 @@ public sealed class LargePackTests
     }
 
     // The rows are of no concern here, so each pack has that of a tombstone.
-    private static FileContent ContentOf(List<Cell>[] packs)
+    private static HistoryFileContent ContentOf(List<Cell>[] packs)
     {
-        var content = new FileContent();
-        foreach (var cells in packs) content.Add(cells, [HistoryRow.Of(cells[0], content.Packs)]);
+        var content = new HistoryFileContent();
+        foreach (var cells in packs) content.Add(cells, [HistoryRow.Of(cells[0], content.EntryCount)]);
         return content;
     }
 
     private HistoryFile Write(int number, params List<Cell>[] packs) => Write(number, ContentOf(packs));
 
-    private HistoryFile Write(int number, FileContent content) =>
-        new(number, (HistoryTable)new WriteFile(number, content).Run(new HistoryDisk(_disk, 0)).Result!);
+    private HistoryFile Write(int number, HistoryFileContent content) =>
+        new(number, (HistoryTable)new WriteFileJob(number, content).Run(new HistoryDisk(_disk, 0)).Result!);
 }

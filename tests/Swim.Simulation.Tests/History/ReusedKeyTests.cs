@@ -40,8 +40,8 @@ public sealed class ReusedKeyTests
     {
         var cluster = new SealingCluster(nodes, adjust: world =>
         {
-            world.Forgetting = Keeping(200);
-            if (circumstance == Circumstance.CopyIsInMemory) world.Sealing = new();
+            world.Retention = Keeping(200);
+            if (circumstance == Circumstance.CopyIsInMemory) world.Archiving = new();
             if (circumstance == Circumstance.RepairHasSeveralPages) world.LogSizes = new();
         });
         var (job, node, other) = (Submission("k", WaitsAndLoops), cluster.Nodes[restored], (restored + 1) % nodes);
@@ -79,7 +79,7 @@ public sealed class ReusedKeyTests
     [Trait("Speed", "Long")]
     public void The_new_use_runs_although_both_other_disks_were_replaced_while_the_old_copy_was_away(int away, int first, int second)
     {
-        var cluster = new SealingCluster(3, adjust: static world => world.Forgetting = Keeping(200));
+        var cluster = new SealingCluster(3, adjust: static world => world.Retention = Keeping(200));
         var job = Submission("k", Loops);
         Assert.IsType<Submitted>(cluster.Ask(job));
         cluster.Run(2);
@@ -116,7 +116,7 @@ public sealed class ReusedKeyTests
     [Trait("Speed", "Long")]
     public void A_late_refusal_of_the_earlier_use_does_not_hold_up_the_new_one(int restored, int stopped)
     {
-        var cluster = new SealingCluster(3, adjust: static world => world.Forgetting = Keeping(200));
+        var cluster = new SealingCluster(3, adjust: static world => world.Retention = Keeping(200));
         var job = Submission("k", WaitsAndLoops);
         Assert.IsType<Submitted>(cluster.Ask(job));
         cluster.Run(2);
@@ -190,7 +190,7 @@ public sealed class ReusedKeyTests
     // The parent's tombstone comes late from another owner, so the child's is much younger and stays longer.
     private static SealingCluster WithSealedTombstoneOfChild(SubmitCommand job)
     {
-        var cluster = new SealingCluster(adjust: static world => world.Forgetting = Keeping(128) with { Grace = TimeSpan.FromSeconds(25) });
+        var cluster = new SealingCluster(adjust: static world => world.Retention = Keeping(128) with { Grace = TimeSpan.FromSeconds(25) });
         Assert.IsType<Submitted>(cluster.Ask(job));
         cluster.Run(30);
         var root = cluster[0].Find(job.Id)!;

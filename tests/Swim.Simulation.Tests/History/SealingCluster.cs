@@ -28,14 +28,14 @@ internal sealed class SealingCluster
     public SealingCluster(int nodes = 1, int joining = 0, Action<SimWorld>? adjust = null)
     {
         Simulator = new Simulator(seed: 1, nodes);
-        Simulator.World.Sealing = AtOnce;
+        Simulator.World.Archiving = AtOnce;
         adjust?.Invoke(Simulator.World);
         foreach (var node in Nodes.SkipLast(joining)) node.Start();
         Run(6);
     }
 
     public static SealingOptions AtOnce { get; } =
-        new() { BeginBytes = 300, BatchBytes = 300, Quiet = TimeSpan.Zero, LoadedLife = TimeSpan.FromSeconds(0.3) };
+        new() { BeginBytes = 300, BatchBytes = 300, Quiet = TimeSpan.Zero, LoadedLifetime = TimeSpan.FromSeconds(0.3) };
 
     public Simulator Simulator { get; }
 

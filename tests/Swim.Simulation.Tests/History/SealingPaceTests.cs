@@ -13,7 +13,7 @@ public sealed class SealingPaceTests
     {
         var cluster = new SealingCluster(adjust: static world =>
         {
-            world.Sealing = new SealingOptions { BeginBytes = 11 << 20, BatchBytes = 6 << 20, Quiet = TimeSpan.Zero };
+            world.Archiving = new SealingOptions { BeginBytes = 11 << 20, BatchBytes = 6 << 20, Quiet = TimeSpan.Zero };
             world.Settings = static drawn => drawn with { MemoryBytes = 1 << 30 };
             world.LogSizes = new();
         });

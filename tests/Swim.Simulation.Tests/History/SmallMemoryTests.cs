@@ -73,14 +73,14 @@ public sealed class SmallMemoryTests
 
     private static SealingCluster Start(int nodes, int quietSeconds = 1) => new(nodes, adjust: world =>
     {
-        world.Sealing = new SealingOptions { Quiet = TimeSpan.FromSeconds(quietSeconds) };
+        world.Archiving = new SealingOptions { Quiet = TimeSpan.FromSeconds(quietSeconds) };
         world.Settings = static drawn => drawn with { MemoryBytes = Shares.Bytes };
         world.LogSizes = new();
     });
 
     /// <summary>Also counts the sealed workflows that a restart would load again.</summary>
     private static bool IsFull(SimNode node) =>
-        node.Replica!.FindInMemory(Buckets.System)?.Commons.Use is { } use && use.Held + use.Freed >= Shares.RefusesAt;
+        node.Replica!.FindInMemory(Buckets.System)?.Resources.Usage is { } use && use.TotalBytes + use.FreedBytes >= Shares.RefusesAt;
 
     private void Load(SealingCluster cluster, string json, double seconds)
     {

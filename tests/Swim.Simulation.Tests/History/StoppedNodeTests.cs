@@ -47,7 +47,7 @@ public sealed class StoppedNodeTests
         long FreedAfterLoading(int packs)
         {
             var store = Replay();
-            store.Packs.LoadAt(store.Find(Bucket), _ids.Take(packs).Select(static id => id.Place));
+            store.ArchiveRecovery.LoadAt(store.Find(Bucket), _ids.Take(packs).Select(static id => id.Place));
             store.EndReadingHistory();
             return store.History.FreedBytes;
         }
@@ -56,7 +56,7 @@ public sealed class StoppedNodeTests
     [Fact]
     public void Unsealing_refuses_a_history_that_does_not_fit_and_changes_nothing()
     {
-        var (files, buckets, heldBytes) = (_cluster.FilesOf(), StoredBuckets.Of(Node.Disk).Buckets, Replay().Commons.Memory.Bytes);
+        var (files, buckets, heldBytes) = (_cluster.FilesOf(), StoredBuckets.Of(Node.Disk).Buckets, Replay().Resources.Memory.Bytes);
 
         Assert.Throws<InsufficientMemoryException>(() => Unsealing.Run(Node.Disk, Node.Id, heldBytes + (3 * PackBytes)));
 
@@ -69,43 +69,43 @@ public sealed class StoppedNodeTests
     [Fact]
     public void Restamping_seals_each_pack_of_a_bucket_before_it_reads_the_next()
     {
-        var restamping = new Restamping(Node.Disk, Node.Id, Shares.Bytes) { BatchBytes = PackBytes / 2 };
+        var restamping = new Restamper(Node.Disk, Node.Id, Shares.Bytes) { BatchBytes = PackBytes / 2 };
 
         restamping.Run(_cluster.Simulator.TrueMs - 3_600_000);
 
-        Assert.Equal(3, (Replay().Find(Bucket)!.Sealed?.All ?? []).Select(static address => address.File).Distinct().Count());
+        Assert.Equal(3, (Replay().Find(Bucket)!.Archive?.All ?? []).Select(static address => address.File).Distinct().Count());
     }
 
     [Fact]
     public void An_asker_gets_no_page_while_its_pack_has_no_room_and_gets_it_when_it_asks_again()
     {
         var (store, outbox, ends) = (Replay(), new Outbox(), new List<int>());
-        var call = new ReplicaCall(new ReplicaSettings(Node.Id, 1), new Prng(1));
-        var jobs = new HistoryJobs(call);
-        var loads = new PackLoads(call, store, jobs, new NoPackUser());
-        var pages = new SealedPages(call, store, loads, (_, _, end) =>
+        var call = new TurnContext(new ReplicaSettings(Node.Id, 1), new Prng(1));
+        var jobs = new HistoryJobRunner(call);
+        var loads = new ArchiveLoader(call, store, jobs, new NoPackUser());
+        var pages = new ArchivedPageResponder(call, store, loads, (_, _, end) =>
         {
             ends.Add(end);
             return true;
         });
         var (bucket, done) = (store.Find(Bucket)!, 0);
-        while (store.History.Loaded.TryDequeue(out var pack)) store.Find(pack.Address.Bucket)!.Unload(pack);
+        while (store.History.LoadedEntries.TryDequeue(out var pack)) store.Find(pack.Address.Bucket)!.Unload(pack);
         call.Begin(new Now(0, 0), outbox);
 
-        store.Commons.Memory.Add(Shares.StartOf(MemoryPressure.Severe));
+        store.Resources.Memory.Add(Shares.ThresholdOf(MemoryPressure.Severe));
         Ask();
         Assert.Empty(ends);
         // One job has measured the pack, and one has given up.
         Assert.Equal(2, done);
 
-        store.Commons.Memory.Add(-Shares.StartOf(MemoryPressure.Severe));
+        store.Resources.Memory.Add(-Shares.ThresholdOf(MemoryPressure.Severe));
         Ask();
         Assert.Equal([IndexEntry.PrefixOf(_ids.Order().ElementAt(1).Place)], ends);
         Assert.NotNull(bucket.Find(_ids.Min()));
 
         void Ask()
         {
-            pages.OnAsk(new NodeId(9), new RepairAsk(1, Bucket, new DotContext(), null, []));
+            pages.OnPageRequest(new NodeId(9), new RepairAsk(1, Bucket, new DotContext(), null, []));
             for (var second = 0; second < 10; second++)
             {
                 while (outbox.Items.OfType<HistoryJob>().ElementAtOrDefault(done) is { } job)
@@ -115,7 +115,7 @@ public sealed class StoppedNodeTests
                 }
 
                 call.Begin(new Now(call.Now.After(TimeSpan.FromSeconds(1)), 0), outbox);
-                loads.Room.Tend();
+                loads.MemoryGate.RunNext();
             }
         }
     }
@@ -124,22 +124,22 @@ public sealed class StoppedNodeTests
     public void A_large_pack_waits_for_the_checkpoint_without_which_a_replay_would_not_hold_it()
     {
         var (store, outbox) = (Replay(), new Outbox());
-        var call = new ReplicaCall(new ReplicaSettings(Node.Id, 1), new Prng(1));
-        var room = new PackRoom(call, store, new HistoryJobs(call));
+        var call = new TurnContext(new ReplicaSettings(Node.Id, 1), new Prng(1));
+        var room = new ArchiveMemoryGate(call, store, new HistoryJobRunner(call));
         call.Begin(new Now(0, 0), outbox);
-        store.History.FreedBytes = Shares.StartOf(MemoryPressure.Severe);
+        store.History.FreedBytes = Shares.ThresholdOf(MemoryPressure.Severe);
 
-        room.Wait(new ReadPacks([store.Find(Bucket)!.Sealed!.All.First()], long.MaxValue), PackBytes, static _ => { });
-        Assert.Empty(outbox.Items.OfType<ReadPacks>());
+        room.RunWhenMemoryIsFree(new ReadArchiveEntries([store.Find(Bucket)!.Archive!.All.First()], long.MaxValue), PackBytes, static _ => { });
+        Assert.Empty(outbox.Items.OfType<ReadArchiveEntries>());
         store.History.FreedBytes = 0;
-        room.Tend();
+        room.RunNext();
 
-        Assert.Equal(PackBytes, Assert.Single(outbox.Items.OfType<ReadPacks>()).RoomBytes);
+        Assert.Equal(PackBytes, Assert.Single(outbox.Items.OfType<ReadArchiveEntries>()).MemoryLimitBytes);
     }
 
     private CellStore Replay()
     {
-        var store = new CellStore(new HybridLogicalClock(), new Commons(LanguageLevel.Spoken, Shares.Bytes));
+        var store = new CellStore(new HybridLogicalClock(), new StoreResources(LanguageLevel.Spoken, Shares.Bytes));
         store.ReadHistoryFrom(Node.Disk);
         Assert.Empty(LogInspection.Of(Node.Disk, store.Receiver).Faults);
         return store;

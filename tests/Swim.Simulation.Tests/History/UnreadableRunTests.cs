@@ -22,7 +22,7 @@ public sealed class UnreadableRunTests
     [Theory, InlineData(false, "NOT_FOUND"), InlineData(true, Unreadable)]
     public void A_retention_of_its_own_is_kept_and_is_never_guessed(bool losesRows, string atLast)
     {
-        var cluster = new SealingCluster(adjust: static world => world.Forgetting = Keeping(5));
+        var cluster = new SealingCluster(adjust: static world => world.Retention = Keeping(5));
         var id = cluster.SealOne("""{"retention":"40s","tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}]}""");
         Damage(cluster, losesRows);
 
@@ -44,8 +44,8 @@ public sealed class UnreadableRunTests
         node.Crash(losesPower: true);
         node.Disk.Delete(file);
 
-        Assert.Equal(1, UnreadableRemoval.Run(node.Disk, node.Id, 1 << 30));
-        Assert.Equal(0, UnreadableRemoval.Run(node.Disk, node.Id, 1 << 30));
+        Assert.Equal(1, UnreadableEntryRemover.Run(node.Disk, node.Id, 1 << 30));
+        Assert.Equal(0, UnreadableEntryRemover.Run(node.Disk, node.Id, 1 << 30));
 
         node.Start();
         cluster.Run(3);
@@ -93,7 +93,7 @@ public sealed class UnreadableRunTests
     public void A_second_node_settles_soon_after_a_bad_checksum_and_waits_longer_for_a_missing_file(bool isMissing)
     {
         var options = AtOnce with { RewriteAfter = TimeSpan.FromHours(2) };
-        var cluster = new SealingCluster(2, adjust: world => world.Sealing = options);
+        var cluster = new SealingCluster(2, adjust: world => world.Archiving = options);
         cluster.Nodes[1].Crash(losesPower: false);
         cluster.Nodes[1].Wipe();
         cluster.Run(30);
@@ -106,7 +106,7 @@ public sealed class UnreadableRunTests
         cluster.Run(20);
 
         Assert.Equal(isMissing ? 0 : 1, cluster[0].History.PacksLost);
-        if (isMissing) cluster.Run(options.Patience.TotalSeconds);
+        if (isMissing) cluster.Run(options.CleanupTimeout.TotalSeconds);
         Assert.True(cluster.TryBackUp(1).IsWhole);
         Assert.Equal(cluster[0].DigestOf(BucketOf(id)), cluster[1].DigestOf(BucketOf(id)));
         Assert.Equal("NOT_FOUND", CodeOf(cluster, id));
@@ -115,7 +115,7 @@ public sealed class UnreadableRunTests
 
     private static bool Expires(bool losesRows)
     {
-        var cluster = new SealingCluster(adjust: static world => world.Forgetting = Keeping(30));
+        var cluster = new SealingCluster(adjust: static world => world.Retention = Keeping(30));
         var id = cluster.SealOne();
         var file = Assert.Single(cluster.FilesOf());
         Damage(cluster, losesRows);

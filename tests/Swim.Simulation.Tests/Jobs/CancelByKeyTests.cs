@@ -77,7 +77,7 @@ public sealed class CancelByKeyTests
         var second = cluster.AskInOrder(
             cluster.Draw(-3_600),
             static (call, isNew) =>
-                Submission(Delayed, new JobTerms { Policy = KeyPolicy.Replace, Call = call }) with { IsNewCall = isNew });
+                Submission(Delayed, new SubmissionOptions { Policy = KeyPolicy.Replace, Call = call }) with { IsNewCall = isNew });
         var cancelled = cluster.AskInOrder(
             cluster.Draw(-3_600), static (call, isNew) => new CancelKeyCommand("default", Key, call) { IsNewCall = isNew });
 
@@ -153,9 +153,9 @@ public sealed class CancelByKeyTests
     [Fact]
     public void A_key_has_one_mark_and_one_record_and_both_expire()
     {
-        var cluster = new JobCluster(adjust: static world => world.Forgetting = SealingCluster.Keeping(10));
+        var cluster = new JobCluster(adjust: static world => world.Retention = SealingCluster.Keeping(10));
         for (var cancel = 0; cancel < 20; cancel++) cluster.Cancel();
-        var bucket = cluster.Nodes.OwnBucket(CancelMark.IdOf(WorkflowId.PlaceOf("default", Key)));
+        var bucket = cluster.Nodes.OwnBucket(CancellationRecord.IdOf(WorkflowId.PlaceOf("default", Key)));
         Assert.Equal(2, bucket.TombstoneCount);
         cluster.Run(9);
         Assert.Equal(1, bucket.TombstoneCount);

@@ -46,7 +46,7 @@ public sealed class ContinuationTests
         var cluster = new JobCluster();
         var parent = cluster.Submit("parent", SealingCluster.Fails);
         var waiting = Continue(cluster, parent);
-        var anyway = cluster.Submit("anyway", Quick, new JobTerms { After = parent, EvenIfFailed = true });
+        var anyway = cluster.Submit("anyway", Quick, new SubmissionOptions { After = parent, EvenIfFailed = true });
         cluster.Run(3);
         cluster.Nodes.Restart();
         Assert.Equal(WorkflowState.Succeeded, cluster.StateOf(anyway));
@@ -89,7 +89,7 @@ public sealed class ContinuationTests
         cluster.Enqueue(KeyPolicy.Replace, Delayed);
         var third = cluster.Enqueue(KeyPolicy.Replace, Delayed).Id;
         cluster.Run(3);
-        var late = cluster.Submit("late", Quick, new JobTerms { After = first });
+        var late = cluster.Submit("late", Quick, new SubmissionOptions { After = first });
         cluster.Run(3);
         Assert.All([early, late], id => Assert.Equal($"Waits for the end of workflow {third}.", cluster.Explain(id)));
 
@@ -106,7 +106,7 @@ public sealed class ContinuationTests
         const string Hurried = """{"name":"job","timeout":"8s","tasks":[{"id":"a","tool":"builtin:delay","arguments":{"ms":5000}}]}""";
         var cluster = new JobCluster();
         var parent = cluster.Submit("parent", Delayed);
-        var next = cluster.Submit("next", Hurried, new JobTerms { After = parent });
+        var next = cluster.Submit("next", Hurried, new SubmissionOptions { After = parent });
         cluster.Run(20);
 
         cluster.Move(parent);
@@ -120,11 +120,11 @@ public sealed class ContinuationTests
     {
         var cluster = new JobCluster(3);
 
-        var reply = cluster.Nodes.Ask(Submission(Quick, new JobTerms { After = new WorkflowId(1, 2) }));
+        var reply = cluster.Nodes.Ask(Submission(Quick, new SubmissionOptions { After = new WorkflowId(1, 2) }));
 
         Assert.Equal("PARENT_NOT_FOUND", Assert.IsType<Refused>(reply).Code);
     }
 
     private static WorkflowId Continue(JobCluster cluster, WorkflowId parent) =>
-        cluster.Submit("next", Quick, new JobTerms { After = parent });
+        cluster.Submit("next", Quick, new SubmissionOptions { After = parent });
 }

@@ -27,10 +27,10 @@ internal sealed class JobCluster(int nodes = 1, Action<SimWorld>? adjust = null)
 
     public SealingCluster Nodes { get; } = new(nodes, adjust: adjust);
 
-    public static SubmitCommand Submission(string json, JobTerms terms, string key = Key)
+    public static SubmitCommand Submission(string json, SubmissionOptions terms, string key = Key)
     {
         var plain = SealingCluster.Submission(key, json);
-        return plain with { Id = terms.Place(plain.Id), Terms = terms };
+        return plain with { Id = terms.AdjustId(plain.Id), Options = terms };
     }
 
     /// <summary>Draws a call ID by a clock that is so many seconds ahead. Each is later than the one before.</summary>
@@ -39,9 +39,9 @@ internal sealed class JobCluster(int nodes = 1, Action<SimWorld>? adjust = null)
 
     /// <summary>Makes a call as the row of an outbox does, which keeps its ID.</summary>
     public Submitted Enqueue(KeyPolicy policy, string json = Quick, CallId? call = null, int node = 0) =>
-        Assert.IsType<Submitted>(Nodes.Ask(Submission(json, new JobTerms { Policy = policy, Call = call ?? Draw() }), node));
+        Assert.IsType<Submitted>(Nodes.Ask(Submission(json, new SubmissionOptions { Policy = policy, Call = call ?? Draw() }), node));
 
-    public WorkflowId Submit(string key, string json, JobTerms? terms = null) =>
+    public WorkflowId Submit(string key, string json, SubmissionOptions? terms = null) =>
         Assert.IsType<Submitted>(Nodes.Ask(terms is null ? SealingCluster.Submission(key, json) : Submission(json, terms, key))).Id;
 
     public Operated Cancel(CallId? call = null, int node = 0) =>
@@ -49,7 +49,7 @@ internal sealed class JobCluster(int nodes = 1, Action<SimWorld>? adjust = null)
 
     /// <summary>Makes a direct call, which takes another ID if it is told to.</summary>
     public Reply AskInOrder(CallId first, Func<CallId, bool, Command> make) =>
-        Nodes.Ask(make(first, true)) is var reply && reply is Refused { Code: KeyCalls.OutOfOrder, Call: { } told }
+        Nodes.Ask(make(first, true)) is var reply && reply is Refused { Code: JobKeyServer.OutOfOrder, Call: { } told }
             ? Nodes.Ask(make(told, false))
             : reply;
 

@@ -79,7 +79,7 @@ public sealed class KeyRuleTests
 
         for (var caller = 0; caller < 12; caller++)
         {
-            var submit = Submission(Delayed, new JobTerms { Policy = KeyPolicy.SkipWhileOpen, Call = cluster.Draw() });
+            var submit = Submission(Delayed, new SubmissionOptions { Policy = KeyPolicy.SkipWhileOpen, Call = cluster.Draw() });
             // A node that is cut off from the planner for a moment asks the next owner first.
             var node = cluster.Nodes.Nodes[caller % 3];
             node.Process!.State.OnFrame(
@@ -124,7 +124,7 @@ public sealed class KeyRuleTests
     {
         var cluster = new JobCluster();
         var holder = cluster.Enqueue(KeyPolicy.Replace, Delayed).Id;
-        var renamed = Submission(Quick.Replace("job", "new"), new JobTerms { Policy = KeyPolicy.Replace, Call = cluster.Draw() });
+        var renamed = Submission(Quick.Replace("job", "new"), new SubmissionOptions { Policy = KeyPolicy.Replace, Call = cluster.Draw() });
 
         Assert.Equal(("KEY_TAKEN", holder), cluster.Nodes.Ask(renamed) is Refused refusal ? (refusal.Code, refusal.Holder) : default);
         Assert.Equal(WorkflowState.Running, cluster.StateOf(holder));
@@ -228,7 +228,7 @@ public sealed class KeyRuleTests
     public void A_key_that_was_used_a_thousand_times_reads_no_history_and_keeps_no_memory()
     {
         var cluster = new JobCluster(
-            adjust: static world => world.Sealing = SealingCluster.AtOnce with { BeginBytes = 100_000, BatchBytes = 100_000 });
+            adjust: static world => world.Archiving = SealingCluster.AtOnce with { BeginBytes = 100_000, BatchBytes = 100_000 });
         for (var use = 0; use < 1_000; use++)
         {
             Assert.False(cluster.Enqueue(KeyPolicy.SkipWhileOpen).Existing);
@@ -238,7 +238,7 @@ public sealed class KeyRuleTests
         var place = WorkflowId.PlaceOf("default", Key);
         var bucket = cluster.Nodes.OwnBucket(new WorkflowId(place, 0));
         Assert.InRange(bucket.WorkflowCount, 0, 100);
-        Assert.InRange(bucket.Keys!.Of(place).Count, 0, 1);
+        Assert.InRange(bucket.ReusableKeys!.Of(place).Count, 0, 1);
         Assert.Equal(0, cluster.Nodes[0].History.PacksRead);
     }
 }

@@ -15,20 +15,20 @@ public sealed class ManualRetryTests
     {
         var cluster = new JobCluster();
         var parent = cluster.Submit("parent", SealingCluster.Fails);
-        var next = cluster.Submit("next", Quick, new JobTerms { After = parent });
+        var next = cluster.Submit("next", Quick, new SubmissionOptions { After = parent });
         cluster.Run(1);
         cluster.Nodes.Ask(new DeleteCommand("default", parent));
         cluster.Run(1);
         var reply = cluster.Nodes.Ask(new RetryCommand("default", next) { IsBulk = true });
-        Assert.Equal((RetryRelations.Outdated, WorkflowState.Failed), (Assert.IsType<Refused>(reply).Code, cluster.StateOf(next)));
+        Assert.Equal((RetryConflictChecker.Outdated, WorkflowState.Failed), (Assert.IsType<Refused>(reply).Code, cluster.StateOf(next)));
     }
 
     [Fact]
     public void The_retry_of_a_cancelled_parent_names_its_continuation()
     {
-        var cluster = new JobCluster(adjust: static world => world.Sealing = null);
+        var cluster = new JobCluster(adjust: static world => world.Archiving = null);
         var parent = cluster.Submit("parent", Delayed);
-        var next = cluster.Submit("next", Quick, new JobTerms { After = parent });
+        var next = cluster.Submit("next", Quick, new SubmissionOptions { After = parent });
         cluster.Nodes.Ask(new CancelCommand("default", parent));
         cluster.Run(1);
         var reply = cluster.Nodes.Ask(new RetryCommand("default", parent));

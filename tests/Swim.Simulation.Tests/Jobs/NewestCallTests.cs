@@ -78,9 +78,9 @@ public sealed class NewestCallTests
         var cluster = new JobCluster();
         var late = Price(1, cluster.Draw());
         AwaitSealing(cluster, Store(cluster, Price(2, cluster.Draw())));
-        cluster.Nodes.Simulator.World.FailingPackReads = 2;
+        cluster.Nodes.Simulator.World.FailingArchiveReads = 2;
         Assert.Equal("2", OutputOf(cluster, Store(cluster, late)));
-        Assert.Equal(0, cluster.Nodes.Simulator.World.FailingPackReads);
+        Assert.Equal(0, cluster.Nodes.Simulator.World.FailingArchiveReads);
     }
 
     [Fact]
@@ -111,14 +111,14 @@ public sealed class NewestCallTests
     [Theory, InlineData(true), InlineData(false)]
     public void A_bulk_retry_leaves_an_outdated_job_out_for_its_whole_retention(bool isCancelled)
     {
-        var cluster = new JobCluster(adjust: static world => world.Forgetting = SealingCluster.Keeping(40));
+        var cluster = new JobCluster(adjust: static world => world.Retention = SealingCluster.Keeping(40));
         var failed = cluster.Enqueue(KeyPolicy.Replace, SealingCluster.Fails).Id;
         cluster.Run(1);
         if (isCancelled) cluster.Cancel();
         else cluster.Enqueue(KeyPolicy.Replace);
         cluster.Run(36);
 
-        Assert.Equal(RetryRelations.Outdated, Assert.IsType<Refused>(Retry(cluster, failed, isBulk: true)).Code);
+        Assert.Equal(RetryConflictChecker.Outdated, Assert.IsType<Refused>(Retry(cluster, failed, isBulk: true)).Code);
         Assert.Contains("runs anyway", Assert.IsType<Operated>(Retry(cluster, failed)).Warning, StringComparison.Ordinal);
         cluster.Run(70);
         Assert.Equal(0, cluster.Nodes[0].TombstoneCount);
@@ -139,7 +139,7 @@ public sealed class NewestCallTests
 
     private static SubmitCommand Price(int value, CallId call) => Submission(
         Quick.Replace("1", $"{value}"),
-        new JobTerms { Policy = KeyPolicy.Replace, Call = call, Headers = Encoding.UTF8.GetBytes($$"""{"user":"{{value}}"}""") });
+        new SubmissionOptions { Policy = KeyPolicy.Replace, Call = call, Headers = Encoding.UTF8.GetBytes($$"""{"user":"{{value}}"}""") });
 
     private static WorkflowId Store(JobCluster cluster, SubmitCommand submit) => Assert.IsType<Submitted>(cluster.Nodes.Ask(submit)).Id;
 
@@ -149,7 +149,7 @@ public sealed class NewestCallTests
     private static void AwaitSealing(JobCluster cluster, WorkflowId job)
     {
         cluster.Run(1);
-        Assert.True(cluster.Nodes.RunUntil(() => cluster.Nodes.OwnBucket(job) is { WorkflowCount: 0, Forgotten.TombstoneCount: 0 }, 60));
+        Assert.True(cluster.Nodes.RunUntil(() => cluster.Nodes.OwnBucket(job) is { WorkflowCount: 0, Tombstones.Count: 0 }, 60));
     }
 
     private static string OutputOf(JobCluster cluster, WorkflowId job)

@@ -29,7 +29,7 @@ public sealed class WorkerJobTests
     public void Each_final_failure_is_reported_once_also_across_a_restart()
     {
         var cluster = WithWorker();
-        var terms = new JobTerms { FailureHandler = SimPool.FailureHandler };
+        var terms = new SubmissionOptions { FailureHandler = SimPool.FailureHandler };
         var failing = cluster.Submit("failing", SealingCluster.Fails, terms);
         cluster.Submit("succeeding", Quick, terms);
         cluster.Run(5);

@@ -24,19 +24,20 @@ public sealed class LeakTests
     private static readonly string[] MayGrow =
     [
         // There are 4,096 buckets at most.
-        "CellStore._buckets", "CellStore._unsaved", "CellPages.", "DotContext._vector", "PagedSet`1._pages", "ReplicationAcks._written",
-        "ReplicationAcks._progress", "WaitsByWorkflow`1._byBucket",
+        "CellStore._buckets", "CellStore._dirtyBuckets", "CellPages.", "DotContext._vector", "PagedSet`1._pages",
+        "ReplicationAcks._written", "ReplicationAcks._progress", "WaitsByWorkflow`1._byBucket",
 
         // These are caches of a fixed size, and the definitions in one of them.
-        "EndReports._done", "ProbeBook._ended", "Probe._asked", "UpdateSpread._samples", "SharedDefinitions.", "WorkflowDefinition.",
-        "Scheduling.",
+        "OutcomeReporter._done", "ProbeTable._finished", "Probe._helpers", "GossipLatencyEstimator._samples", "DefinitionCache.",
+        "WorkflowDefinition.", "Scheduling.",
 
         // These follow the member list, which forgets former members when it is full, or have limits of their own.
-        "MembersSnapshot.", "Departed.", "Traffic._heardTicks", "StreamProbes._peers", "Placement._byId", "CopiedPeers._copies",
-        "SeenPeers.", "Offers._ofNodes", "CreditBook._inHand", "MajorityVoter._left", "FlapWatch.", "Writers.",
+        "MembersSnapshot.", "DepartedMemberList.", "LastHeardTracker._heardTicksByMember", "GrpcProber._peers", "Placement._byId",
+        "RepairedPeerTracker._lastRepairByPeer", "PeerLivenessTracker.", "SlotOfferTable._nodeOffers",
+        "WorkStealingScheduler._offersWithCredits", "MajorityVoter._departed", "FlapWatch.", "WriterIdRegistry.",
 
         // Removals and revocations are permanent.
-        "Roster._removed", "Removals.", "Revocations.",
+        "Roster._removedEpochByMember", "RemovalTable.", "RevokedTokenCache.",
     ];
 
     private JobCluster _cluster = Start();
@@ -64,7 +65,7 @@ public sealed class LeakTests
     {
         var parent = _cluster.Submit(name, JobCluster.Delayed);
         var retrying = _cluster.Submit($"retrying-{name}", JobCluster.Retrying);
-        _cluster.Submit($"next-{name}", JobCluster.Quick, new JobTerms { After = parent });
+        _cluster.Submit($"next-{name}", JobCluster.Quick, new SubmissionOptions { After = parent });
         _cluster.Move(parent, Nodes.Simulator.TrueMs + 7_200_000);
         _cluster.Run(1.5);
         Do(new CancelCommand("default", parent));
@@ -77,7 +78,7 @@ public sealed class LeakTests
         string[] documents = [JobCluster.Delayed, JobCluster.Delayed, JobCluster.Quick];
         var last = default(WorkflowId);
         foreach (var json in documents)
-            last = _cluster.Submit(name, json, new JobTerms { Policy = KeyPolicy.Replace, Call = _cluster.Draw() });
+            last = _cluster.Submit(name, json, new SubmissionOptions { Policy = KeyPolicy.Replace, Call = _cluster.Draw() });
         AwaitEnd(last);
         Do(new DeleteCommand("default", last));
         Do(new CancelKeyCommand("default", name, _cluster.Draw()));
@@ -197,7 +198,7 @@ public sealed class LeakTests
     public void A_removed_member_leaves_one_cell()
     {
         var spares = Few + More;
-        var nodes = new SealingCluster(Members + spares, spares, static world => world.Forgetting = SealingCluster.Keeping(5));
+        var nodes = new SealingCluster(Members + spares, spares, static world => world.Retention = SealingCluster.Keeping(5));
         var next = Members;
         AssertNoGrowth(nodes, Replace, settleSeconds: 60, leavesCell: true);
 
@@ -232,8 +233,8 @@ public sealed class LeakTests
 
     private static JobCluster Start(bool seals = false) => new(Members, world =>
     {
-        world.Forgetting = SealingCluster.Keeping(5);
-        world.Sealing = seals ? SealingCluster.AtOnce with { RewriteAfter = TimeSpan.FromMinutes(10) } : null;
+        world.Retention = SealingCluster.Keeping(5);
+        world.Archiving = seals ? SealingCluster.AtOnce with { RewriteAfter = TimeSpan.FromMinutes(10) } : null;
     });
 
     private static ScheduleCommand Saving(string name, string cron, int extraBytes) => new("default", name, ScheduleAction.Replace)
@@ -267,7 +268,7 @@ public sealed class LeakTests
             nodes.Run(settleSeconds);
             // An empty bucket stays, and there are 4,096 at most.
             var bytes = nodes.Simulator.UpNodes.Select(static node => node.Replica!.Internals().Store)
-                .Sum(static store => store.Commons.Memory.Bytes - (store.Buckets.Count() * HeldMemory.OfBucket));
+                .Sum(static store => store.Resources.Memory.Bytes - (store.Buckets.Count() * MemoryAccount.PerBucket));
             return (bytes, CollectionCensus.Of(nodes.Simulator.UpNodes));
         }
     }

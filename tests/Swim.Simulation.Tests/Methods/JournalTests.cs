@@ -192,7 +192,7 @@ public sealed class JournalTests
         cluster.Submit([.. Enumerable.Repeat(Statement.Abandon, 12), Statement.Repeat, fails ? Statement.Reject : Statement.Retract]);
 
         cluster.AssertEnds(fails ? WorkflowState.Failed : WorkflowState.Succeeded);
-        Assert.True(cluster.Ledger.Executions.Exists(static one => one.Attempt.End!.Kind == AttemptOutcomeKind.Stopped), "none was stopped");
+        Assert.True(cluster.Ledger.Executions.Exists(static one => one.Attempt.Result!.Kind == AttemptOutcomeKind.Stopped), "none was stopped");
     }
 
     // The run is on three owners, has published a status, and awaits an approval before these statements.

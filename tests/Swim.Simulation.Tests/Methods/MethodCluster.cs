@@ -137,7 +137,7 @@ internal sealed class MethodCluster
     public void OnNextWrite(Predicate<Cell> matches, Action act) => Simulator.World.Observers.Add(new WriteTrigger(matches, act));
 
     /// <summary>From now on, each message between nodes is replaced by what this returns.</summary>
-    public void Intercept(Func<PeerMessage, PeerMessage> replace) => Simulator.World.OnWire = (_, message) =>
+    public void Intercept(Func<PeerMessage, PeerMessage> replace) => Simulator.World.RewriteMessage = (_, message) =>
         message is PeerBatch batch ? batch with { Messages = [.. batch.Messages.Select(replace)] } : replace(message);
 
     public void Crash(int node) => Inflict(new CrashFault(node, LosesPower: true));

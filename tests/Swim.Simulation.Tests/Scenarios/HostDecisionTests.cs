@@ -128,7 +128,7 @@ public sealed class HostDecisionTests
         foreach (var peer in (int[])[1, 2]) _cluster.Inflict(new DatabaseFault(peer, IsCutOff: !reachesDatabase));
 
         // Replication stalls, while requests and their answers still get through.
-        _cluster.World.OnWire = static (_, message) => message is Forward or ForwardAnswer ? message : new PushCells([]);
+        _cluster.World.RewriteMessage = static (_, message) => message is Forward or ForwardAnswer ? message : new PushCells([]);
         var jobs = Enumerable.Range(0, 8).Select(_ => Submit()).ToList();
         Run(8);
 

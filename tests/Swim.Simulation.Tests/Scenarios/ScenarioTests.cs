@@ -119,7 +119,7 @@ public sealed class ScenarioTests
         Holds("forget", 5, seed, cluster => cluster.Watchers.Add(new Watching(looked =>
         {
             collected = Math.Max(collected, looked.UpNodes.Sum(static node => node.Replica!.CollectedCount));
-            floors = Math.Max(floors, looked.UpNodes.Sum(static node => node.Replica!.Held.Count(static bucket => bucket.Forgotten.Floor.Value > 0)));
+            floors = Math.Max(floors, looked.UpNodes.Sum(static node => node.Replica!.Held.Count(static bucket => bucket.Tombstones.LowWaterMark.Value > 0)));
         })));
         Assert.True(collected > 20 && floors > 10, $"{collected} workflows were collected, and {floors} buckets had a floor");
     }

@@ -18,7 +18,7 @@ public sealed class ScheduleScenarioTests
     {
         Simulator? cluster = null;
         Assert.Empty(ScenarioRunner.Run(Scenario.Find("schedules-forget")!, 4, 13, one => cluster = one).Broken);
-        Assert.Contains(cluster!.Nodes[0].Replica!.Held, static bucket => bucket.Forgotten.Floor.Value > 0
+        Assert.Contains(cluster!.Nodes[0].Replica!.Held, static bucket => bucket.Tombstones.LowWaterMark.Value > 0
             && bucket.Workflows.Any(static cells => cells.Find(CellKind.Schedule, default) is not null));
     }
 }

@@ -34,7 +34,7 @@ internal sealed class UpsetCluster
         _upset = upset;
         _original = new SealingCluster(upset is Upset.FirstOfTwoDown or Upset.SecondOfTwoDown ? 2 : 1, adjust: world =>
         {
-            world.Forgetting = SealingCluster.Keeping(60) with { Grace = TimeSpan.FromMinutes(5) };
+            world.Retention = SealingCluster.Keeping(60) with { Grace = TimeSpan.FromMinutes(5) };
             world.Settings = drawn => drawn with { MemoryBytes = _memoryBytes };
             if (upset == Upset.FullMemory) world.LogSizes = new();
         });

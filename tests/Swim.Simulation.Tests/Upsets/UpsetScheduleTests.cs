@@ -79,7 +79,7 @@ public sealed class UpsetScheduleTests
         cluster.StopFor(22);
         cluster.Run(600);
 
-        Assert.InRange(cluster.NowMs - ProgressOf(cluster).TickMs, 0, (period * 1_000) + ScheduleState.LateMs);
+        Assert.InRange(cluster.NowMs - ProgressOf(cluster).TickMs, 0, (period * 1_000) + ScheduleState.MissedAfterMs);
     }
 
     [Theory, InlineData(OverlapPolicy.Skip), InlineData(OverlapPolicy.CancelRunning)]

@@ -14,15 +14,15 @@ internal sealed class RestoredCluster : IObserver
     {
         var prng = old.Draw("restore");
         Simulator = new Simulator(prng.NextUInt64(), nodes);
-        (Simulator.World.Sealing, Simulator.World.Forgetting, Simulator.World.HasLongTurns) = (old.World.Sealing ?? new(), old.World.Forgetting, true);
+        (Simulator.World.Archiving, Simulator.World.Retention, Simulator.World.HasLongTurns) = (old.World.Archiving ?? new(), old.World.Retention, true);
         Simulator.World.Observers.Add(this);
         Simulator.Timeline.RunUntil(old.Timeline.Ticks);
-        Simulator.StepClocks(old.Stepped);
+        Simulator.StepClocks(old.TotalClockStep);
         var first = Simulator.Nodes[0];
         using var stream = new MemoryStream(file);
         Restored = new Restore(first.Disk, first.Id, MemoryBytes) { BatchBytes = batchBytes }.Run(stream, new Now(0, Simulator.TrueMs), prng);
-        if (old.Skew > TimeSpan.Zero) new Restamping(first.Disk, first.Id, MemoryBytes).Run(Simulator.TrueMs);
-        first.CopyPacksFromDisk();
+        if (old.Skew > TimeSpan.Zero) new Restamper(first.Disk, first.Id, MemoryBytes).Run(Simulator.TrueMs);
+        first.CopyArchivesFromDisk();
     }
 
     public Simulator Simulator { get; }

@@ -39,7 +39,7 @@ internal sealed class SimBackup
 
     public Refused? Failure => _run.Failure;
 
-    public long LeftOut => _run.LeftOut;
+    public long LeftOut => _run.SkippedWorkflows;
 
     /// <summary>What it has written so far.</summary>
     public byte[] File => [.. _bytes];

@@ -30,18 +30,18 @@ internal sealed class AcknowledgedChangesHoldChecker(Simulator simulator) : IChe
 
     public string? FindViolation(Simulator cluster) => _violation;
 
-    public void OnAsked(Command command)
+    public void OnCommandSent(Command command)
     {
         if (command is CancelCommand { Id: var id }
             && simulator.Nodes.All(node => node.LastReplica?.Find(id) is null or { Phase: WorkflowPhase.Active }))
             _needingNewStop.Add((id, simulator.Elapsed));
     }
 
-    public void OnAnswered(Command command, TimeSpan askedAt, Reply reply) => _violation ??= (command, reply) switch
+    public void OnReplyReceived(Command command, TimeSpan sentAt, Reply reply) => _violation ??= (command, reply) switch
     {
         (SignalCommand signal, Submitted) => CheckSignal(signal),
-        (CancelCommand cancel, CancelAccepted { State: var state }) when !state.IsTerminal() => CheckCancellation(cancel.Id, askedAt),
-        (GetCommand get, Shown { View.State: WorkflowState.Running }) => CheckRunning(get.Id, askedAt),
+        (CancelCommand cancel, CancelAccepted { State: var state }) when !state.IsTerminal() => CheckCancellation(cancel.Id, sentAt),
+        (GetCommand get, Shown { View.State: WorkflowState.Running }) => CheckRunning(get.Id, sentAt),
         _ => null,
     };
 

@@ -31,7 +31,7 @@ internal sealed class BackpressureBoundedChecker : IChecker, IObserver, IWatcher
         _cluster = cluster;
         foreach (var node in cluster.UpNodes)
         {
-            if (node.Replica!.HeldFrameCount > HeldFrames.CountMax) _violation ??= $"{node.Replica.HeldFrameCount} frames wait on n{node.Index} for their time";
+            if (node.Replica!.HeldFrameCount > FutureFrameBuffer.CountMax) _violation ??= $"{node.Replica.HeldFrameCount} frames wait on n{node.Index} for their time";
         }
     }
 

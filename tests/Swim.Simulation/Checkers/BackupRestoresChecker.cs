@@ -62,7 +62,7 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         where cells is { IsOpen: true, Definition.Tasks: [.., { Tool: MethodDocuments.Method }] }
 
         // A run may wait behind a paused one with the same reusable key.
-        where !cells.Home!.Workflows.Any(static other => other is { IsOpen: true, IsPaused: true })
+        where !cells.OwningBucket!.Workflows.Any(static other => other is { IsOpen: true, IsPaused: true })
         select $"the method {cells.Id} has not ended on the new n{node.Index}").FirstOrDefault();
 
     // An entity continues until it receives this signal. The first one is sent late enough for most chains to continue once more.
@@ -106,7 +106,7 @@ internal sealed class BackupRestoresChecker(Workload work, BackupClient client) 
         var restored = new RestoredCluster(old, backup.File, 2 + prng.Next(4), prng.Chance(300) ? 64 << 20 : 1 + prng.Next(30_000));
         var cluster = restored.Simulator;
         // Nothing is to expire before it has been judged.
-        cluster.World.Forgetting = new();
+        cluster.World.Retention = new();
         // The second pass goes by timestamps. With wrong clocks, only what the manual promises is left.
         var promisedTicks = old.Evidence.Disruptions.AffectedAnyNode(TimeSpan.Zero, new(backup.FirstPassTicks!.Value), Disruption.ClockJump)
             ? backup.BegunTicks

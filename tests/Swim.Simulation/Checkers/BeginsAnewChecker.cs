@@ -34,7 +34,7 @@ internal sealed class BeginsAnewChecker : IChecker, IObserver
     }
 
     /// <inheritdoc/>
-    public void OnBeganAnew(int node)
+    public void OnLogQuarantined(int node)
     {
         if (!_old.TryGetValue(node, out var old)) _old[node] = old = [];
         old.UnionWith(WritersOf(node));

@@ -39,7 +39,7 @@ internal sealed class ContextNeverAheadOfDataChecker(Simulator cluster) : ICheck
         foreach (var node in cluster.UpNodes)
         {
             var buckets = node.Replica!.Internals().Store.Buckets;
-            _collected.UnionWith(buckets.Where(static bucket => bucket.Forgotten.Aside.Count > 0).SelectMany(RemnantsOf));
+            _collected.UnionWith(buckets.Where(static bucket => bucket.Tombstones.QuarantinedCells.Count > 0).SelectMany(RemnantsOf));
         }
 
         foreach (var node in cluster.UpNodes)
@@ -64,7 +64,7 @@ internal sealed class ContextNeverAheadOfDataChecker(Simulator cluster) : ICheck
     }
 
     /// <inheritdoc/>
-    public void OnDiskSetBack(int node, bool toBackup)
+    public void OnDiskReplaced(int node, bool toBackup)
     {
         foreach (var (bucket, writes) in _writes)
         {
@@ -74,7 +74,7 @@ internal sealed class ContextNeverAheadOfDataChecker(Simulator cluster) : ICheck
 
     // They were quarantined because their definitions were lost with a disk.
     private IEnumerable<WorkflowId> RemnantsOf(Bucket bucket) =>
-        from cells in bucket.Forgotten.Aside.GroupBy(static cell => cell.Key.Workflow)
+        from cells in bucket.Tombstones.QuarantinedCells.GroupBy(static cell => cell.Key.Workflow)
         where cells.All(static cell => cell.Key.Kind != CellKind.Definition)
         where cluster.Evidence.Writes.SubmissionsOf(cells.Key).Any(static write => write.LostDisks.Count > 0)
         where cluster.Excuses.Use(Excuse.AllCopiesLost, cells.Key)

@@ -21,7 +21,7 @@ internal sealed class CorruptBucketRefetchedChecker(Workload work) : IChecker, I
     public bool IsEventual => true;
 
     /// <inheritdoc/>
-    public void OnDecayed(int node)
+    public void OnDiskCorrupted(int node)
     {
         _owners ??= work.Cluster.Owners;
         foreach (var other in work.Cluster.UpNodes)

@@ -32,7 +32,7 @@ internal sealed class DepsSatisfiedChecker(Workload work) : IChecker, IObserver
     /// <inheritdoc/>
     public void OnFinished(SimAttempt attempt)
     {
-        if (attempt.End!.Kind == AttemptOutcomeKind.Succeeded) _succeeded.Add((attempt.Id.Workflow, attempt.Id.Task));
+        if (attempt.Result!.Kind == AttemptOutcomeKind.Succeeded) _succeeded.Add((attempt.Id.Workflow, attempt.Id.Task));
     }
 
     private void OnBegun(string who, AttemptId attempt)

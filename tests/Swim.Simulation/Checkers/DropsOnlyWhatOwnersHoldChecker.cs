@@ -45,10 +45,10 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
     }
 
     /// <inheritdoc/>
-    public void OnDiskSetBack(int node, bool toBackup) => OnDecayed(node);
+    public void OnDiskReplaced(int node, bool toBackup) => OnDiskCorrupted(node);
 
     /// <inheritdoc/>
-    public void OnDecayed(int node)
+    public void OnDiskCorrupted(int node)
     {
         foreach (var (key, cells) in _logs.Where(log => log.Key.Node == node)) _former[key] = cells;
     }
@@ -95,7 +95,7 @@ internal sealed class DropsOnlyWhatOwnersHoldChecker(Workload work) : IChecker, 
 
     // A new owner gets nothing of a workflow whose tombstone has been dropped.
     private bool IsForgotten(Cell cell) => _deleted.TryGetValue(cell.Key.Workflow, out var deleted)
-        && work.Cluster.TrueMs + (work.Cluster.Skew - work.Cluster.World.Forgetting.Grace).TotalMilliseconds > AgeOf(cell).PhysicalMs
+        && work.Cluster.TrueMs + (work.Cluster.Skew - work.Cluster.World.Retention.Grace).TotalMilliseconds > AgeOf(cell).PhysicalMs
         && (cell.Timestamp <= deleted || cell.Key.Kind is CellKind.ScheduleProgress or CellKind.TriggeredRun or CellKind.LastRun);
 
     // A tombstone is not taken where its workflow is older than the low-water mark.

@@ -114,7 +114,7 @@ internal sealed class FinalAnswersStayChecker(Workload work) : IChecker
         var causes = Before(cells.Definition!, task);
         return before.State == TaskState.Skipped || after.State == TaskState.Skipped
             ? causes.Any(HasCause)
-            : after.Generation > before.Generation && cells.Run!.Comparisons is not null && causes.Any(IsRetried);
+            : after.Generation > before.Generation && cells.Run!.InputChecks is not null && causes.Any(IsRetried);
 
         bool HasCause(int one) => IsRetried(one) || (mayMerge && IsReported(stands, one));
 

@@ -21,7 +21,7 @@ internal sealed class FloorMonotoneChecker(Simulator simulator) : IChecker, IObs
     public string? FindViolation(Simulator cluster) => _violation;
 
     /// <inheritdoc/>
-    public void OnDecayed(int node) => _decayed.Add(node);
+    public void OnDiskCorrupted(int node) => _decayed.Add(node);
 
     /// <inheritdoc/>
     public void OnAppended(int node, ReadOnlyMemory<byte> record)
@@ -34,13 +34,13 @@ internal sealed class FloorMonotoneChecker(Simulator simulator) : IChecker, IObs
     {
         foreach (var key in _seen.Keys.Where(key => key.Node == node).ToList())
         {
-            var floor = simulator.Nodes[node].LastReplica!.FindInMemory(key.Bucket)?.Forgotten.Floor;
+            var floor = simulator.Nodes[node].LastReplica!.FindInMemory(key.Bucket)?.Tombstones.LowWaterMark;
             if (floor?.PhysicalMs >= simulator.TrueMs && simulator.Excuses.Use(Excuse.Restamped, key)) _seen.Remove(key);
         }
     }
 
     /// <inheritdoc/>
-    public void OnDiskSetBack(int node, bool toBackup)
+    public void OnDiskReplaced(int node, bool toBackup)
     {
         foreach (var key in _seen.Keys.Where(key => key.Node == node).ToList()) _seen.Remove(key);
     }
@@ -56,11 +56,11 @@ internal sealed class FloorMonotoneChecker(Simulator simulator) : IChecker, IObs
         {
             foreach (var bucket in node.Replica!.Held.Where(bucket => _owners.IsHome(node, bucket.Number)))
             {
-                var floor = bucket.Forgotten.Floor;
+                var floor = bucket.Tombstones.LowWaterMark;
                 var least = _seen.GetValueOrDefault((node.Index, bucket.Number));
                 if (floor < least && !(_decayed.Contains(node.Index) && cluster.Excuses.Use(Excuse.DiskDamaged, node.Index)))
                     _violation ??= $"the floor of bucket {bucket.Number} fell on n{node.Index} from {least} to {floor}";
-                if (floor.PhysicalMs > nowMs + SkewMs - cluster.World.Forgetting.Grace.TotalMilliseconds) _violation ??= $"the floor of bucket {bucket.Number} on n{node.Index} is {floor} at {nowMs}";
+                if (floor.PhysicalMs > nowMs + SkewMs - cluster.World.Retention.Grace.TotalMilliseconds) _violation ??= $"the floor of bucket {bucket.Number} on n{node.Index} is {floor} at {nowMs}";
                 _seen[(node.Index, bucket.Number)] = floor;
             }
         }

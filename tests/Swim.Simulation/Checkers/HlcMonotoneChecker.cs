@@ -44,7 +44,7 @@ internal sealed class HlcMonotoneChecker(Workload work) : IChecker, IObserver
     }
 
     /// <inheritdoc/>
-    public void OnDiskSetBack(int node, bool toBackup)
+    public void OnDiskReplaced(int node, bool toBackup)
     {
         _durable.Remove(node);
         _claimed.RemoveWhere(claim => claim.Node == node);

@@ -19,7 +19,7 @@ internal sealed class ListedPodsStayChecker : IChecker, IWatcher
     /// <inheritdoc/>
     public void Look(Simulator cluster)
     {
-        foreach (var pod in cluster.World.Listed.Select(index => cluster.Nodes[index]).Where(static pod => !pod.IsLeaving))
+        foreach (var pod in cluster.World.SeedIndexes.Select(index => cluster.Nodes[index]).Where(static pod => !pod.IsLeaving))
         {
             if (cluster.UpNodes.FirstOrDefault(node => node.Members!.StateOf(pod.Id) == MemberState.Left) is { } remover)
                 _violation ??= $"n{remover.Index} holds n{pod.Index} for removed, which is listed";

@@ -22,7 +22,7 @@ internal sealed class LocalityIsKeptChecker(Workload work) : IChecker
     private string? Judge(WorkflowCells cells, Subkey key)
     {
         var (task, executor) = (work.Find(cells.Id)!.Read.Tasks[(int)key.A], new NodeId(key.C));
-        var home = Steals.From(cells, task.Index, (int)(key.B >> 32), (int)(uint)key.B, executor);
+        var home = StolenAttemptCell.FindHome(cells, task.Index, (int)(key.B >> 32), (int)(uint)key.B, executor);
         var isKept = task.Scheduling.Placement.Locality >= (ZoneOf(home) == ZoneOf(executor) ? Locality.Zone : Locality.Region);
         return isKept ? null
             : $"{executor} took task {task.Id} of {cells.Id} from {home}, with locality {task.Scheduling.Placement.Locality}";

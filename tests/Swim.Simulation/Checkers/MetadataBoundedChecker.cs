@@ -23,7 +23,7 @@ internal sealed class MetadataBoundedChecker(Workload work) : IChecker
         if (!work.IsSettled) return "a client still waits for its answer";
         // The cluster keeps its origin, and the language level that it has used.
         var kept = work.Submissions.Any(static one => one.Expected.Flow is not null) ? 1 : 0;
-        var forgetting = cluster.World.Forgetting;
+        var forgetting = cluster.World.Retention;
         var round = forgetting.HintTtl + (cluster.Nodes.Count * TurnMax);
         var lagMax = 2 * forgetting.Grace > round ? 2 * forgetting.Grace : round;
         foreach (var node in cluster.Nodes)

@@ -23,7 +23,7 @@ internal sealed class NoDotReuseChecker(Simulator cluster) : IChecker, IObserver
     public string? FindViolation(Simulator cluster) => _violation;
 
     /// <inheritdoc/>
-    public void OnDiskSetBack(int node, bool toBackup)
+    public void OnDiskReplaced(int node, bool toBackup)
     {
         foreach (var write in _writes.Keys.Where(write => !LostWrites.IsSeen(cluster, node, write.Bucket, write.Dot)).ToList()) _writes.Remove(write);
     }

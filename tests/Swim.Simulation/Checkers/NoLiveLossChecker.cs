@@ -22,8 +22,8 @@ internal sealed class NoLiveLossChecker(Workload work) : IChecker, IWatcher
     public void Look(Simulator cluster) => _violation ??= (
         from node in cluster.UpNodes
         from bucket in node.Replica!.Internals().Store.Buckets
-        where bucket.Forgotten.Aside.Count > 0
-        from cells in bucket.Forgotten.Aside.GroupBy(static cell => cell.Key.Workflow)
+        where bucket.Tombstones.QuarantinedCells.Count > 0
+        from cells in bucket.Tombstones.QuarantinedCells.GroupBy(static cell => cell.Key.Workflow)
         let wrong = CheckQuarantined(node, bucket.Number, cells)
         where wrong is not null
         select $"n{node.Index} has quarantined {cells.Key}, {wrong}").FirstOrDefault();

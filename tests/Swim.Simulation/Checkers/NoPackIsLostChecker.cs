@@ -16,7 +16,7 @@ internal sealed class NoPackIsLostChecker : IChecker, IObserver, IWatcher
     public string? FindViolation(Simulator cluster) => _violation;
 
     /// <inheritdoc/>
-    public void OnDecayed(int node) => _decayed.Add(node);
+    public void OnDiskCorrupted(int node) => _decayed.Add(node);
 
     /// <inheritdoc/>
     public void Look(Simulator cluster)

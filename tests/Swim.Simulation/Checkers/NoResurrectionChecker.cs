@@ -38,10 +38,10 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
     public void OnWriting(int node, Cell cell, Now now) => _writtenTicks[(cell.Key.Workflow, cell.Dot)] = _lookTicks;
 
     /// <inheritdoc/>
-    public void OnDecayed(int node) => OnDiskSetBack(node, toBackup: false);
+    public void OnDiskCorrupted(int node) => OnDiskReplaced(node, toBackup: false);
 
     /// <inheritdoc/>
-    public void OnDiskSetBack(int node, bool toBackup)
+    public void OnDiskReplaced(int node, bool toBackup)
     {
         _buriedOnFormerDisk.UnionWith(_buried.Keys.Where(key => key.Node == node));
         foreach (var key in _buried.Keys.Where(key => key.Node == node).ToList()) _buried.Remove(key);
@@ -60,7 +60,7 @@ internal sealed class NoResurrectionChecker : IChecker, IObserver, IWatcher
         var (replica, ticks, excuses) = (node.Replica!, cluster.Timeline.Ticks, cluster.Excuses);
         foreach (var bucket in replica.Held.Where(bucket => _owners!.IsHome(node, bucket.Number)))
         {
-            foreach (var (tombstone, _) in bucket.Forgotten.Tombstones)
+            foreach (var (tombstone, _) in bucket.Tombstones.All)
                 _buried.TryAdd((node.Index, tombstone.Key.Workflow), (tombstone.Timestamp, ticks, replica.Placement));
             foreach (var workflow in bucket.Workflows)
             {

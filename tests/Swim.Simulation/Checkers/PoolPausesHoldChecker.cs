@@ -43,7 +43,7 @@ internal sealed class PoolPausesHoldChecker(Simulator simulator) : IChecker, IOb
     {
         if (_resumed.Contains(name) || !_acknowledged.TryGetValue(name, out var since) || simulator.Elapsed < since + SpreadTime)
             return false;
-        var key = PoolPauses.KeyOf(new PoolPause("default", name, IsPaused: true));
+        var key = PoolPauseTable.KeyOf(new PoolPause("default", name, IsPaused: true));
         var write = simulator.Evidence.Writes.InBucket(Buckets.System).First(one => one.Cell.Key == key);
         return write.Disks.Contains(node) || !(simulator.Evidence.WasDisrupted(write, simulator.Elapsed)
             || simulator.Evidence.Disruptions.Affected(node, write.At, simulator.Elapsed, Disruption.AnyFault));

@@ -21,7 +21,7 @@ internal sealed class ReleasedOnlyWhenStoredChecker(Simulator simulator) : IChec
     /// <inheritdoc/>
     public void OnReleased(SimAttempt attempt)
     {
-        if (attempt.End is not { Kind: AttemptOutcomeKind.Succeeded }) return;
+        if (attempt.Result is not { Kind: AttemptOutcomeKind.Succeeded }) return;
         if (!simulator.Nodes.Any(node => node.LastReplica?.Find(attempt.Id.Workflow) is { } cells && HasEnd(cells, attempt.Id)))
             _violation ??= $"the result of {attempt.Id} was released at {simulator.Elapsed}, and no node has it";
     }

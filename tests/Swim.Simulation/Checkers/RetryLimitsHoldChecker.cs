@@ -21,7 +21,7 @@ internal sealed class RetryLimitsHoldChecker(Simulator simulator) : IChecker, IO
 
     public void OnTaskEnded(int node, StartTask task, AttemptOutcome outcome) => OnEnded(task.Attempt, outcome.Kind, outcome.Failure);
 
-    public void OnFinished(SimAttempt attempt) => OnEnded(attempt.Id, attempt.End!.Kind, attempt.End.Failure);
+    public void OnFinished(SimAttempt attempt) => OnEnded(attempt.Id, attempt.Result!.Kind, attempt.Result.Failure);
 
     public void OnWriting(int node, Cell cell, Now now)
     {
@@ -30,7 +30,7 @@ internal sealed class RetryLimitsHoldChecker(Simulator simulator) : IChecker, IO
         if (cells.Definition!.Tasks[attempt.Task] is not { IsReplayed: false, Retry.MaxAttempts: > 0 and var limit } task) return;
         var isWrong = cell.Status.State == TaskState.RetryWait
             ? KnownFailuresBefore(cell, attempt) + 1 >= limit
-            : attempt.Attempt < limit && _failed.Count(other => IsOfSameTask(other, attempt)) < limit && !cells.Run!.Stops(task);
+            : attempt.Attempt < limit && _failed.Count(other => IsOfSameTask(other, attempt)) < limit && !cells.Run!.MustStop(task);
         if (isWrong) _violation ??= $"task {task.Id} of {cells.Id} is {cell.Status.State} after attempt {attempt.Attempt} of {limit}";
     }
 

@@ -56,7 +56,7 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
 
         // A node that quarantines an earlier use of a key stores the cells of the later one again. Their first record is checked.
         bool IsRepeated(int bucket, Cell cell) => !_appended[node].Add((bucket, cell.Dot)) && MayMixUses(cell)
-            && _cluster!.Nodes[node].Replica!.FindInMemory(bucket)?.Forgotten.Aside.Any(aside => aside.Dot == cell.Dot) == true;
+            && _cluster!.Nodes[node].Replica!.FindInMemory(bucket)?.Tombstones.QuarantinedCells.Any(aside => aside.Dot == cell.Dot) == true;
 
         bool IsKnown(int bucket, Cell cell) => cell.Key.Kind == CellKind.Tombstone
             ? _learned.GetValueOrDefault((node, bucket))?.Contains(cell.Dot) == true
@@ -93,5 +93,5 @@ internal sealed class SeenOnlyAfterDurableChecker : IChecker, IObserver, IWatche
 
     private bool MayMixUses(Cell cell) => _cluster is { Evidence: var evidence } && evidence.Deletions.WasDeleted(cell.Key.Workflow)
         && evidence.Writes.OfRun(cell.Key.Workflow)
-            .Any(write => write.WasRestored || write.ClockErrorMs > _cluster.World.Forgetting.Grace.TotalMilliseconds);
+            .Any(write => write.WasRestored || write.ClockErrorMs > _cluster.World.Retention.Grace.TotalMilliseconds);
 }

@@ -10,7 +10,7 @@ internal sealed class SoleCopiesAreFlaggedChecker : IChecker, IWatcher
     private readonly List<(SimNode Pod, WorkflowId Id)> _jobs = [];
     private string? _violation;
 
-    public SoleCopiesAreFlaggedChecker(Simulator cluster) => cluster.Notices.Watch += (_, notice) =>
+    public SoleCopiesAreFlaggedChecker(Simulator cluster) => cluster.Notices.OnNotice += (_, notice) =>
     {
         if (notice is not AcknowledgedWithoutCopies { Id: var id } || HoldersOf(cluster, id).ToList() is not [var holder]) return;
         if (!_jobs.Contains((holder, id))) _jobs.Add((holder, id));

@@ -23,7 +23,7 @@ internal sealed class WritersBoundedChecker : IChecker
         {
             foreach (var bucket in node.Replica!.Held)
             {
-                var named = bucket.NamedWriters();
+                var named = bucket.ReferencedWriters();
                 var idle = bucket.Context.Writers.Distinct().Where(writer => writer < newest[WriterId.FamilyOf(writer)] && !named.Contains(writer)).ToList();
                 if (idle.Count > 0) return $"the context of bucket {bucket.Number} on n{node.Index} has {idle.Count} entries that were given up and no cell names, one of {idle[0]:x}";
             }

@@ -47,9 +47,9 @@ internal sealed class WritersOnlyGoOnChecker(Simulator cluster, bool isCrowded =
         }
 
         if (fields < 3) return;
-        foreach (var forgetting in ForgettingCodec.Read(ref reader))
+        foreach (var forgetting in PurgeRecordCodec.Read(ref reader))
         {
-            foreach (var (retired, _) in forgetting.Retired) Judge(node, forgetting.Bucket, retired);
+            foreach (var (retired, _) in forgetting.RetiredWriters) Judge(node, forgetting.Bucket, retired);
         }
     }
 
@@ -64,7 +64,7 @@ internal sealed class WritersOnlyGoOnChecker(Simulator cluster, bool isCrowded =
     {
         _retired[(node, bucket, retired)] = (true, _retired.GetValueOrDefault((node, bucket, retired)).Times);
         var next = _births[WriterId.FamilyOf(retired)].GetViewBetween(WriterId.BirthOf(retired) + 1, WriterId.BirthMax);
-        var latestMs = cluster.TrueMs + SkewMs - (long)cluster.World.Forgetting.Grace.TotalMilliseconds;
+        var latestMs = cluster.TrueMs + SkewMs - (long)cluster.World.Retention.Grace.TotalMilliseconds;
         // Where there are many writers a grace is not waited for.
         var isEarly = next.Count > 0 && WriterId.TimeOf(next.Min).PhysicalMs > latestMs;
         if (next.Count == 0 || (isEarly && !(isCrowded && cluster.Excuses.Use(Excuse.CrowdedContext, (bucket, retired)))))

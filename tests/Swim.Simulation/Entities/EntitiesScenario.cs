@@ -44,7 +44,7 @@ internal static class EntitiesScenario
         var entities = new EntityWorkload(ledger, 3 * Second, healAt - Second).Start(Entities);
         List<IChecker> checkers = [.. Promises.OfEntities(ledger, entities), .. MethodsScenario.CheckersOf(work, ledger)];
         if (expires) checkers.AddRange([new NoResurrectionChecker(), new EntitiesExpireChecker(entities)]);
-        if (work.Cluster.World.Sealing is not null) checkers.AddRange([new SumsMatchPacksChecker(), new NoPackIsLostChecker()]);
+        if (work.Cluster.World.Archiving is not null) checkers.AddRange([new SumsMatchPacksChecker(), new NoPackIsLostChecker()]);
         return checkers;
     }
 }

@@ -69,13 +69,13 @@ internal sealed class EntityWorkload(MethodLedger ledger, TimeSpan from, TimeSpa
         var input = EntityDocuments.InputOf($"{Chance.NextUInt64():x}", failsPerMille: Chance.Chance(500) ? 0 : 50);
         var id = WorkflowId.FromKey(Caller.Namespace, entity.Key, EntityDocuments.OfRun, input);
         var terms = entity.IsReusable ? DrawTerms() : null;
-        var submit = new SubmitCommand(terms?.Place(id) ?? id, Caller.Namespace, entity.Key, EntityDocuments.OfRun, input, AckLevel.K);
-        var run = new EntityRun(entity, submit with { Terms = terms });
+        var submit = new SubmitCommand(terms?.AdjustId(id) ?? id, Caller.Namespace, entity.Key, EntityDocuments.OfRun, input, AckLevel.K);
+        var run = new EntityRun(entity, submit with { Options = terms });
         entity.Runs.Add(run);
         _caller.After(TimeSpan.Zero, new MethodClient(ledger, run).Submit);
     }
 
-    private JobTerms DrawTerms() => new()
+    private SubmissionOptions DrawTerms() => new()
     {
         Policy = Chance.Chance(700) ? KeyPolicy.SkipWhileOpen : KeyPolicy.SkipUntilStarted,
         Call = new CallId(ledger.Cluster.TrueMs * CallId.UsPerMs, Chance.NextUInt64()),

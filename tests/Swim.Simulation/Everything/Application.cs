@@ -79,7 +79,7 @@ internal sealed class Application(Workload work, Transcript transcript)
     public WorksUnaidedChecker ProbeUnaided(TimeSpan from)
     {
         var unaided = new WorksUnaidedChecker(transcript);
-        Cluster.Notices.Watch += (_, notice) => unaided.OnNotice(notice);
+        Cluster.Notices.OnNotice += (_, notice) => unaided.OnNotice(notice);
         var overdue = SubmissionOf(Documents.Overdue());
         var isSaved = false;
         var save = new ScheduleCommand(Caller.Namespace, WorksUnaidedChecker.Schedule, ScheduleAction.Replace)
@@ -114,7 +114,7 @@ internal sealed class Application(Workload work, Transcript transcript)
         _caller.After(at, () => _caller.Ask(submit));
         _caller.Repeat(3 * Second, () =>
         {
-            if (Cluster.IsHealed && Cluster.Stepped < wait) _caller.Ask(new CancelCommand(Caller.Namespace, submit.Id));
+            if (Cluster.IsHealed && Cluster.TotalClockStep < wait) _caller.Ask(new CancelCommand(Caller.Namespace, submit.Id));
             // An end that a wrong clock has caused is refused by the other owners, and so can be lost with one disk.
             return transcript.Find(submit.Id)?.HasEnded != true || Cluster.Skew >= wait;
         });

@@ -24,13 +24,13 @@ internal sealed class Documents(Recipe recipe)
     ];
 
     /// <summary>Makes a workflow of one task.</summary>
-    public static ExpectedRun Job(string effect, int ms = 50) => Of("job", Call(Jobs.TaskId, effect, ms));
+    public static ExpectedRun Job(string effect, int ms = 50) => Of("job", Call(JobConventions.TaskId, effect, ms));
 
     /// <summary>Makes a workflow whose task follows a delay. Empty lists as padding take much memory, and are quick to read.</summary>
     public static ExpectedRun Delayed(string effect, TimeSpan delay, int padding = 0)
     {
         var wait = Formula.Fields(("id", "wait"), ("wait_for", Formula.Fields(("delay", $"{(int)delay.TotalMilliseconds}ms"))));
-        var call = Call(Jobs.TaskId, effect, 10);
+        var call = Call(JobConventions.TaskId, effect, 10);
         if (padding > 0) ValueOf(call)["padding"] = Formula.ListOf(Enumerable.Range(0, padding).Select(static _ => new JsonArray()));
         call["depends_on"] = new JsonArray("wait");
         return Of("job", wait, call) with { Delay = delay };
@@ -40,7 +40,7 @@ internal sealed class Documents(Recipe recipe)
     public static ExpectedRun Keyed(string effect, TimeSpan delay, TimeSpan work)
     {
         // A late call runs the document of a newer one, and that is an effect of its own.
-        var call = Call(Jobs.TaskId, effect + " in ${{ $RUN.id }}", (int)work.TotalMilliseconds);
+        var call = Call(JobConventions.TaskId, effect + " in ${{ $RUN.id }}", (int)work.TotalMilliseconds);
         if (delay == TimeSpan.Zero) return Of("keyed", call) with { Effects = 0 };
         var wait = Formula.Fields(("id", "wait"), ("wait_for", Formula.Fields(("delay", $"{(int)delay.TotalMilliseconds}ms"))));
         call["depends_on"] = new JsonArray("wait");
@@ -50,7 +50,7 @@ internal sealed class Documents(Recipe recipe)
     /// <summary>Makes a job that fails for good.</summary>
     public static ExpectedRun Failing(string effect)
     {
-        var call = Call(Jobs.TaskId, effect, 500);
+        var call = Call(JobConventions.TaskId, effect, 500);
         ValueOf(call)["mood"] = ProbeTool.Broken;
         return Of("failing", call) with { Effects = 0 };
     }
@@ -68,7 +68,7 @@ internal sealed class Documents(Recipe recipe)
         byte[] Write(WorkflowId id)
         {
             input["value"]!["run"] = id.ToString();
-            if (id.Place % 2 == 0) input[Jobs.DueMember] = "1ms";
+            if (id.Place % 2 == 0) input[JobConventions.DueMember] = "1ms";
             return CanonicalJson.Write(input);
         }
     }

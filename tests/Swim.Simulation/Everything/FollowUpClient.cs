@@ -43,7 +43,7 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
         var prng = _caller.Prng;
         var fails = prng.Chance(500);
         var document = fails ? Documents.Failing(name) : Documents.Delayed(name, prng.Between(Second, 12 * Second));
-        var terms = hasWorkers ? new JobTerms { FailureHandler = SimPool.FailureHandler, Headers = FollowUpsChecker.Headers } : null;
+        var terms = hasWorkers ? new SubmissionOptions { FailureHandler = SimPool.FailureHandler, Headers = FollowUpsChecker.Headers } : null;
         var parent =
             Submit(document, terms, id => _caller.After(prng.Between(TimeSpan.Zero, 10 * Second), () => Continue(id, name, fails)));
         if (hasWorkers) _checker.Watched.Add(parent);
@@ -54,7 +54,7 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
         var evenIfFailed = _caller.Prng.Chance(500);
         var document = Documents.Job($"{name} continued") with { Effects = evenIfFailed || !parentFails ? 1 : 0 };
         var id = Submit(
-            document, new JobTerms { After = parent, EvenIfFailed = evenIfFailed }, id => CancelIfStranded(id, parent, evenIfFailed));
+            document, new SubmissionOptions { After = parent, EvenIfFailed = evenIfFailed }, id => CancelIfStranded(id, parent, evenIfFailed));
         if (!evenIfFailed) _checker.Continuations.Add((id, parent));
     }
 
@@ -89,12 +89,12 @@ internal sealed class FollowUpClient(Simulator cluster, Transcript transcript, T
     private bool IsOpen(WorkflowId id) => transcript.Find(id) is { HasEnded: false, CollectedSince: null };
 
     // A submission that is never acknowledged may be stored all the same, and nobody would move or cancel it. So it is repeated.
-    private WorkflowId Submit(ExpectedRun document, JobTerms? terms, Action<WorkflowId>? then = null)
+    private WorkflowId Submit(ExpectedRun document, SubmissionOptions? terms, Action<WorkflowId>? then = null)
     {
         var plain = WorkflowId.FromRandom(_caller.Prng.NextUInt64(), document.Definition, []);
-        var submit = new SubmitCommand(terms?.Place(plain) ?? plain, Caller.Namespace, "", document.Definition, default, AckLevel.K)
+        var submit = new SubmitCommand(terms?.AdjustId(plain) ?? plain, Caller.Namespace, "", document.Definition, default, AckLevel.K)
         {
-            Terms = terms,
+            Options = terms,
             Input = document.InputOf?.Invoke(plain),
         };
         var isAnswered = false;

@@ -42,7 +42,7 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
     public void Start()
     {
         foreach (var submission in work.Submissions.DistinctBy(static one => one.Id)) Start(submission);
-        Cluster.Notices.Watch += (_, notice) => OnNotice(notice);
+        Cluster.Notices.OnNotice += (_, notice) => OnNotice(notice);
         _caller.Repeat(LookPeriod, Look);
     }
 
@@ -97,7 +97,7 @@ internal sealed class Operators(Recipe recipe, Workload work, Transcript transcr
 
         if (BeforeMending?.FindViolation(Cluster) is not null) return true;
         if (_hasUnreadable) DropUnreadable();
-        else if (_wasSetBack || Cluster.UpNodes.Any(static node => node.Replica!.StampsAheadMs > LargeStepMs)) Restamp();
+        else if (_wasSetBack || Cluster.UpNodes.Any(static node => node.Replica!.TimestampsAheadMs > LargeStepMs)) Restamp();
         return true;
     }
 

@@ -45,7 +45,7 @@ internal sealed class ReusableKeyClient(Simulator cluster, Transcript transcript
     {
         BucketCommand command = policy is null
             ? new CancelKeyCommand(Caller.Namespace, key, id) { IsNewCall = isNew }
-            : SubmissionOf(new JobTerms { Policy = policy.Value, Call = id }, delay) with { IsNewCall = isNew };
+            : SubmissionOf(new SubmissionOptions { Policy = policy.Value, Call = id }, delay) with { IsNewCall = isNew };
         var call = new KeyCall(key, id, (command as SubmitCommand)?.Id)
         {
             SentAt = cluster.Elapsed,
@@ -65,7 +65,7 @@ internal sealed class ReusableKeyClient(Simulator cluster, Transcript transcript
 
         void OnReply(Reply reply)
         {
-            if (triesLeft < 0 || reply is Refused { Code: not KeyCalls.OutOfOrder }) return;
+            if (triesLeft < 0 || reply is Refused { Code: not JobKeyServer.OutOfOrder }) return;
             triesLeft = -1;
             if (reply is Refused { Call: { } redrawn })
             {
@@ -78,11 +78,11 @@ internal sealed class ReusableKeyClient(Simulator cluster, Transcript transcript
         }
     }
 
-    private SubmitCommand SubmissionOf(JobTerms terms, TimeSpan delay)
+    private SubmitCommand SubmissionOf(SubmissionOptions terms, TimeSpan delay)
     {
         var document = Documents.Keyed($"{key} {_made++}", delay, ReusableKeysChecker.JobTime);
-        var id = terms.Place(WorkflowId.FromKey(Caller.Namespace, key, document.Definition, []));
+        var id = terms.AdjustId(WorkflowId.FromKey(Caller.Namespace, key, document.Definition, []));
         transcript.Expect(id, document);
-        return new SubmitCommand(id, Caller.Namespace, key, document.Definition, default, AckLevel.K) { Terms = terms };
+        return new SubmitCommand(id, Caller.Namespace, key, document.Definition, default, AckLevel.K) { Options = terms };
     }
 }

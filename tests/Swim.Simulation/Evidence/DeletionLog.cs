@@ -106,8 +106,8 @@ internal sealed class DeletionLog(Simulator cluster, WriteHistory writes, Reques
     {
         if (cells.Run?.Outcome.IsTerminal() != true) return "while it was unfinished";
         var ageMs = tombstone.Cell.Timestamp.PhysicalMs - cells.All.Max(static cell => cell.Timestamp).PhysicalMs;
-        var longer = cells.Run!.Outcome is WorkflowState.Failed or WorkflowState.Partial ? cluster.World.Forgetting.FailedRetention : null;
-        var retention = cells.Definition!.Retention ?? longer ?? cluster.World.Forgetting.Retention;
+        var longer = cells.Run!.Outcome is WorkflowState.Failed or WorkflowState.Partial ? cluster.World.Retention.FailedRetention : null;
+        var retention = cells.Definition!.Retention ?? longer ?? cluster.World.Retention.Retention;
         return ageMs + UsualSkewMs < retention.TotalMilliseconds ? $"without a request, {ageMs} ms after its last change" : null;
     }
 
@@ -119,8 +119,8 @@ internal sealed class DeletionLog(Simulator cluster, WriteHistory writes, Reques
         if (isOrphan || (isRequested && child.Root is { IsOpen: false })) return null;
 
         // A node that is short of memory deletes the compensations that have finished.
-        var isSpentUndo = !child.IsOpen && child.AndAncestors().Any(static one => one.IsUndo);
-        var hasLimit = cluster.Nodes[node].Replica!.Internals().Call.Settings.MemoryBytes < MemoryShares.Unbounded;
+        var isSpentUndo = !child.IsOpen && child.SelfAndAncestors().Any(static one => one.IsUndo);
+        var hasLimit = cluster.Nodes[node].Replica!.Internals().Turn.Settings.MemoryBytes < MemoryShares.Unbounded;
         return isSpentUndo && hasLimit ? null : $"although it is unfinished, or its run {child.RootId} is kept";
 
         // A node that was cut off from the deletion has accepted the key again.

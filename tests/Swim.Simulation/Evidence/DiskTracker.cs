@@ -48,7 +48,7 @@ internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObs
 
     public void OnBackup(int node) => _disks[node].InBackup = [.. On(node)];
 
-    public void OnDiskSetBack(int node, bool toBackup)
+    public void OnDiskReplaced(int node, bool toBackup)
     {
         var restored = toBackup ? _disks[node].InBackup : [];
         _disks[node].Unsynced.Clear();
@@ -60,13 +60,13 @@ internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObs
         }
     }
 
-    public void OnDecayed(int node) => _disks[node].InDamagedLog.AddRange(Lose(node, On(node)));
+    public void OnDiskCorrupted(int node) => _disks[node].InDamagedLog.AddRange(Lose(node, On(node)));
 
     public void OnHistoryDamaged(int node)
     {
         var machine = cluster.Nodes[node];
         var packs =
-            machine.DamagedHistory.SelectMany(name => machine.Copies.Files.GetValueOrDefault(HistoryFile.NumberOf(name)!.Value, []));
+            machine.DamagedHistory.SelectMany(name => machine.ArchiveCopies.Files.GetValueOrDefault(HistoryFile.NumberOf(name)!.Value, []));
         var affected = packs.SelectMany(static pack => pack).Select(static cell => cell.Key.Workflow).ToHashSet();
         Lose(node, On(node).Where(write => affected.Contains(write.Workflow)));
     }

@@ -82,10 +82,10 @@ internal sealed class DisruptionLog(Simulator cluster) : IWatcher, IObserver
         ? Disruption.None
         : If(replica.Placement?.IsDraining == true, Disruption.Down)
             | If(replica.StandsStill, Disruption.DiskFull)
-            | If(replica.Internals().Store.History.IsDiskShort, Disruption.DiskShort)
+            | If(replica.Internals().Store.History.IsDiskNearlyFull, Disruption.DiskShort)
             | If(replica.ClockOffByMs != 0, Disruption.ClockSkew)
-            | If(replica.StampsAheadMs > 0, Disruption.WrongClock)
-            | If(replica.HeldBytes >= replica.Internals().Call.Settings.MemoryBytes / 4, Disruption.MemoryPressure);
+            | If(replica.TimestampsAheadMs > 0, Disruption.WrongClock)
+            | If(replica.HeldBytes >= replica.Internals().Turn.Settings.MemoryBytes / 4, Disruption.MemoryPressure);
 
     private Disruption ChangesOf(SimNode node, bool isAfterFault)
     {
@@ -106,7 +106,7 @@ internal sealed class DisruptionLog(Simulator cluster) : IWatcher, IObserver
             | If(node.Disk.HangsUntilTicks > cluster.Elapsed.Ticks, Disruption.Stall)
             | If(node.SlowSyncMax > TimeSpan.Zero, Disruption.Latency)
             | If(node.ClockAhead != TimeSpan.Zero, Disruption.ClockSkew)
-            | If(node.ClockStep != cluster.Stepped, Disruption.WrongClock);
+            | If(node.ClockStep != cluster.TotalClockStep, Disruption.WrongClock);
 
     private Disruption OfNetwork(SimNode node)
     {

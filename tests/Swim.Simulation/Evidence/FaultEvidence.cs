@@ -23,7 +23,7 @@ internal sealed class FaultEvidence
         Deletions = new DeletionLog(cluster, Writes, Requests);
         foreach (var observer in (IObserver[])[Writes, Disks, Disruptions, Requests, Deletions]) cluster.World.Observers.Add(observer);
         cluster.Watchers.AddRange([Disks, Disruptions]);
-        cluster.Notices.Watch += Writes.OnNotice;
+        cluster.Notices.OnNotice += Writes.OnNotice;
     }
 
     public WriteHistory Writes { get; }

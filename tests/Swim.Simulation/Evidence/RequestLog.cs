@@ -18,11 +18,11 @@ internal sealed class RequestLog(Simulator cluster) : IObserver
     public bool WasSent<T>(WorkflowId workflow)
         where T : WorkflowCommand => MayHaveArrived<T>(workflow, TimeSpan.Zero);
 
-    public void OnAsked(Command command)
+    public void OnCommandSent(Command command)
     {
         if (command is WorkflowCommand { IsRead: false } change) _lastSent[(change.Id, change.GetType())] = cluster.Elapsed;
     }
 
     // A node whose disk hangs holds back what it forwards, so a request can leave the node as late as the response does.
-    public void OnAnswered(Command command, TimeSpan askedAt, Reply reply) => OnAsked(command);
+    public void OnReplyReceived(Command command, TimeSpan sentAt, Reply reply) => OnCommandSent(command);
 }

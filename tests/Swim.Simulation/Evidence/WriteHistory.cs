@@ -75,7 +75,7 @@ internal sealed class WriteHistory(Simulator cluster) : IObserver
     {
         if (notice is not WinnerFlipped { From: TaskState.Failed } flip || cluster.Nodes[node].Replica is not { } replica) return;
         var failures = Of(flip.Workflow).Where(write => write is { Kind: CellKind.Status, Cell.Status.State: TaskState.Failed }
-            && !write.WasRestamped && replica.Internals().Store.NameOf(flip.Workflow, (int)write.Cell.Key.Subkey.A) == flip.Task);
+            && !write.WasRestamped && replica.Internals().Store.TaskNameOf(flip.Workflow, (int)write.Cell.Key.Subkey.A) == flip.Task);
         foreach (var failure in failures) failure.WasLoggedAsReplaced = true;
     }
 

@@ -47,7 +47,7 @@ internal sealed class LoadTrial : IObserver
     /// <summary>Forms the cluster. With <paramref name="hasCentre"/>, its first node plans everything.</summary>
     public LoadTrial(ulong seed, int nodes, bool hasCentre, ProcessorCosts costs, string document)
     {
-        var setups = Enumerable.Range(0, nodes).Select(index => NodeSetup.Draw(seed, index, nodes))
+        var setups = Enumerable.Range(0, nodes).Select(index => NodeSetup.Generate(seed, index, nodes))
             .Select(static drawn => drawn with { Meta = drawn.Meta with { Slots = Slots, Zone = "" }, SyncMax = TimeSpan.FromMilliseconds(2) });
         _cluster = new SimCluster(seed, seed, [.. setups]);
         _callers = _cluster.Draw("callers");

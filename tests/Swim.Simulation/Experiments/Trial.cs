@@ -24,14 +24,14 @@ internal sealed class Trial
     /// <param name="service">Answers a task with the index of its node and its <c>value</c>.</param>
     public Trial(ulong seed, int nodes, int slots, Func<Trial, int, string, ToolOutcome> service)
     {
-        var setups = Enumerable.Range(0, nodes).Select(index => NodeSetup.Draw(seed, index, nodes))
+        var setups = Enumerable.Range(0, nodes).Select(index => NodeSetup.Generate(seed, index, nodes))
             .Select(drawn => drawn with { Meta = drawn.Meta with { Slots = slots, Zone = "" }, SyncMax = TimeSpan.FromMilliseconds(2) });
         _cluster = new SimCluster(seed, seed, [.. setups]);
         _places = _cluster.Draw("places");
         Chance = _cluster.Draw("service");
         _cluster.World.LogSizes = new CellLogOptions();
         _cluster.World.Tools = (node, _, arguments) => service(this, node, $"{arguments["value"]}");
-        _cluster.Notices.Watch = (_, notice) => Note(notice as WorkflowEnded);
+        _cluster.Notices.OnNotice = (_, notice) => Note(notice as WorkflowEnded);
         foreach (var node in _cluster.Nodes) node.Start();
         _cluster.Timeline.RunUntil(Forming.Ticks);
     }

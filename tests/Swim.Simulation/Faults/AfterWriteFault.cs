@@ -10,7 +10,7 @@ namespace Swim.Simulation.Faults;
 /// </summary>
 internal sealed record AfterWriteFault(CellKind Written, TimeSpan Duration, ulong Seed) : Fault
 {
-    internal override void Befall(Simulator cluster) => cluster.World.Observers.Add(new Trigger(cluster, this));
+    internal override void Inject(Simulator cluster) => cluster.World.Observers.Add(new Trigger(cluster, this));
 
     private FaultPlan PlanFor(int writer, int nodes)
     {

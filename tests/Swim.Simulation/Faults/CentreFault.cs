@@ -6,5 +6,5 @@ public sealed record CentreFault(int Node, int Share) : Fault
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].CentreShare = Share;
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].CentreShare = Share;
 }

@@ -19,7 +19,7 @@ public sealed record ClockFault(int Node, TimeSpan Ahead) : Fault
 
     internal override TimeSpan Skew => Ahead.Duration();
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].ClockAhead = Ahead;
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].ClockAhead = Ahead;
 }
 
 /// <summary>The clocks of a machine run too fast from now on, by so many millionths, or too slowly where negative.</summary>
@@ -41,5 +41,5 @@ public sealed record DriftFault(int Node, long Ppm) : Fault
 
     internal override TimeSpan Skew => TimeSpan.FromMicroseconds(Math.Abs(Ppm) * SecondsMax);
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].Drift(Ppm);
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].Drift(Ppm);
 }

@@ -3,7 +3,7 @@ namespace Swim.Simulation.Faults;
 /// <summary>The time itself steps forward, as when all machines have slept.</summary>
 internal sealed record ClockStepFault(TimeSpan By) : Fault
 {
-    internal override void Befall(Simulator cluster) => cluster.StepClocks(By);
+    internal override void Inject(Simulator cluster) => cluster.StepClocks(By);
 }
 
 /// <summary>The clocks of these machines are so far ahead from now on, beside any <see cref="ClockFault"/>. Zero corrects them.</summary>
@@ -13,8 +13,8 @@ internal sealed record WrongClocksFault(IReadOnlyList<int> Nodes, TimeSpan Ahead
 
     internal override Fault? Within(int nodes) => this with { Nodes = [.. Nodes.Where(node => node < nodes)] };
 
-    internal override void Befall(Simulator cluster)
+    internal override void Inject(Simulator cluster)
     {
-        foreach (var node in Nodes) cluster.Nodes[node].ClockStep = cluster.Stepped + Ahead;
+        foreach (var node in Nodes) cluster.Nodes[node].ClockStep = cluster.TotalClockStep + Ahead;
     }
 }

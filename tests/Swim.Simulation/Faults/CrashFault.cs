@@ -27,7 +27,7 @@ public sealed record CrashFault(int Node, bool LosesPower) : Fault
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].Crash(LosesPower);
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].Crash(LosesPower);
 }
 
 /// <summary>A crashed node comes back with its disk.</summary>
@@ -36,5 +36,5 @@ public sealed record RestartFault(int Node) : Fault
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].Start();
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].Start();
 }

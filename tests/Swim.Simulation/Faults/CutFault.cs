@@ -48,7 +48,7 @@ public sealed record CutFault(IReadOnlyList<int> From, IReadOnlyList<int> To) : 
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Cuts.Within(From, To, nodes) is var (from, to) ? this with { From = from, To = to } : null;
 
-    internal override void Befall(Simulator cluster) => Of(cluster.Network, OnlyPackets).Cut(From, To);
+    internal override void Inject(Simulator cluster) => Of(cluster.Network, OnlyPackets).Cut(From, To);
 
     internal static Cuts Of(SimNetwork network, bool onlyPackets) => onlyPackets ? network.PacketCuts : network.Cuts;
 }
@@ -62,5 +62,5 @@ public sealed record MendFault(IReadOnlyList<int> From, IReadOnlyList<int> To) :
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Cuts.Within(From, To, nodes) is var (from, to) ? this with { From = from, To = to } : null;
 
-    internal override void Befall(Simulator cluster) => CutFault.Of(cluster.Network, OnlyPackets).Mend(From, To);
+    internal override void Inject(Simulator cluster) => CutFault.Of(cluster.Network, OnlyPackets).Mend(From, To);
 }

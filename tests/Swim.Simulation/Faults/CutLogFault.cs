@@ -12,7 +12,7 @@ internal sealed record CutLogFault(int Node, bool IsMissing) : Fault
 {
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster)
+    internal override void Inject(Simulator cluster)
     {
         if (cluster.Nodes[Node] is not { IsUp: true } node) return;
         node.Crash(losesPower: true);

@@ -6,5 +6,5 @@ public sealed record DecayFault(int Node) : Fault
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].Decay(cluster.Draw($"decay of {Node}"));
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].Decay(cluster.Draw($"decay of {Node}"));
 }

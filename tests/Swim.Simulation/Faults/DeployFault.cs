@@ -10,7 +10,7 @@ internal sealed record DeployFault(int Node, TimeSpan Drain) : Fault
 
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster)
+    internal override void Inject(Simulator cluster)
     {
         if (cluster.Nodes[Node] is not { Serves: true, IsLeaving: false, Process: { } process } node) return;
         process.State.Stop();

@@ -7,11 +7,11 @@ internal sealed record DropUnreadableFault(int Node) : Fault
 {
     private const long MemoryBytes = 1L << 30;
 
-    internal override void Befall(Simulator cluster)
+    internal override void Inject(Simulator cluster)
     {
         var node = cluster.Nodes[Node];
         node.Crash(losesPower: false);
-        UnreadableRemoval.Run(node.Disk, node.Id, MemoryBytes);
+        UnreadableEntryRemover.Run(node.Disk, node.Id, MemoryBytes);
         cluster.StartNode(Node, TimeSpan.FromSeconds(1));
     }
 }

@@ -10,5 +10,5 @@ public abstract record Fault
     internal virtual Fault? Within(int nodes) => this;
 
     /// <summary>Does it.</summary>
-    internal abstract void Befall(Simulator cluster);
+    internal abstract void Inject(Simulator cluster);
 }

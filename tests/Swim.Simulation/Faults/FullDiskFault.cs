@@ -15,5 +15,5 @@ public sealed record FullDiskFault(int Node, int? Room) : Fault
 
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].Fill(Room);
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].Fill(Room);
 }

@@ -5,5 +5,5 @@ internal sealed record HungDiskFault(int Node, TimeSpan Duration) : Fault
 {
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].Disk.HangsUntilTicks = (cluster.Elapsed + Duration).Ticks;
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].Disk.HangsUntilTicks = (cluster.Elapsed + Duration).Ticks;
 }

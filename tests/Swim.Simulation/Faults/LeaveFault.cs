@@ -19,7 +19,7 @@ public sealed record LeaveFault(int Node) : Fault
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster)
+    internal override void Inject(Simulator cluster)
     {
         if (cluster.Nodes.Count(other => other.Index != Node && !other.HasLeft && !other.IsLeaving) >= StayMin) cluster.Nodes[Node].BeginLeaving();
     }
@@ -40,7 +40,7 @@ public sealed record AbsentFault(int Node) : Fault
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].IsAbsent = true;
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].IsAbsent = true;
 }
 
 /// <summary>A machine that was absent is there, and starts.</summary>
@@ -49,7 +49,7 @@ public sealed record JoinFault(int Node) : Fault
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster)
+    internal override void Inject(Simulator cluster)
     {
         cluster.Nodes[Node].IsAbsent = false;
         cluster.Nodes[Node].Start();

@@ -12,7 +12,7 @@ internal sealed record LoseMachineFault(int Node) : Fault
 
     internal override Fault? Within(int nodes) => Node < nodes && nodes > 1 ? this : null;
 
-    internal override void Befall(Simulator cluster)
+    internal override void Inject(Simulator cluster)
     {
         var node = cluster.Nodes[Node];
         node.Wipe();

@@ -5,7 +5,7 @@ internal sealed record MethodWorkerFault(int Worker, bool IsKilled, TimeSpan Awa
 {
     internal override Fault? Within(int nodes) => Worker <= nodes ? this : null;
 
-    internal override void Befall(Simulator cluster)
+    internal override void Inject(Simulator cluster)
     {
         cluster.Evidence.Disruptions.OnWorkerFault(IsKilled, Away);
         if (IsKilled) cluster.MethodWorkers[Worker].Crash(Away);

@@ -13,5 +13,5 @@ public sealed record PauseFault(int Node, TimeSpan Duration) : Fault
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].Pause(Duration);
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].Pause(Duration);
 }

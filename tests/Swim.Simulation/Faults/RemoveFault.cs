@@ -16,7 +16,7 @@ public sealed record RemoveFault(int Node, IReadOnlyList<int> Askable, bool Forc
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes && Askable.Any(asked => asked < nodes) ? this with { Askable = [.. Askable.Where(asked => asked < nodes)] } : null;
 
-    internal override void Befall(Simulator cluster) => Ask(cluster, cluster.Draw($"removal of {Node}"), TriesMax);
+    internal override void Inject(Simulator cluster) => Ask(cluster, cluster.Draw($"removal of {Node}"), TriesMax);
 
     private void Ask(Simulator cluster, Prng prng, int triesLeft)
     {

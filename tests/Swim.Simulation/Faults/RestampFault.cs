@@ -9,7 +9,7 @@ internal sealed record RestampFault : Fault
 {
     private const long MemoryBytes = 1L << 30;
 
-    internal override void Befall(Simulator cluster)
+    internal override void Inject(Simulator cluster)
     {
         foreach (var node in cluster.UpNodes.ToList())
         {
@@ -23,9 +23,9 @@ internal sealed record RestampFault : Fault
     {
         try
         {
-            var restamped = new Restamping(node.Disk, node.Id, MemoryBytes).Run(cluster.TrueMs);
+            var restamped = new Restamper(node.Disk, node.Id, MemoryBytes).Run(cluster.TrueMs);
             if (restamped.AheadMs > 0) cluster.World.Observers.OnRestamped(node.Index);
-            node.CopyPacksFromDisk();
+            node.CopyArchivesFromDisk();
         }
         catch (CorruptLogException) when (cluster.Evidence.Disks.WasLostSince(node.Index, TimeSpan.Zero))
         {

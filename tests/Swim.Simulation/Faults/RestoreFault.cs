@@ -5,7 +5,7 @@ public sealed record BackupFault(int Node) : Fault
 {
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].Backup();
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].Backup();
 }
 
 /// <summary>A node's disk is set back to its last <see cref="BackupFault"/>; the process, if it runs, ends.</summary>
@@ -23,5 +23,5 @@ public sealed record RestoreFault(int Node) : Fault
 
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].Restore();
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].Restore();
 }

@@ -5,5 +5,5 @@ internal sealed record SeedsFault(int Node, int Seed) : Fault
 {
     internal override Fault? Within(int nodes) => Node < nodes ? this with { Seed = Math.Min(Seed, nodes - 1) } : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].UseSeeds(Seed == Node ? [] : [Seed]);
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].UseSeeds(Seed == Node ? [] : [Seed]);
 }

@@ -5,5 +5,5 @@ internal sealed record ShortDiskFault(int Node, bool IsShort) : Fault
 {
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].Replica?.OnDiskShort(IsShort);
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].Replica?.OnDiskShort(IsShort);
 }

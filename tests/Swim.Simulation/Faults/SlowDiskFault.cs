@@ -14,5 +14,5 @@ public sealed record SlowDiskFault(int Node, TimeSpan SyncMax) : Fault
 
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].SlowSyncMax = SyncMax;
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].SlowSyncMax = SyncMax;
 }

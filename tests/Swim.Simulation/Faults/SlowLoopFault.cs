@@ -7,5 +7,5 @@ public sealed record SlowLoopFault(int Node, TimeSpan Delay) : Fault
 {
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].SlowLoop(Delay);
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].SlowLoop(Delay);
 }

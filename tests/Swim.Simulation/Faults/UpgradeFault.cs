@@ -6,5 +6,5 @@ public sealed record UpgradeFault(int Node, int Level) : Fault
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].Upgrade(Level);
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].Upgrade(Level);
 }

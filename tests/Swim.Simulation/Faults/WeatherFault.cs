@@ -10,7 +10,7 @@ public sealed record WeatherFault(LinkConditions Conditions, StreamManner Manner
     internal static FaultKind Kind { get; } = new("weather", 1_000, static _ => 1, static draw =>
         draw.Plan.Add(draw.From, new WeatherFault(DrawConditions(draw.Prng), (StreamManner)draw.Prng.Next(3))));
 
-    internal override void Befall(Simulator cluster) => (cluster.Network.Conditions, cluster.Network.Manner) = (Conditions, Manner);
+    internal override void Inject(Simulator cluster) => (cluster.Network.Conditions, cluster.Network.Manner) = (Conditions, Manner);
 
     private static LinkConditions DrawConditions(Prng prng) => new(
         prng.Chance(500) ? 10 + prng.Next(200) : 0,

@@ -6,5 +6,5 @@ public sealed record WeightFault(int Node, int Weight) : Fault
     /// <inheritdoc/>
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].Weigh(Weight);
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].Weigh(Weight);
 }

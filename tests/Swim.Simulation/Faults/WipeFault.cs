@@ -13,5 +13,5 @@ public sealed record WipeFault(int Node) : Fault
 
     internal override Fault? Within(int nodes) => Node < nodes ? this : null;
 
-    internal override void Befall(Simulator cluster) => cluster.Nodes[Node].Wipe();
+    internal override void Inject(Simulator cluster) => cluster.Nodes[Node].Wipe();
 }

@@ -4,7 +4,7 @@ namespace Swim.Simulation.Faults;
 public sealed record WorkerFault(int Worker, bool IsKilled, TimeSpan Away) : Fault
 {
     /// <inheritdoc/>
-    internal override void Befall(Simulator cluster)
+    internal override void Inject(Simulator cluster)
     {
         cluster.Evidence.Disruptions.OnWorkerFault(IsKilled, Away);
         if (IsKilled) cluster.Workers[Worker].Crash(Away);

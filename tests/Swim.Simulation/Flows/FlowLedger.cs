@@ -33,7 +33,7 @@ internal sealed record FlowWrite(FlowState State, int Task, TaskStatus Status, l
         ? FlowEnd.Success(JsonNode.Parse(State.Cells.BytesOf(RunPayloads.Result(result).Output)!.Value.Span))
         : new FlowEnd(Status.State, Status.Detail.Failure.Code);
 
-    public WorkflowId? Child => Written.Body is null ? null : (State.Cells.FollowedBy(Task, Status) as FollowedChild)?.Id;
+    public WorkflowId? Child => Written.Body is null ? null : (State.Cells.TargetOf(Task, Status) as ChildTarget)?.Id;
 }
 
 /// <summary>What the oracle made of a claim when it was written.</summary>
@@ -104,12 +104,12 @@ internal sealed class FlowLedger(Workload work) : IObserver
 
     /// <summary>True if the run has outlasted its timeout in true time, whatever a wrong clock has stamped.</summary>
     public bool IsTrulyOverdue(FlowState state) =>
-        _beginnings.TryGetValue((state.Run.Id, (state.Cells.Entered?.Timestamp ?? state.Cells.Created).Value), out var begun)
+        _beginnings.TryGetValue((state.Run.Id, (state.Cells.EnteredPhase?.Timestamp ?? state.Cells.Created).Value), out var begun)
         && (work.Cluster.Elapsed - begun).TotalMilliseconds >= state.Run.Body.TimeoutMs;
 
-    public void OnDecayed(int node) => OnDiskSetBack(node, toBackup: false);
+    public void OnDiskCorrupted(int node) => OnDiskReplaced(node, toBackup: false);
 
-    public void OnDiskSetBack(int node, bool toBackup)
+    public void OnDiskReplaced(int node, bool toBackup)
     {
         foreach (var (_, root, dot) in _writes.Where(write => write.Node == node))
         {
@@ -119,7 +119,7 @@ internal sealed class FlowLedger(Workload work) : IObserver
 
     public void OnFinished(SimAttempt attempt)
     {
-        if (attempt.End!.Kind == AttemptOutcomeKind.Succeeded) _returned.Add(attempt);
+        if (attempt.Result!.Kind == AttemptOutcomeKind.Succeeded) _returned.Add(attempt);
     }
 
     // The cell before the status names the attempt that returned the child, and the node through which it was reported.

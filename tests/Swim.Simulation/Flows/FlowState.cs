@@ -25,9 +25,9 @@ internal sealed class FlowState(FlowRun run, WorkflowCells cells)
     public IEnumerable<int> Main => run.Tasks.Where(task => run[task].Section == 0);
 
     /// <summary>Of a run that is not stopped: when its timeout passes. A retry after its end starts it anew.</summary>
-    public long? DeadlineMs => (cells.Entered?.Timestamp ?? cells.Created).PhysicalMs + run.Body.TimeoutMs;
+    public long? DeadlineMs => (cells.EnteredPhase?.Timestamp ?? cells.Created).PhysicalMs + run.Body.TimeoutMs;
 
-    public FlowState? Parent => run.Parent is { } parent && cells.Relative(parent.Id) is { } held ? new FlowState(parent, held) : null;
+    public FlowState? Parent => run.Parent is { } parent && cells.FindRelative(parent.Id) is { } held ? new FlowState(parent, held) : null;
 
     public WorkflowState Outcome => IsCutShort ? (cells.Cause == StopCause.Timeout ? WorkflowState.Failed : WorkflowState.Cancelled)
         : !run.Tasks.Any(task => this[task].IsFailure) ? WorkflowState.Succeeded

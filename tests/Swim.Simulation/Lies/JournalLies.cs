@@ -1,7 +1,7 @@
 using System.Text;
-using Swim.Core.Agreement;
 using Swim.Core.Cells;
 using Swim.Core.Cells.Journals;
+using Swim.Core.Consensus;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
@@ -25,7 +25,7 @@ internal sealed class JournalLies(Prng prng)
         if (prng.Chance(120)) return [Of(CellKind.Successor, new Subkey((ulong)prng.Next(3)), AnyLink(root).Encode())];
         var entry = prng.Next(8) switch
         {
-            0 => known with { Previous = prng.Chance(500) ? known.Id : known.Previous },
+            0 => known with { PreviousId = prng.Chance(500) ? known.Id : known.PreviousId },
             1 => known with { Rank = Near(known.Rank) },
             2 or 3 => known with { Id = prng.NextUInt64(), Rank = known.Rank with { Term = term } },
             _ => new JournalEntry(prng.Chance(200) ? known.Id : prng.NextUInt64(), new EntryRank(term, known.Number + 1), known.Id, 0),
@@ -37,7 +37,7 @@ internal sealed class JournalLies(Prng prng)
         var blob = Blob.Of(body);
         var chunks = Enumerable.Range(0, blob.ChunkCount).Select(at => Of(CellKind.Chunk, blob.KeyOf(at), Blob.ChunkOf(body, at).ToArray()));
         var register = prng.Pick([default, term.Key with { C = prng.Number() }, .. root.OfKind(CellKind.FirmEntry).Select(KeyOf)]);
-        Lie[] lies = [Of(CellKind.JournalEntry, entry.Key, entry.Encode(blob)), Of(CellKind.FirmEntry, register, FirmEntry.Encode(entry))];
+        Lie[] lies = [Of(CellKind.JournalEntry, entry.Key, entry.Encode(blob)), Of(CellKind.FirmEntry, register, CommittedEntry.Encode(entry))];
         return [.. lies.Concat(chunks).Where(_ => prng.Chance(800))];
 
         Lie Of(CellKind kind, Subkey subkey, byte[] payload) => new(new CellKey(root.Id, kind, subkey), payload);
@@ -64,14 +64,14 @@ internal sealed class JournalLies(Prng prng)
 
     private Subkey AnyChild(WorkflowCells root)
     {
-        var id = prng.Pick(root.Home!.Workflows.ToList()).Id;
+        var id = prng.Pick(root.OwningBucket!.Workflows.ToList()).Id;
         return new Subkey(id.Place, prng.Chance(700) ? id.Content : prng.Number());
     }
 
     // A link may name the run itself, an earlier run, a stranger, or a workflow that doesn't exist.
     private SuccessorLink AnyLink(WorkflowCells root)
     {
-        var id = prng.Chance(250) ? root.Id : prng.Pick(root.Home!.Workflows.ToList()).Id;
+        var id = prng.Chance(250) ? root.Id : prng.Pick(root.OwningBucket!.Workflows.ToList()).Id;
         return new SuccessorLink(prng.Chance(800) ? id : new WorkflowId(prng.Number(), prng.Number()), prng.CountNear(2), prng.Number());
     }
 

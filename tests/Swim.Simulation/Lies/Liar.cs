@@ -1,5 +1,5 @@
-using Swim.Core.Agreement;
 using Swim.Core.Cells;
+using Swim.Core.Consensus;
 using Swim.Core.Contract;
 using Swim.Core.Kernel;
 using Swim.Core.Primitives;
@@ -39,7 +39,7 @@ internal sealed class Liar
         _forger = new Forger(_prng, hasPlausibleStamps: cluster.Seed % 3 == 0);
         // Where lies are rare, workflows get far before one meets them.
         _perMille = 150 + _prng.Next(850);
-        cluster.World.OnWire = OnWire;
+        cluster.World.RewriteMessage = OnWire;
     }
 
     /// <summary>The index of the member: the first that pushes cells of a workflow, so it owns some. -1 until then.</summary>

@@ -6,7 +6,7 @@ namespace Swim.Simulation.Lies;
 /// <summary>False facts about effects, undos and verdicts, mostly of effects that exist.</summary>
 internal sealed class SagaLies(Prng prng, WorkflowCells cells, IReadOnlyList<WorkflowCells> all)
 {
-    private readonly WorkflowCells _root = cells.Home!.Find(cells.RootId) ?? cells;
+    private readonly WorkflowCells _root = cells.OwningBucket!.Find(cells.RootId) ?? cells;
 
     public IEnumerable<Lie> Draw()
     {
@@ -16,7 +16,7 @@ internal sealed class SagaLies(Prng prng, WorkflowCells cells, IReadOnlyList<Wor
         var attempt = (known is null ? null : CellPayloads.Read(known, EffectFact.Read)) as AttemptFact;
         return prng.Next(8) switch
         {
-            0 => [Of(CellKind.SagaVerdict, new Subkey(effect.A, (ulong)prng.Next(2)), SagaVerdicts.Encode((SagaVerdict)prng.Next(3)))],
+            0 => [Of(CellKind.SagaVerdict, new Subkey(effect.A, (ulong)prng.Next(2)), SagaVerdictCodec.Encode((SagaVerdict)prng.Next(3)))],
             1 => [Of(CellKind.RollbackBegun, new Subkey(effect.A, prng.Number()), CellPayloads.Empty)],
             2 => [FactOf(effect with { B = prng.NextUInt64() }, Attempt(attempt))],
             3 or 4 => [FactOf(effect, Attempt(attempt))],

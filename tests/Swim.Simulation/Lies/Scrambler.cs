@@ -38,7 +38,7 @@ internal static class Scrambler
                 if (type != MessagePackType.Array) fields.Add((type, start..(int)reader.Consumed));
             }
         }
-        catch (Exception fault) when (Malformed.Covers(fault))
+        catch (Exception fault) when (Malformed.IsParseError(fault))
         {
             // An earlier lie, of a kind whose bytes nobody checks.
             return [];

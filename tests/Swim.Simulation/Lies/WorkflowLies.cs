@@ -52,7 +52,7 @@ internal sealed class WorkflowLies(Prng prng, WorkflowCells cells, IReadOnlyList
         var known = cells.StatusOf(_task);
         var result = new ResultValue(prng.CountNear(known?.Generation ?? 0), prng.CountNear(1), NodeId.None, prng.Number(), Blob.Of(json))
         {
-            NamesChild = namesChild,
+            RefersToChild = namesChild,
         };
         var named = StatusOf(cells.Id, _task, TaskState.Succeeded, Detail() with { Result = dot, Token = 0 });
         var lie = Of(CellKind.Result, CellPayloads.ResultKey(_task, dot), RunPayloads.Encode(result));
@@ -69,7 +69,7 @@ internal sealed class WorkflowLies(Prng prng, WorkflowCells cells, IReadOnlyList
         var by = prng.Chance(500) ? AnyId() : default;
         var entry = new PhaseEntry(prng.CountNear(cells.Generation), (WorkflowPhase)prng.Next(4), (StopCause)prng.Next(9), by)
         {
-            Outer = prng.CountNear(0),
+            ParentGeneration = prng.CountNear(0),
         };
         return [Of(CellKind.PhaseEntered, entry.Key, entry.Encode())];
     }
@@ -78,7 +78,7 @@ internal sealed class WorkflowLies(Prng prng, WorkflowCells cells, IReadOnlyList
     public IEnumerable<Lie> Retry()
     {
         var key = Generations.KeyOf(_task, prng.CountNear(1), prng.CountNear(0), prng.CountNear(0));
-        return [Of(CellKind.Reopened, key, Note.Encode(prng.Text()))];
+        return [Of(CellKind.Reopened, key, NotePayload.Encode(prng.Text()))];
     }
 
     private static bool IsStatus(Cell cell) => cell.Key.Kind == CellKind.Status;
@@ -98,15 +98,15 @@ internal sealed class WorkflowLies(Prng prng, WorkflowCells cells, IReadOnlyList
         3 => lineage with { Task = prng.CountNear(lineage.Task) },
         4 => lineage with { Round = prng.CountNear(lineage.Round), Attempt = prng.CountNear(lineage.Attempt) },
         5 => lineage with { Source = AnyId() },
-        6 => lineage with { Given = [.. Enumerable.Range(0, 4).Select(AnyEnd)] },
+        6 => lineage with { InputOutcomes = [.. Enumerable.Range(0, 4).Select(AnyEnd)] },
         _ => lineage with { Saga = prng.Number(), SagaChild = AnyId(), Covers = (ulong)prng.Next(2) },
     };
 
-    private GivenEnd AnyEnd(int task) => new(task, (TaskState)prng.Next(12), prng.Number());
+    private DependencyOutcome AnyEnd(int task) => new(task, (TaskState)prng.Next(12), prng.Number());
 
     private Lie Following(Lineage lineage, WorkflowId child)
     {
-        var detail = ControlStatus.Encode(new FollowedChild(child, lineage.Round)) with { StartedUnixMs = 1 };
+        var detail = ControlStatus.Encode(new ChildTarget(child, lineage.Round)) with { StartedUnixMs = 1 };
         return StatusOf(lineage.Parent, lineage.Task, TaskState.Running, detail);
     }
 

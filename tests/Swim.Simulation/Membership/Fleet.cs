@@ -216,7 +216,7 @@ internal sealed class Fleet
             Meta = FleetAddress.MetaOf(place) with { Versions = node.Versions },
             ClusterId = ClusterId,
             Seeds = seeds,
-            Met = met,
+            ConvergedMembers = met,
             WasMember = met is not null,
             Bootstrap = seeds is [var only] && only == FleetAddress.SeedOf(place),
         };

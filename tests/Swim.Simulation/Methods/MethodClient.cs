@@ -100,7 +100,7 @@ internal sealed class MethodClient(MethodLedger ledger, SubmittedRun run)
     // A late Replace call runs the program of a newer one.
     private void FollowLateCall(WorkflowId id)
     {
-        var submit = ledger.Runs.First(newer => newer.Id.Content == id.Content).Submit with { Id = id, Terms = run.Submit.Terms };
+        var submit = ledger.Runs.First(newer => newer.Id.Content == id.Content).Submit with { Id = id, Options = run.Submit.Options };
         new MethodClient(ledger, new SubmittedRun(submit) { IsAnswered = true, IsAcknowledged = true }).Follow();
     }
 

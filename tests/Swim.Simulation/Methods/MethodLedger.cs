@@ -131,7 +131,7 @@ internal sealed class MethodLedger
         // The ledger learns of a successor only once a disk has it, which can be as late as the deletion.
         if (root.NextRun is { Id: var next } && Find(next) is null && !Cluster.Evidence.Writes.SubmissionsOf(next).Any()) return;
         var tree = Runs.FindAll(run => run.Root.Id == root.Id);
-        var isBusy = Executions.Exists(execution => execution.Attempt.End is null && tree.Exists(run => run.Id == execution.MadeBy?.Run));
+        var isBusy = Executions.Exists(execution => execution.Attempt.Result is null && tree.Exists(run => run.Id == execution.MadeBy?.Run));
         if (isBusy || !tree.TrueForAll(run => new MethodClient(this, run).TryReadFinalState(node))) return;
         foreach (var run in tree) BeforeDeletion?.Invoke(run);
     }

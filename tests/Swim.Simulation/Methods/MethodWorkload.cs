@@ -149,10 +149,10 @@ internal sealed class MethodWorkload(MethodLedger ledger, string name, TimeSpan 
             var at = first + Within(6);
             var call = new CallId((ledger.Cluster.TrueMs + (long)at.TotalMilliseconds) * CallId.UsPerMs, Chance.NextUInt64());
             var policy = Chance.Pick([KeyPolicy.SkipWhileOpen, KeyPolicy.SkipUntilStarted, KeyPolicy.Replace]);
-            var terms = new JobTerms { Policy = policy, Call = call };
+            var terms = new SubmissionOptions { Policy = policy, Call = call };
             var plain = Draw(key);
             if (Chance.Chance(200)) Send(at, new CancelKeyCommand(Caller.Namespace, key, call));
-            else Plan(at, plain with { Id = terms.Place(plain.Id), Terms = terms });
+            else Plan(at, plain with { Id = terms.AdjustId(plain.Id), Options = terms });
         }
     }
 

@@ -124,8 +124,8 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
     private bool ArrivedAfterGrace(Simulator cluster, WorkflowId job, KeyCall cancel) =>
         evidence.Writes.Of(job).FirstOrDefault(static write => write.WasDurable) is { } stored
         && evidence.Writes.InBucket(Buckets.BucketOf(job.Place)).LastOrDefault(
-            write => write.Kind == CellKind.Tombstone && CellPayloads.Tombstone(write.Cell).Mark?.Call == cancel.Id) is { } mark
-        && stored.Cell.Timestamp.PhysicalMs - mark.Cell.Timestamp.PhysicalMs >= cluster.World.Forgetting.Grace.TotalMilliseconds;
+            write => write.Kind == CellKind.Tombstone && CellPayloads.Tombstone(write.Cell).Cancellation?.Call == cancel.Id) is { } mark
+        && stored.Cell.Timestamp.PhysicalMs - mark.Cell.Timestamp.PhysicalMs >= cluster.World.Retention.Grace.TotalMilliseconds;
 
     // A decision about the job and another one about its key were made without knowing of each other.
     private bool HadTwoCoordinators(WorkflowId job, TimeSpan until, List<KeyCall> calls)
@@ -134,7 +134,7 @@ internal sealed class ReusableKeysChecker(Transcript transcript, FaultEvidence e
             && evidence.WasUninformed(write, missed => write.Workflow == job ? IsOfKey(missed) : missed.Workflow == job));
 
         bool IsOfKey(TrackedWrite write) => calls.Exists(call => call.Owns(write.Workflow))
-            || (write.Kind == CellKind.Tombstone && CellPayloads.Tombstone(write.Cell).Mark is not null);
+            || (write.Kind == CellKind.Tombstone && CellPayloads.Tombstone(write.Cell).Cancellation is not null);
     }
 
     // The planner stopped or gave up the attempt, but a fault kept that from its executor.

@@ -34,7 +34,7 @@ internal sealed class TicksChecker(Simulator simulator, Transcript transcript) :
     public static WorkflowId ScheduleId { get; } = new ScheduleCommand(Caller.Namespace, Schedule, ScheduleAction.Get).Id;
 
     /// <summary>Its catch-up window.</summary>
-    public long WindowMs => Math.Min(60_000, (long)simulator.World.Forgetting.Grace.TotalMilliseconds);
+    public long WindowMs => Math.Min(60_000, (long)simulator.World.Retention.Grace.TotalMilliseconds);
 
     public string Name => "EachTickRuns";
 
@@ -63,7 +63,7 @@ internal sealed class TicksChecker(Simulator simulator, Transcript transcript) :
         for (var tick = last; tick > Math.Max(saved, _savedWallMs); tick -= PeriodMs)
         {
             if (!ran.Contains(tick) && !IsExcused(tick))
-                return $"the tick at {MomentText.Of(tick)} has not run";
+                return $"the tick at {Rfc3339Text.Format(tick)} has not run";
         }
 
         return null;
@@ -72,7 +72,7 @@ internal sealed class TicksChecker(Simulator simulator, Transcript transcript) :
     public void OnWriting(int node, Cell cell, Now now)
     {
         if (cell.Key.Kind == CellKind.Definition && CellPayloads.Definition(cell).Key is var key && key.Split('/') is [_, Schedule, _])
-            OnSubmitted(Timetables.TickOf(key)!.Value, cell.Key.Workflow);
+            OnSubmitted(Timetables.OccurrenceOf(key)!.Value, cell.Key.Workflow);
         if (cell.Key.Workflow != ScheduleId) return;
         if (cell.Key.Kind == CellKind.Schedule && CellPayloads.Read(cell, StoredSchedule.Read) is not null)
             _savedWallMs = Math.Max(_savedWallMs, now.WallMs);
@@ -88,7 +88,7 @@ internal sealed class TicksChecker(Simulator simulator, Transcript transcript) :
     {
         _runs[tick] = run;
         var owners = simulator.UpNodes.Where(static node => Owners.Cells(node, ScheduleId) is not null);
-        _latestOwnerMs = owners.Select(static node => node.Replica!.Internals().Call.Now.WallMs).Append(_latestOwnerMs).Max();
+        _latestOwnerMs = owners.Select(static node => node.Replica!.Internals().Turn.Now.WallMs).Append(_latestOwnerMs).Max();
         if (tick <= _latestOwnerMs && _latestOwnerMs - tick <= WindowMs) _dueByOwnersClock.Add(tick);
     }
 

@@ -39,18 +39,18 @@ internal sealed class Transcript(Simulator cluster) : IObserver
     /// <summary>True if another document with a lower ID was sent under the same key.</summary>
     public bool HasRival(Job job) => _firstSent.Keys.Any(other => other.Place == job.Id.Place && other.CompareTo(job.Id) < 0);
 
-    public void OnAsked(Command command)
+    public void OnCommandSent(Command command)
     {
         if (command is SubmitCommand submit) _firstSent.TryAdd(submit.Id, cluster.Elapsed);
     }
 
-    public void OnAnswered(Command command, TimeSpan askedAt, Reply reply)
+    public void OnReplyReceived(Command command, TimeSpan sentAt, Reply reply)
     {
         // Entities have their own checkers.
         if (command is SubmitCommand { Id: var id } && !_documents.ContainsKey(id)) return;
-        if (command is SubmitCommand { Terms.IsReusable: true } && reply is Submitted keyed) ExpectLateCall(keyed.Id);
-        if (command is SubmitCommand submit && reply is Submitted submitted) OnSubmitted(submit, submitted, askedAt);
-        if (command is GetCommand get && Find(get.Id) is { } job && askedAt >= job.ReadAt) OnRead(job, askedAt, reply);
+        if (command is SubmitCommand { Options.IsReusable: true } && reply is Submitted keyed) ExpectLateCall(keyed.Id);
+        if (command is SubmitCommand submit && reply is Submitted submitted) OnSubmitted(submit, submitted, sentAt);
+        if (command is GetCommand get && Find(get.Id) is { } job && sentAt >= job.ReadAt) OnRead(job, sentAt, reply);
     }
 
     public void OnTaskEnded(int node, StartTask task, AttemptOutcome outcome) =>
@@ -62,7 +62,7 @@ internal sealed class Transcript(Simulator cluster) : IObserver
         if (given.ForWorker!.Decide is not null) return;
         if (given.Tool == SimPool.FailureHandler && SimPool.FailedIdIn(JsonNode.Parse(given.Arguments.Span)!) is { } failed)
             Reports.Add(new FailureReport(failed, given.ForWorker!.Headers));
-        OnEnded(attempt.Id, attempt.End!.Kind, given.Call?.IdempotencyKey ?? attempt.Id.IdempotencyKey, given.Arguments);
+        OnEnded(attempt.Id, attempt.Result!.Kind, given.Call?.IdempotencyKey ?? attempt.Id.IdempotencyKey, given.Arguments);
     }
 
     // The job of a late Replace call has the place of that call, and the content of a newer one.
@@ -79,7 +79,7 @@ internal sealed class Transcript(Simulator cluster) : IObserver
         var job = Find(submitted.Id);
 
         // Only a plain key is reported as existing. Any other repeated call gets its original answer.
-        var isPlain = submit.Key.Length > 0 && submit.Terms?.IsReusable != true;
+        var isPlain = submit.Key.Length > 0 && submit.Options?.IsReusable != true;
         var writes = cluster.Evidence.Writes.SubmissionsOf(submitted.Id).Where(write => write.At >= askedAt);
         // A slow call can be sent before a client sees the deletion, and be stored after the key has become free.
         var isNewUse = !submitted.Existing && job is { HasEnded: true }

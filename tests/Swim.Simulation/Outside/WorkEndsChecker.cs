@@ -47,7 +47,7 @@ internal sealed class WorkEndsChecker(Transcript transcript, FaultEvidence evide
 
         // The deletion log measures the retention period by timestamps. This measures it in true time.
         var age = deletion.Tombstone.At - job.Submitted + ClockErrorOf(cluster, job);
-        return deletion.WasRequested || age >= cluster.World.Forgetting.Retention
+        return deletion.WasRequested || age >= cluster.World.Retention.Retention
             ? null
             : $"expired at {deletion.Tombstone.At.TotalSeconds:0.0} s";
     }
@@ -62,7 +62,7 @@ internal sealed class WorkEndsChecker(Transcript transcript, FaultEvidence evide
     }
 
     private TimeSpan ClockErrorOf(Simulator cluster, Job job) => TimeSpan.FromMilliseconds(2 * evidence.ClockErrorMsOf(job.Id))
-        + (job.Submitted < cluster.HealedAt + FollowTime ? cluster.Stepped : TimeSpan.Zero);
+        + (job.Submitted < cluster.HealedAt + FollowTime ? cluster.TotalClockStep : TimeSpan.Zero);
 
     private string? CheckEffects(Simulator cluster, Job job, IEnumerable<HandlerCall> calls)
     {
@@ -88,7 +88,7 @@ internal sealed class WorkEndsChecker(Transcript transcript, FaultEvidence evide
         var claims = evidence.Writes.Of(end.Workflow).Where(write => write.IsClaim && write.Cell.Key == end.Cell.Key && write.At < end.At);
         return job.View?.Name == "bystander"
             ? evidence.WasDisrupted(claims.Last(), end.At) || WasTriedBeforeBadJob([.. claims], end.At)
-            : claims.Count(claim => evidence.WasDisrupted(claim, end.At, Disruption.Crash)) >= Losses.PlacesMax;
+            : claims.Count(claim => evidence.WasDisrupted(claim, end.At, Disruption.Crash)) >= LossPolicy.DistinctLocationsMax;
     }
 
     // After a crash, two planners can disagree on whether an attempt was lost or stopped. The bystander's trial can then begin while the
@@ -107,11 +107,11 @@ internal sealed class WorkEndsChecker(Transcript transcript, FaultEvidence evide
 
     // Two planners may record the loss of the same attempt.
     private bool IsDueForTrial(WorkflowId job, TimeSpan at) =>
-        LossesOf(job).Where(loss => loss.At <= at).DistinctBy(static loss => loss.Cell.Key.Subkey.B).Count() >= Losses.PlacesMax - 1;
+        LossesOf(job).Where(loss => loss.At <= at).DistinctBy(static loss => loss.Cell.Key.Subkey.B).Count() >= LossPolicy.DistinctLocationsMax - 1;
 
     private IEnumerable<TrackedWrite> LossesOf(WorkflowId job) => evidence.Writes.Of(job).Where(static write =>
         write.Kind == CellKind.AttemptEnd
-        && CellPayloads.AttemptEnd(write.Cell) is { Lost: true, Failure.Code: not (Losses.Stopped or Losses.Unbegun) });
+        && CellPayloads.AttemptEnd(write.Cell) is { Lost: true, Failure.Code: not (LossPolicy.Stopped or LossPolicy.NotStarted) });
 
     private bool MayBeGone(Simulator cluster, Job job)
     {

@@ -28,6 +28,7 @@ public sealed record CommandLine
           --trace     every event and notice of one run on standard error
           --sabotage  damages a random victim in everything (the default) or methods, and reports whether a checker notices:
                       {SabotageKind.Names}
+          --no-assertions  disables the core's assertions, as in production, so that only the checkers can fail a run
         what a smaller run is told by:
           --without         the features that are left out of everything: Keys,History
           --keep-faults     the numbers of the faults that are kept: 3,7 or none

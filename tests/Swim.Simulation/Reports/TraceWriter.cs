@@ -18,15 +18,15 @@ internal sealed class TraceWriter(Simulator cluster, TextWriter to) : IObserver
     /// <summary>Begins to look on.</summary>
     public void Attach()
     {
-        cluster.Timeline.Watch = (_, what) => Write(what.Node, what.Kind.ToString());
-        cluster.Notices.Watch = (node, notice) => Write(node, notice.ToString());
+        cluster.Timeline.OnEvent = (_, what) => Write(what.Node, what.Kind.ToString());
+        cluster.Notices.OnNotice = (node, notice) => Write(node, notice.ToString());
         cluster.World.Observers.Add(this);
         cluster.OnFault = fault =>
             Write(-1, fault is CutFault cut ? $"cut {string.Join(',', cut.From)} to {string.Join(',', cut.To)}" : $"{fault}");
     }
 
     /// <inheritdoc/>
-    public void OnAnswered(Command command, TimeSpan askedAt, Reply reply) =>
+    public void OnReplyReceived(Command command, TimeSpan sentAt, Reply reply) =>
         Write(-1, $"client: {command.GetType().Name} {command.Subject.Id}: {Describe(reply)}");
 
     /// <inheritdoc/>
@@ -41,8 +41,8 @@ internal sealed class TraceWriter(Simulator cluster, TextWriter to) : IObserver
 
     public void OnFinished(SimAttempt attempt)
     {
-        var commands = DecisionAnswer.Decode(attempt.End!.Output)?.Commands.Select(static command => $"{command.Kind} {command.Step}");
-        Write(-1, $"worker ended {attempt.Id} {attempt.End.Kind} {string.Join(", ", commands ?? [])}");
+        var commands = DecisionAnswer.Decode(attempt.Result!.Output)?.Commands.Select(static command => $"{command.Kind} {command.Step}");
+        Write(-1, $"worker ended {attempt.Id} {attempt.Result.Kind} {string.Join(", ", commands ?? [])}");
     }
 
     public void OnSent(int from, int to, PeerMessage message) => Write(from, $"to n{to}: {Describe(message)}");

@@ -25,11 +25,11 @@ internal sealed class DoubleEffect(Simulator cluster) : Saboteur(cluster), IObse
 
     public void OnFinished(SimAttempt attempt)
     {
-        if (_caller is null || !MayStrike || attempt.End!.Kind != AttemptOutcomeKind.Succeeded) return;
+        if (_caller is null || !MayStrike || attempt.Result!.Kind != AttemptOutcomeKind.Succeeded) return;
         if (Cluster.Methods?.Executions.Find(one => one.Attempt == attempt) is not { MadeBy: { } decision } step) return;
         Strike($"step {step.Tool} of", $"{decision.Run}");
         var again = attempt.Assignment with { Dispatch = attempt.Assignment.Dispatch with { Call = NewKey() } };
-        Cluster.Methods.OnStep(new SimAttempt(again) { End = attempt.End }, receipt: _caller.Prng.NextUInt64());
+        Cluster.Methods.OnStep(new SimAttempt(again) { Result = attempt.Result }, receipt: _caller.Prng.NextUInt64());
     }
 
     private CallTerms NewKey() => new(_caller!.Prng.NextUInt64(), SecretMark: "", Caller.Namespace);

@@ -12,7 +12,7 @@ internal sealed class LoseRun(Simulator cluster) : Saboteur(cluster), IObserver
 {
     private readonly HashSet<WorkflowId> _acknowledged = [];
 
-    public void OnAnswered(Command command, TimeSpan askedAt, Reply reply)
+    public void OnReplyReceived(Command command, TimeSpan sentAt, Reply reply)
     {
         if (command is SubmitCommand && reply is Submitted submitted) _acknowledged.Add(submitted.Id);
     }

@@ -10,7 +10,7 @@ internal sealed class LoseSignal(Simulator cluster) : Saboteur(cluster), IObserv
     private readonly Dictionary<(WorkflowId Run, string Name, string Id), int> _timesSent = [];
     private (WorkflowId Run, string Name, string Id)? _lost;
 
-    public void OnAsked(Command command)
+    public void OnCommandSent(Command command)
     {
         if (command is SignalCommand signal) _timesSent[KeyOf(signal)] = _timesSent.GetValueOrDefault(KeyOf(signal)) + 1;
     }

@@ -35,7 +35,7 @@ internal abstract class Saboteur(Simulator cluster)
         foreach (var (key, payload) in cells) node.Replica!.Internals().Writes.Write(key, payload);
 
         // The next input makes the node log and replicate them.
-        node.Process!.State.Ask(new GetCommand(Caller.Namespace, default, default), static _ => { });
+        node.Process!.State.HandleCommand(new GetCommand(Caller.Namespace, default, default), static _ => { });
     }
 
     /// <summary>Records the victim. A checker must name <paramref name="subject"/> or its alias in its violation.</summary>
@@ -52,7 +52,7 @@ internal abstract class Saboteur(Simulator cluster)
         let parts = node.Replica!.Internals()
         from bucket in parts.Store.WorkflowBuckets
         from cells in bucket.Workflows
-        where parts.Duties.Plans(cells.Id)
+        where parts.PlannerRole.Plans(cells.Id)
         select (node, cells);
 
     /// <summary>True if the workflow is running, and no node that is up has stopped it.</summary>

@@ -24,9 +24,9 @@ internal sealed class SkipTick(Simulator cluster) : Saboteur(cluster), IObserver
         if (!MayStrike || schedule?.Find(CellKind.ScheduleProgress, default) is not { } cell) return MayStrike;
         var progress = CellPayloads.Read(cell, ScheduleProgress.Read);
         var tickMs = progress.TickMs + TicksChecker.PeriodMs;
-        var key = Timetables.KeyOf(TicksChecker.Schedule, MomentText.Of(tickMs));
+        var key = Timetables.RunKeyOf(TicksChecker.Schedule, Rfc3339Text.Format(tickMs));
         _skipped = WorkflowId.PlaceOf(Caller.Namespace, key);
-        Strike("the tick", MomentText.Of(tickMs));
+        Strike("the tick", Rfc3339Text.Format(tickMs));
         WriteAs(node, [(cell.Key, CellPayloads.Write((progress with { TickMs = tickMs }).Write))]);
         return false;
     });

@@ -24,7 +24,7 @@ internal sealed class SkipUndo(Simulator cluster) : Saboteur(cluster), IObserver
     public void OnFinished(SimAttempt attempt)
     {
         var given = attempt.Assignment.Dispatch;
-        if (attempt.End!.Kind == AttemptOutcomeKind.Succeeded) _succeeded.Add(given.Call?.IdempotencyKey ?? attempt.Id.IdempotencyKey);
+        if (attempt.Result!.Kind == AttemptOutcomeKind.Succeeded) _succeeded.Add(given.Call?.IdempotencyKey ?? attempt.Id.IdempotencyKey);
     }
 
     public override void Arm(Caller caller) => Cluster.World.SkipsHandler = arguments =>

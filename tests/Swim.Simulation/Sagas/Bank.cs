@@ -67,7 +67,7 @@ internal sealed class Bank(Workload work) : IObserver
     public void OnFinished(SimAttempt attempt)
     {
         var given = attempt.Assignment.Dispatch;
-        if (attempt.End!.Kind != AttemptOutcomeKind.Succeeded || !IsForBank(given.Arguments, out var arguments)) return;
+        if (attempt.Result!.Kind != AttemptOutcomeKind.Succeeded || !IsForBank(given.Arguments, out var arguments)) return;
         var payment = Take(attempt.Id, given.Call?.IdempotencyKey ?? attempt.Id.IdempotencyKey, arguments["value"]!);
         payment.Successes.Add((attempt.Id, work.Cluster.Elapsed));
     }

@@ -51,7 +51,7 @@ public sealed record ScenarioPlan
     public SealingOptions? Sealing { get; init; }
 
     /// <summary>Writers of a context with which it is full, on every node. Default as on real ones.</summary>
-    public int WritersFull { get; init; } = WriterCap.Full;
+    public int WritersFull { get; init; } = WriterCap.DefaultLimit;
 
     /// <summary>When the faults end; <see cref="HealsNothing"/> leaves those that are down.</summary>
     public TimeSpan HealAt { get; init; }

@@ -28,17 +28,17 @@ public static class ScenarioRunner
         if (plan.Features?.Contains(Feature.SmallSteps) == true)
         {
             var usual = cluster.World.Settings;
-            cluster.World.Settings = drawn => usual(drawn) with { StepWorkflows = 1 };
+            cluster.World.Settings = drawn => usual(drawn) with { WorkflowsPerStep = 1 };
         }
 
-        cluster.World.Forgetting = plan.Forgetting;
+        cluster.World.Retention = plan.Forgetting;
         cluster.World.Replicas = plan.Replicas;
         cluster.World.WritersFull = plan.WritersFull;
         cluster.World.HasLongTurns = true;
         cluster.World.ShedsLoad = true;
         cluster.World.TracesReplies = true;
-        cluster.World.Sealing = plan.Sealing;
-        cluster.World.HasShakyHistory = plan.Sealing is not null;
+        cluster.World.Archiving = plan.Sealing;
+        cluster.World.HasFlakyHistory = plan.Sealing is not null;
         cluster.LookEvery = plan.LookEvery;
         var work = plan.Work is null ? null : new Workload(cluster, plan.Work);
         if (work is not null) plan.Clients?.Invoke(work);

@@ -38,7 +38,7 @@ internal static class SealedScenarios
         Quiet = prng.Chance(500) ? TimeSpan.Zero : prng.Between(TimeSpan.Zero, TimeSpan.FromSeconds(2)),
         ScrubPeriod = TimeSpan.FromSeconds(5 + prng.Next(20)),
         RewriteAfter = TimeSpan.FromSeconds(5 + prng.Next(100)),
-        LoadedLife = prng.Between(TimeSpan.FromMilliseconds(150), TimeSpan.FromSeconds(2)),
+        LoadedLifetime = prng.Between(TimeSpan.FromMilliseconds(150), TimeSpan.FromSeconds(2)),
         StepBytes = prng.Chance(500) ? 200 + prng.Next(2_000) : 128 << 10,
         WaitingMax = prng.Chance(200) ? 3 : 1_024,
         Index = new IndexLimits(Bytes: prng.Next(400), PageEntries: 2 + prng.Next(4)),

@@ -36,7 +36,7 @@ internal sealed class ScheduleLedger(Simulator cluster, Troubles troubles) : IOb
     /// <summary>When all is judged.</summary>
     public long EndMs => troubles.EndMs + 25_000;
 
-    public long GraceMs => (long)cluster.World.Forgetting.Grace.TotalMilliseconds;
+    public long GraceMs => (long)cluster.World.Retention.Grace.TotalMilliseconds;
 
     public long WindowOf(ScheduleTiming timing) => timing.WindowMs == 0 ? GraceMs : Math.Min(GraceMs, timing.WindowMs);
 

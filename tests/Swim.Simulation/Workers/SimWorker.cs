@@ -47,7 +47,7 @@ internal sealed class SimWorker
     }
 
     /// <summary>Those that it runs now.</summary>
-    public IEnumerable<SimAttempt> Running => _attempts.Values.Where(static attempt => attempt.End is null);
+    public IEnumerable<SimAttempt> Running => _attempts.Values.Where(static attempt => attempt.Result is null);
 
     /// <summary>True while a handler runs, even one whose attempt has been released.</summary>
     public bool IsBusy => Running.Any() || _stubborn.Count > 0;
@@ -103,7 +103,7 @@ internal sealed class SimWorker
             _cluster.Timeline, node, _prng.Between(TimeSpan.FromMilliseconds(0.1), TimeSpan.FromMilliseconds(3)), OnOutput);
         _givesUpAt = _cluster.Elapsed + Silence;
         _stream.Send(_methods is null ? SimPool.Hello(_index, Id, _attempts.Keys) : _methods.Hello(Id, _attempts.Keys));
-        foreach (var attempt in _attempts.Values.Where(static attempt => attempt.End is not null)) Report(attempt);
+        foreach (var attempt in _attempts.Values.Where(static attempt => attempt.Result is not null)) Report(attempt);
     }
 
     private void Disconnect()
@@ -161,12 +161,12 @@ internal sealed class SimWorker
 
     private void CrashUnder(SimAttempt attempt)
     {
-        if (attempt.End is null) Crash(Step);
+        if (attempt.Result is null) Crash(Step);
     }
 
     private void OnStep(SimAttempt attempt)
     {
-        if (attempt.End is not null) return;
+        if (attempt.Result is not null) return;
         var (token, step) = (attempt.Assignment.Token, ++attempt.Steps);
         _stream?.Send(new LogInput(token, "info", $"{Id} {attempt.Id.Token} step {step}"));
         _stream?.Send(new CheckpointInput(token, Encoding.UTF8.GetBytes($"{step}")));
@@ -181,14 +181,14 @@ internal sealed class SimWorker
 
     private void End(SimAttempt attempt, ToolOutcome? outcome)
     {
-        if (attempt.End is not null || (outcome is null && _stubborn.Contains(attempt))) return;
+        if (attempt.Result is not null || (outcome is null && _stubborn.Contains(attempt))) return;
         _stubborn.Remove(attempt);
         var kind = outcome is null ? AttemptOutcomeKind.Stopped
             : outcome.IsSuccess ? AttemptOutcomeKind.Succeeded
             : AttemptOutcomeKind.Failed;
         var output = outcome?.OutputJson ?? default;
         if (kind == AttemptOutcomeKind.Succeeded && BinaryOutputOf(attempt, outcome!) is { } binary) output = binary;
-        attempt.End = new ResultInput(attempt.Assignment.Token, kind, output, outcome?.Failure ?? TaskFailure.None);
+        attempt.Result = new ResultInput(attempt.Assignment.Token, kind, output, outcome?.Failure ?? TaskFailure.None);
         _cluster.World.Observers.OnFinished(attempt);
         Report(attempt);
     }
@@ -200,7 +200,7 @@ internal sealed class SimWorker
     {
         if (_stream is null) return;
         attempt.ReportedTo.Add(Node.Id);
-        _stream.Send(attempt.End!);
+        _stream.Send(attempt.Result!);
     }
 
     private void After(TimeSpan delay, Action happen) => _cluster.Post(EventKind.Worker, -1, delay, happen);

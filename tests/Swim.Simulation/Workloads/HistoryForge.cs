@@ -44,17 +44,17 @@ internal sealed class HistoryForge(IDisk disk)
 
     private void AddFile(IEnumerable<(List<Cell> Cells, HistoryRow Row)> jobs)
     {
-        var (content, number) = (new FileContent(), _store.History.TakeNumber());
-        var packs = jobs.OrderBy(static job => job.Row.Place.Id).ToList()
-            .ConvertAll(job => (job.Row.Bucket, content.Add(job.Cells, [job.Row with { Pack = content.Packs }]).Outline));
-        var written = new WriteFile(number, content).Run(new HistoryDisk(disk, 0));
+        var (content, number) = (new HistoryFileContent(), _store.History.AllocateNumber());
+        var packs = jobs.OrderBy(static job => job.Row.ListPosition.Id).ToList()
+            .ConvertAll(job => (job.Row.Bucket, content.Add(job.Cells, [job.Row with { EntryOrdinal = content.EntryCount }]).Outline));
+        var written = new WriteFileJob(number, content).Run(new HistoryDisk(disk, 0));
         var file = _store.History.Add(new HistoryFile(number, (HistoryTable?)written.Result ?? throw new DiskException(written.Failure!)));
-        foreach (var (ordinal, (bucket, outline)) in packs.Index()) _store.Find(bucket)!.Seal(new(bucket, file, ordinal), outline, 0);
+        foreach (var (ordinal, (bucket, outline)) in packs.Index()) _store.Find(bucket)!.MoveToArchive(new(bucket, file, ordinal), outline, 0);
     }
 
     private (List<Cell>, HistoryRow) CopyOf(Original original, string key, long earlierMs)
     {
-        var id = original.Row.Place.Id with { Place = WorkflowId.PlaceOf(original.Submission.Namespace, key) };
+        var id = original.Row.ListPosition.Id with { Place = WorkflowId.PlaceOf(original.Submission.Namespace, key) };
         var number = Buckets.BucketOf(id.Place);
         if (_store.Find(number) is null) _store.Merge(DeltaFrame.Repair(number, [], null));
         var context = _store.Find(number)!.Context;
@@ -72,8 +72,8 @@ internal sealed class HistoryForge(IDisk disk)
             return new Cell(new CellKey(id, cell.Key.Kind, subkey), Earlier(cell.Timestamp), cell.Node, dots[cell.Dot], payload);
         });
         var row = original.Row;
-        var place = new ListPlace(Earlier(row.Place.Created), id);
-        return (cells, row with { Place = place, FinishedMs = row.FinishedMs - earlierMs, LastWriteMs = row.LastWriteMs - earlierMs });
+        var place = new ListPlace(Earlier(row.ListPosition.Created), id);
+        return (cells, row with { ListPosition = place, FinishedMs = row.FinishedMs - earlierMs, LastWriteMs = row.LastWriteMs - earlierMs });
 
         HlcTimestamp Earlier(HlcTimestamp stamp) => new(stamp.Value - HlcTimestamp.From(earlierMs, 0).Value);
     }

@@ -11,27 +11,27 @@ namespace Swim.Client.Flows.Compiling;
 /// <param name="Subject">The value that is appended to the name, as in <c>approval/7</c>, or null if there is none.</param>
 /// <param name="Timeout">The time limit of the wait, or null for no limit.</param>
 /// <param name="IsApproval">Whether the dashboard lists the wait as needing approval, or null to decide by the name.</param>
-internal sealed record AwaitedEvent(string Name, Wire? Subject, TimeSpan? Timeout, bool? IsApproval)
+internal sealed record AwaitedEvent(string Name, FlowValue? Subject, TimeSpan? Timeout, bool? IsApproval)
 {
     /// <summary>Gets whether the signal has the same full name every time that the flow runs.</summary>
-    public bool IsConstant => Subject is not Wire.Computed;
+    public bool IsConstant => Subject is not FlowValue.Computed;
 
-    private string Text => Subjects.Join(Name, Subject);
+    private string FullName => SubjectNames.Join(Name, Subject);
 
     public JsonObject Write() => new()
     {
-        ["wait_for"] = new JsonObject { ["event"] = Text }.With("timeout", Timeout is { } time ? Spelling.Duration(time) : null)
+        ["wait_for"] = new JsonObject { ["event"] = FullName }.With("timeout", Timeout is { } time ? DocumentSyntax.Duration(time) : null)
             .With("approval", IsApproval),
     };
 
     /// <summary>Returns the warning for a later step that may return the same flow again, and so repeat this wait.</summary>
-    public string WarningFor(string step) =>
+    public string RepetitionWarningFor(string step) =>
         $"If '{step}' returns a flow that waits for '{Name}' again, one signal is handled in every round, since events are kept. "
         + "Give each round an event of its own: add 'by: x => x.Round' to the wait, and send the event with For(round). "
         + "Or write the loop as a document with 'until', which takes each signal once.";
 
     /// <exception cref="InvalidOperationException">The same signal would complete both this wait and another wait.</exception>
-    public ImmutableHashSet<string> AddTo(ImmutableHashSet<string> before, bool isInLoop)
+    public ImmutableHashSet<string> AddTo(ImmutableHashSet<string> earlierEvents, bool isInLoop)
     {
         if (isInLoop && IsConstant)
         {
@@ -40,7 +40,7 @@ internal sealed record AwaitedEvent(string Name, Wire? Subject, TimeSpan? Timeou
                 + "Add 'by: x => x.Id' to the wait, and send the event with For(id).");
         }
 
-        return !before.Contains(Text) ? before.Add(Text) : throw new InvalidOperationException(
+        return !earlierEvents.Contains(FullName) ? earlierEvents.Add(FullName) : throw new InvalidOperationException(
             $"One '{Name}' would end two waits in a row, since events are kept. Give the second wait an event of another name.");
     }
 }

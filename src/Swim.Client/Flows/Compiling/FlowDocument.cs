@@ -12,45 +12,45 @@ namespace Swim.Client.Flows.Compiling;
 /// </remarks>
 internal sealed class FlowDocument(FlowOptions options)
 {
-    private readonly Dictionary<string, int> _uses = new(StringComparer.Ordinal);
-    private int _undos;
+    private readonly Dictionary<string, int> _countsByName = new(StringComparer.Ordinal);
+    private int _undoCount;
 
     public FlowOptions Options => options;
 
     /// <summary>Gets whether the body of a loop is being written.</summary>
     public bool IsInLoop { get; private set; }
 
-    public static string Write(Term flow, IReadOnlyList<Term> cleanUps, FlowOptions options)
+    public static string Write(UntypedFlow flow, IReadOnlyList<UntypedFlow> cleanUps, FlowOptions options)
     {
-        var head = new JsonObject { ["name"] = options.Name }
-            .With("timeout", Spelling.Milliseconds(options.Timeout) is { } ms ? $"{ms}ms" : null)
+        var header = new JsonObject { ["name"] = options.Name }
+            .With("timeout", DocumentSyntax.Milliseconds(options.Timeout) is { } ms ? $"{ms}ms" : null)
             .With("consistency", options.NeedsMajority ? "majority" : null)
-            .With("priority", Spelling.Of(options.Priority))
+            .With("priority", DocumentSyntax.Of(options.Priority))
             .With("max_concurrency", options.MaxConcurrency);
         var (document, input) = (new FlowDocument(options), Variable("$INPUT"));
-        document.AddBody(head, flow.Apply(input, options.Json));
-        var last = cleanUps.SelectMany(cleanUp => cleanUp.Apply(input, options.Json).After).ToList();
-        return Spelling.TextOf(head.With("finally", last.Count == 0 ? null : document.WriteAll(last)));
+        document.AddBody(header, flow.Apply(input, options.Json));
+        var finalTasks = cleanUps.SelectMany(cleanUp => cleanUp.Apply(input, options.Json).Dependencies).ToList();
+        return DocumentSyntax.TextOf(header.With("finally", finalTasks.Count == 0 ? null : document.WriteAll(finalTasks)));
     }
 
-    public static Port Loop(Port list, LoopBody loop, JsonSerializerOptions json)
+    public static FlowPort Loop(FlowPort list, LoopBody loop, JsonSerializerOptions json)
     {
-        var end = loop.Each.Apply(Variable("$ITEM"), json);
-        return new PlannedTask("map", list.After, document => document.WriteLoop(list, end, loop)).Output;
+        var end = loop.Body.Apply(Variable("$ITEM"), json);
+        return new PlannedTask("map", list.Dependencies, document => document.WriteLoop(list, end, loop)).Output;
     }
 
     /// <summary>
     /// Adds a loop whose output is its <see cref="FlowCounts"/>. <paramref name="tolerance"/> is the number or percentage of elements that
     /// may fail, or null.
     /// </summary>
-    public static Port CountingLoop(Port list, LoopBody loop, JsonNode? tolerance, JsonSerializerOptions json)
+    public static FlowPort CountingLoop(FlowPort list, LoopBody loop, JsonNode? tolerance, JsonSerializerOptions json)
     {
-        var end = new Port(Wire.Of(true), loop.Each.Apply(Variable("$ITEM"), json).After);
-        var counts = new Contract(typeof(FlowCounts), json).Build(
-            (nameof(FlowCounts.Total), new Wire.Computed(() => "$GROUP.total")),
-            (nameof(FlowCounts.Succeeded), new Wire.Computed(() => "$GROUP.succeeded")),
-            (nameof(FlowCounts.Failed), new Wire.Computed(() => "$GROUP.failed")));
-        return new PlannedTask("each", list.After, document => document.WriteLoop(list, end, loop)
+        var end = new FlowPort(FlowValue.Of(true), loop.Body.Apply(Variable("$ITEM"), json).Dependencies);
+        var counts = new MemberMapper(typeof(FlowCounts), json).Build(
+            (nameof(FlowCounts.Total), new FlowValue.Computed(() => "$GROUP.total")),
+            (nameof(FlowCounts.Succeeded), new FlowValue.Computed(() => "$GROUP.succeeded")),
+            (nameof(FlowCounts.Failed), new FlowValue.Computed(() => "$GROUP.failed")));
+        return new PlannedTask("each", list.Dependencies, document => document.WriteLoop(list, end, loop)
             .With("complete", tolerance is null ? null : new JsonObject { ["tolerate"] = tolerance.DeepClone() })
             .With("aggregate", counts.Write())).Output;
     }
@@ -58,50 +58,50 @@ internal sealed class FlowDocument(FlowOptions options)
     /// <summary>
     /// Counts the compensations that are written, because a loop that contains one must specify its <c>rollback</c> mode.
     /// </summary>
-    public void NoteUndo(bool hasUndo) => _undos += hasUndo ? 1 : 0;
+    public void CountUndo(bool hasUndo) => _undoCount += hasUndo ? 1 : 0;
 
     /// <summary>Writes the tasks that <paramref name="end"/> depends on as <c>tasks</c>, and its value as <c>output</c>.</summary>
-    public JsonObject AddBody(JsonObject fields, Port end)
+    public JsonObject AddBody(JsonObject fields, FlowPort end)
     {
         // A document needs at least one task.
-        if (end.After.Count == 0) end = end.AsTask().Output;
-        fields["tasks"] = WriteAll(end.After);
+        if (end.Dependencies.Count == 0) end = end.AsTask().Output;
+        fields["tasks"] = WriteAll(end.Dependencies);
         fields["output"] = end.Value.Write();
         return fields;
     }
 
-    private static Port Variable(string name) => new(new Wire.Computed(() => name, IsVariable: true), []);
+    private static FlowPort Variable(string name) => new(new FlowValue.Computed(() => name, IsVariable: true), []);
 
     // Sorts the tasks topologically with a depth-first search, so that each task comes after its dependencies.
-    private static IEnumerable<PlannedTask> InOrder(IEnumerable<PlannedTask> last)
+    private static IEnumerable<PlannedTask> SortByDependency(IEnumerable<PlannedTask> finalTasks)
     {
         var seen = new HashSet<PlannedTask>();
-        var open = new Stack<(PlannedTask Task, bool IsDue)>(last.Reverse().Select(static task => (task, false)));
-        while (open.TryPop(out var next))
+        var pending = new Stack<(PlannedTask Task, bool IsExpanded)>(finalTasks.Reverse().Select(static task => (task, false)));
+        while (pending.TryPop(out var next))
         {
-            if (next.IsDue) yield return next.Task;
+            if (next.IsExpanded) yield return next.Task;
             if (!seen.Add(next.Task)) continue;
-            open.Push((next.Task, true));
-            foreach (var before in next.Task.After.Reverse()) open.Push((before, false));
+            pending.Push((next.Task, true));
+            foreach (var dependency in next.Task.Dependencies.Reverse()) pending.Push((dependency, false));
         }
     }
 
-    private JsonObject WriteLoop(Port list, Port end, LoopBody body)
+    private JsonObject WriteLoop(FlowPort list, FlowPort end, LoopBody body)
     {
-        var (wasInLoop, undosBefore) = (IsInLoop, _undos);
+        var (wasInLoop, undosBefore) = (IsInLoop, _undoCount);
         IsInLoop = true;
         var loop = AddBody(new JsonObject { ["foreach"] = list.Value.Write() }.With("max_concurrency", body.MaxConcurrency), end);
         IsInLoop = wasInLoop;
-        NoteUndo(body.IsOfSagas);
-        return loop.With("rollback", body.IsOfSagas ? "each" : _undos > undosBefore ? "together" : null);
+        CountUndo(body.IsOfSagas);
+        return loop.With("rollback", body.IsOfSagas ? "each" : _undoCount > undosBefore ? "together" : null);
     }
 
-    private JsonArray WriteAll(IEnumerable<PlannedTask> last) => new([.. InOrder(last).Select(Write)]);
+    private JsonArray WriteAll(IEnumerable<PlannedTask> finalTasks) => new([.. SortByDependency(finalTasks).Select(Write)]);
 
     private JsonObject Write(PlannedTask task)
     {
-        var name = task.Call is { } call ? Spelling.NameOf(call.BoundIn(options).Tool) : task.Name;
-        task.Id = $"{name}-{_uses[name] = _uses.GetValueOrDefault(name) + 1}";
+        var name = task.Call is { } call ? DocumentSyntax.TaskIdPrefixOf(call.Resolve(options).Tool) : task.Name;
+        task.Id = $"{name}-{_countsByName[name] = _countsByName.GetValueOrDefault(name) + 1}";
         return task.Write(this);
     }
 }
@@ -109,4 +109,4 @@ internal sealed class FlowDocument(FlowOptions options)
 /// <summary>
 /// Holds the flow that a loop runs for each element, and the loop's options. <c>IsOfSagas</c> rolls back each element separately.
 /// </summary>
-internal sealed record LoopBody(Term Each, int? MaxConcurrency, bool IsOfSagas = false);
+internal sealed record LoopBody(UntypedFlow Body, int? MaxConcurrency, bool IsOfSagas = false);

@@ -45,23 +45,23 @@ internal sealed record ToolCall(string Tool)
     /// <summary>
     /// Gets a function that writes the <c>compensate</c> field from the step's input and output, or null if there is no compensation.
     /// </summary>
-    public Func<Wire, Wire, FlowOptions, JsonObject>? Undo { get; init; }
+    public Func<FlowValue, FlowValue, FlowOptions, JsonObject>? Undo { get; init; }
 
     private bool IsUndo { get; init; }
 
-    public Port Apply<TIn, TOut>(Port input, JsonSerializerOptions json)
+    public FlowPort Apply<TIn, TOut>(FlowPort input, JsonSerializerOptions json)
     {
         if (typeof(TOut).IsAssignableTo(typeof(ITaskResult)))
             throw new InvalidOperationException($"{Tool} returns a TaskResult: put it into the flow with Bind.");
-        Port? output = null;
-        var task = new PlannedTask("step", input.After, WriteTask) { Call = this };
-        return output = PassesInput ? new Port(input.Value, [task]) : task.Output;
+        FlowPort? output = null;
+        var task = new PlannedTask("step", input.Dependencies, WriteTask) { Call = this };
+        return output = PassesInput ? new FlowPort(input.Value, [task]) : task.Output;
 
         JsonObject WriteTask(FlowDocument document)
         {
             var options = document.Options;
-            document.NoteUndo(Undo is not null);
-            return BoundIn(options).Write<TIn>(input.Value, json, options.PassNullRecords == true)
+            document.CountUndo(Undo is not null);
+            return Resolve(options).Write<TIn>(input.Value, json, options.PassNullRecords == true)
                 .With("compensate", Undo?.Invoke(input.Value, output!.Value, options));
         }
     }
@@ -69,13 +69,13 @@ internal sealed record ToolCall(string Tool)
     /// <summary>
     /// Writes this call as the compensation of another step. The tasks that <paramref name="input"/> refers to must already have their IDs.
     /// </summary>
-    public JsonObject WriteUndo<TIn>(Wire input, FlowOptions options) =>
-        (BoundIn(options) with { IsUndo = true }).Write<TIn>(input, options.Json, passesNull: true);
+    public JsonObject WriteUndo<TIn>(FlowValue input, FlowOptions options) =>
+        (Resolve(options) with { IsUndo = true }).Write<TIn>(input, options.Json, passesNull: true);
 
     /// <summary>
     /// Returns a copy with the name, parameters and limits that the handler has in the application that writes the document.
     /// </summary>
-    public ToolCall BoundIn(FlowOptions options)
+    public ToolCall Resolve(FlowOptions options)
     {
         if (Target is null) return this;
         var handler = options.Handlers.Find(Target).AsHandler("a step of a flow");
@@ -87,41 +87,41 @@ internal sealed record ToolCall(string Tool)
         };
     }
 
-    private JsonObject Write<TIn>(Wire input, JsonSerializerOptions json, bool passesNull) => Write(
-        Arguments is null ? new Contract(typeof(TIn), json).AsArguments(input, Tool) : Arguments.Of(input, Tool, json, passesNull),
+    private JsonObject Write<TIn>(FlowValue input, JsonSerializerOptions json, bool passesNull) => Write(
+        Arguments is null ? new MemberMapper(typeof(TIn), json).AsArguments(input, Tool) : Arguments.Build(input, Tool, json, passesNull),
         input, json);
 
     // Each key begins with the tool's name. Otherwise, different steps that are limited by the same customer would block each other.
-    private JsonArray? Write(ImmutableList<StepLimit> limits, Wire input, JsonSerializerOptions json) => limits.IsEmpty ? null : new(
+    private JsonArray? WriteLimits(ImmutableList<StepLimit> limits, FlowValue input, JsonSerializerOptions json) => limits.IsEmpty ? null : new(
     [
         .. limits.Select(limit =>
-            new JsonObject { ["key"] = Subjects.Join(Tool, limit.By?.Invoke([input], json)), ["max"] = limit.Max.DeepClone() }
+            new JsonObject { ["key"] = SubjectNames.Join(Tool, limit.By?.Invoke([input], json)), ["max"] = limit.Max.DeepClone() }
                 .With("adaptive", limit.IsAdaptive ? true : null)),
     ]);
 
-    private JsonObject Write(Wire? arguments, Wire input, JsonSerializerOptions json)
+    private JsonObject Write(FlowValue? arguments, FlowValue input, JsonSerializerOptions json)
     {
-        var concurrency = Write(Concurrency, input, json);
+        var concurrency = WriteLimits(Concurrency, input, json);
         if (DeclaredLimit?.WriteConcurrency(InputOf) is { } declared) (concurrency ??= []).Add(declared);
         var task = new JsonObject { ["tool"] = Tool }
             .With("arguments", arguments?.Write())
             .With("retry", Attempts is null ? null : WriteRetry())
-            .With("timeout_ms", Spelling.Milliseconds(Timeout))
+            .With("timeout_ms", DocumentSyntax.Milliseconds(Timeout))
             .With("at_most_once", IsAtMostOnce ? true : null)
-            .With("priority", Spelling.Of(Priority))
+            .With("priority", DocumentSyntax.Of(Priority))
             .With("concurrency", concurrency)
-            .With("rate", Write(Rates, input, json))
+            .With("rate", WriteLimits(Rates, input, json))
             .With("circuit_breaker", Breaker?.DeepClone());
         DeclaredLimit?.AddStartRules(task, InputOf, IsUndo);
         return task;
 
-        Wire InputOf(int index, bool isWhole) => Arguments!.Values[index].Shape([input], json);
+        FlowValue InputOf(int index, bool isWhole) => Arguments!.Values[index].Projection([input], json);
     }
 
     private JsonObject WriteRetry() => new JsonObject { ["max_attempts"] = Attempts }
-        .With("backoff_ms", Spelling.Milliseconds(Backoff))
-        .With("max_backoff_ms", Spelling.Milliseconds(Policy?.MaxBackoff))
-        .With("policy", Spelling.Of(Policy?.Policy))
+        .With("backoff_ms", DocumentSyntax.Milliseconds(Backoff))
+        .With("max_backoff_ms", DocumentSyntax.Milliseconds(Policy?.MaxBackoff))
+        .With("policy", DocumentSyntax.Of(Policy?.Policy))
         .With("jitter", Policy is { JitterPercent: > 0 and var percent } ? FormattableString.Invariant($"{percent}%") : null)
         .With("non_retryable", Policy is { NonRetryable: [_, ..] codes } ? new JsonArray([.. codes.Select(code => (JsonNode)code)]) : null);
 }
@@ -130,4 +130,4 @@ internal sealed record ToolCall(string Tool)
 /// Represents a step's concurrency limit or rate limit. It applies to the tool as a whole, or separately to each value that <c>By</c>
 /// selects.
 /// </summary>
-internal sealed record StepLimit(JsonNode Max, Shape? By, bool IsAdaptive = false);
+internal sealed record StepLimit(JsonNode Max, Projection? By, bool IsAdaptive = false);

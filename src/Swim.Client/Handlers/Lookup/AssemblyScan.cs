@@ -11,14 +11,14 @@ namespace Swim.Client.Handlers.Lookup;
 /// </summary>
 internal sealed class AssemblyScan(Assembly assembly, Func<Type, bool> filter)
 {
-    private const BindingFlags Declared =
+    private const BindingFlags DeclaredMembers =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     private readonly List<HandlerClass> _classes =
     [
         .. assembly.GetTypes().Where(IsConcreteOrStatic).Where(filter).Where(HasAttributes)
-            .SelectMany(static type => new HandlerClass[] { new(type), new(type) { IsOfWorkflows = true } })
-            .Where(static found => NamesOf(found).Count > 0),
+            .SelectMany(static type => new HandlerClass[] { new(type), new(type) { IsWorkflowClass = true } })
+            .Where(static scanned => NamesOf(scanned).Count > 0),
     ];
 
     public bool IsEmpty => _classes.Count == 0;
@@ -26,7 +26,7 @@ internal sealed class AssemblyScan(Assembly assembly, Func<Type, bool> filter)
     public void AddTo(IServiceCollection services)
     {
         services.AddSingleton(this);
-        foreach (var type in _classes.Where(static one => !one.IsOfWorkflows && !one.Type.IsAbstract).Select(static one => one.Type))
+        foreach (var type in _classes.Where(static scanned => !scanned.IsWorkflowClass && !scanned.Type.IsAbstract).Select(static scanned => scanned.Type))
         {
             // The application may create such a class only in a factory for its interface. Registering it by type would fail
             // `ValidateOnBuild`.
@@ -40,33 +40,33 @@ internal sealed class AssemblyScan(Assembly assembly, Func<Type, bool> filter)
     /// </summary>
     public IEnumerable<HandlerClass> Resolve(IEnumerable<HandlerClass> registered, IServiceProviderIsService? container)
     {
-        return _classes.Where(found => !IsRegistered(found)).SelectMany(ServicesOf).Where(service => !IsRegistered(service));
+        return _classes.Where(scanned => !IsRegistered(scanned)).SelectMany(ServicesOf).Where(service => !IsRegistered(service));
 
-        bool IsRegistered(HandlerClass found) =>
-            registered.Any(other => other.Type == found.Type && (other.IsRemote || other.IsOfWorkflows == found.IsOfWorkflows));
+        bool IsRegistered(HandlerClass scanned) =>
+            registered.Any(other => other.Type == scanned.Type && (other.IsRemote || other.IsWorkflowClass == scanned.IsWorkflowClass));
 
         // Serving the class instead of its interface would bypass the decorators, factory and lifetime that the application has chosen.
-        IEnumerable<HandlerClass> ServicesOf(HandlerClass found)
+        IEnumerable<HandlerClass> ServicesOf(HandlerClass scanned)
         {
-            if (found.IsOfWorkflows) return [found];
-            var contracts = ContractsOf(found.Type).Where(one => IsRegistered(one) || container?.IsService(one.Type) == true)
-                .OrderByDescending(IsRegistered).ThenByDescending(static one => NamesOf(one).Count).ToList();
-            var services = NamesOf(found).ConvertAll(name => contracts.Find(one => NamesOf(one).Contains(name)) ?? found);
-            return services.Contains(found) ? [found] : services;
+            if (scanned.IsWorkflowClass) return [scanned];
+            var contracts = ContractsOf(scanned.Type).Where(contract => IsRegistered(contract) || container?.IsService(contract.Type) == true)
+                .OrderByDescending(IsRegistered).ThenByDescending(static contract => NamesOf(contract).Count).ToList();
+            var services = NamesOf(scanned).ConvertAll(name => contracts.Find(contract => NamesOf(contract).Contains(name)) ?? scanned);
+            return services.Contains(scanned) ? [scanned] : services;
         }
     }
 
     private static bool IsConcreteOrStatic(Type type) =>
         type is { IsClass: true, ContainsGenericParameters: false } and ({ IsAbstract: false } or { IsSealed: true });
 
-    private static bool HasAttributes(Type type) => Ancestry(type).Any(static one => one.GetMethods(Declared).Any(TaskMark.IsOn));
+    private static bool HasAttributes(Type type) => Ancestry(type).Any(static ancestor => ancestor.GetMethods(DeclaredMembers).Any(TaskAnnotation.IsOn));
 
     private static List<string> NamesOf(HandlerClass type) =>
-        [.. type.Handlers(new ServiceClasses(null)).Where(static one => !one.IsForeign).Select(static one => one.Declared.Name)];
+        [.. type.GetHandlers(new ServiceClassResolver(null)).Where(static handler => !handler.IsForeign).Select(static handler => handler.Declared.Name)];
 
     /// <summary>Returns the type's interfaces and abstract base classes that declare handlers.</summary>
     private static IEnumerable<HandlerClass> ContractsOf(Type type) =>
-        Ancestry(type).Where(one => one != type && one.IsAbstract && HasAttributes(one)).Select(static one => new HandlerClass(one));
+        Ancestry(type).Where(ancestor => ancestor != type && ancestor.IsAbstract && HasAttributes(ancestor)).Select(static ancestor => new HandlerClass(ancestor));
 
     private static IEnumerable<Type> Ancestry(Type type)
     {

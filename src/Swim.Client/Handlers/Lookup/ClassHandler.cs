@@ -7,13 +7,13 @@ namespace Swim.Client.Handlers.Lookup;
 /// Represents one handler of a registered class or interface: a method, together with one of the <c>[SwimTask]</c> attributes that apply to
 /// it. <c>HandlerTable</c> serves these handlers, and <c>HandlerLookup</c> matches the lambdas of jobs against them.
 /// </summary>
-internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskMark mark, ServiceClasses services)
+internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskAnnotation annotation, ServiceClassResolver serviceClasses)
 {
     public HandlerClass Owner => owner;
 
     public MethodInfo Method => method;
 
-    public TaskMark Mark => mark;
+    public TaskAnnotation Annotation => annotation;
 
     public string Origin => TypeNames.Of(owner.Type, method);
 
@@ -35,40 +35,40 @@ internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskMa
     public required bool IsForeign { get; init; }
 
     /// <summary>Gets the handler's names, and the settings that are known without creating the service.</summary>
-    public SwimTaskAttribute Declared { get; } = mark.MergedWith([], owner.Suffix);
+    public SwimTaskAttribute Declared { get; } = annotation.MergedWith([], owner.Suffix);
 
     /// <summary>Gets the concrete class that the method is called on, or the registered type while that class is unknown.</summary>
-    public Type Class => method.IsStatic || owner.IsRemote ? owner.Type : services.Noted(owner.Type) ?? owner.Type;
+    public Type ConcreteType => method.IsStatic || owner.IsRemote ? owner.Type : serviceClasses.FindRecorded(owner.Type) ?? owner.Type;
 
-    /// <summary>The method of <see cref="Class"/> that runs. It is cached, so read it only after startup has found that class.</summary>
-    public MethodInfo Implementation => field ??= MethodDispatch.On(Class, method);
+    /// <summary>The method of <see cref="ConcreteType"/> that runs. It is cached, so read it only after startup has found that class.</summary>
+    public MethodInfo Implementation => field ??= MethodDispatch.Resolve(ConcreteType, method);
 
-    /// <summary>The attributes that apply to the method of <see cref="Class"/>, the nearest first.</summary>
-    public List<TaskMark> AllMarks => TaskMark.AllOf(Class, MethodDispatch.On(Class, method));
+    /// <summary>The attributes that apply to the method of <see cref="ConcreteType"/>, the nearest first.</summary>
+    public List<TaskAnnotation> AllAnnotations => TaskAnnotation.AllOf(ConcreteType, MethodDispatch.Resolve(ConcreteType, method));
 
-    public SwimTaskAttribute Settings => mark.MergedWith(AllMarks, owner.Suffix);
+    public SwimTaskAttribute Settings => annotation.MergedWith(AllAnnotations, owner.Suffix);
 
     /// <summary>Gets the declarations with this handler's name, through which an application without this class may call it.</summary>
-    public IEnumerable<TaskMark> Contracts =>
-        TaskMark.AllOf(owner.Type, method).Where(other => mark.Task.Names.Contains(other.Task.Name));
+    public IEnumerable<TaskAnnotation> Contracts =>
+        TaskAnnotation.AllOf(owner.Type, method).Where(other => annotation.Task.Names.Contains(other.Task.Name));
 
     /// <summary>Returns true if making the call on this handler's object would run this handler's method.</summary>
     public bool Runs(HandlerCall call) => method.IsStatic || call.Method.IsStatic
         ? MethodDispatch.AreSame(method, call.Method)
-        : call.Type.IsAssignableFrom(Class)
-            && MethodDispatch.AreSame(MethodDispatch.On(Class, call.Method), MethodDispatch.On(Class, method));
+        : call.Type.IsAssignableFrom(ConcreteType)
+            && MethodDispatch.AreSame(MethodDispatch.Resolve(ConcreteType, call.Method), MethodDispatch.Resolve(ConcreteType, method));
 
     /// <summary>Returns true if this handler's service may be an instance of the called class, or a decorator around one.</summary>
     public bool MayReach(HandlerCall call)
     {
-        if (method.IsStatic || call.BorrowsMark || call.Mark is null) return false;
-        if (!MethodDispatch.AreSame(mark.Method, call.Mark.Method)) return false;
+        if (method.IsStatic || call.BorrowsAnnotation || call.Annotation is null) return false;
+        if (!MethodDispatch.AreSame(annotation.Method, call.Annotation.Method)) return false;
         // A host that has not started has not created its services, so their classes are unknown.
-        var isClassUnknown = Class.IsAbstract || (!owner.IsRemote && services.Noted(owner.Type) is null);
-        return (isClassUnknown && call.Type.IsAssignableTo(Class)) || Decorators.MayWrap(Class, call.Type, mark.Method.DeclaringType!);
+        var isClassUnknown = ConcreteType.IsAbstract || (!owner.IsRemote && serviceClasses.FindRecorded(owner.Type) is null);
+        return (isClassUnknown && call.Type.IsAssignableTo(ConcreteType)) || DecoratorDetector.MayWrap(ConcreteType, call.Type, annotation.Method.DeclaringType!);
     }
 
-    public SwimTaskAttribute SettingsFor(HandlerCall call) => mark.MergedWith(AllMarks, owner.Suffix, call.Mark);
+    public SwimTaskAttribute SettingsFor(HandlerCall call) => annotation.MergedWith(AllAnnotations, owner.Suffix, call.Annotation);
 
     public Handler ToHandler() => new(Declared, Origin, method, scope => method.IsStatic ? null : scope.GetRequiredService(owner.Type))
     {

@@ -10,24 +10,24 @@ namespace Swim.Client.Handlers.Lookup;
 /// </summary>
 internal sealed class HandlerCall
 {
-    private static readonly ConcurrentDictionary<(Type Type, MethodInfo Method, bool IsStep), HandlerCall> Known = new();
+    private static readonly ConcurrentDictionary<(Type Type, MethodInfo Method, bool IsStep), HandlerCall> Cache = new();
 
-    private HandlerCall(Type type, MethodInfo named, bool isStep)
+    private HandlerCall(Type type, MethodInfo calledMethod, bool isStep)
     {
         Type = type;
-        Method = MethodDispatch.On(type, named);
+        Method = MethodDispatch.Resolve(type, calledMethod);
         // A call through an interface that has the attribute uses the interface's handler name.
-        var isContract = named.DeclaringType!.IsInterface && TaskMark.IsOn(named);
-        var marks = isContract ? TaskMark.AllOf(named.DeclaringType, named) : TaskMark.AllOf(type, Method);
-        Mark = TaskMark.Nearest(marks) is [var only] ? only : null;
+        var isContract = calledMethod.DeclaringType!.IsInterface && TaskAnnotation.IsOn(calledMethod);
+        var annotations = isContract ? TaskAnnotation.AllOf(calledMethod.DeclaringType, calledMethod) : TaskAnnotation.AllOf(type, Method);
+        Annotation = TaskAnnotation.Nearest(annotations) is [var only] ? only : null;
         // If an override's attribute has only a name and no settings, a flow step uses the base method's name. Workflow IDs depend on that
         // choice.
-        var ofBase = marks.FindAll(mark => MethodDispatch.AreSame(mark.Method, named));
-        if (isStep && Mark?.Task is not { HasSettings: true } && ofBase is [var inherited]) Mark = inherited;
-        BorrowsMark = !isContract && !type.IsInterface && Mark is { IsOnInterface: true };
-        if (Mark is null && (marks.Count > 0 || !Method.IsVirtual || Method.IsFinal || type.IsSealed)) throw Unmarked();
-        Task = Mark?.MergedWith(TaskMark.AllOf(type, Method));
-        Inputs = new HandlerInputs((isContract || named.IsGenericMethod ? named : Method).GetParameters());
+        var baseAnnotations = annotations.FindAll(annotation => MethodDispatch.AreSame(annotation.Method, calledMethod));
+        if (isStep && Annotation?.Task is not { HasSettings: true } && baseAnnotations is [var inherited]) Annotation = inherited;
+        BorrowsAnnotation = !isContract && !type.IsInterface && Annotation is { IsOnInterface: true };
+        if (Annotation is null && (annotations.Count > 0 || !Method.IsVirtual || Method.IsFinal || type.IsSealed)) throw CreateMissingAttributeError();
+        Task = Annotation?.MergedWith(TaskAnnotation.AllOf(type, Method));
+        Inputs = new HandlerInputs((isContract || calledMethod.IsGenericMethod ? calledMethod : Method).GetParameters());
     }
 
     /// <summary>Gets the type of the object that the method is called on or, for a static method, its class.</summary>
@@ -38,23 +38,23 @@ internal sealed class HandlerCall
     public HandlerInputs Inputs { get; }
 
     /// <summary>Gets the attribute that names the handler, or null if only an implementation or an override can have it.</summary>
-    public TaskMark? Mark { get; }
+    public TaskAnnotation? Annotation { get; }
 
-    /// <summary>Gets the name and the merged settings of <see cref="Mark"/>.</summary>
+    /// <summary>Gets the name and the merged settings of <see cref="Annotation"/>.</summary>
     public SwimTaskAttribute? Task { get; }
 
     /// <summary>Gets whether the call is to a class method whose attribute is only on an interface.</summary>
-    public bool BorrowsMark { get; }
+    public bool BorrowsAnnotation { get; }
 
     /// <summary>Gets whether other types have the same attribute, because it is inherited or declared in a generic type.</summary>
-    public bool SharesMark => Mark?.Method.DeclaringType != Type || Type.IsGenericType;
+    public bool SharesAnnotation => Annotation?.Method.DeclaringType != Type || Type.IsGenericType;
 
     /// <exception cref="ArgumentException">The method cannot be a handler.</exception>
-    public static HandlerCall Of(MethodCallExpression call, bool isStep = false) => Known.GetOrAdd(
+    public static HandlerCall Of(MethodCallExpression call, bool isStep = false) => Cache.GetOrAdd(
         (call.Object is { } target ? TypeOf(target) : call.Method.DeclaringType!, call.Method, isStep),
         static key => new HandlerCall(key.Type, key.Method, key.IsStep));
 
-    public ArgumentException Unmarked() => new(
+    public ArgumentException CreateMissingAttributeError() => new(
         $"{this} needs exactly one [SwimTask]: its name is what a job or a step stores."
         + (Type.IsAbstract ? $" Mark the method in {TypeNames.Of(Type)} itself, and call AddTasks<{TypeNames.Of(Type)}>()." : ""));
 
@@ -75,7 +75,7 @@ internal sealed class HandlerCall
 /// </param>
 internal sealed record HandlerBinding(SwimTaskAttribute Task, HandlerInputs Inputs, bool IsLocal)
 {
-    public Jobs.JobTemplates Templates { get; } = new();
+    public Jobs.JobTemplateCache Templates { get; } = new();
 
     /// <summary>
     /// Returns this binding, or throws an <see cref="ArgumentException"/> if it is a workflow method. <c>use</c> names the purpose in the

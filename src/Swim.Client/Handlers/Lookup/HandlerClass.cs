@@ -11,35 +11,35 @@ namespace Swim.Client.Handlers.Lookup;
 /// <param name="IsRemote">Whether another application runs the handlers, so that this application only enqueues them.</param>
 internal sealed record HandlerClass(Type Type, string? Suffix = null, bool IsRemote = false)
 {
-    private const BindingFlags Any =
+    private const BindingFlags AllMembers =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.FlattenHierarchy;
 
     /// <summary>Gets whether the type was registered for its workflow methods. Such a class isn't resolved from the container.</summary>
-    public bool IsOfWorkflows { get; init; }
+    public bool IsWorkflowClass { get; init; }
 
     public string Name => TypeNames.Of(Type);
 
     /// <summary>Returns one handler for each method and each distinct name in the attributes that apply to that method.</summary>
-    public IEnumerable<ClassHandler> Handlers(ServiceClasses services) =>
+    public IEnumerable<ClassHandler> GetHandlers(ServiceClassResolver serviceClasses) =>
         from method in Methods()
-        let marks = TaskMark.AllOf(Type, method)
-        from mark in marks.DistinctBy(static mark => mark.Task.Name)
-        where IsRemote || mark.Task.IsWorkflow == IsOfWorkflows
-        select new ClassHandler(this, method, mark, services)
+        let annotations = TaskAnnotation.AllOf(Type, method)
+        from annotation in annotations.DistinctBy(static annotation => annotation.Task.Name)
+        where IsRemote || annotation.Task.IsWorkflow == IsWorkflowClass
+        select new ClassHandler(this, method, annotation, serviceClasses)
         {
-            IsNearest = TaskMark.Nearest(marks).Contains(mark),
-            IsImplied = mark.Method != marks[0].Method || !IsOwn(mark),
-            IsForeign = mark.IsOnInterface && !Type.IsInterface && Suffix is null && !IsOfWorkflows && HasOwnMarks(),
+            IsNearest = TaskAnnotation.Nearest(annotations).Contains(annotation),
+            IsImplied = annotation.Method != annotations[0].Method || !IsOwn(annotation),
+            IsForeign = annotation.IsOnInterface && !Type.IsInterface && Suffix is null && !IsWorkflowClass && HasOwnAttributes(),
         };
 
-    private bool HasOwnMarks() => Type.GetMethods(Any).Any(static method => method.IsDefined(typeof(SwimTaskAttribute), inherit: true));
+    private bool HasOwnAttributes() => Type.GetMethods(AllMembers).Any(static method => method.IsDefined(typeof(SwimTaskAttribute), inherit: true));
 
-    private bool IsOwn(TaskMark mark) => mark.Method.DeclaringType == Type || !(mark.IsOnInterface || mark.Method.IsPrivate);
+    private bool IsOwn(TaskAnnotation annotation) => annotation.Method.DeclaringType == Type || !(annotation.IsOnInterface || annotation.Method.IsPrivate);
 
     // The interfaces are searched too, because `GetMethods` omits the private methods of base classes, including their explicit
     // implementations.
-    private IEnumerable<MethodInfo> Methods() => Type.GetMethods(Any)
+    private IEnumerable<MethodInfo> Methods() => Type.GetMethods(AllMembers)
         .Concat(Type.GetInterfaces().SelectMany(static contract => contract.GetMethods(BindingFlags.Public | BindingFlags.Instance)))
-        .Select(method => MethodDispatch.On(Type, method))
+        .Select(method => MethodDispatch.Resolve(Type, method))
         .DistinctBy(static method => (method.DeclaringType, method.MetadataToken));
 }

@@ -11,16 +11,16 @@ internal static class InheritedSettings
 
     public static IEnumerable<string> WarningsOf(ClassHandler handler)
     {
-        var marks = handler.AllMarks.FindAll(mark => mark.Task.Name == handler.Mark.Task.Name);
-        if (marks is not [{ IsOnInterface: false, Task: { ExplicitInheritance: null, IsWorkflow: false } } own, ..]) yield break;
+        var annotations = handler.AllAnnotations.FindAll(annotation => annotation.Task.Name == handler.Annotation.Task.Name);
+        if (annotations is not [{ IsOnInterface: false, Task: { ExplicitInheritance: null, IsWorkflow: false } } classAnnotation, ..]) yield break;
         var seen = new HashSet<string>();
-        foreach (var mark in marks)
+        foreach (var annotation in annotations)
         {
-            foreach (var (name, value, fallback) in SettingsOf(mark.Task))
+            foreach (var (name, value, fallback) in SettingsOf(annotation.Task))
             {
-                if (!seen.Add(name) || !mark.IsOnInterface) continue;
-                yield return $"{TypeNames.Of(handler.Class, own.Method)} inherits {name} = {value} from "
-                    + $"{TypeNames.Of(mark.Method.DeclaringType!, mark.Method)} instead of the default ({fallback}). In the [SwimTask] of "
+                if (!seen.Add(name) || !annotation.IsOnInterface) continue;
+                yield return $"{TypeNames.Of(handler.ConcreteType, classAnnotation.Method)} inherits {name} = {value} from "
+                    + $"{TypeNames.Of(annotation.Method.DeclaringType!, annotation.Method)} instead of the default ({fallback}). In the [SwimTask] of "
                     + "the class, set InheritInterfaceSettings to true to confirm this, or to false to use the default.";
             }
         }

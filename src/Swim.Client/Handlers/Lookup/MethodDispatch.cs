@@ -9,14 +9,14 @@ namespace Swim.Client.Handlers.Lookup;
 /// </summary>
 internal static class MethodDispatch
 {
-    private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
+    private const BindingFlags DeclaredMembers = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
     /// <summary>Returns the method that runs when <paramref name="method"/> is called on an object of the specified type.</summary>
-    public static MethodInfo On(Type type, MethodInfo method)
+    public static MethodInfo Resolve(Type type, MethodInfo method)
     {
         if (!method.IsVirtual || method.IsStatic || type.IsInterface) return method;
         if (method.DeclaringType!.IsInterface) method = Implementation(type, method);
-        return VirtualsNamed(type, method.Name).FirstOrDefault(one => WithOverridden(one).Any(old => AreSame(old, method))) ?? method;
+        return VirtualsNamed(type, method.Name).FirstOrDefault(candidate => WithOverridden(candidate).Any(overridden => AreSame(overridden, method))) ?? method;
     }
 
     /// <summary>
@@ -25,15 +25,15 @@ internal static class MethodDispatch
     /// </summary>
     public static IEnumerable<MethodInfo> Declarations(Type type, MethodInfo method) => type.IsInterface || method.IsStatic
         ? [method]
-        : WithOverridden(method).Concat(OfInterfaces(type).Where(one => !AreSame(one, method) && AreSame(On(type, one), method)));
+        : WithOverridden(method).Concat(InterfaceHandlersOf(type).Where(candidate => !AreSame(candidate, method) && AreSame(Resolve(type, candidate), method)));
 
     /// <summary>Returns the methods that have a handler attribute in any interface of a type.</summary>
-    public static IEnumerable<MethodInfo> OfInterfaces(Type type) => type.GetInterfaces()
-        .SelectMany(static contract => contract.GetMethods(Declared)).Where(TaskMark.IsOn);
+    public static IEnumerable<MethodInfo> InterfaceHandlersOf(Type type) => type.GetInterfaces()
+        .SelectMany(static contract => contract.GetMethods(DeclaredMembers)).Where(TaskAnnotation.IsOn);
 
     /// <summary>Compares two methods. Unlike <c>==</c>, this ignores the derived type through which each was found.</summary>
-    public static bool AreSame(MethodInfo one, MethodInfo other) =>
-        one.DeclaringType == other.DeclaringType && one.HasSameMetadataDefinitionAs(other);
+    public static bool AreSame(MethodInfo first, MethodInfo second) =>
+        first.DeclaringType == second.DeclaringType && first.HasSameMetadataDefinitionAs(second);
 
     private static MethodInfo Implementation(Type type, MethodInfo method)
     {
@@ -42,7 +42,7 @@ internal static class MethodDispatch
         // A variant interface may be implemented with other type arguments.
         var contract = all.Contains(wanted)
             ? wanted
-            : Array.Find(all, one => one.HasSameMetadataDefinitionAs(wanted) && one.IsAssignableTo(wanted));
+            : Array.Find(all, candidate => candidate.HasSameMetadataDefinitionAs(wanted) && candidate.IsAssignableTo(wanted));
         if (contract is null) return method;
         var map = type.GetInterfaceMap(contract);
         return map.TargetMethods.ElementAtOrDefault(Array.FindIndex(map.InterfaceMethods, method.HasSameMetadataDefinitionAs)) ?? method;
@@ -58,13 +58,13 @@ internal static class MethodDispatch
         var inherited = VirtualsNamed(method.DeclaringType!.BaseType, method.Name);
         // Reflection shows an override with a narrower return type as a new method.
         return method.IsDefined(typeof(PreserveBaseOverridesAttribute), inherit: false)
-            ? inherited.FirstOrDefault(old => ParameterTypes(old).SequenceEqual(ParameterTypes(method)))
-            : inherited.FirstOrDefault(old => AreSame(old.GetBaseDefinition(), method.GetBaseDefinition()));
+            ? inherited.FirstOrDefault(overridden => ParameterTypes(overridden).SequenceEqual(ParameterTypes(method)))
+            : inherited.FirstOrDefault(overridden => AreSame(overridden.GetBaseDefinition(), method.GetBaseDefinition()));
     }
 
-    private static IEnumerable<Type> ParameterTypes(MethodInfo method) => method.GetParameters().Select(static one => one.ParameterType);
+    private static IEnumerable<Type> ParameterTypes(MethodInfo method) => method.GetParameters().Select(static parameter => parameter.ParameterType);
 
     private static IEnumerable<MethodInfo> VirtualsNamed(Type? type, string name) => type is null
         ? []
-        : type.GetMethods(Declared).Where(method => method.IsVirtual && method.Name == name).Concat(VirtualsNamed(type.BaseType, name));
+        : type.GetMethods(DeclaredMembers).Where(method => method.IsVirtual && method.Name == name).Concat(VirtualsNamed(type.BaseType, name));
 }

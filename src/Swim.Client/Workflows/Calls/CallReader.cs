@@ -17,7 +17,7 @@ internal sealed record StepCall(SwimTaskAttribute Task, HandlerInputs? Inputs, J
     /// <summary>Gets the function that writes the document of a typed flow, or null for any other call.</summary>
     public Func<StepOptions, string>? WriteFlow { get; init; }
 
-    public bool IsOfWorkflow => WriteFlow is not null || Task.IsWorkflow;
+    public bool IsWorkflowCall => WriteFlow is not null || Task.IsWorkflow;
 }
 
 /// <summary>Describes the compensation of a call. Its arguments can be computed from that call's result.</summary>
@@ -27,17 +27,17 @@ internal sealed record UndoCall(SwimTaskAttribute Task, StepArguments Arguments)
 /// Converts the arguments of <c>WorkflowContext.CallAsync</c> into a <c>StepCall</c>. The call can be a lambda, a handler name or a typed
 /// flow. An invalid call throws <c>ArgumentException</c>, which blocks the run.
 /// </summary>
-internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<HandlerCall, HandlerBinding> find)
+internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<HandlerCall, HandlerBinding> findHandler)
 {
     private static readonly ParameterExpression Unused = Expression.Parameter(typeof(object));
 
     public StepCall Read(LambdaExpression lambda, LambdaExpression? undo, Type result)
     {
         var call = JobCall.Read(lambda);
-        var handler = find(call.Target);
+        var handler = findHandler(call.Target);
         if (result.IsAssignableTo(typeof(ITaskResult)))
             throw new ArgumentException($"{call.Target} returns a TaskResult. Let it return a value, and make the further calls here.");
-        var arguments = JobArguments.Of(handler, call.Values, json, StepDocument.Extra);
+        var arguments = JobArguments.Of(handler, call.Values, json, StepDocument.ExtraMember);
         return new StepCall(handler.Task, handler.Inputs, arguments, undo is null ? null : ReadUndo(undo));
     }
 
@@ -50,7 +50,7 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
         }
 
         var input = arguments is null ? [.. "{}"u8] : json.WriteUtf8(arguments, arguments.GetType());
-        var names = RecordMembers.Of(input, StepDocument.Extra)
+        var names = RecordMembers.FindNames(input, StepDocument.ExtraMember)
             ?? throw new ArgumentException($"The arguments of {tool} must be the properties of an object, as in 'new {{ id = 7 }}'.");
         var task = handlers.Find(tool)?.Settings.Renamed(tool, [])
             ?? new SwimTaskAttribute(tool) { IsWorkflow = tool.StartsWith(SwimWorkflowAttribute.Prefix, StringComparison.Ordinal) };
@@ -59,9 +59,9 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
 
     /// <summary>
     /// Reads the call of a typed flow. Compiling the flow resolves its handlers, which may start threads, so that is done through
-    /// <paramref name="outside"/>, away from the workflow's scheduler.
+    /// <paramref name="runOutside"/>, away from the workflow's scheduler.
     /// </summary>
-    public StepCall Read<TIn, TOut>(string name, Flow<TIn, TOut> flow, TIn input, LambdaExpression? undo, Action<Action> outside)
+    public StepCall Read<TIn, TOut>(string name, Flow<TIn, TOut> flow, TIn input, LambdaExpression? undo, Action<Action> runOutside)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
         ArgumentNullException.ThrowIfNull(flow);
@@ -73,27 +73,27 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
         {
             var options = new FlowOptions { Name = name, Json = json.Options, Priority = step.Priority, Timeout = step.Timeout };
             var document = "";
-            outside(() => document = FlowConstants.Compile(flow, options.For(handlers.Lookup), json));
-            outside(() => WarnOfEarlyFinally(document));
+            runOutside(() => document = FlowConstants.Compile(flow, options.For(handlers.Lookup), json));
+            runOutside(() => WarnOfEarlyFinally(document));
             return document;
         }
     }
 
-    private static SwimTaskAttribute Checked(SwimTaskAttribute undo) => undo.IsWorkflow
+    private static SwimTaskAttribute ValidateUndo(SwimTaskAttribute undo) => undo.IsWorkflow
         ? throw new ArgumentException($"The undo {undo.Name} is a workflow method. An undo is never replayed, so name a handler.")
         : undo;
 
-    private static Shape ReadUndoArgument(Expression argument, ParameterExpression result, Type parameter)
+    private static Projection ReadUndoArgument(Expression argument, ParameterExpression result, Type parameter)
     {
         try
         {
-            return Selector.ReadArgument(argument, result, parameter);
+            return SelectorReader.ReadArgument(argument, result, parameter);
         }
-        catch (ArgumentException fault) when (Lambdas.Uses(argument, result))
+        catch (ArgumentException exception) when (Lambdas.Uses(argument, result))
         {
             throw new ArgumentException(
                 $"An undo runs without the workflow method, so it can only pass on the result '{result}' or its properties. "
-                + $"Compute '{argument}' inside the undo's handler.", fault);
+                + $"Compute '{argument}' inside the undo's handler.", exception);
         }
     }
 
@@ -108,20 +108,20 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
 
     private UndoCall ReadUndo(LambdaExpression undo)
     {
-        var tasks = undo.Parameters[0];
+        var instance = undo.Parameters[0];
         if (Lambdas.Unwrap(undo.Body) is not MethodCallExpression body
-            || (body.Object is { } owner && Lambdas.Unwrap(owner) != tasks)
-            || body.Arguments.Any(argument => Lambdas.Uses(argument, tasks)))
+            || (body.Object is { } owner && Lambdas.Unwrap(owner) != instance)
+            || body.Arguments.Any(argument => Lambdas.Uses(argument, instance)))
         {
-            throw new ArgumentException($"The undo must be one call of a method of {tasks.Type.Name}, such as '{tasks}.Refund(id)'.");
+            throw new ArgumentException($"The undo must be one call of a method of {instance.Type.Name}, such as '{instance}.Refund(id)'.");
         }
 
-        var handler = find(HandlerCall.Of(body));
+        var handler = findHandler(HandlerCall.Of(body));
         var result = undo.Parameters.ElementAtOrDefault(1) ?? Unused;
         var values =
             from parameter in handler.Inputs.All
             let argument = body.Arguments[parameter.Position]
             select (argument.Type, ReadUndoArgument(argument, result, parameter.ParameterType));
-        return new UndoCall(Checked(handler.Task), new StepArguments(handler.Inputs, [.. values]));
+        return new UndoCall(ValidateUndo(handler.Task), new StepArguments(handler.Inputs, [.. values]));
     }
 }

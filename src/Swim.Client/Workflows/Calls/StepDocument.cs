@@ -18,29 +18,29 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
     /// <summary>
     /// The member of the input that holds the values for the compensation and the limit keys. A replay doesn't compare it.
     /// </summary>
-    public const string Extra = "swim-extra";
+    public const string ExtraMember = "swim-extra";
 
     /// <summary>The member of the input that holds a typed flow's own input.</summary>
     public const string FlowInput = "input";
 
     private const string Output = $"$OUTPUT[{TaskId}]";
 
-    private static readonly Wire Result = new Wire.Computed(static () => Output, IsVariable: true);
+    private static readonly FlowValue Result = new FlowValue.Computed(static () => Output, IsVariable: true);
 
     private readonly JsonArray _extra = [];
 
     /// <exception cref="ArgumentException">An option is out of range.</exception>
     public (string Document, string Input) Write(bool isReplay)
     {
-        var task = isReplay ? [] : call.IsOfWorkflow ? OfWorkflow() : OfHandler();
-        task.With("compensate", call.Undo is { } undo ? Write(undo) : null);
+        var task = isReplay ? [] : call.IsWorkflowCall ? WriteWorkflowTask() : WriteHandlerTask();
+        task.With("compensate", call.Undo is { } undo ? WriteUndo(undo) : null);
         var document = new JsonObject { ["name"] = call.Task.Name, ["tasks"] = new JsonArray(task), ["output"] = Output }
-            .With("timeout", call.Task.IsWorkflow && options.Timeout is { } timeout ? Spelling.Duration(timeout) : null);
-        var input = _extra.Count == 0 ? call.Arguments.Input : call.Arguments.InputWith(Extra, _extra);
-        return (Spelling.TextOf(document), Encoding.UTF8.GetString(input));
+            .With("timeout", call.Task.IsWorkflow && options.Timeout is { } timeout ? DocumentSyntax.Duration(timeout) : null);
+        var input = _extra.Count == 0 ? call.Arguments.Input : call.Arguments.InputWith(ExtraMember, _extra);
+        return (DocumentSyntax.TextOf(document), Encoding.UTF8.GetString(input));
     }
 
-    private JsonObject OfWorkflow()
+    private JsonObject WriteWorkflowTask()
     {
         var unsupported = options with { Timeout = null, Priority = null, Cleanup = false, AcceptChanged = false, UndoAttempts = null };
         if (unsupported != StepOptions.Default)
@@ -51,16 +51,16 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
                 + "StepFailedException.");
         }
 
-        if (options.Timeout is { } timeout && (timeout.TotalMilliseconds < 1 || timeout > Spelling.WaitMax))
-            throw new ArgumentException($"Timeout ({timeout}) must be from 1 ms to {Spelling.WaitMax.Days} days.");
+        if (options.Timeout is { } timeout && (timeout.TotalMilliseconds < 1 || timeout > DocumentSyntax.WaitMax))
+            throw new ArgumentException($"Timeout ({timeout}) must be from 1 ms to {DocumentSyntax.WaitMax.Days} days.");
         var task = new JsonObject { ["id"] = TaskId };
         if (call.WriteFlow is { } write)
             return task.With("run", JsonNode.Parse(write(options))).With("input", JobArguments.ReferenceTo(FlowInput));
         return task.With("tool", call.Task.Name).With("arguments", call.Arguments.References).With("replay", true)
-            .With("priority", Spelling.Of(options.Priority));
+            .With("priority", DocumentSyntax.Of(options.Priority));
     }
 
-    private JsonObject OfHandler()
+    private JsonObject WriteHandlerTask()
     {
         var job = new JobOptions
         {
@@ -69,21 +69,21 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
             MaxBackoff = options.MaxBackoff,
             Timeout = options.Timeout,
         };
-        if ((JobDocument.FaultIn(job) ?? FaultIn(options)) is { } fault) throw new ArgumentException(fault);
+        if ((JobDocument.FindOptionsError(job) ?? FindOptionsError(options)) is { } error) throw new ArgumentException(error);
         var task = new JsonObject { ["id"] = TaskId, ["tool"] = call.Task.Name, ["arguments"] = call.Arguments.References };
         var declared = call.Inputs is { } inputs ? HandlerLimit.Of(call.Task, inputs, json) : null;
-        JobDocument.AddAttempts(task, job, call.Task, options.AtMostOnce ? 1 : JobDocument.UsualAttempts)
+        JobDocument.AddAttempts(task, job, call.Task, options.AtMostOnce ? 1 : JobDocument.DefaultAttempts)
             .With("at_most_once", options.AtMostOnce ? true : null)
-            .With("priority", Spelling.Of(options.Priority))
+            .With("priority", DocumentSyntax.Of(options.Priority))
             .With("concurrency", ListOf(declared?.WriteConcurrency(InputOf), options.Concurrency is { } max ? LimitOf(max) : null))
             .With("rate", options.Rate is var (count, period) ? ListOf(LimitOf($"{count}/{(int)period.TotalSeconds}s")) : null)
-            .With("circuit_breaker", options.CircuitBreaker is { } name ? new JsonObject { ["category"] = Spelling.AsText(name) } : null);
+            .With("circuit_breaker", options.CircuitBreaker is { } name ? new JsonObject { ["category"] = DocumentSyntax.AsLiteral(name) } : null);
         declared?.AddStartRules(task, InputOf);
         AddPolicy(task["retry"]!.AsObject());
         return task;
     }
 
-    private static string? FaultIn(StepOptions options) => options switch
+    private static string? FindOptionsError(StepOptions options) => options switch
     {
         { JitterPercent: < 0 or > 100 } => $"JitterPercent ({options.JitterPercent}) must be 0 to 100.",
         { Concurrency: < 1 or > HandlerLimit.CountMax } => $"Concurrency ({options.Concurrency}) must be 1 to {HandlerLimit.CountMax}.",
@@ -95,63 +95,63 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
     };
 
     private static JsonArray? ListOf(params JsonObject?[] limits) =>
-        limits.OfType<JsonNode>().ToArray() is [_, ..] given ? new JsonArray(given) : null;
+        limits.OfType<JsonNode>().ToArray() is [_, ..] present ? new JsonArray(present) : null;
 
-    private static bool IsConstant(Wire value) => value switch
+    private static bool IsConstant(FlowValue value) => value switch
     {
-        Wire.Members map => map.ByName.Values.All(IsConstant),
-        Wire.Items list => list.InOrder.All(IsConstant),
-        _ => value is Wire.Constant,
+        FlowValue.Members map => map.ByName.Values.All(IsConstant),
+        FlowValue.Items list => list.InOrder.All(IsConstant),
+        _ => value is FlowValue.Constant,
     };
 
-    private static JsonNode? ValueOf(Wire constant) => constant switch
+    private static JsonNode? ValueOf(FlowValue constant) => constant switch
     {
-        Wire.Members map => new JsonObject(map.ByName.Select(static one => KeyValuePair.Create(one.Key, ValueOf(one.Value)))),
-        Wire.Items list => new JsonArray([.. list.InOrder.Select(ValueOf)]),
-        _ => ((Wire.Constant)constant).Value?.DeepClone(),
+        FlowValue.Members map => new JsonObject(map.ByName.Select(static member => KeyValuePair.Create(member.Key, ValueOf(member.Value)))),
+        FlowValue.Items list => new JsonArray([.. list.InOrder.Select(ValueOf)]),
+        _ => ((FlowValue.Constant)constant).Value?.DeepClone(),
     };
 
     private void AddPolicy(JsonObject retry) => retry
-        .With("policy", Spelling.Of(options.BackoffPolicy))
+        .With("policy", DocumentSyntax.Of(options.BackoffPolicy))
         .With("jitter", options.JitterPercent > 0 ? $"{options.JitterPercent}%" : null)
         .With("non_retryable", options.NonRetryable is [_, ..] codes ? new JsonArray([.. codes.Select(code => (JsonNode)code)]) : null);
 
-    private Wire InputOf(int index, bool isWhole) => call.Arguments.ValueOf(index, isWhole, Extra);
+    private FlowValue InputOf(int index, bool isWhole) => call.Arguments.ValueOf(index, isWhole, ExtraMember);
 
     private JsonObject LimitOf(JsonNode max) =>
-        new() { ["key"] = Subjects.Join(call.Task.Name, options.LimitBy is { } by ? MoveToInput(Wire.Of(by)) : null), ["max"] = max };
+        new() { ["key"] = SubjectNames.Join(call.Task.Name, options.LimitBy is { } by ? MoveToInput(FlowValue.Of(by)) : null), ["max"] = max };
 
-    private JsonObject Write(UndoCall undo)
+    private JsonObject WriteUndo(UndoCall undo)
     {
-        if (options.UndoAttempts is < 1 or > HandlerRules.AttemptsMax)
-            throw new ArgumentException($"UndoAttempts ({options.UndoAttempts}) must be 1 to {HandlerRules.AttemptsMax}.");
-        var arguments = (Wire.Members?)undo.Arguments.Of(Result, undo.Task.Name, json, passesNull: true);
+        if (options.UndoAttempts is < 1 or > HandlerValidator.AttemptsMax)
+            throw new ArgumentException($"UndoAttempts ({options.UndoAttempts}) must be 1 to {HandlerValidator.AttemptsMax}.");
+        var arguments = (FlowValue.Members?)undo.Arguments.Build(Result, undo.Task.Name, json, passesNull: true);
         var limit = HandlerLimit.Of(undo.Task, undo.Arguments.Inputs, json);
         var task = new JsonObject { ["tool"] = undo.Task.Name }
             .With("arguments", arguments is null ? null : MoveMembers(arguments).Write())
             .With("concurrency", ListOf(limit?.WriteConcurrency(UndoInputOf)));
         limit?.AddStartRules(task, UndoInputOf, isUndo: true);
-        return JobDocument.AddAttempts(task, new JobOptions { Attempts = options.UndoAttempts }, undo.Task, JobDocument.UsualAttempts);
+        return JobDocument.AddAttempts(task, new JobOptions { Attempts = options.UndoAttempts }, undo.Task, JobDocument.DefaultAttempts);
 
-        Wire UndoInputOf(int index, bool isWhole) => MoveToInput(undo.Arguments.Values[index].Shape([Result], json));
+        FlowValue UndoInputOf(int index, bool isWhole) => MoveToInput(undo.Arguments.Values[index].Projection([Result], json));
     }
 
-    private Wire.Members MoveMembers(Wire.Members map) =>
-        new(map.ByName.ToDictionary(static one => one.Key, one => MoveToInput(one.Value)));
+    private FlowValue.Members MoveMembers(FlowValue.Members map) =>
+        new(map.ByName.ToDictionary(static member => member.Key, member => MoveToInput(member.Value)));
 
     // Replaces each constant part of the value with a reference to the input, and adds the constant there.
-    private Wire MoveToInput(Wire value) => value switch
+    private FlowValue MoveToInput(FlowValue value) => value switch
     {
         _ when IsConstant(value) => AddExtra(ValueOf(value)),
-        Wire.Members map => MoveMembers(map),
-        Wire.Items list => new Wire.Items([.. list.InOrder.Select(MoveToInput)]),
+        FlowValue.Members map => MoveMembers(map),
+        FlowValue.Items list => new FlowValue.Items([.. list.InOrder.Select(MoveToInput)]),
         _ => value,
     };
 
-    private Wire.Computed AddExtra(JsonNode? value)
+    private FlowValue.Computed AddExtra(JsonNode? value)
     {
-        var path = $"$INPUT['{Extra}'][{_extra.Count}]";
+        var path = $"$INPUT['{ExtraMember}'][{_extra.Count}]";
         _extra.Add(value);
-        return new Wire.Computed(() => path);
+        return new FlowValue.Computed(() => path);
     }
 }

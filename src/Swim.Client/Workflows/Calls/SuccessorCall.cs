@@ -22,7 +22,7 @@ internal sealed record SuccessorCall(LambdaExpression Lambda, SourceLine Source)
     {
         var call = calls.Read(Lambda, undo: null, typeof(NoResult));
         var name = call.Task.Name;
-        if (!call.IsOfWorkflow)
+        if (!call.IsWorkflowCall)
             throw new ArgumentException($"{name} is a handler. ContinueAs needs a method that is marked with [SwimWorkflow].");
         var task = new JsonObject { ["id"] = JobDocument.TaskId, ["tool"] = name, ["arguments"] = call.Arguments.References }
             .With("replay", true);
@@ -34,6 +34,6 @@ internal sealed record SuccessorCall(LambdaExpression Lambda, SourceLine Source)
             Json = call.Arguments.InputJson,
             Source = Source.ToString(),
         };
-        return (command, Spelling.TextOf(document));
+        return (command, DocumentSyntax.TextOf(document));
     }
 }

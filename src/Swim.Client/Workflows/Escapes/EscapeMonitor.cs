@@ -14,9 +14,9 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
     private static readonly TimeSpan InputHoldTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ReplayHoldTimeout = TimeSpan.FromSeconds(10);
 
-    private PoolWork? _work;
-    private SystemTimers? _timers;
-    private UnobservedFaults? _faults;
+    private PoolWorkTracker? _work;
+    private SystemTimerTracker? _timers;
+    private UnobservedExceptionTracker? _exceptions;
     private SourceLine? _unreportedTimer;
     private bool _hasReportedTimer;
     private bool _isHolding;
@@ -27,11 +27,11 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
     [field: ThreadStatic]
     public static EscapeMonitor? Current { get; set; }
 
-    public PoolWork Work => _work ??= new(_isHolding ? ReplayHoldTimeout : InputHoldTimeout);
+    public PoolWorkTracker Work => _work ??= new(_isHolding ? ReplayHoldTimeout : InputHoldTimeout);
 
     public bool HasQueuedWork { get; private set; }
 
-    public UnobservedFaults Faults => _faults ??= new(log, run.Key.WorkflowId);
+    public UnobservedExceptionTracker Exceptions => _exceptions ??= new(log, run.Key.WorkflowId);
 
     public void ReleaseWork()
     {
@@ -47,7 +47,7 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
     /// <summary>Blocks the run if a system timer should have woken it before the next input.</summary>
     public void CheckTimers(DateTimeOffset previousDecision)
     {
-        if (_timers?.FindOverdue(run.Now) is { } after) run.Scheduler.Block(Blockage.SystemTimer(after));
+        if (_timers?.FindOverdue(run.Now) is { } location) run.Scheduler.Block(BlockReason.SystemTimer(location));
         // A timer without listeners only gets a warning, because nothing shows whether the code still polls it.
         else _unreportedTimer ??= _timers?.FindDueBetween(previousDecision, run.Now);
     }
@@ -56,12 +56,12 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
     /// Checks the timers that the code has just armed, and waits for the work that it has queued. If that work calls back into the
     /// workflow, the run is blocked by the time this method returns.
     /// </summary>
-    public void Settle()
+    public void CheckForEscapes()
     {
         if (_timers?.Resolve() is var (armed, fired) && !run.Steps.Draft.IsReplay)
         {
             _unreportedTimer ??= armed;
-            if (fired is { } after) run.Scheduler.Block(Blockage.SystemTimer(after));
+            if (fired is { } location) run.Scheduler.Block(BlockReason.SystemTimer(location));
         }
 
         if (!_isHolding) WaitForWork();
@@ -83,11 +83,11 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
             _isHolding = false;
             run.Scheduler.AllowsBackgroundCode = true;
             // Work that is still running may yet call back.
-            if (!WaitForWork()) run.Scheduler.Block(Blockage.ForeignThread(run.Scheduler.LastSeen));
+            if (!WaitForWork()) run.Scheduler.Block(BlockReason.ForeignThread(run.Scheduler.LastSeen));
             run.Scheduler.AllowsBackgroundCode = false;
         }
 
-        if (run.Scheduler.Blockage is null) Log(() => EscapeLog.StoredEscape(log, run.Key.WorkflowId));
+        if (run.Scheduler.BlockReason is null) Log(() => EscapeLog.StoredEscape(log, run.Key.WorkflowId));
     }
 
     /// <summary>
@@ -99,11 +99,11 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
     /// <summary>Logs the warnings of the current decision.</summary>
     public void Report()
     {
-        if (_faults is { } faults)
-            Log(() => faults.Report(run.Steps.Draft.IsReplay, isLast: run.Steps.Draft.End is not null || run.Steps.OpenCount == 0));
-        if (_hasReportedTimer || _unreportedTimer is not { } after) return;
+        if (_exceptions is { } exceptions)
+            Log(() => exceptions.Report(run.Steps.Draft.IsReplay, isLast: run.Steps.Draft.End is not null || run.Steps.OpenCount == 0));
+        if (_hasReportedTimer || _unreportedTimer is not { } location) return;
         _hasReportedTimer = true;
-        Log(() => EscapeLog.SystemTimer(log, run.Key.WorkflowId, after));
+        Log(() => EscapeLog.SystemTimer(log, run.Key.WorkflowId, location));
     }
 
     public void Log(Action write)
@@ -124,7 +124,7 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
         if (_work is not { } work) return true;
         _work = null;
         HasQueuedWork = true;
-        if (!work.Wait(() => run.Scheduler.Blockage is not null)) run.Scheduler.Block(Blockage.BusyPool(run.Scheduler.LastSeen));
+        if (!work.Wait(() => run.Scheduler.BlockReason is not null)) run.Scheduler.Block(BlockReason.BusyPool(run.Scheduler.LastSeen));
         var isRunning = work.IsRunning;
         work.Close();
         return !isRunning;
@@ -148,6 +148,6 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
     private void OnThrown(Exception exception)
     {
         run.Steps.OnThrown(exception);
-        Faults.OnThrown(exception, run.Steps.Draft.IsReplay);
+        Exceptions.OnThrown(exception, run.Steps.Draft.IsReplay);
     }
 }

@@ -50,7 +50,7 @@ internal static class EventErrorGuard
         {
             lock (Gate) ReportDepth(null) |= Suppressed;
         }
-        catch (Exception fault) when (fault is OutOfMemoryException or ThreadInterruptedException)
+        catch (Exception exception) when (exception is OutOfMemoryException or ThreadInterruptedException)
         {
             // An exception that escaped from here would abort the process.
         }

@@ -17,21 +17,21 @@ internal static class RuntimeInternals
     public static Dictionary<long, object>? FindTimers(ICollection<long> ids)
     {
         if (TimerQueue?.GetProperty("Instances", AnyMember)?.GetValue(null) is not object[] queues) return null;
-        var found = new Dictionary<long, object>();
+        var timers = new Dictionary<long, object>();
         foreach (var queue in queues)
         {
             if (TimerQueue.GetProperty("SharedLock", AnyMember)?.GetValue(queue) is not Lock queueLock) return null;
             using var held = queueLock.EnterScope();
             foreach (var list in TimerLists)
             {
-                for (var timer = Read(queue, list); timer is not null && found.Count < ids.Count; timer = Read(timer, "_next"))
+                for (var timer = Read(queue, list); timer is not null && timers.Count < ids.Count; timer = Read(timer, "_next"))
                 {
-                    if (ids.Contains(timer.GetHashCode())) found[timer.GetHashCode()] = timer;
+                    if (ids.Contains(timer.GetHashCode())) timers[timer.GetHashCode()] = timer;
                 }
             }
         }
 
-        return found;
+        return timers;
     }
 
     /// <summary>
@@ -49,7 +49,7 @@ internal static class RuntimeInternals
     public static bool HasListeners(object timer) => Read(timer, "_state") switch
     {
         Task task => Read(task, "m_continuationObject", typeof(Task)) is { } next
-            && (next is not List<object?> all || all.Exists(static one => one is not null)),
+            && (next is not List<object?> continuations || continuations.Exists(static continuation => continuation is not null)),
         CancellationTokenSource source => Read(Read(source, "_registrations", typeof(CancellationTokenSource)), "Callbacks") is not null,
         _ => true,
     };

@@ -19,10 +19,10 @@ internal static class JournalText
     public const int FormatWithPending = 2;
 
     /// <summary>The newest format, which adds the <c>Reply</c> and <c>Continue</c> commands.</summary>
-    public const int Format = 3;
+    public const int NewestFormat = 3;
 
     private const string FormatField = "swim_journal";
-    private const string WriteAgain = "Write it with 'swim journal ID'.";
+    private const string RewriteAdvice = "Write it with 'swim journal ID'.";
     private const int QuoteLengthMax = 200;
 
     /// <summary>Returns the text in pure ASCII, because PowerShell decodes a program's output with the console's code page.</summary>
@@ -31,10 +31,10 @@ internal static class JournalText
         var settings = JsonFormatter.Settings.Default.WithPreserveProtoFieldNames(true);
         var json = new JsonFormatter(isIndented ? settings.WithIndentation() : settings).Format(journal);
         var text = new StringBuilder(json.Length);
-        foreach (var unit in json.Replace("\r", "", StringComparison.Ordinal))
+        foreach (var character in json.Replace("\r", "", StringComparison.Ordinal))
         {
-            if (char.IsAscii(unit)) text.Append(unit);
-            else text.Append(CultureInfo.InvariantCulture, $"\\u{(int)unit:x4}");
+            if (char.IsAscii(character)) text.Append(character);
+            else text.Append(CultureInfo.InvariantCulture, $"\\u{(int)character:x4}");
         }
 
         return text.ToString();
@@ -43,20 +43,20 @@ internal static class JournalText
     /// <exception cref="InvalidDataException">The text isn't a valid journal. The message begins with <paramref name="name"/>.</exception>
     public static JournalFile Read(string text, string name)
     {
-        if (string.IsNullOrWhiteSpace(text)) throw new InvalidDataException($"{name} is empty. {WriteAgain}");
+        if (string.IsNullOrWhiteSpace(text)) throw new InvalidDataException($"{name} is empty. {RewriteAdvice}");
         try
         {
             CheckFormat(text, name);
             var journal = JournalFile.Parser.ParseJson(text);
-            return PartMissingIn(journal) is { } part ? throw new InvalidDataException($"{name} lacks {part}. {WriteAgain}") : journal;
+            return FindMissingPart(journal) is { } part ? throw new InvalidDataException($"{name} lacks {part}. {RewriteAdvice}") : journal;
         }
-        catch (JsonException fault)
+        catch (JsonException exception)
         {
-            throw new InvalidDataException($"{name} is cut off or is not JSON at line {fault.LineNumber + 1}. {WriteAgain}", fault);
+            throw new InvalidDataException($"{name} is cut off or is not JSON at line {exception.LineNumber + 1}. {RewriteAdvice}", exception);
         }
-        catch (Exception fault) when (fault is InvalidProtocolBufferException or InvalidJsonException)
+        catch (Exception exception) when (exception is InvalidProtocolBufferException or InvalidJsonException)
         {
-            throw new InvalidDataException($"{name} is damaged ({RunLimits.Cut(fault.Message, QuoteLengthMax)}). {WriteAgain}", fault);
+            throw new InvalidDataException($"{name} is damaged ({RunLimits.Truncate(exception.Message, QuoteLengthMax)}). {RewriteAdvice}", exception);
         }
     }
 
@@ -64,7 +64,7 @@ internal static class JournalText
     {
         try
         {
-            JsonMatch.Parse(text);
+            JsonMatcher.Parse(text);
             return true;
         }
         catch (JsonException)
@@ -81,18 +81,18 @@ internal static class JournalText
             || !decimal.TryParse(field.ToString(), NumberStyles.Float, CultureInfo.InvariantCulture, out var format)
             || format < 1)
         {
-            throw new InvalidDataException($"{name} is not a journal, since it has no version in '{FormatField}'. {WriteAgain}");
+            throw new InvalidDataException($"{name} is not a journal, since it has no version in '{FormatField}'. {RewriteAdvice}");
         }
 
-        if (format > Format)
-            throw new InvalidDataException($"{name} has the format {format}, and this package reads up to {Format}. Update Swim.Testing.");
+        if (format > NewestFormat)
+            throw new InvalidDataException($"{name} has the format {format}, and this package reads up to {NewestFormat}. Update Swim.Testing.");
     }
 
-    private static string? PartMissingIn(JournalFile journal) => journal switch
+    private static string? FindMissingPart(JournalFile journal) => journal switch
     {
         { Run: null or { Namespace: "" } or { WorkflowId: "" } or { Tool: "" } } => "the namespace, the ID or the tool of its run",
         { Decisions: [] or [{ Inputs: [{ Kind: DecisionInput.Types.Kind.Started }, ..] }, ..] } => null,
-        { Decisions: [var only] } when WorkflowInstance.IsEndWithoutCode(only) => null,
+        { Decisions: [var only] } when WorkflowInstance.RanNoCode(only) => null,
         _ => "the first decision of its run",
     };
 }

@@ -6,7 +6,7 @@ namespace Swim.Client.Workflows.Replay;
 /// </summary>
 internal sealed record Condition(Func<bool> IsMet, DateTimeOffset? Deadline, bool IsPoll, SourceLine Source, CancellationToken Cancel)
 {
-    public TaskCompletionSource<bool> End { get; } = new();
+    public TaskCompletionSource<bool> Completion { get; } = new();
 
     /// <summary>Gets the caller's execution context, so that signal handlers see the method's <c>AsyncLocal</c> values.</summary>
     public ExecutionContext? Context { get; } = ExecutionContext.Capture();

@@ -13,7 +13,7 @@ internal sealed class DecisionDraft(bool isReplay)
     // An estimate of each command's overhead for numbers and framing, which also covers the node's encoding.
     private const int CommandBytes = 24;
 
-    private readonly Dictionary<string, int> _documents = [];
+    private readonly Dictionary<string, int> _documentIndexes = [];
     private readonly DecisionAnswer _answer = new();
     private readonly List<DecisionCommand> _replies = [];
     private long _bytes;
@@ -25,7 +25,7 @@ internal sealed class DecisionDraft(bool isReplay)
     public List<Step> Cancelled { get; } = [];
 
     /// <summary>Gets or sets the number of steps that didn't start because the run is cancelled.</summary>
-    public int Refused { get; set; }
+    public int RejectedSteps { get; set; }
 
     public string? StatusJson { get; set; }
 
@@ -95,9 +95,9 @@ internal sealed class DecisionDraft(bool isReplay)
 
     private int IndexOf(string document)
     {
-        if (_documents.TryGetValue(document, out var index)) return index;
+        if (_documentIndexes.TryGetValue(document, out var index)) return index;
         _answer.Documents.Add(document);
         _bytes += CommandBytes + Encoding.UTF8.GetByteCount(document);
-        return _documents[document] = _answer.Documents.Count - 1;
+        return _documentIndexes[document] = _answer.Documents.Count - 1;
     }
 }

@@ -35,13 +35,13 @@ internal sealed class ReplayLogger(WorkflowInstance run, ILogger log) : ILogger
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
             // Block the run instead of throwing. The method must not see an exception that a replay wouldn't throw.
-            run.Scheduler.Block(Blockage.Thrown(fault, run.Scheduler.LastSeen));
+            run.Scheduler.Block(BlockReason.Thrown(fault, run.Scheduler.LastSeen));
         }
     }
 
     private Action Within(Scope scope, Action write) => () =>
     {
-        using var begun = log.BeginScope(scope.State);
+        using var innerScope = log.BeginScope(scope.State);
         write();
     };
 

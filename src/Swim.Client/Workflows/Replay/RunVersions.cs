@@ -8,33 +8,33 @@ namespace Swim.Client.Workflows.Replay;
 /// </summary>
 internal sealed class RunVersions(Handler method, WorkflowScheduler scheduler)
 {
-    private Dictionary<int, bool>? _answers;
+    private Dictionary<int, bool>? _isTakenByVersion;
 
     /// <summary>Gets or sets the method version that originally made the current decision.</summary>
-    public int OfDecision { get; set; }
+    public int DecisionVersion { get; set; }
 
     /// <summary>Gets or sets the changes that count as taken, whichever version made the decisions. See <c>UnguardedChanges</c>.</summary>
     public IReadOnlyList<int> Assumed { get; set; } = [];
 
     /// <summary>Gets the highest change that the run has taken, or 0. A worker needs at least this version to continue the run.</summary>
-    public int Needs { get; private set; }
+    public int RequiredVersion { get; private set; }
 
     /// <summary>Gets the changes that the run has reached without taking them.</summary>
-    public IEnumerable<int> Passed => _answers?.Where(static answer => !answer.Value).Select(static answer => answer.Key) ?? [];
+    public IEnumerable<int> Skipped => _isTakenByVersion?.Where(static entry => !entry.Value).Select(static entry => entry.Key) ?? [];
 
-    public bool Since(int version, SourceLine at)
+    public bool Since(int version, SourceLine location)
     {
-        if (!scheduler.IsCalledByOwnCode()) return false;
+        if (!scheduler.CheckCaller()) return false;
         if (version < 2 || version > method.Version)
         {
-            scheduler.Block(Blockage.InvalidSince(version, method.Origin, method.Version, at));
+            scheduler.Block(BlockReason.InvalidSince(version, method.Origin, method.Version, location));
             return false;
         }
 
-        _answers ??= [];
-        if (_answers.TryGetValue(version, out var isTaken)) return isTaken;
-        isTaken = OfDecision >= version || Assumed.Contains(version);
-        if (isTaken) Needs = Math.Max(Needs, version);
-        return _answers[version] = isTaken;
+        _isTakenByVersion ??= [];
+        if (_isTakenByVersion.TryGetValue(version, out var isTaken)) return isTaken;
+        isTaken = DecisionVersion >= version || Assumed.Contains(version);
+        if (isTaken) RequiredVersion = Math.Max(RequiredVersion, version);
+        return _isTakenByVersion[version] = isTaken;
     }
 }

@@ -34,19 +34,19 @@ internal sealed class SignalLoop(StepTable steps, WorkflowScheduler scheduler)
 
     public void Add(SignalHandler handler)
     {
-        if (!scheduler.IsCalledByOwnCode()) return;
-        if (_handlers.Find(other => other.Name == handler.Name) is { } first) scheduler.Block(Blockage.SecondHandler(first, handler));
+        if (!scheduler.CheckCaller()) return;
+        if (_handlers.Find(other => other.Name == handler.Name) is { } first) scheduler.Block(BlockReason.SecondHandler(first, handler));
         else _handlers.Add(handler);
     }
 
     public Task<bool> WaitUntil(Condition condition)
     {
-        if (steps.Refusal<bool>(isCleanup: false, condition.Source, condition.Cancel) is { } refused) return refused;
-        if (_running is { Wait: var wait } && HandledSignal.Value == wait) scheduler.Block(Blockage.WaitInHandler(wait, condition.Source));
+        if (steps.FindRejection<bool>(isCleanup: false, condition.Source, condition.Cancel) is { } rejected) return rejected;
+        if (_running is { Wait: var wait } && HandledSignal.Value == wait) scheduler.Block(BlockReason.WaitInHandler(wait, condition.Source));
         else if (_running is null && condition.IsMet()) return Task.FromResult(true);
         _conditions.Add(condition);
         HasWork = true;
-        return condition.End.Task;
+        return condition.Completion.Task;
     }
 
     /// <summary>Records that the method has received an input, which may have changed a condition.</summary>
@@ -80,14 +80,14 @@ internal sealed class SignalLoop(StepTable steps, WorkflowScheduler scheduler)
             return true;
         }
 
-        if (TryStartHandler() || _conditions.Exists(TryEnd)) return true;
+        if (TryStartHandler() || _conditions.Exists(TryComplete)) return true;
         OpenWaits();
         return false;
     }
 
     private bool TryStartHandler()
     {
-        var (index, wait) = _waits.FirstOrDefault(static one => one.Value.Completion.IsCompletedSuccessfully);
+        var (index, wait) = _waits.FirstOrDefault(static entry => entry.Value.Completion.IsCompletedSuccessfully);
         if (wait is null) return false;
         _waits.Remove(index);
 
@@ -103,18 +103,18 @@ internal sealed class SignalLoop(StepTable steps, WorkflowScheduler scheduler)
         await handler.RunAsync(wait).ConfigureAwait(true);
     }
 
-    private bool TryEnd(Condition condition)
+    private bool TryComplete(Condition condition)
     {
         var cause = condition.Cancel.IsCancellationRequested ? condition.Cancel : steps.Cancelled;
         var hasExpired = ReferenceEquals(condition, _earliest)
             && (_timer?.Completion.IsCompletedSuccessfully == true || _waits.Values.Any(static wait => wait.Completion.IsFaulted));
-        var end = cause.IsCancellationRequested ? Task.FromCanceled<bool>(cause) : Evaluate(condition);
-        if (end is { IsCompletedSuccessfully: true, Result: false } && !hasExpired) return false;
+        var result = cause.IsCancellationRequested ? Task.FromCanceled<bool>(cause) : Evaluate(condition);
+        if (result is { IsCompletedSuccessfully: true, Result: false } && !hasExpired) return false;
 
         // Close the waits first, because the method may now wait for these signal names itself.
         CancelWaits();
         _conditions.RemoveAll(other => ReferenceEquals(other, condition));
-        condition.End.SetFromTask(end);
+        condition.Completion.SetFromTask(result);
         return true;
     }
 
@@ -126,8 +126,8 @@ internal sealed class SignalLoop(StepTable steps, WorkflowScheduler scheduler)
         _conditions.Clear();
         foreach (var condition in failed)
         {
-            if (handler.Exception is { } fault) condition.End.SetException(fault.InnerExceptions);
-            else condition.End.SetCanceled(steps.Cancelled.IsCancellationRequested ? steps.Cancelled : default);
+            if (handler.Exception is { } exception) condition.Completion.SetException(exception.InnerExceptions);
+            else condition.Completion.SetCanceled(steps.Cancelled.IsCancellationRequested ? steps.Cancelled : default);
         }
     }
 
@@ -137,9 +137,9 @@ internal sealed class SignalLoop(StepTable steps, WorkflowScheduler scheduler)
         {
             return Task.FromResult(condition.IsMet());
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            return Task.FromException<bool>(fault);
+            return Task.FromException<bool>(exception);
         }
     }
 
@@ -149,10 +149,10 @@ internal sealed class SignalLoop(StepTable steps, WorkflowScheduler scheduler)
         if (!ReferenceEquals(earliest, _earliest) || (_timer is not null && _handlers.Count > 0)) CancelWaits();
         _earliest = earliest;
         if (_handlers.Count == 0)
-            _timer ??= steps.Listen(Step<NoResult>.OfDelay(earliest.Deadline ?? DateTimeOffset.MaxValue, earliest.Source));
+            _timer ??= steps.OpenForSignalLoop(Step<NoResult>.OfDelay(earliest.Deadline ?? DateTimeOffset.MaxValue, earliest.Source));
         for (var index = 0; index < _handlers.Count && !scheduler.IsHalted; index++)
         {
-            if (!_waits.ContainsKey(index)) _waits[index] = steps.Listen(_handlers[index].NewWait(earliest.Deadline, earliest.IsPoll));
+            if (!_waits.ContainsKey(index)) _waits[index] = steps.OpenForSignalLoop(_handlers[index].NewWait(earliest.Deadline, earliest.IsPoll));
         }
     }
 

@@ -53,7 +53,7 @@ internal abstract class Step
     public bool IsWaitForEvent => !IsCall && Name.Length > 0;
 
     /// <summary>Gets whether this calls a built-in or MCP tool, whose result most callers read only in part.</summary>
-    public bool IsOfExternalTool => IsCall && (WorkerTool.IsMcp(Name) || WorkerTool.Reserved.Contains(Name.Split(':')[0]));
+    public bool CallsExternalTool => IsCall && (WorkerTool.IsMcp(Name) || WorkerTool.Reserved.Contains(Name.Split(':')[0]));
 
     public abstract Type ResultType { get; }
 
@@ -75,23 +75,23 @@ internal abstract class Step
 internal sealed class Step<T> : Step
 {
     // Continuations must run synchronously. Otherwise, `Task.WhenAny` would continue on the thread pool.
-    private readonly TaskCompletionSource<T> _end = new();
+    private readonly TaskCompletionSource<T> _completion = new();
     private readonly WorkflowScheduler? _scheduler = TaskScheduler.Current as WorkflowScheduler;
 
-    public Task<T> Task => _end.Task;
+    public Task<T> Task => _completion.Task;
 
     public override Type ResultType => typeof(T);
 
     public override Task Completion => Task;
 
-    public static Step<T> OfDelay(DateTimeOffset deadline, SourceLine at) =>
-        new() { Name = "", Source = at, DeadlineMs = UnixMsOf(deadline) };
+    public static Step<T> OfDelay(DateTimeOffset deadline, SourceLine location) =>
+        new() { Name = "", Source = location, DeadlineMs = UnixMsOf(deadline) };
 
     public static Step<T> OfSignal(
-        SwimEvent<T> signal, DateTimeOffset? deadline, bool isPoll, SourceLine at, bool isRequest = false) => new()
+        SwimEvent<T> signal, DateTimeOffset? deadline, bool isPoll, SourceLine location, bool isRequest = false) => new()
         {
             Name = signal.Name,
-            Source = at,
+            Source = location,
             DeadlineMs = UnixMsOf(deadline),
             IsPoll = isPoll,
             IsApproval = signal.IsApproval,
@@ -100,16 +100,16 @@ internal sealed class Step<T> : Step
         };
 
     public override void Succeed(string result, ValueJson json) =>
-        _end.SetResult(typeof(T) == typeof(NoResult) ? default! : Read(result, json));
+        _completion.SetResult(typeof(T) == typeof(NoResult) ? default! : Read(result, json));
 
     public override void Fail(string code, string message)
     {
-        _end.SetException(new StepFailedException(Number, Name, code, message));
+        _completion.SetException(new StepFailedException(Number, Name, code, message));
         // Mark the exception as observed, because a method is free to ignore a step.
         _ = Task.Exception;
     }
 
-    public override void Cancel(CancellationToken cause) => _end.SetCanceled(cause);
+    public override void Cancel(CancellationToken cause) => _completion.SetCanceled(cause);
 
     // The protocol uses 0 for no deadline.
     private static long UnixMsOf(DateTimeOffset? deadline) => deadline is { } time ? Math.Max(1, time.ToUnixTimeMilliseconds()) : 0;
@@ -117,9 +117,9 @@ internal sealed class Step<T> : Step
     private T Read(string result, ValueJson json)
     {
         var value = json.Read<T>(result.Length > 0 ? result : "null")!;
-        if (UnreadMembers.Find(result, typeof(T), json) is not { Count: > 0 } unread) return value;
-        var least = IsOfExternalTool ? RenameEvidence.Strong : RenameEvidence.None;
-        _scheduler?.RunOutside(() => json.Unread.Warn(unread.Where(member => member.Evidence >= least), $"the result of {this}"));
+        if (UnreadMemberFinder.Find(result, typeof(T), json) is not { Count: > 0 } unread) return value;
+        var minimumEvidence = CallsExternalTool ? RenameEvidence.Strong : RenameEvidence.None;
+        _scheduler?.RunOutside(() => json.Unread.Warn(unread.Where(member => member.Evidence >= minimumEvidence), $"the result of {this}"));
         return value;
     }
 }

@@ -16,20 +16,20 @@ namespace Swim.Client.Workflows.Replay;
 /// <c>catch</c> in the method would hide an exception.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "An instance is dropped without running its code, and the source holds no timer.")]
-internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJson json, RecentDocuments documents, StepWarnings warnings)
+internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJson json, StepDocumentCache documents, StepWarnings warnings)
 {
     /// <summary>The number of decisions in which a cancelled run may try to start steps before it is forced to finish.</summary>
-    private const int RoundsOfCleanup = 100;
+    private const int CleanupRoundsMax = 100;
     private const int CleanupStepsPerBranch = 4;
 
     private readonly HashSet<Step> _open = [];
     private readonly HashSet<Step> _cleanupDelays = [];
     private readonly Dictionary<int, Step> _byNumber = [];
-    private readonly Dictionary<string, Step> _byEvent = [];
+    private readonly Dictionary<string, Step> _waitsBySignal = [];
     private readonly CancellationTokenSource _cancelled = new();
-    private int _count;
+    private int _stepCount;
     private long _receivedBytes;
-    private int _refusingDecisions;
+    private int _decisionsWithRejections;
 
     /// <summary>The step count up to which a cancelled run may keep cleaning up, even after <c>CleanupRoundsMax</c> decisions.</summary>
     private int _lastCleanupStep;
@@ -44,54 +44,54 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
 
     public int OpenCount => _open.Count;
 
-    public bool IsLong => _count >= RunLimits.StepsOfLongRun || _receivedBytes >= RunLimits.ReceivedBytesOfLongRun;
+    public bool IsLong => _stepCount >= RunLimits.StepsOfLongRun || _receivedBytes >= RunLimits.ReceivedBytesOfLongRun;
 
     public CancellationToken Cancelled => _cancelled.Token;
 
-    public Task<T> Call<T>(Func<StepCall> read, StepOptions? options, SourceLine at, CancellationToken cancel)
+    public Task<T> Call<T>(Func<StepCall> read, StepOptions? options, SourceLine location, CancellationToken cancel)
     {
         options ??= StepOptions.Default;
-        if (Refusal<T>(options.Cleanup, at, cancel) is { } refused) return refused;
+        if (FindRejection<T>(options.Cleanup, location, cancel) is { } rejected) return rejected;
         try
         {
             var call = read();
             var (document, input) = documents.Write(call, options, Draft.IsReplay);
-            var step = new Step<T> { Name = call.Task.Name, Aliases = call.Task.Aliases, Source = at, Options = options, InputJson = input };
+            var step = new Step<T> { Name = call.Task.Name, Aliases = call.Task.Aliases, Source = location, Options = options, InputJson = input };
             return TryOpen(step, document, cancel) ? step.Task : Never<T>();
         }
-        catch (Exception fault) when (RunEnds.FailureOf(fault) is null)
+        catch (Exception exception) when (EndCommands.FailureOf(exception) is null)
         {
-            return Block<T>(Blockage.InvalidCall(fault, at));
+            return Block<T>(BlockReason.InvalidCall(exception, location));
         }
     }
 
-    public Task Delay(DateTimeOffset deadline, bool isCleanup, SourceLine at, CancellationToken cancel)
+    public Task Delay(DateTimeOffset deadline, bool isCleanup, SourceLine location, CancellationToken cancel)
     {
-        if (Refusal<NoResult>(isCleanup, at, cancel) is { } refused) return refused;
-        var step = Step<NoResult>.OfDelay(deadline, at);
+        if (FindRejection<NoResult>(isCleanup, location, cancel) is { } rejected) return rejected;
+        var step = Step<NoResult>.OfDelay(deadline, location);
         if (isCleanup) _cleanupDelays.Add(step);
         return TryOpen(step, null, cancel) ? step.Task : Never<NoResult>();
     }
 
-    public Task<T> Wait<T>(SwimEvent<T> signal, DateTimeOffset? deadline, bool isPoll, SourceLine at, CancellationToken cancel)
+    public Task<T> Wait<T>(SwimEvent<T> signal, DateTimeOffset? deadline, bool isPoll, SourceLine location, CancellationToken cancel)
     {
-        if (Refusal<T>(isCleanup: false, at, cancel) is { } refused) return refused;
-        if (_byEvent.TryGetValue(signal.Name, out var first)) return Block<T>(Blockage.SecondWait(first, at));
-        var step = Step<T>.OfSignal(signal, deadline, isPoll, at);
+        if (FindRejection<T>(isCleanup: false, location, cancel) is { } rejected) return rejected;
+        if (_waitsBySignal.TryGetValue(signal.Name, out var first)) return Block<T>(BlockReason.SecondWait(first, location));
+        var step = Step<T>.OfSignal(signal, deadline, isPoll, location);
         return TryOpen(step, null, cancel) ? step.Task : Never<T>();
     }
 
     /// <summary>Opens a wait or a delay for the <see cref="SignalLoop"/>, which has checked that the run isn't cancelled.</summary>
-    public Step Listen(Step wait)
+    public Step OpenForSignalLoop(Step wait)
     {
-        if (_byEvent.TryGetValue(wait.Name, out var first)) scheduler.Block(Blockage.SecondWait(first, wait.Source));
+        if (_waitsBySignal.TryGetValue(wait.Name, out var first)) scheduler.Block(BlockReason.SecondWait(first, wait.Source));
         else TryOpen(wait, null, default);
         return wait;
     }
 
     public void Cancel(Step step, CancellationToken cause)
     {
-        if (!scheduler.IsCalledByOwnCode() || !_open.Contains(step)) return;
+        if (!scheduler.CheckCaller() || !_open.Contains(step)) return;
         Close(step);
         Draft.Cancel(step);
         step.Cancel(cause);
@@ -131,7 +131,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
 
     public void CancelRun()
     {
-        _lastCleanupStep = _count + (CleanupStepsPerBranch * _open.Count);
+        _lastCleanupStep = _stepCount + (CleanupStepsPerBranch * _open.Count);
         _hasCancelledStep = _open.Any(StopsWithRun);
         _cancelled.Cancel();
         foreach (var step in _open.Where(StopsWithRun).OrderBy(static step => step.Order).ToList()) Cancel(step, Cancelled);
@@ -156,34 +156,34 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     public void CheckSize()
     {
         if (!Draft.IsTooLarge) return;
-        scheduler.Block(Blockage.TooLarge(
+        scheduler.Block(BlockReason.TooLarge(
             $"The steps that begin together at {scheduler.LastSeen} take more than {RunLimits.DecisionBytesMax >> 20} MiB",
             "Pass IDs in place of data, or await the steps in groups"));
     }
 
     /// <summary>Returns the task that the method gets in place of a new step, or null if the step may start.</summary>
-    public Task<T>? Refusal<T>(bool isCleanup, SourceLine at, CancellationToken cancel)
+    public Task<T>? FindRejection<T>(bool isCleanup, SourceLine location, CancellationToken cancel)
     {
-        if (!scheduler.IsCalledByOwnCode()) return Never<T>();
+        if (!scheduler.CheckCaller()) return Never<T>();
         // A halted method must be stopped, so alternate. A task that never completes stops a loop that catches everything, and an exception
         // stops a loop that doesn't await.
         if (scheduler.IsHalted) return _callsWhileHalted++ % 2 == 0 ? Never<T>() : throw new OperationCanceledException();
-        scheduler.LastSeen = at;
+        scheduler.LastSeen = location;
         // A rejected step throws immediately, so a method that retries by calling itself would overflow the stack.
         if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
-            return Cancelled.IsCancellationRequested ? EndAsCancelled<T>() : Block<T>(Blockage.TooDeep(at));
+            return Cancelled.IsCancellationRequested ? EndAsCancelled<T>() : Block<T>(BlockReason.TooDeep(location));
         var cause = cancel.IsCancellationRequested || isCleanup ? cancel : Cancelled;
         if (!cause.IsCancellationRequested) return null;
         _hasCancelledStep |= Cancelled.IsCancellationRequested;
-        if (cause == Cancelled) warnings.OnSkipped(Draft, at);
-        return !Cancelled.IsCancellationRequested || MayRefuseAgain() ? Task.FromCanceled<T>(cause) : EndAsCancelled<T>();
+        if (cause == Cancelled) warnings.OnSkipped(Draft, location);
+        return !Cancelled.IsCancellationRequested || MayRejectAgain() ? Task.FromCanceled<T>(cause) : EndAsCancelled<T>();
     }
 
     private static Task<T> Never<T>() => new TaskCompletionSource<T>().Task;
 
-    private Task<T> Block<T>(Blockage why)
+    private Task<T> Block<T>(BlockReason reason)
     {
-        scheduler.Block(why);
+        scheduler.Block(reason);
         return Never<T>();
     }
 
@@ -196,25 +196,25 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
 
     // Returns false once a cancelled method has tried too many steps, because a loop that catches everything must be ended. A large fan-out
     // gets more rounds, because each branch may be rejected before and after its cleanup.
-    private bool MayRefuseAgain()
+    private bool MayRejectAgain()
     {
-        if (Draft.Refused++ == 0) _refusingDecisions++;
-        return Draft.Refused < RunLimits.StepsMax && (_refusingDecisions < RoundsOfCleanup || _count <= _lastCleanupStep);
+        if (Draft.RejectedSteps++ == 0) _decisionsWithRejections++;
+        return Draft.RejectedSteps < RunLimits.StepsMax && (_decisionsWithRejections < CleanupRoundsMax || _stepCount <= _lastCleanupStep);
     }
 
     private bool TryOpen(Step step, string? document, CancellationToken cancel)
     {
-        if (_count >= WithReserve(RunLimits.StepsMax))
+        if (_stepCount >= WithReserve(RunLimits.StepsMax))
         {
-            var tooLarge = Blockage.TooLarge(
+            var tooLarge = BlockReason.TooLarge(
                 $"A run can have {RunLimits.StepsMax} steps, and {step} is one more", "End the method here, and ContinueAs a new run");
             _ = Cancelled.IsCancellationRequested ? EndAsCancelled<NoResult>() : Block<NoResult>(tooLarge);
             return false;
         }
 
-        step.Number = step.Order = ++_count;
+        step.Number = step.Order = ++_stepCount;
         _open.Add(step);
-        if (step.IsWaitForEvent) _byEvent[step.Name] = step;
+        if (step.IsWaitForEvent) _waitsBySignal[step.Name] = step;
         Draft.Open(step, document);
         if (step.Options?.WaitForStop == true) Draft.WaitForStop(step);
         CheckSize();
@@ -227,7 +227,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     {
         if (stored is not null) return stored.Commands is [{ Kind: CommandKind.Cancel } first, ..] && first.Step == signal.Step;
         // Discarding uses up a step. At the limit, the run is blocked instead, and an operator can still discard the signal.
-        if (!wait.DiscardsUnreadable || _count >= RunLimits.StepsMax) return false;
+        if (!wait.DiscardsUnreadable || _stepCount >= RunLimits.StepsMax) return false;
         try
         {
             var payload = json.Read(signal.Json.Length > 0 ? signal.Json : "null", wait.ResultType);
@@ -235,11 +235,11 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
                 throw new JsonException("The payload is missing or null.");
             return false;
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            warnings.OnDiscarded(wait, signal.EventId, fault);
-            var message = RunLimits.Cut($"The payload of '{wait.Name}' cannot be read: {fault.Message}", RunLimits.MessageLengthMax);
-            if (wait.IsRequest) Draft.Reply(wait, new V1.DecisionCommand { Code = Blockage.UnreadableCode, Message = message });
+            warnings.OnDiscarded(wait, signal.EventId, exception);
+            var message = RunLimits.Truncate($"The payload of '{wait.Name}' cannot be read: {exception.Message}", RunLimits.MessageLengthMax);
+            if (wait.IsRequest) Draft.Reply(wait, new V1.DecisionCommand { Code = BlockReason.UnreadableCode, Message = message });
             return true;
         }
     }
@@ -249,7 +249,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     {
         _byNumber.Remove(wait.Number);
         Draft.Cancel(new Step<NoResult> { Name = "", Source = wait.Source, Number = wait.Number });
-        wait.Number = ++_count;
+        wait.Number = ++_stepCount;
         Draft.Open(wait, null);
     }
 
@@ -259,12 +259,12 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         {
             step.Succeed(input.Json, json);
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             // Constructors and converters may throw anything.
             scheduler.Block(input.Kind == InputKind.Event
-                ? Blockage.UnreadableSignal(run, step, input.EventId, fault)
-                : Blockage.Unreadable($"The result of {step}", fault));
+                ? BlockReason.UnreadableSignal(run, step, input.EventId, exception)
+                : BlockReason.Unreadable($"The result of {step}", exception));
         }
     }
 
@@ -273,7 +273,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         _open.Remove(step);
         _cleanupDelays.Remove(step);
         _byNumber.Remove(step.Number);
-        if (step.IsWaitForEvent) _byEvent.Remove(step.Name);
+        if (step.IsWaitForEvent) _waitsBySignal.Remove(step.Name);
         step.Cancellation.Unregister();
     }
 }

@@ -13,20 +13,20 @@ internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
 
     private string Workflow => run.Key.WorkflowId;
 
-    public void OnSkipped(DecisionDraft draft, SourceLine at)
+    public void OnSkipped(DecisionDraft draft, SourceLine location)
     {
-        if (!draft.IsReplay) Report(at, () => Skipped(log, Workflow, at));
+        if (!draft.IsReplay) Report(location, () => Skipped(log, Workflow, location));
     }
 
     public void OnDecided(DecisionDraft draft, IEnumerable<Step> open)
     {
-        if (draft.IsReplay || run.Scheduler.Blockage is not null) return;
-        if (run.ChangedDelay is { Source: var at }) Report(at, () => DelayChanged(log, Workflow, at));
+        if (draft.IsReplay || run.Scheduler.BlockReason is not null) return;
+        if (run.ChangedDelay is { Source: var location }) Report(location, () => DelayChanged(log, Workflow, location));
         if (draft.End is { } end) ReportUnawaited(draft, open, hasReturned: end.Kind == Kind.Return);
     }
 
-    public void OnDiscarded(Step wait, string eventId, Exception why) =>
-        Write(() => Discarded(log, Workflow, wait.Name, eventId, wait.Source, why));
+    public void OnDiscarded(Step wait, string eventId, Exception reason) =>
+        Write(() => Discarded(log, Workflow, wait.Name, eventId, wait.Source, reason));
 
     [LoggerMessage(2124, LogLevel.Warning,
         "Run {Workflow} discarded the signal '{Name}' with ID {SignalId}, because the wait at {Source} cannot read its payload.")]
@@ -60,9 +60,9 @@ internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
         foreach (var call in calls) Report(call.Source, () => Interrupted(log, Workflow, call.Name, call.Source));
     }
 
-    private void Report(SourceLine at, Action write)
+    private void Report(SourceLine location, Action write)
     {
-        if ((_reported ??= []).Add(at)) Write(write);
+        if ((_reported ??= []).Add(location)) Write(write);
     }
 
     private void Write(Action write)
@@ -71,7 +71,7 @@ internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
         {
             run.Scheduler.RunOutside(write);
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             // A broken logger must not throw into the method, because a replay would not throw.
         }

@@ -16,11 +16,11 @@ internal static class UnguardedChanges
     /// </summary>
     public static async Task<WorkflowInstance?> ResolveAsync(WorkflowInstance? best, Func<int[], Task<WorkflowInstance?>> replayAssuming)
     {
-        if (best?.Scheduler.Blockage is not { MayBeOfWrongPath: true }) return best;
-        foreach (var change in best.Versions.Passed.OrderDescending().Take(TrialsMax))
+        if (best?.Scheduler.BlockReason is not { MayBeWrongPath: true }) return best;
+        foreach (var change in best.Versions.Skipped.OrderDescending().Take(TrialsMax))
         {
             var trial = await replayAssuming([.. best.Versions.Assumed, change]).ConfigureAwait(false);
-            if (trial?.Scheduler.Blockage is null || trial.Decisions > best.Decisions)
+            if (trial?.Scheduler.BlockReason is null || trial.DecisionCount > best.DecisionCount)
                 return await ResolveAsync(trial, replayAssuming).ConfigureAwait(false);
         }
 

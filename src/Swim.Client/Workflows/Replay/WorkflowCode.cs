@@ -9,7 +9,7 @@ namespace Swim.Client.Workflows.Replay;
 /// </summary>
 internal static class WorkflowCode
 {
-    private const BindingFlags Declared =
+    private const BindingFlags DeclaredMembers =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     private static readonly ConditionalWeakTable<Type, StrongBox<bool>> StatusChecks = [];
@@ -17,7 +17,7 @@ internal static class WorkflowCode
     /// <summary>Returns the fields and methods that the class and its base classes refer to.</summary>
     public static IEnumerable<MemberInfo> MembersUsedBy(Type? type) => type is null || type == typeof(object)
         ? []
-        : MethodsOf(type).SelectMany(Instruction.Of).Select(static instruction => instruction.Member).OfType<MemberInfo>()
+        : MethodsOf(type).SelectMany(ILInstruction.Decode).Select(static instruction => instruction.Member).OfType<MemberInfo>()
             .Union(MembersUsedBy(type.BaseType));
 
     /// <summary>Returns true if the class can handle a cancelled task without an exception being thrown.</summary>
@@ -30,7 +30,7 @@ internal static class WorkflowCode
             || method.GetParameters().Any(static parameter => parameter.ParameterType == typeof(ConfigureAwaitOptions)));
 
     // The bodies of async methods and lambdas are in nested types, which repeat the type parameters of their class.
-    private static IEnumerable<MethodInfo> MethodsOf(Type type) => type.GetMethods(Declared).Concat(type.GetNestedTypes(Declared)
+    private static IEnumerable<MethodInfo> MethodsOf(Type type) => type.GetMethods(DeclaredMembers).Concat(type.GetNestedTypes(DeclaredMembers)
         .Select(nested => type.IsConstructedGenericType && nested.GetGenericArguments().Length == type.GenericTypeArguments.Length
             ? nested.MakeGenericType(type.GenericTypeArguments)
             : nested)

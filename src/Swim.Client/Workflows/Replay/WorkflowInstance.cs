@@ -25,30 +25,30 @@ internal sealed class WorkflowInstance
     // The extra time that a decision gets for each step, so that a large fan-out on a busy machine doesn't look like an endless loop.
     private static readonly TimeSpan StepAllowance = TimeSpan.FromMilliseconds(2);
 
-    private readonly WorkflowProgram _program;
+    private readonly WorkflowEnvironment _environment;
     private readonly EscapeMonitor _escapes;
-    private Task? _running;
+    private Task? _methodTask;
     private SuccessorCall? _successor;
     private ulong _seed;
-    private long _guids;
+    private long _guidCount;
 
     /// <summary>The timestamp from which <c>BusyTime</c> counts, or 0 while the method's code isn't running.</summary>
     private long _busySince;
     private bool _hasTakenToken;
 
-    public WorkflowInstance(WorkflowProgram program, Assignment task)
+    public WorkflowInstance(WorkflowEnvironment environment, Assignment task)
     {
-        _program = program;
-        _escapes = new EscapeMonitor(this, program.Log);
+        _environment = environment;
+        _escapes = new EscapeMonitor(this, environment.Log);
         Key = new RunKey(task.Namespace, task.WorkflowId);
-        Method = program.Handlers[task.Tool];
+        Method = environment.Handlers[task.Tool];
         Headers = new ReadOnlyDictionary<string, string>(new SortedList<string, string>(task.Headers, StringComparer.Ordinal));
         Scheduler = new WorkflowScheduler(new SourceLine($"the start of {Method.Origin}", 0), _escapes.OnLateEscape);
         Versions = new RunVersions(Method, Scheduler);
-        Steps = new StepTable(Key, Scheduler, program.Json, program.Documents, new StepWarnings(this, program.Log));
+        Steps = new StepTable(Key, Scheduler, environment.Json, environment.Documents, new StepWarnings(this, environment.Log));
         Signals = new SignalLoop(Steps, Scheduler);
-        Replies = new RequestReplies(Steps, Scheduler, program.Json);
-        Calls = new CallReader(program.Handlers, program.Json, call => program.Find(call, Scheduler));
+        Replies = new RequestReplier(Steps, Scheduler, environment.Json);
+        Calls = new CallReader(environment.Handlers, environment.Json, call => environment.Find(call, Scheduler));
     }
 
     public RunKey Key { get; }
@@ -68,47 +68,47 @@ internal sealed class WorkflowInstance
 
     public SignalLoop Signals { get; }
 
-    public RequestReplies Replies { get; }
+    public RequestReplier Replies { get; }
 
     public CallReader Calls { get; }
 
     /// <summary>Gets the ID of the last decision that was applied, or 0.</summary>
-    public ulong LastId { get; private set; }
+    public ulong LastDecisionId { get; private set; }
 
-    public int Decisions { get; private set; }
+    public int DecisionCount { get; private set; }
 
     public long JournalBytes { get; private set; }
 
     /// <summary>Gets how long the current decision has taken, less an allowance for its steps. Any thread may read it.</summary>
     public TimeSpan BusyTime => Volatile.Read(ref _busySince) is not 0 and var since
-        ? Stopwatch.GetElapsedTime(since) - ((Steps.Draft.Opened.Count + Steps.Draft.Refused) * StepAllowance)
+        ? Stopwatch.GetElapsedTime(since) - ((Steps.Draft.Opened.Count + Steps.Draft.RejectedSteps) * StepAllowance)
         : TimeSpan.Zero;
 
     public DateTimeOffset Now { get; private set; }
 
     /// <summary>Gets whether the instance is blocked, and the timing of thread pool work may be the reason.</summary>
-    public bool MayBeBlockedByPoolWork => Scheduler.Blockage is { IsStuck: false } && _escapes.HasQueuedWork;
+    public bool MayBeBlockedByPoolWork => Scheduler.BlockReason is { IsStuck: false } && _escapes.HasQueuedWork;
 
     /// <summary>Returns true for a final decision that ran no code, because the run was cancelled by force or before it started.</summary>
-    public static bool IsEndWithoutCode(Decision stored) =>
+    public static bool RanNoCode(Decision stored) =>
         stored is { Inputs: [], Commands: [{ Kind: DecisionCommand.Types.Kind.Cancelled }] };
 
     /// <summary>Applies a stored decision, and blocks the run if the code doesn't do what the decision recorded.</summary>
     public void Replay(Decision stored)
     {
-        if (Scheduler.Blockage is not null) return;
-        if (IsEndWithoutCode(stored))
+        if (Scheduler.BlockReason is not null) return;
+        if (RanNoCode(stored))
         {
             Scheduler.Halt();
             Commit(stored.Id, 0);
             return;
         }
 
-        Versions.OfDecision = stored.Version;
+        Versions.DecisionVersion = stored.Version;
         var draft = Apply(stored.TimeUnixMs, stored.Inputs, stored);
-        if (Scheduler.Blockage is null && DecisionMatch.Bind(draft, stored) is { } difference)
-            Scheduler.Block(Blockage.Mismatch(difference, Method.Origin, Math.Max(Method.Version, stored.Version) + 1L));
-        ChangedDelay ??= DecisionMatch.FindChangedDelay(draft, stored);
+        if (Scheduler.BlockReason is null && DecisionMatcher.Bind(draft, stored) is { } difference)
+            Scheduler.Block(BlockReason.Mismatch(difference, Method.Origin, Math.Max(Method.Version, stored.Version) + 1L));
+        ChangedDelay ??= DecisionMatcher.FindChangedDelay(draft, stored);
         Commit(stored.Id, stored.CalculateSize());
     }
 
@@ -118,16 +118,16 @@ internal sealed class WorkflowInstance
     /// <summary>Makes a new decision. The caller must discard the result if the instance is blocked afterward.</summary>
     public DecisionAnswer Decide(DecisionRequest request)
     {
-        Versions.OfDecision = Method.Version;
+        Versions.DecisionVersion = Method.Version;
         var draft = Apply(request.TimeUnixMs, request.Inputs, stored: null);
         var answer = draft.Finish();
         answer.Version = Method.Version;
-        answer.Needs = Versions.Needs;
-        if (draft.End is null && Steps.OpenCount == 0) Scheduler.Block(Blockage.NothingOpen(Scheduler.LastSeen));
+        answer.Needs = Versions.RequiredVersion;
+        if (draft.End is null && Steps.OpenCount == 0) Scheduler.Block(BlockReason.NoOpenStep(Scheduler.LastSeen));
         Steps.CheckSize();
         Commit(request.Id, request.CalculateSize() + answer.Commands.Sum(static command => command.CalculateSize()));
         if (draft.End is not null || JournalBytes <= Steps.WithReserve(RunLimits.JournalBytesMax)) return answer;
-        Scheduler.Block(Blockage.TooLarge(
+        Scheduler.Block(BlockReason.TooLarge(
             $"The arguments and results of this run pass {RunLimits.JournalBytesMax >> 20} MiB at {Scheduler.LastSeen}",
             "End the method here, and pass IDs in place of data"));
         return answer;
@@ -141,32 +141,32 @@ internal sealed class WorkflowInstance
 
     public Guid NewGuid()
     {
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{Key.WorkflowId}/{_seed}/{++_guids}"));
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{Key.WorkflowId}/{_seed}/{++_guidCount}"));
         // These bits mark a version 4 UUID, which some services require.
         hash[6] = (byte)((hash[6] & 0x0f) | 0x40);
         hash[8] = (byte)((hash[8] & 0x3f) | 0x80);
         return new Guid(hash.AsSpan(0, 16), bigEndian: true);
     }
 
-    public void SetStatus(object? status, Type type, SourceLine at)
+    public void SetStatus(object? status, Type type, SourceLine location)
     {
-        if (!Scheduler.IsCalledByOwnCode()) return;
-        Scheduler.LastSeen = at;
+        if (!Scheduler.CheckCaller()) return;
+        Scheduler.LastSeen = location;
         try
         {
             // A replay serializes the status too, because a getter or a lazy query in it may change the method's state.
-            Steps.Draft.StatusJson = _program.Json.Write(status, type);
-            if (!Steps.Draft.IsReplay) CheckSize(Steps.Draft.StatusJson, RunLimits.StatusBytesMax, $"The status at {at}");
+            Steps.Draft.StatusJson = _environment.Json.Write(status, type);
+            if (!Steps.Draft.IsReplay) CheckSize(Steps.Draft.StatusJson, RunLimits.StatusBytesMax, $"The status at {location}");
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            Scheduler.Block(Blockage.InvalidCall(fault, at));
+            Scheduler.Block(BlockReason.InvalidCall(exception, location));
         }
     }
 
-    public void ContinueAs(LambdaExpression call, SourceLine at)
+    public void ContinueAs(LambdaExpression call, SourceLine location)
     {
-        if (Scheduler.IsCalledByOwnCode()) _successor = new SuccessorCall(call, at);
+        if (Scheduler.CheckCaller()) _successor = new SuccessorCall(call, location);
     }
 
     /// <summary>
@@ -191,13 +191,13 @@ internal sealed class WorkflowInstance
                 else Steps.Deliver(input, stored);
             });
             Signals.OnInput();
-            while (Signals.HasWork && !Scheduler.IsHalted && _running is { IsCompleted: false })
+            while (Signals.HasWork && !Scheduler.IsHalted && _methodTask is { IsCompleted: false })
                 RunMonitored(() => Scheduler.Post(Signals.Advance));
-            if (_running is { IsCompleted: true } && !Scheduler.IsHalted) RunMonitored(() => End(_running));
+            if (_methodTask is { IsCompleted: true } && !Scheduler.IsHalted) RunMonitored(() => End(_methodTask));
         }
 
         if (Steps.Cancelled.IsCancellationRequested && Steps.OpenCount == 0 && !Scheduler.IsHalted) EndAsCancelled();
-        if (Steps is { Draft.End.Kind: DecisionCommand.Types.Kind.Return, IsCancellationUnobserved: true }) ReviewReturn(stored);
+        if (Steps is { Draft.End.Kind: DecisionCommand.Types.Kind.Return, IsCancellationUnobserved: true }) CheckReturnAfterCancellation(stored);
         _escapes.Report();
         if (Steps.Draft.End is not null) Steps.DropUnread(inputs);
         Volatile.Write(ref _busySince, 0);
@@ -217,7 +217,7 @@ internal sealed class WorkflowInstance
             EscapeMonitor.Current = null;
             // Waiting for the thread pool does not count toward the method's time limit.
             var busyTicks = Stopwatch.GetTimestamp() - Interlocked.Exchange(ref _busySince, 0);
-            _escapes.Settle();
+            _escapes.CheckForEscapes();
             Volatile.Write(ref _busySince, Stopwatch.GetTimestamp() - busyTicks);
         }
     }
@@ -225,14 +225,14 @@ internal sealed class WorkflowInstance
     // Handles a cancelled method that returned without seeing the cancellation. A cancelled step wins `Task.WhenAny` without throwing, so
     // the result may come from a branch whose step never ran. The run then counts as cancelled, unless the method has the run's token or
     // checks the status of tasks, and so may have handled the cancellation.
-    private void ReviewReturn(Decision? stored)
+    private void CheckReturnAfterCancellation(Decision? stored)
     {
-        var hasToken = _hasTakenToken || Method.Method.GetParameters().Any(static one => one.ParameterType == typeof(CancellationToken));
+        var hasToken = _hasTakenToken || Method.Method.GetParameters().Any(static parameter => parameter.ParameterType == typeof(CancellationToken));
         var isCancelled = stored is null
             ? !hasToken && !WorkflowCode.ChecksTaskStatus(Method.Source!.Owner.Type)
             : stored.Commands is [.., { Kind: DecisionCommand.Types.Kind.Cancelled }];
         if (isCancelled) Steps.Draft.End = new DecisionCommand { Kind = DecisionCommand.Types.Kind.Cancelled };
-        if (stored is null) _escapes.Log(() => EscapeLog.UnobservedCancellation(_program.Log, Key.WorkflowId, Scheduler.LastSeen));
+        if (stored is null) _escapes.Log(() => EscapeLog.UnobservedCancellation(_environment.Log, Key.WorkflowId, Scheduler.LastSeen));
     }
 
     // Finishes a cancelled run that has no open steps. Nothing can wake the method anymore, and its compensations must not wait for a
@@ -242,14 +242,14 @@ internal sealed class WorkflowInstance
         Steps.Draft.End = new DecisionCommand { Kind = DecisionCommand.Types.Kind.Cancelled };
         Scheduler.Halt();
         if (Steps.Draft.IsReplay) return;
-        _escapes.Log(() => EscapeLog.CancelledWhileWaiting(_program.Log, Key.WorkflowId, Scheduler.LastSeen));
+        _escapes.Log(() => EscapeLog.CancelledWhileWaiting(_environment.Log, Key.WorkflowId, Scheduler.LastSeen));
     }
 
     private void Commit(ulong id, int bytes)
     {
         Steps.Commit();
-        LastId = id;
-        Decisions++;
+        LastDecisionId = id;
+        DecisionCount++;
         JournalBytes += bytes;
     }
 
@@ -259,20 +259,20 @@ internal sealed class WorkflowInstance
         try
         {
             object?[] arguments = [];
-            Scheduler.RunOutside(() => arguments = _program.ReadArguments(Method, started.Json));
-            Scheduler.Post(() => _running = Begin(arguments));
+            Scheduler.RunOutside(() => arguments = _environment.ReadArguments(Method, started.Json));
+            Scheduler.Post(() => _methodTask = InvokeMethod(arguments));
         }
-        catch (TaskFailedException unfit)
+        catch (TaskFailedException mismatch)
         {
-            Scheduler.Block(Blockage.Unreadable($"The arguments of {Method.Origin}", unfit));
+            Scheduler.Block(BlockReason.Unreadable($"The arguments of {Method.Origin}", mismatch));
         }
     }
 
-    private Task Begin(object?[] arguments)
+    private Task InvokeMethod(object?[] arguments)
     {
         try
         {
-            return Method.BeginOn(_program.CreateObjectFor(this), arguments, Steps.Cancelled);
+            return Method.StartOn(_environment.CreateObjectFor(this), arguments, Steps.Cancelled);
         }
         catch (TaskFailedException failed)
         {
@@ -282,11 +282,11 @@ internal sealed class WorkflowInstance
     }
 
     // The result may be a lazy query that uses the context, so it is serialized on the method's scheduler.
-    private void End(Task ended)
+    private void End(Task completed)
     {
         Scheduler.Post(() =>
         {
-            Steps.Draft.End = RunEnds.Of(ended, Method, Steps.Cancelled.IsCancellationRequested, _program.Json);
+            Steps.Draft.End = EndCommands.Of(completed, Method, Steps.Cancelled.IsCancellationRequested, _environment.Json);
             CheckSize(Steps.Draft.End.Json, RunLimits.ResultBytesMax, $"The result of {Method.Origin}");
             if (Steps.Draft.End.Kind == DecisionCommand.Types.Kind.Return) CompleteReturn();
             Scheduler.Halt();
@@ -302,20 +302,20 @@ internal sealed class WorkflowInstance
             return;
         }
 
-        if (Signals.Unfinished is { } wait) Scheduler.Block(Blockage.ReturnInHandler(wait));
+        if (Signals.Unfinished is { } wait) Scheduler.Block(BlockReason.ReturnInHandler(wait));
         try
         {
             Steps.Draft.Successor = _successor?.Write(Calls);
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            Scheduler.Block(Blockage.InvalidSuccessor(fault, _successor!.Source));
+            Scheduler.Block(BlockReason.InvalidSuccessor(exception, _successor!.Source));
         }
     }
 
     private void CheckSize(string json, int bytesMax, string what)
     {
         if (Encoding.UTF8.GetByteCount(json) <= bytesMax) return;
-        Scheduler.Block(Blockage.TooLarge($"{what} has more than {bytesMax >> 10} KiB as JSON", "Let a step store it, and pass its ID"));
+        Scheduler.Block(BlockReason.TooLarge($"{what} has more than {bytesMax >> 10} KiB as JSON", "Let a step store it, and pass its ID"));
     }
 }

@@ -14,19 +14,19 @@ internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) :
     private static readonly AsyncLocal<WorkflowScheduler?> Owner = new(static change => change.CurrentValue?.OnContextEntered());
 
     private readonly Queue<Task> _queue = new();
-    private Blockage? _blockage;
+    private BlockReason? _blockReason;
 
     /// <summary>The execution context of the current attempt, in which <c>RunOutside</c> runs code.</summary>
-    private ExecutionContext? _attempt;
+    private ExecutionContext? _attemptContext;
 
     /// <summary>The thread that is running the instance, or 0 between decisions.</summary>
     private volatile int _threadId;
     private volatile bool _isHalted;
     private volatile bool _allowsBackgroundCode;
-    private bool _isInCode;
+    private bool _isDraining;
 
     /// <summary>Gets the first reason why the run was blocked, or null.</summary>
-    public Blockage? Blockage => Volatile.Read(ref _blockage);
+    public BlockReason? BlockReason => Volatile.Read(ref _blockReason);
 
     public bool IsHalted => _isHalted;
 
@@ -45,29 +45,29 @@ internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) :
     private bool IsOnOwnThread => _threadId == Environment.CurrentManagedThreadId;
 
     /// <summary>Runs <paramref name="work"/>, with the calling thread as the only thread that may run the instance's code.</summary>
-    public void Occupy(Action work, ExecutionContext? attempt)
+    public void RunOnThisThread(Action work, ExecutionContext? attemptContext)
     {
-        _attempt = attempt;
+        _attemptContext = attemptContext;
         _threadId = Environment.CurrentManagedThreadId;
         Guard(work);
         _threadId = 0;
-        _attempt = null;
+        _attemptContext = null;
     }
 
     /// <summary>Stops running the instance's code. Any thread may call this method.</summary>
     public void Halt() => _isHalted = true;
 
     /// <summary>Halts the instance and records the reason, unless it is already blocked. Any thread may call this method.</summary>
-    public void Block(Blockage why)
+    public void Block(BlockReason reason)
     {
-        Interlocked.CompareExchange(ref _blockage, why, null);
+        Interlocked.CompareExchange(ref _blockReason, reason, null);
         Halt();
     }
 
     /// <summary>Returns true if this scheduler is running the caller. Otherwise, blocks the run and returns false.</summary>
-    public bool IsCalledByOwnCode()
+    public bool CheckCaller()
     {
-        if (IsOnOwnThread && _isInCode) return true;
+        if (IsOnOwnThread && _isDraining) return true;
         BlockAsEscaped();
         return false;
     }
@@ -77,30 +77,30 @@ internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) :
     /// <summary>Runs the queue until it is empty.</summary>
     public void Drain()
     {
-        _isInCode = true;
+        _isDraining = true;
         while (!_isHalted && _queue.TryDequeue(out var task))
         {
             // Each task gets a new context. With a shared one, awaits would continue inline, where `TaskScheduler.Current` is the thread
             // pool.
-            SynchronizationContext.SetSynchronizationContext(new Context(this));
+            SynchronizationContext.SetSynchronizationContext(new WorkflowSynchronizationContext(this));
             TryExecuteTask(task);
             TrackFault(task);
         }
 
         SynchronizationContext.SetSynchronizationContext(null);
-        _isInCode = false;
+        _isDraining = false;
     }
 
     /// <summary>Runs code that is free to use threads, such as a logger, in the context of the current attempt.</summary>
     public void RunOutside(Action code)
     {
-        if (!IsOnOwnThread || _attempt is not { } attempt)
+        if (!IsOnOwnThread || _attemptContext is not { } attemptContext)
         {
             code();
             return;
         }
 
-        ExecutionContext.Run(attempt, _ => RunUnscheduled(code), null);
+        ExecutionContext.Run(attemptContext, _ => RunUnscheduled(code), null);
     }
 
     protected override void QueueTask(Task task)
@@ -126,19 +126,19 @@ internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) :
 
     private static void TrackFault(Task? task)
     {
-        if (task is { IsFaulted: true }) EscapeMonitor.Current?.Faults.OnFaulted(task);
+        if (task is { IsFaulted: true }) EscapeMonitor.Current?.Exceptions.OnFaulted(task);
     }
 
     private void OnContextEntered()
     {
-        if (!AllowsBackgroundCode) IsCalledByOwnCode();
+        if (!AllowsBackgroundCode) CheckCaller();
     }
 
     private void BlockAsEscaped()
     {
-        var why = Blockage.ForeignThread(LastSeen);
-        Block(why);
-        if (_threadId == 0 && ReferenceEquals(Blockage, why)) onLateEscape();
+        var reason = BlockReason.ForeignThread(LastSeen);
+        Block(reason);
+        if (_threadId == 0 && ReferenceEquals(BlockReason, reason)) onLateEscape();
     }
 
     private void RunAsOwner(Action code)
@@ -153,10 +153,10 @@ internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) :
         {
             code();
         }
-        catch (Exception fault)
+        catch (Exception exception)
         {
             // An exception from the application must block only its run, and never affect the worker.
-            Block(Blockage.Thrown(fault, LastSeen));
+            Block(BlockReason.Thrown(exception, LastSeen));
         }
     }
 
@@ -164,13 +164,13 @@ internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) :
     /// Posts the continuations of awaits back to the scheduler, and detects blocking waits and <c>async void</c> methods. Without a
     /// context, an exception in an <c>async void</c> method would end the process.
     /// </summary>
-    private sealed class Context : SynchronizationContext
+    private sealed class WorkflowSynchronizationContext : SynchronizationContext
     {
         private const int BriefWaitMs = 100;
 
         private readonly WorkflowScheduler _scheduler;
 
-        public Context(WorkflowScheduler scheduler)
+        public WorkflowSynchronizationContext(WorkflowScheduler scheduler)
         {
             _scheduler = scheduler;
             SetWaitNotificationRequired();
@@ -183,7 +183,7 @@ internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) :
             TrackFault((state is Action resume ? resume.Target : state) as Task);
         });
 
-        public override void OperationStarted() => _scheduler.Block(Blockage.AsyncVoid(_scheduler.LastSeen));
+        public override void OperationStarted() => _scheduler.Block(BlockReason.AsyncVoid(_scheduler.LastSeen));
 
         // The runtime calls this for every blocking wait, including on the locks of libraries. A wait for a task is rejected, because it
         // would never end: only this thread completes steps.
@@ -192,7 +192,7 @@ internal sealed class WorkflowScheduler(SourceLine start, Action onLateEscape) :
             // Remove the context temporarily, because capturing the stack may itself have to wait for a lock.
             SetSynchronizationContext(null);
             var isForTask = Array.Exists(new StackTrace().GetFrames(), IsWaitForTask);
-            if (isForTask) _scheduler.Block(Blockage.BlockingWait(_scheduler.LastSeen));
+            if (isForTask) _scheduler.Block(BlockReason.BlockingWait(_scheduler.LastSeen));
             SetSynchronizationContext(this);
             if (isForTask) throw new InvalidOperationException("A workflow method cannot block its thread. Use await.");
 

@@ -9,24 +9,24 @@ namespace Swim.Client.Workflows.Serving;
 /// Runs a workflow method's code on a thread pool thread, and blocks the run if a decision takes longer than the timeout. A thread can't be
 /// aborted safely, so this class also limits how many stuck threads one faulty method can hold.
 /// </summary>
-internal sealed class CodeWatchdog(TimeSpan patience)
+internal sealed class CodeWatchdog(TimeSpan timeout)
 {
     public const int StuckPerMethodMax = 4;
 
-    private const int LooksPerPatience = 10;
+    private const int ChecksPerTimeout = 10;
 
-    private readonly ConcurrentDictionary<WorkflowInstance, Blockage> _stuck = new();
+    private readonly ConcurrentDictionary<WorkflowInstance, BlockReason> _stuck = new();
 
     /// <summary>Runs the work, and returns when it has finished or has timed out.</summary>
     public async Task RunAsync(WorkflowInstance instance, Action work)
     {
-        if (!_stuck.IsEmpty && WhyNot(instance) is { } why) instance.Scheduler.Block(why);
-        if (instance.Scheduler.Blockage is not null) return;
+        if (!_stuck.IsEmpty && FindBlockReason(instance) is { } reason) instance.Scheduler.Block(reason);
+        if (instance.Scheduler.BlockReason is not null) return;
         var running = Start(instance.Scheduler, work);
         // A minimum number of checks must also have passed, so that a suspension of the process isn't blamed on the method.
-        for (var looks = 0; looks < LooksPerPatience || instance.BusyTime < patience || Debugger.IsAttached; looks++)
+        for (var checks = 0; checks < ChecksPerTimeout || instance.BusyTime < timeout || Debugger.IsAttached; checks++)
         {
-            await running.WaitAsync(patience / LooksPerPatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await running.WaitAsync(timeout / ChecksPerTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (running.IsCompleted)
             {
                 await running.ConfigureAwait(false);
@@ -34,7 +34,7 @@ internal sealed class CodeWatchdog(TimeSpan patience)
             }
         }
 
-        instance.Scheduler.Block(Blockage.TooSlow(patience, instance.Scheduler.LastSeen));
+        instance.Scheduler.Block(BlockReason.TooSlow(timeout, instance.Scheduler.LastSeen));
         _ = TrackAsync(instance, running);
     }
 
@@ -43,20 +43,20 @@ internal sealed class CodeWatchdog(TimeSpan patience)
     {
         var attempt = ExecutionContext.Capture();
         using var unflowed = ExecutionContext.SuppressFlow();
-        return Task.Run(() => scheduler.Occupy(work, attempt));
+        return Task.Run(() => scheduler.RunOnThisThread(work, attempt));
     }
 
     /// <summary>Returns a reason not to run the instance: its run already has a stuck thread, or its method has too many.</summary>
-    private Blockage? WhyNot(WorkflowInstance instance)
+    private BlockReason? FindBlockReason(WorkflowInstance instance)
     {
-        var same = _stuck.Where(one => one.Key.Method == instance.Method).ToList();
-        return same.Find(one => one.Key.Key == instance.Key).Value
-            ?? (same.Count >= StuckPerMethodMax ? Blockage.OthersStuck(same.Count, same[0].Value) : null);
+        var sameMethod = _stuck.Where(stuck => stuck.Key.Method == instance.Method).ToList();
+        return sameMethod.Find(stuck => stuck.Key.Key == instance.Key).Value
+            ?? (sameMethod.Count >= StuckPerMethodMax ? BlockReason.OthersStuck(sameMethod.Count, sameMethod[0].Value) : null);
     }
 
     private async Task TrackAsync(WorkflowInstance instance, Task running)
     {
-        _stuck[instance] = instance.Scheduler.Blockage!;
+        _stuck[instance] = instance.Scheduler.BlockReason!;
         ThreadReserve.Enter();
         await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         ThreadReserve.Leave();

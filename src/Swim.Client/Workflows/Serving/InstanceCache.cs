@@ -22,12 +22,12 @@ internal sealed class InstanceCache(int countMax = 10_000, long bytesMax = 256 <
 
     private readonly Lock _lock = new();
     private readonly Dictionary<RunKey, Entry> _byRun = [];
-    private readonly SortedSet<Entry> _byRank = new(Comparer<Entry>.Create(static (one, other) => one.Rank.CompareTo(other.Rank)));
+    private readonly SortedSet<Entry> _byRank = new(Comparer<Entry>.Create(static (first, second) => first.Rank.CompareTo(second.Rank)));
     private long _bytes;
 
     /// <summary>The rank of the last evicted entry, which is added to the rank of each new entry.</summary>
-    private long _floor;
-    private long _added;
+    private long _baseRank;
+    private long _sequence;
     private long _lastPut;
     private Timer? _timer;
 
@@ -58,7 +58,7 @@ internal sealed class InstanceCache(int countMax = 10_000, long bytesMax = 256 <
             ShrinkTo(Budget());
             _timer ??= StartTimer();
             _lastPut = Clock.GetTimestamp();
-            var entry = new Entry(instance, bytes, (_floor + instance.Decisions + instance.Steps.OpenCount, ++_added), _lastPut);
+            var entry = new Entry(instance, bytes, (_baseRank + instance.DecisionCount + instance.Steps.OpenCount, ++_sequence), _lastPut);
             _byRank.Add(entry);
             _bytes += bytes;
             _byRun[instance.Key] = entry;
@@ -88,7 +88,7 @@ internal sealed class InstanceCache(int countMax = 10_000, long bytesMax = 256 <
     private void EvictLowest()
     {
         var lowest = _byRank.Min!;
-        _floor = lowest.Rank.Worth;
+        _baseRank = lowest.Rank.Priority;
         // An `OutOfMemoryException` in `Put` can leave an entry that is only in `_byRank`.
         if (Take(lowest.Instance.Key) is null && _byRank.Remove(lowest)) _bytes -= lowest.Bytes;
     }
@@ -112,5 +112,5 @@ internal sealed class InstanceCache(int countMax = 10_000, long bytesMax = 256 <
         }
     }
 
-    private sealed record Entry(WorkflowInstance Instance, long Bytes, (long Worth, long Age) Rank, long UsedAt);
+    private sealed record Entry(WorkflowInstance Instance, long Bytes, (long Priority, long Sequence) Rank, long UsedAt);
 }

@@ -17,9 +17,9 @@ internal delegate Task<JournalPage> JournalReader(ReadJournal read);
 /// </summary>
 internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory loggers, IMeterFactory meters)
 {
-    private static readonly TimeSpan PagePatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PageTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly WorkflowProgram _program = new(handlers, loggers);
+    private readonly WorkflowEnvironment _environment = new(handlers, loggers);
     private readonly Counter<long> _replayed = meters.Create(AttemptTelemetry.Name).CreateCounter<long>(
         "swim.workflow.replayed", "{decision}", "Stored decisions that were replayed, because this worker did not have them in memory.");
 
@@ -35,40 +35,40 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
     /// </summary>
     public bool ChecksReplay { get; set; }
 
-    public bool Takes(Assignment task) => task.Decide is not null || handlers[task.Tool].Declared.IsWorkflow;
+    public bool Handles(Assignment task) => task.Decide is not null || handlers[task.Tool].Declared.IsWorkflow;
 
     public async Task<WorkerMessage> DecideAsync(Assignment task, JournalReader journal, CancellationToken stop)
     {
-        if (WhyNot(task) is { } why) return Failure("INVALID_WORKFLOW", why);
+        if (FindKindMismatch(task) is { } reason) return Failure("INVALID_WORKFLOW", reason);
         await ListenForEscapesAsync().ConfigureAwait(false);
         stop.ThrowIfCancellationRequested();
         var cached = Cache.Take(new RunKey(task.Namespace, task.WorkflowId));
-        if (WhyTooOld(task.Tool, task.Decide.Needs) is { } tooOld) return Blocked(task, tooOld);
+        if (CheckVersion(task.Tool, task.Decide.Needs) is { } tooOld) return Blocked(task, tooOld);
         var instance = await CatchUpAsync(task.Decide.After == 0 ? null : cached, task, journal, stop).ConfigureAwait(false);
         if (instance is null) return new WorkerMessage { Stopped = true };
 
         DecisionAnswer? answer = null;
         await Watchdog.RunAsync(instance, () => answer = instance.Decide(task.Decide)).ConfigureAwait(false);
-        var blockage = instance.Scheduler.Blockage;
-        if (blockage is null && ChecksReplay && (int.IsPow2(instance.Decisions) || instance.Scheduler.IsHalted))
-            blockage = await CheckReplayAsync(task, answer!, journal, stop).ConfigureAwait(false) ?? instance.Scheduler.Blockage;
-        if (blockage is not null) return Blocked(task, blockage);
+        var blockReason = instance.Scheduler.BlockReason;
+        if (blockReason is null && ChecksReplay && (int.IsPow2(instance.DecisionCount) || instance.Scheduler.IsHalted))
+            blockReason = await CheckReplayAsync(task, answer!, journal, stop).ConfigureAwait(false) ?? instance.Scheduler.BlockReason;
+        if (blockReason is not null) return Blocked(task, blockReason);
 
         if (!instance.Scheduler.IsHalted) Cache.Put(instance);
         return new WorkerMessage { Decided = answer };
     }
 
     /// <summary>Replays a whole journal without making a new decision. Returns the reason why its run would be blocked, or null.</summary>
-    public async Task<Blockage?> CheckAsync(JournalFile journal, bool acceptsChangedDelays)
+    public async Task<BlockReason?> CheckAsync(JournalFile journal, bool acceptsChangedDelays)
     {
         await ListenForEscapesAsync().ConfigureAwait(false);
         var run = journal.Run;
-        if (WhyTooOld(run.Tool, journal.Decisions.Select(static one => one.Needs).DefaultIfEmpty().Max()) is { } tooOld) return tooOld;
+        if (CheckVersion(run.Tool, journal.Decisions.Select(static decision => decision.Needs).DefaultIfEmpty().Max()) is { } tooOld) return tooOld;
         var task = new Assignment { Namespace = run.Namespace, WorkflowId = run.WorkflowId, Tool = run.Tool, Headers = { run.Headers } };
         var first = await ReplayAssumingAsync([]).ConfigureAwait(false);
         var best = (await UnguardedChanges.ResolveAsync(first, ReplayAssumingAsync).ConfigureAwait(false))!;
         if (best.MayBeBlockedByPoolWork) best = await TryAheadOfPoolAsync(task, [.. journal.Decisions]).ConfigureAwait(false) ?? best;
-        return best.Scheduler.Blockage ?? (best.ChangedDelay is { } delay && !acceptsChangedDelays ? Blockage.ChangedDelay(delay) : null);
+        return best.Scheduler.BlockReason ?? (best.ChangedDelay is { } delay && !acceptsChangedDelays ? BlockReason.ChangedDelay(delay) : null);
 
         async Task<WorkflowInstance?> ReplayAssumingAsync(int[] changes)
         {
@@ -80,13 +80,13 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
 
     // The failure is marked as permanent, so that it doesn't trip a circuit breaker. The node retries the decision anyway.
     private static WorkerMessage Failure(string code, string message) =>
-        new() { Failure = new AttemptFailure { Code = code, Message = AttemptOutbox.Cut(message), Permanent = true } };
+        new() { Failure = new AttemptFailure { Code = code, Message = AttemptOutbox.Truncate(message), Permanent = true } };
 
     private static async Task<JournalPage> ReadAsync(JournalReader journal, ulong after, CancellationToken stop)
     {
         try
         {
-            return await journal(new ReadJournal { After = after }).WaitAsync(PagePatience, stop).ConfigureAwait(false);
+            return await journal(new ReadJournal { After = after }).WaitAsync(PageTimeout, stop).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -96,22 +96,22 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
 
     private async ValueTask ListenForEscapesAsync()
     {
-        if (await RuntimeEvents.TryStartAsync().ConfigureAwait(false)) return;
-        if (!Interlocked.Exchange(ref _hasWarnedOfEvents, true)) EscapeLog.EventsUnavailable(_program.Log);
+        if (await RuntimeEventListener.TryStartAsync().ConfigureAwait(false)) return;
+        if (!Interlocked.Exchange(ref _hasWarnedOfEvents, true)) EscapeLog.EventsUnavailable(_environment.Log);
     }
 
-    private WorkerMessage Blocked(Assignment task, Blockage why)
+    private WorkerMessage Blocked(Assignment task, BlockReason reason)
     {
-        WorkerLog.RunBlocked(_program.Log, task.WorkflowId, task.Tool, why.Code, why.Message, why.Cause);
-        return Failure(why.Code, why.Message);
+        WorkerLog.RunBlocked(_environment.Log, task.WorkflowId, task.Tool, reason.Code, reason.Message, reason.Cause);
+        return Failure(reason.Code, reason.Message);
     }
 
-    private Blockage? WhyTooOld(string tool, int needs) =>
-        handlers[tool] is var method && needs > method.Version ? Blockage.TooOld(method.Origin, method.Version, needs) : null;
+    private BlockReason? CheckVersion(string tool, int requiredVersion) =>
+        handlers[tool] is var method && requiredVersion > method.Version ? BlockReason.TooOld(method.Origin, method.Version, requiredVersion) : null;
 
-    private WorkflowInstance NewInstance(Assignment task, int[] assumed) => new(_program, task) { Versions = { Assumed = assumed } };
+    private WorkflowInstance NewInstance(Assignment task, int[] assumed) => new(_environment, task) { Versions = { Assumed = assumed } };
 
-    private string? WhyNot(Assignment task)
+    private string? FindKindMismatch(Assignment task)
     {
         if (task.Decide is null)
         {
@@ -128,7 +128,7 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
     private async Task<WorkflowInstance?> CatchUpAsync(
         WorkflowInstance? cached, Assignment task, JournalReader journal, CancellationToken stop)
     {
-        if (cached?.Scheduler.Blockage is not null) return cached;
+        if (cached?.Scheduler.BlockReason is not null) return cached;
         var first = await ReplayMissingAsync(cached ?? NewInstance(task, []), task, journal, stop).ConfigureAwait(false);
         var best = await UnguardedChanges.ResolveAsync(first, taken => ReplayMissingAsync(NewInstance(task, taken), task, journal, stop))
             .ConfigureAwait(false);
@@ -152,7 +152,7 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
     {
         var first = await ReplayAssumingAsync([]).ConfigureAwait(false);
         var best = await UnguardedChanges.ResolveAsync(first, ReplayAssumingAsync).ConfigureAwait(false);
-        return best?.Scheduler.Blockage is null ? best : null;
+        return best?.Scheduler.BlockReason is null ? best : null;
 
         async Task<WorkflowInstance?> ReplayAssumingAsync(int[] changes)
         {
@@ -166,16 +166,16 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
     {
         var page = await ReadAsync(journal, after, stop).ConfigureAwait(false);
         if (page.Decisions.Count > 0 && (page.More || page.Decisions[^1].Id == task.Decide.After)) return page;
-        WorkerLog.JournalNotRead(_program.Log, task.WorkflowId, page.Error.Length > 0 ? page.Error : "The attempt is outdated.");
+        WorkerLog.JournalNotRead(_environment.Log, task.WorkflowId, page.Error.Length > 0 ? page.Error : "The attempt is outdated.");
         return null;
     }
 
     private async Task<WorkflowInstance?> ReplayMissingAsync(
         WorkflowInstance instance, Assignment task, JournalReader journal, CancellationToken stop)
     {
-        while (instance.LastId != task.Decide.After && instance.Scheduler.Blockage is null)
+        while (instance.LastDecisionId != task.Decide.After && instance.Scheduler.BlockReason is null)
         {
-            if (await ReadPageAsync(task, journal, instance.LastId, stop).ConfigureAwait(false) is not { } page) return null;
+            if (await ReadPageAsync(task, journal, instance.LastDecisionId, stop).ConfigureAwait(false) is not { } page) return null;
             if (page.FromStart) instance = NewInstance(task, []);
             await ReplayAsync(instance, [.. page.Decisions]).ConfigureAwait(false);
             _replayed.Add(page.Decisions.Count, KeyValuePair.Create<string, object?>("swim.tool", task.Tool));
@@ -184,15 +184,15 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
         return instance;
     }
 
-    private async Task<Blockage?> ReplayAsync(WorkflowInstance instance, List<Decision> decisions)
+    private async Task<BlockReason?> ReplayAsync(WorkflowInstance instance, List<Decision> decisions)
     {
         await Watchdog.RunAsync(instance, () => decisions.ForEach(instance.Replay)).ConfigureAwait(false);
-        return instance.Scheduler.Blockage;
+        return instance.Scheduler.BlockReason;
     }
 
-    private async Task<Blockage?> CheckReplayAsync(Assignment task, DecisionAnswer answer, JournalReader journal, CancellationToken stop)
+    private async Task<BlockReason?> CheckReplayAsync(Assignment task, DecisionAnswer answer, JournalReader journal, CancellationToken stop)
     {
-        if (await CatchUpAsync(null, task, journal, stop).ConfigureAwait(false) is not { } twin) return null;
+        if (await CatchUpAsync(null, task, journal, stop).ConfigureAwait(false) is not { } replayed) return null;
         var latest = new Decision
         {
             TimeUnixMs = task.Decide.TimeUnixMs,
@@ -200,6 +200,6 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
             Commands = { answer.Commands },
             Version = answer.Version,
         };
-        return await ReplayAsync(twin, [latest]).ConfigureAwait(false);
+        return await ReplayAsync(replayed, [latest]).ConfigureAwait(false);
     }
 }

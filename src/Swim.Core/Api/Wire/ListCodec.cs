@@ -96,27 +96,27 @@ internal static class ListCodec
         static (ref from) => new(from.ReadList(SummaryForm.Read, ListCommand.LimitMax), from.ReadBoolean(), from.ReadBuckets()));
 
     /// <summary>Converts a list of schedules to the form in which it is sent. <c>FromWire</c> converts it back.</summary>
-    public static Command AsSent(Command command) => command is ListSchedulesCommand list
+    public static Command ToWire(Command command) => command is ListSchedulesCommand list
         ? new ListCommand(list.Namespace, list.After, list.Limit, 0, list.NamePart, "", list.Buckets)
         {
             Search = new([]) { IsOfSchedules = true },
         }
         : command;
 
-    public static Command AsMeant(Command command) => command is ListCommand { Search.IsOfSchedules: true } list
+    public static Command FromWire(Command command) => command is ListCommand { Search.IsOfSchedules: true } list
         ? new ListSchedulesCommand(list.Namespace, list.After, list.Limit, list.Buckets) { NamePart = list.NamePrefix }
         : command;
 
-    public static Reply AsSent(Reply reply) =>
-        reply is SchedulesListed page ? new Listed([.. page.Schedules.Select(AsSent)], page.HasMore, page.Missing) : reply;
+    public static Reply ToWire(Reply reply) =>
+        reply is SchedulesListed page ? new Listed([.. page.Schedules.Select(ToWire)], page.HasMore, page.Missing) : reply;
 
     /// <summary>An empty page looks the same for workflows and schedules, so it stays a page of workflows.</summary>
-    public static Reply AsMeant(Reply reply) =>
-        reply is Listed { Workflows: [_, ..] all } page && all.All(static one => one.Facts?.Schedule is not null)
-            ? new SchedulesListed([.. all.Select(one => new ListedSchedule(one.Place, one.Facts!.Schedule!))], page.HasMore, page.Missing)
+    public static Reply FromWire(Reply reply) =>
+        reply is Listed { Workflows: [_, ..] all } page && all.All(static row => row.Facts?.Schedule is not null)
+            ? new SchedulesListed([.. all.Select(row => new ListedSchedule(row.Place, row.Facts!.Schedule!))], page.HasMore, page.Missing)
             : reply;
 
-    private static WorkflowSummary AsSent(ListedSchedule schedule) =>
+    private static WorkflowSummary ToWire(ListedSchedule schedule) =>
         new(schedule.Place, "", default, 0, 0, 0, 0) { Facts = new RunFacts([], false, null) { Schedule = schedule.View } };
 
     private static void Write(ref MessagePackWriter writer, ListCommand list)
@@ -132,14 +132,14 @@ internal static class ListCodec
 
     private static ListCommand Read(ref MessagePackReader reader, string @namespace, WorkflowId after)
     {
-        var place = new ListPlace(new HlcTimestamp(reader.ReadUInt64()), after);
+        var position = new ListPlace(new HlcTimestamp(reader.ReadUInt64()), after);
         var list = new ListCommand(
-            @namespace, place, reader.ReadInt32(), reader.ReadUInt16(), reader.ReadText(), reader.ReadText(), reader.ReadBuckets())
+            @namespace, position, reader.ReadInt32(), reader.ReadUInt16(), reader.ReadText(), reader.ReadText(), reader.ReadBuckets())
         {
             MergedSinceUnixMs = reader.ReadInt64(),
         };
-        var most = list.MergedSinceUnixMs < 0 ? ListCommand.LimitMax : ListCommand.MergedLimitMax;
-        Malformed.Unless(list.Limit >= 1 && list.Limit <= most, "a page is within its limits");
+        var limitMax = list.MergedSinceUnixMs < 0 ? ListCommand.LimitMax : ListCommand.MergedLimitMax;
+        Malformed.ThrowUnless(list.Limit >= 1 && list.Limit <= limitMax, "a page is within its limits");
         return list;
     }
 }

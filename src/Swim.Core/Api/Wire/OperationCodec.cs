@@ -40,7 +40,7 @@ internal static class OperationCodec
 
     private static OperateCommand ReadTime(ref MessagePackReader reader, OperateCommand command)
     {
-        if (command is RescheduleCommand move) return move with { AtUnixMs = reader.ReadCount() };
+        if (command is RescheduleCommand reschedule) return reschedule with { AtUnixMs = reader.ReadCount() };
         Malformed.Skip(ref reader);
         return command;
     }

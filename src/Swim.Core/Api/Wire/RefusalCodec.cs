@@ -12,34 +12,34 @@ internal static class RefusalCodec
 {
     public static WireForm<Refused> Form => new WireForm<Refused>(
         3,
-        static (ref to, refusal) =>
+        static (ref to, rejection) =>
         {
-            to.Write((byte)refusal.Reason);
-            to.Write(refusal.Code);
-            to.Write(refusal.Message);
+            to.Write((byte)rejection.Reason);
+            to.Write(rejection.Code);
+            to.Write(rejection.Message);
         },
         static (ref from) => WithOldHolder(new((RefusalReason)from.ReadByte(), from.ReadText(), from.ReadText())))
         .Then(
             Scheduling.Level,
-            static refusal => refusal.RetryAfter > TimeSpan.Zero,
-            static (ref to, refusal) => to.Write(Math.Max(0, refusal.RetryAfter.Ticks)),
-            static (ref from, refusal) => refusal with { RetryAfter = new TimeSpan(from.ReadCount()) })
+            static rejection => rejection.RetryAfter > TimeSpan.Zero,
+            static (ref to, rejection) => to.Write(Math.Max(0, rejection.RetryAfter.Ticks)),
+            static (ref from, rejection) => rejection with { RetryAfter = new TimeSpan(from.ReadCount()) })
         .Then(
             LanguageLevel.SkipsFields,
-            static refusal => refusal.Holder is not null,
-            static (ref to, refusal) => to.WriteId(refusal.Holder ?? default),
-            static (ref from, refusal) => refusal with { Holder = from.ReadId().OrNull() })
+            static rejection => rejection.Holder is not null,
+            static (ref to, rejection) => to.WriteId(rejection.Holder ?? default),
+            static (ref from, rejection) => rejection with { Holder = from.ReadId().OrNull() })
         .Then(
-            JobTerms.Level,
-            static refusal => refusal.Call is not null,
-            static (ref to, refusal) => (refusal.Call ?? default).Write(ref to),
-            static (ref from, refusal) => refusal with { Call = CallId.Read(ref from) is { UnixUs: > 0 } call ? call : null })
+            SubmissionOptions.Level,
+            static rejection => rejection.Call is not null,
+            static (ref to, rejection) => (rejection.Call ?? default).Write(ref to),
+            static (ref from, rejection) => rejection with { Call = CallId.Read(ref from) is { UnixUs: > 0 } call ? call : null })
         .Then(
             LanguageLevel.OfJobControl,
-            static refusal => refusal.Successor is not null,
-            static (ref to, refusal) => to.WriteId(refusal.Successor ?? default),
-            static (ref from, refusal) => refusal with { Successor = from.ReadId().OrNull() });
+            static rejection => rejection.Successor is not null,
+            static (ref to, rejection) => to.WriteId(rejection.Successor ?? default),
+            static (ref from, rejection) => rejection with { Successor = from.ReadId().OrNull() });
 
     // Older nodes name the key's holder only in the message text. The field, if it is present, overrides this value.
-    private static Refused WithOldHolder(Refused refusal) => refusal with { Holder = OldTexts.HolderIn(refusal) };
+    private static Refused WithOldHolder(Refused rejection) => rejection with { Holder = LegacyMessageParser.ParseKeyHolder(rejection) };
 }

@@ -70,7 +70,7 @@ internal static class TaskViewCodec
     private static void WriteFields(ref MessagePackWriter writer, TaskView task)
     {
         // A failure without a code is written without its message, as in the first release, so that equal views have equal bytes.
-        var told = task.Failure is { Code.Length: > 0 } ? task.Failure : null;
+        var failure = task.Failure is { Code.Length: > 0 } ? task.Failure : null;
         writer.Write(task.Id);
         writer.Write(task.Tool);
         writer.WriteTexts(task.DependsOn);
@@ -79,8 +79,8 @@ internal static class TaskViewCodec
         writer.Write(task.Executor.Value);
         writer.Write(task.Output.Span);
         writer.Write(task.OutputBytes);
-        writer.Write(told?.Code);
-        writer.Write(told?.Message);
+        writer.Write(failure?.Code);
+        writer.Write(failure?.Message);
         writer.Write(task.Failure?.Retryable ?? false);
         writer.Write(task.StartedUnixMs);
         writer.Write(task.FinishedUnixMs);

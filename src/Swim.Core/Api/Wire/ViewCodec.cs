@@ -14,33 +14,33 @@ internal static class ViewCodec
 {
     public static WireForm<GetCommand> Get => GetForm(takesChanges: false);
 
-    public static WireForm<GetCommand> GetChanges => GetForm(takesChanges: true).OnlyIf(WorkerTool.Level, static get => get.TakesChanges);
+    public static WireForm<GetCommand> GetChanges => GetForm(takesChanges: true).OnlyIf(WorkerTool.Level, static get => get.AcceptsDelta);
 
     public static WireForm<Shown> Whole => ShownForm(isChanges: false);
 
-    public static WireForm<Shown> Changes => ShownForm(isChanges: true).OnlyIf(0, static shown => shown.IsChanges);
+    public static WireForm<Shown> Changes => ShownForm(isChanges: true).OnlyIf(0, static shown => shown.IsDelta);
 
     /// <summary>The envelope with the names of the users who submitted and cancelled the workflow.</summary>
-    public static WireForm<Shown> WithNames(WireForm<Reply>.Writing writeInner, Packed.Reading<Shown> readInner) => new WireForm<Shown>(
+    public static WireForm<Shown> WithNames(WireForm<Reply>.FieldWriter writeInner, Packed.Reading<Shown> readInner) => new WireForm<Shown>(
         3,
         (ref to, shown, level) =>
         {
             to.Write(shown.View.SubmittedBy);
             to.Write(shown.View.CancelledBy);
-            writeInner(ref to, Named("", "", shown), level);
+            writeInner(ref to, SetNames("", "", shown), level);
         },
-        (ref from) => Named(from.ReadText(), from.ReadText(), readInner(ref from)))
+        (ref from) => SetNames(from.ReadText(), from.ReadText(), readInner(ref from)))
         .OnlyIf(Principal.Level, static shown => shown.View is not { SubmittedBy: "", CancelledBy: "" });
 
     /// <summary>The envelope with the workflow's <c>RunFacts</c>, such as its labels, pause and parent.</summary>
-    public static WireForm<Shown> WithFacts(WireForm<Reply>.Writing writeInner, Packed.Reading<Shown> readInner) => new WireForm<Shown>(
+    public static WireForm<Shown> WithFacts(WireForm<Reply>.FieldWriter writeInner, Packed.Reading<Shown> readInner) => new WireForm<Shown>(
         2,
         (ref to, shown, level) =>
         {
             FactsCodec.Write(ref to, shown.View.Facts!, level);
-            writeInner(ref to, With(null, shown), level);
+            writeInner(ref to, SetFacts(null, shown), level);
         },
-        (ref from) => With(FactsCodec.Read(ref from), readInner(ref from)))
+        (ref from) => SetFacts(FactsCodec.Read(ref from), readInner(ref from)))
         .OnlyIf(TaskFlow.Level, static shown => shown.View.Facts is not null);
 
     /// <summary>Writes the fields that precede the tasks of a view.</summary>
@@ -54,7 +54,7 @@ internal static class ViewCodec
     }
 
     /// <summary>Writes the fields that follow the tasks of a view.</summary>
-    public static void WriteRest(ref MessagePackWriter writer, WorkflowView view, int level)
+    public static void WriteTail(ref MessagePackWriter writer, WorkflowView view, int level)
     {
         writer.Write(view.Output.Span);
         writer.Write(view.Layers);
@@ -76,7 +76,7 @@ internal static class ViewCodec
         (ref from, space, id) => new(space, id, new TimeSpan(from.ReadCount(TimeSpan.TicksPerHour)), from.ReadUInt64())
         {
             Task = from.ReadText(),
-            TakesChanges = takesChanges,
+            AcceptsDelta = takesChanges,
         })
         .Then(
             WorkerTool.Level,
@@ -90,9 +90,9 @@ internal static class ViewCodec
         {
             WriteHead(ref to, shown.View);
             foreach (var task in shown.View.Tasks) TaskViewCodec.Write(ref to, task, level);
-            WriteRest(ref to, shown.View, level);
+            WriteTail(ref to, shown.View, level);
         },
-        (ref from) => new(ReadView(ref from)) { IsChanges = isChanges })
+        (ref from) => new(ReadView(ref from)) { IsDelta = isChanges })
         .Then(
             0,
             static shown => shown.Page is not null,
@@ -120,8 +120,8 @@ internal static class ViewCodec
 
     private static (int, int)? ReadPage(this ref MessagePackReader reader) => reader.TryReadNil() ? null : reader.ReadPair();
 
-    private static Shown Named(string submitter, string canceller, Shown shown) =>
+    private static Shown SetNames(string submitter, string canceller, Shown shown) =>
         shown with { View = shown.View with { SubmittedBy = submitter, CancelledBy = canceller } };
 
-    private static Shown With(RunFacts? facts, Shown shown) => shown with { View = shown.View with { Facts = facts } };
+    private static Shown SetFacts(RunFacts? facts, Shown shown) => shown with { View = shown.View with { Facts = facts } };
 }

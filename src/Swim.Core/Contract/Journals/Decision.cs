@@ -27,15 +27,15 @@ internal sealed record Decision(ulong Id, long TimeMs, IReadOnlyList<DecisionInp
             static (ref from, decision) => decision with { Version = from.ReadIndex() })
         .Then(
             0,
-            static decision => decision.Needs != 0,
-            static (ref to, decision) => to.Write(decision.Needs),
-            static (ref from, decision) => decision with { Needs = from.ReadIndex() });
+            static decision => decision.MinVersion != 0,
+            static (ref to, decision) => to.Write(decision.MinVersion),
+            static (ref from, decision) => decision with { MinVersion = from.ReadIndex() });
 
     /// <summary>The version of the workflow method that made the decision. Zero stands for 1.</summary>
     public int Version { get; init; }
 
     /// <summary>The lowest version of the method that can continue the run, or 0 for any.</summary>
-    public int Needs { get; init; }
+    public int MinVersion { get; init; }
 
     public static void Write(ref MessagePackWriter writer, Decision decision) => Form.Write(ref writer, decision, JournalLimits.Level);
 

@@ -13,16 +13,16 @@ namespace Swim.Core.Contract.Journals;
 internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnlyList<DecisionCommand> Commands)
 {
     // The first byte of the encoding. It distinguishes a decision from the other kinds of output, JSON and a returned workflow.
-    private const byte Mark = 1;
+    private const byte MarkerByte = 1;
 
     private static readonly WireForm<DecisionAnswer> Form = new WireForm<DecisionAnswer>(
             2,
             static (ref to, answer) =>
             {
-                to.WriteList(answer.Documents, static (ref one, document) => one.Write(document));
+                to.WriteList(answer.Documents, static (ref writer, document) => writer.Write(document));
                 to.WriteList(answer.Commands, DecisionCommand.Write);
             },
-            static (ref from) => new(from.ReadList(static (ref one) => one.ReadBinary()), from.ReadList(DecisionCommand.Read)))
+            static (ref from) => new(from.ReadList(static (ref reader) => reader.ReadBinary()), from.ReadList(DecisionCommand.Read)))
         .Then(
             0,
             static answer => answer.Version != 0,
@@ -30,31 +30,31 @@ internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnly
             static (ref from, answer) => answer with { Version = from.ReadIndex() })
         .Then(
             0,
-            static answer => answer.Needs != 0,
-            static (ref to, answer) => to.Write(answer.Needs),
-            static (ref from, answer) => answer with { Needs = from.ReadIndex() });
+            static answer => answer.MinVersion != 0,
+            static (ref to, answer) => to.Write(answer.MinVersion),
+            static (ref from, answer) => answer with { MinVersion = from.ReadIndex() });
 
     /// <inheritdoc cref="Decision.Version"/>
     public int Version { get; init; }
 
-    /// <inheritdoc cref="Decision.Needs"/>
-    public int Needs { get; init; }
+    /// <inheritdoc cref="Decision.MinVersion"/>
+    public int MinVersion { get; init; }
 
     /// <summary>True if the method finishes its run in order to continue as a new run.</summary>
-    public bool Continues => Commands is [.., { Kind: CommandKind.Continue }, { Kind: CommandKind.Return }];
+    public bool ContinuesAsNew => Commands is [.., { Kind: CommandKind.Continue }, { Kind: CommandKind.Return }];
 
-    public static bool IsIn(ReadOnlyMemory<byte> output) => output.Span is [Mark, ..];
+    public static bool IsEncodedIn(ReadOnlyMemory<byte> output) => output.Span is [MarkerByte, ..];
 
     /// <summary>Decodes the output of an attempt. Returns null if the bytes weren't written by <see cref="Encode"/>.</summary>
     public static DecisionAnswer? Decode(ReadOnlyMemory<byte> output)
     {
-        if (!IsIn(output)) return null;
+        if (!IsEncodedIn(output)) return null;
         try
         {
             var reader = new MessagePackReader(output[1..]);
             return Form.Read(ref reader);
         }
-        catch (Exception fault) when (Malformed.Covers(fault))
+        catch (Exception exception) when (Malformed.IsParseError(exception))
         {
             return null;
         }
@@ -65,7 +65,7 @@ internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnly
     {
         var buffer = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(buffer);
-        writer.Write(Mark);
+        writer.Write(MarkerByte);
         Form.Write(ref writer, this, JournalLimits.Level);
         writer.Flush();
         return buffer.WrittenSpan.ToArray();

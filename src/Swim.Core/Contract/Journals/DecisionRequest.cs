@@ -25,12 +25,12 @@ internal sealed record DecisionRequest(ulong Id, ulong After, long TimeMs, IRead
             static (ref from) => new(from.ReadUInt64(), from.ReadUInt64(), from.ReadCount(), from.ReadList(DecisionInput.Read)))
         .Then(
             0,
-            static request => request.Needs != 0,
-            static (ref to, request) => to.Write(request.Needs),
-            static (ref from, request) => request with { Needs = from.ReadIndex() });
+            static request => request.MinVersion != 0,
+            static (ref to, request) => to.Write(request.MinVersion),
+            static (ref from, request) => request with { MinVersion = from.ReadIndex() });
 
-    /// <inheritdoc cref="Decision.Needs"/>
-    public int Needs { get; init; }
+    /// <inheritdoc cref="Decision.MinVersion"/>
+    public int MinVersion { get; init; }
 
     public static void Write(ref MessagePackWriter writer, DecisionRequest request) => Form.Write(ref writer, request, JournalLimits.Level);
 

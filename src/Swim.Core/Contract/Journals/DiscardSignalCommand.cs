@@ -9,7 +9,7 @@ internal sealed record DiscardSignalCommand(string Namespace, WorkflowId Id, str
     public static WireForm<DiscardSignalCommand> Form => CommandForm.Of<DiscardSignalCommand>(
         2,
         static (ref to, command) => SignalId.Write(ref to, (command.Name, command.EventId)),
-        static (ref from, space, id) => new(space, id, from.ReadText(), from.ReadText()));
+        static (ref from, ns, id) => new(ns, id, from.ReadText(), from.ReadText()));
 
     internal override bool IsRead => false;
 

@@ -16,20 +16,20 @@ internal sealed record ForkReport(IReadOnlyList<BranchStep> Kept, IReadOnlyList<
         {
             BranchStep.Form.WriteList(ref to, fork.Kept, level);
             BranchStep.Form.WriteList(ref to, fork.Lost, level);
-            to.WriteList(fork.Children, static (ref one, child) => one.WriteId(child));
-            to.Write(fork.IsCut);
+            to.WriteList(fork.Children, static (ref writer, child) => writer.WriteId(child));
+            to.Write(fork.IsTruncated);
         },
         static (ref from) => new(from.ReadList(BranchStep.Form.Read), from.ReadList(BranchStep.Form.Read), from.ReadList(Packed.ReadId))
         {
-            IsCut = from.ReadBoolean(),
+            IsTruncated = from.ReadBoolean(),
         });
 
     /// <summary>True if any of the lists is truncated.</summary>
-    public bool IsCut { get; private init; }
+    public bool IsTruncated { get; private init; }
 
-    public ForkReport Cut(int max) => Kept.Count <= max && Lost.Count <= max && Children.Count <= max
+    public ForkReport Truncate(int max) => Kept.Count <= max && Lost.Count <= max && Children.Count <= max
         ? this
-        : new([.. Kept.Take(max)], [.. Lost.Take(max)], [.. Children.Take(max)]) { IsCut = true };
+        : new([.. Kept.Take(max)], [.. Lost.Take(max)], [.. Children.Take(max)]) { IsTruncated = true };
 }
 
 /// <summary>

@@ -20,7 +20,7 @@ internal sealed record ListStepsCommand(string Namespace, WorkflowId Id, int Fro
             to.Write(list.Failed);
             to.Write(list.WithWholeValues);
         },
-        static (ref from, space, id) => new(space, id, from.ReadIndex(), (int)from.ReadCount(LimitMax))
+        static (ref from, ns, id) => new(ns, id, from.ReadIndex(), (int)from.ReadCount(LimitMax))
         {
             Open = from.ReadBoolean(),
             Failed = from.ReadBoolean(),

@@ -21,7 +21,7 @@ internal sealed record ReadJournalCommand(string Namespace, WorkflowId Id, ulong
             to.Write(read.After);
             to.Write(read.Until);
         },
-        static (ref from, space, id) => new(space, id, from.ReadUInt64(), from.ReadUInt64()));
+        static (ref from, ns, id) => new(ns, id, from.ReadUInt64(), from.ReadUInt64()));
 
     internal override bool IsRead => true;
 

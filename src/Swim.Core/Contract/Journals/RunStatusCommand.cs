@@ -8,7 +8,7 @@ namespace Swim.Core.Contract.Journals;
 internal sealed record RunStatusCommand(string Namespace, WorkflowId Id) : WorkflowCommand(Namespace, Id)
 {
     public static WireForm<RunStatusCommand> Form =>
-        CommandForm.Of<RunStatusCommand>(0, static (ref _, _) => { }, static (ref _, space, id) => new(space, id));
+        CommandForm.Of<RunStatusCommand>(0, static (ref _, _) => { }, static (ref _, ns, id) => new(ns, id));
 
     internal override bool IsRead => true;
 

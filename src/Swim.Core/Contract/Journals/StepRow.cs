@@ -35,21 +35,21 @@ internal enum StepRowState : byte
 internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState State)
 {
     private const int Fields = 11;
-    private const int OwnBytes = 128;
+    private const int OverheadBytes = 128;
 
     private static readonly WireForm<StepRow> Form = new WireForm<StepRow>(Fields, WriteFields, ReadFields)
         .Then(
             0,
             static row => row.Reply is not null,
-            static (ref to, row) => to.WriteOptional(row.Reply, ShownValue.Write),
-            static (ref from, row) => row with { Reply = from.ReadOptional(ShownValue.Read) });
+            static (ref to, row) => to.WriteOptional(row.Reply, StepValueView.Write),
+            static (ref from, row) => row with { Reply = from.ReadOptional(StepValueView.Read) });
 
-    public ShownValue? Arguments { get; init; }
+    public StepValueView? Arguments { get; init; }
 
-    public ShownValue? Result { get; init; }
+    public StepValueView? Result { get; init; }
 
     /// <summary>The value with which the method replied to a request. For an error reply, <see cref="Code"/> is set instead.</summary>
-    public ShownValue? Reply { get; init; }
+    public StepValueView? Reply { get; init; }
 
     public string Code { get; init; } = "";
 
@@ -65,7 +65,7 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
 
     /// <summary>The approximate size of the row in a reply, in bytes.</summary>
     public int Size =>
-        OwnBytes + View.Name.Length + View.Source.Length + Code.Length + Message.Length + (Arguments?.Size ?? 0) + (Result?.Size ?? 0)
+        OverheadBytes + View.Name.Length + View.Source.Length + Code.Length + Message.Length + (Arguments?.Size ?? 0) + (Result?.Size ?? 0)
         + (Reply?.Size ?? 0);
 
     public static void Write(ref MessagePackWriter writer, StepRow row) => Form.Write(ref writer, row, JournalLimits.Level);
@@ -77,8 +77,8 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
         StepView.Write(ref writer, row.View);
         writer.Write((byte)row.Kind);
         writer.Write((byte)row.State);
-        writer.WriteOptional(row.Arguments, ShownValue.Write);
-        writer.WriteOptional(row.Result, ShownValue.Write);
+        writer.WriteOptional(row.Arguments, StepValueView.Write);
+        writer.WriteOptional(row.Result, StepValueView.Write);
         writer.Write(row.Code);
         writer.Write(row.Message);
         writer.Write(row.Attempt);
@@ -90,8 +90,8 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
     private static StepRow ReadFields(ref MessagePackReader from) =>
         new(StepView.Read(ref from), (StepRowKind)from.ReadByte(), (StepRowState)from.ReadByte())
         {
-            Arguments = from.ReadOptional(ShownValue.Read),
-            Result = from.ReadOptional(ShownValue.Read),
+            Arguments = from.ReadOptional(StepValueView.Read),
+            Result = from.ReadOptional(StepValueView.Read),
             Code = from.ReadText(),
             Message = from.ReadText(),
             Attempt = from.ReadInt32(),
@@ -105,13 +105,13 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
 /// The arguments, result or reply of a step, as returned to clients. <c>Bytes</c> is the value's full size. <paramref name="Json"/> is
 /// empty if the value is too large for a page.
 /// </summary>
-internal sealed record ShownValue(ReadOnlyMemory<byte> Json, int Bytes, string Summary)
+internal sealed record StepValueView(ReadOnlyMemory<byte> Json, int Bytes, string Summary)
 {
     private const int Fields = 3;
 
     public int Size => Json.Length + Summary.Length;
 
-    public static void Write(ref MessagePackWriter writer, ShownValue value)
+    public static void Write(ref MessagePackWriter writer, StepValueView value)
     {
         writer.WriteArrayHeader(Fields);
         writer.Write(value.Json.Span);
@@ -119,6 +119,6 @@ internal sealed record ShownValue(ReadOnlyMemory<byte> Json, int Bytes, string S
         writer.Write(value.Summary);
     }
 
-    public static ShownValue Read(ref MessagePackReader reader) =>
-        reader.ReadFields(Fields, static (ref from) => new ShownValue(from.ReadBinary(), from.ReadIndex(), from.ReadText()));
+    public static StepValueView Read(ref MessagePackReader reader) =>
+        reader.ReadFields(Fields, static (ref from) => new StepValueView(from.ReadBinary(), from.ReadIndex(), from.ReadText()));
 }

@@ -26,15 +26,15 @@ public sealed class Coordinate
     internal const double HeightMinMs = 0.01;
 
     // No round trip on earth takes even half this long, so a larger value is bogus.
-    private const double BoundMs = 5_000;
-    private const byte Form = 1;
+    private const double MaxMs = 5_000;
+    private const byte FormatVersion = 1;
     private const int ErrorUnits = 32_768;
     private const double UnitsPerMs = 1_000;
 
-    private readonly ImmutableArray<double> _place;
+    private readonly ImmutableArray<double> _components;
 
-    private Coordinate(ImmutableArray<double> place, double heightMs, double error, double adjustmentMs) =>
-        (_place, HeightMs, Error, AdjustmentMs) = (place, heightMs, error, adjustmentMs);
+    private Coordinate(ImmutableArray<double> components, double heightMs, double error, double adjustmentMs) =>
+        (_components, HeightMs, Error, AdjustmentMs) = (components, heightMs, error, adjustmentMs);
 
     /// <summary>Gets the coordinate of a node without measurements.</summary>
     public static Coordinate Origin { get; } = new([.. new double[Dimensions]], HeightMinMs, ErrorMax, 0);
@@ -49,31 +49,31 @@ public sealed class Coordinate
 
     internal double AdjustmentMs { get; }
 
-    internal ReadOnlySpan<double> Place => _place.AsSpan();
+    internal ReadOnlySpan<double> Components => _components.AsSpan();
 
     /// <summary>Returns the expected round-trip time between two nodes. The result is symmetric.</summary>
     public TimeSpan DistanceTo(Coordinate other)
     {
-        var plain = PlainMsTo(other);
-        var adjusted = plain + AdjustmentMs + other.AdjustmentMs;
-        return TimeSpan.FromMilliseconds(adjusted > 0 ? adjusted : plain);
+        var unadjusted = UnadjustedMsTo(other);
+        var adjusted = unadjusted + AdjustmentMs + other.AdjustmentMs;
+        return TimeSpan.FromMilliseconds(adjusted > 0 ? adjusted : unadjusted);
     }
 
     /// <summary>The distance without adjustments, in milliseconds.</summary>
-    internal double PlainMsTo(Coordinate other)
+    internal double UnadjustedMsTo(Coordinate other)
     {
         var sum = 0.0;
-        for (var i = 0; i < Dimensions; i++) sum += (_place[i] - other._place[i]) * (_place[i] - other._place[i]);
+        for (var i = 0; i < Dimensions; i++) sum += (_components[i] - other._components[i]) * (_components[i] - other._components[i]);
         return Math.Sqrt(sum) + HeightMs + other.HeightMs;
     }
 
     /// <summary>Creates a coordinate, or returns null if a value is NaN or out of range.</summary>
-    internal static Coordinate? TryMake(ReadOnlySpan<double> place, double heightMs, double error, double adjustmentMs)
+    internal static Coordinate? TryCreate(ReadOnlySpan<double> components, double heightMs, double error, double adjustmentMs)
     {
         // The comparisons are written so that both NaN and infinity fail them.
-        foreach (var component in place) if (!(Math.Abs(component) <= BoundMs)) return null;
-        var isInRange = heightMs is >= HeightMinMs and <= BoundMs && error is >= 0 and <= ErrorMax && Math.Abs(adjustmentMs) <= BoundMs;
-        return isInRange && place.Length == Dimensions ? new Coordinate([.. place], heightMs, error, adjustmentMs) : null;
+        foreach (var component in components) if (!(Math.Abs(component) <= MaxMs)) return null;
+        var isInRange = heightMs is >= HeightMinMs and <= MaxMs && error is >= 0 and <= ErrorMax && Math.Abs(adjustmentMs) <= MaxMs;
+        return isInRange && components.Length == Dimensions ? new Coordinate([.. components], heightMs, error, adjustmentMs) : null;
     }
 
     /// <summary>
@@ -82,9 +82,9 @@ public sealed class Coordinate
     internal byte[] Encode()
     {
         var bytes = new byte[EncodedBytes];
-        bytes[0] = Form;
+        bytes[0] = FormatVersion;
         var rest = bytes.AsSpan(1);
-        foreach (var component in _place) rest = WriteMs(rest, component);
+        foreach (var component in _components) rest = WriteMs(rest, component);
         rest = WriteMs(rest, HeightMs);
         BinaryPrimitives.WriteUInt16BigEndian(rest, (ushort)Math.Round(Error * ErrorUnits));
         WriteMs(rest[2..], AdjustmentMs);
@@ -94,11 +94,11 @@ public sealed class Coordinate
     /// <summary>Decodes the output of <see cref="Encode"/>, or returns null if the bytes are invalid.</summary>
     internal static Coordinate? TryDecode(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length != EncodedBytes || bytes[0] != Form) return null;
-        Span<double> place = stackalloc double[Dimensions];
-        for (var i = 0; i < Dimensions; i++) place[i] = ReadMs(bytes[(1 + 3 * i)..]);
+        if (bytes.Length != EncodedBytes || bytes[0] != FormatVersion) return null;
+        Span<double> components = stackalloc double[Dimensions];
+        for (var i = 0; i < Dimensions; i++) components[i] = ReadMs(bytes[(1 + 3 * i)..]);
         var tail = bytes[(1 + 3 * Dimensions)..];
-        return TryMake(place, ReadMs(tail), BinaryPrimitives.ReadUInt16BigEndian(tail[3..]) / (double)ErrorUnits, ReadMs(tail[5..]));
+        return TryCreate(components, ReadMs(tail), BinaryPrimitives.ReadUInt16BigEndian(tail[3..]) / (double)ErrorUnits, ReadMs(tail[5..]));
     }
 
     private static Span<byte> WriteMs(Span<byte> bytes, double ms)

@@ -13,86 +13,86 @@ internal sealed class Vivaldi(Prng prng)
     private const double MoveWeight = 0.25;
     private const double GravityMs = 500;
     private const int AdjustmentSamples = 20;
-    private const double LeastMs = 0.001;
+    private const double EpsilonMs = 0.001;
     private const double RoundTripMsMax = 10_000;
 
-    private readonly Queue<double> _misses = [];
+    private readonly Queue<double> _recentErrorsMs = [];
 
     /// <summary>This node's current coordinate.</summary>
-    public Coordinate Own { get; private set; } = Coordinate.Origin;
+    public Coordinate Current { get; private set; } = Coordinate.Origin;
 
     /// <summary>
     /// Updates the coordinate with a round trip to the node at <paramref name="other"/>. Returns false, and keeps the coordinate, if the
     /// measurement or the result is out of range.
     /// </summary>
-    public bool Move(Coordinate other, double tookMs)
+    public bool TryUpdate(Coordinate other, double roundTripMs)
     {
-        if (tookMs is not (>= 0 and <= RoundTripMsMax)) return false;
-        tookMs = Math.Max(tookMs, LeastMs);
-        var miss = tookMs - Own.PlainMsTo(other);
-        var weight = Own.Error / Math.Max(Own.Error + other.Error, LeastMs);
-        var error = Math.Min(Own.Error * (1 - ErrorWeight * weight) + Math.Abs(miss) / tookMs * ErrorWeight * weight, Coordinate.ErrorMax);
-        Span<double> place = stackalloc double[Coordinate.Dimensions];
-        Own.Place.CopyTo(place);
-        var height = Push(place, Own.HeightMs, other, MoveWeight * weight * miss);
-        Fall(place);
-        if (Coordinate.TryMake(place, height, error, AdjustmentWith(other, tookMs)) is not { } moved) return false;
-        Own = moved;
+        if (roundTripMs is not (>= 0 and <= RoundTripMsMax)) return false;
+        roundTripMs = Math.Max(roundTripMs, EpsilonMs);
+        var errorMs = roundTripMs - Current.UnadjustedMsTo(other);
+        var weight = Current.Error / Math.Max(Current.Error + other.Error, EpsilonMs);
+        var error = Math.Min(Current.Error * (1 - ErrorWeight * weight) + Math.Abs(errorMs) / roundTripMs * ErrorWeight * weight, Coordinate.ErrorMax);
+        Span<double> position = stackalloc double[Coordinate.Dimensions];
+        Current.Components.CopyTo(position);
+        var height = ApplyForce(position, Current.HeightMs, other, MoveWeight * weight * errorMs);
+        ApplyGravity(position);
+        if (Coordinate.TryCreate(position, height, error, UpdateAdjustment(other, roundTripMs)) is not { } moved) return false;
+        Current = moved;
         return true;
     }
 
     // A positive force moves this node away from the other node. The height takes its share of the force, and the new height is returned.
-    private double Push(Span<double> place, double height, Coordinate other, double forceMs)
+    private double ApplyForce(Span<double> position, double height, Coordinate other, double forceMs)
     {
-        Span<double> way = stackalloc double[Coordinate.Dimensions];
-        var length = Direction(place, other.Place, way);
-        for (var i = 0; i < way.Length; i++) place[i] += way[i] * forceMs;
-        return length <= LeastMs ? height : Math.Max(Coordinate.HeightMinMs, height + (height + other.HeightMs) * forceMs / length);
+        Span<double> direction = stackalloc double[Coordinate.Dimensions];
+        var length = UnitDirection(position, other.Components, direction);
+        for (var i = 0; i < direction.Length; i++) position[i] += direction[i] * forceMs;
+        return length <= EpsilonMs ? height : Math.Max(Coordinate.HeightMinMs, height + (height + other.HeightMs) * forceMs / length);
     }
 
-    private static void Fall(Span<double> place)
+    private static void ApplyGravity(Span<double> position)
     {
         var sum = 0.0;
-        foreach (var component in place) sum += component * component;
+        foreach (var component in position) sum += component * component;
         var length = Math.Sqrt(sum);
-        if (length <= LeastMs) return;
+        if (length <= EpsilonMs) return;
         var pull = Math.Min(1, length / (GravityMs * GravityMs));
-        for (var i = 0; i < place.Length; i++) place[i] -= place[i] * pull;
+        for (var i = 0; i < position.Length; i++) position[i] -= position[i] * pull;
     }
 
     // Stores the unit vector from the other node in `direction`, and returns the distance. Two nodes at the same position separate in a
     // random direction.
-    private double Direction(ReadOnlySpan<double> from, ReadOnlySpan<double> other, Span<double> way)
+    private double UnitDirection(ReadOnlySpan<double> from, ReadOnlySpan<double> other, Span<double> direction)
     {
-        var length = Length(from, other, way);
-        var isAnywhere = length <= LeastMs;
-        if (isAnywhere)
+        var length = Subtract(from, other, direction);
+        var isSamePosition = length <= EpsilonMs;
+        if (isSamePosition)
         {
-            for (var i = 0; i < way.Length; i++) way[i] = prng.Next(2_000_001) / 1_000_000.0 - 1;
+            for (var i = 0; i < direction.Length; i++) direction[i] = prng.Next(2_000_001) / 1_000_000.0 - 1;
         }
 
-        var norm = isAnywhere ? Math.Max(Norm(way), LeastMs) : length;
-        for (var i = 0; i < way.Length; i++) way[i] /= norm;
+        var norm = isSamePosition ? Math.Max(Norm(direction), EpsilonMs) : length;
+        for (var i = 0; i < direction.Length; i++) direction[i] /= norm;
         return length;
     }
 
-    private static double Length(ReadOnlySpan<double> from, ReadOnlySpan<double> other, Span<double> way)
+    private static double Subtract(ReadOnlySpan<double> from, ReadOnlySpan<double> other, Span<double> direction)
     {
-        for (var i = 0; i < way.Length; i++) way[i] = from[i] - other[i];
-        return Norm(way);
+        for (var i = 0; i < direction.Length; i++) direction[i] = from[i] - other[i];
+        return Norm(direction);
     }
 
-    private static double Norm(ReadOnlySpan<double> way)
+    private static double Norm(ReadOnlySpan<double> direction)
     {
         var sum = 0.0;
-        foreach (var part in way) sum += part * part;
+        foreach (var component in direction) sum += component * component;
         return Math.Sqrt(sum);
     }
 
-    private double AdjustmentWith(Coordinate other, double tookMs)
+    private double UpdateAdjustment(Coordinate other, double roundTripMs)
     {
-        _misses.Enqueue(tookMs - Own.PlainMsTo(other));
-        if (_misses.Count > AdjustmentSamples) _misses.Dequeue();
-        return _misses.Sum() / (2 * AdjustmentSamples);
+        _recentErrorsMs.Enqueue(roundTripMs - Current.UnadjustedMsTo(other));
+        if (_recentErrorsMs.Count > AdjustmentSamples) _recentErrorsMs.Dequeue();
+        return _recentErrorsMs.Sum() / (2 * AdjustmentSamples);
     }
 }

@@ -17,15 +17,15 @@ internal sealed class PeerTimeout(SwimOptions options)
 {
     private const int SamplesMax = 32;
     private const int SamplesMin = 5;
-    private const int MedianTimes = 4;
+    private const int MedianFactor = 4;
 
     private readonly List<long> _samples = [];
-    private int _oldest;
-    private long _mistakes;
-    private TimeSpan _latest;
-    private TimeSpan _doubled;
+    private int _oldestIndex;
+    private long _falseSuspicions;
+    private TimeSpan _latenessFloor;
+    private TimeSpan _doubledPenalty;
     private long _doubledTicks;
-    private long _lateTicks = long.MinValue;
+    private long _lastLateAckTicks = long.MinValue;
 
     /// <summary>The timeout without the penalty. It is <c>SwimOptions.ProbeTimeout</c> until enough acks have been measured.</summary>
     public TimeSpan Base { get; private set; } = options.ProbeTimeout;
@@ -33,7 +33,7 @@ internal sealed class PeerTimeout(SwimOptions options)
     /// <summary>Returns the time that false suspicions and late acks add to the timeout.</summary>
     public TimeSpan Penalty(Now now)
     {
-        var floor = _latest + _mistakes * options.PenaltyStep;
+        var floor = _latenessFloor + _falseSuspicions * options.PenaltyStep;
         var decayed = Decayed(now);
         return decayed > floor ? decayed : floor;
     }
@@ -43,25 +43,25 @@ internal sealed class PeerTimeout(SwimOptions options)
     /// so that a peer that was suspended for an hour doesn't get a timeout of hours. One suspension makes many acks late, so late acks to
     /// pings sent before the previous late ack are ignored.
     /// </summary>
-    public void OnAnswer(TimeSpan took, Now now)
+    public void OnAck(TimeSpan roundTrip, Now now)
     {
         var penalty = Penalty(now);
-        if (took > Base + penalty)
+        if (roundTrip > Base + penalty)
         {
-            if (now.Ticks - took.Ticks < _lateTicks) return;
-            _lateTicks = now.Ticks;
-            var needed = Least(Least(took - Base, Doubled(penalty)), options.PenaltyDoubledMax);
-            if (needed > _latest) _latest = needed;
+            if (now.Ticks - roundTrip.Ticks < _lastLateAckTicks) return;
+            _lastLateAckTicks = now.Ticks;
+            var needed = Min(Min(roundTrip - Base, Doubled(penalty)), options.PenaltyDoubledMax);
+            if (needed > _latenessFloor) _latenessFloor = needed;
         }
 
-        Add(took.Ticks);
+        AddSample(roundTrip.Ticks);
     }
 
     /// <summary>Records that the peer was suspected although it was up.</summary>
-    public void OnMistake(Now now)
+    public void OnFalseSuspicion(Now now)
     {
         Raise(Doubled(Penalty(now)), now);
-        _mistakes++;
+        _falseSuspicions++;
     }
 
     private TimeSpan Doubled(TimeSpan penalty) => penalty < options.PenaltyStep ? options.PenaltyStep : 2 * penalty;
@@ -70,35 +70,35 @@ internal sealed class PeerTimeout(SwimOptions options)
     // grow without limit.
     private void Raise(TimeSpan penalty, Now now)
     {
-        var raised = Least(penalty, options.PenaltyDoubledMax);
+        var raised = Min(penalty, options.PenaltyDoubledMax);
         if (raised < Decayed(now)) return;
-        (_doubled, _doubledTicks) = (raised, now.Ticks);
+        (_doubledPenalty, _doubledTicks) = (raised, now.Ticks);
     }
 
     private TimeSpan Decayed(Now now)
     {
-        var (halvings, rest) = Math.DivRem(now.Since(_doubledTicks).Ticks, options.PenaltyHalfLife.Ticks);
+        var (halvings, remainder) = Math.DivRem(now.Since(_doubledTicks).Ticks, options.PenaltyHalfLife.Ticks);
         if (halvings >= 62) return TimeSpan.Zero;
-        var halved = _doubled / (1L << (int)halvings);
-        return halved - halved * (0.5 * rest / options.PenaltyHalfLife.Ticks);
+        var halved = _doubledPenalty / (1L << (int)halvings);
+        return halved - halved * (0.5 * remainder / options.PenaltyHalfLife.Ticks);
     }
 
-    private void Add(long ticks)
+    private void AddSample(long ticks)
     {
         if (_samples.Count < SamplesMax) _samples.Add(ticks);
-        else (_samples[_oldest], _oldest) = (ticks, (_oldest + 1) % SamplesMax);
-        if (_samples.Count >= SamplesMin) Base = Measured();
+        else (_samples[_oldestIndex], _oldestIndex) = (ticks, (_oldestIndex + 1) % SamplesMax);
+        if (_samples.Count >= SamplesMin) Base = ComputeBase();
     }
 
-    private TimeSpan Measured()
+    private TimeSpan ComputeBase()
     {
         var sorted = _samples.Order().ToList();
         var mean = sorted.Average();
         var deviation = Math.Sqrt(sorted.Sum(sample => (sample - mean) * (sample - mean)) / sorted.Count);
-        var least = Math.Max(options.ProbeTimeoutMin.Ticks, MedianTimes * sorted[sorted.Count / 2]);
+        var minimum = Math.Max(options.ProbeTimeoutMin.Ticks, MedianFactor * sorted[sorted.Count / 2]);
         var wanted = mean + options.TimeoutDeviations * deviation;
-        return new TimeSpan(Math.Max(least, (long)Math.Min(wanted, options.ProtocolPeriod.Ticks / 2)));
+        return new TimeSpan(Math.Max(minimum, (long)Math.Min(wanted, options.ProtocolPeriod.Ticks / 2)));
     }
 
-    private static TimeSpan Least(TimeSpan one, TimeSpan other) => one < other ? one : other;
+    private static TimeSpan Min(TimeSpan first, TimeSpan second) => first < second ? first : second;
 }

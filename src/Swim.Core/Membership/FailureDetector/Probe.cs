@@ -6,7 +6,7 @@ namespace Swim.Core.Membership;
 internal enum ProbePurpose : byte
 {
     /// <summary>This node checks whether the member is up, and suspects it if there is no ack.</summary>
-    Watch,
+    Check,
 
     /// <summary>The member is dead. An ack starts its return, and a missing ack changes nothing.</summary>
     Revive,
@@ -15,7 +15,7 @@ internal enum ProbePurpose : byte
     Relay,
 
     /// <summary>The ping tells the member that it is suspected (Lifeguard's buddy system). Its ack carries the refutation.</summary>
-    Tell,
+    NotifySuspect,
 }
 
 /// <summary>
@@ -29,8 +29,8 @@ internal enum ProbePurpose : byte
 /// <param name="originSeq">For a relay, the requester's sequence number.</param>
 internal sealed class Probe(NodeId target, ProbePurpose purpose, long startedTicks, NodeId origin = default, ulong originSeq = 0)
 {
-    private readonly List<NodeId> _asked = [];
-    private readonly List<NodeId> _owing = [];
+    private readonly List<NodeId> _helpers = [];
+    private readonly List<NodeId> _helpersOwingNack = [];
 
     public NodeId Target => target;
 
@@ -43,7 +43,7 @@ internal sealed class Probe(NodeId target, ProbePurpose purpose, long startedTic
     public ulong OriginSeq => originSeq;
 
     /// <summary>True if this probe repeats a failed probe whose result this node didn't trust.</summary>
-    public bool IsSecond { get; init; }
+    public bool IsRetry { get; init; }
 
     /// <summary>True once the target's machine has refused a connection, which shows that no process is listening.</summary>
     public bool IsRefused { get; set; }
@@ -58,33 +58,33 @@ internal sealed class Probe(NodeId target, ProbePurpose purpose, long startedTic
     public long RepeatedTicks { get; set; }
 
     /// <summary>True if the target turned out to be up before the first ping was answered, which suggests a lost packet.</summary>
-    public bool IsFirstMissing { get; set; }
+    public bool WasFirstPingUnanswered { get; set; }
 
     /// <summary>Returns the time when the ping with this sequence number was sent.</summary>
     public long SentTicks(ulong seq) => seq == RepeatSeq ? RepeatedTicks : startedTicks;
 
     /// <summary>The helpers that were asked.</summary>
-    public IReadOnlyCollection<NodeId> Asked => _asked;
+    public IReadOnlyCollection<NodeId> Helpers => _helpers;
 
     /// <summary>True if some helper hasn't even sent a nack, which points to a local problem (Lifeguard section IV.A).</summary>
-    public bool IsNackMissing => _owing.Count > 0;
+    public bool IsNackMissing => _helpersOwingNack.Count > 0;
 
     /// <summary>True if helpers were asked and none of them has responded.</summary>
-    public bool AreAllNacksMissing => _owing.Count > 0 && _owing.Count == _asked.Count;
+    public bool AreAllNacksMissing => _helpersOwingNack.Count > 0 && _helpersOwingNack.Count == _helpers.Count;
 
     /// <summary>
-    /// Records that a helper was asked. <paramref name="owesNack"/> is false if it was asked too late for its nack to arrive in time.
+    /// Records that a helper was asked. <paramref name="expectsNack"/> is false if it was asked too late for its nack to arrive in time.
     /// </summary>
-    public void Ask(NodeId helper, bool owesNack)
+    public void AddHelper(NodeId helper, bool expectsNack)
     {
-        _asked.Add(helper);
-        if (owesNack) _owing.Add(helper);
+        _helpers.Add(helper);
+        if (expectsNack) _helpersOwingNack.Add(helper);
     }
 
     /// <summary>Records a helper's response. Returns false if that node wasn't asked.</summary>
-    public bool HeardOf(NodeId helper)
+    public bool RecordHelperResponse(NodeId helper)
     {
-        _owing.Remove(helper);
-        return _asked.Contains(helper);
+        _helpersOwingNack.Remove(helper);
+        return _helpers.Contains(helper);
     }
 }

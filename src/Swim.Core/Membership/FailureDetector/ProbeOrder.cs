@@ -15,9 +15,9 @@ internal sealed class ProbeOrder(Prng prng)
     /// <summary>Adds a member, which must not be in the list yet.</summary>
     public void Add(NodeId id)
     {
-        var place = prng.Next(_order.Count + 1);
-        _order.Insert(place, id);
-        if (place < _next) _next++;
+        var index = prng.Next(_order.Count + 1);
+        _order.Insert(index, id);
+        if (index < _next) _next++;
     }
 
     /// <summary>Fills the empty list with these members, in random order.</summary>
@@ -31,10 +31,10 @@ internal sealed class ProbeOrder(Prng prng)
     /// <summary>Removes a member if it is in the list.</summary>
     public void Remove(NodeId id)
     {
-        var place = _order.IndexOf(id);
-        if (place < 0) return;
-        _order.RemoveAt(place);
-        if (place < _next) _next--;
+        var index = _order.IndexOf(id);
+        if (index < 0) return;
+        _order.RemoveAt(index);
+        if (index < _next) _next--;
     }
 
     /// <summary>Returns the next member to probe, or <c>NodeId.None</c> if the list is empty.</summary>

@@ -12,9 +12,9 @@ internal sealed class RingAgreement(Roster roster)
     /// <summary>
     /// The number of other members that must agree, like Rapid's high watermark. If fewer are alive, all of them must agree.
     /// </summary>
-    public const int Enough = 3;
+    public const int RequiredPeers = 3;
 
-    private readonly List<NodeId> _agreeing = new(Enough);
+    private readonly List<NodeId> _agreeingPeers = new(RequiredPeers);
     private uint _ring;
 
     /// <summary>
@@ -23,22 +23,22 @@ internal sealed class RingAgreement(Roster roster)
     public void OnPacket(in SwimMessage message)
     {
         if (roster.Table.IsRingAgreed) return;
-        if (_ring != roster.Table.RingInShort) _agreeing.Clear();
+        if (_ring != roster.Table.RingInShort) _agreeingPeers.Clear();
         _ring = roster.Table.RingInShort;
-        _agreeing.Remove(message.From);
-        if (message.Ring == _ring) _agreeing.Add(message.From);
+        _agreeingPeers.Remove(message.From);
+        if (message.Ring == _ring) _agreeingPeers.Add(message.From);
     }
 
     /// <summary>
     /// Marks the table's ring as agreed if enough members agree. It must be called after each packet, and after each change of the live
     /// members.
     /// </summary>
-    public void Settle()
+    public void Evaluate()
     {
         if (roster.Table.IsRingAgreed) return;
-        _agreeing.RemoveAll(other => _ring != roster.Table.RingInShort || !IsUp(other));
-        if (_agreeing.Count < roster.Live.Ids.Where(IsUp).Take(Enough).Count()) return;
-        _agreeing.Clear();
+        _agreeingPeers.RemoveAll(other => _ring != roster.Table.RingInShort || !IsUp(other));
+        if (_agreeingPeers.Count < roster.Live.Ids.Where(IsUp).Take(RequiredPeers).Count()) return;
+        _agreeingPeers.Clear();
         roster.Table.AgreeOnRing();
     }
 

@@ -19,7 +19,7 @@ internal static class TableGroups
 
     // Below this size, all records take little more space than the sums would.
     private const int MembersMin = 64;
-    private const int MembersEach = 8;
+    private const int MembersPerGroup = 8;
     private const int CountMin = 8;
 
     /// <summary>
@@ -27,24 +27,24 @@ internal static class TableGroups
     /// exchanged.
     /// </summary>
     public static byte[] SumsOf(MemberTable table) =>
-        table.Count < MembersMin ? [] : SumsOf(table, Math.Clamp((int)BitOperations.RoundUpToPowerOf2((uint)(table.Count / MembersEach)), CountMin, CountMax));
+        table.Count < MembersMin ? [] : SumsOf(table, Math.Clamp((int)BitOperations.RoundUpToPowerOf2((uint)(table.Count / MembersPerGroup)), CountMin, CountMax));
 
-    /// <summary>Returns a bitmap of the groups whose sums in <paramref name="theirs"/> differ from those of this table.</summary>
-    public static byte[] Differing(MemberTable table, ReadOnlySpan<byte> theirs)
+    /// <summary>Returns a bitmap of the groups whose sums in <paramref name="remoteSums"/> differ from those of this table.</summary>
+    public static byte[] Differing(MemberTable table, ReadOnlySpan<byte> remoteSums)
     {
-        var ours = SumsOf(table, theirs.Length / SumBytes);
-        var differing = new byte[ours.Length / SumBytes / 8];
-        for (var group = 0; group < ours.Length / SumBytes; group++)
+        var localSums = SumsOf(table, remoteSums.Length / SumBytes);
+        var differing = new byte[localSums.Length / SumBytes / 8];
+        for (var group = 0; group < localSums.Length / SumBytes; group++)
         {
-            var at = group * SumBytes;
-            if (!theirs.Slice(at, SumBytes).SequenceEqual(ours.AsSpan(at, SumBytes))) differing[group / 8] |= (byte)(1 << (group % 8));
+            var offset = group * SumBytes;
+            if (!remoteSums.Slice(offset, SumBytes).SequenceEqual(localSums.AsSpan(offset, SumBytes))) differing[group / 8] |= (byte)(1 << (group % 8));
         }
 
         return differing;
     }
 
     /// <summary>Returns true if the group of <paramref name="id"/> is set in the bitmap. An empty bitmap stands for all groups.</summary>
-    public static bool Has(ReadOnlySpan<byte> groups, NodeId id)
+    public static bool Contains(ReadOnlySpan<byte> groups, NodeId id)
     {
         if (groups.IsEmpty) return true;
         var group = GroupOf(id, groups.Length * 8);
@@ -52,10 +52,10 @@ internal static class TableGroups
     }
 
     /// <summary>Returns true if a list of sums can have this length.</summary>
-    public static bool AreSums(long bytes) => bytes == 0 || (bytes % SumBytes == 0 && bytes / SumBytes is >= CountMin and <= CountMax and var count && BitOperations.IsPow2(count));
+    public static bool IsValidSumsLength(long bytes) => bytes == 0 || (bytes % SumBytes == 0 && bytes / SumBytes is >= CountMin and <= CountMax and var count && BitOperations.IsPow2(count));
 
     /// <summary>Returns true if a bitmap of groups can have this length.</summary>
-    public static bool AreBits(long bytes) => AreSums(8 * bytes * SumBytes);
+    public static bool IsValidBitmapLength(long bytes) => IsValidSumsLength(8 * bytes * SumBytes);
 
     private static byte[] SumsOf(MemberTable table, int count)
     {

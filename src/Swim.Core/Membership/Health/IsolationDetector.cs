@@ -9,35 +9,35 @@ namespace Swim.Core.Membership;
 /// raising its incarnation, because it can't hear whether it is suspected. This lasts a limited time, so that a node that really is alone
 /// eventually reports the failures.
 /// </summary>
-internal sealed class IsolationDetector(Roster roster, SwimOptions options, LoopWatch watch)
+internal sealed class IsolationDetector(Roster roster, SwimOptions options, LoopStallDetector stallDetector)
 {
     private const int SilentPeriods = 2;
 
     // This is the time of the last packet before the isolation began. Any newer packet makes it differ from the latest time, which ends the
     // isolation.
-    private long? _deafSinceTicks;
-    private long _streamTicks;
-    private long _saidTicks;
+    private long? _isolatedSinceTicks;
+    private long _lastGrpcAckTicks;
+    private long _lastAnnouncementTicks;
 
     /// <summary>Returns true while the silence of other members is attributed to this node.</summary>
-    public bool IsDeaf(Now now) =>
-        _deafSinceTicks == roster.Traffic.LatestTicks && now.Since(roster.Traffic.LatestTicks) <= options.DeafnessMax;
+    public bool IsIsolated(Now now) =>
+        _isolatedSinceTicks == roster.LastHeard.LatestTicks && now.Since(roster.LastHeard.LatestTicks) <= options.DeafnessMax;
 
     /// <summary>Records an ack over gRPC. If only UDP is blocked, silent helpers don't show that this node is isolated.</summary>
-    public void OnStreamAnswer(Now now) => _streamTicks = now.Ticks;
+    public void OnGrpcAck(Now now) => _lastGrpcAckTicks = now.Ticks;
 
     /// <summary>
     /// Handles a failed probe. This node is isolated if none of the probe's helpers responded either, and no member has been heard from
     /// during the probe or the last two periods.
     /// </summary>
-    public void OnSilence(Probe probe, Now now, Outbox outbox)
+    public void OnProbeFailed(Probe probe, Now now, Outbox outbox)
     {
-        var latest = roster.Traffic.LatestTicks;
-        var isOnly = latest >= probe.StartedTicks || now.Since(latest) <= SilentPeriods * options.ProtocolPeriod;
-        if (!options.DoubtsItself || isOnly || !probe.AreAllNacksMissing || roster.Live.Count < options.DoubtedFailures) return;
-        if (_streamTicks > 0 && now.Since(_streamTicks) <= options.DeafnessMax) return;
-        if (_deafSinceTicks != latest && now.Since(latest) <= options.DeafnessMax) outbox.Notify(new HearsNobody(now.Since(latest)));
-        _deafSinceTicks = latest;
+        var lastHeardTicks = roster.LastHeard.LatestTicks;
+        var hasRecentTraffic = lastHeardTicks >= probe.StartedTicks || now.Since(lastHeardTicks) <= SilentPeriods * options.ProtocolPeriod;
+        if (!options.DoubtsItself || hasRecentTraffic || !probe.AreAllNacksMissing || roster.Live.Count < options.DoubtedFailures) return;
+        if (_lastGrpcAckTicks > 0 && now.Since(_lastGrpcAckTicks) <= options.DeafnessMax) return;
+        if (_isolatedSinceTicks != lastHeardTicks && now.Since(lastHeardTicks) <= options.DeafnessMax) outbox.Notify(new HearsNobody(now.Since(lastHeardTicks)));
+        _isolatedSinceTicks = lastHeardTicks;
     }
 
     /// <summary>
@@ -45,19 +45,19 @@ internal sealed class IsolationDetector(Roster roster, SwimOptions options, Loop
     /// </summary>
     public bool OnPeriod(Now now)
     {
-        if (_deafSinceTicks is not { } since) return false;
-        if (since != roster.Traffic.LatestTicks) return HearsAgain(roster.Traffic.LatestTicks - since, now);
-        if (!IsDeaf(now) || now.Since(_saidTicks) < SilentPeriods * options.ProtocolPeriod) return false;
-        _saidTicks = now.Ticks;
-        roster.SayAnew(now);
+        if (_isolatedSinceTicks is not { } since) return false;
+        if (since != roster.LastHeard.LatestTicks) return EndIsolation(roster.LastHeard.LatestTicks - since, now);
+        if (!IsIsolated(now) || now.Since(_lastAnnouncementTicks) < SilentPeriods * options.ProtocolPeriod) return false;
+        _lastAnnouncementTicks = now.Ticks;
+        roster.RaiseIncarnation(now);
         return false;
     }
 
-    private bool HearsAgain(long ticks, Now now)
+    private bool EndIsolation(long ticks, Now now)
     {
-        _deafSinceTicks = null;
+        _isolatedSinceTicks = null;
         if (ticks < 2 * SilentPeriods * options.ProtocolPeriod.Ticks) return false;
-        watch.Interrupt(now);
+        stallDetector.Interrupt(now);
         return true;
     }
 }

@@ -11,10 +11,10 @@ internal sealed class LocalHealth(int scoreMax)
     public int Score { get; private set; }
 
     /// <summary>Lowers the score, because a probe was answered directly or through a helper.</summary>
-    public void OnAnswer() => Score = Math.Max(0, Score - 1);
+    public void Improve() => Score = Math.Max(0, Score - 1);
 
     /// <summary>Raises the score, because a probe failed, a helper didn't respond, or this node had to refute a suspicion.</summary>
-    public void OnTrouble() => Score = Math.Min(scoreMax, Score + 1);
+    public void Worsen() => Score = Math.Min(scoreMax, Score + 1);
 
     /// <summary>Returns <paramref name="time"/> scaled by the current score.</summary>
     public TimeSpan Scale(TimeSpan time) => time * (1 + Score);

@@ -21,5 +21,5 @@ internal sealed class LossMeter
     public void OnProbe(bool isLost) => _unansweredPerMillion += ((isLost ? Million : 0) - _unansweredPerMillion) / Weight;
 
     /// <summary>Corrects the estimate when the ack to a ping that was counted as lost arrives after all.</summary>
-    public void OnLate() => _unansweredPerMillion = Math.Max(0, _unansweredPerMillion - Million / Weight);
+    public void OnLateAck() => _unansweredPerMillion = Math.Max(0, _unansweredPerMillion - Million / Weight);
 }

@@ -11,43 +11,43 @@ namespace Swim.Core.Membership;
 /// <param name="quiet">The time after its last death at which a member is no longer flapping.</param>
 public sealed class FlapWatch(int falls, TimeSpan within, TimeSpan quiet)
 {
-    private static readonly SortedSet<NodeId> Nobody = [];
-    private readonly SortedDictionary<NodeId, Queue<long>> _falls = [];
-    private MembersSnapshot _seen = MembersSnapshot.Empty;
+    private static readonly SortedSet<NodeId> NoMembers = [];
+    private readonly SortedDictionary<NodeId, Queue<long>> _deathTicksByMember = [];
+    private MembersSnapshot _previous = MembersSnapshot.Empty;
 
     /// <summary>Records the members that have died since the previous snapshot.</summary>
     public void OnMembers(Now now, MembersSnapshot members)
     {
-        foreach (var (id, before) in _seen.Members)
+        foreach (var (id, before) in _previous.Members)
         {
             if (!before.IsLive || !members.Members.TryGetValue(id, out var after)) continue;
-            if (after is { State: MemberState.Dead, Meta.IsDraining: false }) Note(id, now);
-            else if (after.State == MemberState.Left) _falls.Remove(id);
+            if (after is { State: MemberState.Dead, Meta.IsDraining: false }) RecordDeath(id, now);
+            else if (after.State == MemberState.Left) _deathTicksByMember.Remove(id);
         }
 
-        _seen = members;
+        _previous = members;
     }
 
     /// <summary>Returns the members that are flapping now.</summary>
     public SortedSet<NodeId> Flapping(Now now)
     {
-        if (_falls.Count == 0) return Nobody;
+        if (_deathTicksByMember.Count == 0) return NoMembers;
         var flapping = new SortedSet<NodeId>();
-        List<NodeId>? over = null;
-        foreach (var (id, times) in _falls)
+        List<NodeId>? expired = null;
+        foreach (var (id, times) in _deathTicksByMember)
         {
             var last = times.Last();
-            if (now.Since(last) >= quiet) (over ??= []).Add(id);
+            if (now.Since(last) >= quiet) (expired ??= []).Add(id);
             else if (times.Count == falls && TimeSpan.FromTicks(last - times.Peek()) <= within) flapping.Add(id);
         }
 
-        over?.ForEach(id => _falls.Remove(id));
+        expired?.ForEach(id => _deathTicksByMember.Remove(id));
         return flapping;
     }
 
-    private void Note(NodeId id, Now now)
+    private void RecordDeath(NodeId id, Now now)
     {
-        if (!_falls.TryGetValue(id, out var times)) _falls[id] = times = new Queue<long>();
+        if (!_deathTicksByMember.TryGetValue(id, out var times)) _deathTicksByMember[id] = times = new Queue<long>();
         times.Enqueue(now.Ticks);
         if (times.Count > falls) times.Dequeue();
     }

@@ -43,18 +43,18 @@ public static class KnownMembers
         try
         {
             var views = ReadViews(bytes);
-            var read = new List<MemberRecord>(views.Count);
+            var records = new List<MemberRecord>(views.Count);
             foreach (var view in views)
             {
                 if (!RecordCodec.TryDecodeMeta(view.Meta, out var meta)) return false;
-                read.Add(new MemberRecord(view.Id, view.Standing.Epoch, view.Standing.Incarnation, view.Standing.State, meta));
+                records.Add(new MemberRecord(view.Id, view.Standing.Epoch, view.Standing.Incarnation, view.Standing.State, meta));
                 foreach (var epoch in view.Reporters.Span) stopped = stopped.With(view.Id, epoch.Value);
             }
 
-            members = read;
+            members = records;
             return true;
         }
-        catch (Exception thrown) when (Malformed.Covers(thrown))
+        catch (Exception exception) when (Malformed.IsParseError(exception))
         {
             return false;
         }
@@ -63,10 +63,10 @@ public static class KnownMembers
     private static List<RecordView> ReadViews(ReadOnlyMemory<byte> bytes)
     {
         var reader = new MessagePackReader(bytes);
-        Malformed.Unless(reader.ReadArrayHeader() == 2 && reader.ReadInt32() == FormatVersion, "the list is of a known version");
+        Malformed.ThrowUnless(reader.ReadArrayHeader() == 2 && reader.ReadInt32() == FormatVersion, "the list is of a known version");
         var views = new List<RecordView>();
         SwimCodec.ReadRecords(ref reader, views, int.MaxValue);
-        Malformed.Unless(reader.End, "nothing follows the list");
+        Malformed.ThrowUnless(reader.End, "nothing follows the list");
         return views;
     }
 }

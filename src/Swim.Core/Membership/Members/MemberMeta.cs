@@ -75,7 +75,7 @@ public sealed record MemberMeta(string Name, string Host, int GrpcPort, int Http
     public bool IsEphemeral { get; init; }
 
     /// <summary>Additional fields from a member that runs a later release.</summary>
-    internal LaterFields Later { get; init; }
+    internal UnknownFields Unknown { get; init; }
 
     /// <summary>
     /// Gets the largest encoded size that this metadata can reach while the node runs, allowing for changes to <c>IsDraining</c>,
@@ -104,7 +104,7 @@ public sealed record MemberMeta(string Name, string Host, int GrpcPort, int Http
         if (!Versions.IsRange) yield return $"{nameof(Versions)} ({Versions}) must ascend from {PacketVersions.First} or more.";
         if (Level < 0) yield return $"{nameof(Level)} ({Level}) must not be negative.";
         if (CentreShare is < 0 or > Centre.ShareOfAll) yield return $"{nameof(CentreShare)} ({CentreShare}) must be 0 to {Centre.ShareOfAll}.";
-        if (MemberTags.FaultIn(Tags) is { } fault) yield return $"{nameof(Tags)} {fault}";
+        if (MemberTags.FaultIn(Tags) is { } error) yield return $"{nameof(Tags)} {error}";
         else if (MemberTags.Ordered(Tags) != Tags) yield return $"{nameof(Tags)} must ascend by key, without blanks between them.";
         if (RecordCodec.EncodeMeta(this).Length > BytesMax) yield return $"All of it together must not exceed {BytesMax} bytes.";
     }
@@ -132,4 +132,4 @@ public sealed record MemberMeta(string Name, string Host, int GrpcPort, int Http
 /// </summary>
 /// <param name="Count">The number of fields.</param>
 /// <param name="Base64">The encoded fields. They are stored as a string to get value equality.</param>
-internal readonly record struct LaterFields(int Count, string Base64);
+internal readonly record struct UnknownFields(int Count, string Base64);

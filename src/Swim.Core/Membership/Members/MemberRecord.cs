@@ -21,9 +21,9 @@ public sealed record MemberRecord(NodeId Id, ulong Epoch, ulong Incarnation, Mem
     private MemberRecord(MemberRecord other) =>
         (Id, Epoch, Incarnation, State, Meta) = (other.Id, other.Epoch, other.Incarnation, other.State, other.Meta);
 
-    private sealed record Encoded(byte[] Bytes, int MetaAt, ulong Hash)
+    private sealed record Encoded(byte[] Bytes, int MetaOffset, ulong Hash)
     {
-        public ReadOnlySpan<byte> Meta => Bytes.AsSpan(MetaAt);
+        public ReadOnlySpan<byte> Meta => Bytes.AsSpan(MetaOffset);
     }
 
     /// <summary>Gets the fields by which records are ordered.</summary>
@@ -68,8 +68,8 @@ public sealed record MemberRecord(NodeId Id, ulong Epoch, ulong Incarnation, Mem
 
     private Encoded Encode()
     {
-        if (_encoded is { } known) return known;
-        var bytes = RecordCodec.Encode(this, out var metaAt);
-        return _encoded = new Encoded(bytes, metaAt, State == MemberState.Left ? 0 : StableHash.Of(bytes));
+        if (_encoded is { } cached) return cached;
+        var bytes = RecordCodec.Encode(this, out var metaOffset);
+        return _encoded = new Encoded(bytes, metaOffset, State == MemberState.Left ? 0 : StableHash.Of(bytes));
     }
 }

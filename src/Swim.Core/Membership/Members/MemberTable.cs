@@ -52,7 +52,7 @@ public sealed class MemberTable
             IsRingAgreed = IsRingAgreed && ring == Ring,
             StoppedEpochs = _snapshot.StoppedEpochs,
         };
-        if (known is not null) NoteEarlierLife(known);
+        if (known is not null) RecordGracefulShutdown(known);
         return true;
     }
 
@@ -60,14 +60,14 @@ public sealed class MemberTable
     /// Remembers that this record's epoch ended with a graceful shutdown, if the record was draining and the table has a later epoch of the
     /// member.
     /// </summary>
-    internal void NoteEarlierLife(MemberRecord last)
+    internal void RecordGracefulShutdown(MemberRecord earlier)
     {
-        if (last.Meta.IsDraining && Find(last.Id)?.Epoch > last.Epoch)
-            _snapshot = _snapshot with { StoppedEpochs = _snapshot.StoppedEpochs.With(last.Id, last.Epoch) };
+        if (earlier.Meta.IsDraining && Find(earlier.Id)?.Epoch > earlier.Epoch)
+            _snapshot = _snapshot with { StoppedEpochs = _snapshot.StoppedEpochs.With(earlier.Id, earlier.Epoch) };
     }
 
     /// <summary>Restores the graceful shutdowns that this node saved before its restart.</summary>
-    internal void Restore(StoppedEpochs saved) => _snapshot = _snapshot with { StoppedEpochs = saved };
+    internal void RestoreStoppedEpochs(StoppedEpochs saved) => _snapshot = _snapshot with { StoppedEpochs = saved };
 
     /// <summary>Records that enough other members compute the same ring. That holds until the members form a different ring.</summary>
     public void AgreeOnRing() => _snapshot = _snapshot with { Version = _snapshot.Version + 1, IsRingAgreed = true };
@@ -88,30 +88,30 @@ public sealed class MemberTable
     /// <summary>
     /// Initializes an empty table with a snapshot, without copying it, so that many simulated nodes in one process can share it.
     /// </summary>
-    internal void Begin(MembersSnapshot met)
+    internal void InitializeFrom(MembersSnapshot members)
     {
         Invariant.Holds(Count == 0, "only an empty table takes over another");
-        _snapshot = met;
+        _snapshot = members;
     }
 
     // Most changes affect only a member's state, and leave the ring's fingerprint as it is.
     private ulong RingWith(MemberRecord? before, MemberRecord after)
     {
-        RingMember? had = before is { IsOnRing: true } ? before.AsRingMember : null, has = after.IsOnRing ? after.AsRingMember : null;
-        return had == has ? Ring : Ring - (had?.Hash ?? 0) + (has?.Hash ?? 0);
+        RingMember? oldMember = before is { IsOnRing: true } ? before.AsRingMember : null, newMember = after.IsOnRing ? after.AsRingMember : null;
+        return oldMember == newMember ? Ring : Ring - (oldMember?.Hash ?? 0) + (newMember?.Hash ?? 0);
     }
 
     /// <summary>Compares <paramref name="view"/> with the known record, without decoding its metadata.</summary>
-    internal Relation Compare(in RecordView view)
+    internal RecordRelation Compare(in RecordView view)
     {
-        if (Find(view.Id) is not { } known) return Relation.Unknown;
-        if (known.Standing != view.Standing) return known.Standing.IsBelow(view.Standing) ? Relation.Newer : Relation.Older;
-        return view.Meta.IsEmpty || known.MetaBytes.SequenceEqual(view.Meta.Span) ? Relation.Same : Relation.Contradicts;
+        if (Find(view.Id) is not { } known) return RecordRelation.Unknown;
+        if (known.Standing != view.Standing) return known.Standing.IsBelow(view.Standing) ? RecordRelation.Newer : RecordRelation.Older;
+        return view.Meta.IsEmpty || known.MetaBytes.SequenceEqual(view.Meta.Span) ? RecordRelation.Same : RecordRelation.Contradicts;
     }
 }
 
 /// <summary>Describes how a received member record compares with the record in the table.</summary>
-internal enum Relation : byte
+internal enum RecordRelation : byte
 {
     /// <summary>The member isn't in the table.</summary>
     Unknown,

@@ -12,15 +12,15 @@ internal sealed class PeerSet
 
     public int Count => _ids.Count;
 
-    public bool Has(NodeId id) => _ids.BinarySearch(id) >= 0;
+    public bool Contains(NodeId id) => _ids.BinarySearch(id) >= 0;
 
     /// <summary>Adds or removes a member. Returns true if the set has changed.</summary>
-    public bool Set(NodeId id, bool isIn)
+    public bool Set(NodeId id, bool isMember)
     {
-        var place = _ids.BinarySearch(id);
-        if (place >= 0 == isIn) return false;
-        if (isIn) _ids.Insert(~place, id);
-        else _ids.RemoveAt(place);
+        var index = _ids.BinarySearch(id);
+        if (index >= 0 == isMember) return false;
+        if (isMember) _ids.Insert(~index, id);
+        else _ids.RemoveAt(index);
         return true;
     }
 
@@ -28,21 +28,21 @@ internal sealed class PeerSet
     public IReadOnlyList<NodeId> Ids => _ids;
 
     /// <summary>Returns a random member, or <c>NodeId.None</c> if the set is empty.</summary>
-    public NodeId Draw(Prng prng) => _ids.Count == 0 ? NodeId.None : _ids[prng.Next(_ids.Count)];
+    public NodeId PickRandom(Prng prng) => _ids.Count == 0 ? NodeId.None : _ids[prng.Next(_ids.Count)];
 
     /// <summary>Returns up to <paramref name="count"/> distinct random members, other than <c>except</c>.</summary>
-    public List<NodeId> Draw(Prng prng, int count, NodeId except = default)
+    public List<NodeId> PickRandom(Prng prng, int count, NodeId except = default)
     {
         if (_ids.Count <= count) return _ids.FindAll(id => id != except);
-        var drawn = new List<NodeId>(count);
+        var picked = new List<NodeId>(count);
         // To pick a few of many members, retrying is cheaper than shuffling. The limit on tries may leave the result short if the set is
         // barely larger than the count.
-        for (var tries = 4 * count + 4; tries > 0 && drawn.Count < count; tries--)
+        for (var tries = 4 * count + 4; tries > 0 && picked.Count < count; tries--)
         {
-            var id = Draw(prng);
-            if (id != except && !drawn.Contains(id)) drawn.Add(id);
+            var id = PickRandom(prng);
+            if (id != except && !picked.Contains(id)) picked.Add(id);
         }
 
-        return drawn;
+        return picked;
     }
 }

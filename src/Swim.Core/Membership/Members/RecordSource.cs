@@ -20,5 +20,5 @@ internal enum RecordSource : byte
     /// <summary>
     /// A push-pull of a node that knows few members. Members that are new to it aren't gossiped, because all other nodes already know them.
     /// </summary>
-    PushPullOfJoiner,
+    PushPullWhileJoining,
 }

@@ -8,24 +8,24 @@ namespace Swim.Core.Membership;
 /// members to probe, which updates to gossip and which suspicions are running. Every change to the table goes through this class, which
 /// filters received records first and notifies the operator afterward.
 /// </summary>
-internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng prng, LoopWatch watch, UpdateSpread spread, RejectCounts rejects)
+internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng prng, LoopStallDetector stallDetector, GossipLatencyEstimator gossipLatency, RejectCounts rejects)
 {
     // A member refutes only a few times while it runs. A larger jump in epoch or incarnation is bogus, and would leave no values above it
     // for a refutation.
     private const ulong JumpMax = 1UL << 32;
 
-    private readonly Suspicions _suspicions = new(options, watch, spread);
-    private readonly SortedDictionary<NodeId, ulong> _removed = [];
-    private readonly ConflictWatch _conflicts = new(options);
-    private readonly Departed _departed = new();
+    private readonly SuspicionTracker _suspicions = new(options, stallDetector, gossipLatency);
+    private readonly SortedDictionary<NodeId, ulong> _removedEpochByMember = [];
+    private readonly IdentityConflictMonitor _conflicts = new(options);
+    private readonly DepartedMemberList _departed = new();
     private IsolationDetector? _isolation;
-    private bool _hasRemovals;
+    private bool _hasReceivedRemovals;
 
     /// <summary>All known members, including this node.</summary>
     public MemberTable Table { get; } = new();
 
     /// <summary>This node's own record.</summary>
-    public OwnMember Own { get; } = new(setup);
+    public LocalMember Local { get; } = new(setup);
 
     /// <summary>The packet versions that this node supports.</summary>
     public PacketVersions Versions => setup.Meta.Versions;
@@ -39,37 +39,37 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     /// <summary>
     /// The other members that are up but, as far as is known, share no packet version with this node. Compatible members monitor them.
     /// </summary>
-    public PeerSet Foreign { get; } = new();
+    public PeerSet Incompatible { get; } = new();
 
     /// <summary>The other members that are dead.</summary>
     public PeerSet Dead { get; } = new();
 
     /// <summary>The order in which live members are probed.</summary>
-    public ProbeOrder Order { get; } = new(prng);
+    public ProbeOrder ProbeOrder { get; } = new(prng);
 
     /// <summary>The updates that are piggybacked on outgoing packets.</summary>
-    public Dissemination News { get; } = new();
+    public DisseminationQueue PendingUpdates { get; } = new();
 
     /// <summary>The time when each member last sent a packet to this node.</summary>
-    public Traffic Traffic { get; } = new();
+    public LastHeardTracker LastHeard { get; } = new();
 
     /// <summary>
     /// The members to probe ahead of their turn, because other nodes suspect them or their connection has closed. The failure detector
     /// empties the list.
     /// </summary>
-    public List<NodeId> ToCheck { get; } = [];
+    public List<NodeId> PendingChecks { get; } = [];
 
     /// <summary>The adaptive probe timeout of each peer.</summary>
-    public PeerTimeouts Timeouts { get; } = new(options);
+    public PeerTimeoutTable Timeouts { get; } = new(options);
 
     /// <summary>The measured round-trip time to each peer.</summary>
-    public PeerDistances Distances { get; } = new(setup.Id);
+    public PeerDistanceTracker Distances { get; } = new(setup.Id);
 
     /// <summary>The number of running suspicions.</summary>
     public int SuspicionCount => _suspicions.Count;
 
     /// <summary>Detects whether this node is cut off from all members.</summary>
-    public IsolationDetector IsolationDetector => _isolation ??= new IsolationDetector(this, options, watch);
+    public IsolationDetector IsolationDetector => _isolation ??= new IsolationDetector(this, options, stallDetector);
 
     /// <summary>The score that lengthens this node's timeouts when it may be slow itself.</summary>
     public LocalHealth Health { get; } = new(options.LocalHealthMax);
@@ -86,14 +86,14 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     /// <summary>Adds this node's own record, and the records that were saved before its restart.</summary>
     public void Start(Now now, Outbox outbox)
     {
-        Traffic.OnAnything(now);
-        if (setup.Met is { } met) Meet(met);
-        else Become(Own.Record, now);
-        Table.Restore(setup.StoppedEpochs);
+        LastHeard.OnAnyTraffic(now);
+        if (setup.ConvergedMembers is { } members) StartConverged(members);
+        else SetLocalRecord(Local.Record, now);
+        Table.RestoreStoppedEpochs(setup.StoppedEpochs);
         foreach (var record in setup.Known)
         {
-            Learn(ViewOf(record), RecordSource.PushPullOfJoiner, now, outbox);
-            Table.NoteEarlierLife(record);
+            Learn(ViewOf(record), RecordSource.PushPullWhileJoining, now, outbox);
+            Table.RecordGracefulShutdown(record);
         }
     }
 
@@ -103,24 +103,24 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     /// <summary>
     /// Merges a received record if it is new and passes the filters. Returns how it compared with the previously known record.
     /// </summary>
-    public Relation Learn(in RecordView view, RecordSource source, Now now, Outbox outbox)
+    public RecordRelation Learn(in RecordView view, RecordSource source, Now now, Outbox outbox)
     {
-        if (view.Id == Own.Record.Id) return LearnOfSelf(view, now, outbox);
+        if (view.Id == Local.Record.Id) return LearnOfSelf(view, now, outbox);
         var relation = Table.Compare(view);
-        if (relation == Relation.Same) Corroborate(view.Id, view.Reporters.Span, now, outbox);
+        if (relation == RecordRelation.Same) ConfirmSuspicion(view.Id, view.Reporters.Span, now, outbox);
         var known = Table.Find(view.Id);
         // A record without metadata can't be used for an unknown epoch or incarnation. The full record will arrive in another packet or by
         // push-pull.
-        if (view.Meta.IsEmpty && !IsOfSameLife(known, view.Standing)) return Relation.Older;
-        if (relation is Relation.Same or Relation.Older) return relation;
-        if (WhyNot(known, view, now) is { } reason) Reject(reason, outbox);
-        else if (!TryMetaOf(view, known, out var meta)) Reject(RejectReason.BadMeta, outbox);
+        if (view.Meta.IsEmpty && !HasSameIncarnation(known, view.Standing)) return RecordRelation.Older;
+        if (relation is RecordRelation.Same or RecordRelation.Older) return relation;
+        if (FindRejectReason(known, view, now) is { } reason) Reject(reason, outbox);
+        else if (!TryGetMeta(view, known, out var meta)) Reject(RejectReason.BadMeta, outbox);
         // Only a node's own attempt to join is rejected for its level. If it has already joined on the other side of a partition, other
         // members report it.
         else if (source == RecordSource.Subject && meta.Level < Level && view.Standing.State != MemberState.Left
             && known is null or { State: MemberState.Left })
             Reject(RejectReason.OtherVersion, outbox);
-        else Accept(Bar(Filter(known, RecordOf(view, meta), source, now)), source, now, outbox, view.Reporters.Span);
+        else Accept(ApplyRemoval(DowngradeUnreliableDeath(known, RecordOf(view, meta), source, now)), source, now, outbox, view.Reporters.Span);
         return relation;
     }
 
@@ -132,30 +132,30 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     {
         foreach (var (id, epoch) in removals)
         {
-            var isNews = _hasRemovals && epoch > _removed.GetValueOrDefault(id);
-            _removed[id] = Math.Max(epoch, _removed.GetValueOrDefault(id));
-            if (id == Own.Record.Id) TellIfRemoved(epoch, outbox);
+            var isNew = _hasReceivedRemovals && epoch > _removedEpochByMember.GetValueOrDefault(id);
+            _removedEpochByMember[id] = Math.Max(epoch, _removedEpochByMember.GetValueOrDefault(id));
+            if (id == Local.Record.Id) ReportIfRemoved(epoch, outbox);
             else if (Table.Find(id) is not { } known) continue;
-            else if (Bar(known) is var barred && barred != known) Accept(barred, RecordSource.Gossip, now, outbox);
-            else if (isNews && NoticeOf(known, known) is MemberForgotten forgotten) outbox.Notify(forgotten);
+            else if (ApplyRemoval(known) is var removedRecord && removedRecord != known) Accept(removedRecord, RecordSource.Gossip, now, outbox);
+            else if (isNew && NoticeOf(known, known) is MemberForgotten forgotten) outbox.Notify(forgotten);
         }
 
-        _hasRemovals = true;
+        _hasReceivedRemovals = true;
     }
 
     /// <summary>Records a packet that proves that its sender was up just now.</summary>
-    public void OnPacketOf(NodeId id, Now now)
+    public void OnPacketFrom(NodeId id, Now now)
     {
-        if (Table.Find(id) is not null) Traffic.OnPacket(id, now);
+        if (Table.Find(id) is not null) LastHeard.OnPacket(id, now);
     }
 
     /// <summary>
     /// Returns true if another node has also found the member unresponsive. A failed probe of that member then doesn't point to a local
     /// problem.
     /// </summary>
-    public bool IsAccusedByOthers(NodeId id)
+    public bool IsSuspectedByOthers(NodeId id)
     {
-        foreach (var reporter in _suspicions.ReportersOf(id).Span) if (reporter != Own.Record.Id) return true;
+        foreach (var reporter in _suspicions.ReportersOf(id).Span) if (reporter != Local.Record.Id) return true;
         return false;
     }
 
@@ -166,10 +166,10 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     public bool Suspect(NodeId id, Now now, Outbox outbox, bool isRefused = false)
     {
         // The member may have restarted with packet versions that this node doesn't support, in which case it couldn't answer.
-        if (!Live.Has(id) || Table.Find(id) is not { } known) return false;
-        if (known.State == MemberState.Alive) Accept(known with { State = MemberState.Suspect }, RecordSource.Gossip, now, outbox, [Own.Record.Id]);
-        else Corroborate(id, [Own.Record.Id], now, outbox);
-        if (isRefused) _suspicions.OnRefused(id, LiveCount, now, outbox);
+        if (!Live.Contains(id) || Table.Find(id) is not { } known) return false;
+        if (known.State == MemberState.Alive) Accept(known with { State = MemberState.Suspect }, RecordSource.Gossip, now, outbox, [Local.Record.Id]);
+        else ConfirmSuspicion(id, [Local.Record.Id], now, outbox);
+        if (isRefused) _suspicions.OnConnectionRefused(id, LiveCount, now, outbox);
         return known.State == MemberState.Alive;
     }
 
@@ -177,28 +177,28 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     public void OnSuspicionTimer(NodeTimer timer, Now now, Outbox outbox)
     {
         if (Table.Find(new NodeId(timer.Subject)) is not { State: MemberState.Suspect } known) return;
-        if (!_suspicions.HasRunOut(timer, LiveCount, Traffic.LastHeard(known.Id), IsolationDetector.IsDeaf(now), now, outbox, out var doubt)) TellDoubt(known, doubt, outbox);
+        if (!_suspicions.HasExpired(timer, LiveCount, LastHeard.TicksOf(known.Id), IsolationDetector.IsIsolated(now), now, outbox, out var doubt)) ReportDoubt(known, doubt, outbox);
         else Accept(known with { State = MemberState.Dead }, RecordSource.Gossip, now, outbox);
     }
 
-    private static void TellDoubt(MemberRecord known, DoubtReason? doubt, Outbox outbox)
+    private static void ReportDoubt(MemberRecord known, DoubtReason? doubt, Outbox outbox)
     {
         if (doubt is { } reason) outbox.Notify(new VoteWithheld(known.Id, known.Meta.Name, reason));
     }
 
     /// <summary>Replaces this node's own record and gossips it. The new record must be greater than the old record.</summary>
-    public void Become(MemberRecord own, Now now)
+    public void SetLocalRecord(MemberRecord own, Now now)
     {
-        Own.Record = own;
+        Local.Record = own;
         Table.Merge(own);
         if (Assertions.Enabled)
             Assertions.Check(Table.Find(own.Id) == own, "a new local record supersedes every known record of this node");
-        News.Offer(own);
-        NoteChange(now);
+        PendingUpdates.Enqueue(own);
+        RecordChange(now);
     }
 
     /// <summary>Announces again that this node is up. SWIM section 4.2 lets a member raise its incarnation at any time.</summary>
-    public void SayAnew(Now now) => Become(Own.Record with { Incarnation = Own.Record.Incarnation + 1 }, now);
+    public void RaiseIncarnation(Now now) => SetLocalRecord(Local.Record with { Incarnation = Local.Record.Incarnation + 1 }, now);
 
     /// <summary>Counts a dropped input, and notifies the operator at exponentially growing intervals.</summary>
     public void Reject(RejectReason reason, Outbox outbox)
@@ -216,17 +216,17 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     }
 
     /// <summary>Warns, with a rate limit, that two processes use the same ID.</summary>
-    public void NoteConflict(NodeId id, MemberMeta one, MemberMeta other, Now now, Outbox outbox) =>
-        _conflicts.Note(id, one, other, now, outbox);
+    public void ReportConflict(NodeId id, MemberMeta first, MemberMeta second, Now now, Outbox outbox) =>
+        _conflicts.Report(id, first, second, now, outbox);
 
     // Adds the reporters of an existing suspicion as confirmations. Only live members other than the suspect count.
-    private void Corroborate(NodeId id, ReadOnlySpan<NodeId> reporters, Now now, Outbox outbox)
+    private void ConfirmSuspicion(NodeId id, ReadOnlySpan<NodeId> reporters, Now now, Outbox outbox)
     {
         if (reporters.IsEmpty || Table.Find(id) is not { State: MemberState.Suspect } known) return;
-        if (_suspicions.Confirm(id, Credible(id, reporters), LiveCount, now, outbox)) News.Offer(known, _suspicions.ReportersOf(id).Span, isShort: true);
+        if (_suspicions.Confirm(id, CredibleReporters(id, reporters), LiveCount, now, outbox)) PendingUpdates.Enqueue(known, _suspicions.ReportersOf(id).Span, isShort: true);
     }
 
-    private NodeId[] Credible(NodeId suspect, ReadOnlySpan<NodeId> reporters)
+    private NodeId[] CredibleReporters(NodeId suspect, ReadOnlySpan<NodeId> reporters)
     {
         var credible = new List<NodeId>(reporters.Length);
         foreach (var reporter in reporters)
@@ -238,179 +238,179 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     }
 
     // Refutes any record of this node that is newer than, or conflicts with, its own record.
-    private Relation LearnOfSelf(in RecordView view, Now now, Outbox outbox)
+    private RecordRelation LearnOfSelf(in RecordView view, Now now, Outbox outbox)
     {
-        var own = Own.Record;
-        if (IsAbsurd(own.Standing, view.Standing))
+        var own = Local.Record;
+        if (IsImplausibleJump(own.Standing, view.Standing))
         {
             Reject(RejectReason.AbsurdJump, outbox);
-            return Relation.Same;
+            return RecordRelation.Same;
         }
 
         var relation = Table.Compare(view);
-        if (relation is Relation.Same or Relation.Older) return relation;
+        if (relation is RecordRelation.Same or RecordRelation.Older) return relation;
         if (IsOtherProcess(view, out var other))
         {
-            _conflicts.Note(own.Id, own.Meta, other, now, outbox);
+            _conflicts.Report(own.Id, own.Meta, other, now, outbox);
             if (!_conflicts.MayContest(now)) return relation;
         }
 
-        if (view.Standing.Epoch == own.Epoch && view.Standing.State is MemberState.Suspect or MemberState.Dead) Health.OnTrouble();
-        if (view.Standing.State == MemberState.Left) TellIfRemoved(view.Standing.Epoch, outbox);
-        Become(Own.Above(view.Standing, outbox), now);
+        if (view.Standing.Epoch == own.Epoch && view.Standing.State is MemberState.Suspect or MemberState.Dead) Health.Worsen();
+        if (view.Standing.State == MemberState.Left) ReportIfRemoved(view.Standing.Epoch, outbox);
+        SetLocalRecord(Local.Refute(view.Standing, outbox), now);
         return relation;
     }
 
-    private void TellIfRemoved(ulong epoch, Outbox outbox)
+    private void ReportIfRemoved(ulong epoch, Outbox outbox)
     {
-        if (epoch >= Own.Record.Meta.StateSince) outbox.Add(new DeclaredLeft(epoch));
+        if (epoch >= Local.Record.Meta.StateSince) outbox.Add(new DeclaredLeft(epoch));
     }
 
     // A record counts as left if its epoch was removed, or if it is from a later epoch that still uses the removed state.
-    private MemberRecord Bar(MemberRecord record)
+    private MemberRecord ApplyRemoval(MemberRecord record)
     {
-        var isBarred = record.State != MemberState.Left && _removed.TryGetValue(record.Id, out var epoch) && (record.Epoch <= epoch || record.Meta.StateSince <= epoch);
-        return isBarred ? record with { State = MemberState.Left } : record;
+        var isRemoved = record.State != MemberState.Left && _removedEpochByMember.TryGetValue(record.Id, out var epoch) && (record.Epoch <= epoch || record.Meta.StateSince <= epoch);
+        return isRemoved ? record with { State = MemberState.Left } : record;
     }
 
     // This node's earlier runs have lower epochs. So a live record that is newer than its own, and has another address, must come from
     // another process.
     private bool IsOtherProcess(in RecordView view, out MemberMeta other) =>
-        RecordCodec.TryDecodeMeta(view.Meta, out other) && view.Standing.State <= MemberState.Suspect && !other.HasAddressOf(Own.Record.Meta);
+        RecordCodec.TryDecodeMeta(view.Meta, out other) && view.Standing.State <= MemberState.Suspect && !other.HasAddressOf(Local.Record.Meta);
 
-    private RejectReason? WhyNot(MemberRecord? known, in RecordView view, Now now) => known switch
+    private RejectReason? FindRejectReason(MemberRecord? known, in RecordView view, Now now) => known switch
     {
-        null when IsFull && view.Standing.State != MemberState.Left && _departed.Oldest(now) == NodeId.None => RejectReason.TableFull,
-        _ when IsAbsurd(known?.Standing ?? default, view.Standing) => RejectReason.AbsurdJump,
+        null when IsFull && view.Standing.State != MemberState.Left && _departed.FindEvictable(now) == NodeId.None => RejectReason.TableFull,
+        _ when IsImplausibleJump(known?.Standing ?? default, view.Standing) => RejectReason.AbsurdJump,
         _ => null,
     };
 
-    private static bool IsAbsurd(Standing known, Standing told)
+    private static bool IsImplausibleJump(Standing known, Standing reported)
     {
-        if (told.Epoch < known.Epoch) return false;
-        var knownIncarnation = told.Epoch == known.Epoch ? known.Incarnation : 0;
-        return told.Epoch - known.Epoch > JumpMax || (told.Incarnation > knownIncarnation && told.Incarnation - knownIncarnation > JumpMax);
+        if (reported.Epoch < known.Epoch) return false;
+        var knownIncarnation = reported.Epoch == known.Epoch ? known.Incarnation : 0;
+        return reported.Epoch - known.Epoch > JumpMax || (reported.Incarnation > knownIncarnation && reported.Incarnation - knownIncarnation > JumpMax);
     }
 
     // A reported death of a live member counts only as a suspicion if it comes from a push-pull, or if this node has evidence against it.
-    private MemberRecord Filter(MemberRecord? known, MemberRecord told, RecordSource source, Now now)
+    private MemberRecord DowngradeUnreliableDeath(MemberRecord? known, MemberRecord reported, RecordSource source, Now now)
     {
-        if (told.State != MemberState.Dead || known is not { IsLive: true }) return told;
-        var isHearsay = source is RecordSource.PushPull or RecordSource.PushPullOfJoiner;
-        return isHearsay || (options.DoubtsItself && IsContradicted(known, told, source, now)) ? told with { State = MemberState.Suspect } : told;
+        if (reported.State != MemberState.Dead || known is not { IsLive: true }) return reported;
+        var isFromPushPull = source is RecordSource.PushPull or RecordSource.PushPullWhileJoining;
+        return isFromPushPull || (options.DoubtsItself && IsContradicted(known, reported, source, now)) ? reported with { State = MemberState.Suspect } : reported;
     }
 
     // Gossip reports a death, although the member has sent a packet within the last period. A member that announced its own shutdown is
     // believed.
-    private bool IsContradicted(MemberRecord known, MemberRecord told, RecordSource source, Now now) =>
-        source == RecordSource.Gossip && known.Epoch == told.Epoch && !told.Meta.IsDraining && Traffic.IsHeardSince(told.Id, now.Ticks - options.ProtocolPeriod.Ticks);
+    private bool IsContradicted(MemberRecord known, MemberRecord reported, RecordSource source, Now now) =>
+        source == RecordSource.Gossip && known.Epoch == reported.Epoch && !reported.Meta.IsDraining && LastHeard.WasHeardSince(reported.Id, now.Ticks - options.ProtocolPeriod.Ticks);
 
     // Merges another member's record, and updates everything that depends on the table.
     private void Accept(MemberRecord record, RecordSource source, Now now, Outbox outbox, ReadOnlySpan<NodeId> reporters = default)
     {
-        if (Assertions.Enabled) Assertions.Check(record.Id != Own.Record.Id, "only this node itself changes its own record");
+        if (Assertions.Enabled) Assertions.Check(record.Id != Local.Record.Id, "only this node itself changes its own record");
         var known = Table.Find(record.Id);
         if (known is not null && known.Standing == record.Standing && !known.Meta.HasAddressOf(record.Meta))
-            _conflicts.Note(record.Id, known.Meta, record.Meta, now, outbox);
-        if (known is null && !MakeRoom(record, now)) return;
+            _conflicts.Report(record.Id, known.Meta, record.Meta, now, outbox);
+        if (known is null && !TryMakeSpaceFor(record, now)) return;
         var fingerprint = Table.Fingerprint;
         if (!Table.Merge(record)) return;
-        if (Table.Fingerprint != fingerprint) NoteChange(now);
+        if (Table.Fingerprint != fingerprint) RecordChange(now);
         if (known?.State == MemberState.Left) _departed.Remove(record.Id);
-        if (record.State == MemberState.Left) _departed.Add(record.Id, wasKnown: known is not null && !_removed.ContainsKey(record.Id), now);
+        if (record.State == MemberState.Left) _departed.Add(record.Id, wasKnown: known is not null && !_removedEpochByMember.ContainsKey(record.Id), now);
         if (record.State == MemberState.Dead) LastDeathTicks = now.Ticks;
-        if (known is not null) Judge(known, record, now);
-        Sort(record);
+        if (known is not null) UpdatePeerStatistics(known, record, now);
+        UpdatePeerSets(record);
         if (record.State == MemberState.Suspect) OnSuspect(record.Id, reporters, now, outbox);
         else _suspicions.End(record.Id);
         if (Assertions.Enabled)
-            Assertions.Check(_suspicions.Count <= Live.Count + Foreign.Count, "suspicions run only for members that are up");
-        if (known is not null || source != RecordSource.PushPullOfJoiner) News.Offer(record, _suspicions.ReportersOf(record.Id).Span, isShort: IsOfSameLife(known, record.Standing) && known!.Meta == record.Meta);
+            Assertions.Check(_suspicions.Count <= Live.Count + Incompatible.Count, "suspicions run only for members that are up");
+        if (known is not null || source != RecordSource.PushPullWhileJoining) PendingUpdates.Enqueue(record, _suspicions.ReportersOf(record.Id).Span, isShort: HasSameIncarnation(known, record.Standing) && known!.Meta == record.Meta);
         // A member that is already suspect when it is first seen has still joined.
-        if (record.State == MemberState.Suspect && known?.Epoch != record.Epoch) outbox.Notify(JoinOf(record));
+        if (record.State == MemberState.Suspect && known?.Epoch != record.Epoch) outbox.Notify(JoinNoticeOf(record));
         if (NoticeOf(known, record) is { } notice) outbox.Notify(notice);
-        if (record.IsLive && known?.Epoch != record.Epoch && !Understands(record)) outbox.Notify(new NoCommonVersion(record.Meta.GrpcAddress, Versions, record.Meta.Versions));
+        if (record.IsLive && known?.Epoch != record.Epoch && !IsCompatible(record)) outbox.Notify(new NoCommonVersion(record.Meta.GrpcAddress, Versions, record.Meta.Versions));
     }
 
     private bool IsFull => Table.Count >= options.MembersMax;
 
     // Deletes the record of a member that has left if the table is full. A record that is itself left never displaces another, because it
     // was either deleted here before or doesn't matter.
-    private bool MakeRoom(MemberRecord newcomer, Now now)
+    private bool TryMakeSpaceFor(MemberRecord newcomer, Now now)
     {
         if (!IsFull) return true;
-        var oldest = _departed.Oldest(now);
+        var oldest = _departed.FindEvictable(now);
         if (newcomer.State == MemberState.Left || oldest == NodeId.None) return false;
         _departed.Remove(oldest);
         Table.Forget(oldest);
-        Traffic.Forget(oldest);
+        LastHeard.Forget(oldest);
         return true;
     }
 
-    private bool Understands(MemberRecord record) => Versions.Meets(record.Meta.Versions);
+    private bool IsCompatible(MemberRecord record) => Versions.Meets(record.Meta.Versions);
 
-    private static bool IsOfSameLife(MemberRecord? known, Standing standing) => known is not null && (known.Epoch, known.Incarnation) == (standing.Epoch, standing.Incarnation);
+    private static bool HasSameIncarnation(MemberRecord? known, Standing standing) => known is not null && (known.Epoch, known.Incarnation) == (standing.Epoch, standing.Incarnation);
 
     private void OnSuspect(NodeId id, ReadOnlySpan<NodeId> reporters, Now now, Outbox outbox)
     {
-        _suspicions.Start(id, Credible(id, reporters), LiveCount, Timeouts.PenaltyOf(id, now), now, outbox);
-        if (options.SuspicionChecks > 0 && !reporters.Contains(Own.Record.Id) && prng.Next(LiveCount) < options.SuspicionChecks) ToCheck.Add(id);
+        _suspicions.Start(id, CredibleReporters(id, reporters), LiveCount, Timeouts.PenaltyOf(id, now), now, outbox);
+        if (options.SuspicionChecks > 0 && !reporters.Contains(Local.Record.Id) && prng.Next(LiveCount) < options.SuspicionChecks) PendingChecks.Add(id);
     }
 
-    private void NoteChange(Now now)
+    private void RecordChange(Now now)
     {
         LastChangeTicks = now.Ticks;
-        spread.OnChange(now);
+        gossipLatency.OnChange(now);
     }
 
     // A member that returns in the same epoch was falsely suspected. A member that really stopped returns with a new epoch, and its
     // statistics start over.
-    private void Judge(MemberRecord before, MemberRecord after, Now now)
+    private void UpdatePeerStatistics(MemberRecord before, MemberRecord after, Now now)
     {
         if (before.Epoch != after.Epoch || after.State == MemberState.Left)
         {
             Timeouts.Forget(after.Id);
             Distances.Forget(after.Id);
         }
-        else if (after.State == MemberState.Alive && before.State is MemberState.Suspect or MemberState.Dead) Timeouts.OnMistake(after.Id, now);
+        else if (after.State == MemberState.Alive && before.State is MemberState.Suspect or MemberState.Dead) Timeouts.OnFalseSuspicion(after.Id, now);
     }
 
-    private void Sort(MemberRecord record)
+    private void UpdatePeerSets(MemberRecord record)
     {
         // Dead members are probed whatever versions they supported, because they may return, or be found behind a partition, with another
         // release.
         Dead.Set(record.Id, record.State == MemberState.Dead);
-        var isPeer = record.IsLive && Understands(record);
-        Foreign.Set(record.Id, record.IsLive && !isPeer);
+        var isPeer = record.IsLive && IsCompatible(record);
+        Incompatible.Set(record.Id, record.IsLive && !isPeer);
         if (!Live.Set(record.Id, isPeer)) return;
-        if (isPeer) Order.Add(record.Id);
-        else Order.Remove(record.Id);
+        if (isPeer) ProbeOrder.Add(record.Id);
+        else ProbeOrder.Remove(record.Id);
     }
 
-    private static MemberJoined JoinOf(MemberRecord member) => new(member.Id, member.Meta.Name, member.Epoch);
+    private static MemberJoined JoinNoticeOf(MemberRecord member) => new(member.Id, member.Meta.Name, member.Epoch);
 
-    private Notice? NoticeOf(MemberRecord? before, MemberRecord now) => now.State switch
+    private Notice? NoticeOf(MemberRecord? before, MemberRecord after) => after.State switch
     {
-        MemberState.Left when _removed.TryGetValue(now.Id, out var epoch) => new MemberForgotten(now.Id, now.Meta.Name, epoch),
-        MemberState.Left => new MemberLeft(now.Id, now.Meta.Name),
-        MemberState.Dead => new MemberDied(now.Id, now.Meta.Name, now.Incarnation),
-        MemberState.Suspect => new MemberSuspected(now.Id, now.Meta.Name, now.Incarnation),
-        _ when before?.Epoch != now.Epoch => JoinOf(now),
-        _ when before.State != MemberState.Alive => new MemberRefuted(now.Id, now.Meta.Name, now.Incarnation, before.State),
+        MemberState.Left when _removedEpochByMember.TryGetValue(after.Id, out var epoch) => new MemberForgotten(after.Id, after.Meta.Name, epoch),
+        MemberState.Left => new MemberLeft(after.Id, after.Meta.Name),
+        MemberState.Dead => new MemberDied(after.Id, after.Meta.Name, after.Incarnation),
+        MemberState.Suspect => new MemberSuspected(after.Id, after.Meta.Name, after.Incarnation),
+        _ when before?.Epoch != after.Epoch => JoinNoticeOf(after),
+        _ when before.State != MemberState.Alive => new MemberRefuted(after.Id, after.Meta.Name, after.Incarnation, before.State),
         _ => null,
     };
 
-    private void Meet(MembersSnapshot met)
+    private void StartConverged(MembersSnapshot members)
     {
-        Invariant.Holds(met.Members.TryGetValue(Own.Record.Id, out var own) && own == Own.Record, "a node knows itself");
-        Invariant.Holds(met.Members.Values.All(static member => member.State == MemberState.Alive), "known members are alive");
-        Table.Begin(met);
-        foreach (var id in met.Members.Keys) if (id != Own.Record.Id) Live.Set(id, isIn: true);
-        Order.Fill(Live);
+        Invariant.Holds(members.Members.TryGetValue(Local.Record.Id, out var own) && own == Local.Record, "a node knows itself");
+        Invariant.Holds(members.Members.Values.All(static member => member.State == MemberState.Alive), "known members are alive");
+        Table.InitializeFrom(members);
+        foreach (var id in members.Members.Keys) if (id != Local.Record.Id) Live.Set(id, isMember: true);
+        ProbeOrder.Fill(Live);
     }
 
     // Unchanged metadata is reused instead of decoded again, because most updates change only the state.
-    private static bool TryMetaOf(in RecordView view, MemberRecord? known, out MemberMeta meta)
+    private static bool TryGetMeta(in RecordView view, MemberRecord? known, out MemberMeta meta)
     {
         if (known is null || !(view.Meta.IsEmpty || known.MetaBytes.SequenceEqual(view.Meta.Span))) return RecordCodec.TryDecodeMeta(view.Meta, out meta);
         meta = known.Meta;

@@ -25,55 +25,55 @@ public static class PacketHeader
     public const byte SealedFlag = 1;
 
     private const ushort Magic = 0x5357;
-    private const int VersionAt = 2;
-    private const int ClusterAt = 5;
+    private const int VersionOffset = 2;
+    private const int ClusterIdOffset = 5;
 
     // No real message has this version. It marks a response that contains only the range of versions that its sender supports.
     private const byte VersionsOnly = 0;
 
     /// <summary>Returns the version of a message whose header has been validated.</summary>
-    internal static byte VersionOf(ReadOnlySpan<byte> packet) => packet[VersionAt];
+    internal static byte VersionOf(ReadOnlySpan<byte> packet) => packet[VersionOffset];
 
     /// <summary>Creates the response to a push-pull in an unsupported version. Every version can read this response.</summary>
-    internal static byte[] VersionsAnswer(PacketVersions versions, ulong clusterId)
+    internal static byte[] CreateVersionsResponse(PacketVersions versions, ulong clusterId)
     {
-        var answer = new byte[Length + 2];
-        Write(answer, VersionsOnly, clusterId);
-        (answer[Length], answer[Length + 1]) = (versions.Oldest, versions.Newest);
-        return answer;
+        var response = new byte[Length + 2];
+        Write(response, VersionsOnly, clusterId);
+        (response[Length], response[Length + 1]) = (versions.Oldest, versions.Newest);
+        return response;
     }
 
-    /// <summary>Decodes the output of <see cref="VersionsAnswer"/>, or returns null for any other message.</summary>
-    internal static PacketVersions? VersionsIn(ReadOnlySpan<byte> answer, ulong clusterId)
+    /// <summary>Decodes the output of <see cref="CreateVersionsResponse"/>, or returns null for any other message.</summary>
+    internal static PacketVersions? TryReadVersionsResponse(ReadOnlySpan<byte> response, ulong clusterId)
     {
-        if (answer.Length != Length + 2 || !answer.StartsWith(VersionsAnswer(default, clusterId).AsSpan(0, Length))) return null;
-        var versions = new PacketVersions(answer[Length], answer[Length + 1]);
+        if (response.Length != Length + 2 || !response.StartsWith(CreateVersionsResponse(default, clusterId).AsSpan(0, Length))) return null;
+        var versions = new PacketVersions(response[Length], response[Length + 1]);
         return versions.IsRange ? versions : null;
     }
 
     internal static void Write(Span<byte> header, byte version, ulong clusterId)
     {
         BinaryPrimitives.WriteUInt16BigEndian(header, Magic);
-        header[VersionAt] = version;
+        header[VersionOffset] = version;
         header[FlagsAt] = 0;
         header[KeyIdAt] = 0;
-        BinaryPrimitives.WriteUInt64BigEndian(header[ClusterAt..], clusterId);
+        BinaryPrimitives.WriteUInt64BigEndian(header[ClusterIdOffset..], clusterId);
     }
 
     /// <summary>
     /// Returns the reason to reject <paramref name="packet"/>, or null if it is for this cluster and in a supported format. A node accepts
     /// either only encrypted or only unencrypted packets.
     /// </summary>
-    internal static RejectReason? Check(ReadOnlySpan<byte> packet, PacketVersions versions, ulong clusterId, int bytesMax, bool isSealed = false) => packet switch
+    internal static RejectReason? Validate(ReadOnlySpan<byte> packet, PacketVersions versions, ulong clusterId, int bytesMax, bool expectsEncryption = false) => packet switch
     {
         { Length: < Length } => RejectReason.TooShort,
         _ when packet.Length > bytesMax => RejectReason.TooLarge,
         _ when BinaryPrimitives.ReadUInt16BigEndian(packet) != Magic => RejectReason.NotOurs,
-        _ when BinaryPrimitives.ReadUInt64BigEndian(packet[ClusterAt..]) != clusterId => RejectReason.ForeignCluster,
-        _ when !versions.Has(packet[VersionAt]) => RejectReason.OtherVersion,
+        _ when BinaryPrimitives.ReadUInt64BigEndian(packet[ClusterIdOffset..]) != clusterId => RejectReason.ForeignCluster,
+        _ when !versions.Has(packet[VersionOffset]) => RejectReason.OtherVersion,
         _ when packet[FlagsAt] > SealedFlag || (packet[FlagsAt] == 0 && packet[KeyIdAt] != 0) => RejectReason.UnknownFormat,
-        _ when packet[FlagsAt] == SealedFlag && !isSealed => RejectReason.Sealed,
-        _ when packet[FlagsAt] == 0 && isSealed => RejectReason.Plain,
+        _ when packet[FlagsAt] == SealedFlag && !expectsEncryption => RejectReason.Sealed,
+        _ when packet[FlagsAt] == 0 && expectsEncryption => RejectReason.Plain,
         _ => null,
     };
 }

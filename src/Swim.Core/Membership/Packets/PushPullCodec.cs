@@ -69,17 +69,17 @@ internal sealed class PushPullCodec(ulong clusterId, int membersMax, PacketVersi
     {
         head = default;
         records.Clear();
-        if (PacketHeader.Check(body.Span, _versions, clusterId, BodyBytesMax) is { } reason) return reason;
+        if (PacketHeader.Validate(body.Span, _versions, clusterId, BodyBytesMax) is { } reason) return reason;
         try
         {
             var reader = new MessagePackReader(body[PacketHeader.Length..]);
             head = ReadHead(ref reader);
             SwimCodec.ReadRecords(ref reader, records, membersMax + 1);
             head = head with { Groups = ReadGroups(ref reader) };
-            var isWhole = reader.End && records.Count > 0 && records[0].Id == head.From;
-            return isWhole ? null : RejectReason.Malformed;
+            var isValid = reader.End && records.Count > 0 && records[0].Id == head.From;
+            return isValid ? null : RejectReason.Malformed;
         }
-        catch (Exception thrown) when (Malformed.Covers(thrown))
+        catch (Exception exception) when (Malformed.IsParseError(exception))
         {
             return RejectReason.Malformed;
         }
@@ -87,16 +87,16 @@ internal sealed class PushPullCodec(ulong clusterId, int membersMax, PacketVersi
 
     private static PushPullHead ReadHead(ref MessagePackReader reader)
     {
-        Malformed.Unless(reader.ReadArrayHeader() == Fields, "a push-pull has six fields");
+        Malformed.ThrowUnless(reader.ReadArrayHeader() == Fields, "a push-pull has six fields");
         var head = new PushPullHead(new NodeId(reader.ReadUInt64()), reader.ReadUInt64(), reader.ReadByte(), reader.ReadUInt64());
-        Malformed.Unless(head.Round is 1 or 2, "a push-pull has two rounds");
+        Malformed.ThrowUnless(head.Round is 1 or 2, "a push-pull has two rounds");
         return head;
     }
 
     private static ReadOnlyMemory<byte> ReadGroups(ref MessagePackReader reader)
     {
         var groups = reader.ReadBytes();
-        Malformed.Unless(groups is { IsSingleSegment: true, Length: <= TableGroups.CountMax * TableGroups.SumBytes }, "groups are a byte string");
+        Malformed.ThrowUnless(groups is { IsSingleSegment: true, Length: <= TableGroups.CountMax * TableGroups.SumBytes }, "groups are a byte string");
         return groups!.Value.First;
     }
 }

@@ -46,10 +46,10 @@ internal static class RecordCodec
     private const int MetaFields = 17;
 
     /// <summary>
-    /// Encodes a record. Its metadata takes up the end of the result, from <paramref name="metaAt"/> on. <see cref="MemberRecord.Bytes"/>
+    /// Encodes a record. Its metadata takes up the end of the result, from <paramref name="metaOffset"/> on. <see cref="MemberRecord.Bytes"/>
     /// caches the result.
     /// </summary>
-    public static byte[] Encode(MemberRecord record, out int metaAt)
+    public static byte[] Encode(MemberRecord record, out int metaOffset)
     {
         var buffer = new ArrayBufferWriter<byte>(128);
         var writer = new MessagePackWriter(buffer);
@@ -61,7 +61,7 @@ internal static class RecordCodec
         var meta = EncodeMeta(record.Meta);
         writer.Write(meta);
         writer.Flush();
-        metaAt = buffer.WrittenCount - meta.Length;
+        metaOffset = buffer.WrittenCount - meta.Length;
         return buffer.WrittenSpan.ToArray();
     }
 
@@ -95,8 +95,8 @@ internal static class RecordCodec
     {
         var buffer = new ArrayBufferWriter<byte>(96);
         var writer = new MessagePackWriter(buffer);
-        var fields = FieldsOf(meta);
-        writer.WriteArrayHeader(fields + meta.Later.Count);
+        var fields = CountFields(meta);
+        writer.WriteArrayHeader(fields + meta.Unknown.Count);
         writer.Write(meta.Name);
         writer.Write(meta.Host);
         writer.Write(meta.GrpcPort);
@@ -114,14 +114,14 @@ internal static class RecordCodec
         if (fields >= MetaFieldsToLevel) writer.Write(meta.Level);
         if (fields >= MetaFieldsToCentreShare) writer.Write(meta.CentreShare);
         if (fields >= MetaFields) writer.Write(meta.IsEphemeral);
-        if (meta.Later.Count > 0) writer.WriteRaw(Convert.FromBase64String(meta.Later.Base64));
+        if (meta.Unknown.Count > 0) writer.WriteRaw(Convert.FromBase64String(meta.Unknown.Base64));
         writer.Flush();
         return buffer.WrittenSpan.ToArray();
     }
 
     // Trailing fields with default values are left out, so a node that uses no newer feature has the same encoding as in earlier releases.
-    private static int FieldsOf(MemberMeta meta) =>
-        meta.IsEphemeral || meta.Later.Count > 0 ? MetaFields
+    private static int CountFields(MemberMeta meta) =>
+        meta.IsEphemeral || meta.Unknown.Count > 0 ? MetaFields
         : meta.CentreShare > 0 ? MetaFieldsToCentreShare
         : meta.Level > 0 ? MetaFieldsToLevel
         : meta.Versions != PacketVersions.Unsaid ? MetaFieldsToVersions
@@ -133,24 +133,24 @@ internal static class RecordCodec
         : MetaFieldsToCapabilities;
 
     /// <summary>
-    /// Reads one record without decoding its metadata. Invalid input throws an exception that <see cref="Malformed.Covers"/> recognizes.
+    /// Reads one record without decoding its metadata. Invalid input throws an exception that <see cref="Malformed.IsParseError"/> recognizes.
     /// </summary>
     public static RecordView Read(ref MessagePackReader reader)
     {
         var fields = reader.ReadArrayHeader();
-        Malformed.Unless(fields is RecordFields or RecordFields + 1, "a record has five fields or six");
+        Malformed.ThrowUnless(fields is RecordFields or RecordFields + 1, "a record has five fields or six");
         var id = new NodeId(reader.ReadUInt64());
         var standing = new Standing(reader.ReadUInt64(), reader.ReadUInt64(), (MemberState)reader.ReadByte());
         var meta = reader.ReadBytes();
-        Malformed.Unless(id != NodeId.None && standing.State <= MemberState.Left, "a record names a member and a state");
-        Malformed.Unless(meta is { IsSingleSegment: true, Length: <= MemberMeta.BytesMax }, "metadata is a short byte string");
+        Malformed.ThrowUnless(id != NodeId.None && standing.State <= MemberState.Left, "a record names a member and a state");
+        Malformed.ThrowUnless(meta is { IsSingleSegment: true, Length: <= MemberMeta.BytesMax }, "metadata is a short byte string");
         return new RecordView(id, standing, meta!.Value.First) { Reporters = fields > RecordFields ? ReadReporters(ref reader) : default };
     }
 
     private static NodeId[] ReadReporters(ref MessagePackReader reader)
     {
         var count = reader.ReadArrayHeader();
-        Malformed.Unless(count <= ReportersMax, "an update names a few reporters");
+        Malformed.ThrowUnless(count <= ReportersMax, "an update names a few reporters");
         var reporters = new NodeId[count];
         for (var i = 0; i < count; i++) reporters[i] = new NodeId(reader.ReadUInt64());
         return reporters;
@@ -166,7 +166,7 @@ internal static class RecordCodec
             meta = ReadMeta(ref reader);
             return reader.End && !meta.Validate().Any();
         }
-        catch (Exception thrown) when (Malformed.Covers(thrown))
+        catch (Exception exception) when (Malformed.IsParseError(exception))
         {
             return false;
         }
@@ -175,7 +175,7 @@ internal static class RecordCodec
     private static MemberMeta ReadMeta(ref MessagePackReader reader)
     {
         var fields = reader.ReadArrayHeader();
-        Malformed.Unless(fields >= MetaFieldsMin, "metadata has seven fields or more");
+        Malformed.ThrowUnless(fields >= MetaFieldsMin, "metadata has seven fields or more");
         var meta = new MemberMeta(
             ReadString(ref reader), ReadString(ref reader), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32(), ReadString(ref reader), reader.ReadInt32());
         if (fields >= MetaFieldsToCapabilities) meta = meta with { Capabilities = ReadString(ref reader) };
@@ -188,14 +188,14 @@ internal static class RecordCodec
         if (fields >= MetaFieldsToLevel) meta = meta with { Level = reader.ReadInt32() };
         if (fields >= MetaFieldsToCentreShare) meta = meta with { CentreShare = reader.ReadInt32() };
         if (fields >= MetaFields) meta = meta with { IsEphemeral = reader.ReadBoolean() };
-        return fields > MetaFields ? meta with { Later = ReadLater(ref reader, fields - MetaFields) } : meta;
+        return fields > MetaFields ? meta with { Unknown = ReadUnknownFields(ref reader, fields - MetaFields) } : meta;
     }
 
-    private static LaterFields ReadLater(ref MessagePackReader reader, int count)
+    private static UnknownFields ReadUnknownFields(ref MessagePackReader reader, int count)
     {
         var start = reader.Position;
         for (var field = 0; field < count; field++) Malformed.Skip(ref reader);
-        return new LaterFields(count, Convert.ToBase64String(reader.Sequence.Slice(start, reader.Position).ToArray()));
+        return new UnknownFields(count, Convert.ToBase64String(reader.Sequence.Slice(start, reader.Position).ToArray()));
     }
 
     private static PacketVersions ReadVersions(ref MessagePackReader reader)
@@ -207,7 +207,7 @@ internal static class RecordCodec
     private static string ReadString(ref MessagePackReader reader, int bytesMax = MemberMeta.StringBytesMax)
     {
         var bytes = reader.ReadStringSequence();
-        Malformed.Unless(bytes?.Length <= bytesMax, "a string of metadata is short");
+        Malformed.ThrowUnless(bytes?.Length <= bytesMax, "a string of metadata is short");
         return Encoding.UTF8.GetString(bytes!.Value);
     }
 }

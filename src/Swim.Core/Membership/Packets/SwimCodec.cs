@@ -9,7 +9,7 @@ namespace Swim.Core.Membership;
 /// fingerprint, ring, [record, …]]</c>. An ack can have the sender's coordinate as an eighth field. Packets are encrypted if the host has
 /// provided an <c>IPacketSeal</c>. An instance reuses its buffer, so it must be used by one thread only.
 /// </summary>
-internal sealed class SwimCodec(ulong clusterId, IPacketSeal? seal = null, PacketVersions? versions = null)
+internal sealed class SwimCodec(ulong clusterId, IPacketSeal? encryption = null, PacketVersions? versions = null)
 {
     /// <summary>The maximum size of a packet, including any encryption overhead.</summary>
     public const int PacketBytesMax = PacketHeader.PacketBytesMax;
@@ -24,14 +24,14 @@ internal sealed class SwimCodec(ulong clusterId, IPacketSeal? seal = null, Packe
 
     private readonly ArrayBufferWriter<byte> _buffer = new(PacketBytesMax);
     private readonly PacketVersions _versions = versions ?? PacketVersions.Spoken;
-    private readonly int _plainBytesMax = PacketBytesMax - (seal?.OverheadBytes ?? 0);
+    private readonly int _plainBytesMax = PacketBytesMax - (encryption?.OverheadBytes ?? 0);
 
     /// <summary>
     /// The space for member records in one packet, after the header, the largest possible fixed fields and the encryption overhead.
     /// </summary>
-    public int RumourBytesMax => _plainBytesMax - PacketHeader.Length - FixedBytesMax;
+    public int RecordBytesMax => _plainBytesMax - PacketHeader.Length - FixedBytesMax;
 
-    public byte[] Encode(in SwimMessage message, List<byte[]> rumours, byte version = PacketVersions.First)
+    public byte[] Encode(in SwimMessage message, List<byte[]> records, byte version = PacketVersions.First)
     {
         _buffer.ResetWrittenCount();
         PacketHeader.Write(_buffer.GetSpan(PacketHeader.Length), version, clusterId);
@@ -44,41 +44,41 @@ internal sealed class SwimCodec(ulong clusterId, IPacketSeal? seal = null, Packe
         writer.Write(message.Target.Value);
         writer.Write(message.Fingerprint);
         writer.Write(message.Ring);
-        writer.WriteArrayHeader(rumours.Count);
-        foreach (var rumour in rumours) writer.WriteRaw(rumour);
+        writer.WriteArrayHeader(records.Count);
+        foreach (var record in records) writer.WriteRaw(record);
         if (!message.Coordinate.IsEmpty) writer.Write(message.Coordinate.Span);
         writer.Flush();
         Invariant.Holds(_buffer.WrittenCount <= _plainBytesMax, "a packet is never longer than its bound");
-        return seal is null ? _buffer.WrittenSpan.ToArray() : seal.Seal(_buffer.WrittenSpan);
+        return encryption is null ? _buffer.WrittenSpan.ToArray() : encryption.Seal(_buffer.WrittenSpan);
     }
 
     /// <summary>
-    /// Decodes a whole packet before any of it is used. Returns null on success, and <paramref name="rumours"/> then refers to the packet's
+    /// Decodes a whole packet before any of it is used. Returns null on success, and <paramref name="records"/> then refers to the packet's
     /// buffer.
     /// </summary>
-    public RejectReason? Decode(ReadOnlyMemory<byte> packet, out SwimMessage message, List<RecordView> rumours)
+    public RejectReason? Decode(ReadOnlyMemory<byte> packet, out SwimMessage message, List<RecordView> records)
     {
         message = default;
-        rumours.Clear();
-        if (PacketHeader.Check(packet.Span, _versions, clusterId, PacketBytesMax, seal is not null) is { } reason) return reason;
+        records.Clear();
+        if (PacketHeader.Validate(packet.Span, _versions, clusterId, PacketBytesMax, encryption is not null) is { } reason) return reason;
         ReadOnlyMemory<byte> body;
-        if (seal is null) body = packet[PacketHeader.Length..];
-        else if (seal.Open(packet.Span, out body) is { } refusal) return refusal;
-        return Read(body, out message, rumours);
+        if (encryption is null) body = packet[PacketHeader.Length..];
+        else if (encryption.Open(packet.Span, out body) is { } decryptionError) return decryptionError;
+        return Read(body, out message, records);
     }
 
-    private static RejectReason? Read(ReadOnlyMemory<byte> body, out SwimMessage message, List<RecordView> rumours)
+    private static RejectReason? Read(ReadOnlyMemory<byte> body, out SwimMessage message, List<RecordView> records)
     {
         message = default;
         try
         {
             var reader = new MessagePackReader(body);
-            message = ReadFixed(ref reader, out var hasCoordinate);
-            ReadRecords(ref reader, rumours, int.MaxValue);
+            message = ReadFixedFields(ref reader, out var hasCoordinate);
+            ReadRecords(ref reader, records, int.MaxValue);
             if (hasCoordinate) message = message with { Coordinate = ReadCoordinate(ref reader) };
             return reader.End ? null : RejectReason.Malformed;
         }
-        catch (Exception thrown) when (Malformed.Covers(thrown))
+        catch (Exception exception) when (Malformed.IsParseError(exception))
         {
             return RejectReason.Malformed;
         }
@@ -88,28 +88,28 @@ internal sealed class SwimCodec(ulong clusterId, IPacketSeal? seal = null, Packe
     public static void ReadRecords(ref MessagePackReader reader, List<RecordView> records, int countMax)
     {
         var count = reader.ReadArrayHeader();
-        Malformed.Unless(count <= countMax, "a list of records is not longer than the table");
+        Malformed.ThrowUnless(count <= countMax, "a list of records is not longer than the table");
         for (; count > 0; count--) records.Add(RecordCodec.Read(ref reader));
     }
 
     private static ReadOnlyMemory<byte> ReadCoordinate(ref MessagePackReader reader)
     {
         var bytes = reader.ReadBytes();
-        Malformed.Unless(bytes is { Length: > 0 and <= CoordinateBytesMax }, "a coordinate is short");
+        Malformed.ThrowUnless(bytes is { Length: > 0 and <= CoordinateBytesMax }, "a coordinate is short");
         return bytes.Value.First;
     }
 
-    private static SwimMessage ReadFixed(ref MessagePackReader reader, out bool hasCoordinate)
+    private static SwimMessage ReadFixedFields(ref MessagePackReader reader, out bool hasCoordinate)
     {
         var fields = reader.ReadArrayHeader();
-        Malformed.Unless(fields is Fields or Fields + 1, "a packet has seven fields, or eight with a coordinate");
+        Malformed.ThrowUnless(fields is Fields or Fields + 1, "a packet has seven fields, or eight with a coordinate");
         hasCoordinate = fields > Fields;
         var kind = (SwimMessageKind)reader.ReadByte();
-        Malformed.Unless(kind <= SwimMessageKind.Recusal, "a packet is of a known kind");
+        Malformed.ThrowUnless(kind <= SwimMessageKind.Recusal, "a packet is of a known kind");
         var message = new SwimMessage(
             kind, new NodeId(reader.ReadUInt64()), reader.ReadUInt64(), new NodeId(reader.ReadUInt64()), reader.ReadUInt64())
         { Ring = reader.ReadUInt32() };
-        Malformed.Unless(message.From != NodeId.None, "a packet names its sender");
+        Malformed.ThrowUnless(message.From != NodeId.None, "a packet names its sender");
         return message;
     }
 }

@@ -57,12 +57,12 @@ public sealed class BucketMap
         for (var i = 1; i < sorted.Length; i++) Invariant.Holds(sorted[i - 1].Id != sorted[i].Id, "a member stands on the ring once");
         var ring = HashRing.Build(clusterId, sorted);
         var perBucket = Math.Min(replicas, sorted.Length);
-        var zones = new Zones(sorted, perBucket);
+        var zones = new ZoneSpread(sorted, perBucket);
         var shares = FairShares.Of(zones, Array.ConvertAll(sorted, static member => member.EffectiveWeight), perBucket);
-        var placed = BoundedOwners.Place(clusterId, ring, zones, sorted, perBucket, shares);
+        var ownerIndexes = BoundedLoadPlacement.Place(clusterId, ring, zones, sorted, perBucket, shares);
         var centre = Array.FindIndex(sorted, static member => member.CentreShare > 0);
-        if (centre >= 0) Ring.Centre.PutFirst(sorted, centre, placed, perBucket);
-        return new BucketMap(ring, sorted, shares, PlaceAll(sorted, perBucket, placed), perBucket, FingerprintOf(clusterId, sorted, replicas))
+        if (centre >= 0) Ring.Centre.PutFirst(sorted, centre, ownerIndexes, perBucket);
+        return new BucketMap(ring, sorted, shares, ToOwnerIds(sorted, perBucket, ownerIndexes), perBucket, FingerprintOf(clusterId, sorted, replicas))
         {
             Centre = centre >= 0 ? sorted[centre] : null,
         };
@@ -80,7 +80,7 @@ public sealed class BucketMap
     /// Returns the maximum number of buckets for the member at this index of <see cref="Members"/>. That is 1.10 times the share that its
     /// weight gives it, or more if the spread over zones requires it.
     /// </summary>
-    public int BoundOf(int member) => FairShares.BoundOf(_shares.OfNode[member]);
+    public int BoundOf(int member) => FairShares.BoundOf(_shares.ByMember[member]);
 
     /// <summary>
     /// Returns the bound that the member would have if zones were ignored: ceil(1.10 × buckets × replicas / members), adjusted by weight. A
@@ -130,26 +130,26 @@ public sealed class BucketMap
     public NodeId Next(ulong keyHash, Func<NodeId, bool> eligible) => Walk(keyHash, eligible);
 
     // Visits each node once in ring order, and returns the first node that satisfies `shouldStop`, or `NodeId.None`.
-    private NodeId Walk(ulong position, Func<NodeId, bool> stopHere)
+    private NodeId Walk(ulong position, Func<NodeId, bool> shouldStop)
     {
         if (_members.Length == 0) return NodeId.None;
         var visited = new bool[_members.Length];
         var start = _ring.FirstAt(position);
-        for (int steps = 0, left = _members.Length; left > 0; steps++)
+        for (int steps = 0, remaining = _members.Length; remaining > 0; steps++)
         {
             var node = _ring.NodeAt(start, steps);
             if (visited[node]) continue;
             visited[node] = true;
-            left--;
-            if (stopHere(_members[node].Id)) return _members[node].Id;
+            remaining--;
+            if (shouldStop(_members[node].Id)) return _members[node].Id;
         }
         return NodeId.None;
     }
 
-    private static NodeId[] PlaceAll(RingMember[] members, int perBucket, int[] placed)
+    private static NodeId[] ToOwnerIds(RingMember[] members, int perBucket, int[] ownerIndexes)
     {
         var owners = new NodeId[Buckets.CountOfAll * perBucket];
-        for (var i = 0; i < placed.Length; i++) owners[i] = members[placed[i]].Id;
+        for (var i = 0; i < ownerIndexes.Length; i++) owners[i] = members[ownerIndexes[i]].Id;
         // The system bucket has the same home owners as bucket 0.
         owners.AsSpan(0, perBucket).CopyTo(owners.AsSpan(Buckets.System * perBucket));
         return owners;

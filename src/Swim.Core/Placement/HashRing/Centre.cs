@@ -25,21 +25,21 @@ public static class Centre
         var buckets = Buckets.Count * Math.Min(members[centre].CentreShare, ShareOfAll) / ShareOfAll;
         for (var bucket = 0; bucket < buckets; bucket++)
         {
-            var ofBucket = owners.AsSpan(bucket * perBucket, perBucket);
-            var place = PlaceToTake(members, centre, ofBucket);
-            ofBucket[..place].CopyTo(ofBucket[1..]);
-            ofBucket[0] = centre;
+            var row = owners.AsSpan(bucket * perBucket, perBucket);
+            var index = IndexToReplace(members, centre, row);
+            row[..index].CopyTo(row[1..]);
+            row[0] = centre;
         }
     }
 
     // If the centre isn't an owner yet, it replaces an owner in its own zone, so that the copies stay spread over as many zones. Otherwise
     // it replaces the last owner.
-    private static int PlaceToTake(RingMember[] members, int centre, ReadOnlySpan<int> owners)
+    private static int IndexToReplace(RingMember[] members, int centre, ReadOnlySpan<int> owners)
     {
-        if (owners.IndexOf(centre) is >= 0 and var own) return own;
-        for (var place = owners.Length - 1; place >= 0; place--)
+        if (owners.IndexOf(centre) is >= 0 and var currentIndex) return currentIndex;
+        for (var index = owners.Length - 1; index >= 0; index--)
         {
-            if (members[owners[place]].Zone == members[centre].Zone) return place;
+            if (members[owners[index]].Zone == members[centre].Zone) return index;
         }
 
         return owners.Length - 1;

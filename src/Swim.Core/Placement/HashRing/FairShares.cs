@@ -12,34 +12,34 @@ internal sealed class FairShares
     /// <summary>The fixed-point representation of 1: the share of a member that stores every bucket.</summary>
     public const long One = 1L << 32;
 
-    private FairShares(long[] ofNode) => OfNode = ofNode;
+    private FairShares(long[] byMember) => ByMember = byMember;
 
     /// <summary>The share of each member, by member index. <see cref="One"/> means that the member stores every bucket.</summary>
-    public long[] OfNode { get; }
+    public long[] ByMember { get; }
 
     /// <summary>
     /// Computes the shares for <paramref name="copies"/> copies of each bucket, which must not exceed the number of members. The copies are
     /// divided first among the zones, and then among the members of each zone.
     /// </summary>
-    public static FairShares Of(Zones zones, int[] weights, int copies)
+    public static FairShares Of(ZoneSpread zones, int[] weights, int copies)
     {
-        var weightOf = new int[zones.Count];
-        for (var node = 0; node < weights.Length; node++) weightOf[zones.Of(node)] += weights[node];
-        var range = Enumerable.Range(0, zones.Count).ToArray();
-        var perZone = Fill(weightOf, [.. range.Select(zone => zones.CopiesMin(zone) * One)], [.. range.Select(zone => zones.CopiesMax(zone) * One)], copies * One);
-        var ofNode = new long[weights.Length];
-        foreach (var zone in range)
+        var zoneWeights = new int[zones.Count];
+        for (var node = 0; node < weights.Length; node++) zoneWeights[zones.ZoneOf(node)] += weights[node];
+        var zoneIndexes = Enumerable.Range(0, zones.Count).ToArray();
+        var zoneShares = Fill(zoneWeights, [.. zoneIndexes.Select(zone => zones.CopiesMin(zone) * One)], [.. zoneIndexes.Select(zone => zones.CopiesMax(zone) * One)], copies * One);
+        var byMember = new long[weights.Length];
+        foreach (var zone in zoneIndexes)
         {
-            var inZone = Enumerable.Range(0, weights.Length).Where(node => zones.Of(node) == zone).ToArray();
-            var filled = Fill([.. inZone.Select(node => weights[node])], new long[inZone.Length], [.. inZone.Select(static _ => One)], perZone[zone]);
-            for (var i = 0; i < inZone.Length; i++) ofNode[inZone[i]] = filled[i];
+            var inZone = Enumerable.Range(0, weights.Length).Where(node => zones.ZoneOf(node) == zone).ToArray();
+            var filled = Fill([.. inZone.Select(node => weights[node])], new long[inZone.Length], [.. inZone.Select(static _ => One)], zoneShares[zone]);
+            for (var i = 0; i < inZone.Length; i++) byMember[inZone[i]] = filled[i];
         }
 
-        return new FairShares(ofNode);
+        return new FairShares(byMember);
     }
 
     /// <summary>Returns the maximum number of buckets for each member.</summary>
-    public int[] Bounds() => Array.ConvertAll(OfNode, BoundOf);
+    public int[] Bounds() => Array.ConvertAll(ByMember, BoundOf);
 
     /// <summary>Returns the maximum number of buckets for a share: 1.10 times the share, rounded up, and at most all buckets.</summary>
     public static int BoundOf(long share) => (int)Int128.Min(Buckets.Count, (((Int128)share * Buckets.Count * 11) + (One * 10) - 1) / (One * 10));

@@ -11,7 +11,7 @@ internal interface IBucketPreference
     /// That number is smaller than the span if too few members remain. A member that was chosen before and hasn't rejected the bucket must
     /// be chosen again, so that one rejection changes only one choice.
     /// </summary>
-    int Choose(int bucket, ReadOnlySpan<int> refused, Span<int> chosen);
+    int Choose(int bucket, ReadOnlySpan<int> rejectedBy, Span<int> chosen);
 
     /// <summary>
     /// Returns true if <paramref name="node"/> may be added to a bucket whose members so far are <paramref name="chosen"/>.

@@ -28,9 +28,9 @@ public readonly record struct RingMember(NodeId Id, string Zone, int Weight = 1)
     internal int EffectiveWeight => Math.Clamp(Weight, 1, WeightMax);
 
     /// <summary>A hash of all properties that affect the ring.</summary>
-    internal ulong Hash => CentreShare == 0 ? HashOfPlace : StableHash.Of(HashOfPlace, (ulong)CentreShare);
+    internal ulong Hash => CentreShare == 0 ? HashWithoutCentreShare : StableHash.Of(HashWithoutCentreShare, (ulong)CentreShare);
 
-    private ulong HashOfPlace => StableHash.Of(Id.Value, StableHash.Of(Zone), (ulong)EffectiveWeight);
+    private ulong HashWithoutCentreShare => StableHash.Of(Id.Value, StableHash.Of(Zone), (ulong)EffectiveWeight);
 
     /// <summary>
     /// Returns a fingerprint of the ring that these members form, regardless of their order. It is the sum of their hashes modulo 2^64, so

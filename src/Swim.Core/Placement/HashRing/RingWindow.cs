@@ -13,10 +13,10 @@ namespace Swim.Core.Ring;
 public sealed class RingWindow(TimeSpan quiet, TimeSpan longest, TimeSpan alone)
 {
     private RingMember[]? _inUse;
-    private RingMember[] _wanted = [];
-    private long _firstTicks;
-    private long _lastTicks;
-    private bool _waits;
+    private RingMember[] _pending = [];
+    private long _firstChangeTicks;
+    private long _lastChangeTicks;
+    private bool _hasPendingChange;
     private bool _isAgreed;
 
     /// <summary>Gets the number of rings that have been applied, including the first.</summary>
@@ -26,7 +26,7 @@ public sealed class RingWindow(TimeSpan quiet, TimeSpan longest, TimeSpan alone)
     public int RoundsAlone { get; private set; }
 
     /// <summary>Gets a value indicating whether the current members form a different ring than the ring in use.</summary>
-    public bool Waits => _waits;
+    public bool Waits => _hasPendingChange;
 
     /// <summary>
     /// Returns the members of the ring to use now. <c>wanted</c> lists the current members, and <c>isAgreed</c> says whether other nodes
@@ -36,26 +36,26 @@ public sealed class RingWindow(TimeSpan quiet, TimeSpan longest, TimeSpan alone)
     {
         if (_inUse is not null && wanted.AsSpan().SequenceEqual(_inUse))
         {
-            _waits = false;
+            _hasPendingChange = false;
             return _inUse;
         }
 
-        if (!_waits) _firstTicks = now.Ticks;
-        if (!_waits || !wanted.AsSpan().SequenceEqual(_wanted)) _lastTicks = now.Ticks;
-        (_wanted, _isAgreed, _waits) = (wanted, isAgreed, true);
-        if (atOnce || _inUse is null) return Use(wanted);
+        if (!_hasPendingChange) _firstChangeTicks = now.Ticks;
+        if (!_hasPendingChange || !wanted.AsSpan().SequenceEqual(_pending)) _lastChangeTicks = now.Ticks;
+        (_pending, _isAgreed, _hasPendingChange) = (wanted, isAgreed, true);
+        if (atOnce || _inUse is null) return Apply(wanted);
         if (!IsDue(now)) return _inUse;
         if (!isAgreed) RoundsAlone++;
-        return Use(wanted);
+        return Apply(wanted);
     }
 
     /// <summary>Returns true if a pending change has waited long enough to be applied.</summary>
     public bool IsDue(Now now) =>
-        _waits && (_isAgreed ? now.Since(_lastTicks) >= quiet || now.Since(_firstTicks) >= longest : now.Since(_firstTicks) >= alone);
+        _hasPendingChange && (_isAgreed ? now.Since(_lastChangeTicks) >= quiet || now.Since(_firstChangeTicks) >= longest : now.Since(_firstChangeTicks) >= alone);
 
-    private RingMember[] Use(RingMember[] members)
+    private RingMember[] Apply(RingMember[] members)
     {
-        _waits = false;
+        _hasPendingChange = false;
         Rounds++;
         return _inUse = members;
     }

@@ -16,16 +16,16 @@ public sealed record MemberSteady(NodeId Id, string Name) : Notice;
 internal static class FlapNotices
 {
     /// <summary>Adds a notice for each member whose flapping status differs between the two placements.</summary>
-    public static void Tell(Placement? before, Placement now, Outbox outbox)
+    public static void ReportChanges(Placement? previous, Placement current, Outbox outbox)
     {
-        foreach (var id in now.Flapping)
+        foreach (var id in current.Flapping)
         {
-            if (before?.IsFlapping(id) != true) outbox.Notify(new MemberFlaps(id, now.NameOf(id)));
+            if (previous?.IsFlapping(id) != true) outbox.Notify(new MemberFlaps(id, current.NameOf(id)));
         }
 
-        foreach (var id in (before ?? now).Flapping)
+        foreach (var id in (previous ?? current).Flapping)
         {
-            if (!now.IsFlapping(id)) outbox.Notify(new MemberSteady(id, now.NameOf(id)));
+            if (!current.IsFlapping(id)) outbox.Notify(new MemberSteady(id, current.NameOf(id)));
         }
     }
 }

@@ -17,12 +17,12 @@ namespace Swim.Core.Ownership;
 /// </remarks>
 public sealed class Placement
 {
-    private readonly NodeId[]?[] _acting = new NodeId[]?[Buckets.CountOfAll];
+    private readonly NodeId[]?[] _actingOwnersCache = new NodeId[]?[Buckets.CountOfAll];
     private readonly MembersSnapshot _members;
     private readonly Dictionary<NodeId, MemberRecord> _byId;
-    private SortedSet<NodeId> _off = [];
+    private SortedSet<NodeId> _readOnlyMembers = [];
     private SortedSet<NodeId> _flapping = [];
-    private IReadOnlyDictionary<NodeId, BucketSet> _lacking = NoneLacking;
+    private IReadOnlyDictionary<NodeId, BucketSet> _missingBucketsByMember = NoMissingBuckets;
 
     private Placement(NodeId self, MembersSnapshot members, BucketMap map)
     {
@@ -33,8 +33,8 @@ public sealed class Placement
         LiveMembers = members.Members.Values.Count(member => member.IsOnRing && (member.Id == self || member.IsLive));
     }
 
-    /// <summary>The argument of <see cref="WithLacking"/> that means that no member is still copying a bucket.</summary>
-    internal static IReadOnlyDictionary<NodeId, BucketSet> NoneLacking { get; } = new Dictionary<NodeId, BucketSet>();
+    /// <summary>The argument of <see cref="WithMissingBuckets"/> that means that no member is still copying a bucket.</summary>
+    internal static IReadOnlyDictionary<NodeId, BucketSet> NoMissingBuckets { get; } = new Dictionary<NodeId, BucketSet>();
 
     /// <summary>Gets the ID of this node.</summary>
     public NodeId Self { get; }
@@ -75,20 +75,20 @@ public sealed class Placement
             .Where(member => member.IsOnRing || (member.Id == self && !member.Meta.IsLeaving))
             .Select(static member => member.AsRingMember)
             .ToArray();
-        if (CentreOf(members) is not { } centre) return ring;
-        var place = Array.FindIndex(ring, member => member.Id == centre.Id);
-        ring[place] = ring[place] with { CentreShare = centre.Meta.CentreShare };
+        if (FindCentre(members) is not { } centre) return ring;
+        var index = Array.FindIndex(ring, member => member.Id == centre.Id);
+        ring[index] = ring[index] with { CentreShare = centre.Meta.CentreShare };
         return ring;
     }
 
     // The central scheduler is the member with the lowest ID among those that ask for the role. There is none while any member, up or down,
     // is too old to support it, because that member would permanently compute a different ring.
-    private static MemberRecord? CentreOf(MembersSnapshot members)
+    private static MemberRecord? FindCentre(MembersSnapshot members)
     {
         var all = members.Members.Values;
-        var first = all.FirstOrDefault(static member => member.IsOnRing && member.Meta.CentreShare > 0);
-        var counts = first is not null && all.All(static member => member.State == MemberState.Left || member.Meta.Level >= LanguageLevel.OfCentre);
-        return counts ? first : null;
+        var candidate = all.FirstOrDefault(static member => member.IsOnRing && member.Meta.CentreShare > 0);
+        var isSupported = candidate is not null && all.All(static member => member.State == MemberState.Left || member.Meta.Level >= LanguageLevel.OfCentre);
+        return isSupported ? candidate : null;
     }
 
     /// <summary>Builds the placement for <paramref name="members"/>, with a ring that is up to date with them.</summary>
@@ -121,25 +121,25 @@ public sealed class Placement
     public Placement WithOff(IEnumerable<NodeId> off)
     {
         SortedSet<NodeId> set = [.. off];
-        return set.SetEquals(_off) ? this : Copy(set, _flapping);
+        return set.SetEquals(_readOnlyMembers) ? this : Copy(set, _flapping);
     }
 
     /// <summary>
     /// Returns a placement in which the given members are still copying the given buckets. They remain acting owners of those buckets, but
     /// rank behind the home owners that have a complete copy.
     /// </summary>
-    internal Placement WithLacking(IReadOnlyDictionary<NodeId, BucketSet> lacking) =>
-        ReferenceEquals(lacking, _lacking) ? this : new(Self, _members, Map) { _off = _off, _flapping = _flapping, _lacking = lacking };
+    internal Placement WithMissingBuckets(IReadOnlyDictionary<NodeId, BucketSet> missingBuckets) =>
+        ReferenceEquals(missingBuckets, _missingBucketsByMember) ? this : new(Self, _members, Map) { _readOnlyMembers = _readOnlyMembers, _flapping = _flapping, _missingBucketsByMember = missingBuckets };
 
     private Placement Copy(SortedSet<NodeId> off, SortedSet<NodeId> flapping) =>
-        new(Self, _members, Map) { _off = off, _flapping = flapping, _lacking = _lacking };
+        new(Self, _members, Map) { _readOnlyMembers = off, _flapping = flapping, _missingBucketsByMember = _missingBucketsByMember };
 
     /// <summary>
     /// Returns a placement in which the given members are flapping, which means that they repeatedly die and return. They keep their
     /// buckets, but run new tasks only if no other member can.
     /// </summary>
     public Placement WithFlapping(SortedSet<NodeId> flapping) =>
-        HasFlapping(flapping) ? this : Copy(_off, flapping);
+        HasFlapping(flapping) ? this : Copy(_readOnlyMembers, flapping);
 
     /// <summary>Returns true if exactly these members are flapping.</summary>
     public bool HasFlapping(SortedSet<NodeId> flapping) => flapping.SetEquals(_flapping);
@@ -189,19 +189,19 @@ public sealed class Placement
     public ulong EpochOf(NodeId node) => _byId.TryGetValue(node, out var member) ? member.Epoch : 0;
 
     /// <summary>Returns the current acting owners of the bucket. The first of them is the planner.</summary>
-    public NodeId[] ActingOwners(int bucket) => _acting[bucket] ??= FindActing(bucket);
+    public NodeId[] ActingOwners(int bucket) => _actingOwnersCache[bucket] ??= FindActingOwners(bucket);
 
     // Members that can't write are treated as down, unless that would leave the bucket without any acting owner.
-    private NodeId[] FindActing(int bucket)
+    private NodeId[] FindActingOwners(int bucket)
     {
-        var acting = _off.Count == 0 ? [] : Map.ActingOwners(bucket, node => IsDown(node) || _off.Contains(node), LiveMembers);
+        var acting = _readOnlyMembers.Count == 0 ? [] : Map.ActingOwners(bucket, node => IsDown(node) || _readOnlyMembers.Contains(node), LiveMembers);
         if (acting.Length == 0) acting = Map.ActingOwners(bucket, IsDown, LiveMembers);
-        if (_lacking.Count == 0 || bucket == Buckets.System || !acting.Any(Lacks)) return acting;
+        if (_missingBucketsByMember.Count == 0 || bucket == Buckets.System || !acting.Any(IsMissingBucket)) return acting;
 
         // The sort is stable. It moves the home owners that have a complete copy to the front.
-        return [.. acting.OrderBy(owner => Lacks(owner) || !Map.IsHomeOwner(bucket, owner))];
+        return [.. acting.OrderBy(owner => IsMissingBucket(owner) || !Map.IsHomeOwner(bucket, owner))];
 
-        bool Lacks(NodeId owner) => _lacking.GetValueOrDefault(owner)?.Contains(bucket) == true;
+        bool IsMissingBucket(NodeId owner) => _missingBucketsByMember.GetValueOrDefault(owner)?.Contains(bucket) == true;
     }
 
     /// <summary>Returns true if this node is one of the bucket's <see cref="ActingOwners"/>.</summary>
@@ -263,11 +263,11 @@ public sealed class Placement
     public bool MayRun(NodeId node, TaskNeed need)
     {
         var (capabilities, level) = (ToolCatalog.CapabilitiesFor(need), Math.Max(need.Level, ToolCatalog.Find(need.Tool)?.Level ?? 0));
-        return Can(node) && (!IsFlapping(node) || !_members.Members.Keys.Any(other => !IsFlapping(other) && Can(other)));
+        return IsEligible(node) && (!IsFlapping(node) || !_members.Members.Keys.Any(other => !IsFlapping(other) && IsEligible(other)));
 
-        bool Can(NodeId member) => CanRun(member) && Understands(member) && capabilities.All(_members.Members[member].Meta.Has);
+        bool IsEligible(NodeId member) => CanRun(member) && SupportsLevel(member) && capabilities.All(_members.Members[member].Meta.Has);
 
-        bool Understands(NodeId member) => level == 0 || LevelOf(member) >= level;
+        bool SupportsLevel(NodeId member) => level == 0 || LevelOf(member) >= level;
     }
 
     /// <summary>
@@ -277,9 +277,9 @@ public sealed class Placement
     public Locality Between(NodeId one, NodeId other)
     {
         if (one == other) return Locality.Node;
-        if (Find(one)?.Meta is not { } here || Find(other)?.Meta is not { } there) return Locality.Any;
-        if (here.Tags != there.Tags && MemberTags.RegionOf(here.Tags) != MemberTags.RegionOf(there.Tags)) return Locality.Any;
-        return here.Zone == there.Zone ? Locality.Zone : Locality.Region;
+        if (Find(one)?.Meta is not { } first || Find(other)?.Meta is not { } second) return Locality.Any;
+        if (first.Tags != second.Tags && MemberTags.RegionOf(first.Tags) != MemberTags.RegionOf(second.Tags)) return Locality.Any;
+        return first.Zone == second.Zone ? Locality.Zone : Locality.Region;
     }
 
     /// <summary>Gets the members for which <see cref="CanRun"/> is true, ordered by ID.</summary>

@@ -33,7 +33,7 @@ public sealed class RingKeeper(NodeId self, ulong clusterId, int replicas, RingS
     {
         _members = members;
         _flaps.OnMembers(now, members);
-        return Place(now);
+        return BuildPlacement(now);
     }
 
     /// <summary>
@@ -41,21 +41,21 @@ public sealed class RingKeeper(NodeId self, ulong clusterId, int replicas, RingS
     /// every tick.
     /// </summary>
     public Placement? OnTick(Now now) =>
-        _placement is not null && (_window.IsDue(now) || !_placement.HasFlapping(_flaps.Flapping(now))) ? Place(now) : null;
+        _placement is not null && (_window.IsDue(now) || !_placement.HasFlapping(_flaps.Flapping(now))) ? BuildPlacement(now) : null;
 
-    private Placement Place(Now now)
+    private Placement BuildPlacement(Now now)
     {
         var wanted = Placement.RingOf(self, _members);
-        var ring = _window.Follow(now, wanted, _members.IsRingAgreed, WaitsForNothing(wanted));
+        var ring = _window.Follow(now, wanted, _members.IsRingAgreed, MustApplyImmediately(wanted));
         return _placement = Placement.Build(clusterId, replicas, self, _members, ring, _placement).WithFlapping(_flaps.Flapping(now));
     }
 
     // A change is applied immediately in two cases. While there are fewer members than replicas, each new member adds a copy. And this node
     // needs no agreement on its own joining or leaving, which decides what it must hand off.
-    private bool WaitsForNothing(RingMember[] wanted) =>
-        _placement is { Map.Members: var inUse } && (inUse.Length < replicas || Has(inUse, self) != Has(wanted, self));
+    private bool MustApplyImmediately(RingMember[] wanted) =>
+        _placement is { Map.Members: var inUse } && (inUse.Length < replicas || Contains(inUse, self) != Contains(wanted, self));
 
-    private static bool Has(ReadOnlySpan<RingMember> ring, NodeId node)
+    private static bool Contains(ReadOnlySpan<RingMember> ring, NodeId node)
     {
         foreach (var member in ring)
         {

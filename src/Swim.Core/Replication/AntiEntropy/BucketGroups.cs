@@ -38,6 +38,6 @@ internal static class BucketGroups
     }
 
     /// <summary>Returns the numbers of the groups whose digests differ.</summary>
-    public static SortedSet<int> Differing(IReadOnlyList<ulong> mine, IReadOnlyList<ulong> theirs) =>
-        [.. Enumerable.Range(0, Count).Where(group => mine[group] != theirs[group])];
+    public static SortedSet<int> Differing(IReadOnlyList<ulong> local, IReadOnlyList<ulong> remote) =>
+        [.. Enumerable.Range(0, Count).Where(group => local[group] != remote[group])];
 }

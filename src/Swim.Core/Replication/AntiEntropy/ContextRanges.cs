@@ -19,10 +19,10 @@ internal static class ContextRanges
     /// <summary>
     /// Writes the context. If a reader of this language level will get the ranges separately, the writes beyond gaps are left out.
     /// </summary>
-    public static void WriteRest(ref MessagePackWriter writer, DotContext context, int level)
+    public static void WriteWithoutRanges(ref MessagePackWriter writer, DotContext context, int level)
     {
         var hasRanges = level >= LanguageLevel.OfLongOperation && AreWorthwhile(context);
-        (hasRanges ? context.UpToGaps() : context).Write(ref writer);
+        (hasRanges ? context.CloneWithoutCloud() : context).Write(ref writer);
     }
 
     public static void Write(ref MessagePackWriter writer, DotContext context)
@@ -44,21 +44,21 @@ internal static class ContextRanges
     }
 
     /// <summary>Reads the ranges, and adds them to the context that <c>WriteWithoutRanges</c> wrote.</summary>
-    public static DotContext Read(ref MessagePackReader reader, DotContext rest)
+    public static DotContext Read(ref MessagePackReader reader, DotContext context)
     {
-        var numbers = reader.ReadArrayHeader();
-        Malformed.Unless(numbers % Fields == 0, "a range has three numbers");
-        var room = (ulong)DotContext.CloudMax;
-        for (; numbers > 0; numbers -= Fields)
+        var fieldCount = reader.ReadArrayHeader();
+        Malformed.ThrowUnless(fieldCount % Fields == 0, "a range has three numbers");
+        var remainingCapacity = (ulong)DotContext.CloudMax;
+        for (; fieldCount > 0; fieldCount -= Fields)
         {
             var first = new Dot(reader.ReadUInt64(), reader.ReadUInt64());
             var count = reader.ReadUInt64();
-            Malformed.Unless(count > 0 && count <= room && first.Seq <= DotContext.SeqMax, "ranges are within their limits");
-            Malformed.Unless(first.Seq > rest.SeenUpTo(first.Writer) + 1, "a range lies beyond a gap");
-            room -= count;
-            rest.AddRange(first.Writer, first.Seq, first.Seq + count - 1);
+            Malformed.ThrowUnless(count > 0 && count <= remainingCapacity && first.Seq <= DotContext.SeqMax, "ranges are within their limits");
+            Malformed.ThrowUnless(first.Seq > context.SeenUpTo(first.Writer) + 1, "a range lies beyond a gap");
+            remainingCapacity -= count;
+            context.AddRange(first.Writer, first.Seq, first.Seq + count - 1);
         }
 
-        return rest;
+        return context;
     }
 }

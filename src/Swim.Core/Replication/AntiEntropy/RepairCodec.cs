@@ -100,26 +100,26 @@ internal static class RepairCodec
     {
         table.Add(MessageType.RepairAsk, new WireForm<RepairAsk>(
             5,
-            static (ref to, ask, level) =>
+            static (ref to, request, level) =>
             {
-                to.Write(ask.Request);
-                to.Write(ask.Bucket);
-                ContextRanges.WriteRest(ref to, ask.Context, level);
-                WriteKey(ref to, ask.After);
-                WriteDigests(ref to, ask.Wants);
+                to.Write(request.Request);
+                to.Write(request.Bucket);
+                ContextRanges.WriteWithoutRanges(ref to, request.Context, level);
+                WriteKey(ref to, request.After);
+                WriteDigests(ref to, request.Wants);
             },
             static (ref from) =>
                 new(from.ReadInt64(), Buckets.Read(ref from), DotContext.Read(ref from), ReadKey(ref from), ReadDigests(ref from)))
             .Then(
                 LanguageLevel.OfLongOperation,
-                static ask => ask.Old.Count > 0,
-                static (ref to, ask) => OldWorkflow.WriteList(ref to, ask.Old),
-                static (ref from, ask) => ask with { Old = OldWorkflow.ReadList(ref from) })
+                static request => request.OldWorkflows.Count > 0,
+                static (ref to, request) => OldWorkflow.WriteList(ref to, request.OldWorkflows),
+                static (ref from, request) => request with { OldWorkflows = OldWorkflow.ReadList(ref from) })
             .Then(
                 LanguageLevel.OfLongOperation,
-                static ask => ContextRanges.AreWorthwhile(ask.Context),
-                static (ref to, ask) => ContextRanges.Write(ref to, ask.Context),
-                static (ref from, ask) => ask with { Context = ContextRanges.Read(ref from, ask.Context) }));
+                static request => ContextRanges.AreWorthwhile(request.Context),
+                static (ref to, request) => ContextRanges.Write(ref to, request.Context),
+                static (ref from, request) => request with { Context = ContextRanges.Read(ref from, request.Context) }));
 
         table.Add(MessageType.RepairCells, new WireForm<RepairCells>(
             5,
@@ -143,19 +143,19 @@ internal static class RepairCodec
                 static (ref from, cells) => cells with { Pause = from.ReadOptional(DeltaFrameCodec.Read) })
             .Then(
                 LanguageLevel.OfLongOperation,
-                static cells => cells.Floor != HlcTimestamp.Zero,
-                static (ref to, cells) => to.Write(cells.Floor.Value),
-                static (ref from, cells) => cells with { Floor = new HlcTimestamp(from.ReadUInt64()) }));
+                static cells => cells.LowWaterMark != HlcTimestamp.Zero,
+                static (ref to, cells) => to.Write(cells.LowWaterMark.Value),
+                static (ref from, cells) => cells with { LowWaterMark = new HlcTimestamp(from.ReadUInt64()) }));
 
         table.Add(MessageType.RepairSketchAsk, new WireForm<RepairSketchAsk>(
             5,
-            static (ref to, ask) =>
+            static (ref to, request) =>
             {
-                to.Write(ask.Request);
-                to.Write(ask.Bucket);
-                to.Write(ask.Snapshot);
-                to.Write(ask.From);
-                to.Write(ask.Count);
+                to.Write(request.Request);
+                to.Write(request.Bucket);
+                to.Write(request.Snapshot);
+                to.Write(request.From);
+                to.Write(request.Count);
             },
             ReadSketchAsk));
 
@@ -222,15 +222,15 @@ internal static class RepairCodec
 
         table.Add(MessageType.ContextAsk, new WireForm<ContextAsk>(
             1,
-            static (ref to, ask) => to.Write(ask.Bucket),
+            static (ref to, request) => to.Write(request.Bucket),
             static (ref from) => new(Buckets.Read(ref from))));
 
         table.Add(MessageType.ContextTell, new WireForm<ContextTell>(
             2,
-            static (ref to, tell) =>
+            static (ref to, response) =>
             {
-                to.Write(tell.Bucket);
-                tell.Context.Write(ref to);
+                to.Write(response.Bucket);
+                response.Context.Write(ref to);
             },
             static (ref from) => new(Buckets.Read(ref from), DotContext.Read(ref from))));
     }
@@ -239,16 +239,16 @@ internal static class RepairCodec
     {
         var retired = new WritersRetired(Buckets.Read(ref reader), ReadDigests(ref reader), ReadDigests(ref reader));
         var count = retired.Writers.Count;
-        Malformed.Unless(count == retired.Nexts.Count && count <= WritersRetired.CountMax, "each of a few writers has a next one");
+        Malformed.ThrowUnless(count == retired.Nexts.Count && count <= WritersRetired.CountMax, "each of a few writers has a next one");
         return retired;
     }
 
     private static RepairSketchAsk ReadSketchAsk(ref MessagePackReader reader)
     {
-        var ask = new RepairSketchAsk(
+        var request = new RepairSketchAsk(
             reader.ReadInt64(), Buckets.Read(ref reader), reader.ReadInt64(), reader.ReadIndex(), reader.ReadIndex());
-        Malformed.Unless(ask.Count > 0 && ask.Count <= RepairSymbols.CountMax - ask.From, "symbols are within their limit");
-        return ask;
+        Malformed.ThrowUnless(request.Count > 0 && request.Count <= RepairSymbols.CountMax - request.From, "symbols are within their limit");
+        return request;
     }
 
     private static RepairSymbols ReadSymbols(ref MessagePackReader reader)
@@ -256,7 +256,7 @@ internal static class RepairCodec
         var (request, bucket, snapshot) = (reader.ReadInt64(), Buckets.Read(ref reader), reader.ReadInt64());
         var from = (int)reader.ReadCount(RepairSymbols.CountMax);
         var bytes = reader.ReadBinary(RepairSymbols.CountMax * SymbolCodec.SymbolBytesMax);
-        Malformed.Unless(SymbolCodec.TryRead(bytes, RepairSymbols.CountMax - from, out var symbols), "symbols are whole");
+        Malformed.ThrowUnless(SymbolCodec.TryRead(bytes, RepairSymbols.CountMax - from, out var symbols), "symbols are whole");
         return new RepairSymbols(request, bucket, snapshot, from, symbols);
     }
 
@@ -268,8 +268,8 @@ internal static class RepairCodec
 
     private static BucketDigest ReadBucket(ref MessagePackReader reader) => new(Buckets.Read(ref reader), reader.ReadUInt64());
 
-    private static ulong[] ReadGroupDigests(ref MessagePackReader reader) => ReadDigests(ref reader) is { Length: BucketGroups.Count } all
-        ? all
+    private static ulong[] ReadGroupDigests(ref MessagePackReader reader) => ReadDigests(ref reader) is { Length: BucketGroups.Count } digests
+        ? digests
         : throw new MessagePackSerializationException("Each group has a digest.");
 
     private static void WriteGroupNumbers(ref MessagePackWriter writer, IReadOnlyCollection<int> groups) =>
@@ -285,31 +285,31 @@ internal static class RepairCodec
     private static UInt128 ReadDigest(ref MessagePackReader reader)
     {
         var digest = reader.ReadBinary(16);
-        Malformed.Unless(digest.Length == 16, "a digest has 16 bytes");
+        Malformed.ThrowUnless(digest.Length == 16, "a digest has 16 bytes");
         return BinaryPrimitives.ReadUInt128BigEndian(digest);
     }
 
     private static List<int> ReadGroupNumbers(ref MessagePackReader reader)
     {
         var groups = reader.ReadList(static (ref from) => (int)from.ReadCount(BucketGroups.Count - 1), BucketGroups.Count);
-        Malformed.Unless(groups.SequenceEqual(groups.Distinct().Order()), "groups ascend");
+        Malformed.ThrowUnless(groups.SequenceEqual(groups.Distinct().Order()), "groups ascend");
         return groups;
     }
 
     private static void WriteKey(ref MessagePackWriter writer, CellKey? key)
     {
-        if (key is not { } its)
+        if (key is not { } cellKey)
         {
             writer.WriteNil();
             return;
         }
 
         writer.WriteArrayHeader(KeyFields);
-        writer.WriteIdFields(its.Workflow);
-        writer.Write((byte)its.Kind);
-        writer.Write(its.Subkey.A);
-        writer.Write(its.Subkey.B);
-        writer.Write(its.Subkey.C);
+        writer.WriteIdFields(cellKey.Workflow);
+        writer.Write((byte)cellKey.Kind);
+        writer.Write(cellKey.Subkey.A);
+        writer.Write(cellKey.Subkey.B);
+        writer.Write(cellKey.Subkey.C);
     }
 
     private static CellKey? ReadKey(ref MessagePackReader reader)
@@ -330,7 +330,7 @@ internal static class RepairCodec
     private static ulong[] ReadDigests(ref MessagePackReader reader)
     {
         var bytes = reader.ReadBinary(RepairAsk.WantsMax * 8);
-        Malformed.Unless(bytes.Length % 8 == 0, "digests have 8 bytes each");
+        Malformed.ThrowUnless(bytes.Length % 8 == 0, "digests have 8 bytes each");
         var digests = new ulong[bytes.Length / 8];
         for (var i = 0; i < digests.Length; i++) digests[i] = BinaryPrimitives.ReadUInt64BigEndian(bytes.AsSpan(i * 8));
         return digests;

@@ -12,7 +12,7 @@ internal sealed class RepairExchange(long number, ulong root)
     private const int WindowBytes = 512 << 10;
     private const int WindowMin = 2;
 
-    private bool? _isOnOneRing;
+    private bool? _isOnSameRing;
 
     public long Number => number;
 
@@ -23,30 +23,30 @@ internal sealed class RepairExchange(long number, ulong root)
     public ulong Ring { get; init; }
 
     /// <summary>True if there has been a response, and every response was based on <c>Ring</c>.</summary>
-    public bool IsOnOneRing => _isOnOneRing == true;
+    public bool IsOnSameRing => _isOnSameRing == true;
 
     /// <summary>
     /// The earliest wall-clock time at which the exchange was opened or answered, by either node's clock. A complete exchange delivers
     /// everything that the peer stored at this time.
     /// </summary>
-    public long HeardMs { get; set; }
+    public long AsOfMs { get; set; }
 
     /// <summary>True if the exchange covers only selected buckets, and skips the comparison of digests.</summary>
-    public bool IsMend { get; init; }
+    public bool IsPartial { get; init; }
 
     /// <summary>
     /// The buckets that this node has just gained, or null. The peer must report them even if its own ring doesn't assign them to this
     /// node.
     /// </summary>
-    public BucketSet? Asked { get; init; }
+    public BucketSet? RequestedBuckets { get; init; }
 
     /// <summary>The groups of buckets that differ, or null if the digests of all buckets arrive at once.</summary>
     public SortedSet<int>? Groups { get; set; }
 
     /// <summary>True once the digests have arrived. A partial exchange starts in this state.</summary>
-    public bool Started { get; set; }
+    public bool HasDigests { get; set; }
 
-    public bool AskedAgain { get; set; }
+    public bool WasOpenResent { get; set; }
 
     /// <summary>The time of the last sign of progress, from which a stall is measured.</summary>
     public long ProgressTicks { get; set; }
@@ -58,10 +58,10 @@ internal sealed class RepairExchange(long number, ulong root)
     public SortedDictionary<int, BucketRepair> Pending { get; } = [];
 
     /// <summary>The number of pending buckets that await a response.</summary>
-    public int AskedCount => Pending.Values.Count(static repair => !repair.IsWaiting);
+    public int OutstandingCount => Pending.Values.Count(static repair => !repair.IsWaiting);
 
     /// <summary>The buckets that a write is waiting for. They are taken from the queue first.</summary>
-    public SortedSet<int> Hastened { get; } = [];
+    public SortedSet<int> Expedited { get; } = [];
 
     /// <summary>The maximum number of buckets that are fetched at once.</summary>
     public int Window { get; private set; } = Repairer.Window;
@@ -70,7 +70,7 @@ internal sealed class RepairExchange(long number, ulong root)
     public long CopiedBytes { get; private set; }
 
     /// <summary>The time when a bucket was last started or resumed.</summary>
-    public long AskedTicks { get; set; }
+    public long LastStartTicks { get; set; }
 
     /// <summary>
     /// Adapts the window to the size of a received page. Large pages shrink the window, because other messages between the two nodes queue
@@ -83,24 +83,24 @@ internal sealed class RepairExchange(long number, ulong root)
     }
 
     /// <summary>Removes the next bucket from the queue: an expedited bucket if there is one, or else the first or the last.</summary>
-    public BucketRepair Dequeue(bool isFirst)
+    public BucketRepair Dequeue(bool fromStart)
     {
-        while (Hastened.Count > 0)
+        while (Expedited.Count > 0)
         {
-            var bucket = Hastened.Min;
-            Hastened.Remove(bucket);
-            if (Queue.Remove(bucket, out var hastened)) return hastened;
+            var bucket = Expedited.Min;
+            Expedited.Remove(bucket);
+            if (Queue.Remove(bucket, out var expedited)) return expedited;
         }
 
-        var at = isFirst ? 0 : Queue.Count - 1;
-        var repair = Queue.GetValueAtIndex(at);
-        Queue.RemoveAt(at);
+        var index = fromStart ? 0 : Queue.Count - 1;
+        var repair = Queue.GetValueAtIndex(index);
+        Queue.RemoveAt(index);
         return repair;
     }
 
     /// <summary>Returns true if the peer's digests will cover this bucket.</summary>
-    public bool AsksFor(int bucket) => Groups?.Contains(BucketGroups.Of(bucket)) != false;
+    public bool Includes(int bucket) => Groups?.Contains(BucketGroups.Of(bucket)) != false;
 
     /// <summary>Records the ring and the wall-clock time that a response reported.</summary>
-    public void Note(ulong ring, long wallMs) => (_isOnOneRing, HeardMs) = (_isOnOneRing != false && Ring == ring, Math.Min(HeardMs, wallMs));
+    public void RecordResponse(ulong ring, long wallMs) => (_isOnSameRing, AsOfMs) = (_isOnSameRing != false && Ring == ring, Math.Min(AsOfMs, wallMs));
 }

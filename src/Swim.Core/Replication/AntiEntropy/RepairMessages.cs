@@ -74,10 +74,10 @@ public readonly record struct BucketDigest(int Bucket, ulong Digest);
 public sealed record RepairAsk(long Request, int Bucket, DotContext Context, CellKey? After, IReadOnlyList<ulong> Wants) : PeerMessage
 {
     /// <summary>The sender's old open workflows. Before it responds, the receiver rejects those that it has already purged.</summary>
-    internal IReadOnlyList<OldWorkflow> Old { get; init; } = [];
+    internal IReadOnlyList<OldWorkflow> OldWorkflows { get; init; } = [];
 
     /// <summary>Returns true if the cell comes after the previous page, and the sender hasn't seen its write.</summary>
-    internal bool Lacks(Cell cell) => (After is not { } after || cell.Key > after) && !Context.Contains(cell.Dot);
+    internal bool IsMissing(Cell cell) => (After is not { } after || cell.Key > after) && !Context.Contains(cell.Dot);
 
     /// <summary>The maximum number of digests in <see cref="Wants"/>.</summary>
     public const int WantsMax = 16_384;
@@ -108,7 +108,7 @@ public sealed record RepairCells(long Request, DeltaFrame Frame, UInt128 Digest,
     public DeltaFrame? Pause { get; init; }
 
     /// <summary>The sender's low-water mark for the bucket, or zero if it has none.</summary>
-    internal HlcTimestamp Floor { get; init; }
+    internal HlcTimestamp LowWaterMark { get; init; }
 }
 
 /// <summary>

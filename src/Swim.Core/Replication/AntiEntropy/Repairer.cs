@@ -40,7 +40,7 @@ namespace Swim.Core.Replication.Repair;
 /// </list>
 /// </remarks>
 internal sealed class Repairer(
-    ReplicaCall call, CellStore store, Supplier supplier, InitialSync initialSync, ReplicationAcks acks, Refusals refusals)
+    TurnContext turn, CellStore store, CellSupplier supplier, InitialSync initialSync, ReplicationAcks acks, RefusalTracker refusalTracker)
 {
     /// <summary>The maximum number of buckets that are fetched from one peer at once.</summary>
     public const int Window = 32;
@@ -49,28 +49,28 @@ internal sealed class Repairer(
     public const int StreamsMax = 2;
 
     /// <summary>The maximum number of interrupted streams that are remembered, so that a later exchange can resume them.</summary>
-    public const int BrokenMax = 64;
+    public const int InterruptedMax = 64;
 
-    private const int FirstSymbols = 2;
+    private const int InitialSymbolCount = 2;
 
     // A response that is on its way has usually arrived within this time.
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(50);
-    private readonly SharedBuckets _shared = new(call, store);
-    private readonly CopyPace _pace = new(call, store);
+    private static readonly TimeSpan TypicalResponseTime = TimeSpan.FromMilliseconds(50);
+    private readonly SharedBuckets _shared = new(turn, store);
+    private readonly CopyThrottle _throttle = new(turn, store);
     private readonly StallTimeouts _timeouts = new();
-    private readonly SortedDictionary<NodeId, RepairExchange> _open = [];
-    private readonly SortedDictionary<(NodeId Peer, int Bucket), BucketRepair> _broken = [];
-    private readonly Queue<EndedExchange> _ended = [];
+    private readonly SortedDictionary<NodeId, RepairExchange> _exchangesByPeer = [];
+    private readonly SortedDictionary<(NodeId Peer, int Bucket), BucketRepair> _interrupted = [];
+    private readonly Queue<FinishedExchange> _finished = [];
     private readonly Queue<(NodeId Peer, int Bucket)> _supplied = [];
 
     // Numbers start at a random value, so that a response to a request from before a restart can't match a new request.
-    private long _requests = (long)(call.Prng.NextUInt64() >> 34);
+    private long _lastRequestNumber = (long)(turn.Prng.NextUInt64() >> 34);
 
     /// <summary>The number of times that a bucket's cells differed although both nodes had seen the same writes.</summary>
-    public long UnexplainedCount { get; private set; }
+    public long UnexplainedDifferenceCount { get; private set; }
 
     /// <summary>Dequeues the next exchange that this node opened and that has finished.</summary>
-    public bool TryTakeEnded(out EndedExchange ended) => _ended.TryDequeue(out ended);
+    public bool TryTakeFinished(out FinishedExchange finished) => _finished.TryDequeue(out finished);
 
     /// <summary>Dequeues the next bucket for which a peer was sent, unrequested, everything that it was missing.</summary>
     public bool TryTakeSupplied(out (NodeId Peer, int Bucket) supplied) => _supplied.TryDequeue(out supplied);
@@ -78,56 +78,56 @@ internal sealed class Repairer(
     /// <summary>Opens an exchange over all shared buckets, unless such an exchange is already in progress.</summary>
     public void Open(NodeId peer)
     {
-        if (_open.TryGetValue(peer, out var current) && !current.IsMend) return;
-        OpenAnew(peer);
+        if (_exchangesByPeer.TryGetValue(peer, out var current) && !current.IsPartial) return;
+        Reopen(peer);
     }
 
     /// <summary>
     /// Opens a new exchange over all shared buckets. It replaces any exchange in progress, and resumes that exchange's streams.
     /// </summary>
-    public void OpenAnew(NodeId peer)
+    public void Reopen(NodeId peer)
     {
-        if (_open.TryGetValue(peer, out var current)) End(peer, current);
-        var exchange = new RepairExchange(++_requests, SharedBuckets.RootOf(_shared.CommonWith(peer))) { ProgressTicks = call.Now.Ticks, Ring = call.Placement.Map.Fingerprint, HeardMs = call.Now.WallMs, Asked = initialSync.AskedOf(peer) };
-        _open[peer] = exchange;
+        if (_exchangesByPeer.TryGetValue(peer, out var current)) Abandon(peer, current);
+        var exchange = new RepairExchange(++_lastRequestNumber, SharedBuckets.RootOf(_shared.CommonWith(peer))) { ProgressTicks = turn.Now.Ticks, Ring = turn.Placement.Map.Fingerprint, AsOfMs = turn.Now.WallMs, RequestedBuckets = initialSync.BucketsAwaitedFrom(peer) };
+        _exchangesByPeer[peer] = exchange;
         SendOpen(peer, exchange);
     }
 
     /// <summary>Cancels all repairs of a bucket that was dropped or must be copied again.</summary>
-    public void Forget(int bucket)
+    public void ForgetBucket(int bucket)
     {
-        foreach (var (peer, exchange) in _open.ToList())
+        foreach (var (peer, exchange) in _exchangesByPeer.ToList())
         {
             exchange.Queue.Remove(bucket);
-            if (exchange.Pending.Remove(bucket)) Continue(peer, exchange);
+            if (exchange.Pending.Remove(bucket)) Advance(peer, exchange);
         }
 
-        foreach (var key in _broken.Keys.Where(key => key.Bucket == bucket).ToList()) _broken.Remove(key);
+        foreach (var key in _interrupted.Keys.Where(key => key.Bucket == bucket).ToList()) _interrupted.Remove(key);
     }
 
     /// <summary>Repairs one bucket with a peer, within the current exchange or else in a partial exchange of its own.</summary>
-    public void Mend(NodeId peer, int bucket) => Mend(peer, new BucketRepair(bucket));
+    public void RepairBucket(NodeId peer, int bucket) => RepairBucket(peer, new BucketRepair(bucket));
 
     /// <summary>Moves the bucket to the front of the queue for this peer, if it is still queued.</summary>
-    public void Hasten(NodeId peer, int bucket) => _open.GetValueOrDefault(peer)?.Hastened.Add(bucket);
+    public void Expedite(NodeId peer, int bucket) => _exchangesByPeer.GetValueOrDefault(peer)?.Expedited.Add(bucket);
 
     /// <summary>Repairs a bucket of which the peer has more for this node than one message can carry.</summary>
-    public void OnNudge(NodeId from, RepairNudge nudge) => Mend(from, new BucketRepair(nudge.Bucket) { IsWhole = nudge.Whole, IsNudged = true });
+    public void OnNudge(NodeId from, RepairNudge nudge) => RepairBucket(from, new BucketRepair(nudge.Bucket) { FetchesEverything = nudge.Whole, WasRequestedByPeer = true });
 
     /// <summary>Resumes throttled buckets, restarts stalled exchanges, and abandons exchanges with peers that are down.</summary>
-    public void Tend()
+    public void OnTick()
     {
-        foreach (var (peer, exchange) in _open.ToList())
+        foreach (var (peer, exchange) in _exchangesByPeer.ToList())
         {
-            var isDown = call.Placement.IsDown(peer);
-            if (!isDown) AskWaiting(peer, exchange);
-            if (!isDown && exchange is { AskedCount: 0, Queue.Count: > 0 }) GoOnAfterSealing(peer, exchange);
-            if (!isDown && call.Now.Since(exchange.ProgressTicks) < _timeouts.Of(peer)) continue;
+            var isDown = turn.Placement.IsDown(peer);
+            if (!isDown) ResumeWaitingBuckets(peer, exchange);
+            if (!isDown && exchange is { OutstandingCount: 0, Queue.Count: > 0 }) ResumeThrottledExchange(peer, exchange);
+            if (!isDown && turn.Now.Since(exchange.ProgressTicks) < _timeouts.Of(peer)) continue;
             if (isDown) _timeouts.OnDown(peer);
             else _timeouts.OnStalled(peer);
-            End(peer, exchange);
-            if (exchange.IsMend) continue;
-            if (isDown) _ended.Enqueue(new EndedExchange(peer, exchange, HasAll: false));
+            Abandon(peer, exchange);
+            if (exchange.IsPartial) continue;
+            if (isDown) _finished.Enqueue(new FinishedExchange(peer, exchange, HasAll: false));
             else Open(peer);
         }
     }
@@ -137,218 +137,218 @@ internal sealed class Repairer(
     {
         var offered = _shared.OfferedTo(from, open.Asked);
         var equal = open.Asked is null && open.Root == SharedBuckets.RootOf(offered);
-        if (equal) FoundAllEqual(from, offered);
-        call.Send(from, _shared.AnswerTo(from, open, equal, offered));
-        AskAgain(from);
+        if (equal) RecordEqualBuckets(from, offered);
+        turn.Send(from, _shared.CreateResponse(from, open, equal, offered));
+        ResendOpenIfUnanswered(from);
     }
 
     // A peer that didn't know this node yet couldn't respond to its exchange. The peer's own request shows that it now can, so the opening
     // message is resent without waiting for the stall timeout.
-    private void AskAgain(NodeId peer)
+    private void ResendOpenIfUnanswered(NodeId peer)
     {
-        if (!_open.TryGetValue(peer, out var mine) || mine.Started || mine.AskedAgain || call.Now.Since(mine.ProgressTicks) < AnswerTime) return;
-        mine.AskedAgain = true;
-        SendOpen(peer, mine);
+        if (!_exchangesByPeer.TryGetValue(peer, out var exchange) || exchange.HasDigests || exchange.WasOpenResent || turn.Now.Since(exchange.ProgressTicks) < TypicalResponseTime) return;
+        exchange.WasOpenResent = true;
+        SendOpen(peer, exchange);
     }
 
     private void SendOpen(NodeId peer, RepairExchange exchange) =>
-        call.Send(peer, new RepairOpen(exchange.Number, exchange.Root)
+        turn.Send(peer, new RepairOpen(exchange.Number, exchange.Root)
         {
-            Asked = exchange.Asked,
+            Asked = exchange.RequestedBuckets,
             Groups = exchange.Groups,
-            IsOfDrainingPartner = call.Placement is { IsDraining: true, Partner: not null },
+            IsOfDrainingPartner = turn.Placement is { IsDraining: true, Partner: not null },
         });
 
     public void OnGroups(NodeId from, RepairGroups groups)
     {
-        if (!_open.TryGetValue(from, out var exchange) || exchange.Number != groups.Exchange || exchange.Started) return;
-        exchange.ProgressTicks = call.Now.Ticks;
-        _shared.Note(exchange, groups.Ring, groups.WallMs, groups.Newest);
+        if (!_exchangesByPeer.TryGetValue(from, out var exchange) || exchange.Number != groups.Exchange || exchange.HasDigests) return;
+        exchange.ProgressTicks = turn.Now.Ticks;
+        _shared.RecordResponse(exchange, groups.Ring, groups.WallMs, groups.Newest);
         var common = _shared.CommonWith(from).ToList();
         exchange.Groups = BucketGroups.Differing(BucketGroups.DigestsOf(SharedBuckets.DigestsOf(common)), groups.Digests);
-        FoundAllEqual(from, common.Where(bucket => !exchange.AsksFor(bucket.Number)));
+        RecordEqualBuckets(from, common.Where(bucket => !exchange.Includes(bucket.Number)));
         SendOpen(from, exchange);
     }
 
     public void OnDigests(NodeId from, RepairDigests digests)
     {
-        if (!_open.TryGetValue(from, out var exchange) || exchange.Number != digests.Exchange || exchange.Started) return;
-        exchange.Started = true;
-        _shared.Note(exchange, digests.Ring, digests.WallMs, digests.Newest);
+        if (!_exchangesByPeer.TryGetValue(from, out var exchange) || exchange.Number != digests.Exchange || exchange.HasDigests) return;
+        exchange.HasDigests = true;
+        _shared.RecordResponse(exchange, digests.Ring, digests.WallMs, digests.Newest);
         // Equal roots say something about the current buckets only if nothing has changed here since the root was sent.
         var common = _shared.CommonWith(from);
-        if (digests.Equal && exchange.Root == SharedBuckets.RootOf(common)) FoundAllEqual(from, common);
-        var differing = digests.Equal ? [] : Differing(from, exchange, digests.Buckets);
+        if (digests.Equal && exchange.Root == SharedBuckets.RootOf(common)) RecordEqualBuckets(from, common);
+        var differing = digests.Equal ? [] : FindDifferingBuckets(from, exchange, digests.Buckets);
         foreach (var bucket in differing) exchange.Queue[bucket] = new BucketRepair(bucket);
         // The initial sync doesn't wait for a bucket that only this node has, unless the peer may reject old workflows in it.
-        var theirs = digests.Buckets.Select(static digest => digest.Bucket).ToHashSet();
-        differing.RemoveWhere(bucket => !theirs.Contains(bucket) && refusals.ToAskAbout(bucket).Count == 0);
-        initialSync.OnDigests(from, exchange.Asked, differing, digests.Ring == call.Placement.Map.Fingerprint);
-        Continue(from, exchange);
+        var remoteBuckets = digests.Buckets.Select(static digest => digest.Bucket).ToHashSet();
+        differing.RemoveWhere(bucket => !remoteBuckets.Contains(bucket) && refusalTracker.OldWorkflowsToCheck(bucket).Count == 0);
+        initialSync.OnDigests(from, exchange.RequestedBuckets, differing, digests.Ring == turn.Placement.Map.Fingerprint);
+        Advance(from, exchange);
     }
 
     /// <summary>
     /// Returns true if there is no memory for these cells. They are then treated as lost in transit, and are requested again later.
     /// </summary>
-    public bool Declines(RepairCells cells) => cells.Frame is { Cells.Count: > 0, Bucket: not Buckets.System }
-        && (cells.Request == 0 ? _pace.IsStopped : _pace.Refuses(cells.Frame));
+    public bool ShouldDrop(RepairCells cells) => cells.Frame is { Cells.Count: > 0, Bucket: not Buckets.System }
+        && (cells.Request == 0 ? _throttle.IsStopped : _throttle.RejectsPage(cells.Frame));
 
     /// <summary>
     /// Returns the frame to merge for a page, with only the context that may be learned from it. No context is learned before the last
     /// page, or if this node is missing writes that the sender left out. None is learned from an unexpected response either, which may be
     /// the last page of an abandoned exchange.
     /// </summary>
-    public DeltaFrame Settle(NodeId from, RepairCells cells)
+    public DeltaFrame PrepareMerge(NodeId from, RepairCells cells)
     {
-        var theirs = cells.Last ? cells.Frame.Context : null;
-        if (cells.Request != 0 && theirs is not null)
-            theirs = Under(from, cells.Frame.Bucket, cells.Request) is { } repair ? repair.LearnedAtEnd(theirs) : null;
-        if (cells.Since is { IsEmpty: false } since && store.Find(cells.Frame.Bucket)?.Context.Covers(since) != true) theirs = null;
-        var frame = cells.Frame with { Context = theirs };
+        var remoteContext = cells.Last ? cells.Frame.Context : null;
+        if (cells.Request != 0 && remoteContext is not null)
+            remoteContext = FindAwaitedRepair(from, cells.Frame.Bucket, cells.Request) is { } repair ? repair.ContextToLearn(remoteContext) : null;
+        if (cells.Since is { IsEmpty: false } since && store.Find(cells.Frame.Bucket)?.Context.Covers(since) != true) remoteContext = null;
+        var frame = cells.Frame with { Context = remoteContext };
         if (Assertions.Enabled) Assertions.Check(cells.Last || frame.Context is null, "a context is learned only with the last page");
-        if (Under(from, frame.Bucket, cells.Request) is not { } awaited) return frame;
-        awaited.NewBytes = _pace.NewBytesOf(cells.Frame);
+        if (FindAwaitedRepair(from, frame.Bucket, cells.Request) is not { } awaited) return frame;
+        awaited.NewBytes = _throttle.NewBytesOf(cells.Frame);
         awaited.IsFromPartialCopy |= !cells.Last && cells.Frame.Cells.Any(cell => cells.Frame.Context?.Contains(cell.Dot) == false);
-        if (!cells.Last && !IsBehindAnother(from, awaited)) _pace.BeforeMerge(from, cells.Frame);
-        return awaited.Detours?.Narrow(frame) ?? frame;
+        if (!cells.Last && !IsBlockedByOtherPeer(from, awaited)) _throttle.BeforeMerge(from, cells.Frame);
+        return awaited.Detours?.FilterPage(frame) ?? frame;
     }
 
-    /// <summary>Continues the bucket's repair after the caller has merged the frame from <see cref="Settle"/>.</summary>
-    public void OnCells(NodeId from, RepairCells cells, bool hasLeftOut)
+    /// <summary>Continues the bucket's repair after the caller has merged the frame from <see cref="PrepareMerge"/>.</summary>
+    public void OnCells(NodeId from, RepairCells cells, bool hasRejectedCells)
     {
-        if (cells.Frame.Context is not { } theirs) return;
-        if (cells is { Request: 0, Last: true } && NoteIfEqual(from, cells, theirs)) Skip(from, cells.Frame.Bucket);
-        if (Under(from, cells.Frame.Bucket, cells.Request) is not { } repair) return;
-        var exchange = Progress(from, repair);
-        repair.HasLeftOut |= hasLeftOut;
-        repair.IsCopy ??= store.Find(repair.Bucket)?.HasSealed != true;
-        exchange.OnPage(cells.Frame.Cells.Sum(DeltaFrame.BytesOf), copiedBytes: repair.IsCopy == true ? repair.NewBytes : 0);
+        if (cells.Frame.Context is not { } remoteContext) return;
+        if (cells is { Request: 0, Last: true } && RecordIfEqual(from, cells, remoteContext)) SkipBucket(from, cells.Frame.Bucket);
+        if (FindAwaitedRepair(from, cells.Frame.Bucket, cells.Request) is not { } repair) return;
+        var exchange = RecordResponse(from, repair);
+        repair.HasRejectedCells |= hasRejectedCells;
+        repair.IsFreshCopy ??= store.Find(repair.Bucket)?.HasArchivedEntries != true;
+        exchange.OnPage(cells.Frame.Cells.Sum(DeltaFrame.BytesOf), copiedBytes: repair.IsFreshCopy == true ? repair.NewBytes : 0);
 
         // If the peer's context has shrunk since the first page, it has lost or dropped data, and the earlier pages no longer count.
-        if (repair.StreamContext is { } start && !theirs.Covers(start)) Restart(from, repair);
-        else if (repair.Detours is { After: not null }) OnDetour(from, repair, cells, theirs);
-        else if (!cells.Last) OnPage(from, repair, cells, theirs);
-        else if (NoteIfEqual(from, cells, theirs) || repair.IsExhausted || !MayHaveLost(repair, cells, theirs))
-            Finish(from, exchange, repair, cells, theirs);
-        else if (store.Find(repair.Bucket)!.HasSealed) AskWhole(from, repair);
-        else AskSymbols(from, repair, 0, FirstSymbols);
+        if (repair.FirstPageContext is { } start && !remoteContext.Covers(start)) RestartBucket(from, repair);
+        else if (repair.Detours is { After: not null }) OnDetourPage(from, repair, cells, remoteContext);
+        else if (!cells.Last) OnPage(from, repair, cells, remoteContext);
+        else if (RecordIfEqual(from, cells, remoteContext) || repair.HasUsedFallback || !MayHaveLostCells(repair, cells, remoteContext))
+            FinishBucket(from, exchange, repair, cells, remoteContext);
+        else if (store.Find(repair.Bucket)!.HasArchivedEntries) RequestEverything(from, repair);
+        else RequestSymbols(from, repair, 0, InitialSymbolCount);
     }
 
     /// <summary>
     /// Returns true if the page may contain cells that this node has seen but lost, because it wasn't selected by this node's context
     /// alone.
     /// </summary>
-    public bool MendsLoss(NodeId from, RepairCells cells) =>
-        cells.Request == 0 || Under(from, cells.Frame.Bucket, cells.Request)?.IsExhausted == true;
+    public bool MayRestoreLostCells(NodeId from, RepairCells cells) =>
+        cells.Request == 0 || FindAwaitedRepair(from, cells.Frame.Bucket, cells.Request)?.HasUsedFallback == true;
 
     /// <summary>
     /// Records that the peer was sent everything that it was missing in the bucket, by its own repair or by a handoff. Nothing needs to be
     /// sent back when this node's repair of the bucket finishes.
     /// </summary>
-    public void OnToldAll(NodeId peer, int bucket) => _open.GetValueOrDefault(peer)?.Pending.GetValueOrDefault(bucket)?.Tell();
+    public void OnPeerFullySupplied(NodeId peer, int bucket) => _exchangesByPeer.GetValueOrDefault(peer)?.Pending.GetValueOrDefault(bucket)?.MarkPeerSupplied();
 
     public void OnSymbols(NodeId from, RepairSymbols symbols)
     {
-        if (Under(from, symbols.Bucket, symbols.Request) is not { } repair || symbols.Symbols.Count == 0) return;
-        Progress(from, repair);
-        if (!TryTakeIn(repair, symbols)) AskWhole(from, repair);
-        else if (!repair.Decoder!.IsDecoded) AskMoreSymbols(from, repair);
-        else AskFound(from, repair);
+        if (FindAwaitedRepair(from, symbols.Bucket, symbols.Request) is not { } repair || symbols.Symbols.Count == 0) return;
+        RecordResponse(from, repair);
+        if (!TryAddSymbols(repair, symbols)) RequestEverything(from, repair);
+        else if (!repair.Decoder!.IsDecoded) RequestMoreSymbols(from, repair);
+        else RequestDecodedCells(from, repair);
     }
 
-    private void OnPage(NodeId from, BucketRepair repair, RepairCells page, DotContext theirs)
+    private void OnPage(NodeId from, BucketRepair repair, RepairCells page, DotContext remoteContext)
     {
-        if (repair.TryTurn(page, theirs)) AskOrWait(from, repair, theirs);
+        if (repair.TryAdvance(page, remoteContext)) RequestNextPageOrWait(from, repair, remoteContext);
     }
 
-    private void OnDetour(NodeId from, BucketRepair repair, RepairCells page, DotContext theirs)
+    private void OnDetourPage(NodeId from, BucketRepair repair, RepairCells page, DotContext remoteContext)
     {
         repair.Detours!.OnPage(page);
-        AskOrWait(from, repair, theirs);
+        RequestNextPageOrWait(from, repair, remoteContext);
     }
 
-    private void AskOrWait(NodeId peer, BucketRepair repair, DotContext theirs)
+    private void RequestNextPageOrWait(NodeId peer, BucketRepair repair, DotContext remoteContext)
     {
-        var (exchange, isBehind) = (_open[peer], IsBehindAnother(peer, repair));
-        var isOnDetour = !isBehind && _pace.TryDetour(exchange, repair);
-        if (!isBehind && store.Find(repair.Bucket) is { } bucket && (bucket.Copying is not null || _pace.SealsPages))
-            bucket.Copying = new CopyProgress(peer, theirs, repair.After!.Value.Workflow, repair.Detours?.After?.Workflow);
-        repair.PageTicks = call.Now.Ticks;
-        repair.IsWaiting = !isOnDetour && (isBehind || StreamCount() > _pace.Streams || !_pace.MayTurn(exchange, repair));
-        if (!repair.IsWaiting) AskNext(peer, repair);
+        var (exchange, isBlocked) = (_exchangesByPeer[peer], IsBlockedByOtherPeer(peer, repair));
+        var isOnDetour = !isBlocked && _throttle.TryDetour(exchange, repair);
+        if (!isBlocked && store.Find(repair.Bucket) is { } bucket && (bucket.CopyProgress is not null || _throttle.ArchivesWhileCopying))
+            bucket.CopyProgress = new CopyProgress(peer, remoteContext, repair.After!.Value.Workflow, repair.Detours?.After?.Workflow);
+        repair.LastPageTicks = turn.Now.Ticks;
+        repair.IsWaiting = !isOnDetour && (isBlocked || CountStreams() > _throttle.StreamLimit || !_throttle.MayRequestNextPage(exchange, repair));
+        if (!repair.IsWaiting) RequestPage(peer, repair);
     }
 
     // A bucket is copied from one peer at a time. Until the first peer's last page arrives, a second peer would resend cells that are
     // already archived, and each page would wait for archive entries to load. But a sender that is still copying the bucket itself doesn't
     // block a sender that has all of it.
-    private bool IsBehindAnother(NodeId peer, BucketRepair repair) => store.Find(repair.Bucket)?.Copying is { From: var other } && other != peer
-        && _open.GetValueOrDefault(other)?.Pending.GetValueOrDefault(repair.Bucket) is { } first
+    private bool IsBlockedByOtherPeer(NodeId peer, BucketRepair repair) => store.Find(repair.Bucket)?.CopyProgress is { Sender: var other } && other != peer
+        && _exchangesByPeer.GetValueOrDefault(other)?.Pending.GetValueOrDefault(repair.Bucket) is { } first
         && (!first.IsFromPartialCopy || repair.IsFromPartialCopy);
 
-    private bool MayHaveLost(BucketRepair repair, RepairCells cells, DotContext theirs) =>
-        IsUnexplained(cells, theirs) || (repair is { HasLeftOut: true, After: null } && LacksDefinition(cells.Frame));
+    private bool MayHaveLostCells(BucketRepair repair, RepairCells cells, DotContext remoteContext) =>
+        IsDifferenceUnexplained(cells, remoteContext) || (repair is { HasRejectedCells: true, After: null } && IsDefinitionMissing(cells.Frame));
 
     // The peer leaves out a definition whose write this node has seen, even if this node has lost the cell. The workflow's other cells are
     // rejected without the definition, so the contexts would never become equal.
-    private bool LacksDefinition(DeltaFrame frame) => store.Find(frame.Bucket) is { } bucket
+    private bool IsDefinitionMissing(DeltaFrame frame) => store.Find(frame.Bucket) is { } bucket
         && frame.Cells.GroupBy(static cell => cell.Key.Workflow).Any(cells =>
-            bucket.Find(cells.Key)?.Submission is null && bucket.Forgotten.Find(cells.Key) is null
-            && cells.All(cell => cell.Key.Kind is not (CellKind.Definition or CellKind.Tombstone) && cell.Timestamp >= bucket.Forgotten.Floor));
+            bucket.Find(cells.Key)?.Submission is null && bucket.Tombstones.Find(cells.Key) is null
+            && cells.All(cell => cell.Key.Kind is not (CellKind.Definition or CellKind.Tombstone) && cell.Timestamp >= bucket.Tombstones.LowWaterMark));
 
     // Equal contexts must imply equal cells. If they don't, a disk has lost data.
-    private bool IsUnexplained(RepairCells cells, DotContext theirs)
+    private bool IsDifferenceUnexplained(RepairCells cells, DotContext remoteContext)
     {
-        if (store.Find(cells.Frame.Bucket) is not { } bucket || bucket.Digest == cells.Digest || !bucket.Context.SameAs(theirs)) return false;
-        UnexplainedCount++;
+        if (store.Find(cells.Frame.Bucket) is not { } bucket || bucket.Digest == cells.Digest || !bucket.Context.SameAs(remoteContext)) return false;
+        UnexplainedDifferenceCount++;
         return true;
     }
 
-    private bool NoteIfEqual(NodeId from, RepairCells cells, DotContext theirs)
+    private bool RecordIfEqual(NodeId from, RepairCells cells, DotContext remoteContext)
     {
-        if (store.Find(cells.Frame.Bucket) is not { } bucket || bucket.Digest != cells.Digest || !bucket.Context.SameAs(theirs)) return false;
+        if (store.Find(cells.Frame.Bucket) is not { } bucket || bucket.Digest != cells.Digest || !bucket.Context.SameAs(remoteContext)) return false;
         acks.OnEqual(from, bucket);
         return true;
     }
 
     // The peer has repaired this bucket in its own exchange and sent back what was missing here, so no request is needed.
-    private void Skip(NodeId peer, int bucket)
+    private void SkipBucket(NodeId peer, int bucket)
     {
-        if (!_open.TryGetValue(peer, out var exchange) || !exchange.Queue.Remove(bucket)) return;
-        initialSync.OnExchanged(peer, bucket);
-        Continue(peer, exchange);
+        if (!_exchangesByPeer.TryGetValue(peer, out var exchange) || !exchange.Queue.Remove(bucket)) return;
+        initialSync.OnBucketRepaired(peer, bucket);
+        Advance(peer, exchange);
     }
 
     // Both nodes must end up with the same cells and context. So the peer is sent what it is missing, or told to request it if that is too
     // much.
-    private void Finish(NodeId peer, RepairExchange exchange, BucketRepair repair, RepairCells cells, DotContext theirs)
+    private void FinishBucket(NodeId peer, RepairExchange exchange, BucketRepair repair, RepairCells cells, DotContext remoteContext)
     {
         if (Assertions.Enabled)
             Assertions.Check(cells.Last && repair.Request == 0, "a bucket is finished only by the last page, with no request outstanding");
         // A peer that is only handing the bucket off needs none of its cells.
-        if (store.Find(repair.Bucket) is { } bucket && call.Placement.Holds(peer, repair.Bucket))
+        if (store.Find(repair.Bucket) is { } bucket && turn.Placement.Holds(peer, repair.Bucket))
         {
-            if ((!theirs.Covers(bucket.Context) && !repair.HasToldAll) || repair.Mine.Count > 0) Supply(peer, bucket, theirs, repair.Mine);
-            if (repair is { IsWhole: true, IsNudged: false } && bucket.Digest != cells.Digest) call.Send(peer, new RepairNudge(repair.Bucket, true));
+            if ((!remoteContext.Covers(bucket.Context) && !repair.IsPeerSupplied) || repair.LocalOnlyDigests.Count > 0) Supply(peer, bucket, remoteContext, repair.LocalOnlyDigests);
+            if (repair is { FetchesEverything: true, WasRequestedByPeer: false } && bucket.Digest != cells.Digest) turn.Send(peer, new RepairNudge(repair.Bucket, true));
         }
 
-        if (store.Find(repair.Bucket) is { Copying: { } copying } copied && (copying.From == peer || copied.Context.Covers(copying.Theirs)))
-            copied.Copying = null;
+        if (store.Find(repair.Bucket) is { CopyProgress: { } copying } copied && (copying.Sender == peer || copied.Context.Covers(copying.RemoteContext)))
+            copied.CopyProgress = null;
         exchange.Pending.Remove(repair.Bucket);
-        initialSync.OnExchanged(peer, repair.Bucket);
-        Continue(peer, exchange);
+        initialSync.OnBucketRepaired(peer, repair.Bucket);
+        Advance(peer, exchange);
     }
 
-    private void Supply(NodeId peer, Bucket bucket, DotContext theirs, IReadOnlyCollection<ulong> found)
+    private void Supply(NodeId peer, Bucket bucket, DotContext remoteContext, IReadOnlyCollection<ulong> localOnlyDigests)
     {
-        if (supplier.TrySupply(peer, bucket, theirs, found)) _supplied.Enqueue((peer, bucket.Number));
+        if (supplier.TrySupply(peer, bucket, remoteContext, localOnlyDigests)) _supplied.Enqueue((peer, bucket.Number));
     }
 
-    private bool TryTakeIn(BucketRepair repair, RepairSymbols symbols)
+    private bool TryAddSymbols(BucketRepair repair, RepairSymbols symbols)
     {
         if (symbols.From == 0)
         {
-            var mine = (store.Find(symbols.Bucket)?.Cells ?? []).Select(static cell => cell.Digest);
-            if (!repair.TryBegin(mine, symbols.Snapshot)) return false;
+            var localDigests = (store.Find(symbols.Bucket)?.Cells ?? []).Select(static cell => cell.Digest);
+            if (!repair.TryStartDecoding(localDigests, symbols.Snapshot)) return false;
         }
 
         if (repair.Decoder is not { } decoder || repair.Snapshot != symbols.Snapshot || decoder.SymbolCount != symbols.From) return false;
@@ -357,129 +357,129 @@ internal sealed class Repairer(
     }
 
     // The total grows by at least a quarter, and to 1.4 symbols for each known difference. That balances wasted bytes against round trips.
-    private void AskMoreSymbols(NodeId peer, BucketRepair repair)
+    private void RequestMoreSymbols(NodeId peer, BucketRepair repair)
     {
         var decoder = repair.Decoder!;
-        long have = decoder.SymbolCount;
-        var total = Math.Max(Math.Max(FirstSymbols * 4, have + (have / 4)), decoder.AtLeast + (decoder.AtLeast * 2 / 5));
-        if (total <= RepairSymbols.CountMax) AskSymbols(peer, repair, repair.Snapshot, (int)(total - have));
-        else AskWhole(peer, repair);
+        long received = decoder.SymbolCount;
+        var total = Math.Max(Math.Max(InitialSymbolCount * 4, received + (received / 4)), decoder.AtLeast + (decoder.AtLeast * 2 / 5));
+        if (total <= RepairSymbols.CountMax) RequestSymbols(peer, repair, repair.Snapshot, (int)(total - received));
+        else RequestEverything(peer, repair);
     }
 
-    private void AskSymbols(NodeId peer, BucketRepair repair, long snapshot, int count)
+    private void RequestSymbols(NodeId peer, BucketRepair repair, long snapshot, int count)
     {
-        repair.Request = ++_requests;
-        call.Send(peer, new RepairSketchAsk(repair.Request, repair.Bucket, snapshot, snapshot == 0 ? 0 : repair.Decoder!.SymbolCount, count));
+        repair.Request = ++_lastRequestNumber;
+        turn.Send(peer, new RepairSketchAsk(repair.Request, repair.Bucket, snapshot, snapshot == 0 ? 0 : repair.Decoder!.SymbolCount, count));
     }
 
-    private void AskFound(NodeId peer, BucketRepair repair)
+    private void RequestDecodedCells(NodeId peer, BucketRepair repair)
     {
-        repair.Found();
-        Restart(peer, repair);
+        repair.TakeDecodedDifference();
+        RestartBucket(peer, repair);
     }
 
-    private void AskWhole(NodeId peer, BucketRepair repair)
+    private void RequestEverything(NodeId peer, BucketRepair repair)
     {
-        repair.IsWhole = true;
-        Restart(peer, repair);
+        repair.FetchesEverything = true;
+        RestartBucket(peer, repair);
     }
 
-    private void Restart(NodeId peer, BucketRepair repair)
+    private void RestartBucket(NodeId peer, BucketRepair repair)
     {
         repair.Rewind();
-        AskNext(peer, repair);
+        RequestPage(peer, repair);
     }
 
-    private void AskNext(NodeId peer, BucketRepair repair)
+    private void RequestPage(NodeId peer, BucketRepair repair)
     {
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                _open.GetValueOrDefault(peer)?.Pending.GetValueOrDefault(repair.Bucket) == repair && !repair.IsWaiting,
+                _exchangesByPeer.GetValueOrDefault(peer)?.Pending.GetValueOrDefault(repair.Bucket) == repair && !repair.IsWaiting,
                 "a page is requested only for an active bucket of the open exchange");
         }
-        repair.Request = ++_requests;
-        var seen = repair.IsWhole ? null : store.Find(repair.Bucket)?.Context.Clone();
-        var old = repair.After is null ? refusals.ToAskAbout(repair.Bucket) : [];
+        repair.Request = ++_lastRequestNumber;
+        var localContext = repair.FetchesEverything ? null : store.Find(repair.Bucket)?.Context.Clone();
+        var oldWorkflows = repair.After is null ? refusalTracker.OldWorkflowsToCheck(repair.Bucket) : [];
         var after = repair.Detours?.After ?? repair.After;
-        call.Send(peer, new RepairAsk(repair.Request, repair.Bucket, seen ?? new DotContext(), after, repair.Wants) { Old = old });
+        turn.Send(peer, new RepairAsk(repair.Request, repair.Bucket, localContext ?? new DotContext(), after, repair.RemoteOnlyDigests) { OldWorkflows = oldWorkflows });
     }
 
-    private void AskWaiting(NodeId peer, RepairExchange exchange)
+    private void ResumeWaitingBuckets(NodeId peer, RepairExchange exchange)
     {
         foreach (var repair in exchange.Pending.Values.Where(static repair => repair.IsWaiting))
         {
             // If no response is outstanding, the peer is silent only because this node is throttling, so that isn't a stall.
-            if (exchange.AskedCount == 0) exchange.ProgressTicks = call.Now.Ticks;
-            initialSync.Heard(peer);
-            if (IsBehindAnother(peer, repair)) continue;
-            if (call.Now.Since(repair.PageTicks) >= CopyPace.Patience && _pace.LacksMemory(repair)) OnStopped(peer, repair);
-            else if (_pace.TryDetourAgain(exchange, repair)) GoOn(peer, exchange, repair);
-            else if (StreamCount() < _pace.Streams && _pace.MayBegin(exchange) && _pace.MayTurn(exchange, repair)) GoOn(peer, exchange, repair);
+            if (exchange.OutstandingCount == 0) exchange.ProgressTicks = turn.Now.Ticks;
+            initialSync.ExtendTimeout(peer);
+            if (IsBlockedByOtherPeer(peer, repair)) continue;
+            if (turn.Now.Since(repair.LastPageTicks) >= CopyThrottle.StallWarningDelay && _throttle.IsOutOfMemory(repair)) RefreshStoppedBucket(peer, repair);
+            else if (_throttle.TryDetourAgain(exchange, repair)) ResumeBucket(peer, exchange, repair);
+            else if (CountStreams() < _throttle.StreamLimit && _throttle.MayStartBucket(exchange) && _throttle.MayRequestNextPage(exchange, repair)) ResumeBucket(peer, exchange, repair);
         }
     }
 
-    private void GoOn(NodeId peer, RepairExchange exchange, BucketRepair repair)
+    private void ResumeBucket(NodeId peer, RepairExchange exchange, BucketRepair repair)
     {
         repair.IsWaiting = false;
-        exchange.ProgressTicks = call.Now.Ticks;
-        exchange.AskedTicks = call.Now.Ticks;
-        AskNext(peer, repair);
+        exchange.ProgressTicks = turn.Now.Ticks;
+        exchange.LastStartTicks = turn.Now.Ticks;
+        RequestPage(peer, repair);
     }
 
     // Requesting the same page again takes no more memory. The response carries the peer's current context, which lets this node archive
     // the workflows that have finished since.
-    private void OnStopped(NodeId peer, BucketRepair repair)
+    private void RefreshStoppedBucket(NodeId peer, BucketRepair repair)
     {
-        _pace.Warn(repair.Bucket);
+        _throttle.Warn(repair.Bucket);
         repair.IsWaiting = false;
-        repair.Detours?.GiveUp();
-        repair.TurnBack();
-        _open[peer].ProgressTicks = call.Now.Ticks;
-        AskNext(peer, repair);
+        repair.Detours?.Abandon();
+        repair.RepeatLastPage();
+        _exchangesByPeer[peer].ProgressTicks = turn.Now.Ticks;
+        RequestPage(peer, repair);
     }
 
     // The peer is silent only because this node has sent no request, so its timeout is extended.
-    private void GoOnAfterSealing(NodeId peer, RepairExchange exchange)
+    private void ResumeThrottledExchange(NodeId peer, RepairExchange exchange)
     {
-        initialSync.Heard(peer);
-        if (call.Now.Since(exchange.AskedTicks) >= CopyPace.Patience && _pace.LacksMemory(exchange)) _pace.Warn(exchange.Queue.Keys[0]);
-        Continue(peer, exchange);
+        initialSync.ExtendTimeout(peer);
+        if (turn.Now.Since(exchange.LastStartTicks) >= CopyThrottle.StallWarningDelay && _throttle.IsOutOfMemory(exchange)) _throttle.Warn(exchange.Queue.Keys[0]);
+        Advance(peer, exchange);
     }
 
-    private int StreamCount() =>
-        _open.Values.Sum(static exchange => exchange.Pending.Values.Count(static repair => repair is { StreamContext: not null, IsWaiting: false }));
+    private int CountStreams() =>
+        _exchangesByPeer.Values.Sum(static exchange => exchange.Pending.Values.Count(static repair => repair is { FirstPageContext: not null, IsWaiting: false }));
 
-    private void Mend(NodeId peer, BucketRepair repair)
+    private void RepairBucket(NodeId peer, BucketRepair repair)
     {
-        if (!_open.TryGetValue(peer, out var exchange)) _open[peer] = exchange = new RepairExchange(++_requests, 0) { IsMend = true, Started = true };
+        if (!_exchangesByPeer.TryGetValue(peer, out var exchange)) _exchangesByPeer[peer] = exchange = new RepairExchange(++_lastRequestNumber, 0) { IsPartial = true, HasDigests = true };
         // The digests that are still to come will reveal the bucket, and a pending bucket is already being repaired.
-        if (!exchange.Started || exchange.Pending.ContainsKey(repair.Bucket)) return;
-        if (repair.IsWhole || !exchange.Queue.ContainsKey(repair.Bucket)) exchange.Queue[repair.Bucket] = repair;
+        if (!exchange.HasDigests || exchange.Pending.ContainsKey(repair.Bucket)) return;
+        if (repair.FetchesEverything || !exchange.Queue.ContainsKey(repair.Bucket)) exchange.Queue[repair.Bucket] = repair;
 
         // New work doesn't count as progress. Otherwise a peer that keeps triggering repairs would keep a stalled exchange from timing out.
-        if (exchange.AskedCount == 0) exchange.ProgressTicks = call.Now.Ticks;
-        AskQueued(peer, exchange);
+        if (exchange.OutstandingCount == 0) exchange.ProgressTicks = turn.Now.Ticks;
+        StartQueuedBuckets(peer, exchange);
     }
 
-    private void Continue(NodeId peer, RepairExchange exchange)
+    private void Advance(NodeId peer, RepairExchange exchange)
     {
-        exchange.ProgressTicks = call.Now.Ticks;
-        AskQueued(peer, exchange);
+        exchange.ProgressTicks = turn.Now.Ticks;
+        StartQueuedBuckets(peer, exchange);
     }
 
-    private void AskQueued(NodeId peer, RepairExchange exchange)
+    private void StartQueuedBuckets(NodeId peer, RepairExchange exchange)
     {
-        while (exchange.Pending.Count < exchange.Window && exchange.Queue.Count > 0 && _pace.MayBegin(exchange))
+        while (exchange.Pending.Count < exchange.Window && exchange.Queue.Count > 0 && _throttle.MayStartBucket(exchange))
         {
             // If two nodes repair with each other, they start at opposite ends, so that each can skip the buckets that the other has
             // repaired.
-            var repair = exchange.Dequeue(isFirst: call.Self < peer);
+            var repair = exchange.Dequeue(fromStart: turn.Self < peer);
             var bucket = repair.Bucket;
             exchange.Pending.Add(bucket, repair);
-            exchange.AskedTicks = call.Now.Ticks;
-            if (_broken.Remove((peer, bucket), out var broken) && (broken.IsWhole || !repair.IsWhole)) repair.Resume(broken);
-            AskNext(peer, repair);
+            exchange.LastStartTicks = turn.Now.Ticks;
+            if (_interrupted.Remove((peer, bucket), out var interrupted) && (interrupted.FetchesEverything || !repair.FetchesEverything)) repair.Resume(interrupted);
+            RequestPage(peer, repair);
         }
 
         if (Assertions.Enabled) Assertions.Check(exchange.Pending.Count <= Window, "the buckets in progress never exceed the window");
@@ -487,28 +487,28 @@ internal sealed class Repairer(
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                exchange.Started && _open.GetValueOrDefault(peer) == exchange,
+                exchange.HasDigests && _exchangesByPeer.GetValueOrDefault(peer) == exchange,
                 "only the open exchange completes, and only after its digests have arrived");
         }
-        _open.Remove(peer);
+        _exchangesByPeer.Remove(peer);
         _timeouts.OnCompleted(peer);
-        _ended.Enqueue(new EndedExchange(peer, exchange, HasAll: exchange.IsOnOneRing));
+        _finished.Enqueue(new FinishedExchange(peer, exchange, HasAll: exchange.IsOnSameRing));
     }
 
-    private void End(NodeId peer, RepairExchange exchange)
+    private void Abandon(NodeId peer, RepairExchange exchange)
     {
-        _open.Remove(peer);
+        _exchangesByPeer.Remove(peer);
         foreach (var repair in exchange.Pending.Values)
         {
-            if (repair.StreamContext is not null && _broken.Count < BrokenMax) _broken[(peer, repair.Bucket)] = repair;
+            if (repair.FirstPageContext is not null && _interrupted.Count < InterruptedMax) _interrupted[(peer, repair.Bucket)] = repair;
         }
     }
 
-    private SortedSet<int> Differing(NodeId peer, RepairExchange exchange, IReadOnlyList<BucketDigest> theirs)
+    private SortedSet<int> FindDifferingBuckets(NodeId peer, RepairExchange exchange, IReadOnlyList<BucketDigest> remoteDigests)
     {
         var differing = new SortedSet<int>();
         var same = new HashSet<int>();
-        foreach (var digest in theirs)
+        foreach (var digest in remoteDigests)
         {
             if (store.Find(digest.Bucket) is { } bucket && bucket.Signature() == digest.Digest)
             {
@@ -523,27 +523,27 @@ internal sealed class Repairer(
 
         foreach (var bucket in _shared.CommonWith(peer))
         {
-            if (!same.Contains(bucket.Number) && exchange.AsksFor(bucket.Number)) differing.Add(bucket.Number);
+            if (!same.Contains(bucket.Number) && exchange.Includes(bucket.Number)) differing.Add(bucket.Number);
         }
 
         return differing;
     }
 
-    private void FoundAllEqual(NodeId peer, IEnumerable<Bucket> buckets)
+    private void RecordEqualBuckets(NodeId peer, IEnumerable<Bucket> buckets)
     {
         foreach (var bucket in buckets) acks.OnEqual(peer, bucket);
     }
 
-    private BucketRepair? Under(NodeId peer, int bucket, long request) =>
-        request != 0 && _open.TryGetValue(peer, out var exchange) && exchange.Pending.TryGetValue(bucket, out var repair) && repair.Request == request
+    private BucketRepair? FindAwaitedRepair(NodeId peer, int bucket, long request) =>
+        request != 0 && _exchangesByPeer.TryGetValue(peer, out var exchange) && exchange.Pending.TryGetValue(bucket, out var repair) && repair.Request == request
             ? repair
             : null;
 
-    private RepairExchange Progress(NodeId peer, BucketRepair repair)
+    private RepairExchange RecordResponse(NodeId peer, BucketRepair repair)
     {
         repair.Request = 0;
-        var exchange = _open[peer];
-        exchange.ProgressTicks = call.Now.Ticks;
+        var exchange = _exchangesByPeer[peer];
+        exchange.ProgressTicks = turn.Now.Ticks;
         return exchange;
     }
 }

@@ -8,21 +8,21 @@ namespace Swim.Core.Replication.Repair;
 /// Selects the buckets that this node compares with a peer during repair, and computes their digests. <c>Repairer</c> uses it on both sides
 /// of an exchange.
 /// </summary>
-internal sealed class SharedBuckets(ReplicaCall call, CellStore store)
+internal sealed class SharedBuckets(TurnContext turn, CellStore store)
 {
     /// <summary>
     /// Returns the local buckets that the peer should store, including those that this node no longer owns, and the buckets that the peer
     /// has explicitly requested.
     /// </summary>
-    public List<Bucket> OfferedTo(NodeId peer, BucketSet? asked) =>
-        [.. store.Buckets.Where(bucket => IsAsked(asked, bucket.Number)
-            ? bucket.IsInUse || bucket.HasMark
-            : bucket.IsInUse && call.Placement.Holds(peer, bucket.Number))];
+    public List<Bucket> OfferedTo(NodeId peer, BucketSet? requested) =>
+        [.. store.Buckets.Where(bucket => IsRequested(requested, bucket.Number)
+            ? bucket.IsInUse || bucket.HasLowWaterMark
+            : bucket.IsInUse && turn.Placement.Holds(peer, bucket.Number))];
 
     /// <summary>
     /// Returns the local buckets that both nodes should store. This node needs no updates for a bucket that it is handing off.
     /// </summary>
-    public IEnumerable<Bucket> CommonWith(NodeId peer) => OfferedTo(peer, null).Where(bucket => call.Placement.Holds(bucket.Number));
+    public IEnumerable<Bucket> CommonWith(NodeId peer) => OfferedTo(peer, null).Where(bucket => turn.Placement.Holds(bucket.Number));
 
     /// <summary>Returns one hash over all the buckets. It is equal on two nodes if nothing differs.</summary>
     public static ulong RootOf(IEnumerable<Bucket> buckets)
@@ -38,24 +38,24 @@ internal sealed class SharedBuckets(ReplicaCall call, CellStore store)
     /// Creates the response to a <c>RepairOpen</c>. It has the digests of the offered buckets, or the digests of their groups if there are
     /// many buckets.
     /// </summary>
-    public PeerMessage AnswerTo(NodeId opener, RepairOpen open, bool isEqual, IEnumerable<Bucket> offered)
+    public PeerMessage CreateResponse(NodeId opener, RepairOpen open, bool isEqual, IEnumerable<Bucket> offered)
     {
         // The opener learns its newest writer ID. If its disk was restored from an old copy, it must not write under an earlier ID, whose
         // context entries may have been retired.
-        var newest = store.Writers.NewestOf(WriterId.FamilyOf(opener));
+        var newestWriter = store.Writers.NewestOf(WriterId.FamilyOf(opener));
         var digests = isEqual ? [] : DigestsOf(offered);
-        var (ring, wallMs) = (call.Placement.Map.Fingerprint, call.Now.WallMs);
-        if (open.Groups is null && digests.Count > BucketGroups.DirectMax) return new RepairGroups(open.Exchange, BucketGroups.DigestsOf(digests), ring, wallMs) { Newest = newest };
+        var (ring, wallMs) = (turn.Placement.Map.Fingerprint, turn.Now.WallMs);
+        if (open.Groups is null && digests.Count > BucketGroups.DirectMax) return new RepairGroups(open.Exchange, BucketGroups.DigestsOf(digests), ring, wallMs) { Newest = newestWriter };
         if (open.Groups is { } groups) digests.RemoveAll(digest => !groups.Contains(BucketGroups.Of(digest.Bucket)));
-        return new RepairDigests(open.Exchange, isEqual, digests, ring, wallMs) { Newest = newest };
+        return new RepairDigests(open.Exchange, isEqual, digests, ring, wallMs) { Newest = newestWriter };
     }
 
     /// <summary>Records the ring, the time and this node's newest writer ID from a peer's response.</summary>
-    public void Note(RepairExchange exchange, ulong ring, long wallMs, ulong newest)
+    public void RecordResponse(RepairExchange exchange, ulong ring, long wallMs, ulong newestWriter)
     {
-        exchange.Note(ring, wallMs);
-        store.Writers.Note(newest);
+        exchange.RecordResponse(ring, wallMs);
+        store.Writers.Add(newestWriter);
     }
 
-    private static bool IsAsked(BucketSet? asked, int bucket) => bucket < Buckets.Count && asked?.Contains(bucket) == true;
+    private static bool IsRequested(BucketSet? requested, int bucket) => bucket < Buckets.Count && requested?.Contains(bucket) == true;
 }

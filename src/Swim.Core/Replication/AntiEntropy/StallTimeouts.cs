@@ -9,22 +9,22 @@ namespace Swim.Core.Replication.Repair;
 /// </summary>
 internal sealed class StallTimeouts
 {
-    public static readonly TimeSpan First = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan Initial = TimeSpan.FromMilliseconds(500);
 
     // The longest timeout is 16 seconds.
     private const int DoublingsMax = 5;
 
-    private readonly Dictionary<NodeId, int> _doublings = [];
+    private readonly Dictionary<NodeId, int> _doublingsByPeer = [];
 
-    public TimeSpan Of(NodeId peer) => First * (1 << _doublings.GetValueOrDefault(peer));
+    public TimeSpan Of(NodeId peer) => Initial * (1 << _doublingsByPeer.GetValueOrDefault(peer));
 
-    public void OnStalled(NodeId peer) => _doublings[peer] = Math.Min(DoublingsMax, _doublings.GetValueOrDefault(peer) + 1);
+    public void OnStalled(NodeId peer) => _doublingsByPeer[peer] = Math.Min(DoublingsMax, _doublingsByPeer.GetValueOrDefault(peer) + 1);
 
     public void OnCompleted(NodeId peer)
     {
-        if (_doublings.Remove(peer, out var doublings) && doublings > 1) _doublings[peer] = doublings - 1;
+        if (_doublingsByPeer.Remove(peer, out var doublings) && doublings > 1) _doublingsByPeer[peer] = doublings - 1;
     }
 
     /// <summary>Resets the timeout, because the peer was down and not slow.</summary>
-    public void OnDown(NodeId peer) => _doublings.Remove(peer);
+    public void OnDown(NodeId peer) => _doublingsByPeer.Remove(peer);
 }

@@ -12,19 +12,19 @@ namespace Swim.Core.Replication.Repair;
 /// </remarks>
 public sealed class SymbolDecoder(IEnumerable<ulong> mine)
 {
-    private readonly SymbolEncoder _mine = new(mine);
-    private readonly List<CodedSymbol> _left = [];
+    private readonly SymbolEncoder _localEncoder = new(mine);
+    private readonly List<CodedSymbol> _residuals = [];
 
     // The sign is 1 for an item that only the remote set has, and -1 for an item that only the local set has.
     private readonly List<(ulong Item, int Sign)> _peeled = [];
     private readonly List<SymbolWalk> _walks = [];
-    private readonly Queue<int> _pure = new();
+    private readonly Queue<int> _candidates = new();
 
     /// <summary>Gets the number of symbols received so far.</summary>
-    public int SymbolCount => _left.Count;
+    public int SymbolCount => _residuals.Count;
 
     /// <summary>Gets a value indicating whether the whole difference is known.</summary>
-    public bool IsDecoded => !IsBroken && _left.Count > 0 && _left.TrueForAll(static symbol => symbol.IsEmpty);
+    public bool IsDecoded => !IsBroken && _residuals.Count > 0 && _residuals.TrueForAll(static symbol => symbol.IsEmpty);
 
     /// <summary>Gets a value indicating whether the symbols can't come from any valid set. More symbols don't help then.</summary>
     public bool IsBroken { get; private set; }
@@ -36,7 +36,7 @@ public sealed class SymbolDecoder(IEnumerable<ulong> mine)
     /// Gets a lower bound on the number of differing items: the items found so far, plus the imbalance between the two sides among the
     /// rest.
     /// </summary>
-    public long AtLeast => _left.Count == 0 ? 0 : _peeled.Count + Math.Abs((long)_left[0].Count);
+    public long AtLeast => _residuals.Count == 0 ? 0 : _peeled.Count + Math.Abs((long)_residuals[0].Count);
 
     /// <summary>Gets the items found so far that only the remote set has.</summary>
     public IEnumerable<ulong> Theirs => _peeled.Where(static peeled => peeled.Sign > 0).Select(static peeled => peeled.Item);
@@ -48,40 +48,40 @@ public sealed class SymbolDecoder(IEnumerable<ulong> mine)
     public void Add(IReadOnlyList<CodedSymbol> theirs)
     {
         if (IsBroken) return;
-        var start = _left.Count;
+        var start = _residuals.Count;
         if (start == 0 && theirs.Count > 0) TheirCount = Math.Max(0, theirs[0].Count);
-        var mine = _mine.Take(start, theirs.Count);
-        for (var i = 0; i < theirs.Count; i++) _left.Add(theirs[i].Less(mine[i]));
-        for (var i = 0; i < _peeled.Count; i++) _walks[i] = TakeOut(_walks[i], _peeled[i]);
-        for (var i = start; i < _left.Count; i++) _pure.Enqueue(i);
+        var localSymbols = _localEncoder.Take(start, theirs.Count);
+        for (var i = 0; i < theirs.Count; i++) _residuals.Add(theirs[i].Less(localSymbols[i]));
+        for (var i = 0; i < _peeled.Count; i++) _walks[i] = RemoveFromSymbols(_walks[i], _peeled[i]);
+        for (var i = start; i < _residuals.Count; i++) _candidates.Enqueue(i);
         Peel();
     }
 
     private void Peel()
     {
-        while (_pure.TryDequeue(out var index))
+        while (_candidates.TryDequeue(out var index))
         {
-            var symbol = _left[index];
+            var symbol = _residuals[index];
             if (!symbol.IsPure || !MapsTo(symbol.Sum, index)) continue;
-            if (_peeled.Count == _left.Count)
+            if (_peeled.Count == _residuals.Count)
             {
                 IsBroken = true;
-                _pure.Clear();
+                _candidates.Clear();
                 return;
             }
 
             _peeled.Add((symbol.Sum, symbol.Count));
-            _walks.Add(TakeOut(new SymbolWalk(symbol.Sum), _peeled[^1]));
+            _walks.Add(RemoveFromSymbols(new SymbolWalk(symbol.Sum), _peeled[^1]));
         }
     }
 
-    private SymbolWalk TakeOut(SymbolWalk walk, (ulong Item, int Sign) peeled)
+    private SymbolWalk RemoveFromSymbols(SymbolWalk walk, (ulong Item, int Sign) peeled)
     {
-        for (; walk.Index < _left.Count; walk.Next())
+        for (; walk.Index < _residuals.Count; walk.Next())
         {
             var index = (int)walk.Index;
-            _left[index] = _left[index].With(peeled.Item, -peeled.Sign);
-            if (_left[index].IsPure) _pure.Enqueue(index);
+            _residuals[index] = _residuals[index].With(peeled.Item, -peeled.Sign);
+            if (_residuals[index].IsPure) _candidates.Enqueue(index);
         }
 
         return walk;

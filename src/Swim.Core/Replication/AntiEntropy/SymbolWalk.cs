@@ -20,13 +20,13 @@ public struct SymbolWalk(ulong item)
     /// <summary>Moves to the next index. A step is capped at <c>int.MaxValue</c>, which is beyond the end of every table.</summary>
     public void Next()
     {
-        var uniform = ((Draw() >> 11) + 1) * Unit;
+        var uniform = ((NextRandom() >> 11) + 1) * Unit;
         var step = Math.Ceiling((Index + 1.5) * ((1 / Math.Sqrt(uniform)) - 1));
         Index += Math.Max(1, (long)Math.Min(step, int.MaxValue));
     }
 
     // This is SplitMix64 (Steele, Lea, Flood 2014), seeded with the item.
-    private ulong Draw()
+    private ulong NextRandom()
     {
         unchecked
         {

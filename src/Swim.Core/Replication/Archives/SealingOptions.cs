@@ -9,7 +9,7 @@ namespace Swim.Core.Replication.Packs;
 /// </summary>
 public sealed record SealingOptions
 {
-    private const long UsualBeginBytes = 256 << 20;
+    private const long DefaultBeginBytes = 256 << 20;
 
     /// <summary>
     /// Gets the memory that finished workflows must take before the first file is written. The file is written sooner if memory is short,
@@ -41,10 +41,10 @@ public sealed record SealingOptions
     /// How long an obsolete file waits for a checkpoint, and how long an unreadable archive entry that no other node may have is kept. The
     /// default is 10 minutes.
     /// </summary>
-    internal TimeSpan Patience => RewriteAfter / 120;
+    internal TimeSpan CleanupTimeout => RewriteAfter / 120;
 
     /// <summary>The time for which a loaded archive entry stays in memory. The default is 2 seconds.</summary>
-    internal TimeSpan LoadedLife { get; init; } = TimeSpan.FromSeconds(2);
+    internal TimeSpan LoadedLifetime { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>The amount that one background job reads, and that one turn encodes. The default is 128 KiB.</summary>
     internal int StepBytes { get; init; } = 128 << 10;
@@ -55,14 +55,14 @@ public sealed record SealingOptions
     /// <summary>The memory limits of the archive index. Null means a sixteenth of the node's memory, in pages of 4 KiB.</summary>
     internal IndexLimits? Index { get; init; }
 
-    internal long BeginBytesOf(MemoryShares shares) => BeginBytes ?? Math.Min(UsualBeginBytes, shares.StartOf(MemoryPressure.Moderate));
+    internal long BeginBytesOf(MemoryShares shares) => BeginBytes ?? Math.Min(DefaultBeginBytes, shares.ThresholdOf(MemoryPressure.Moderate));
 
     /// <summary>
     /// Returns true if the operator has turned history files off, by setting a threshold that isn't reached before new work is rejected.
     /// </summary>
     internal bool AvoidsFiles(MemoryShares shares) => BeginBytes >= shares.RefusesAt;
 
-    internal long BatchBytesOf(MemoryShares shares) => Math.Min(BatchBytes, shares.OfBatch);
+    internal long BatchBytesOf(MemoryShares shares) => Math.Min(BatchBytes, shares.ArchiveBatchMax);
 
     /// <summary>
     /// Returns the amount that justifies another file. After a small first file, the files grow, so that there are never very many.

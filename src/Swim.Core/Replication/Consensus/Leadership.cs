@@ -2,7 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Cells.Journals;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Agreement;
+namespace Swim.Core.Consensus;
 
 /// <summary>
 /// The stages through which a planner passes to lead the journal of one run. A term (a ballot, in Paxos) gives one planner the right to
@@ -38,20 +38,20 @@ internal sealed class Leadership(WorkflowCells root)
     /// <summary>The planner's term. In the <c>Waiting</c> stage, it is the highest term that the planner has seen.</summary>
     public Term Term { get; set; }
 
-    /// <summary>The <see cref="CatchUp.RingCount"/> and the writer ID at the start of the term. A change of either ends the term.</summary>
-    public (int RingCount, ulong Writer) Basis { get; set; }
+    /// <summary>The <see cref="VoterCatchUp.RingGeneration"/> and the writer ID at the start of the term. A change of either ends the term.</summary>
+    public (int RingCount, ulong Writer) TermBasis { get; set; }
 
     /// <summary>The last entry that the planner has appended in this term, or null.</summary>
     public JournalEntry? Tail { get; set; }
 
     /// <summary>The serial whose confirmation commits <c>Tail</c>. It is null if there is no uncommitted entry.</summary>
-    public long? TailSerial { get; set; }
+    public long? PendingTailSerial { get; set; }
 
     /// <summary>The serial of the latest request for confirmation.</summary>
     public long Serial { get; set; }
 
     /// <summary>The highest serial that a quorum has confirmed. It never exceeds <c>Serial</c>.</summary>
-    public long FirmSerial { get; set; }
+    public long CommittedSerial { get; set; }
 
     /// <summary>The latest vote of each other owner in this term.</summary>
     public SortedList<NodeId, (TermVote Vote, bool HasCaughtUp)> Votes { get; } = [];
@@ -63,10 +63,10 @@ internal sealed class Leadership(WorkflowCells root)
     public Queue<(long Serial, long UntilTicks, Action<bool> Then)> Waiters { get; } = [];
 
     /// <summary>The time of the latest confirmation, or the time when the run last became busy.</summary>
-    public long ProgressTicks { get; set; }
+    public long LastProgressTicks { get; set; }
 
     /// <summary>The time when the vote requests are sent again.</summary>
-    public long RepeatTicks { get; set; }
+    public long NextRetryTicks { get; set; }
 
     /// <summary>No new term is started before this time, so that two planners don't keep outbidding each other.</summary>
     public long PausedUntilTicks { get; set; } = long.MinValue;
@@ -78,7 +78,7 @@ internal sealed class Leadership(WorkflowCells root)
     public bool IsNotifying { get; set; }
 
     /// <summary>True if the term is open and nothing awaits confirmation.</summary>
-    public bool IsIdle => Stage == LeadershipStage.Open && FirmSerial == Serial;
+    public bool IsIdle => Stage == LeadershipStage.Open && CommittedSerial == Serial;
 
     /// <summary>Gives up the term, and remembers the highest term seen, so that the next term outranks it.</summary>
     public void Resign(Term highest)
@@ -86,7 +86,7 @@ internal sealed class Leadership(WorkflowCells root)
         Stage = LeadershipStage.Waiting;
         Term = Term.Max(Term, highest);
         Tail = null;
-        TailSerial = null;
+        PendingTailSerial = null;
         Votes.Clear();
     }
 }

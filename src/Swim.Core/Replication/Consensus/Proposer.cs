@@ -4,7 +4,7 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs.Journals;
 
-namespace Swim.Core.Agreement;
+namespace Swim.Core.Consensus;
 
 /// <summary>
 /// The proposer of Multi-Paxos (Lamport 2001), which gives each run of a workflow method a single journal, even across restarts and
@@ -39,68 +39,68 @@ namespace Swim.Core.Agreement;
 /// </list>
 /// </remarks>
 internal sealed class Proposer(
-    ReplicaCall call, CellStore store, CellWriter writes, CatchUp catchUp, Quorums quorums, Ballots ballots, Predicate<int> plans)
+    TurnContext turn, CellStore store, CellWriter writes, VoterCatchUp catchUp, QuorumPolicy quorums, VoteCollector voteCollector, Predicate<int> leadsBucket)
 {
-    private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan BackoffMin = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan BackoffMax = TimeSpan.FromSeconds(1);
 
-    private readonly Dictionary<WorkflowId, Leadership> _all = [];
+    private readonly Dictionary<WorkflowId, Leadership> _leadershipByRun = [];
 
     // This set has the keys of `_leadershipByRun` that are waiting for a term or a confirmation.
-    private readonly SortedSet<WorkflowId> _busy = [];
+    private readonly SortedSet<WorkflowId> _busyRuns = [];
 
     /// <summary>The runs whose consensus state has changed, and that the planner must plan again.</summary>
-    public Queue<WorkflowId> Woken { get; } = [];
+    public Queue<WorkflowId> RunsToReplan { get; } = [];
 
     /// <summary>The runs that are waiting for a term or a confirmation.</summary>
-    public IEnumerable<Leadership> Busy => _busy.Select(id => _all[id]);
+    public IEnumerable<Leadership> Busy => _busyRuns.Select(id => _leadershipByRun[id]);
 
-    public IEnumerable<Leadership> BusyIn(int bucket) => _busy.InBucket(bucket).Select(id => _all[id]);
+    public IEnumerable<Leadership> BusyIn(int bucket) => _busyRuns.InBucket(bucket).Select(id => _leadershipByRun[id]);
 
-    public Leadership? FindBusy(WorkflowId run) => _busy.Contains(run) ? _all[run] : null;
+    public Leadership? FindBusy(WorkflowId run) => _busyRuns.Contains(run) ? _leadershipByRun[run] : null;
 
     /// <summary>
     /// Returns this node's open term for the run, and starts to acquire one if there is none. Returns null while that has to wait for
     /// votes. The run is added to <c>RunsToReplan</c> when the term opens.
     /// </summary>
-    public Leadership? Lead(WorkflowCells root)
+    public Leadership? EnsureLeadership(WorkflowCells root)
     {
-        if (FindOpen(root) is { } open) return open;
-        var lead = Engage(root);
+        if (FindOpenTerm(root) is { } open) return open;
+        var leadership = Activate(root);
 
         // The term is open, but no quorum is reachable. This confirmation wakes the run when a quorum is back.
-        if (lead.IsIdle) Request(lead);
-        Review(lead);
-        return FindOpen(root);
+        if (leadership.IsIdle) RequestConfirmation(leadership);
+        Advance(leadership);
+        return FindOpenTerm(root);
     }
 
     /// <summary>Returns this node's open term for the run if a quorum is reachable, or else null. It doesn't start a term.</summary>
-    public Leadership? FindOpen(WorkflowCells root) => TermOf(root) is not null && quorums.IsReachable(root.Bucket) ? _all[root.Id] : null;
+    public Leadership? FindOpenTerm(WorkflowCells root) => OpenTermOf(root) is not null && quorums.IsReachable(root.Bucket) ? _leadershipByRun[root.Id] : null;
 
     /// <summary>Returns the term that this node has opened and still holds, even while no quorum is reachable, or else null.</summary>
-    public Term? TermOf(WorkflowCells root) =>
-        _all.TryGetValue(root.Id, out var lead) && lead.Root == root && lead.Stage == LeadershipStage.Open && HasTerm(lead) ? lead.Term : null;
+    public Term? OpenTermOf(WorkflowCells root) =>
+        _leadershipByRun.TryGetValue(root.Id, out var leadership) && leadership.Root == root && leadership.Stage == LeadershipStage.Open && HoldsTerm(leadership) ? leadership.Term : null;
 
     /// <summary>
     /// Appends a decision or a retry to the journal. The term must be open, all earlier entries must be committed, and the chunks of the
     /// body must already be written.
     /// </summary>
-    public void Append(Leadership lead, ulong id, Blob body, int? rewindsTo = null)
+    public void Append(Leadership leadership, ulong id, Blob body, int? rewindsTo = null)
     {
-        Invariant.Holds(lead is { Stage: LeadershipStage.Open, TailSerial: null }, "a decision follows a firm entry");
-        Write(Engage(lead.Root), lead.Tail, id, body, rewindsTo);
-        Review(lead);
+        Invariant.Holds(leadership is { Stage: LeadershipStage.Open, PendingTailSerial: null }, "a decision follows a firm entry");
+        WriteEntry(Activate(leadership.Root), leadership.Tail, id, body, rewindsTo);
+        Advance(leadership);
     }
 
     /// <summary>
     /// Asks a quorum to confirm everything that this node has written so far for the run and its children, so that every later planner will
     /// have it. The callback gets true on success, and false after a timeout or if this node stops planning the run.
     /// </summary>
-    public void Confirm(WorkflowCells root, Action<bool> then)
+    public void Confirm(WorkflowCells root, Action<bool> onDone)
     {
-        var lead = Engage(root);
-        lead.Waiters.Enqueue((Request(lead), call.Now.After(call.Settings.CommandTimeout), then));
-        Review(lead);
+        var leadership = Activate(root);
+        leadership.Waiters.Enqueue((RequestConfirmation(leadership), turn.Now.After(turn.Settings.CommandTimeout), onDone));
+        Advance(leadership);
     }
 
     /// <summary>
@@ -108,208 +108,208 @@ internal sealed class Proposer(
     /// </summary>
     public void Forget(WorkflowId run)
     {
-        if (_all.TryGetValue(run, out var lead) && lead.Waiters.Count == 0) Drop(lead);
+        if (_leadershipByRun.TryGetValue(run, out var leadership) && leadership.Waiters.Count == 0) Remove(leadership);
     }
 
     public void OnVotes(NodeId owner, TermVotes votes)
     {
-        if (votes.Ring != call.Placement.Map.Fingerprint) return;
+        if (votes.Ring != turn.Placement.Map.Fingerprint) return;
         foreach (var vote in votes.Votes)
         {
-            if (FindBusy(vote.Run) is not { Stage: not LeadershipStage.Waiting } lead) continue;
+            if (FindBusy(vote.Run) is not { Stage: not LeadershipStage.Waiting } leadership) continue;
 
             // A vote for a serial that was never requested is ignored, and so is a vote that a later vote has overtaken.
-            var isNews = vote.Serial <= lead.Serial && !(lead.Votes.TryGetValue(owner, out var known) && known.Vote.Serial > vote.Serial);
-            if (vote.Term.CompareTo(lead.Term) > 0) GiveWay(lead, vote.Term);
-            else if (vote.Term == lead.Term && isNews) lead.Votes[owner] = (vote, votes.HasCaughtUp);
-            store.CutIfWide();
-            Review(lead);
+            var isCurrent = vote.Serial <= leadership.Serial && !(leadership.Votes.TryGetValue(owner, out var previousVote) && previousVote.Vote.Serial > vote.Serial);
+            if (vote.Term.CompareTo(leadership.Term) > 0) StepDown(leadership, vote.Term);
+            else if (vote.Term == leadership.Term && isCurrent) leadership.Votes[owner] = (vote, votes.HasCaughtUp);
+            store.CloseRecordIfLarge();
+            Advance(leadership);
         }
     }
 
     /// <summary>Discards the state of the runs that this node no longer plans, and retries the other busy runs on the next tick.</summary>
-    public void OnDutiesChanged()
+    public void OnPlannerRoleChanged()
     {
-        foreach (var lead in _all.Values.Where(IsOver).OrderBy(static lead => lead.Root.Id).ToList()) Drop(lead);
-        foreach (var lead in Busy) lead.RepeatTicks = call.Now.Ticks;
+        foreach (var leadership in _leadershipByRun.Values.Where(IsNoLongerPlanned).OrderBy(static leadership => leadership.Root.Id).ToList()) Remove(leadership);
+        foreach (var leadership in Busy) leadership.NextRetryTicks = turn.Now.Ticks;
     }
 
     /// <summary>Repeats the vote requests that are due, and fails the confirmations that have timed out.</summary>
-    public void Tend()
+    public void OnTick()
     {
-        if (_busy.Count == 0) return;
-        foreach (var lead in Busy.Where(lead => lead.RepeatTicks <= call.Now.Ticks).ToList())
+        if (_busyRuns.Count == 0) return;
+        foreach (var leadership in Busy.Where(leadership => leadership.NextRetryTicks <= turn.Now.Ticks).ToList())
         {
-            if (store.Budget.IsSpentOnInputs) return;
-            while (lead.Waiters.TryPeek(out var waiter) && waiter.UntilTicks <= call.Now.Ticks) lead.Waiters.Dequeue().Then(false);
-            store.CutIfWide();
-            ballots.Ask(lead);
-            Review(lead);
+            if (store.Budget.IsExhaustedForInputs) return;
+            while (leadership.Waiters.TryPeek(out var waiter) && waiter.UntilTicks <= turn.Now.Ticks) leadership.Waiters.Dequeue().Then(false);
+            store.CloseRecordIfLarge();
+            voteCollector.RequestVotes(leadership);
+            Advance(leadership);
         }
     }
 
-    private bool IsOver(Leadership lead) => store.Find(lead.Root.Id) != lead.Root || !call.Plans(lead.Root);
+    private bool IsNoLongerPlanned(Leadership leadership) => store.Find(leadership.Root.Id) != leadership.Root || !turn.Plans(leadership.Root);
 
-    private bool HasTerm(Leadership lead) =>
-        lead.Basis == (catchUp.RingCount, store.Writer) && RunCopy.TermOf(lead.Root) == lead.Term;
+    private bool HoldsTerm(Leadership leadership) =>
+        leadership.TermBasis == (catchUp.RingGeneration, store.Writer) && RunReplica.TermOf(leadership.Root) == leadership.Term;
 
-    private Leadership Engage(WorkflowCells root)
+    private Leadership Activate(WorkflowCells root)
     {
-        if (_all.TryGetValue(root.Id, out var lead) && lead.Root != root) Drop(lead);
-        if (lead?.Root != root) _all[root.Id] = lead = new Leadership(root);
-        if (_busy.Add(root.Id)) lead.ProgressTicks = call.Now.Ticks;
-        return lead;
+        if (_leadershipByRun.TryGetValue(root.Id, out var leadership) && leadership.Root != root) Remove(leadership);
+        if (leadership?.Root != root) _leadershipByRun[root.Id] = leadership = new Leadership(root);
+        if (_busyRuns.Add(root.Id)) leadership.LastProgressTicks = turn.Now.Ticks;
+        return leadership;
     }
 
-    private long Request(Leadership lead)
+    private long RequestConfirmation(Leadership leadership)
     {
-        ballots.Ask(lead);
-        return ++lead.Serial;
+        voteCollector.RequestVotes(leadership);
+        return ++leadership.Serial;
     }
 
     // Takes the run through as many stages as its votes allow. With a single owner, all of them complete in one call.
-    private void Review(Leadership lead)
+    private void Advance(Leadership leadership)
     {
-        if (IsOver(lead) || lead.Root.HasLostKey)
+        if (IsNoLongerPlanned(leadership) || leadership.Root.HasLostKey)
         {
-            Drop(lead);
-            Woken.Enqueue(lead.Root.Id);
+            Remove(leadership);
+            RunsToReplan.Enqueue(leadership.Root.Id);
             return;
         }
 
-        if (!plans(lead.Root.Bucket)) return;
-        using var holding = lead.Root.TakeInHand();
-        catchUp.Hasten();
-        if (lead.Stage != LeadershipStage.Waiting && !HasTerm(lead)) GiveWay(lead, new RunCopy(lead.Root).Term);
-        if (!quorums.IsReachable(lead.Root.Bucket)) return;
-        if (lead.Stage == LeadershipStage.Waiting) TakeTerm(lead);
-        if (lead.Stage == LeadershipStage.Preparing) OpenTerm(lead);
+        if (!leadsBucket(leadership.Root.Bucket)) return;
+        using var workScope = leadership.Root.BeginWorkScope();
+        catchUp.Expedite();
+        if (leadership.Stage != LeadershipStage.Waiting && !HoldsTerm(leadership)) StepDown(leadership, new RunReplica(leadership.Root).Term);
+        if (!quorums.IsReachable(leadership.Root.Bucket)) return;
+        if (leadership.Stage == LeadershipStage.Waiting) StartTerm(leadership);
+        if (leadership.Stage == LeadershipStage.Preparing) OpenTerm(leadership);
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                lead.TailSerial is null ? lead.Stage != LeadershipStage.Opening : lead.TailSerial > lead.FirmSerial,
+                leadership.PendingTailSerial is null ? leadership.Stage != LeadershipStage.Opening : leadership.PendingTailSerial > leadership.CommittedSerial,
                 "an entry stays pending exactly until its serial is confirmed");
         }
-        if (lead.Stage >= LeadershipStage.Opening) NoteFirm(lead, ballots.Count(lead));
+        if (leadership.Stage >= LeadershipStage.Opening) AdvanceCommit(leadership, voteCollector.HighestConfirmedSerial(leadership));
     }
 
-    private void GiveWay(Leadership lead, Term highest)
+    private void StepDown(Leadership leadership, Term highest)
     {
-        if (highest != lead.Term) lead.PausedUntilTicks = call.Now.After(call.Prng.Between(PauseMin, PauseMax));
-        lead.Resign(highest);
-        Woken.Enqueue(lead.Root.Id);
+        if (highest != leadership.Term) leadership.PausedUntilTicks = turn.Now.After(turn.Prng.Between(BackoffMin, BackoffMax));
+        leadership.Resign(highest);
+        RunsToReplan.Enqueue(leadership.Root.Id);
     }
 
-    private void TakeTerm(Leadership lead)
+    private void StartTerm(Leadership leadership)
     {
-        var copy = new RunCopy(lead.Root);
-        var round = Term.Max(lead.Term, copy.Term).Round;
-        if (call.Now.Ticks < lead.PausedUntilTicks || copy.IsOutranked || round == Term.RoundMax) return;
+        var replica = new RunReplica(leadership.Root);
+        var round = Term.Max(leadership.Term, replica.Term).Round;
+        if (turn.Now.Ticks < leadership.PausedUntilTicks || replica.IsOutranked || round == Term.RoundMax) return;
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                lead.Votes.Count == 0 && lead.Tail is null && lead.TailSerial is null,
+                leadership.Votes.Count == 0 && leadership.Tail is null && leadership.PendingTailSerial is null,
                 "a new term starts without the votes or entries of an earlier term");
         }
-        lead.Stage = LeadershipStage.Preparing;
-        lead.Term = new Term(round + 1, call.Self);
-        lead.Basis = (catchUp.RingCount, store.Writer);
-        writes.Write(new CellKey(lead.Root.Id, CellKind.Term, lead.Term.Key), CellPayloads.Empty);
-        Request(lead);
+        leadership.Stage = LeadershipStage.Preparing;
+        leadership.Term = new Term(round + 1, turn.Self);
+        leadership.TermBasis = (catchUp.RingGeneration, store.Writer);
+        writes.Write(new CellKey(leadership.Root.Id, CellKind.Term, leadership.Term.Key), CellPayloads.Empty);
+        RequestConfirmation(leadership);
     }
 
     // The head may have been committed without any node knowing that. An entry of this term after the head commits it for certain, and
     // outranks any entry that this planner hasn't seen. If there is no head, such an entry is needed only to decide which of several runs
     // with the same key keeps the key.
-    private void OpenTerm(Leadership lead)
+    private void OpenTerm(Leadership leadership)
     {
-        var method = lead.Root.Method!;
-        var copy = new RunCopy(lead.Root);
-        if (ballots.Count(lead) == 0 || (method.Journal.IsBehind && !lead.Root.IsForced)) ballots.Fetch(lead);
-        else if (copy.IsOutranked) lead.Resign(lead.Term);
-        else if (method.Chain.Head is null && !copy.HasRivals && !method.Journal.IsBehind) lead.Stage = LeadershipStage.Open;
+        var method = leadership.Root.Method!;
+        var replica = new RunReplica(leadership.Root);
+        if (voteCollector.HighestConfirmedSerial(leadership) == 0 || (method.Journal.IsBehind && !leadership.Root.IsForceCancelled)) voteCollector.FetchFromVoters(leadership);
+        else if (replica.IsOutranked) leadership.Resign(leadership.Term);
+        else if (method.Chain.Head is null && !replica.HasRivals && !method.Journal.IsBehind) leadership.Stage = LeadershipStage.Open;
         else
         {
-            lead.Stage = LeadershipStage.Opening;
+            leadership.Stage = LeadershipStage.Opening;
             method.Invalidate();
-            Write(lead, method.Chain.Head, StableHash.Of(writes.Tick().Value, call.Self.Value), Blob.Of(default));
+            WriteEntry(leadership, method.Chain.Head, StableHash.Of(writes.NextTimestamp().Value, turn.Self.Value), Blob.Of(default));
         }
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                lead.Stage < LeadershipStage.Opening || 1 + lead.Votes.Count >= quorums.SizeOf(lead.Root.Bucket),
+                leadership.Stage < LeadershipStage.Opening || 1 + leadership.Votes.Count >= quorums.SizeOf(leadership.Root.Bucket),
                 "a term is opened only with a quorum of votes");
         }
     }
 
-    private void Write(Leadership lead, JournalEntry? previous, ulong id, Blob body, int? rewindsTo = null)
+    private void WriteEntry(Leadership leadership, JournalEntry? previous, ulong id, Blob body, int? rewindsTo = null)
     {
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                lead.Stage >= LeadershipStage.Opening && lead.Term.Planner == call.Self,
+                leadership.Stage >= LeadershipStage.Opening && leadership.Term.Planner == turn.Self,
                 "an entry is written only in a term that this node has prepared");
         }
-        var entry = new JournalEntry(id, new EntryRank(lead.Term, (previous?.Number ?? 0) + 1), previous?.Id ?? 0, body.Length)
+        var entry = new JournalEntry(id, new EntryRank(leadership.Term, (previous?.Number ?? 0) + 1), previous?.Id ?? 0, body.Length)
         {
             RewindsTo = rewindsTo,
         };
-        writes.Write(new CellKey(lead.Root.Id, CellKind.JournalEntry, entry.Key), entry.Encode(body));
-        lead.Tail = entry;
-        lead.TailSerial = Request(lead);
+        writes.Write(new CellKey(leadership.Root.Id, CellKind.JournalEntry, entry.Key), entry.Encode(body));
+        leadership.Tail = entry;
+        leadership.PendingTailSerial = RequestConfirmation(leadership);
     }
 
-    private void NoteFirm(Leadership lead, long serial)
+    private void AdvanceCommit(Leadership leadership, long serial)
     {
-        if (serial <= lead.FirmSerial) return;
-        if (Assertions.Enabled) Assertions.Check(serial <= lead.Serial, "a quorum confirms only requests that were sent");
-        lead.FirmSerial = serial;
-        lead.ProgressTicks = call.Now.Ticks;
-        if (lead.TailSerial <= serial) MarkFirm(lead);
-        if (lead.Stage != LeadershipStage.Open) return;
-        if (lead.IsIdle) _busy.Remove(lead.Root.Id);
-        Woken.Enqueue(lead.Root.Id);
-        if (!lead.IsNotifying) NotifyWaiters(lead);
+        if (serial <= leadership.CommittedSerial) return;
+        if (Assertions.Enabled) Assertions.Check(serial <= leadership.Serial, "a quorum confirms only requests that were sent");
+        leadership.CommittedSerial = serial;
+        leadership.LastProgressTicks = turn.Now.Ticks;
+        if (leadership.PendingTailSerial <= serial) CommitTail(leadership);
+        if (leadership.Stage != LeadershipStage.Open) return;
+        if (leadership.IsIdle) _busyRuns.Remove(leadership.Root.Id);
+        RunsToReplan.Enqueue(leadership.Root.Id);
+        if (!leadership.IsNotifying) NotifyWaiters(leadership);
     }
 
-    private void NotifyWaiters(Leadership lead)
+    private void NotifyWaiters(Leadership leadership)
     {
-        lead.IsNotifying = true;
+        leadership.IsNotifying = true;
         try
         {
-            while (lead.Waiters.TryPeek(out var waiter) && waiter.Serial <= lead.FirmSerial)
+            while (leadership.Waiters.TryPeek(out var waiter) && waiter.Serial <= leadership.CommittedSerial)
             {
-                lead.Waiters.Dequeue().Then(true);
-                if (lead.Waiters.Count > 0) store.CutIfWide();
+                leadership.Waiters.Dequeue().Then(true);
+                if (leadership.Waiters.Count > 0) store.CloseRecordIfLarge();
             }
         }
         finally
         {
-            lead.IsNotifying = false;
+            leadership.IsNotifying = false;
         }
     }
 
-    private void MarkFirm(Leadership lead)
+    private void CommitTail(Leadership leadership)
     {
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                1 + lead.Votes.Values.Count(received => received.Vote.Serial >= lead.TailSerial) >= quorums.SizeOf(lead.Root.Bucket),
+                1 + leadership.Votes.Values.Count(received => received.Vote.Serial >= leadership.PendingTailSerial) >= quorums.SizeOf(leadership.Root.Bucket),
                 "an entry is committed only with a quorum of votes");
         }
         if (Assertions.Enabled)
-            Assertions.Check(lead.Tail is not null && lead.Tail.Rank.Term == lead.Term, "a planner commits only an entry of its own term");
+            Assertions.Check(leadership.Tail is not null && leadership.Tail.Rank.Term == leadership.Term, "a planner commits only an entry of its own term");
         // Each term has its own register, so that if the journal ever forks, both branches can be detected.
-        writes.Write(new CellKey(lead.Root.Id, CellKind.FirmEntry, lead.Term.Key with { C = store.Writer }), FirmEntry.Encode(lead.Tail!));
-        lead.TailSerial = null;
-        lead.Stage = LeadershipStage.Open;
+        writes.Write(new CellKey(leadership.Root.Id, CellKind.FirmEntry, leadership.Term.Key with { C = store.Writer }), CommittedEntry.Encode(leadership.Tail!));
+        leadership.PendingTailSerial = null;
+        leadership.Stage = LeadershipStage.Open;
     }
 
-    private void Drop(Leadership lead)
+    private void Remove(Leadership leadership)
     {
-        _all.Remove(lead.Root.Id);
-        _busy.Remove(lead.Root.Id);
-        lead.Resign(lead.Term);
-        while (lead.Waiters.TryDequeue(out var waiter)) waiter.Then(false);
+        _leadershipByRun.Remove(leadership.Root.Id);
+        _busyRuns.Remove(leadership.Root.Id);
+        leadership.Resign(leadership.Term);
+        while (leadership.Waiters.TryDequeue(out var waiter)) waiter.Then(false);
     }
 }

@@ -4,7 +4,7 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
-namespace Swim.Core.Agreement;
+namespace Swim.Core.Consensus;
 
 /// <summary>
 /// A planner's request for a vote on one run. It asks an owner to confirm that it has the planner's writes and knows no higher term. See
@@ -25,13 +25,13 @@ internal sealed record TermAsk(WorkflowId Run, EntryRank Tail, long Serial, IRea
         writer.WriteId(ask.Run);
         ask.Tail.Write(ref writer);
         writer.Write(ask.Serial);
-        RunCopy.Write(ref writer, ask.Writes);
+        RunReplica.WriteDots(ref writer, ask.Writes);
         writer.Write(ask.IsRepeated);
     }
 
     public static TermAsk Read(ref MessagePackReader reader) => reader.ReadFields(
         Fields,
-        static (ref from) => new TermAsk(from.ReadId(), EntryRank.Read(ref from), from.ReadCount(), RunCopy.ReadWrites(ref from), from.ReadBoolean()));
+        static (ref from) => new TermAsk(from.ReadId(), EntryRank.Read(ref from), from.ReadCount(), RunReplica.ReadDots(ref from), from.ReadBoolean()));
 }
 
 /// <summary>
@@ -53,12 +53,12 @@ internal sealed record TermVote(WorkflowId Run, Term Term, long Serial, EntryRan
         vote.Term.Write(ref writer);
         writer.Write(vote.Serial);
         vote.Head.Write(ref writer);
-        RunCopy.Write(ref writer, vote.Writes);
+        RunReplica.WriteDots(ref writer, vote.Writes);
     }
 
     public static TermVote Read(ref MessagePackReader reader) => reader.ReadFields(
         Fields,
-        static (ref from) => new TermVote(from.ReadId(), Term.Read(ref from), from.ReadCount(), EntryRank.Read(ref from), RunCopy.ReadWrites(ref from)));
+        static (ref from) => new TermVote(from.ReadId(), Term.Read(ref from), from.ReadCount(), EntryRank.Read(ref from), RunReplica.ReadDots(ref from)));
 }
 
 /// <summary>

@@ -4,32 +4,32 @@ using Swim.Core.Replication;
 using Swim.Core.Replication.Repair;
 using Swim.Core.Runs.Journals;
 
-namespace Swim.Core.Agreement;
+namespace Swim.Core.Consensus;
 
 /// <summary>
 /// The acceptor of the consensus protocol for workflow method journals (see <c>Proposer</c>). It runs on each home owner, and responds to a
 /// planner's vote requests. It has no state of its own: terms and entries are cells, and the kernel sends a vote only after those cells are
 /// on disk.
 /// </summary>
-internal sealed class Voter(ReplicaCall call, CellStore store, CatchUp catchUp, Repairer repairer, Predicate<int> isComplete)
+internal sealed class Voter(TurnContext turn, CellStore store, VoterCatchUp catchUp, Repairer repairer, Predicate<int> isComplete)
 {
-    public bool MayVoteIn(int bucket) => catchUp.MayVote && call.Placement.Map.IsHomeOwner(bucket, call.Self) && isComplete(bucket);
+    public bool MayVoteIn(int bucket) => catchUp.MayVote && turn.Placement.Map.IsHomeOwner(bucket, turn.Self) && isComplete(bucket);
 
-    public void OnAsks(NodeId planner, TermAsks asks)
+    public void OnVoteRequests(NodeId planner, TermAsks message)
     {
-        if (asks.Ring != call.Placement.Map.Fingerprint) return;
-        catchUp.Hasten();
+        if (message.Ring != turn.Placement.Map.Fingerprint) return;
+        catchUp.Expedite();
         if (Assertions.Enabled) Assertions.Check(!catchUp.IsDone || catchUp.MayVote, "a node that reports that it has caught up may vote");
-        var votes = asks.Asks.Select(ask => VoteOn(planner, ask)).OfType<TermVote>().ToList();
-        if (votes.Count > 0) call.Send(planner, new TermVotes(asks.Ring, catchUp.IsDone, votes));
+        var votes = message.Asks.Select(request => VoteOn(planner, request)).OfType<TermVote>().ToList();
+        if (votes.Count > 0) turn.Send(planner, new TermVotes(message.Ring, catchUp.IsDone, votes));
     }
 
-    private TermVote? VoteOn(NodeId planner, TermAsk ask)
+    private TermVote? VoteOn(NodeId planner, TermAsk request)
     {
-        var bucket = Buckets.BucketOf(ask.Run.Place);
+        var bucket = Buckets.BucketOf(request.Run.Place);
         if (!MayVoteIn(bucket)) return null;
-        var vote = store.Find(ask.Run) is { Method: not null } root ? VoteOn(root, ask) : null;
-        if (vote is null && ask.IsRepeated) repairer.Mend(planner, bucket);
+        var vote = store.Find(request.Run) is { Method: not null } root ? VoteOn(root, request) : null;
+        if (vote is null && request.IsRepeated) repairer.RepairBucket(planner, bucket);
         return vote;
     }
 
@@ -37,21 +37,21 @@ internal sealed class Voter(ReplicaCall call, CellStore store, CatchUp catchUp, 
     /// Returns a rejection if a higher term is known, a confirmation if all requested writes are here, or null if some are missing. Before
     /// the term's first entry, the vote also lists this node's writes for the planner to fetch.
     /// </summary>
-    private TermVote? VoteOn(WorkflowCells root, TermAsk ask)
+    private TermVote? VoteOn(WorkflowCells root, TermAsk request)
     {
-        using var holding = root.TakeInHand();
-        var copy = new RunCopy(root);
-        var term = copy.Term;
-        if (term.CompareTo(ask.Tail.Term) > 0) return new TermVote(ask.Run, term, 0, default, []);
+        using var workScope = root.BeginWorkScope();
+        var replica = new RunReplica(root);
+        var term = replica.Term;
+        if (term.CompareTo(request.Tail.Term) > 0) return new TermVote(request.Run, term, 0, default, []);
 
-        var hasEntry = ask.Tail.Number > 0;
-        if (term != ask.Tail.Term || !copy.Has(hasEntry ? ask.Tail : default, ask.Writes)) return null;
+        var hasEntry = request.Tail.Number > 0;
+        if (term != request.Tail.Term || !replica.Covers(hasEntry ? request.Tail : default, request.Writes)) return null;
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                catchUp.MayVote && call.Placement.Map.IsHomeOwner(root.Bucket, call.Self),
+                catchUp.MayVote && turn.Placement.Map.IsHomeOwner(root.Bucket, turn.Self),
                 "only a home owner that is allowed to vote confirms a request");
         }
-        return new TermVote(ask.Run, term, ask.Serial, copy.Head, hasEntry ? [] : copy.Writes(store.Writer));
+        return new TermVote(request.Run, term, request.Serial, replica.Head, hasEntry ? [] : replica.SeenWrites(store.Writer));
     }
 }

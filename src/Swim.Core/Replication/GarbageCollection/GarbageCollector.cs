@@ -44,27 +44,27 @@ namespace Swim.Core.Replication.Collection;
 /// </list>
 /// </remarks>
 internal sealed class GarbageCollector(
-    ReplicaCall call, CellStore store, CellWriter writes, ReplicationAcks acks, Readiness readiness, WriterRetirement retirement,
+    TurnContext turn, CellStore store, CellWriter writes, ReplicationAcks acks, Readiness readiness, WriterRetirement retirement,
     OriginWriter origins)
 {
     /// <summary>The maximum number of workflows that the regular round collects in one tick.</summary>
     public const int CollectsMax = 128;
 
     // This is the same limit for expedited buckets. At ten ticks per second, it deletes faster than a node can run workflows.
-    private const int HastenedCollectsMax = 1_024;
+    private const int ExpeditedCollectsMax = 1_024;
 
     private const int RoundsPerRetention = 64;
     private static readonly TimeSpan RoundMin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RoundMax = TimeSpan.FromMinutes(10);
 
-    private readonly Horizon _horizon = new(call);
-    private readonly SortedSet<int> _hastened = [];
-    private readonly SortedDictionary<int, HlcTimestamp> _offeredFloors = [];
+    private readonly Horizon _horizon = new(turn);
+    private readonly SortedSet<int> _expeditedBuckets = [];
+    private readonly SortedDictionary<int, HlcTimestamp> _offeredMarksByBucket = [];
     private long _startedMs;
     private long _lastHorizonMs;
-    private long _lastTicks;
-    private int _next;
-    private bool _lags;
+    private long _lastVisitTicks;
+    private int _nextBucket;
+    private bool _isLagging;
 
     /// <summary>The number of workflows that this node has collected since startup.</summary>
     public long CollectedCount { get; private set; }
@@ -74,14 +74,14 @@ internal sealed class GarbageCollector(
 
     public Horizon Horizon => _horizon;
 
-    private ClusterOrigins Origins => store.System.Origins;
+    private ClusterOriginTracker Origins => store.System.Origins;
 
     /// <summary>The time that one round over all buckets takes.</summary>
     public TimeSpan RoundTime =>
-        new(Math.Clamp(call.Settings.Forgetting.Retention.Ticks / RoundsPerRetention, RoundMin.Ticks, RoundMax.Ticks));
+        new(Math.Clamp(turn.Settings.Forgetting.Retention.Ticks / RoundsPerRetention, RoundMin.Ticks, RoundMax.Ticks));
 
     /// <summary>True until all expedited buckets have been visited.</summary>
-    public bool IsHastened => _hastened.Count > 0;
+    public bool HasExpeditedBuckets => _expeditedBuckets.Count > 0;
 
     /// <summary>
     /// How far the horizon is behind the current time. It is at least the grace period. Until every member has been repaired with once, it
@@ -92,53 +92,53 @@ internal sealed class GarbageCollector(
     /// <summary>Handles a change of the members or the ring.</summary>
     public void OnPlacement()
     {
-        if (_startedMs == 0) (_startedMs, _lastTicks) = (call.Now.WallMs, call.Now.Ticks);
+        if (_startedMs == 0) (_startedMs, _lastVisitTicks) = (turn.Now.WallMs, turn.Now.Ticks);
         _horizon.OnPlacement();
-        store.FreesSchedules = call.Placement.Lowest?.Meta.Level >= LanguageLevel.OfJobControl;
+        store.PurgesOldSchedules = turn.Placement.Lowest?.Meta.Level >= LanguageLevel.OfJobControl;
         store.Writers.Horizon = _horizon.Value;
-        store.Writers.NoteLeft(call.Placement.LeftMembers, call.Now.WallMs);
+        store.Writers.SetDepartedNodes(turn.Placement.LeftMembers, turn.Now.WallMs);
     }
 
     /// <summary>Records that an exchange has fetched everything that the peer stored at the given time.</summary>
-    public void OnHeard(NodeId peer, ulong ring, long heardMs) => _horizon.OnExchanged(peer, ring, heardMs);
+    public void OnRepairCompleted(NodeId peer, ulong ring, long asOfMs) => _horizon.OnRepairCompleted(peer, ring, asOfMs);
 
     /// <summary>
     /// Remembers another node's low-water mark for a bucket that has none here. Without a mark, this node would accept workflows that were
     /// deleted before it became an owner.
     /// </summary>
-    public void OnFloorOffered(int bucket, HlcTimestamp floor)
+    public void OnLowWaterMarkOffered(int bucket, HlcTimestamp lowWaterMark)
     {
-        if (floor == HlcTimestamp.Zero || bucket == Buckets.System) return;
-        if (store.Find(bucket)?.Forgotten.Floor == HlcTimestamp.Zero) _offeredFloors[bucket] = floor;
+        if (lowWaterMark == HlcTimestamp.Zero || bucket == Buckets.System) return;
+        if (store.Find(bucket)?.Tombstones.LowWaterMark == HlcTimestamp.Zero) _offeredMarksByBucket[bucket] = lowWaterMark;
     }
 
     /// <summary>
     /// Adopts the sender's low-water mark after this node, as a new owner, has copied the bucket. It can't wait for a horizon of its own,
     /// because it gets none while any member is down.
     /// </summary>
-    public void OnCopied(int number, HlcTimestamp floor, DotContext theirs)
+    public void OnBucketCopied(int bucketNumber, HlcTimestamp lowWaterMark, DotContext senderContext)
     {
-        if (floor == HlcTimestamp.Zero || number == Buckets.System || store.System.Pause.IsOn || Origins.HasJoinAfter(floor)) return;
-        if (call.Now.WallMs - floor.PhysicalMs < call.Settings.Forgetting.Grace.TotalMilliseconds) return;
-        if (store.Find(number) is not { HasMark: false } bucket || !call.Placement.Map.IsHomeOwner(number, call.Self)) return;
-        if (!bucket.Context.Covers(theirs)) return;
-        store.Forget(new Forgetting(number, floor, [], []));
+        if (lowWaterMark == HlcTimestamp.Zero || bucketNumber == Buckets.System || store.System.Pause.IsPaused || Origins.HasJoinAfter(lowWaterMark)) return;
+        if (turn.Now.WallMs - lowWaterMark.PhysicalMs < turn.Settings.Forgetting.Grace.TotalMilliseconds) return;
+        if (store.Find(bucketNumber) is not { HasLowWaterMark: false } bucket || !turn.Placement.Map.IsHomeOwner(bucketNumber, turn.Self)) return;
+        if (!bucket.Context.Covers(senderContext)) return;
+        store.Purge(new PurgeRecord(bucketNumber, lowWaterMark, [], []));
     }
 
     /// <summary>Resets the horizon, because this node has lost data that earlier repairs delivered.</summary>
-    public void ForgetHorizon()
+    public void ResetHorizon()
     {
-        _horizon.Forget();
+        _horizon.Reset();
         store.Writers.Horizon = _horizon.Value;
     }
 
     /// <summary>
     /// Visits the bucket ahead of the regular round, because it may have expired workflows that are in memory only briefly.
     /// </summary>
-    public void Hasten(int bucket) => _hastened.Add(bucket);
+    public void Expedite(int bucket) => _expeditedBuckets.Add(bucket);
 
     /// <summary>Updates the horizon, and visits the expedited buckets and the next few buckets of the round.</summary>
-    public void Tend(Func<int, bool> isComplete)
+    public void OnTick(Func<int, bool> isComplete)
     {
         if (!readiness.IsReady) return;
         var horizon = store.Writers.Horizon = _horizon.Value;
@@ -148,86 +148,86 @@ internal sealed class GarbageCollector(
                 horizon == HlcTimestamp.Zero || horizon.PhysicalMs <= _horizon.SlowestMs,
                 "the horizon never passes the time of the oldest repair with any member");
         }
-        Watch(horizon);
-        origins.Tend();
-        if (store.System.Pause.IsOn) return;
-        if (_offeredFloors.Count > 0 && horizon != HlcTimestamp.Zero) InheritFloors(horizon);
-        if (IsHastened) TendHastened(horizon, isComplete);
+        UpdateLag(horizon);
+        origins.OnTick();
+        if (store.System.Pause.IsPaused) return;
+        if (_offeredMarksByBucket.Count > 0 && horizon != HlcTimestamp.Zero) AdoptOfferedMarks(horizon);
+        if (HasExpeditedBuckets) VisitExpeditedBuckets(horizon, isComplete);
 
-        var left = CollectsMax;
-        for (var looks = Looks(); looks > 0 && left > 0; looks--)
+        var remaining = CollectsMax;
+        for (var visits = TakeDueVisits(); visits > 0 && remaining > 0; visits--)
         {
-            if (store.Find(_next) is { } bucket)
+            if (store.Find(_nextBucket) is { } bucket)
             {
-                store.CutIfWide();
-                if (call.PlansSomeOf(_next, store.System.Level.Value) && isComplete(_next)) left -= Collect(bucket, horizon, left);
-                if (left == 0) Hasten(_next);
-                origins.Look(bucket);
-                Drop(bucket, horizon);
-                RenewFloor(bucket, horizon);
-                SetAsideFragments(bucket, horizon);
-                retirement.Tend(bucket);
+                store.CloseRecordIfLarge();
+                if (turn.MayPlanInBucket(_nextBucket, store.System.Level.Value) && isComplete(_nextBucket)) remaining -= Collect(bucket, horizon, remaining);
+                if (remaining == 0) Expedite(_nextBucket);
+                origins.OnBucketVisited(bucket);
+                PurgeTombstones(bucket, horizon);
+                RaiseMarkAfterJoin(bucket, horizon);
+                QuarantineFragments(bucket, horizon);
+                retirement.OnBucketVisited(bucket);
             }
 
-            _next = (_next + 1) % Buckets.Count;
-            if (_next == 0 && store.Find(Buckets.System) is { } system) retirement.Tend(system);
+            _nextBucket = (_nextBucket + 1) % Buckets.Count;
+            if (_nextBucket == 0 && store.Find(Buckets.System) is { } system) retirement.OnBucketVisited(system);
         }
     }
 
     // The loop stays on a bucket until nothing is due there, because a parent's tombstone makes its children due.
-    private void TendHastened(HlcTimestamp horizon, Func<int, bool> isComplete)
+    private void VisitExpeditedBuckets(HlcTimestamp horizon, Func<int, bool> isComplete)
     {
-        for (var left = HastenedCollectsMax; left > 0 && IsHastened;)
+        for (var remaining = ExpeditedCollectsMax; remaining > 0 && HasExpeditedBuckets;)
         {
-            var number = _hastened.Min;
-            store.CutIfWide();
-            var (bucket, plans) = (store.Find(number), call.PlansSomeOf(number, store.System.Level.Value) && isComplete(number));
-            var collected = bucket is not null && plans ? Collect(bucket, horizon, left) : 0;
-            left -= collected;
+            var bucketNumber = _expeditedBuckets.Min;
+            store.CloseRecordIfLarge();
+            var (bucket, plans) = (store.Find(bucketNumber), turn.MayPlanInBucket(bucketNumber, store.System.Level.Value) && isComplete(bucketNumber));
+            var collected = bucket is not null && plans ? Collect(bucket, horizon, remaining) : 0;
+            remaining -= collected;
             if (collected > 0) continue;
-            _hastened.Remove(number);
-            if (bucket is not null) Drop(bucket, horizon);
+            _expeditedBuckets.Remove(bucketNumber);
+            if (bucket is not null) PurgeTombstones(bucket, horizon);
         }
     }
 
     // Another node's mark may be wrong, so it is adopted only up to this node's own horizon.
-    private void InheritFloors(HlcTimestamp horizon)
+    private void AdoptOfferedMarks(HlcTimestamp horizon)
     {
-        foreach (var (bucket, floor) in _offeredFloors.Take(CollectsMax).ToList())
+        foreach (var (bucket, lowWaterMark) in _offeredMarksByBucket.Take(CollectsMax).ToList())
         {
-            _offeredFloors.Remove(bucket);
-            if (!call.Placement.Map.IsHomeOwner(bucket, call.Self)) continue;
+            _offeredMarksByBucket.Remove(bucket);
+            if (!turn.Placement.Map.IsHomeOwner(bucket, turn.Self)) continue;
 
-            store.CutIfWide();
-            store.Forget(new Forgetting(bucket, floor < horizon ? floor : horizon, [], []));
+            store.CloseRecordIfLarge();
+            store.Purge(new PurgeRecord(bucket, lowWaterMark < horizon ? lowWaterMark : horizon, [], []));
         }
     }
 
     // Returns the number of buckets to visit now, so that a full round takes `RoundTime`.
-    private int Looks()
+    private int TakeDueVisits()
     {
-        var looks = (long)Buckets.Count * call.Now.Since(_lastTicks).Ticks / RoundTime.Ticks;
-        if (looks > 0) _lastTicks = call.Now.Ticks;
-        return (int)Math.Min(looks, Buckets.Count);
+        var visits = (long)Buckets.Count * turn.Now.Since(_lastVisitTicks).Ticks / RoundTime.Ticks;
+        if (visits > 0) _lastVisitTicks = turn.Now.Ticks;
+        return (int)Math.Min(visits, Buckets.Count);
     }
 
-    private void Watch(HlcTimestamp horizon)
+    private void UpdateLag(HlcTimestamp horizon)
     {
-        var grace = call.Settings.Forgetting.Grace;
+        var grace = turn.Settings.Forgetting.Grace;
         // After a ring change there is no horizon until every member has been repaired with again. That doesn't mean that a member is
         // unreachable, so the previous horizon is used.
         if (horizon != HlcTimestamp.Zero) _lastHorizonMs = horizon.PhysicalMs;
         var since = Math.Max(_lastHorizonMs, _startedMs - (long)grace.TotalMilliseconds);
-        Lag = TimeSpan.FromMilliseconds(call.Now.WallMs - since);
-        if (Lag > 2 * grace && !_lags) call.Outbox.Notify(new FloorLagging(Lag));
-        _lags = Lag > 2 * grace;
+        Lag = TimeSpan.FromMilliseconds(turn.Now.WallMs - since);
+        if (Lag > 2 * grace && !_isLagging) turn.Outbox.Notify(new FloorLagging(Lag));
+        _isLagging = Lag > 2 * grace;
     }
 
-    private int Collect(Bucket bucket, HlcTimestamp horizon, int most)
+    private int Collect(Bucket bucket, HlcTimestamp horizon, int limit)
     {
         if (Assertions.Enabled)
-            Assertions.Check(readiness.IsReady && !store.System.Pause.IsOn, "only a ready node of a running cluster collects workflows");
-        var due = bucket.Workflows.Where(cells => call.Plans(cells) && IsDue(cells, horizon)).Take(most).ToList();
+            Assertions.Check(readiness.IsReady && !store.System.Pause.IsPaused, "only a ready node of a running cluster collects workflows");
+        var due = bucket.Workflows.Where(cells => turn.Plans(cells) && IsDue(cells, horizon)).Take(limit).ToList();
         if (Assertions.Enabled)
         {
             Assertions.Check(
@@ -237,7 +237,7 @@ internal sealed class GarbageCollector(
         foreach (var cells in due)
         {
             if (ScheduleVersions.IsSchedule(cells.Id)) CollectSchedule(cells);
-            else if (cells.OutlivingRun is not null) Renew(cells);
+            else if (cells.OutlivingRun is not null) ExtendRetention(cells);
             else CollectWorkflow(cells);
         }
 
@@ -246,7 +246,7 @@ internal sealed class GarbageCollector(
 
     // The first run of a chain (continue-as-new) must stay while the newest run exists. A write restarts its retention, so that it isn't
     // loaded in every round.
-    private void Renew(WorkflowCells first) =>
+    private void ExtendRetention(WorkflowCells first) =>
         writes.Write(new CellKey(first.Id, CellKind.Successor, SuccessorLink.Newest), first.NewestRun!.Encode());
 
     private void CollectWorkflow(WorkflowCells cells)
@@ -263,9 +263,9 @@ internal sealed class GarbageCollector(
                 cells.Lineage is not null || acks.IsEverywhere(cells.Bucket, cells.Version),
                 "every home owner has all cells of a collected top-level workflow");
         }
-        var outcome = cells.Run?.Outcome is { } end && end.IsTerminal() ? end : WorkflowState.Cancelled;
+        var outcome = cells.Run?.Outcome is { } finalState && finalState.IsTerminal() ? finalState : WorkflowState.Cancelled;
         writes.Write(new CellKey(cells.Id, CellKind.Tombstone, default), CellPayloads.Encode(new TombstoneValue(cells.Created, outcome)));
-        call.Outbox.Notify(new WorkflowCollected(cells.Id, outcome));
+        turn.Outbox.Notify(new WorkflowCollected(cells.Id, outcome));
         CollectedCount++;
     }
 
@@ -288,75 +288,75 @@ internal sealed class GarbageCollector(
     {
         if (ScheduleVersions.IsSchedule(cells.Id)) return IsScheduleDue(cells, horizon);
         if (cells.Lineage is { } lineage) return IsOrphan(cells, lineage.Parent);
-        if (DerivedRun.Of(cells).IsRestingJob) return false;
+        if (DerivedRun.Of(cells).IsIdleJob) return false;
         var nowMs = _horizon.SlowestMs;
         var ageMs = nowMs - cells.Created.PhysicalMs;
-        if (ageMs <= 2 * call.Settings.Forgetting.Grace.TotalMilliseconds || cells.Submission is null) return false;
+        if (ageMs <= 2 * turn.Settings.Forgetting.Grace.TotalMilliseconds || cells.Submission is null) return false;
         // Most workflows are too young, and this check shows that without deriving their state.
-        var retentionMs = (cells.Definition?.Retention ?? call.Settings.Forgetting.Retention).TotalMilliseconds;
+        var retentionMs = (cells.Definition?.Retention ?? turn.Settings.Forgetting.Retention).TotalMilliseconds;
         if (ageMs <= retentionMs) return false;
         if (DerivedRun.Of(cells).Summary is not { Outcome: var outcome } || !outcome.IsTerminal()) return false;
-        retentionMs = (cells.Definition!.Retention ?? call.Settings.Forgetting.RetentionOf(outcome)).TotalMilliseconds;
+        retentionMs = (cells.Definition!.Retention ?? turn.Settings.Forgetting.RetentionOf(outcome)).TotalMilliseconds;
         if (ageMs <= retentionMs || cells.Run is not { } run || !run.Outcome.IsTerminal()) return false;
         // The workflow is the only record of a compensation that has failed.
-        if (run.Effects?.Debts.Failed > 0) return false;
+        if (run.Effects?.Counts.Failed > 0) return false;
         if (cells.IsHaltedByFork) return false;
-        var last = cells.All.Max(static cell => cell.Timestamp);
-        if (nowMs - last.PhysicalMs <= retentionMs) return false;
-        return last < horizon && acks.IsEverywhere(cells.Bucket, cells.Version);
+        var lastWrite = cells.All.Max(static cell => cell.Timestamp);
+        if (nowMs - lastWrite.PhysicalMs <= retentionMs) return false;
+        return lastWrite < horizon && acks.IsEverywhere(cells.Bucket, cells.Version);
     }
 
     // A child is collected after its parent. If the parent is unknown, the child may just have arrived first, unless it is older than the
     // low-water mark.
-    private bool IsOrphan(WorkflowCells child, WorkflowId parent) => child is { Submission: not null, Home: { } bucket }
-        && (bucket.Forgotten.Find(parent) is not null || (bucket.Find(parent) is null && child.Created < Origins.FloorOf(bucket)));
+    private bool IsOrphan(WorkflowCells child, WorkflowId parent) => child is { Submission: not null, OwningBucket: { } bucket }
+        && (bucket.Tombstones.Find(parent) is not null || (bucket.Find(parent) is null && child.Created < Origins.LowWaterMarkOf(bucket)));
 
     // A mark from before two clusters joined is suspended. It is raised and applies again once the horizon has passed the join.
-    private void RenewFloor(Bucket bucket, HlcTimestamp horizon)
+    private void RaiseMarkAfterJoin(Bucket bucket, HlcTimestamp horizon)
     {
-        var floor = bucket.Forgotten.Floor;
-        if (floor == HlcTimestamp.Zero || !Origins.HasJoinAfter(floor) || Origins.HasJoinAfter(horizon)) return;
-        if (call.Placement.Map.IsHomeOwner(bucket.Number, call.Self)) store.Forget(new Forgetting(bucket.Number, horizon, [], []));
+        var lowWaterMark = bucket.Tombstones.LowWaterMark;
+        if (lowWaterMark == HlcTimestamp.Zero || !Origins.HasJoinAfter(lowWaterMark) || Origins.HasJoinAfter(horizon)) return;
+        if (turn.Placement.Map.IsHomeOwner(bucket.Number, turn.Self)) store.Purge(new PurgeRecord(bucket.Number, horizon, [], []));
     }
 
     // A fragment is a workflow without a definition. If it is older than the horizon, the definition would have arrived by now, so disk
     // damage has destroyed its only copy. Owners with a mark never accept such cells, so keeping them would make the replicas differ
     // forever.
-    private void SetAsideFragments(Bucket bucket, HlcTimestamp horizon)
+    private void QuarantineFragments(Bucket bucket, HlcTimestamp horizon)
     {
-        if (!call.Placement.Map.IsHomeOwner(bucket.Number, call.Self)) return;
+        if (!turn.Placement.Map.IsHomeOwner(bucket.Number, turn.Self)) return;
         var fragments = bucket.Workflows.Where(IsOldFragment).Select(static cells => cells.Id).Take(CollectsMax).ToList();
         if (fragments.Count == 0) return;
 
-        store.Forget(new Forgetting(bucket.Number, horizon, [], fragments));
-        foreach (var id in fragments) call.Outbox.Notify(new WorkflowSetAside(id));
+        store.Purge(new PurgeRecord(bucket.Number, horizon, [], fragments));
+        foreach (var id in fragments) turn.Outbox.Notify(new WorkflowSetAside(id));
 
         bool IsOldFragment(WorkflowCells cells) =>
             cells.Created == HlcTimestamp.Zero && cells.Find(CellKind.Definition, default) is null
-            && !ScheduleVersions.Exists(cells) && bucket.Sealed?.MayHave(cells.Id.Place) != true
+            && !ScheduleVersions.Exists(cells) && bucket.Archive?.MayHave(cells.Id.Place) != true
             && cells.All.All(cell => cell.Timestamp < horizon);
     }
 
-    private void Drop(Bucket bucket, HlcTimestamp horizon)
+    private void PurgeTombstones(Bucket bucket, HlcTimestamp horizon)
     {
-        if (bucket.Forgotten.TombstoneCount == 0 || !call.Placement.Map.IsHomeOwner(bucket.Number, call.Self)) return;
-        var dropped = bucket.Forgotten.Tombstones
-            .Where(tombstone => IsOver(bucket, tombstone.Cell, tombstone.Version, horizon))
+        if (bucket.Tombstones.Count == 0 || !turn.Placement.Map.IsHomeOwner(bucket.Number, turn.Self)) return;
+        var purged = bucket.Tombstones.All
+            .Where(tombstone => CanPurge(bucket, tombstone.Cell, tombstone.Version, horizon))
             .Select(static tombstone => tombstone.Cell.Key.Workflow).ToList();
         // The tombstone keeps the key reserved while a child remains. Otherwise a later use of the key would adopt that child.
-        if (dropped.Count > 0) dropped = [.. dropped.Except(EarlierUses.ChildrenLeftOf(bucket, dropped).Select(static one => one.RootId))];
-        if (dropped.Count > 0) store.Forget(new Forgetting(bucket.Number, horizon, dropped, []));
+        if (purged.Count > 0) purged = [.. purged.Except(KeyReuseFilter.RemainingChildrenOf(bucket, purged).Select(static child => child.RootId))];
+        if (purged.Count > 0) store.Purge(new PurgeRecord(bucket.Number, horizon, purged, []));
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                dropped.Count == 0 || bucket.Forgotten.Floor >= horizon,
+                purged.Count == 0 || bucket.Tombstones.LowWaterMark >= horizon,
                 "dropping a tombstone raises the low-water mark to the horizon");
         }
     }
 
     // The tombstone's own timestamp must be older than the horizon too. So for at least the grace period, it shows that the workflow
     // existed and keeps its key reserved.
-    private bool IsOver(Bucket bucket, Cell tombstone, long version, HlcTimestamp horizon)
+    private bool CanPurge(Bucket bucket, Cell tombstone, long version, HlcTimestamp horizon)
     {
         if (CellPayloads.Tombstone(tombstone).Created >= horizon) return false;
         return tombstone.Timestamp < horizon && acks.IsEverywhere(bucket.Number, version);

@@ -12,54 +12,54 @@ namespace Swim.Core.Replication.Collection;
 /// earliest of those times minus the hint TTL, and at most the current time minus the grace period. It is kept only in memory, so after a
 /// start or a ring change every member must be repaired with again.
 /// </remarks>
-internal sealed class Horizon(ReplicaCall call)
+internal sealed class Horizon(TurnContext turn)
 {
-    private readonly SortedDictionary<NodeId, long> _heardMs = [];
+    private readonly SortedDictionary<NodeId, long> _repairedAsOfMsByPeer = [];
     private ulong _ring;
 
     /// <summary>Discards the recorded repairs if the ring has changed, because the nodes now share different buckets.</summary>
     public void OnPlacement()
     {
-        if (_ring == call.Placement.Map.Fingerprint) return;
-        _ring = call.Placement.Map.Fingerprint;
-        _heardMs.Clear();
+        if (_ring == turn.Placement.Map.Fingerprint) return;
+        _ring = turn.Placement.Map.Fingerprint;
+        _repairedAsOfMsByPeer.Clear();
     }
 
     /// <summary>Discards the recorded repairs, because this node has lost data that they delivered.</summary>
-    public void Forget() => _heardMs.Clear();
+    public void Reset() => _repairedAsOfMsByPeer.Clear();
 
     /// <summary>
-    /// Records that this node has merged everything that the peer stored at <paramref name="heardMs"/>, while both nodes used this ring.
+    /// Records that this node has merged everything that the peer stored at <paramref name="asOfMs"/>, while both nodes used this ring.
     /// </summary>
-    public void OnExchanged(NodeId peer, ulong ring, long heardMs)
+    public void OnRepairCompleted(NodeId peer, ulong ring, long asOfMs)
     {
-        if (ring == _ring) _heardMs[peer] = Math.Max(_heardMs.GetValueOrDefault(peer), heardMs);
+        if (ring == _ring) _repairedAsOfMsByPeer[peer] = Math.Max(_repairedAsOfMsByPeer.GetValueOrDefault(peer), asOfMs);
     }
 
     /// <summary>
     /// The time of the oldest of the members' latest repairs, in milliseconds since 1970, by the slowest clock. Ages are measured against
     /// it, so one fast clock can't make workflows expire early. It is zero while some member hasn't been repaired with.
     /// </summary>
-    public long SlowestMs => HeardMs(0);
+    public long SlowestMs => EarliestRepairMs(0);
 
     /// <summary>The horizon, or zero while some member hasn't been repaired with.</summary>
     public HlcTimestamp Value
     {
         get
         {
-            var forgetting = call.Settings.Forgetting;
-            var heardMs = HeardMs((long)forgetting.HintTtl.TotalMilliseconds);
-            var ms = Math.Min(call.Now.WallMs - (long)forgetting.Grace.TotalMilliseconds, heardMs);
+            var options = turn.Settings.Forgetting;
+            var asOfMs = EarliestRepairMs((long)options.HintTtl.TotalMilliseconds);
+            var ms = Math.Min(turn.Now.WallMs - (long)options.Grace.TotalMilliseconds, asOfMs);
             return ms <= 0 ? HlcTimestamp.Zero : HlcTimestamp.From(ms, 0);
         }
     }
 
-    private long HeardMs(long hintTtlMs)
+    private long EarliestRepairMs(long hintTtlMs)
     {
-        var lowest = call.Now.WallMs;
-        foreach (var member in call.Placement.OtherHolders)
+        var lowest = turn.Now.WallMs;
+        foreach (var member in turn.Placement.OtherHolders)
         {
-            lowest = Math.Min(lowest, _heardMs.GetValueOrDefault(member) - hintTtlMs);
+            lowest = Math.Min(lowest, _repairedAsOfMsByPeer.GetValueOrDefault(member) - hintTtlMs);
         }
 
         return lowest;

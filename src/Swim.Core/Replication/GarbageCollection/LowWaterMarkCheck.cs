@@ -21,62 +21,62 @@ namespace Swim.Core.Replication.Collection;
 /// workflow.</item>
 /// </list>
 /// </remarks>
-internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predicate<NodeId> hasCopiedFrom)
+internal sealed class LowWaterMarkCheck(TurnContext turn, CellStore store, Predicate<NodeId> hasRepairedWith)
 {
-    private readonly EarlierUses _earlierUses = new(call, store, hasCopiedFrom);
+    private readonly KeyReuseFilter _keyReuse = new(turn, store, hasRepairedWith);
 
     /// <summary>The number of rejected workflows. A workflow that is offered again counts again.</summary>
-    public long RefusedCount { get; private set; }
+    public long RejectedCount { get; private set; }
 
     /// <summary>True if the latest frame had cells that were left out and must not be marked as seen.</summary>
-    public bool HasLeftOut { get; private set; }
+    public bool HasRejectedCells { get; private set; }
 
     /// <summary>Returns the part of a frame that may be merged. The frame's cells must be validated and ordered by key.</summary>
     /// <remarks>
-    /// <paramref name="theirs"/> is the sender's context. It is passed separately, because it is needed even when it must not be learned
+    /// <paramref name="senderContext"/> is the sender's context. It is passed separately, because it is needed even when it must not be learned
     /// yet.
     /// </remarks>
-    public DeltaFrame Pass(NodeId from, DeltaFrame frame, DotContext? theirs)
+    public DeltaFrame Filter(NodeId from, DeltaFrame frame, DotContext? senderContext)
     {
-        HasLeftOut = false;
+        HasRejectedCells = false;
         if (store.Find(frame.Bucket) is not { } bucket) return frame;
         var offered = frame.Cells.Count;
-        frame = _earlierUses.Separate(from, bucket, frame, theirs);
-        HasLeftOut = frame.Cells.Count < offered && !hasCopiedFrom(from);
-        if (!IsAboutDeletion(bucket, frame)) return frame;
-        DropOutlivedTombstones(bucket, frame, theirs);
-        var pass = new Passing(bucket, store.System.Origins.FloorOf(bucket), call.Settings.Forgetting.Grace, isRepair: theirs is not null);
-        foreach (var cells in frame.Cells.GroupBy(static cell => cell.Key.Workflow)) pass.Judge([.. cells]);
-        Answer(from, bucket, pass);
-        HasLeftOut |= !pass.IsWhole;
-        if (!pass.IsWhole) return new DeltaFrame(frame.Bucket, 0, 0, 0, pass.Passed, null);
-        return pass.Passed.Count == frame.Cells.Count ? frame : frame with { Cells = pass.Passed };
+        frame = _keyReuse.Filter(from, bucket, frame, senderContext);
+        HasRejectedCells = frame.Cells.Count < offered && !hasRepairedWith(from);
+        if (!InvolvesDeletion(bucket, frame)) return frame;
+        DropOutlivedTombstones(bucket, frame, senderContext);
+        var evaluation = new FrameEvaluation(bucket, store.System.Origins.LowWaterMarkOf(bucket), turn.Settings.Forgetting.Grace, isRepair: senderContext is not null);
+        foreach (var cells in frame.Cells.GroupBy(static cell => cell.Key.Workflow)) evaluation.Evaluate([.. cells]);
+        Respond(from, bucket, evaluation);
+        HasRejectedCells |= !evaluation.MayMarkSeen;
+        if (!evaluation.MayMarkSeen) return new DeltaFrame(frame.Bucket, 0, 0, 0, evaluation.Accepted, null);
+        return evaluation.Accepted.Count == frame.Cells.Count ? frame : frame with { Cells = evaluation.Accepted };
     }
 
     /// <summary>
     /// Tells another owner which of its workflows were deleted: those that are unknown here but older than the low-water mark, and those
     /// that a later use of their key has replaced.
     /// </summary>
-    public void RefuseForgotten(NodeId to, int number, IReadOnlyList<OldWorkflow> workflows)
+    public void RejectPurged(NodeId to, int bucketNumber, IReadOnlyList<OldWorkflow> workflows)
     {
-        if (workflows.Count == 0 || store.Find(number) is not { } bucket) return;
-        var floor = store.System.Origins.FloorOf(bucket);
-        var forgotten = workflows.Where(workflow => IsBelow(workflow.Created, floor)).Select(static workflow => workflow.Id)
-            .Where(id => bucket.Find(id)?.Submission is null && bucket.Forgotten.Find(id) is null && !bucket.MustLoad(id.Place));
-        var replaced = workflows.Where(workflow => _earlierUses.IsReplaced(to, bucket, workflow)).Select(static workflow => workflow.Id);
-        Refuse(to, number, [.. forgotten, .. replaced]);
+        if (workflows.Count == 0 || store.Find(bucketNumber) is not { } bucket) return;
+        var lowWaterMark = store.System.Origins.LowWaterMarkOf(bucket);
+        var purged = workflows.Where(workflow => IsBelow(workflow.Created, lowWaterMark)).Select(static workflow => workflow.Id)
+            .Where(id => bucket.Find(id)?.Submission is null && bucket.Tombstones.Find(id) is null && !bucket.MustLoad(id.Place));
+        var replaced = workflows.Where(workflow => _keyReuse.IsReplaced(to, bucket, workflow)).Select(static workflow => workflow.Id);
+        Reject(to, bucketNumber, [.. purged, .. replaced]);
     }
 
     // No clock produces the time zero, so such a timestamp says nothing about age. Owners without a mark accept such a cell, so the other
     // owners must accept it too.
-    private static bool IsBelow(HlcTimestamp written, HlcTimestamp floor) => written.PhysicalMs > 0 && written < floor;
+    private static bool IsBelow(HlcTimestamp written, HlcTimestamp lowWaterMark) => written.PhysicalMs > 0 && written < lowWaterMark;
 
-    private static bool IsAboutDeletion(Bucket bucket, DeltaFrame frame)
+    private static bool InvolvesDeletion(Bucket bucket, DeltaFrame frame)
     {
-        if (bucket.Forgotten.Floor != HlcTimestamp.Zero || bucket.Forgotten.TombstoneCount > 0) return true;
-        for (var at = 0; at < frame.Cells.Count; at++)
+        if (bucket.Tombstones.LowWaterMark != HlcTimestamp.Zero || bucket.Tombstones.Count > 0) return true;
+        for (var index = 0; index < frame.Cells.Count; index++)
         {
-            if (frame.Cells[at].Key.Kind == CellKind.Tombstone) return true;
+            if (frame.Cells[index].Key.Kind == CellKind.Tombstone) return true;
         }
 
         return false;
@@ -96,70 +96,70 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
         && tombstone.Timestamp.PhysicalMs - submitted.PhysicalMs <= grace.TotalMilliseconds
         && submitted != CellPayloads.Tombstone(tombstone).Created;
 
-    private void DropOutlivedTombstones(Bucket bucket, DeltaFrame frame, DotContext? theirs)
+    private void DropOutlivedTombstones(Bucket bucket, DeltaFrame frame, DotContext? senderContext)
     {
-        if (bucket.Forgotten.TombstoneCount == 0) return;
+        if (bucket.Tombstones.Count == 0) return;
         var outlived = frame.Cells
-            .Where(cell => bucket.Forgotten.Find(cell.Key.Workflow) is { } tombstone && Replaces(cell, tombstone))
+            .Where(cell => bucket.Tombstones.Find(cell.Key.Workflow) is { } tombstone && Replaces(cell, tombstone))
             .Select(static cell => cell.Key.Workflow).Distinct().ToList();
         if (outlived.Count == 0) return;
 
         // Remaining children of the deleted workflows are quarantined. Their tombstones may never arrive, because those give way to the
         // later use too.
-        var children = EarlierUses.ChildrenLeftOf(bucket, outlived).ConvertAll(static child => child.Id);
-        store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, outlived, children));
+        var children = KeyReuseFilter.RemainingChildrenOf(bucket, outlived).ConvertAll(static child => child.Id);
+        store.Purge(new PurgeRecord(bucket.Number, HlcTimestamp.Zero, outlived, children));
 
         bool Replaces(Cell cell, Cell tombstone) => cell.Key.Kind switch
         {
-            CellKind.Definition => Outlives(cell.Timestamp, tombstone, call.Settings.Forgetting.Grace)
-                || FollowsDeletion(cell.Timestamp, tombstone, theirs, call.Settings.Forgetting.Grace),
-            CellKind.Lineage => Forgotten.IsOfEarlierTree(tombstone, CreatedOf(CellPayloads.Read(cell, Lineage.Read).Root)),
+            CellKind.Definition => Outlives(cell.Timestamp, tombstone, turn.Settings.Forgetting.Grace)
+                || FollowsDeletion(cell.Timestamp, tombstone, senderContext, turn.Settings.Forgetting.Grace),
+            CellKind.Lineage => TombstoneTable.IsOfEarlierTree(tombstone, CreatedOf(CellPayloads.Read(cell, Lineage.Read).Root)),
             _ => ScheduleVersions.IsVersion(cell) && cell.Timestamp > tombstone.Timestamp,
         };
 
-        HlcTimestamp CreatedOf(WorkflowId root) => bucket.Find(root) is { Submission: not null } held
-            ? held.Created
+        HlcTimestamp CreatedOf(WorkflowId root) => bucket.Find(root) is { Submission: not null } stored
+            ? stored.Created
             : frame.Cells.FirstOrDefault(cell => cell.Key.Workflow == root && cell.Key.Kind == CellKind.Definition)?.Timestamp ?? default;
     }
 
-    private void Answer(NodeId to, Bucket bucket, Passing pass)
+    private void Respond(NodeId to, Bucket bucket, FrameEvaluation evaluation)
     {
-        if (pass.Tombstones.Count > 0) call.Send(to, new PushCells([DeltaFrame.Repair(bucket.Number, pass.Tombstones, null)]));
-        Refuse(to, bucket.Number, pass.Refused);
+        if (evaluation.Tombstones.Count > 0) turn.Send(to, new PushCells([DeltaFrame.Repair(bucket.Number, evaluation.Tombstones, null)]));
+        Reject(to, bucket.Number, evaluation.Rejected);
     }
 
-    private void Refuse(NodeId to, int bucket, List<WorkflowId> workflows)
+    private void Reject(NodeId to, int bucket, List<WorkflowId> workflows)
     {
-        RefusedCount += workflows.Count;
-        foreach (var id in workflows) call.Outbox.Notify(new WorkflowRefused(id, to));
+        RejectedCount += workflows.Count;
+        foreach (var id in workflows) turn.Outbox.Notify(new WorkflowRefused(id, to));
         foreach (var ids in workflows.Chunk(WorkflowsRefused.CountMax))
-            call.Send(to, new WorkflowsRefused(bucket, ids) { Origins = store.System.Origins.Digest });
+            turn.Send(to, new WorkflowsRefused(bucket, ids) { Origins = store.System.Origins.Digest });
     }
 
     /// <summary>Sorts the workflows of one frame into accepted cells, tombstones to send back, and rejected workflows.</summary>
-    private sealed class Passing(Bucket bucket, HlcTimestamp floor, TimeSpan grace, bool isRepair)
+    private sealed class FrameEvaluation(Bucket bucket, HlcTimestamp lowWaterMark, TimeSpan grace, bool isRepair)
     {
-        public List<Cell> Passed { get; } = [];
+        public List<Cell> Accepted { get; } = [];
         public List<Cell> Tombstones { get; } = [];
-        public List<WorkflowId> Refused { get; } = [];
-        public bool IsWhole { get; private set; } = true;
+        public List<WorkflowId> Rejected { get; } = [];
+        public bool MayMarkSeen { get; private set; } = true;
 
-        public void Judge(IReadOnlyList<Cell> cells)
+        public void Evaluate(IReadOnlyList<Cell> cells)
         {
             var id = cells[0].Key.Workflow;
             if (IsOfEarlierUse(cells[0])) return;
-            if (bucket.Forgotten.Find(id) is { } tombstone && cells[0].Key.Kind != CellKind.Tombstone)
+            if (bucket.Tombstones.Find(id) is { } tombstone && cells[0].Key.Kind != CellKind.Tombstone)
             {
                 Tombstones.Add(tombstone);
                 // Cells of a new use may arrive before their definition. They are neither marked as seen nor acknowledged, so repair brings
                 // them again.
                 var mayBeOfNewUse = cells.Any(cell => Outlives(cell.Timestamp, tombstone, grace) || NeedsSendersContext(cell));
-                if (mayBeOfNewUse) IsWhole = false;
+                if (mayBeOfNewUse) MayMarkSeen = false;
             }
 
-            var isKnown = bucket.Forgotten.Find(id) is not null || FindDated(id) is not null;
-            if (isKnown || floor == HlcTimestamp.Zero) Passed.AddRange(cells);
-            else JudgeUnknown(id, cells);
+            var isKnown = bucket.Tombstones.Find(id) is not null || FindWithKnownAge(id) is not null;
+            if (isKnown || lowWaterMark == HlcTimestamp.Zero) Accepted.AddRange(cells);
+            else EvaluateUnknown(id, cells);
         }
 
         // Unlike repair, a push doesn't show whether its sender has seen the deletion.
@@ -167,32 +167,32 @@ internal sealed class LowWaterMarkCheck(ReplicaCall call, CellStore store, Predi
             !isRepair && !ScheduleVersions.IsSchedule(cell.Key.Workflow) && !bucket.Context.Contains(cell.Dot);
 
         // Only a workflow's definition, or a schedule's saved version, shows how old it is.
-        private WorkflowCells? FindDated(WorkflowId id) =>
-            bucket.Find(id) is { } held && (held.Submission is not null || ScheduleVersions.CurrentOf(held) is not null) ? held : null;
+        private WorkflowCells? FindWithKnownAge(WorkflowId id) =>
+            bucket.Find(id) is { } stored && (stored.Submission is not null || ScheduleVersions.CurrentOf(stored) is not null) ? stored : null;
 
         private bool IsOfEarlierUse(Cell cell) => cell.Key.Kind == CellKind.Tombstone
-            && FindDated(cell.Key.Workflow) is { } held
-            && (Outlives(ScheduleVersions.SavedAt(held), cell, grace) || FollowsDeletion(held.Created, cell, bucket.Context, grace)
-                || (held is { Lineage: not null, Root: { Submission: not null } root } && Forgotten.IsOfEarlierTree(cell, root.Created)));
+            && FindWithKnownAge(cell.Key.Workflow) is { } stored
+            && (Outlives(ScheduleVersions.SavedAt(stored), cell, grace) || FollowsDeletion(stored.Created, cell, bucket.Context, grace)
+                || (stored is { Lineage: not null, Root: { Submission: not null } root } && TombstoneTable.IsOfEarlierTree(cell, root.Created)));
 
-        private void JudgeUnknown(WorkflowId id, IReadOnlyList<Cell> cells)
+        private void EvaluateUnknown(WorkflowId id, IReadOnlyList<Cell> cells)
         {
             // All owners once had this tombstone, and this node has dropped it. It isn't stored again, but its write counts as seen.
-            if (cells[0].Key.Kind == CellKind.Tombstone && CellPayloads.Tombstone(cells[0]).Created < floor) return;
+            if (cells[0].Key.Kind == CellKind.Tombstone && CellPayloads.Tombstone(cells[0]).Created < lowWaterMark) return;
             var definition = cells.FirstOrDefault(ScheduleVersions.IsVersion)
                 ?? cells.FirstOrDefault(static cell => cell.Key.Kind is CellKind.Definition or CellKind.Tombstone);
-            if (definition is not null && !IsBelow(Created(definition), floor))
+            if (definition is not null && !IsBelow(SubmissionTimeOf(definition), lowWaterMark))
             {
-                Passed.AddRange(cells);
+                Accepted.AddRange(cells);
                 return;
             }
 
             // The workflow is too old, or its age is unknown without the definition. It isn't marked as seen, so repair offers it again,
             // definition first.
-            IsWhole = false;
-            if (definition is not null || cells.Any(cell => IsBelow(cell.Timestamp, floor))) Refused.Add(id);
+            MayMarkSeen = false;
+            if (definition is not null || cells.Any(cell => IsBelow(cell.Timestamp, lowWaterMark))) Rejected.Add(id);
         }
 
-        private static HlcTimestamp Created(Cell cell) => cell.Key.Kind == CellKind.Tombstone ? CellPayloads.Tombstone(cell).Created : cell.Timestamp;
+        private static HlcTimestamp SubmissionTimeOf(Cell cell) => cell.Key.Kind == CellKind.Tombstone ? CellPayloads.Tombstone(cell).Created : cell.Timestamp;
     }
 }

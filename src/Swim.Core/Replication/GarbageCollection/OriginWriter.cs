@@ -8,7 +8,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Replication.Collection;
 
 /// <summary>
-/// Writes the system cells from which <see cref="ClusterOrigins"/> detects that two separate clusters have joined. That matters for garbage
+/// Writes the system cells from which <see cref="ClusterOriginTracker"/> detects that two separate clusters have joined. That matters for garbage
 /// collection, because each cluster's low-water marks would otherwise reject the other cluster's old work as deleted. An origin cell lists
 /// the members of one cluster, so two origins without a common member reveal a join.
 /// </summary>
@@ -17,7 +17,7 @@ namespace Swim.Core.Replication.Collection;
 /// alone can join without suspending any mark. The members of an origin are recorded before another cluster's members can be among them,
 /// and are written later, when the node may write. See "A join of two clusters suspends the marks" in docs/internals/state.md.
 /// </remarks>
-internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter writes, Readiness readiness)
+internal sealed class OriginWriter(TurnContext turn, CellStore store, CellWriter writes, Readiness readiness)
 {
     private const int WaitSecondsMax = 30;
 
@@ -25,17 +25,17 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
 
     // If new members appeared while this cluster's work was still too young for an origin, this has the members before that, and the latest
     // timestamp of that work.
-    private (List<NodeId> Members, HlcTimestamp Until)? _young;
+    private (List<NodeId> Members, HlcTimestamp Until)? _youngWork;
 
-    private ClusterOrigins Origins => store.System.Origins;
+    private ClusterOriginTracker Origins => store.System.Origins;
 
-    private bool WritesOrigins => call.Settings.Level >= LanguageLevel.OfLongOperation;
+    private bool WritesOrigins => turn.Settings.Level >= LanguageLevel.OfLongOperation;
 
-    private IEnumerable<NodeId> WritersBefore =>
-        call.Placement.LivePeers.Where(peer => peer < call.Self && call.Placement.LevelOf(peer) >= LanguageLevel.OfLongOperation);
+    private IEnumerable<NodeId> EarlierWriters =>
+        turn.Placement.LivePeers.Where(peer => peer < turn.Self && turn.Placement.LevelOf(peer) >= LanguageLevel.OfLongOperation);
 
     /// <summary>Returns true if this node stores old work and knows of no origin.</summary>
-    public bool LacksOrigin(long nowMs) => Origins.Count == 0 && store.WorkflowBuckets.Any(bucket => HasOldWork(bucket, nowMs));
+    public bool NeedsOrigin(long nowMs) => Origins.Count == 0 && store.WorkflowBuckets.Any(bucket => HasOldWork(bucket, nowMs));
 
     /// <summary>
     /// Records an origin at startup if one is needed. Only the saved members count, because the seeds may already have introduced another
@@ -43,8 +43,8 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
     /// </summary>
     public void OnStart()
     {
-        if (call.Settings.OwesOrigin || LacksOrigin(call.Now.WallMs)) Note(call.Settings.KnownMembers);
-        RememberYoung(call.Settings.KnownMembers);
+        if (turn.Settings.HasPendingOrigin || NeedsOrigin(turn.Now.WallMs)) RecordOrigin(turn.Settings.KnownMembers);
+        RememberYoungWork(turn.Settings.KnownMembers);
     }
 
     /// <summary>
@@ -53,9 +53,9 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
     /// </summary>
     public void OnPlacement(Placement previous)
     {
-        if (Origins.Count > 0 || call.Placement.OtherHolders.All(member => previous.Find(member) is not null)) return;
-        if (WouldKnowOrigin(previous) && LacksOrigin(call.Now.WallMs)) Note(MembersOf(previous));
-        if (WouldKnowOrigin(previous)) RememberYoung(MembersOf(previous));
+        if (Origins.Count > 0 || turn.Placement.OtherHolders.All(member => previous.Find(member) is not null)) return;
+        if (WouldKnowOrigin(previous) && NeedsOrigin(turn.Now.WallMs)) RecordOrigin(MembersOf(previous));
+        if (WouldKnowOrigin(previous)) RememberYoungWork(MembersOf(previous));
     }
 
     /// <summary>
@@ -64,27 +64,27 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
     /// </summary>
     public void OnRefused(WorkflowsRefused refused)
     {
-        if (_young is not var (members, until) || Origins.Own.Count > 0) return;
-        if (refused.Workflows.Any(id => store.Find(id) is { Submission: not null } cells && cells.Created <= until)) Note(members);
+        if (_youngWork is not var (members, until) || Origins.LocalMembers.Count > 0) return;
+        if (refused.Workflows.Any(id => store.Find(id) is { Submission: not null } cells && cells.Created <= until)) RecordOrigin(members);
     }
 
     /// <summary>Records an origin with the current members if the collector's round finds old work in the bucket.</summary>
-    public void Look(Bucket bucket)
+    public void OnBucketVisited(Bucket bucket)
     {
-        if (Origins.Count == 0 && HasOldWork(bucket, call.Now.WallMs) && WouldKnowOrigin(call.Placement)) Note(MembersOf(call.Placement));
+        if (Origins.Count == 0 && HasOldWork(bucket, turn.Now.WallMs) && WouldKnowOrigin(turn.Placement)) RecordOrigin(MembersOf(turn.Placement));
     }
 
     /// <summary>
     /// Writes the pending origin cell, and the time of a newly detected join. It must be called only while the node is ready.
     /// </summary>
-    public void Tend()
+    public void OnTick()
     {
-        if (call.IsDiskFull || !WritesOrigins) return;
-        if (Origins.IsOwnUnwritten && HasWaited())
-            Write(ClusterOrigins.KeyOfOrigin(call.Self), OriginCell.Encode(call.Self, call.Now.WallMs, Origins.Own));
-        if (!Origins.IsJoinUnrecorded || Origins.IsOwnUnwritten || WritersBefore.Any()) return;
-        Write(ClusterOrigins.KeyOfJoin(Origins.Count), SystemCells.Encode(call.Self, call.Now.WallMs));
-        call.Outbox.Notify(new ClustersJoined());
+        if (turn.IsDiskFull || !WritesOrigins) return;
+        if (Origins.IsLocalUnwritten && HasWaitedForTurn())
+            Write(ClusterOriginTracker.KeyOfOrigin(turn.Self), OriginCell.Encode(turn.Self, turn.Now.WallMs, Origins.LocalMembers));
+        if (!Origins.IsJoinUnrecorded || Origins.IsLocalUnwritten || EarlierWriters.Any()) return;
+        Write(ClusterOriginTracker.KeyOfJoin(Origins.Count), SystemCells.Encode(turn.Self, turn.Now.WallMs));
+        turn.Outbox.Notify(new ClustersJoined());
     }
 
     private static IEnumerable<NodeId> MembersOf(Placement placement) => placement.OtherHolders.Concat(placement.LeftMembers);
@@ -93,35 +93,35 @@ internal sealed class OriginWriter(ReplicaCall call, CellStore store, CellWriter
     private bool WouldKnowOrigin(Placement placement) => readiness.HasExchanged || !placement.OtherHolders.Any();
 
     // Members write one second apart, in the order of their IDs, because one origin cell is enough and each cell stays forever.
-    private bool HasWaited()
+    private bool HasWaitedForTurn()
     {
-        _mayWriteSinceTicks ??= call.Now.Ticks;
-        var turn = Math.Min(WritersBefore.Count(Origins.Own.Contains), WaitSecondsMax);
-        return call.Now.Since(_mayWriteSinceTicks.Value) >= TimeSpan.FromSeconds(turn);
+        _mayWriteSinceTicks ??= turn.Now.Ticks;
+        var waitSeconds = Math.Min(EarlierWriters.Count(Origins.LocalMembers.Contains), WaitSecondsMax);
+        return turn.Now.Since(_mayWriteSinceTicks.Value) >= TimeSpan.FromSeconds(waitSeconds);
     }
 
     private bool HasOldWork(Bucket bucket, long nowMs)
     {
-        var oldMs = nowMs - (long)(call.Settings.Forgetting.Grace.TotalMilliseconds / 2);
-        return bucket.HasSealed
-            || bucket.Forgotten.Floor != HlcTimestamp.Zero
-            || (bucket.OldestMs < oldMs && bucket.Workflows.Any(cells => cells.Created.PhysicalMs < oldMs && cells.Submission is not null));
+        var oldMs = nowMs - (long)(turn.Settings.Forgetting.Grace.TotalMilliseconds / 2);
+        return bucket.HasArchivedEntries
+            || bucket.Tombstones.LowWaterMark != HlcTimestamp.Zero
+            || (bucket.OldestSubmissionMs < oldMs && bucket.Workflows.Any(cells => cells.Created.PhysicalMs < oldMs && cells.Submission is not null));
     }
 
-    private void RememberYoung(IEnumerable<NodeId> members)
+    private void RememberYoungWork(IEnumerable<NodeId> members)
     {
         if (Origins.Count == 0 && store.WorkflowBuckets.Any(static bucket => bucket.WorkflowCount > 0))
-            _young = (_young?.Members ?? [.. members], store.Clock.Last);
+            _youngWork = (_youngWork?.Members ?? [.. members], store.Clock.Last);
     }
 
-    private void Note(IEnumerable<NodeId> members)
+    private void RecordOrigin(IEnumerable<NodeId> members)
     {
-        if (WritesOrigins) Origins.NoteOwn(members.Append(call.Self));
+        if (WritesOrigins) Origins.AddLocalOrigin(members.Append(turn.Self));
     }
 
     private void Write(CellKey key, byte[] payload)
     {
-        store.CutIfWide();
+        store.CloseRecordIfLarge();
         writes.WriteSystem(key, payload);
     }
 }

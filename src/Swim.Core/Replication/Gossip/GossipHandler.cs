@@ -31,81 +31,81 @@ namespace Swim.Core.Replication.Gossip;
 /// <item>A rumor is forwarded only after it is in this node's log, because the turn's messages wait for the disk.</item>
 /// </list>
 /// </remarks>
-internal sealed class GossipHandler(ReplicaCall call, CellStore store, FrameIntake intake, Repairer repairer)
+internal sealed class GossipHandler(TurnContext turn, CellStore store, FrameIntake intake, Repairer repairer)
 {
     /// <summary>The kind of the timer that starts the next round.</summary>
     public const int TimerKind = 3;
 
-    private readonly Gossip _gossip = new(call.Prng);
-    private long _nextRound;
-    private bool _isArmed;
+    private readonly GossipQueue _queue = new(turn.Prng);
+    private long _nextRoundTicks;
+    private bool _isTimerSet;
 
     /// <summary>Queues a frame of local writes that was just appended to the log.</summary>
-    public void OnWritten(DeltaFrame frame) => _gossip.Hear(new Rumour(call.Self, frame), call.Self);
+    public void OnWritten(DeltaFrame frame) => _queue.Add(new Rumour(turn.Self, frame), turn.Self);
 
     /// <summary>Merges the rumors from a peer, queues those that were new, and acknowledges them to their origins.</summary>
     public void OnGossip(NodeId from, GossipCells message)
     {
-        foreach (var rumour in message.Rumours)
+        foreach (var rumor in message.Rumours)
         {
-            if (!call.Gossips(rumour.Frame.Bucket) || rumour.Origin == call.Self) continue;
-            if (!intake.TryMerge(from, rumour.Frame, () => new GossipCells([rumour]))) continue;
-            var isNews = intake.WasNews;
-            if (isNews && !HasSealed(rumour.Frame) && IsTakenWhole(rumour.Frame))
-                _gossip.Hear(rumour with { Frame = AsItStands(rumour.Frame) }, from);
-            if (isNews || from == rumour.Origin) Acknowledge(rumour);
+            if (!turn.UsesGossip(rumor.Frame.Bucket) || rumor.Origin == turn.Self) continue;
+            if (!intake.TryMerge(from, rumor.Frame, () => new GossipCells([rumor]))) continue;
+            var isNew = intake.WasNew;
+            if (isNew && !TouchesArchived(rumor.Frame) && IsFullyMerged(rumor.Frame))
+                _queue.Add(rumor with { Frame = WithCurrentCells(rumor.Frame) }, from);
+            if (isNew || from == rumor.Origin) Acknowledge(rumor);
         }
     }
 
     /// <summary>Records that the timer has fired. The round itself is sent at the end of the turn.</summary>
-    public void OnTimer() => _isArmed = false;
+    public void OnTimer() => _isTimerSet = false;
 
     /// <summary>
     /// Sends a round if one is due, and sets the timer for the next round. It is called after each log record has been appended.
     /// </summary>
-    public void Settle()
+    public void SendDueRound()
     {
-        if (_gossip.Count == 0) return;
-        if (call.Now.Ticks >= _nextRound)
+        if (_queue.Count == 0) return;
+        if (turn.Now.Ticks >= _nextRoundTicks)
         {
-            _nextRound = call.Now.After(call.Settings.GossipPeriod);
-            Carry(_gossip.Next(call.Placement.LivePeers, call.Placement.Holds));
+            _nextRoundTicks = turn.Now.After(turn.Settings.GossipPeriod);
+            SendRound(_queue.NextRound(turn.Placement.LivePeers, turn.Placement.Holds));
         }
 
-        if (_gossip.Count == 0 || _isArmed) return;
-        _isArmed = true;
-        call.Outbox.SetTimer(new NodeTimer(TimerKind, 0, 0), _nextRound);
+        if (_queue.Count == 0 || _isTimerSet) return;
+        _isTimerSet = true;
+        turn.Outbox.SetTimer(new NodeTimer(TimerKind, 0, 0), _nextRoundTicks);
     }
 
-    private void Carry(GossipRound round)
+    private void SendRound(GossipRound round)
     {
-        foreach (var (to, rumours) in round.Messages) call.Send(to, new GossipCells(rumours));
-        if (round.Sync is { } sync) repairer.Mend(sync.Peer, sync.Bucket);
+        foreach (var (to, rumors) in round.Messages) turn.Send(to, new GossipCells(rumors));
+        if (round.RepairTarget is { } sync) repairer.RepairBucket(sync.Peer, sync.Bucket);
     }
 
     // The current value of an archived cell is unknown without a disk read, so such a rumor is left to repair.
-    private bool HasSealed(DeltaFrame frame) =>
-        store.Find(frame.Bucket) is { HasSealed: true } bucket && frame.Cells.Any(cell => bucket.MustLoad(cell.Key.Workflow.Place));
+    private bool TouchesArchived(DeltaFrame frame) =>
+        store.Find(frame.Bucket) is { HasArchivedEntries: true } bucket && frame.Cells.Any(cell => bucket.MustLoad(cell.Key.Workflow.Place));
 
     // If a frame were passed on with fewer cells than it claims, other nodes would mark the missing writes as seen.
-    private bool IsTakenWhole(DeltaFrame frame) =>
+    private bool IsFullyMerged(DeltaFrame frame) =>
         store.Find(frame.Bucket) is { } bucket && frame.Cells.All(cell => bucket.Context.Contains(cell.Dot));
 
     // A write that was overwritten here is passed on as the cell that replaced it. A receiver marks all of the frame's writes as seen, so
     // it must get a cell for each.
-    private DeltaFrame AsItStands(DeltaFrame frame)
+    private DeltaFrame WithCurrentCells(DeltaFrame frame)
     {
         var bucket = store.Find(frame.Bucket)!;
-        return frame with { Cells = [.. frame.Cells.Select(Standing).OfType<Cell>().DistinctBy(static cell => cell.Key)] };
+        return frame with { Cells = [.. frame.Cells.Select(CurrentCell).OfType<Cell>().DistinctBy(static cell => cell.Key)] };
 
-        Cell? Standing(Cell cell) => bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)
-            ?? bucket.Forgotten.Find(cell.Key.Workflow);
+        Cell? CurrentCell(Cell cell) => bucket.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)
+            ?? bucket.Tombstones.Find(cell.Key.Workflow);
     }
 
-    private void Acknowledge(Rumour rumour)
+    private void Acknowledge(Rumour rumor)
     {
-        var frame = rumour.Frame;
-        if (!call.Placement.Map.IsHomeOwner(frame.Bucket, call.Self) && !call.Placement.Acts(frame.Bucket)) return;
-        call.Send(rumour.Origin, new PushAck(frame.Bucket, frame.Writer, store.Find(frame.Bucket)!.Context.SeenUpTo(frame.Writer)));
+        var frame = rumor.Frame;
+        if (!turn.Placement.Map.IsHomeOwner(frame.Bucket, turn.Self) && !turn.Placement.Acts(frame.Bucket)) return;
+        turn.Send(rumor.Origin, new PushAck(frame.Bucket, frame.Writer, store.Find(frame.Bucket)!.Context.SeenUpTo(frame.Writer)));
     }
 }

@@ -30,7 +30,7 @@ namespace Swim.Core.Replication.Handoff;
 /// could each take the other for the owner, and both drop the bucket.</item>
 /// </list>
 /// </remarks>
-internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier supplier, Repairer repairer)
+internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier supplier, Repairer repairer)
 {
     /// <summary>
     /// The maximum number of buckets that are handed off at once. A bucket that only waits for members that are down doesn't count.
@@ -38,54 +38,54 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
     public const int Window = Repairer.Window;
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan TellPeriod = TimeSpan.FromSeconds(60);
-    private readonly SortedDictionary<int, Giving> _giving = [];
-    private readonly SortedDictionary<NodeId, long> _toldTicks = [];
+    private static readonly TimeSpan NoticePeriod = TimeSpan.FromSeconds(60);
+    private readonly SortedDictionary<int, BucketTransfer> _transfersByBucket = [];
+    private readonly SortedDictionary<NodeId, long> _lastNoticeTicksByOwner = [];
     private readonly Queue<int> _dropped = [];
 
     // This caches the buckets that this node shouldn't store. It is recomputed when the placement changes or the store opens another
     // bucket.
-    private List<int> _foreign = [];
-    private (Placement? Placement, long Opened) _lookedAt;
+    private List<int> _foreignBuckets = [];
+    private (Placement? Placement, long Opened) _foreignBucketsKey;
 
     // Numbers start at a random value, so that a response to an offer from before a restart can't match a new offer.
-    private long _requests = (long)(call.Prng.NextUInt64() >> 34);
+    private long _lastRequestNumber = (long)(turn.Prng.NextUInt64() >> 34);
 
     /// <summary>Dequeues the next bucket that was dropped after all its owners had confirmed it.</summary>
     public bool TryTakeDropped(out int bucket) => _dropped.TryDequeue(out bucket);
 
     /// <summary>The number of buckets that are still to be handed off, as of the last tick.</summary>
-    public int Left { get; private set; }
+    public int RemainingCount { get; private set; }
 
     /// <summary>The number of buckets that wait for each home owner that is down, as of the last tick.</summary>
-    public IReadOnlyDictionary<NodeId, int> Waiting { get; private set; } = new SortedDictionary<NodeId, int>();
+    public IReadOnlyDictionary<NodeId, int> WaitingByOwner { get; private set; } = new SortedDictionary<NodeId, int>();
 
     /// <summary>The number of buckets that were handed off and dropped since startup.</summary>
     public long DroppedCount { get; private set; }
 
     /// <summary>Discards all acknowledgments, because their senders may no longer be owners on the new ring.</summary>
-    public void OnRing() => _giving.Clear();
+    public void OnRingChanged() => _transfersByBucket.Clear();
 
     /// <summary>True if this node has nothing left to hand off.</summary>
-    public bool IsDone => Departing().Count == 0;
+    public bool IsDone => BucketsToHandOff().Count == 0;
 
     /// <summary>Returns the number of buckets that each home owner hasn't acknowledged yet.</summary>
-    public SortedDictionary<NodeId, int> Missing()
+    public SortedDictionary<NodeId, int> CountUnackedByOwner()
     {
         var missing = new SortedDictionary<NodeId, int>();
-        foreach (var bucket in Departing())
+        foreach (var bucket in BucketsToHandOff())
         {
-            foreach (var home in Unacked(bucket)) missing[home] = missing.GetValueOrDefault(home) + 1;
+            foreach (var owner in UnackedOwners(bucket)) missing[owner] = missing.GetValueOrDefault(owner) + 1;
         }
 
         return missing;
     }
 
     /// <summary>Sends the offers that are due, and drops the buckets that all their owners have.</summary>
-    public void Tend()
+    public void OnTick()
     {
-        var departing = Departing();
-        foreach (var number in _giving.Keys.Where(number => call.Placement.Holds(number) || store.Find(number) is null).ToList()) _giving.Remove(number);
+        var departing = BucketsToHandOff();
+        foreach (var bucketNumber in _transfersByBucket.Keys.Where(bucketNumber => turn.Placement.Holds(bucketNumber) || store.Find(bucketNumber) is null).ToList()) _transfersByBucket.Remove(bucketNumber);
         var waiting = new SortedDictionary<NodeId, int>();
         var (active, dropped) = (0, 0);
         foreach (var bucket in departing)
@@ -98,193 +98,193 @@ internal sealed class Handoff(ReplicaCall call, CellStore store, Supplier suppli
                 continue;
             }
 
-            var unacked = Unacked(bucket);
-            foreach (var home in unacked.Where(call.Placement.IsDown)) waiting[home] = waiting.GetValueOrDefault(home) + 1;
-            if (active >= Window || unacked.TrueForAll(call.Placement.IsDown)) continue;
+            var unacked = UnackedOwners(bucket);
+            foreach (var owner in unacked.Where(turn.Placement.IsDown)) waiting[owner] = waiting.GetValueOrDefault(owner) + 1;
+            if (active >= Window || unacked.TrueForAll(turn.Placement.IsDown)) continue;
             active++;
-            foreach (var home in unacked.Where(home => !call.Placement.IsDown(home))) OfferIfDue(home, bucket);
+            foreach (var owner in unacked.Where(owner => !turn.Placement.IsDown(owner))) OfferIfDue(owner, bucket);
         }
 
-        (Left, Waiting) = (Departing().Count, waiting);
-        Tell(waiting);
+        (RemainingCount, WaitingByOwner) = (BucketsToHandOff().Count, waiting);
+        NotifyWaiting(waiting);
     }
 
     /// <summary>Tells a node that is handing a bucket off what this node has of that bucket.</summary>
     public void OnOffer(NodeId from, HandoffOffer offer)
     {
         var bucket = store.Find(offer.Bucket);
-        var isHome = call.Placement.Map.IsHomeOwner(offer.Bucket, call.Self);
-        call.Send(from, new HandoffAnswer(offer.Request, offer.Bucket, isHome, bucket?.Digest ?? 0, bucket?.Context.Clone() ?? new()));
+        var isHome = turn.Placement.Map.IsHomeOwner(offer.Bucket, turn.Self);
+        turn.Send(from, new HandoffAnswer(offer.Request, offer.Bucket, isHome, bucket?.Digest ?? 0, bucket?.Context.Clone() ?? new()));
     }
 
     /// <summary>Handles an owner's response to an offer: sends the cells that it is missing, or records its acknowledgment.</summary>
     public void OnAnswer(NodeId from, HandoffAnswer answer)
     {
-        if (!_giving.TryGetValue(answer.Bucket, out var giving) || store.Find(answer.Bucket) is not { } bucket) return;
-        if (!giving.Homes.TryGetValue(from, out var home) || home.Request != answer.Request) return;
+        if (!_transfersByBucket.TryGetValue(answer.Bucket, out var transfer) || store.Find(answer.Bucket) is not { } bucket) return;
+        if (!transfer.Owners.TryGetValue(from, out var progress) || progress.Request != answer.Request) return;
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                call.Placement.Map.IsHomeOwner(answer.Bucket, from),
+                turn.Placement.Map.IsHomeOwner(answer.Bucket, from),
                 "a response counts only for an offer that was made on the current ring");
         }
-        home.Request = 0;
-        if (!answer.IsHome || call.Placement.Holds(answer.Bucket)) return;
-        if (!Covers(answer, bucket, home.HasGiven)) Give(from, bucket, answer, home);
-        else if (answer.Digest != bucket.Digest && answer.Context.SameAs(bucket.Context)) repairer.Mend(from, bucket.Number);
-        else home.AckedSignature = bucket.Signature();
+        progress.Request = 0;
+        if (!answer.IsHome || turn.Placement.Holds(answer.Bucket)) return;
+        if (!OwnerHasEverything(answer, bucket, progress.HasSentCells)) SendMissingCells(from, bucket, answer, progress);
+        else if (answer.Digest != bucket.Digest && answer.Context.SameAs(bucket.Context)) repairer.RepairBucket(from, bucket.Number);
+        else progress.AckedSignature = bucket.Signature();
         TryDrop(bucket);
     }
 
     /// <summary>
     /// Records that repair has sent a home owner everything that it was missing, so that the same cells aren't sent again.
     /// </summary>
-    public void OnToldAll(NodeId to, int bucket)
+    public void OnPeerFullySupplied(NodeId to, int bucket)
     {
-        if (_giving.GetValueOrDefault(bucket)?.Homes.GetValueOrDefault(to) is { } home) home.IsReported = true;
+        if (_transfersByBucket.GetValueOrDefault(bucket)?.Owners.GetValueOrDefault(to) is { } progress) progress.WasSuppliedByRepair = true;
     }
 
     // Comparing the contexts isn't enough, because cells that arrived before their context aren't in it. Conversely, an owner that was sent
     // everything may still lack a context entry that no cell refers to. It will never learn that entry, because the writer ID is retired.
-    private static bool Covers(HandoffAnswer answer, Bucket bucket, bool hasGiven)
+    private static bool OwnerHasEverything(HandoffAnswer answer, Bucket bucket, bool hasSentCells)
     {
-        if (!HasCells(answer, bucket) || (IsEmpty(bucket) && !hasGiven)) return false;
-        return answer.Context.Covers(bucket.Context) || (hasGiven && Unlearned(answer, bucket));
+        if (!OwnerHasAllCells(answer, bucket) || (IsEmpty(bucket) && !hasSentCells)) return false;
+        return answer.Context.Covers(bucket.Context) || (hasSentCells && MissesOnlyRetiredWriters(answer, bucket));
     }
 
     // The digest doesn't cover tombstones.
-    private static bool HasCells(HandoffAnswer answer, Bucket bucket)
+    private static bool OwnerHasAllCells(HandoffAnswer answer, Bucket bucket)
     {
         if (answer.Digest == bucket.Digest && bucket.TombstoneCount == 0) return true;
-        if (bucket.Sealed?.Sums.IsWithin(answer.Context) == false) return false;
+        if (bucket.Archive?.Totals.IsSeenBy(answer.Context) == false) return false;
         return bucket.CellsAndTombstones.All(cell => answer.Context.Contains(cell.Dot));
     }
 
-    private static bool Unlearned(HandoffAnswer answer, Bucket bucket)
+    private static bool MissesOnlyRetiredWriters(HandoffAnswer answer, Bucket bucket)
     {
-        var named = bucket.NamedWriters();
+        var named = bucket.ReferencedWriters();
         return bucket.Context.Writers.All(writer => answer.Context.Highest(writer) >= bucket.Context.Highest(writer) || (answer.Context.Highest(writer) == 0 && !named.Contains(writer)));
     }
 
     // The repeated offer follows the cells on the same stream, so the owner responds once they are on its disk. The same holds for cells
     // that repair has sent since the previous offer.
-    private void Give(NodeId to, Bucket bucket, HandoffAnswer answer, Home home)
+    private void SendMissingCells(NodeId to, Bucket bucket, HandoffAnswer answer, OwnerProgress progress)
     {
-        if (home.HasGiven) return;
-        MarkHeldAsSeen(bucket, answer.Context);
-        home.HasGiven = !home.IsReported;
-        if (!home.IsReported && !supplier.TrySupply(to, bucket, answer.Context, [])) return;
-        if (!home.IsReported) repairer.OnToldAll(to, bucket.Number);
-        Offer(to, bucket, home);
+        if (progress.HasSentCells) return;
+        MarkStoredAsSeen(bucket, answer.Context);
+        progress.HasSentCells = !progress.WasSuppliedByRepair;
+        if (!progress.WasSuppliedByRepair && !supplier.TrySupply(to, bucket, answer.Context, [])) return;
+        if (!progress.WasSuppliedByRepair) repairer.OnPeerFullySupplied(to, bucket.Number);
+        Offer(to, bucket, progress);
     }
 
     // After disk damage, a cell's write may be in no node's context. No owner could ever confirm it, so this node adds it to its own
     // context, which is sent with the cells.
-    private void MarkHeldAsSeen(Bucket bucket, DotContext theirs)
+    private void MarkStoredAsSeen(Bucket bucket, DotContext ownerContext)
     {
         var unseen = bucket.CellsAndTombstones.Select(static cell => cell.Dot)
-            .Where(dot => dot.Writer != store.Writer && !bucket.Context.Contains(dot) && !theirs.Contains(dot));
-        var held = new DotContext();
-        foreach (var dot in unseen.Order()) held.Add(dot);
+            .Where(dot => dot.Writer != store.Writer && !bucket.Context.Contains(dot) && !ownerContext.Contains(dot));
+        var stored = new DotContext();
+        foreach (var dot in unseen.Order()) stored.Add(dot);
 
         // Most of these writes lie beyond a gap that never closes, and the context must keep capacity for other such writes.
-        if (!held.IsEmpty && held.Cloud.Count <= DotContext.CloudMax / 4) store.Merge(DeltaFrame.Repair(bucket.Number, [], held));
+        if (!stored.IsEmpty && stored.Cloud.Count <= DotContext.CloudMax / 4) store.Merge(DeltaFrame.Repair(bucket.Number, [], stored));
     }
 
     private void OfferIfDue(NodeId to, Bucket bucket)
     {
-        if (!_giving.TryGetValue(bucket.Number, out var giving)) _giving[bucket.Number] = giving = new Giving();
-        if (!giving.Homes.TryGetValue(to, out var home)) giving.Homes[to] = home = new Home();
-        if (home.OfferedTicks is { } last && call.Now.Since(last) < RetryAfter) return;
-        home.HasGiven = false;
-        Offer(to, bucket, home);
+        if (!_transfersByBucket.TryGetValue(bucket.Number, out var transfer)) _transfersByBucket[bucket.Number] = transfer = new BucketTransfer();
+        if (!transfer.Owners.TryGetValue(to, out var progress)) transfer.Owners[to] = progress = new OwnerProgress();
+        if (progress.OfferedTicks is { } last && turn.Now.Since(last) < RetryAfter) return;
+        progress.HasSentCells = false;
+        Offer(to, bucket, progress);
     }
 
-    private void Offer(NodeId to, Bucket bucket, Home home)
+    private void Offer(NodeId to, Bucket bucket, OwnerProgress progress)
     {
-        (home.Request, home.OfferedTicks, home.IsReported) = (++_requests, call.Now.Ticks, false);
-        call.Send(to, new HandoffOffer(home.Request, bucket.Number));
+        (progress.Request, progress.OfferedTicks, progress.WasSuppliedByRepair) = (++_lastRequestNumber, turn.Now.Ticks, false);
+        turn.Send(to, new HandoffOffer(progress.Request, bucket.Number));
     }
 
     private bool TryDrop(Bucket bucket)
     {
-        if (!store.CanDrop(bucket.Number) || !IsWithAll(bucket)) return false;
-        if (Assertions.Enabled) Assertions.Check(!call.Placement.Holds(bucket.Number), "a node never drops a bucket that it should store");
+        if (!store.CanDrop(bucket.Number) || !IsOnAllOwners(bucket)) return false;
+        if (Assertions.Enabled) Assertions.Check(!turn.Placement.Holds(bucket.Number), "a node never drops a bucket that it should store");
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                IsEmpty(bucket) || _giving[bucket.Number].Homes.Values.Count(ack => ack.AckedSignature == bucket.Signature()) == call.Placement.Map.Replicas,
+                IsEmpty(bucket) || _transfersByBucket[bucket.Number].Owners.Values.Count(ack => ack.AckedSignature == bucket.Signature()) == turn.Placement.Map.Replicas,
                 "a handoff drops data only after every home owner has it");
         }
-        _giving.Remove(bucket.Number);
+        _transfersByBucket.Remove(bucket.Number);
         DroppedCount++;
         store.Drop(bucket.Number);
         _dropped.Enqueue(bucket.Number);
         return true;
     }
 
-    private bool IsWithAll(Bucket bucket)
+    private bool IsOnAllOwners(Bucket bucket)
     {
         // An empty bucket has only its low-water mark to pass on, which isn't worth waiting for an owner that is down.
-        if (IsEmpty(bucket)) return !bucket.HasMark || Unacked(bucket).TrueForAll(call.Placement.IsDown);
+        if (IsEmpty(bucket)) return !bucket.HasLowWaterMark || UnackedOwners(bucket).TrueForAll(turn.Placement.IsDown);
         // If the ring has no members, no other node can have the bucket.
-        var homes = call.Placement.Map.HomeOwners(bucket.Number).Length;
-        return homes > 0 && Unacked(bucket).Count == 0;
+        var ownerCount = turn.Placement.Map.HomeOwners(bucket.Number).Length;
+        return ownerCount > 0 && UnackedOwners(bucket).Count == 0;
     }
 
     private static bool IsEmpty(Bucket bucket) => bucket is { CellCount: 0, TombstoneCount: 0 };
 
-    private List<NodeId> Unacked(Bucket bucket)
+    private List<NodeId> UnackedOwners(Bucket bucket)
     {
         var unacked = new List<NodeId>();
-        var giving = _giving.GetValueOrDefault(bucket.Number);
+        var transfer = _transfersByBucket.GetValueOrDefault(bucket.Number);
         var signature = bucket.Signature();
-        foreach (var home in call.Placement.Map.HomeOwners(bucket.Number))
+        foreach (var owner in turn.Placement.Map.HomeOwners(bucket.Number))
         {
-            if (giving is null || !giving.Homes.TryGetValue(home, out var its) || its.AckedSignature != signature) unacked.Add(home);
+            if (transfer is null || !transfer.Owners.TryGetValue(owner, out var progress) || progress.AckedSignature != signature) unacked.Add(owner);
         }
 
         return unacked;
     }
 
-    private List<Bucket> Departing()
+    private List<Bucket> BucketsToHandOff()
     {
-        if (!ReferenceEquals(_lookedAt.Placement, call.Placement) || _lookedAt.Opened != store.OpenedCount)
+        if (!ReferenceEquals(_foreignBucketsKey.Placement, turn.Placement) || _foreignBucketsKey.Opened != store.OpenedBucketCount)
         {
-            _lookedAt = (call.Placement, store.OpenedCount);
-            _foreign =
-                [.. store.WorkflowBuckets.Select(static bucket => bucket.Number).Where(number => !call.Placement.Holds(number))];
+            _foreignBucketsKey = (turn.Placement, store.OpenedBucketCount);
+            _foreignBuckets =
+                [.. store.WorkflowBuckets.Select(static bucket => bucket.Number).Where(bucketNumber => !turn.Placement.Holds(bucketNumber))];
         }
 
-        return [.. _foreign.Select(store.Find).OfType<Bucket>().Where(static bucket => bucket.IsInUse || bucket.HasMark)];
+        return [.. _foreignBuckets.Select(store.Find).OfType<Bucket>().Where(static bucket => bucket.IsInUse || bucket.HasLowWaterMark)];
     }
 
-    private void Tell(SortedDictionary<NodeId, int> waiting)
+    private void NotifyWaiting(SortedDictionary<NodeId, int> waiting)
     {
-        foreach (var home in _toldTicks.Keys.Where(home => !waiting.ContainsKey(home)).ToList()) _toldTicks.Remove(home);
-        foreach (var (home, buckets) in waiting)
+        foreach (var owner in _lastNoticeTicksByOwner.Keys.Where(owner => !waiting.ContainsKey(owner)).ToList()) _lastNoticeTicksByOwner.Remove(owner);
+        foreach (var (owner, buckets) in waiting)
         {
-            if (_toldTicks.TryGetValue(home, out var told) && call.Now.Since(told) < TellPeriod) continue;
-            _toldTicks[home] = call.Now.Ticks;
-            call.Outbox.Notify(new HandoffWaits(home, buckets));
+            if (_lastNoticeTicksByOwner.TryGetValue(owner, out var lastNoticeTicks) && turn.Now.Since(lastNoticeTicks) < NoticePeriod) continue;
+            _lastNoticeTicksByOwner[owner] = turn.Now.Ticks;
+            turn.Outbox.Notify(new HandoffWaits(owner, buckets));
         }
     }
 
-    private sealed class Giving
+    private sealed class BucketTransfer
     {
-        public SortedDictionary<NodeId, Home> Homes { get; } = [];
+        public SortedDictionary<NodeId, OwnerProgress> Owners { get; } = [];
     }
 
     /// <summary>The progress of handing one bucket off to one home owner.</summary>
-    private sealed class Home
+    private sealed class OwnerProgress
     {
         // The number of the offer that awaits a response, or 0.
         public long Request { get; set; }
         public long? OfferedTicks { get; set; }
-        public bool HasGiven { get; set; }
+        public bool HasSentCells { get; set; }
 
         // True if repair has sent the owner what it was missing since the last offer.
-        public bool IsReported { get; set; }
+        public bool WasSuppliedByRepair { get; set; }
         // The bucket's signature when the owner confirmed that it has everything. The confirmation is valid only while the signature is
         // unchanged.
         public ulong? AckedSignature { get; set; }

@@ -20,20 +20,20 @@ namespace Swim.Core.Replication.Push;
 /// timestamps don't advance this node's clock.
 /// </remarks>
 internal sealed class FrameIntake(
-    ReplicaCall call, CellStore store, ClockMonitor clock, SealedArrivals arrivals, Predicate<NodeId> hasCopiedFrom)
+    TurnContext turn, CellStore store, ClockMonitor clock, ArchiveArrivalGate arrivals, Predicate<NodeId> hasRepairedWith)
 {
-    private static readonly TimeSpan TellEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ClockWarningPeriod = TimeSpan.FromSeconds(1);
 
-    private readonly HeldFrames _held = new();
-    private readonly LowWaterMarkCheck _guard = new(call, store, hasCopiedFrom);
-    private readonly WriterGuard _writers = new(call, store);
-    private readonly SortedDictionary<NodeId, long> _toldAt = [];
+    private readonly FutureFrameBuffer _futureFrames = new();
+    private readonly LowWaterMarkCheck _lowWaterMarkCheck = new(turn, store, hasRepairedWith);
+    private readonly RetiredWriterFilter _retiredWriterFilter = new(turn, store);
+    private readonly SortedDictionary<NodeId, long> _lastWarningTicksByPeer = [];
 
     /// <summary>
     /// The total of malformed cells, frames with timestamps too far ahead, frames that didn't fit in the buffer, and contexts with too many
     /// writers.
     /// </summary>
-    public long RejectedCount => MalformedCount + TooFarAheadCount + _held.DroppedCount + _writers.OverlongCount;
+    public long RejectedCount => MalformedCount + TooFarAheadCount + _futureFrames.DroppedCount + _retiredWriterFilter.OversizedContextCount;
 
     /// <summary>The number of cells that were rejected because they are malformed or don't belong to their frame's bucket.</summary>
     public long MalformedCount { get; private set; }
@@ -45,75 +45,75 @@ internal sealed class FrameIntake(
     public long TooFarAheadCount { get; private set; }
 
     /// <summary>The number of workflows that were rejected because they are unknown here and older than the low-water mark.</summary>
-    public long BelowFloorCount => _guard.RefusedCount;
+    public long BelowLowWaterMarkCount => _lowWaterMarkCheck.RejectedCount;
 
     /// <summary>The number of frames that are waiting until their timestamps are no longer in the future.</summary>
-    public int HeldCount => _held.Count;
+    public int BufferedCount => _futureFrames.Count;
 
     /// <summary>True if the latest merged frame had anything new: a cell, or a write that has been overwritten since.</summary>
-    public bool WasNews { get; private set; }
+    public bool WasNew { get; private set; }
 
-    /// <inheritdoc cref="LowWaterMarkCheck.HasLeftOut"/>
-    public bool HasLeftOut => _guard.HasLeftOut;
+    /// <inheritdoc cref="LowWaterMarkCheck.HasRejectedCells"/>
+    public bool HasRejectedCells => _lowWaterMarkCheck.HasRejectedCells;
 
     /// <summary>
     /// Returns how far the latest frame's context had seen a retired writer whose entry wasn't learned. This node has all of that writer's
     /// cells that the sender has, so it can acknowledge that far.
     /// </summary>
-    public ulong SkippedUpTo(ulong writer) => _writers.SkippedUpTo(writer);
+    public ulong SkippedUpTo(ulong writer) => _retiredWriterFilter.SkippedUpTo(writer);
 
     /// <summary>Tells the sender of a repair request which of the old workflows that it lists have been deleted.</summary>
-    public void RefuseForgotten(NodeId from, RepairAsk ask) => _guard.RefuseForgotten(from, ask.Bucket, ask.Old);
+    public void RejectPurged(NodeId from, RepairAsk request) => _lowWaterMarkCheck.RejectPurged(from, request.Bucket, request.OldWorkflows);
 
     /// <summary>Dequeues the next buffered message that is due. The caller must handle it as if it had just arrived.</summary>
-    public bool TryTakeDue(out NodeId from, out PeerMessage message) => _held.TryTakeDue(clock.SharedNow, out from, out message);
+    public bool TryTakeDue(out NodeId from, out PeerMessage message) => _futureFrames.TryTakeDue(clock.ClusterNow, out from, out message);
 
     /// <summary>
     /// Merges a frame. Returns false if the frame was rejected or deferred. A deferred frame is delivered again later, as the message from
-    /// <paramref name="again"/> or else as a push.
+    /// <paramref name="createRedelivery"/> or else as a push.
     /// </summary>
     /// <remarks>
-    /// <paramref name="mendsLoss"/> must be true if the frame may have cells that this node has lost, although its context has seen them.
+    /// <paramref name="mayRestoreLostCells"/> must be true if the frame may have cells that this node has lost, although its context has seen them.
     /// </remarks>
-    public bool TryMerge(NodeId from, DeltaFrame frame, Func<PeerMessage>? again = null, bool mendsLoss = false, DotContext? theirs = null)
+    public bool TryMerge(NodeId from, DeltaFrame frame, Func<PeerMessage>? createRedelivery = null, bool mayRestoreLostCells = false, DotContext? senderContext = null)
     {
-        var (cells, latest) = WellFormed(frame.Cells, frame.Bucket);
-        var verdict = store.Clock.Witness(clock.SharedNow, latest);
-        if (verdict == SkewVerdict.Hold) _held.Hold(from, again?.Invoke() ?? new PushCells([frame]), frame, latest);
-        if (verdict == SkewVerdict.Refuse) Refuse(cells.MaxBy(static cell => cell.Timestamp)!);
-        if (verdict != SkewVerdict.Accept) return false;
+        var (cells, latest) = FilterWellFormed(frame.Cells, frame.Bucket);
+        var skew = store.Clock.Witness(clock.ClusterNow, latest);
+        if (skew == SkewVerdict.Hold) _futureFrames.Add(from, createRedelivery?.Invoke() ?? new PushCells([frame]), frame, latest);
+        if (skew == SkewVerdict.Refuse) RejectTooFarAhead(cells.MaxBy(static cell => cell.Timestamp)!);
+        if (skew != SkewVerdict.Accept) return false;
         var malformed = frame.Cells.Count - cells.Count;
-        if (store.Find(frame.Bucket) is { HasSealed: true })
+        if (store.Find(frame.Bucket) is { HasArchivedEntries: true })
         {
-            if (PassSealed(from, frame, cells, again, mendsLoss) is not { } passed) return false;
+            if (FilterArchived(from, frame, cells, createRedelivery, mayRestoreLostCells) is not { } passed) return false;
             cells = passed;
         }
 
         MalformedCount += malformed;
         // The writer filter runs first. A tombstone that the next filter drops still refers to its writer, whose entry must be learned.
-        var learnable = _writers.Pass(from, ReferenceEquals(cells, frame.Cells) ? frame : frame with { Cells = cells });
-        WasNews = store.Merge(_guard.Pass(from, learnable, theirs));
+        var filtered = _retiredWriterFilter.Filter(from, ReferenceEquals(cells, frame.Cells) ? frame : frame with { Cells = cells });
+        WasNew = store.Merge(_lowWaterMarkCheck.Filter(from, filtered, senderContext));
         return true;
     }
 
-    private IReadOnlyList<Cell>? PassSealed(
-        NodeId from, DeltaFrame frame, IReadOnlyList<Cell> cells, Func<PeerMessage>? again, bool mendsLoss) =>
-        arrivals.Pass(from, frame.Bucket, cells, isTrusted: !mendsLoss, again ?? (() => new PushCells([frame])));
+    private IReadOnlyList<Cell>? FilterArchived(
+        NodeId from, DeltaFrame frame, IReadOnlyList<Cell> cells, Func<PeerMessage>? createRedelivery, bool mayRestoreLostCells) =>
+        arrivals.FilterOrDefer(from, frame.Bucket, cells, trustsContext: !mayRestoreLostCells, createRedelivery ?? (() => new PushCells([frame])));
 
     // The warning goes to the cell's writer, because a node that only passed the cell on isn't at fault.
-    private void Refuse(Cell cell)
+    private void RejectTooFarAhead(Cell cell)
     {
         TooFarAheadCount++;
         var writer = cell.Node;
-        if (writer == call.Self || call.Placement?.IsDown(writer) != false) return;
-        if (_toldAt.TryGetValue(writer, out var at) && call.Now.Since(at) < TellEvery) return;
-        foreach (var peer in _toldAt.Keys.Where(call.Placement.IsDown).ToList()) _toldAt.Remove(peer);
-        _toldAt[writer] = call.Now.Ticks;
-        call.Send(writer, new ClockAhead(cell.Timestamp.PhysicalMs - clock.SharedNow.WallMs));
+        if (writer == turn.Self || turn.Placement?.IsDown(writer) != false) return;
+        if (_lastWarningTicksByPeer.TryGetValue(writer, out var lastWarningTicks) && turn.Now.Since(lastWarningTicks) < ClockWarningPeriod) return;
+        foreach (var peer in _lastWarningTicksByPeer.Keys.Where(turn.Placement.IsDown).ToList()) _lastWarningTicksByPeer.Remove(peer);
+        _lastWarningTicksByPeer[writer] = turn.Now.Ticks;
+        turn.Send(writer, new ClockAhead(cell.Timestamp.PhysicalMs - clock.ClusterNow.WallMs));
     }
 
     // Returns the well-formed cells and their latest timestamp. If all cells are well formed, as is usual, the list isn't copied.
-    private static (IReadOnlyList<Cell> Cells, HlcTimestamp Latest) WellFormed(IReadOnlyList<Cell> cells, int bucket)
+    private static (IReadOnlyList<Cell> Cells, HlcTimestamp Latest) FilterWellFormed(IReadOnlyList<Cell> cells, int bucket)
     {
         var (count, latest) = (0, default(HlcTimestamp));
         for (; count < cells.Count && IsWellFormed(cells[count], bucket); count++)
@@ -121,7 +121,7 @@ internal sealed class FrameIntake(
             if (cells[count].Timestamp > latest) latest = cells[count].Timestamp;
         }
 
-        return count == cells.Count ? (cells, latest) : WellFormed([.. cells.Where(cell => IsWellFormed(cell, bucket))], bucket);
+        return count == cells.Count ? (cells, latest) : FilterWellFormed([.. cells.Where(cell => IsWellFormed(cell, bucket))], bucket);
     }
 
     /// <summary>Returns true if the cell is valid and belongs to the bucket.</summary>

@@ -56,9 +56,9 @@ internal static class PushCodec
                 static (ref from, report) => report with { IsMakingRoom = from.ReadBoolean() })
             .Then(
                 LanguageLevel.OfLongOperation,
-                static report => report.CanSeal,
-                static (ref to, report) => to.Write(report.CanSeal),
-                static (ref from, report) => report with { CanSeal = from.ReadBoolean() })
+                static report => report.CanArchive,
+                static (ref to, report) => to.Write(report.CanArchive),
+                static (ref from, report) => report with { CanArchive = from.ReadBoolean() })
             .Then(
                 LanguageLevel.OfLongOperation,
                 static report => report.AwaitsCheckpoint,
@@ -67,7 +67,7 @@ internal static class PushCodec
 
         table.Add(MessageType.GossipCells, new WireForm<GossipCells>(
             1,
-            static (ref to, gossip) => to.WritePairs(gossip.Rumours, WriteRumour),
+            static (ref to, gossip) => to.WritePairs(gossip.Rumours, WriteRumor),
             static (ref from) => new(from.ReadPairs(static (ref inner) => new Rumour(inner.ReadNode(), DeltaFrameCodec.Read(ref inner))))));
     }
 
@@ -82,13 +82,13 @@ internal static class PushCodec
     {
         reader.ExpectFields(2);
         var range = new WriteRange(reader.ReadUInt64(), reader.ReadUInt64());
-        Malformed.Unless(range.First > 0 && range.First <= range.Last, "a range has a write");
+        Malformed.ThrowUnless(range.First > 0 && range.First <= range.Last, "a range has a write");
         return range;
     }
 
-    private static void WriteRumour(ref MessagePackWriter writer, Rumour rumour)
+    private static void WriteRumor(ref MessagePackWriter writer, Rumour rumor)
     {
-        writer.Write(rumour.Origin.Value);
-        DeltaFrameCodec.Write(ref writer, rumour.Frame);
+        writer.Write(rumor.Origin.Value);
+        DeltaFrameCodec.Write(ref writer, rumor.Frame);
     }
 }

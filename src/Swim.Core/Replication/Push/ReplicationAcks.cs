@@ -33,12 +33,12 @@ namespace Swim.Core.Replication.Push;
 /// <item>Discarding progress is always safe, because repair finds it again.</item>
 /// </list>
 /// </remarks>
-internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
+internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
 {
-    private readonly Dictionary<(int Bucket, NodeId Peer), Progress> _progress = [];
+    private readonly Dictionary<(int Bucket, NodeId Peer), PeerProgress> _progress = [];
 
     // This set has the peers that have acknowledged anything since the last call of `TakeSilentPeers`.
-    private readonly HashSet<NodeId> _heard = [];
+    private readonly HashSet<NodeId> _recentlyAckedPeers = [];
 
     // Exactly the keys of _progress where Answered < Sent. Timeout checks scan these few instead of every bucket.
     private readonly HashSet<(int Bucket, NodeId Peer)> _unanswered = [];
@@ -52,19 +52,19 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         foreach (var frame in frames)
         {
             Invariant.Holds(frame.Writer == store.Writer, "acknowledgments count the writes of the current writer ID only");
-            var isGossiped = call.Gossips(frame.Bucket);
+            var isGossiped = turn.UsesGossip(frame.Bucket);
             if (isGossiped) (gossip ??= []).Add(frame);
-            foreach (var peer in call.Placement.ActingOwners(frame.Bucket))
+            foreach (var peer in turn.Placement.ActingOwners(frame.Bucket))
             {
-                if (peer == call.Self) continue;
+                if (peer == turn.Self) continue;
                 if (!isGossiped)
                 {
-                    if (!byPeer.TryGetValue(peer, out var list)) byPeer[peer] = list = [];
-                    list.Add(frame);
+                    if (!byPeer.TryGetValue(peer, out var peerFrames)) byPeer[peer] = peerFrames = [];
+                    peerFrames.Add(frame);
                 }
 
                 var progress = ProgressOf(frame.Bucket, peer);
-                if (progress.Sent == progress.Answered) progress.SentTicks = call.Now.Ticks;
+                if (progress.Sent == progress.Answered) progress.SentTicks = turn.Now.Ticks;
                 if (Assertions.Enabled)
                 {
                     Assertions.Check(
@@ -77,11 +77,11 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         }
 
         // Owners of the same buckets get the same objects, so that the host can encode them once.
-        (List<DeltaFrame> Frames, List<PushCells> Messages) last = ([], []);
-        foreach (var (peer, list) in byPeer)
+        (List<DeltaFrame> Frames, List<PushCells> Messages) previous = ([], []);
+        foreach (var (peer, peerFrames) in byPeer)
         {
-            if (!list.SequenceEqual(last.Frames, ReferenceEqualityComparer.Instance)) last = (list, [.. SplitIntoMessages(list)]);
-            foreach (var message in last.Messages) call.Send(peer, message);
+            if (!peerFrames.SequenceEqual(previous.Frames, ReferenceEqualityComparer.Instance)) previous = (peerFrames, [.. SplitIntoMessages(peerFrames)]);
+            foreach (var message in previous.Messages) turn.Send(peer, message);
         }
 
         return gossip ?? [];
@@ -94,8 +94,8 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         foreach (var frame in frames)
         {
             var size = 0L;
-            for (var at = 0; at < frame.Cells.Count; at++) size += DeltaFrame.BytesOf(frame.Cells[at]);
-            if (part.Count > 0 && bytes + size > OwnWrites.FrameBytesMax)
+            for (var index = 0; index < frame.Cells.Count; index++) size += DeltaFrame.BytesOf(frame.Cells[index]);
+            if (part.Count > 0 && bytes + size > LocalWriteBatch.FrameBytesMax)
             {
                 yield return new PushCells(part);
                 (bytes, part) = (0, []);
@@ -114,7 +114,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         if (ack.Writer != store.Writer || ack.BeyondGap == default) return;
         var progress = ProgressOf(ack.Bucket, peer);
         progress.BeyondGap = progress.BeyondGap.Merge(ack.BeyondGap);
-        progress.SentTicks = call.Now.Ticks;
+        progress.SentTicks = turn.Now.Ticks;
         UpdateUnanswered(ack.Bucket, peer, progress);
     }
 
@@ -123,14 +123,14 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     /// </summary>
     public void OnAck(NodeId peer, int bucket, ulong writerId, ulong seen)
     {
-        _heard.Add(peer);
+        _recentlyAckedPeers.Add(peer);
         if (writerId != store.Writer) return;
         var progress = ProgressOf(bucket, peer);
         if (seen == progress.Acked) return;
         // A lower acknowledgment means that the peer may have dropped the bucket, so its earlier ones no longer count.
         if (seen < progress.Acked) (progress.EqualAt, progress.BeyondGap) = (-1, default);
         progress.Acked = seen;
-        progress.SentTicks = call.Now.Ticks;
+        progress.SentTicks = turn.Now.Ticks;
         UpdateUnanswered(bucket, peer, progress);
     }
 
@@ -150,9 +150,9 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     /// <summary>True if every home owner, up or down, is known to have all that this node had at that version of the bucket.</summary>
     public bool IsEverywhere(int bucket, long version)
     {
-        foreach (var home in call.Placement.Map.HomeOwners(bucket))
+        foreach (var home in turn.Placement.Map.HomeOwners(bucket))
         {
-            if (home != call.Self && !IsReplicatedTo(home, bucket, version)) return false;
+            if (home != turn.Self && !IsReplicatedTo(home, bucket, version)) return false;
         }
 
         return true;
@@ -171,11 +171,11 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     /// </summary>
     public AckLevel LevelOf(int bucket, ReadOnlySpan<LastWrite> writes)
     {
-        var homes = call.Placement.Map.HomeOwners(bucket);
+        var homes = turn.Placement.Map.HomeOwners(bucket);
         var copies = 0;
         foreach (var home in homes)
         {
-            if (Has(home, bucket, writes)) copies++;
+            if (HasWrites(home, bucket, writes)) copies++;
         }
 
         // An empty ring must not count as "all owners".
@@ -189,21 +189,21 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     /// </summary>
     public bool LacksOnlyDownOwners(int bucket, ReadOnlySpan<LastWrite> writes)
     {
-        var placement = call.Placement;
+        var placement = turn.Placement;
         if (placement.LiveMembers == placement.Map.Members.Length) return false;
         foreach (var owner in placement.ActingOwners(bucket))
         {
-            if (!Has(owner, bucket, writes)) return false;
+            if (!HasWrites(owner, bucket, writes)) return false;
         }
 
         return placement.Acts(bucket);
     }
 
     /// <summary>Returns the owners that owe an acknowledgment and have sent none since the last call.</summary>
-    public SortedSet<NodeId> TakeSilent()
+    public SortedSet<NodeId> TakeSilentPeers()
     {
-        SortedSet<NodeId> silent = [.. _unanswered.Select(static one => one.Peer).Where(peer => !_heard.Contains(peer))];
-        _heard.Clear();
+        SortedSet<NodeId> silent = [.. _unanswered.Select(static key => key.Peer).Where(peer => !_recentlyAckedPeers.Contains(peer))];
+        _recentlyAckedPeers.Clear();
         return silent;
     }
 
@@ -213,11 +213,11 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         var overdue = new List<(int, NodeId)>();
         foreach (var (bucket, peer) in _unanswered)
         {
-            if (call.Placement.IsDown(peer)) continue;
+            if (turn.Placement.IsDown(peer)) continue;
             var progress = _progress[(bucket, peer)];
             if (Assertions.Enabled) Assertions.Check(progress.Answered < progress.Sent, "only an unacknowledged push can be overdue");
-            if (call.Now.Since(progress.SentTicks) < call.Settings.PushTimeout) continue;
-            progress.SentTicks = call.Now.Ticks;
+            if (turn.Now.Since(progress.SentTicks) < turn.Settings.PushTimeout) continue;
+            progress.SentTicks = turn.Now.Ticks;
             overdue.Add((bucket, peer));
         }
 
@@ -243,9 +243,9 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     {
         foreach (var key in _progress.Keys.Where(key => !Holds(key.Peer, key.Bucket) || HasRestarted(key.Peer)).ToList()) Forget(key);
 
-        bool Holds(NodeId peer, int bucket) => call.Placement.Holds(peer, bucket) && call.Placement.Find(peer) is not null;
+        bool Holds(NodeId peer, int bucket) => turn.Placement.Holds(peer, bucket) && turn.Placement.Find(peer) is not null;
         bool HasRestarted(NodeId peer) =>
-            previous is not null && previous.EpochOf(peer) != call.Placement.EpochOf(peer) && !call.Placement.IsDown(peer);
+            previous is not null && previous.EpochOf(peer) != turn.Placement.EpochOf(peer) && !turn.Placement.IsDown(peer);
     }
 
     /// <summary>The peer may lack any write in these buckets, including its own and those that it has acknowledged.</summary>
@@ -257,7 +257,7 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
     }
 
     /// <summary>Returns true if the owner is known to have these writes of this node on its disk.</summary>
-    public bool IsOnDisk(NodeId owner, int bucket, WriteRange own) => _progress.GetValueOrDefault((bucket, owner))?.Has(own) == true;
+    public bool IsOnDisk(NodeId owner, int bucket, WriteRange localWrites) => _progress.GetValueOrDefault((bucket, owner))?.HasWrites(localWrites) == true;
 
     private void Forget((int Bucket, NodeId Peer) key)
     {
@@ -267,54 +267,54 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
 
     private bool HasEnoughCopies(int bucket, ReadOnlySpan<LastWrite> writes)
     {
-        var acting = call.Placement.ActingOwners(bucket);
+        var acting = turn.Placement.ActingOwners(bucket);
         foreach (ref readonly var write in writes)
         {
             var holders = 0;
             foreach (var owner in acting)
             {
-                if (Has(owner, bucket, new ReadOnlySpan<LastWrite>(in write))) holders++;
+                if (HasWrites(owner, bucket, new ReadOnlySpan<LastWrite>(in write))) holders++;
             }
 
-            if (holders < call.Placement.AcksForK) return false;
+            if (holders < turn.Placement.AcksForK) return false;
         }
 
         return true;
     }
 
-    private bool Has(NodeId owner, int bucket, ReadOnlySpan<LastWrite> writes)
+    private bool HasWrites(NodeId owner, int bucket, ReadOnlySpan<LastWrite> writes)
     {
-        if (owner == call.Self) return true;
+        if (owner == turn.Self) return true;
         var progress = _progress.GetValueOrDefault((bucket, owner));
         foreach (ref readonly var write in writes)
         {
-            if (!Has(owner, progress, write)) return false;
+            if (!HasWrites(owner, progress, write)) return false;
         }
 
         return true;
     }
 
-    private bool Has(NodeId owner, Progress? progress, in LastWrite write)
+    private bool HasWrites(NodeId owner, PeerProgress? progress, in LastWrite write)
     {
         if (progress?.EqualAt >= write.Version) return true;
-        if (write.Writer == store.Writer) return progress?.Has(write.Range) == true;
+        if (write.Writer == store.Writer) return progress?.HasWrites(write.Range) == true;
         // A node sends its own writes only from its disk, so it has them unless it has reported a loss since.
         return write.Node == owner && (progress is null || progress.LossReportedAt < write.Version);
     }
 
-    private void UpdateUnanswered(int bucket, NodeId peer, Progress progress)
+    private void UpdateUnanswered(int bucket, NodeId peer, PeerProgress progress)
     {
         if (progress.Answered < progress.Sent) _unanswered.Add((bucket, peer));
         else _unanswered.Remove((bucket, peer));
     }
 
-    private Progress ProgressOf(int bucket, NodeId peer)
+    private PeerProgress ProgressOf(int bucket, NodeId peer)
     {
-        if (!_progress.TryGetValue((bucket, peer), out var progress)) _progress[(bucket, peer)] = progress = new Progress();
+        if (!_progress.TryGetValue((bucket, peer), out var progress)) _progress[(bucket, peer)] = progress = new PeerProgress();
         return progress;
     }
 
-    private sealed class Progress
+    private sealed class PeerProgress
     {
         public ulong Sent { get; set; }
         public long SentTicks { get; set; }
@@ -332,6 +332,6 @@ internal sealed class ReplicationAcks(ReplicaCall call, CellStore store)
         // The Bucket.Version when the peer last reported a loss, or -1. It may lack even its own writes that had arrived here by then.
         public long LossReportedAt { get; set; } = -1;
 
-        public bool Has(WriteRange writes) => Acked >= writes.Last || BeyondGap.Covers(writes);
+        public bool HasWrites(WriteRange writes) => Acked >= writes.Last || BeyondGap.Covers(writes);
     }
 }

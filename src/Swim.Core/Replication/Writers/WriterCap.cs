@@ -14,74 +14,74 @@ public sealed record ManyWriters(int Bucket, int Writers) : Notice;
 
 /// <summary>
 /// Limits the number of writer IDs in each bucket's causal context, which would otherwise grow with every restart. From
-/// <see cref="ReplicaSettings.WritersMany"/> IDs on, superseded IDs are retired immediately. If a context is full, a node that has no entry
+/// <see cref="ReplicaSettings.WritersHighWatermark"/> IDs on, superseded IDs are retired immediately. If a context is full, a node that has no entry
 /// in it accepts no new work for that bucket. Accepted work always continues, because owners may see different contexts and must still
 /// agree on it.
 /// </summary>
-internal sealed class WriterCap(ReplicaCall call, CellStore store, WriterRetirement retirement)
+internal sealed class WriterCap(TurnContext turn, CellStore store, WriterRetirement retirement)
 {
     /// <summary>The number of current members' writer IDs at which a context is full.</summary>
-    public const int Full = 64;
+    public const int DefaultLimit = 64;
 
     /// <summary>
     /// The factor by which the limit is higher if the IDs of former members are included. Those IDs remain as long as their workflows do.
     /// Every ephemeral pod leaves one behind, and a restored cluster inherits all IDs of the old cluster.
     /// </summary>
-    public const int FactorWithFormer = 8;
+    public const int FormerMembersFactor = 8;
 
-    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(1);
 
     // This has the number of writers that each large context had after the last check. A check scans all cells, so it is repeated only if
     // that number has changed.
-    private readonly SortedDictionary<int, int> _many = [];
+    private readonly SortedDictionary<int, int> _lastCountByBucket = [];
 
-    private readonly SortedSet<int> _told = [];
+    private readonly SortedSet<int> _reportedBuckets = [];
 
-    private long _lookAt;
+    private long _nextCheckTicks;
 
     /// <summary>The largest number of writers in any local context.</summary>
-    public int Most { get; private set; }
+    public int HighestWriterCount { get; private set; }
 
-    /// <summary>The reply to a request for new work if <see cref="IsBarred"/> is true.</summary>
-    public Refused Refusal => new(
+    /// <summary>The reply to a request for new work if <see cref="RejectsNewWork"/> is true.</summary>
+    public Refused Rejection => new(
         RefusalReason.ResourceExhausted, "TOO_MANY_WRITERS",
-        $"The bucket of this workflow has reached {call.Settings.WritersFull} writer IDs, or {FactorWithFormer * call.Settings.WritersFull} "
+        $"The bucket of this workflow has reached {turn.Settings.WritersLimit} writer IDs, or {FormerMembersFactor * turn.Settings.WritersLimit} "
         + "with those of former members, because nodes were restarted or replaced very often. "
         + "Try again; without an idempotency key, the workflow then goes to another bucket.");
 
     /// <summary>Returns true if new work would add this node's writer ID to a context that is full.</summary>
-    public bool IsBarred(int bucket) =>
-        store.Find(bucket)?.Context is { } context && context.Highest(store.Writer) == 0 && HasReached(context, call.Settings.WritersFull);
+    public bool RejectsNewWork(int bucket) =>
+        store.Find(bucket)?.Context is { } context && context.Highest(store.Writer) == 0 && HasReached(context, turn.Settings.WritersLimit);
 
     /// <summary>Checks all contexts, once per second.</summary>
-    public void Tend()
+    public void OnTick()
     {
-        if (call.Now.Ticks < _lookAt) return;
-        _lookAt = call.Now.After(LookPeriod);
-        Most = 0;
+        if (turn.Now.Ticks < _nextCheckTicks) return;
+        _nextCheckTicks = turn.Now.After(CheckPeriod);
+        HighestWriterCount = 0;
         foreach (var bucket in store.Buckets)
         {
-            if (bucket.Context.WriterCount >= call.Settings.WritersMany) Relieve(bucket);
-            else if (_many.Remove(bucket.Number)) _told.Remove(bucket.Number);
-            Most = Math.Max(Most, bucket.Context.WriterCount);
+            if (bucket.Context.WriterCount >= turn.Settings.WritersHighWatermark) Shrink(bucket);
+            else if (_lastCountByBucket.Remove(bucket.Number)) _reportedBuckets.Remove(bucket.Number);
+            HighestWriterCount = Math.Max(HighestWriterCount, bucket.Context.WriterCount);
         }
     }
 
-    private void Relieve(Bucket bucket)
+    private void Shrink(Bucket bucket)
     {
-        if (_many.GetValueOrDefault(bucket.Number) == bucket.Context.WriterCount) return;
-        retirement.Relieve(bucket);
-        var left = bucket.Context.WriterCount;
-        if (left < call.Settings.WritersMany) return;
-        if (HasReached(bucket.Context, call.Settings.WritersMany) && _told.Add(bucket.Number)) call.Outbox.Notify(new ManyWriters(bucket.Number, left));
-        _many[bucket.Number] = left;
+        if (_lastCountByBucket.GetValueOrDefault(bucket.Number) == bucket.Context.WriterCount) return;
+        retirement.RetireEarly(bucket);
+        var remaining = bucket.Context.WriterCount;
+        if (remaining < turn.Settings.WritersHighWatermark) return;
+        if (HasReached(bucket.Context, turn.Settings.WritersHighWatermark) && _reportedBuckets.Add(bucket.Number)) turn.Outbox.Notify(new ManyWriters(bucket.Number, remaining));
+        _lastCountByBucket[bucket.Number] = remaining;
     }
 
     private bool HasReached(DotContext context, int limit)
     {
         if (context.WriterCount < limit) return false;
-        if (context.WriterCount >= FactorWithFormer * limit) return true;
-        var families = call.Placement.OtherHolders.Append(call.Self).Select(WriterId.FamilyOf).ToHashSet();
+        if (context.WriterCount >= FormerMembersFactor * limit) return true;
+        var families = turn.Placement.OtherHolders.Append(turn.Self).Select(WriterId.FamilyOf).ToHashSet();
         return context.Vector.Keys.Count(writer => families.Contains(WriterId.FamilyOf(writer))) >= limit;
     }
 }

@@ -14,15 +14,15 @@ namespace Swim.Core.Replication.Writers;
 /// known to have the same data. A peer that still offers the entry gets a <c>WritersRetired</c> message and retires it immediately, so two
 /// owners differ for only one exchange.
 /// </remarks>
-internal sealed class WriterRetirement(ReplicaCall call, CellStore store, ReplicationAcks acks)
+internal sealed class WriterRetirement(TurnContext turn, CellStore store, ReplicationAcks acks)
 {
     // Retirement waits for two more checks. An owner that still has a tombstone that this node has dropped offers it again, with its
     // writer's entry. That owner drops the tombstone in its own next round.
-    private const int LooksBefore = 2;
+    private const int RequiredPriorChecks = 2;
 
     // For each bucket, this has a hash of the retirable entries, the bucket's version when they were found, and the number of consecutive
     // checks at which retiring them was safe.
-    private readonly SortedDictionary<int, (ulong Writers, long Version, int Looks)> _ready = [];
+    private readonly SortedDictionary<int, (ulong Writers, long Version, int Checks)> _candidatesByBucket = [];
 
     /// <summary>The number of context entries that this node has retired since startup.</summary>
     public long RetiredCount { get; private set; }
@@ -30,35 +30,35 @@ internal sealed class WriterRetirement(ReplicaCall call, CellStore store, Replic
     /// <summary>
     /// Checks a bucket during the garbage collector's round. Retires the entries that were also safe to retire at the previous two checks.
     /// </summary>
-    public void Tend(Bucket bucket)
+    public void OnBucketVisited(Bucket bucket)
     {
-        if (bucket.Context.WriterCount >= call.Settings.WritersMany) Relieve(bucket);
-        if (!call.Placement.Map.IsHomeOwner(bucket.Number, call.Self)) return;
-        var ready = Retirable(bucket, bucket.Context.Writers.Where(IsOver));
-        if (ready.Count == 0)
+        if (bucket.Context.WriterCount >= turn.Settings.WritersHighWatermark) RetireEarly(bucket);
+        if (!turn.Placement.Map.IsHomeOwner(bucket.Number, turn.Self)) return;
+        var retirable = FindRetirable(bucket, bucket.Context.Writers.Where(IsSupersededBeforeHorizon));
+        if (retirable.Count == 0)
         {
-            _ready.Remove(bucket.Number);
+            _candidatesByBucket.Remove(bucket.Number);
             return;
         }
 
-        var hash = ready.Aggregate(0UL, static (hash, entry) => StableHash.Of(entry.Writer, entry.Seq, hash));
-        if (!_ready.TryGetValue(bucket.Number, out var noted) || noted.Writers != hash) noted = (hash, bucket.Version, 0);
-        var couldGo = acks.IsEverywhere(bucket.Number, noted.Version) && AreOwnersUp(bucket);
-        _ready[bucket.Number] = noted with { Looks = couldGo ? noted.Looks + 1 : 0 };
-        if (couldGo && noted.Looks >= LooksBefore) Retire(bucket, ready);
+        var hash = retirable.Aggregate(0UL, static (hash, entry) => StableHash.Of(entry.Writer, entry.Seq, hash));
+        if (!_candidatesByBucket.TryGetValue(bucket.Number, out var candidate) || candidate.Writers != hash) candidate = (hash, bucket.Version, 0);
+        var isSafe = acks.IsEverywhere(bucket.Number, candidate.Version) && AreOwnersUp(bucket);
+        _candidatesByBucket[bucket.Number] = candidate with { Checks = isSafe ? candidate.Checks + 1 : 0 };
+        if (isSafe && candidate.Checks >= RequiredPriorChecks) Retire(bucket, retirable);
     }
 
     /// <summary>
     /// Immediately retires all superseded IDs that no cell refers to, because the context has too many writers. It doesn't wait for owners
     /// that are down, and the entries aren't learned again from them.
     /// </summary>
-    public void Relieve(Bucket bucket)
+    public void RetireEarly(Bucket bucket)
     {
-        var ready = Retirable(bucket, bucket.Context.Writers.Where(store.Writers.IsSuperseded));
-        if (ready.Count == 0) return;
-        var latest = ready.Max(entry => store.Writers.SupersededAt(entry.Writer)!.Value);
-        if (latest > bucket.RelievedTo) bucket.RelievedTo = latest;
-        Retire(bucket, ready);
+        var retirable = FindRetirable(bucket, bucket.Context.Writers.Where(store.Writers.IsSuperseded));
+        if (retirable.Count == 0) return;
+        var latest = retirable.Max(entry => store.Writers.SupersededAt(entry.Writer)!.Value);
+        if (latest > bucket.WritersRetiredUpTo) bucket.WritersRetiredUpTo = latest;
+        Retire(bucket, retirable);
     }
 
     /// <summary>
@@ -67,36 +67,36 @@ internal sealed class WriterRetirement(ReplicaCall call, CellStore store, Replic
     /// </summary>
     public void OnRetired(NodeId from, WritersRetired retired)
     {
-        if (!call.Placement.Holds(from, retired.Bucket) || store.Find(retired.Bucket) is not { } bucket) return;
-        foreach (var next in retired.Nexts) store.Writers.Note(next);
-        var ready = Retirable(bucket, retired.Writers.Where(store.Writers.IsSuperseded));
-        if (ready.Count > 0) Retire(bucket, ready);
+        if (!turn.Placement.Holds(from, retired.Bucket) || store.Find(retired.Bucket) is not { } bucket) return;
+        foreach (var next in retired.Nexts) store.Writers.Add(next);
+        var retirable = FindRetirable(bucket, retired.Writers.Where(store.Writers.IsSuperseded));
+        if (retirable.Count > 0) Retire(bucket, retirable);
     }
 
     // An owner that is down may still have a tombstone that this node has dropped. After restamping, only the context entry shows that the
     // key was reused after that tombstone.
-    private bool AreOwnersUp(Bucket bucket) => !call.Placement.Map.HomeOwners(bucket.Number).ToArray().Any(call.Placement.IsDown);
+    private bool AreOwnersUp(Bucket bucket) => !turn.Placement.Map.HomeOwners(bucket.Number).ToArray().Any(turn.Placement.IsDown);
 
-    private void Retire(Bucket bucket, List<(ulong Writer, ulong Seq)> ready)
+    private void Retire(Bucket bucket, List<(ulong Writer, ulong Seq)> retirable)
     {
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                ready.TrueForAll(entry => entry.Writer != store.Writer && store.Writers.IsSuperseded(entry.Writer)),
+                retirable.TrueForAll(entry => entry.Writer != store.Writer && store.Writers.IsSuperseded(entry.Writer)),
                 "only a superseded writer ID is retired, and never the current one");
         }
-        store.Forget(new Forgetting(bucket.Number, HlcTimestamp.Zero, [], []) { Retired = ready });
-        RetiredCount += ready.Count;
-        _ready.Remove(bucket.Number);
+        store.Purge(new PurgeRecord(bucket.Number, HlcTimestamp.Zero, [], []) { RetiredWriters = retirable });
+        RetiredCount += retirable.Count;
+        _candidatesByBucket.Remove(bucket.Number);
     }
 
-    private List<(ulong Writer, ulong Seq)> Retirable(Bucket bucket, IEnumerable<ulong> writers)
+    private List<(ulong Writer, ulong Seq)> FindRetirable(Bucket bucket, IEnumerable<ulong> writers)
     {
-        var over = writers.Where(writer => writer != store.Writer && bucket.Context.Highest(writer) > 0).Distinct().Order().ToList();
-        if (over.Count == 0) return [];
-        var named = bucket.NamedWriters();
-        return [.. over.Where(writer => !named.Contains(writer)).Select(writer => (writer, bucket.Context.Highest(writer)))];
+        var present = writers.Where(writer => writer != store.Writer && bucket.Context.Highest(writer) > 0).Distinct().Order().ToList();
+        if (present.Count == 0) return [];
+        var referenced = bucket.ReferencedWriters();
+        return [.. present.Where(writer => !referenced.Contains(writer)).Select(writer => (writer, bucket.Context.Highest(writer)))];
     }
 
-    private bool IsOver(ulong writer) => store.Writers.SupersededAt(writer) is { } at && at < store.Writers.Horizon;
+    private bool IsSupersededBeforeHorizon(ulong writer) => store.Writers.SupersededAt(writer) is { } supersededAt && supersededAt < store.Writers.Horizon;
 }

@@ -9,30 +9,30 @@ namespace Swim.Core.Execution;
 /// Buffers one attempt's log entries and latest checkpoint on its executor, and resends them to the planner until an owner has stored them.
 /// If the log grows too long, its oldest entries are dropped.
 /// </summary>
-internal sealed class NoteBuffer(AttemptId attempt, ulong source, Now begun)
+internal sealed class NoteBuffer(AttemptId attempt, ulong source, Now created)
 {
     private static readonly TimeSpan LogPeriod = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan CheckpointPeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(2);
 
     private readonly Queue<LogEntry> _entries = new();
-    private long _first;
+    private long _firstNumber;
     private int _bytes;
     private bool _isLogFull;
     private ReadOnlyMemory<byte> _checkpoint;
     private long _version;
     private long _storedVersion;
-    private long _checkpointDue;
+    private long _nextCheckpointTicks;
     private long _sentTicks;
 
     // The first send is delayed, so that a short attempt needs no message or write apart from its outcome.
-    private long _due = begun.After(LogPeriod / 2);
+    private long _nextSendTicks = created.After(LogPeriod / 2);
 
     /// <summary>True once notes have been sent while the attempt was running.</summary>
     public bool WasSent { get; private set; }
 
     /// <summary>The notes that aren't known to be stored, or null if there are none.</summary>
-    public AttemptNotes? Rest => Notes(withLog: true, withCheckpoint: true);
+    public AttemptNotes? Unacknowledged => CreateMessage(withLog: true, withCheckpoint: true);
 
     public void Log(Now now, string level, string text)
     {
@@ -46,31 +46,31 @@ internal sealed class NoteBuffer(AttemptId attempt, ulong source, Now begun)
     public void Checkpoint(ReadOnlyMemory<byte> json) => (_checkpoint, _version) = (json, _version + 1);
 
     /// <summary>Sends the buffered notes if a send is due.</summary>
-    public void Tend(ExecutorCall call)
+    public void OnTick(ExecutorContext context)
     {
-        if (call.Now.Ticks < _due || Notes(!_isLogFull, call.Now.Ticks >= _checkpointDue) is not { } notes) return;
-        (_sentTicks, _due, WasSent) = (call.Now.Ticks, call.Now.After(ResendAfter), true);
-        call.Send(call.PlannerOf(attempt), notes);
+        if (context.Now.Ticks < _nextSendTicks || CreateMessage(!_isLogFull, context.Now.Ticks >= _nextCheckpointTicks) is not { } notes) return;
+        (_sentTicks, _nextSendTicks, WasSent) = (context.Now.Ticks, context.Now.After(ResendAfter), true);
+        context.Send(context.PlannerOf(attempt), notes);
     }
 
     public void OnAck(AttemptNotesAck ack)
     {
         if (ack.Source != source) return;
-        while (_first < ack.Next && _entries.Count > 0) DropFirst();
-        if (ack.Version > _storedVersion) (_storedVersion, _checkpointDue) = (ack.Version, _sentTicks + CheckpointPeriod.Ticks);
-        (_isLogFull, _due) = (ack.IsLogFull, _sentTicks + LogPeriod.Ticks);
+        while (_firstNumber < ack.Next && _entries.Count > 0) DropFirst();
+        if (ack.Version > _storedVersion) (_storedVersion, _nextCheckpointTicks) = (ack.Version, _sentTicks + CheckpointPeriod.Ticks);
+        (_isLogFull, _nextSendTicks) = (ack.IsLogFull, _sentTicks + LogPeriod.Ticks);
     }
 
-    private AttemptNotes? Notes(bool withLog, bool withCheckpoint)
+    private AttemptNotes? CreateMessage(bool withLog, bool withCheckpoint)
     {
         var version = withCheckpoint && _version > _storedVersion ? _version : 0;
         if (version == 0 && (!withLog || _entries.Count == 0)) return null;
-        return new AttemptNotes(attempt, source, _first, withLog ? [.. _entries] : [], version, version == 0 ? default : _checkpoint);
+        return new AttemptNotes(attempt, source, _firstNumber, withLog ? [.. _entries] : [], version, version == 0 ? default : _checkpoint);
     }
 
     private void DropFirst()
     {
         _bytes -= _entries.Dequeue().Bytes;
-        _first++;
+        _firstNumber++;
     }
 }

@@ -9,61 +9,61 @@ namespace Swim.Core.Execution;
 /// is a count of tasks with the same priority and fairness key. <c>SlotLedger</c> compares the bids of all planners to decide which gets
 /// the next free slot.
 /// </summary>
-internal sealed class PlannerBids(NodeId planner, Turns turns)
+internal sealed class PlannerBids(NodeId planner, FairShareClock fairShares)
 {
-    private (Precedence Precedence, Turns.Share Share, long Left)[] _bids = [];
-    private List<ulong>? _served;
+    private (Precedence Precedence, FairShareClock.Share Share, long Left)[] _bids = [];
+    private List<ulong>? _servedKeys;
 
     /// <summary>The position of this planner's next task among the tasks of all planners.</summary>
-    public QueueOrder Order => OrderOf(Next());
+    public QueueOrder Order => OrderOf(NextIndex());
 
     /// <summary>
     /// Replaces the bids. The <c>outstanding</c> credits, which the planner has or is about to receive, are deducted from the first bids.
     /// </summary>
-    public void Renew(IReadOnlyList<Bid> bids, long outstanding)
+    public void Update(IReadOnlyList<Bid> bids, long outstanding)
     {
-        var before = _bids;
+        var previous = _bids;
         // A planner that sends no bids gets a fairness key of its own, so it takes turns with the others.
         if (bids.Count == 0) bids = [new Bid(new Precedence(Priority.Normal, 0, planner.Value), 0)];
-        _bids = [.. bids.Select(bid => (bid.Precedence, turns.Join("", bid.Precedence), (long)bid.Count))];
-        foreach (var bid in before) turns.Leave(bid.Share);
+        _bids = [.. bids.Select(bid => (bid.Precedence, fairShares.Join("", bid.Precedence), (long)bid.Count))];
+        foreach (var bid in previous) fairShares.Leave(bid.Share);
         foreach (ref var bid in _bids.AsSpan()) (bid.Left, outstanding) = (bid.Left - outstanding, Math.Max(0, outstanding - bid.Left));
     }
 
     /// <summary>Removes all bids, because no tasks are waiting at the planner.</summary>
     public void Clear()
     {
-        foreach (var bid in _bids) turns.Leave(bid.Share);
+        foreach (var bid in _bids) fairShares.Leave(bid.Share);
         _bids = [];
     }
 
     /// <summary>Records that the planner's next task was granted a credit.</summary>
     public void Serve()
     {
-        ref var bid = ref _bids[Next()];
+        ref var bid = ref _bids[NextIndex()];
         bid.Left--;
         bid.Share.Charge(bid.Precedence.Weight);
-        if (_bids.Length > 1) (_served ??= []).Add(bid.Precedence.Key);
+        if (_bids.Length > 1) (_servedKeys ??= []).Add(bid.Precedence.Key);
     }
 
     /// <summary>Returns the fairness keys that were served since the last call.</summary>
     public IReadOnlyList<ulong> TakeServed()
     {
-        (var served, _served) = (_served, null);
+        (var served, _servedKeys) = (_servedKeys, null);
         return served ?? (IReadOnlyList<ulong>)[];
     }
 
     // Once all bids are served, the last one stands for the tasks that the planner didn't list.
-    private int Next()
+    private int NextIndex()
     {
         var next = -1;
-        for (var at = 0; at < _bids.Length; at++)
+        for (var index = 0; index < _bids.Length; index++)
         {
-            if (_bids[at].Left > 0 && (next < 0 || OrderOf(at).CompareTo(OrderOf(next)) < 0)) next = at;
+            if (_bids[index].Left > 0 && (next < 0 || OrderOf(index).CompareTo(OrderOf(next)) < 0)) next = index;
         }
 
         return next < 0 ? _bids.Length - 1 : next;
     }
 
-    private QueueOrder OrderOf(int at) => new(_bids[at].Precedence.Priority, _bids[at].Share.Turn, _bids[at].Precedence.SinceMs, 0);
+    private QueueOrder OrderOf(int index) => new(_bids[index].Precedence.Priority, _bids[index].Share.Turn, _bids[index].Precedence.SinceMs, 0);
 }

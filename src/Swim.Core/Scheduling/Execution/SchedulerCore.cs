@@ -59,20 +59,20 @@ public sealed class SchedulerCore
 
     // The running attempts of built-in tools, each with the planner that dispatched it. Attempts on workers are in _workers.
     private readonly SortedDictionary<AttemptId, NodeId> _running = [];
-    private readonly HashSet<AttemptId> _mayBeSignalled = [];
-    private readonly EndReports _ended = new();
-    private readonly NoteBook _notes = new();
+    private readonly HashSet<AttemptId> _mayBeSignaled = [];
+    private readonly OutcomeReporter _outcomes = new();
+    private readonly NoteBufferTable _notes = new();
     private readonly SlotLedger _ledger;
     private readonly WorkerTable _workers;
-    private readonly LeaseLedger _leases = new();
-    private readonly List<SlotGroup> _ungranted = [];
-    private bool _isUngranted;
+    private readonly LeaseTracker _leases = new();
+    private readonly List<SlotGroup> _groupsToGrant = [];
+    private bool _mustGrant;
     private Placement? _placement;
-    private long _heartbeatDue;
+    private long _nextHeartbeatTicks;
     private long _leaseTimerTicks = long.MaxValue;
 
     /// <summary>Creates an executor that runs the given number of built-in tools at once. Workers bring their own slots.</summary>
-    public SchedulerCore(int slots) => (_ledger, _workers) = (new SlotLedger(slots), new WorkerTable(_ended, _notes));
+    public SchedulerCore(int slots) => (_ledger, _workers) = (new SlotLedger(slots), new WorkerTable(_outcomes, _notes));
 
     /// <summary>True if a worker that fails repeatedly gets no tasks for a while. The default is false.</summary>
     public bool HasWorkerBreakers { get => _workers.Groups.HasBreakers; init => _workers.Groups.HasBreakers = value; }
@@ -93,25 +93,25 @@ public sealed class SchedulerCore
     public Pools.Elastic.WorkerLoad LoadOf(string worker) => _workers.Find(worker)?.Load ?? default;
 
     /// <summary>True if nothing is running and every outcome is on an owner's disk.</summary>
-    public bool IsIdle => _running.Count == 0 && WorkerAttempts == 0 && _ended.Count == 0;
+    public bool IsIdle => _running.Count == 0 && WorkerAttempts == 0 && _outcomes.Count == 0;
 
     /// <summary>The number of the node's own free slots that are granted to planners as credits.</summary>
     public long Granted => _ledger.Outstanding;
 
     /// <summary>True if free slots are granted only by <see cref="EndTurn"/>, once for all inputs of the turn.</summary>
-    internal bool SavesGrants { get; set; }
+    internal bool DefersGrants { get; set; }
 
     /// <summary>True while <see cref="EndTurn"/> may have grants to send.</summary>
-    internal bool OwesGrants => _isUngranted || _ungranted.Count > 0;
+    internal bool HasDeferredGrants => _mustGrant || _groupsToGrant.Count > 0;
 
     /// <summary>Grants the slots that were freed or requested since the last call.</summary>
     internal void EndTurn(Outbox outbox)
     {
-        var call = new ExecutorCall(default, _placement!, outbox);
-        foreach (var group in _ungranted) group.Grant(call);
-        _ungranted.Clear();
-        if (_isUngranted) call.Grant(_ledger.Grant(_running.Count));
-        _isUngranted = false;
+        var context = new ExecutorContext(default, _placement!, outbox);
+        foreach (var group in _groupsToGrant) group.Grant(context);
+        _groupsToGrant.Clear();
+        if (_mustGrant) context.SendGrants(_ledger.Grant(_running.Count));
+        _mustGrant = false;
     }
 
     /// <summary>Starts the periodic timer.</summary>
@@ -122,8 +122,8 @@ public sealed class SchedulerCore
     {
         _placement = placement;
         _ledger.Keep(placement);
-        _workers.OnPlacement(CallOf(now, outbox));
-        TellGrants(outbox);
+        _workers.OnPlacementChanged(ContextOf(now, outbox));
+        RequestGrant(outbox);
     }
 
     /// <summary>True while the executor starts no new attempts.</summary>
@@ -138,36 +138,36 @@ public sealed class SchedulerCore
         if (isDraining == IsDraining) return;
         _ledger.Close(isDraining);
         _workers.IsDraining = isDraining;
-        TellGrants(outbox);
+        RequestGrant(outbox);
     }
 
     /// <summary>
     /// Records that the node was told to stop. The signal may have reached its programs too, so a running program that now exits with an
     /// error counts as interrupted.
     /// </summary>
-    internal void OnStopSignal() => _mayBeSignalled.UnionWith(_running.Keys);
+    internal void OnStopSignal() => _mayBeSignaled.UnionWith(_running.Keys);
 
     /// <summary>Handles a message from a planner or another owner.</summary>
     public void OnMessage(Now now, NodeId from, PeerMessage message, Outbox outbox)
     {
         if (_placement is null || (message is CreditDemand demand && demand.ExecutorEpoch != _placement.Epoch)) return;
-        var call = CallOf(now, outbox);
+        var context = ContextOf(now, outbox);
         switch (message)
         {
             case CreditDemand { Group: 0 } m: _ledger.OnDemand(from, m); break;
-            case CreditDemand m: _workers.OnDemand(call, from, m); break;
-            case Dispatch m: OnDispatch(call, from, m); break;
-            case LeaseExtended m: _leases.Extend(now, m); _workers.Attempts.OnLeases(call, m); break;
-            case AttemptHasKey m: _workers.Attempts.OnKey(call, m); break;
-            case StopAttempt m: OnStop(call, from, m); break;
-            case Preempt m when m.ExecutorEpoch == _placement.Epoch: OnPreempt(call, from, m); break;
-            case AttemptEndedAck m: _ended.OnAck(m); _workers.Attempts.OnAck(call, m); break;
+            case CreditDemand m: _workers.OnDemand(context, from, m); break;
+            case Dispatch m: OnDispatch(context, from, m); break;
+            case LeaseExtended m: _leases.Extend(now, m); _workers.Attempts.OnLeases(context, m); break;
+            case AttemptHasKey m: _workers.Attempts.OnKeyNotice(context, m); break;
+            case StopAttempt m: OnStop(context, from, m); break;
+            case Preempt m when m.ExecutorEpoch == _placement.Epoch: OnPreempt(context, from, m); break;
+            case AttemptEndedAck m: _outcomes.OnAck(m); _workers.Attempts.OnAck(context, m); break;
             case AttemptNotesAck m: _notes.OnAck(m); break;
             case WorkerCatalogAck m: _workers.Catalog.OnAck(from, m); break;
             default: return;
         }
 
-        TellGrants(outbox);
+        RequestGrant(outbox);
     }
 
     /// <summary>
@@ -175,14 +175,14 @@ public sealed class SchedulerCore
     /// </summary>
     public void OnWorker(Now now, long connection, WorkerInput input, Outbox outbox)
     {
-        if (_placement is not null) _workers.OnInput(CallOf(now, outbox), connection, input);
+        if (_placement is not null) _workers.OnInput(ContextOf(now, outbox), connection, input);
         else outbox.Add(new DismissWorker(connection, new Refused(RefusalReason.Unavailable, "NOT_READY", "This node has not joined yet.")));
     }
 
     /// <summary>Logs text that the program of a <see cref="StartTask"/> attempt has written to the given stream.</summary>
     public void OnTaskOutput(Now now, AttemptId attempt, string stream, string text, Outbox outbox)
     {
-        if (_running.ContainsKey(attempt)) _notes.Of(CallOf(now, outbox), attempt).Log(now, stream, text);
+        if (_running.ContainsKey(attempt)) _notes.GetOrAdd(ContextOf(now, outbox), attempt).Log(now, stream, text);
     }
 
     /// <summary>Handles the outcome of an attempt that <see cref="StartTask"/> started.</summary>
@@ -190,83 +190,83 @@ public sealed class SchedulerCore
     {
         if (!_running.Remove(attempt, out var planner)) return;
         _leases.Remove(attempt);
-        if (_mayBeSignalled.Remove(attempt) && outcome.Failure.Code == ProgramFailed)
-            outcome = outcome with { Kind = AttemptOutcomeKind.Stopped, Failure = Losses.Stop };
+        if (_mayBeSignaled.Remove(attempt) && outcome.Failure.Code == ProgramFailed)
+            outcome = outcome with { Kind = AttemptOutcomeKind.Stopped, Failure = LossPolicy.Stop };
         if (_ledger.Preemptibles.Remove(attempt) && outcome.Kind == AttemptOutcomeKind.Stopped)
-            outcome = outcome with { Failure = Losses.Preemption };
+            outcome = outcome with { Failure = LossPolicy.Preemption };
         // The output of a short program is already in its outcome, so it isn't stored twice.
-        var notes = _notes.Take(attempt) is { WasSent: true } begun ? begun.Rest : null;
-        _ended.Add(CallOf(now, outbox), new AttemptEnded(attempt, outcome) { Notes = notes }, planner);
-        TellGrants(outbox);
+        var notes = _notes.Take(attempt) is { WasSent: true } buffer ? buffer.Unacknowledged : null;
+        _outcomes.Add(ContextOf(now, outbox), new AttemptEnded(attempt, outcome) { Notes = notes }, planner);
+        RequestGrant(outbox);
     }
 
     /// <summary>Extends the time limits of all running handlers by the time for which a debugger has paused the process.</summary>
-    public void OnHeldByDebugger(TimeSpan time) => _workers.Attempts.Excuse(time);
+    public void OnHeldByDebugger(TimeSpan time) => _workers.Attempts.ExtendLimitsBy(time);
 
     /// <summary>Handles one of this class's timers.</summary>
     public void OnTimer(Now now, NodeTimer timer, Outbox outbox)
     {
         if (timer.Kind == LeaseTimer) StopExpired(now, outbox);
-        if (timer.Kind == ProgressTimer) _workers.Attempts.Reports.Flush(CallOf(now, outbox));
+        if (timer.Kind == ProgressTimer) _workers.Attempts.Reports.Flush(ContextOf(now, outbox));
         if (timer.Kind != TickTimer) return;
         outbox.SetTimer(timer, now.After(TickPeriod));
         if (_placement is null) return;
-        var call = CallOf(now, outbox);
-        _ended.Tend(call);
-        _notes.Tend(call);
-        _workers.Tend(call, TickPeriod, now.Ticks >= _heartbeatDue);
-        if (now.Ticks >= _heartbeatDue) Heartbeat(now, outbox);
+        var context = ContextOf(now, outbox);
+        _outcomes.OnTick(context);
+        _notes.OnTick(context);
+        _workers.OnTick(context, TickPeriod, now.Ticks >= _nextHeartbeatTicks);
+        if (now.Ticks >= _nextHeartbeatTicks) SendHeartbeats(now, outbox);
         _ledger.RecallAgain();
-        TellGrants(outbox);
+        RequestGrant(outbox);
     }
 
-    private ExecutorCall CallOf(Now now, Outbox outbox) => new(now, _placement!, outbox) { Ungranted = SavesGrants ? _ungranted : null };
+    private ExecutorContext ContextOf(Now now, Outbox outbox) => new(now, _placement!, outbox) { DeferredGrants = DefersGrants ? _groupsToGrant : null };
 
-    private void OnDispatch(ExecutorCall call, NodeId from, Dispatch dispatch)
+    private void OnDispatch(ExecutorContext context, NodeId from, Dispatch dispatch)
     {
         var attempt = dispatch.Attempt;
-        var isForThisLife = dispatch.ExecutorEpoch == call.Placement.Epoch;
-        var group = isForThisLife && dispatch.ForWorker is { } terms ? _workers.Groups.Find(terms.Group) : null;
-        if (isForThisLife)
+        var isForThisEpoch = dispatch.ExecutorEpoch == context.Placement.Epoch;
+        var group = isForThisEpoch && dispatch.ForWorker is { } options ? _workers.Groups.Find(options.Group) : null;
+        if (isForThisEpoch)
             (dispatch.ForWorker is null ? _ledger : group?.Ledger)?.OnDispatch(from, dispatch.PlannerEpoch, dispatch.CreditsUsed);
         // A repeated dispatch asks what became of the attempt. One for another epoch is otherwise ignored, because an earlier process may
         // have started it. The planner learns of the restart from the member list.
-        if (_running.ContainsKey(attempt) || _workers.Attempts.Runs(attempt))
-            call.Send(from, new AttemptsRunning(call.Placement.Epoch, [attempt]));
-        else if (isForThisLife && !_ended.IsDone(attempt) && !_ended.TryRepeat(call, attempt)) BeginOrHandBack(call, from, dispatch);
-        group?.Grant(call);
+        if (_running.ContainsKey(attempt) || _workers.Attempts.IsRunning(attempt))
+            context.Send(from, new AttemptsRunning(context.Placement.Epoch, [attempt]));
+        else if (isForThisEpoch && !_outcomes.IsDone(attempt) && !_outcomes.TryResend(context, attempt)) StartOrHandBack(context, from, dispatch);
+        group?.Grant(context);
     }
 
-    private void BeginOrHandBack(ExecutorCall call, NodeId from, Dispatch dispatch)
+    private void StartOrHandBack(ExecutorContext context, NodeId from, Dispatch dispatch)
     {
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                !_running.ContainsKey(dispatch.Attempt) && !_workers.Attempts.Runs(dispatch.Attempt) && !_ended.Has(dispatch.Attempt),
+                !_running.ContainsKey(dispatch.Attempt) && !_workers.Attempts.IsRunning(dispatch.Attempt) && !_outcomes.Has(dispatch.Attempt),
                 "an attempt that is running or has an outcome is not started again");
         }
         if (Assertions.Enabled)
-            Assertions.Check(dispatch.ExecutorEpoch == call.Placement.Epoch, "an attempt starts only in the epoch that its claim names");
-        var isExpired = dispatch.LeaseUntilUnixMs > 0 && call.Now.WallMs >= dispatch.LeaseUntilUnixMs;
-        var mayBegin = !isExpired && !IsDraining && !_leases.IsTurnedAway(dispatch.Attempt);
-        if (mayBegin && (dispatch.ForWorker is null ? TryBegin(call, from, dispatch) : _workers.TryAssign(call, from, dispatch))) return;
+            Assertions.Check(dispatch.ExecutorEpoch == context.Placement.Epoch, "an attempt starts only in the epoch that its claim names");
+        var isExpired = dispatch.LeaseUntilUnixMs > 0 && context.Now.WallMs >= dispatch.LeaseUntilUnixMs;
+        var mayStart = !isExpired && !IsDraining && !_leases.WasHandedBack(dispatch.Attempt);
+        if (mayStart && (dispatch.ForWorker is null ? TryStartBuiltIn(context, from, dispatch) : _workers.TryAssign(context, from, dispatch))) return;
         // The planner will let another attempt start, so a delayed copy of this dispatch must not start this one.
-        _leases.TurnAway(dispatch.Attempt);
-        call.Send(from, new AttemptHandedBack(dispatch.Attempt));
+        _leases.MarkHandedBack(dispatch.Attempt);
+        context.Send(from, new AttemptHandedBack(dispatch.Attempt));
     }
 
-    private bool TryBegin(ExecutorCall call, NodeId from, Dispatch dispatch)
+    private bool TryStartBuiltIn(ExecutorContext context, NodeId from, Dispatch dispatch)
     {
         if (_running.Count >= Slots) return false;
         _running[dispatch.Attempt] = from;
         _ledger.Preemptibles.Add(dispatch);
         if (dispatch.LeaseUntilUnixMs > 0)
         {
-            _leases.Begin(call.Now, dispatch.Attempt, dispatch.LeaseUntilUnixMs);
-            WatchLeases(call.Outbox);
+            _leases.Begin(context.Now, dispatch.Attempt, dispatch.LeaseUntilUnixMs);
+            SetLeaseTimer(context.Outbox);
         }
 
-        call.Outbox.Add(new StartTask(dispatch.Attempt, dispatch.Tool, dispatch.Arguments, dispatch.Timeout)
+        context.Outbox.Add(new StartTask(dispatch.Attempt, dispatch.Tool, dispatch.Arguments, dispatch.Timeout)
         {
             TaskName = dispatch.TaskName,
             HasPrivateHttp = dispatch.HasPrivateHttp,
@@ -279,39 +279,39 @@ public sealed class SchedulerCore
     {
         foreach (var attempt in _leases.TakeExpired(now)) outbox.Add(new StopTask(attempt));
         if (now.Ticks >= _leaseTimerTicks) _leaseTimerTicks = long.MaxValue;
-        WatchLeases(outbox);
+        SetLeaseTimer(outbox);
     }
 
     // One timer serves all leases. If the lease that it was set for has been extended, it is set again when it fires.
-    private void WatchLeases(Outbox outbox)
+    private void SetLeaseTimer(Outbox outbox)
     {
         if (_leases.NextTicks is not { } next || next >= _leaseTimerTicks) return;
         _leaseTimerTicks = next;
         outbox.SetTimer(new NodeTimer(LeaseTimer, 0, 0), next);
     }
 
-    private void OnStop(ExecutorCall call, NodeId from, StopAttempt stop)
+    private void OnStop(ExecutorContext context, NodeId from, StopAttempt stop)
     {
         var attempt = stop.Attempt;
-        if (_running.ContainsKey(attempt)) call.Outbox.Add(new StopTask(attempt));
-        if (_running.ContainsKey(attempt) || _workers.Attempts.TryStop(call, attempt) || _ended.TryRepeat(call, attempt)) return;
-        if (stop.ExecutorEpoch != 0 && stop.ExecutorEpoch < call.Placement.Epoch) return;
-        _ended.Remember(attempt);
-        var why = new TaskFailure("CANCELLED", "Stopped before it began.", false);
-        call.Send(from, new AttemptEnded(attempt, new AttemptOutcome(AttemptOutcomeKind.Stopped, default, why, 0, 0)));
+        if (_running.ContainsKey(attempt)) context.Outbox.Add(new StopTask(attempt));
+        if (_running.ContainsKey(attempt) || _workers.Attempts.TryStop(context, attempt) || _outcomes.TryResend(context, attempt)) return;
+        if (stop.ExecutorEpoch != 0 && stop.ExecutorEpoch < context.Placement.Epoch) return;
+        _outcomes.MarkDone(attempt);
+        var reason = new TaskFailure("CANCELLED", "Stopped before it began.", false);
+        context.Send(from, new AttemptEnded(attempt, new AttemptOutcome(AttemptOutcomeKind.Stopped, default, reason, 0, 0)));
     }
 
-    private void OnPreempt(ExecutorCall call, NodeId from, Preempt preempt)
+    private void OnPreempt(ExecutorContext context, NodeId from, Preempt preempt)
     {
         var group = _workers.Groups.Find(preempt.Group);
         if ((preempt.Group == 0 ? _ledger : group?.Ledger)?.OnPreempt(from, preempt) is not { } attempt) return;
-        if (!_workers.Attempts.TryStop(call, attempt, Losses.Preemption)) call.Outbox.Add(new StopTask(attempt));
-        group?.Grant(call);
+        if (!_workers.Attempts.TryStop(context, attempt, LossPolicy.Preemption)) context.Outbox.Add(new StopTask(attempt));
+        group?.Grant(context);
     }
 
-    private void Heartbeat(Now now, Outbox outbox)
+    private void SendHeartbeats(Now now, Outbox outbox)
     {
-        _heartbeatDue = now.After(HeartbeatPeriod);
+        _nextHeartbeatTicks = now.After(HeartbeatPeriod);
         var byPlanner = new SortedDictionary<NodeId, List<AttemptId>>();
         foreach (var attempt in _running.Keys)
         {
@@ -324,9 +324,9 @@ public sealed class SchedulerCore
             outbox.Add(new SendToPeer(planner, new AttemptsRunning(_placement!.Epoch, attempts)));
     }
 
-    private void TellGrants(Outbox outbox)
+    private void RequestGrant(Outbox outbox)
     {
-        _isUngranted = _placement is not null;
-        if (!SavesGrants) EndTurn(outbox);
+        _mustGrant = _placement is not null;
+        if (!DefersGrants) EndTurn(outbox);
     }
 }

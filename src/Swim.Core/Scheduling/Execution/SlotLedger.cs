@@ -18,7 +18,7 @@ public sealed class SlotLedger(int slots)
     public const int SilentMax = 8;
 
     private readonly SortedList<NodeId, Account> _accounts = [];
-    private readonly Turns _turns = new();
+    private readonly FairShareClock _fairShares = new();
     private NodeId _lastServed;
     private bool _hasWrittenOff;
 
@@ -35,28 +35,28 @@ public sealed class SlotLedger(int slots)
     public long Unmet => _accounts.Values.Sum(static account => Math.Max(0, account.Demand - account.Outstanding));
 
     /// <summary>The attempts in these slots that can be preempted.</summary>
-    internal Preemptibles Preemptibles { get; } = new();
+    internal PreemptibleSet Preemptibles { get; } = new();
 
     /// <summary>
     /// Records a planner's demand. A newer epoch of the planner starts a new account, and a message from an older epoch is ignored.
     /// </summary>
     public void OnDemand(NodeId planner, CreditDemand demand)
     {
-        if (Open(planner, demand.PlannerEpoch) is not { } account) return;
+        if (GetOrAddAccount(planner, demand.PlannerEpoch) is not { } account) return;
         account.Demand = Math.Clamp(demand.Demand, 0, slots);
         account.Reserve = Math.Clamp(demand.Reserve, 0, slots);
         account.Used = Math.Max(account.Used, demand.Used);
         account.Returned = Math.Max(account.Returned, demand.Returned);
         account.Granted = Math.Max(account.Granted, account.Used + account.Returned);
-        (account.IsDirty, account.Silent) = (true, 0);
-        if (account.Demand > 0) account.Bids.Renew(demand.Bids, account.Outstanding);
+        (account.IsDirty, account.UnansweredRecallTicks) = (true, 0);
+        if (account.Demand > 0) account.Bids.Update(demand.Bids, account.Outstanding);
         else account.Bids.Clear();
     }
 
     /// <summary>Records that a dispatch has used one of the planner's credits.</summary>
     public void OnDispatch(NodeId planner, ulong plannerEpoch, long used)
     {
-        if (Open(planner, plannerEpoch) is not { } account) return;
+        if (GetOrAddAccount(planner, plannerEpoch) is not { } account) return;
         account.Used = Math.Max(account.Used, used);
         account.Granted = Math.Max(account.Granted, account.Used + account.Returned);
     }
@@ -68,7 +68,7 @@ public sealed class SlotLedger(int slots)
     {
         if (IsClosed || _accounts.GetValueOrDefault(planner) is not { } account) return null;
         account.IsDirty = true;
-        return account.Needs ? Preemptibles.TakeBelow(preempt.Priority) : null;
+        return account.HasUnmetDemand ? Preemptibles.TakeBelow(preempt.Priority) : null;
     }
 
     /// <summary>
@@ -88,7 +88,7 @@ public sealed class SlotLedger(int slots)
     /// </summary>
     public IEnumerable<(NodeId Planner, CreditGrant Grant)> Grant(int running)
     {
-        if (_hasWrittenOff) Withdraw(running + Outstanding - slots);
+        if (_hasWrittenOff) WithdrawExcess(running + Outstanding - slots);
         return GrantOf(slots - running);
     }
 
@@ -98,17 +98,17 @@ public sealed class SlotLedger(int slots)
     public IEnumerable<(NodeId Planner, CreditGrant Grant)> GrantOf(int idle)
     {
         var free = IsClosed ? 0 : idle - (int)Math.Min(slots, Outstanding);
-        for (; free > 0 && (ServeNeed() ?? ServeWish()) is { } next; free--) (next.Granted, next.IsDirty) = (next.Granted + 1, true);
+        for (; free > 0 && (ServeNeed() ?? ServeReserve()) is { } next; free--) (next.Granted, next.IsDirty) = (next.Granted + 1, true);
         if (Assertions.Enabled)
         {
             Assertions.Check(
                 IsClosed || idle > slots || Math.Min(slots, Outstanding) + free == idle,
                 "each idle slot is either free or granted to exactly one planner");
         }
-        return Report(free, allowsReserve: true);
+        return BuildGrants(free, allowsReserve: true);
     }
 
-    /// <summary>Grants one slot to the planner whose task comes first. <see cref="Report"/> returns the message for it.</summary>
+    /// <summary>Grants one slot to the planner whose task comes first. <see cref="BuildGrants"/> returns the message for it.</summary>
     internal void GrantOne()
     {
         if (ServeNeed() is { } next) (next.Granted, next.IsDirty) = (next.Granted + 1, true);
@@ -118,12 +118,12 @@ public sealed class SlotLedger(int slots)
     /// Returns the message for each planner that needs one. If no reserve is allowed, unused credits are recalled even if no task is
     /// waiting.
     /// </summary>
-    internal IEnumerable<(NodeId Planner, CreditGrant Grant)> Report(long free, bool allowsReserve)
+    internal IEnumerable<(NodeId Planner, CreditGrant Grant)> BuildGrants(long free, bool allowsReserve)
     {
-        if (IsClosed) return Tell(recall: true, spare: 0, null);
+        if (IsClosed) return CollectMessages(recall: true, spare: 0, null);
         var (first, spare) = (FirstInNeed(), free);
-        for (var at = 0; at < _accounts.Count; at++) spare += _accounts.GetValueAtIndex(at).Surplus;
-        return Tell(recall: first is not null || !allowsReserve, spare, first is { IsSlow: false } ? first.Bids.Order.Priority : null);
+        for (var index = 0; index < _accounts.Count; index++) spare += _accounts.GetValueAtIndex(index).Surplus;
+        return CollectMessages(recall: first is not null || !allowsReserve, spare, first is { IsSlow: false } ? first.Bids.Order.Priority : null);
     }
 
     /// <summary>Stops granting and recalls all credits, or resumes granting.</summary>
@@ -141,8 +141,8 @@ public sealed class SlotLedger(int slots)
     {
         foreach (var account in _accounts.Values)
         {
-            account.IsAskedAnew = true;
-            if (account.Silent == 0 || account.Silent++ < SilentMax) continue;
+            account.MayRecallAgain = true;
+            if (account.UnansweredRecallTicks == 0 || account.UnansweredRecallTicks++ < SilentMax) continue;
             _hasWrittenOff = true;
             account.WriteOff();
         }
@@ -150,7 +150,7 @@ public sealed class SlotLedger(int slots)
 
     // A dispatch with a written-off credit has taken a slot that was since promised to another planner. That promise is withdrawn, because
     // a claim on it would be handed back.
-    private void Withdraw(long excess)
+    private void WithdrawExcess(long excess)
     {
         for (; excess > 0; excess--)
         {
@@ -163,31 +163,31 @@ public sealed class SlotLedger(int slots)
 
     // Credits are recalled only for a planner with waiting tasks, or when the ledger is closed. Otherwise, two planners that both want a
     // reserve would take it from each other forever. A recalled planner returns its unused credits, and reports its demand.
-    private List<(NodeId Planner, CreditGrant Grant)> Tell(bool recall, long spare, Priority? waiting)
+    private List<(NodeId Planner, CreditGrant Grant)> CollectMessages(bool recall, long spare, Priority? waiting)
     {
-        var told = new List<(NodeId, CreditGrant)>();
+        var messages = new List<(NodeId, CreditGrant)>();
         var common = Preemptibles.Load with { Waiting = waiting };
         foreach (var (planner, account) in _accounts)
         {
-            var isRecalled = (recall && account.CanSpare) || account.IsWithdrawn;
+            var isRecalled = (recall && account.ShouldRecall) || account.IsWithdrawn;
             account.IsWithdrawn = false;
             var load = common with { Spare = (int)Math.Clamp(spare - account.Surplus, 0, slots) };
-            if (!account.IsDirty && !isRecalled && !account.WaitsToHear(load)) continue;
-            (account.IsDirty, account.Told) = (false, load);
-            if (isRecalled) account.NoteRecall();
+            if (!account.IsDirty && !isRecalled && !account.NeedsLoadUpdate(load)) continue;
+            (account.IsDirty, account.LastReportedLoad) = (false, load);
+            if (isRecalled) account.RecordRecall();
             var grant = new CreditGrant(0, account.Epoch, account.Granted, isRecalled) { Load = load, Keys = account.Bids.TakeServed() };
-            told.Add((planner, grant));
+            messages.Add((planner, grant));
         }
 
-        return told;
+        return messages;
     }
 
     private Account? FirstInNeed()
     {
         Account? first = null;
-        for (var at = 0; at < _accounts.Count; at++)
+        for (var index = 0; index < _accounts.Count; index++)
         {
-            if (_accounts.GetValueAtIndex(at) is { Needs: true } account && (first is null || account.Precedes(first))) first = account;
+            if (_accounts.GetValueAtIndex(index) is { HasUnmetDemand: true } account && (first is null || account.Precedes(first))) first = account;
         }
 
         return first;
@@ -200,15 +200,15 @@ public sealed class SlotLedger(int slots)
         return first;
     }
 
-    private Account? ServeWish()
+    private Account? ServeReserve()
     {
         // Round-robin: choose the first planner after the one that was served last, or else the first of all.
         var chosen = -1;
-        for (var at = _accounts.Count - 1; at >= 0; at--)
+        for (var index = _accounts.Count - 1; index >= 0; index--)
         {
-            if (!_accounts.GetValueAtIndex(at).Wishes) continue;
-            if (chosen >= 0 && _accounts.GetKeyAtIndex(chosen) > _lastServed && _accounts.GetKeyAtIndex(at) <= _lastServed) break;
-            chosen = at;
+            if (!_accounts.GetValueAtIndex(index).WantsReserve) continue;
+            if (chosen >= 0 && _accounts.GetKeyAtIndex(chosen) > _lastServed && _accounts.GetKeyAtIndex(index) <= _lastServed) break;
+            chosen = index;
         }
 
         if (chosen < 0) return null;
@@ -216,11 +216,11 @@ public sealed class SlotLedger(int slots)
         return _accounts.GetValueAtIndex(chosen);
     }
 
-    private Account? Open(NodeId planner, ulong epoch)
+    private Account? GetOrAddAccount(NodeId planner, ulong epoch)
     {
         if (_accounts.TryGetValue(planner, out var account) && account.Epoch >= epoch) return account.Epoch == epoch ? account : null;
         Remove(planner);
-        return _accounts[planner] = new Account(epoch, new PlannerBids(planner, _turns));
+        return _accounts[planner] = new Account(epoch, new PlannerBids(planner, _fairShares));
     }
 
     private void Remove(NodeId planner)
@@ -231,11 +231,11 @@ public sealed class SlotLedger(int slots)
     /// <summary>The credit counters and demand of one planner, for one of its epochs.</summary>
     private sealed class Account(ulong epoch, PlannerBids bids)
     {
-        private (long Granted, int Demand) _recalled;
+        private (long Granted, int Demand) _lastRecall;
 
         public ulong Epoch => epoch;
         public PlannerBids Bids => bids;
-        public SlotLoad Told { get; set; }
+        public SlotLoad LastReportedLoad { get; set; }
         public int Demand { get; set; }
         public int Reserve { get; set; }
         public long Granted { get; set; }
@@ -243,26 +243,26 @@ public sealed class SlotLedger(int slots)
         public long Returned { get; set; }
         public bool IsDirty { get; set; }
         public bool IsWithdrawn { get; set; }
-        public bool IsAskedAnew { get; set; } = true;
+        public bool MayRecallAgain { get; set; } = true;
         public long Outstanding => Granted - Used - Returned;
         public long Surplus => Math.Max(0, Outstanding - Demand);
 
         // Credits are recalled once for the same counts. A planner that keeps them has reserved them for a claim.
-        public bool CanSpare => Outstanding > 0 && (IsAskedAnew || (Outstanding > Demand && _recalled != (Granted, Demand)));
-        public bool Needs => Demand > Outstanding;
-        public bool Wishes => Demand + Reserve > Outstanding;
+        public bool ShouldRecall => Outstanding > 0 && (MayRecallAgain || (Outstanding > Demand && _lastRecall != (Granted, Demand)));
+        public bool HasUnmetDemand => Demand > Outstanding;
+        public bool WantsReserve => Demand + Reserve > Outstanding;
 
         // The number of ticks since an unanswered recall, or 0 if there is none.
-        public int Silent { get; set; }
+        public int UnansweredRecallTicks { get; set; }
 
         // A planner that is slow to reply may have stalled, so it is served last.
-        public bool IsSlow => Silent > 2;
+        public bool IsSlow => UnansweredRecallTicks > 2;
 
-        public bool Precedes(Account other) => IsSlow == other.IsSlow ? Place.CompareTo(other.Place) < 0 : other.IsSlow;
+        public bool Precedes(Account other) => IsSlow == other.IsSlow ? SortKey.CompareTo(other.SortKey) < 0 : other.IsSlow;
 
         // A planner with fewer credits goes before one with an older task. All executors receive the same bids, so by age alone each would
         // give all its free slots to one planner, which would return most of them while the others wait.
-        private (byte Priority, long Turn, long Outstanding, long SinceMs) Place
+        private (byte Priority, long Turn, long Outstanding, long SinceMs) SortKey
         {
             get
             {
@@ -273,14 +273,14 @@ public sealed class SlotLedger(int slots)
 
         // Returns true if the spare slots that the planner was waiting for went to others, a preemption has ended, or there is now
         // something to preempt.
-        public bool WaitsToHear(SlotLoad load) =>
-            Needs && ((Told.Spare > 0 && load.Spare == 0) || (Told.IsPreempting && !load.IsPreempting)
-                || (load.Lowest != Told.Lowest && load.YieldsTo(bids.Order.Priority)));
+        public bool NeedsLoadUpdate(SlotLoad load) =>
+            HasUnmetDemand && ((LastReportedLoad.Spare > 0 && load.Spare == 0) || (LastReportedLoad.IsPreempting && !load.IsPreempting)
+                || (load.Lowest != LastReportedLoad.Lowest && load.YieldsTo(bids.Order.Priority)));
 
-        public void NoteRecall() => (_recalled, IsAskedAnew, Silent) = ((Granted, Demand), false, Math.Max(1, Silent));
+        public void RecordRecall() => (_lastRecall, MayRecallAgain, UnansweredRecallTicks) = ((Granted, Demand), false, Math.Max(1, UnansweredRecallTicks));
 
         // The planner has stalled. If it still dispatches with these credits, each attempt runs if a slot is free, and is handed back
         // otherwise.
-        public void WriteOff() => (Granted, Demand, Silent) = (Used + Returned, 0, 0);
+        public void WriteOff() => (Granted, Demand, UnansweredRecallTicks) = (Used + Returned, 0, 0);
     }
 }

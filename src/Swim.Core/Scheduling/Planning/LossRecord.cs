@@ -10,14 +10,14 @@ namespace Swim.Core.Planning;
 /// </summary>
 internal sealed class LossRecord
 {
-    private const int LossesBeforeTrial = Losses.PlacesMax - 1;
+    private const int LossesBeforeTrial = LossPolicy.DistinctLocationsMax - 1;
     private const long TrialMarginMs = 10_000;
-    private const long FirstPeriodMs = 10 * 60_000;
-    private const int GrowthsMax = 8;
+    private const long FirstTrialWindowMs = 10 * 60_000;
+    private const int PeriodGrowthsMax = 8;
 
-    private readonly List<(string Worker, NodeId Node)> _places = [];
-    private int _inARow;
-    private int _excused;
+    private readonly List<(string Worker, NodeId Node)> _lossLocations = [];
+    private int _consecutiveLosses;
+    private int _excusedLosses;
     private long _lastLossMs;
     private long _lastRunMs;
 
@@ -26,7 +26,7 @@ internal sealed class LossRecord
     }
 
     /// <summary>The worker or node of each loss that counts against the task.</summary>
-    public IReadOnlyList<(string Worker, NodeId Node)> Places => _places;
+    public IReadOnlyList<(string Worker, NodeId Node)> LossLocations => _lossLocations;
 
     /// <summary>True if the last loss happened during a trial.</summary>
     public bool HasFailedTrial { get; private set; }
@@ -37,9 +37,9 @@ internal sealed class LossRecord
 
     // Trials take place only within this window after a loss, which bounds the wait regardless of other tasks. The window grows fourfold
     // with each excused loss (one outside a trial), so a task that keeps crashing its process eventually gets a trial.
-    private long PeriodMs => FirstPeriodMs << (2 * Math.Min(_excused, GrowthsMax));
+    private long TrialWindowMs => FirstTrialWindowMs << (2 * Math.Min(_excusedLosses, PeriodGrowthsMax));
 
-    private bool NeedsTrial => _inARow >= LossesBeforeTrial && TrialMs <= PeriodMs / 2;
+    private bool NeedsTrial => _consecutiveLosses >= LossesBeforeTrial && TrialMs <= TrialWindowMs / 2;
 
     /// <summary>Builds the record from the stored losses of one generation of a task.</summary>
     public static LossRecord Of(WorkflowCells cells, int task, int generation)
@@ -49,35 +49,35 @@ internal sealed class LossRecord
         // Subkey B has the generation in its upper half, and the attempt number in its lower half.
         var ends = cells.OfTask(CellKind.AttemptEnd, task).Where(cell => cell.Key.Subkey.B >> 32 == (ulong)generation)
             .Select(static cell => (Cell: cell, End: CellPayloads.AttemptEnd(cell)))
-            .Where(static one => one.End is { Lost: true, Failure.Code: not (Losses.Stopped or Losses.Unbegun or Losses.Preempted) });
+            .Where(static loss => loss.End is { Lost: true, Failure.Code: not (LossPolicy.Stopped or LossPolicy.NotStarted or LossPolicy.Preempted) });
         // Both sides of a partition may have lost the same attempt.
-        foreach (var (cell, end) in ends.DistinctBy(static one => one.Cell.Key.Subkey.B)) record.Add(cell, end);
+        foreach (var (cell, end) in ends.DistinctBy(static loss => loss.Cell.Key.Subkey.B)) record.Add(cell, end);
         return record;
     }
 
     /// <summary>Returns the longest time that the task must still wait for a trial, or zero if it runs without one.</summary>
-    public TimeSpan WaitLeft(long nowMs) => Left(_lastLossMs + PeriodMs - nowMs, PeriodMs);
+    public TimeSpan WaitLeft(long nowMs) => ClampRemaining(_lastLossMs + TrialWindowMs - nowMs, TrialWindowMs);
 
     /// <summary>
     /// Returns the remaining trial time of an attempt that was claimed at the given time, or zero if it has no trial or has passed it.
     /// </summary>
-    public TimeSpan TrialLeft(long claimedMs, long nowMs) => Left(Math.Min(claimedMs + TrialMs, _lastLossMs + PeriodMs) - nowMs, TrialMs);
+    public TimeSpan TrialLeft(long claimedMs, long nowMs) => ClampRemaining(Math.Min(claimedMs + TrialMs, _lastLossMs + TrialWindowMs) - nowMs, TrialMs);
 
     // The upper bound is needed because a timestamp may come from a clock that was ahead.
-    private TimeSpan Left(long ms, long mostMs) => TimeSpan.FromMilliseconds(NeedsTrial ? Math.Clamp(ms, 0, mostMs) : 0);
+    private TimeSpan ClampRemaining(long ms, long maxMs) => TimeSpan.FromMilliseconds(NeedsTrial ? Math.Clamp(ms, 0, maxMs) : 0);
 
     private void Add(Cell cell, AttemptEndValue end)
     {
         var lostMs = cell.Timestamp.PhysicalMs;
         // An older planner records no duration and runs no trials, so each of its losses counts.
-        var counts = _inARow < LossesBeforeTrial || end.RunMs is not { } runMs || TrialLeft(lostMs - runMs, lostMs) > TimeSpan.Zero;
-        HasFailedTrial = counts && _inARow >= LossesBeforeTrial;
+        var counts = _consecutiveLosses < LossesBeforeTrial || end.RunMs is not { } runMs || TrialLeft(lostMs - runMs, lostMs) > TimeSpan.Zero;
+        HasFailedTrial = counts && _consecutiveLosses >= LossesBeforeTrial;
         // An excused loss starts a new series, as it does for a task that has just caused the crash. Both tasks then need a trial at the
         // same time.
-        _inARow = counts ? _inARow + 1 : 1;
+        _consecutiveLosses = counts ? _consecutiveLosses + 1 : 1;
         _lastLossMs = lostMs;
         _lastRunMs = end.RunMs ?? 0;
-        if (counts) _places.Add((end.Worker, end.Worker.Length > 0 ? NodeId.None : new NodeId(cell.Key.Subkey.C)));
-        else _excused++;
+        if (counts) _lossLocations.Add((end.Worker, end.Worker.Length > 0 ? NodeId.None : new NodeId(cell.Key.Subkey.C)));
+        else _excusedLosses++;
     }
 }

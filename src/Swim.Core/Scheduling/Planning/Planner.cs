@@ -1,5 +1,5 @@
-using Swim.Core.Agreement;
 using Swim.Core.Cells;
+using Swim.Core.Consensus;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Claims;
@@ -53,90 +53,90 @@ namespace Swim.Core.Planning;
 internal sealed class Planner
 {
     // Failure detection takes longer than this. If a younger claim is lost, another node already considered its executor dead.
-    private const long UnbegunMs = 250;
+    private const long NotStartedMs = 250;
 
     // Limits the tasks visited per turn. A visit can write a failure without using a slot, and the log record must stay small.
-    private const int TurnsMax = 1_000;
+    private const int VisitsMax = 1_000;
 
-    private readonly ReplicaCall _call;
+    private readonly TurnContext _turn;
     private readonly CellStore _store;
     private readonly RunWriter _writes;
-    private readonly TaskEnds _ends;
-    private readonly ReplacedResults _replacedResults;
-    private readonly ControlFlow _flow;
-    private readonly Continuations _continuations;
-    private readonly FailureHooks _hooks;
+    private readonly TaskOutcomeWriter _outcomes;
+    private readonly WinnerChangeHandler _winnerChanges;
+    private readonly ControlFlowPlanner _flow;
+    private readonly ContinuationPlanner _continuations;
+    private readonly FailureReporter _failureReporter;
     private readonly MethodPlanner _methods;
 
     public Planner(
-        ReplicaCall call, CellStore store, RunWriter writes, ClockMonitor clock, ReplicationAcks acks, PackLoads loads, Proposer proposer)
+        TurnContext turn, CellStore store, RunWriter writes, ClockMonitor clock, ReplicationAcks acks, ArchiveLoader loads, Proposer proposer)
     {
-        _call = call;
+        _turn = turn;
         _store = store;
         _writes = writes;
-        _ends = new TaskEnds(call, store, writes);
-        Waiting = new WaitingRoom(call, store);
-        var decisions = new Decisions(call, store, writes, proposer, Waiting.Offers);
-        Claims = new ClaimBook(call, store, writes, Waiting.Offers, Waiting.Retries, new FirmClaims(call, proposer, Waiting.Credits));
-        Moves = new ClaimMoves(call, store, writes, Claims);
-        Notes = new NoteCommits(call, store, writes);
-        Majority = new MajorityClaims(call, store, acks, Waiting.Credits, Claims);
-        Voter = new MajorityVoter(call, store, clock);
-        Renewals = new MajorityRenewals(call, writes, Claims, Majority.IsUndurable);
-        Grants = new ClaimGrants(call, store, writes, Waiting, Claims, Majority, _ends, decisions);
-        _replacedResults = new ReplacedResults(call, store, writes, Claims, Majority);
-        _flow = new ControlFlow(call, store, writes, new Agenda(Waiting.Retries, call.Settings.SleepMax), _ends);
-        Commits = new AttemptCommits(call, store, writes, Claims, Majority, _ends, Moves, Notes, _flow, Waiting.Credits.Times, decisions);
-        Keys = new KeyKeeper(store, writes, _flow.Agenda);
-        _continuations = new Continuations(call, store, writes, _flow.Agenda, loads);
-        _hooks = new FailureHooks(store, writes, _flow.Agenda);
-        var handovers = new Handovers(store, writes, proposer, _flow.Agenda, loads);
-        _methods = new MethodPlanner(call, store, writes, proposer, decisions, Waiting.Offers, _flow.Agenda, _ends, handovers);
+        _outcomes = new TaskOutcomeWriter(turn, store, writes);
+        Waiting = new ReadyTaskPipeline(turn, store);
+        var decisions = new DecisionCoordinator(turn, store, writes, proposer, Waiting.Offers);
+        Claims = new ClaimTracker(turn, store, writes, Waiting.Offers, Waiting.Timers, new QuorumClaims(turn, proposer, Waiting.Credits));
+        Relocator = new ClaimRelocator(turn, store, writes, Claims);
+        Notes = new AttemptNotesWriter(turn, store, writes);
+        Majority = new MajorityClaimCoordinator(turn, store, acks, Waiting.Credits, Claims);
+        Voter = new MajorityVoter(turn, store, clock);
+        Renewals = new MajorityLeaseRenewer(turn, writes, Claims, Majority.IsAwaitingDurability);
+        Granter = new ClaimGranter(turn, store, writes, Waiting, Claims, Majority, _outcomes, decisions);
+        _winnerChanges = new WinnerChangeHandler(turn, store, writes, Claims, Majority);
+        _flow = new ControlFlowPlanner(turn, store, writes, new ReplanQueue(Waiting.Timers, turn.Settings.SleepMax), _outcomes);
+        Committer = new AttemptCommitter(turn, store, writes, Claims, Majority, _outcomes, Relocator, Notes, _flow, Waiting.Credits.Durations, decisions);
+        JobKeys = new JobKeyEnforcer(store, writes, _flow.Replans);
+        _continuations = new ContinuationPlanner(turn, store, writes, _flow.Replans, loads);
+        _failureReporter = new FailureReporter(store, writes, _flow.Replans);
+        var handovers = new HandoverCoordinator(store, writes, proposer, _flow.Replans, loads);
+        _methods = new MethodPlanner(turn, store, writes, proposer, decisions, Waiting.Offers, _flow.Replans, _outcomes, handovers);
     }
 
-    public KeyKeeper Keys { get; }
+    public JobKeyEnforcer JobKeys { get; }
 
-    public WaitingRoom Waiting { get; }
+    public ReadyTaskPipeline Waiting { get; }
 
-    public ClaimGrants Grants { get; }
+    public ClaimGranter Granter { get; }
 
-    public ClaimBook Claims { get; }
+    public ClaimTracker Claims { get; }
 
-    public ClaimMoves Moves { get; }
+    public ClaimRelocator Relocator { get; }
 
-    public NoteCommits Notes { get; }
+    public AttemptNotesWriter Notes { get; }
 
-    public MajorityClaims Majority { get; }
+    public MajorityClaimCoordinator Majority { get; }
 
     public MajorityVoter Voter { get; }
 
-    public MajorityRenewals Renewals { get; }
+    public MajorityLeaseRenewer Renewals { get; }
 
-    public AttemptCommits Commits { get; }
+    public AttemptCommitter Committer { get; }
 
     /// <summary>Plans the tasks of a workflow that have changed (see <see cref="RunState.TakeTouched"/>).</summary>
     public void Plan(WorkflowId id)
     {
-        Keys.OnChanged(id);
+        JobKeys.OnChanged(id);
         _continuations.OnChanged(id);
         if (_store.Find(id) is not { } cells)
         {
-            _methods.Forget(id);
-            Waiting.Forget(id);
+            _methods.RemoveRun(id);
+            Waiting.RemoveWorkflow(id);
             return;
         }
 
         // Deriving the workflow's state would use scarce memory, and this turn has no budget left to plan it anyway.
-        if (_store is { Budget.IsSpent: true, Commons.IsTight: true } && !DerivedRun.Of(cells).IsAwake)
+        if (_store is { Budget.IsExhausted: true, Resources.IsMemoryFull: true } && !DerivedRun.Of(cells).HasTaskStates)
         {
-            _flow.Agenda.Soon(id);
+            _flow.Replans.AddNow(id);
             return;
         }
 
         if (cells.Run is null) return;
-        using var holding = cells.TakeInHand();
+        using var scope = cells.BeginWorkScope();
         Waiting.Refresh();
-        foreach (var rival in cells.Rivals) YieldKey(rival);
+        foreach (var conflicting in cells.Rivals) YieldKey(conflicting);
         YieldKey(cells);
         Advance(cells);
     }
@@ -146,66 +146,66 @@ internal sealed class Planner
     {
         if (cells is not { Phase: WorkflowPhase.Active, Run: { } run, SupersededBy: { } holder } || run.Outcome.IsTerminal()) return;
         // A workflow method may have started on other owners, so it yields only if the conflicting run is known to have started.
-        if (run.Method is not null && _store.Find(holder)?.HasFirmEntry != true) return;
-        _call.Outbox.Notify(new KeyYielded(cells.Id, holder));
+        if (run.Method is not null && _store.Find(holder)?.HasCommittedEntry != true) return;
+        _turn.Outbox.Notify(new KeyYielded(cells.Id, holder));
         _writes.WriteStop(cells, StopCause.Cancelled);
         Advance(cells);
     }
 
     private void Advance(WorkflowCells cells)
     {
-        _replacedResults.Answer(cells);
+        _winnerChanges.Apply(cells);
         var run = cells.Run!;
         cells.WasSeenOpen |= !run.Outcome.IsTerminal();
-        _continuations.Follow(cells);
+        _continuations.Reconcile(cells);
         if (!_flow.Prepare(cells, run)) return;
-        if (!_store.Budget.IsSpent) PlanTouchedTasks(cells, run);
-        if (run.Effects is { } book) _flow.Rollbacks.Plan(cells, book);
-        if (_store.Budget.IsSpent) _flow.Agenda.Soon(cells.Id);
+        if (!_store.Budget.IsExhausted) PlanTouchedTasks(cells, run);
+        if (run.Effects is { } effects) _flow.Rollbacks.Plan(cells, effects);
+        if (_store.Budget.IsExhausted) _flow.Replans.AddNow(cells.Id);
         ReportIfFinished(cells, run);
-        if (run.Outcome.IsTerminal()) FollowUp(cells, run);
+        if (run.Outcome.IsTerminal()) OnFinished(cells, run);
         if (_flow.Conclude(cells, run) is { } parent) Advance(parent);
     }
 
-    private void FollowUp(WorkflowCells ended, RunState run)
+    private void OnFinished(WorkflowCells ended, RunState run)
     {
-        Keys.OnEnded(ended);
+        JobKeys.OnFinished(ended);
         _continuations.OnChanged(ended.Id);
-        _hooks.Report(ended, run);
-        if (run.Method is not null) _methods.Forget(ended.Id);
+        _failureReporter.Report(ended, run);
+        if (run.Method is not null) _methods.RemoveRun(ended.Id);
     }
 
     private void PlanTouchedTasks(WorkflowCells cells, RunState run)
     {
-        var hadEnded = run.Rules.HasMainEnded;
+        var hadFinished = run.Rules.HasMainEnded;
         foreach (var index in run.TakeTouched())
         {
             // Planning a task can reopen a finished workflow. Its timeout and its parent must then be checked before anything starts.
-            var isOpenAgain = hadEnded && !run.Rules.HasMainEnded;
-            if (_store.Budget.IsSpent || isOpenAgain) run.Touch(index);
-            else PlanTask(cells, run, run.Definition.Tasks[index], turn: null);
+            var isOpenAgain = hadFinished && !run.Rules.HasMainEnded;
+            if (_store.Budget.IsExhausted || isOpenAgain) run.Touch(index);
+            else PlanTask(cells, run, run.Definition.Tasks[index], dequeued: null);
         }
     }
 
     // `dequeued` is null unless the task has just been taken from the ready queue.
-    private void PlanTask(WorkflowCells cells, RunState run, TaskDefinition task, Turn? turn)
+    private void PlanTask(WorkflowCells cells, RunState run, TaskDefinition task, DequeuedTask? dequeued)
     {
-        if (cells.HasImpossibleStatus(task) || (run.Method is not null && !_methods.Follow(cells, run, task)))
+        if (cells.HasImpossibleStatus(task) || (run.Method is not null && !_methods.AdvanceTask(cells, run, task)))
         {
-            Forget(cells, task.Index);
+            ReleaseTask(cells, task.Index);
             return;
         }
 
         // A handler that returned a workflow has given up its slot and its limits.
-        if (task.Need.IsForWorker && cells.ChildIdOf(task.Index) is not null) Forget(cells, task.Index);
+        if (task.Need.IsForWorker && cells.ChildIdOf(task.Index) is not null) ReleaseTask(cells, task.Index);
 
         // The planner runs control tasks, such as loops and waits, itself. They need no executor.
-        if (_flow.Follow(cells, run, task)) return;
-        if (run[task.Index].IsTerminal() || cells.StatusOf(task.Index) is { State: TaskState.Succeeded }) Forget(cells, task.Index);
-        else if (run.Stops(task)) Cancel(cells, run, task, null);
-        else if (Waiting.Gates.CancellationOf(new TaskRef(cells.Id, task.Index)) is { } why) Cancel(cells, run, task, why);
-        else if (ControlFlow.AwaitPlace(cells, task)) Forget(cells, task.Index);
-        else if (NextAttemptOf(cells, run, task) is { } next) Start(next, turn);
+        if (_flow.TryReconcile(cells, run, task)) return;
+        if (run[task.Index].IsTerminal() || cells.StatusOf(task.Index) is { State: TaskState.Succeeded }) ReleaseTask(cells, task.Index);
+        else if (run.MustStop(task)) Cancel(cells, run, task, null);
+        else if (Waiting.LimitGate.CancellationOf(new TaskRef(cells.Id, task.Index)) is { } reason) Cancel(cells, run, task, reason);
+        else if (ControlFlowPlanner.TryWaitForLoopCapacity(cells, task)) ReleaseTask(cells, task.Index);
+        else if (NextAttemptOf(cells, run, task) is { } next) Start(next, dequeued);
         // At any language level, a task that has lost attempts may be held for a trial run.
         var mayBeHeld = run.Definition.Level >= Scheduling.Level || cells.MayHave(CellKind.AttemptEnd);
         if (mayBeHeld && !task.IsControl) UpdateLimits(cells, run, task);
@@ -214,20 +214,20 @@ internal sealed class Planner
     // An attempt holds its limits from its claim until it finishes. Between two attempts, the task holds none.
     private void UpdateLimits(WorkflowCells cells, RunState run, TaskDefinition task)
     {
-        var (status, self) = (cells.StatusOf(task.Index), new TaskRef(cells.Id, task.Index));
-        if (run[task.Index].IsTerminal()) Waiting.Leave(self);
+        var (status, taskRef) = (cells.StatusOf(task.Index), new TaskRef(cells.Id, task.Index));
+        if (run[task.Index].IsTerminal()) Waiting.Leave(taskRef);
         else if (status is { State: TaskState.Claimed or TaskState.Running }
             && !cells.HasEnded(task.Index, status.Generation, status.Attempt))
-            Waiting.Gates.Hold(cells, task, status.Generation, status.Attempt);
-        else if (!run.IsReady(task)) Waiting.Leave(self);
+            Waiting.LimitGate.OnClaimed(cells, task, status.Generation, status.Attempt);
+        else if (!run.IsReady(task)) Waiting.Leave(taskRef);
     }
 
     /// <summary>Handles a change of the member list, which can change the planners of buckets and the set of voters.</summary>
-    public void OnPlacement()
+    public void OnPlacementChanged()
     {
-        Voter.OnPlacement();
-        Claims.OnPlacement();
-        _continuations.OnPlacement();
+        Voter.OnPlacementChanged();
+        Claims.OnPlacementChanged();
+        _continuations.OnPlacementChanged();
     }
 
     /// <summary>Counts a voter's votes, and returns the workflows to plan again.</summary>
@@ -244,38 +244,38 @@ internal sealed class Planner
     }
 
     /// <summary>Checks claims and leases for timeouts, and returns the workflows to plan again.</summary>
-    public SortedSet<WorkflowId> Tend(Func<WorkflowId, bool> plans)
+    public SortedSet<WorkflowId> OnTick(Func<WorkflowId, bool> plans)
     {
-        var touched = Claims.Tend();
-        touched.UnionWith(Majority.Tend(plans));
-        touched.UnionWith(_replacedResults.Undecided);
-        Renewals.Tend(plans);
-        Voter.Tend();
-        _methods.Tend();
+        var touched = Claims.OnTick();
+        touched.UnionWith(Majority.OnTick(plans));
+        touched.UnionWith(_winnerChanges.Undecided);
+        Renewals.OnTick(plans);
+        Voter.OnTick();
+        _methods.OnTick();
         return touched;
     }
 
     /// <summary>Plans the tasks whose timers are due, and claims queued tasks in order while there are credits.</summary>
-    public void PlaceWaiting(Func<WorkflowId, bool> plans)
+    public void PlanWaitingTasks(Func<WorkflowId, bool> plans)
     {
         Waiting.Refresh();
-        Grants.Oldest.Wake();
-        var step = Waiting.BeginStep();
-        for (var turns = 0; turns < TurnsMax && !_store.Budget.IsSpent; turns++)
+        Granter.LowMemory.Wake();
+        var timerBudget = Waiting.BeginTimerStep();
+        for (var visits = 0; visits < VisitsMax && !_store.Budget.IsExhausted; visits++)
         {
             _methods.Wake();
 
             // Timers go first, up to their budget. Then urgent timers alternate with queued tasks, so that a burst of timers can't starve
             // the queue.
-            var isLong = turns >= step;
-            if (isLong) Waiting.EndStep();
-            var turn = isLong && turns % 2 == 0 ? Waiting.TakeTurn() : null;
-            var due = turn is null ? Waiting.TakeDue(isUrgentOnly: isLong) : null;
-            if (due is null) turn ??= Waiting.TakeTurn();
-            if ((due ?? turn?.Task) is not { } next) return;
-            _store.CutIfWide();
+            var isPastStep = visits >= timerBudget;
+            if (isPastStep) Waiting.EndTimerStep();
+            var dequeued = isPastStep && visits % 2 == 0 ? Waiting.TryDequeue() : null;
+            var due = dequeued is null ? Waiting.TakeDue(isUrgentOnly: isPastStep) : null;
+            if (due is null) dequeued ??= Waiting.TryDequeue();
+            if ((due ?? dequeued?.Task) is not { } next) return;
+            _store.CloseRecordIfLarge();
             if (_store.Find(next.Workflow) is not { } cells) continue;
-            if (plans(next.Workflow) && cells.Run is { } run) Visit(cells, run, next, turn);
+            if (plans(next.Workflow) && cells.Run is { } run) Visit(cells, run, next, dequeued);
             else DerivedRun.Of(cells).TouchAll();
         }
 
@@ -283,58 +283,58 @@ internal sealed class Planner
     }
 
     // Planning the task may finish it, so the rest of the workflow advances afterward.
-    private void Visit(WorkflowCells cells, RunState run, TaskRef next, Turn? turn)
+    private void Visit(WorkflowCells cells, RunState run, TaskRef next, DequeuedTask? dequeued)
     {
-        using var holding = cells.TakeInHand();
+        using var scope = cells.BeginWorkScope();
 
         // A negative task index stands for a timer of the whole workflow. See `ReplanQueue`.
-        if (next.Task == Agenda.Timer && run.Method is { } method) run.Touch(method.Task.Index);
+        if (next.Task == ReplanQueue.MethodTimerIndex && run.Method is { } method) run.Touch(method.Task.Index);
         if (cells.HasLostKey) YieldKey(cells);
 
         // The key may have been cancelled under another planner, and the scan after the takeover may not have reached this workflow.
-        if (KeyKeeper.MayStop(cells)) Keys.OnChanged(cells.Id);
-        if (!Agenda.IsWhole(next) && _flow.Prepare(cells, run)) PlanTask(cells, run, run.Definition.Tasks[next.Task], turn);
-        else if (!Agenda.IsWhole(next)) run.Touch(next.Task);
+        if (JobKeyEnforcer.MayStop(cells)) JobKeys.OnChanged(cells.Id);
+        if (!ReplanQueue.IsWholeWorkflow(next) && _flow.Prepare(cells, run)) PlanTask(cells, run, run.Definition.Tasks[next.Task], dequeued);
+        else if (!ReplanQueue.IsWholeWorkflow(next)) run.Touch(next.Task);
         Advance(cells);
     }
 
-    private void Start(NextAttempt next, Turn? turn)
+    private void Start(NextAttempt next, DequeuedTask? dequeued)
     {
         if (next.Task.IsControl)
         {
-            if (Grants.TryHold(next.Cells, next.Task)) return;
-            Grants.Oldest.OnStart(next);
+            if (Granter.TryHold(next.Cells, next.Task)) return;
+            Granter.LowMemory.OnStart(next);
             _flow.Begin(next.Cells, next.Task, next.Generation);
         }
-        else if (turn is null) Grants.Enqueue(next);
-        else Grants.Claim(next, turn);
+        else if (dequeued is null) Granter.Enqueue(next);
+        else Granter.Claim(next, dequeued);
     }
 
-    private void Forget(WorkflowCells cells, int task)
+    private void ReleaseTask(WorkflowCells cells, int task)
     {
         Waiting.Leave(new TaskRef(cells.Id, task));
-        Claims.Forget(cells.Id, task);
-        if (cells.Definition!.Consistency == WorkflowConsistency.Majority) Majority.Forget(cells.Id, task);
+        Claims.UntrackTask(cells.Id, task);
+        if (cells.Definition!.Consistency == WorkflowConsistency.Majority) Majority.RemoveTask(cells.Id, task);
     }
 
     private void ReportIfFinished(WorkflowCells cells, RunState run)
     {
-        Waiting.Backlog.Follow(cells, run);
+        Waiting.Backlog.Update(cells, run);
         var wasOpen = cells.WasSeenOpen;
         cells.WasSeenOpen = !run.Outcome.IsTerminal();
         if (!wasOpen || cells.WasSeenOpen) return;
-        if (EndOf(cells, run) is { } notice) _call.Outbox.Notify(notice);
-        if (cells.Lineage is null) Spans.OfWorkflow(_call, cells, run);
+        if (FinishedNoticeOf(cells, run) is { } notice) _turn.Outbox.Notify(notice);
+        if (cells.Lineage is null) SpanReporter.ReportWorkflow(_turn, cells, run);
         if (run.Method is not null) _methods.ReportLeftoverSignals(cells);
     }
 
-    private Notice? EndOf(WorkflowCells cells, RunState run)
+    private Notice? FinishedNoticeOf(WorkflowCells cells, RunState run)
     {
-        var took = TimeSpan.FromMilliseconds(Math.Max(0, _call.Now.WallMs - cells.Created.PhysicalMs));
+        var duration = TimeSpan.FromMilliseconds(Math.Max(0, _turn.Now.WallMs - cells.Created.PhysicalMs));
         if (cells.Lineage is not { } lineage)
-            return new WorkflowEnded(cells.Id, run.Outcome) { Stages = run.Definition.Layers, Took = took };
+            return new WorkflowEnded(cells.Id, run.Outcome) { Stages = run.Definition.Layers, Took = duration };
         return run.Definition.Group?.Kind == GroupKind.Stage
-            ? new StageEnded(cells.Parent!.Definition!.WrittenIdOf(lineage.Task), took)
+            ? new StageEnded(cells.Parent!.Definition!.WrittenIdOf(lineage.Task), duration)
             : null;
     }
 
@@ -347,9 +347,9 @@ internal sealed class Planner
         var generation = status?.Generation ?? 0;
         return run[task.Index] switch
         {
-            TaskState.Pending => _flow.Allows(cells, task, generation) ? new NextAttempt(cells, task, generation, 1) : null,
+            TaskState.Pending => _flow.EvaluateCondition(cells, task, generation) ? new NextAttempt(cells, task, generation, 1) : null,
             TaskState.RetryWait => RetryAfter(RetryWaitOf(cells, task, status!), cells, task, status!),
-            _ => WatchClaim(cells, task, status!),
+            _ => CheckClaim(cells, task, status!),
         };
     }
 
@@ -358,42 +358,42 @@ internal sealed class Planner
         var longestMs = (long)(status.Attempt == 0 ? task.Flow.Every : task.Retry.MaxBackoff).TotalMilliseconds;
         // A handler or an operator may have requested more than the maximum backoff, which can even be zero.
         if ((task.Need.IsForHandler && status.Detail.Failure.Retryable) || cells.Root?.MayHave(CellKind.Intervention) == true)
-            longestMs = Math.Max(longestMs, (long)_call.Settings.SleepMax.TotalMilliseconds);
-        return TimeSpan.FromMilliseconds(Math.Clamp(status.Detail.RetryAtUnixMs - _call.Now.WallMs, 0, longestMs));
+            longestMs = Math.Max(longestMs, (long)_turn.Settings.SleepMax.TotalMilliseconds);
+        return TimeSpan.FromMilliseconds(Math.Clamp(status.Detail.RetryAtUnixMs - _turn.Now.WallMs, 0, longestMs));
     }
 
-    private NextAttempt? RetryAfter(TimeSpan pause, WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    private NextAttempt? RetryAfter(TimeSpan delay, WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
-        if (pause <= TimeSpan.Zero) return new NextAttempt(cells, task, status.Generation, status.Attempt + 1);
-        Grants.Pause(cells, task, pause);
+        if (delay <= TimeSpan.Zero) return new NextAttempt(cells, task, status.Generation, status.Attempt + 1);
+        Granter.Defer(cells, task, delay);
         return null;
     }
 
     // Monitors a stored claim, which may be another planner's. Returns the next attempt if the claim was lost or handed back.
-    private NextAttempt? WatchClaim(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    private NextAttempt? CheckClaim(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         if (cells.HasEnded(task.Index, status.Generation, status.Attempt)) return FailOrRetryLost(cells, task, status);
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
-        var claim = Claims.Watch(attempt, status);
-        if (!claim.HandedBack) return Claims.IsLost(claim) ? Lose(cells, task, status, claim) : null;
+        var claim = Claims.Track(attempt, status);
+        if (!claim.HandedBack) return Claims.IsLost(claim) ? OnClaimLost(cells, task, status, claim) : null;
         // The attempt never started, so it gets another slot under the same number.
-        if (Claims.Find(attempt)?.Ballot is not null) Majority.NoteEnded(attempt);
+        if (Claims.Find(attempt)?.Ballot is not null) Majority.RecordEnded(attempt);
         return new NextAttempt(cells, task, status.Generation, status.Attempt);
     }
 
-    private NextAttempt? Lose(WorkflowCells cells, TaskDefinition task, TaskStatus status, ClaimWatch claim)
+    private NextAttempt? OnClaimLost(WorkflowCells cells, TaskDefinition task, TaskStatus status, TrackedClaim claim)
     {
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
-        var isUndispatched = Majority.IsUndurable(attempt);
+        var isUndispatched = Majority.IsAwaitingDurability(attempt);
         // A restart proves that the executor's built-in tools have stopped. Being declared dead doesn't.
-        var hasEnded = !task.Need.IsForWorker && _call.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch;
-        if (claim.Ballot is not null && (isUndispatched || hasEnded)) Majority.NoteEnded(attempt);
-        var isUnbegun = isUndispatched || (status.State == TaskState.Claimed && _call.Now.WallMs - status.Timestamp.PhysicalMs < UnbegunMs);
-        var (code, message) = _call.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch) ? (Losses.Stopped, "The executor was stopped.")
-            : Claims.IsOfFormerCluster(claim) ? (Losses.Stopped, "The executor was a member of the cluster before the restore.")
-            : isUnbegun ? (Losses.Unbegun, "The executor was taken for lost before it can have begun.")
+        var hasEnded = !task.Need.IsForWorker && _turn.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch;
+        if (claim.Ballot is not null && (isUndispatched || hasEnded)) Majority.RecordEnded(attempt);
+        var neverStarted = isUndispatched || (status.State == TaskState.Claimed && _turn.Now.WallMs - status.Timestamp.PhysicalMs < NotStartedMs);
+        var (code, message) = _turn.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch) ? (LossPolicy.Stopped, "The executor was stopped.")
+            : Claims.IsFromBeforeRestore(claim) ? (LossPolicy.Stopped, "The executor was a member of the cluster before the restore.")
+            : neverStarted ? (LossPolicy.NotStarted, "The executor was taken for lost before it can have begun.")
             : ("LOST", "The executor was lost.");
-        _ends.Lose(cells.Id, task.Index, status, claim.Executor, new AttemptEndValue(true, new TaskFailure(code, message, true)));
+        _outcomes.RecordLoss(cells.Id, task.Index, status, claim.Executor, new AttemptEndValue(true, new TaskFailure(code, message, true)));
         return FailOrRetryLost(cells, task, status);
     }
 
@@ -405,10 +405,10 @@ internal sealed class Planner
                 cells.HasEnded(task.Index, status.Generation, status.Attempt),
                 "a lost attempt is recorded before its task fails or is retried");
         }
-        Claims.Forget(cells.Id, task.Index);
-        if (task.AtMostOnce) _ends.Fail(cells.Id, task.Index, status, "LOST", "The executor was lost, and the task may run at most once.");
-        else if (Losses.WhyPoisoned(cells, task, status.Generation) is { } why)
-            _ends.Fail(cells.Id, task.Index, status, Losses.Poisoned, why);
+        Claims.UntrackTask(cells.Id, task.Index);
+        if (task.AtMostOnce) _outcomes.Fail(cells.Id, task.Index, status, "LOST", "The executor was lost, and the task may run at most once.");
+        else if (LossPolicy.FindPoisonReason(cells, task, status.Generation) is { } reason)
+            _outcomes.Fail(cells.Id, task.Index, status, LossPolicy.Poisoned, reason);
         else return RetryLost(cells, task, status);
         return null;
     }
@@ -416,44 +416,44 @@ internal sealed class Planner
     private NextAttempt? RetryLost(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         if (Assertions.Enabled) Assertions.Check(!task.AtMostOnce, "a task that runs at most once is not retried after a loss");
-        var pause = Losses.PauseOf(cells, task, status.Generation);
+        var delay = LossPolicy.RetryDelayOf(cells, task, status.Generation);
         // The next attempt may wait long for votes or a slot, and the task must not appear to be running meanwhile.
         if (cells.Level >= Scheduling.Level || cells.Definition!.Consistency == WorkflowConsistency.Majority)
         {
-            var (stamp, dueMs) = (_writes.Tick(), _call.Now.WallMs + (long)pause.TotalMilliseconds);
+            var (timestamp, dueMs) = (_writes.NextTimestamp(), _turn.Now.WallMs + (long)delay.TotalMilliseconds);
             var detail = TaskStatusDetail.Empty with { Executor = status.Detail.Executor, RetryAtUnixMs = dueMs };
-            var waits = status with { State = TaskState.RetryWait, Timestamp = stamp, Node = _call.Self, Detail = detail };
-            if (status.State is TaskState.Claimed or TaskState.Running) _writes.WriteStatus(cells.Id, task.Index, stamp, waits);
+            var retryWait = status with { State = TaskState.RetryWait, Timestamp = timestamp, Node = _turn.Self, Detail = detail };
+            if (status.State is TaskState.Claimed or TaskState.Running) _writes.WriteStatus(cells.Id, task.Index, timestamp, retryWait);
             // A job that is waiting to retry is superseded if another job has replaced it in the meantime.
-            Keys.OnChanged(cells.Id);
-            if (cells.HasReusableKey && cells.Run!.Stops(task)) return null;
+            JobKeys.OnChanged(cells.Id);
+            if (cells.HasReusableKey && cells.Run!.MustStop(task)) return null;
         }
 
-        return RetryAfter(pause, cells, task, status);
+        return RetryAfter(delay, cells, task, status);
     }
 
     // The reason is null if the whole workflow is cancelled. A running attempt is first asked to stop, and the task is cancelled when it
     // has stopped.
-    private void Cancel(WorkflowCells cells, RunState run, TaskDefinition task, TaskFailure? why)
+    private void Cancel(WorkflowCells cells, RunState run, TaskDefinition task, TaskFailure? reason)
     {
         var status = cells.StatusOf(task.Index);
         if (run[task.Index] is TaskState.Pending or TaskState.RetryWait)
         {
-            Forget(cells, task.Index);
-            _ends.Cancel(cells, task.Index, status, why);
+            ReleaseTask(cells, task.Index);
+            _outcomes.Cancel(cells, task.Index, status, reason);
             return;
         }
 
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status!);
-        var claim = Claims.Watch(attempt, status!);
+        var claim = Claims.Track(attempt, status!);
         if (claim.HandedBack || Claims.IsLost(claim) || cells.HasEnded(task.Index, status!.Generation, status.Attempt))
         {
-            _ends.Cancel(cells, task.Index, status, why);
-            Claims.Forget(cells.Id, task.Index);
+            _outcomes.Cancel(cells, task.Index, status, reason);
+            Claims.UntrackTask(cells.Id, task.Index);
         }
         else if (!claim.StopSent)
         {
-            (claim.StopSent, claim.Cancellation, claim.SentTicks) = (true, why, _call.Now.Ticks);
+            (claim.StopSent, claim.Cancellation, claim.SentTicks) = (true, reason, _turn.Now.Ticks);
             Claims.SendStop(attempt, claim);
         }
     }

@@ -9,7 +9,7 @@ namespace Swim.Core.Planning;
 /// Routes messages from executors, voters and other planners to the planner's components. Reports about attempts are stored only if this
 /// node may commit them, and executors resend them otherwise.
 /// </summary>
-internal sealed class PlannerInbox(ReplicaCall call, Planner planner, Duties duties, DuePlans due)
+internal sealed class PlannerInbox(TurnContext turn, Planner planner, PlannerRole role, PlanningWorklist worklist)
 {
     /// <summary>
     /// Handles a message, or ignores it if it is unrelated. Returns the workflows with new progress reports, which aren't stored in cells.
@@ -18,30 +18,30 @@ internal sealed class PlannerInbox(ReplicaCall call, Planner planner, Duties dut
     {
         switch (message)
         {
-            case AttemptEnded ended when Commits(ended.Attempt):
+            case AttemptEnded ended when MayCommit(ended.Attempt):
                 // A success that can't be stored yet isn't acknowledged, but its attempt no longer needs its limits.
-                if (planner.Commits.Commit(from, ended))
-                    call.Send(from, new AttemptEndedAck(ended.Attempt) { AwaitsHandler = planner.Commits.AwaitsHandler(ended) });
-                else if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) planner.Waiting.Gates.Vacate(ended.Attempt);
+                if (planner.Committer.Commit(from, ended))
+                    turn.Send(from, new AttemptEndedAck(ended.Attempt) { AwaitsHandler = planner.Committer.AwaitsHandler(ended) });
+                else if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) planner.Waiting.LimitGate.ReleaseLimitsEarly(ended.Attempt);
                 break;
             case AttemptsRunning running:
-                planner.Claims.OnRunning(from, running with { Attempts = [.. running.Attempts.Where(Commits)] });
+                planner.Claims.OnRunning(from, running with { Attempts = [.. running.Attempts.Where(MayCommit)] });
                 break;
             case AttemptsHeld held:
                 return OnHeld(from, held);
-            case AttemptHandedBack back:
-                if (Commits(back.Attempt)) planner.Commits.OnHandedBack(back.Attempt);
-                planner.Claims.OnHandedBack(back.Attempt);
-                due.Add(back.Attempt.Workflow);
+            case AttemptHandedBack handedBack:
+                if (MayCommit(handedBack.Attempt)) planner.Committer.OnHandedBack(handedBack.Attempt);
+                planner.Claims.OnHandedBack(handedBack.Attempt);
+                worklist.Add(handedBack.Attempt.Workflow);
                 break;
             case AttemptNotes notes:
-                if (Commits(notes.Attempt)) planner.Notes.OnNotes(from, notes);
+                if (MayCommit(notes.Attempt)) planner.Notes.OnNotes(from, notes);
                 break;
-            case MajorityAsk ask:
-                planner.Voter.OnAsk(from, ask);
+            case MajorityAsk request:
+                planner.Voter.OnRequest(from, request);
                 break;
             case MajorityVotes votes:
-                due.Add(planner.OnVotes(from, votes));
+                worklist.Add(planner.OnVotes(from, votes));
                 break;
             default:
                 planner.Waiting.OnMessage(from, message);
@@ -51,14 +51,14 @@ internal sealed class PlannerInbox(ReplicaCall call, Planner planner, Duties dut
         return [];
     }
 
-    private bool Commits(AttemptId attempt) => duties.Commits(attempt.Workflow);
+    private bool MayCommit(AttemptId attempt) => role.MayCommit(attempt.Workflow);
 
     private SortedSet<WorkflowId> OnHeld(NodeId from, AttemptsHeld held)
     {
         var progressed = new SortedSet<WorkflowId>();
-        foreach (var one in held.Attempts)
+        foreach (var entry in held.Attempts)
         {
-            if (Commits(one.Attempt) && planner.Moves.OnHeld(from, held.ExecutorEpoch, one)) progressed.Add(one.Attempt.Workflow);
+            if (MayCommit(entry.Attempt) && planner.Relocator.OnHeld(from, held.ExecutorEpoch, entry)) progressed.Add(entry.Attempt.Workflow);
         }
 
         return progressed;

@@ -17,31 +17,31 @@ namespace Swim.Core.Planning;
 /// Writes the cells of workflows and their tasks: submissions, children, statuses, results and stops. The planner and the command handlers
 /// use it, so that each kind of cell is written in one way.
 /// </summary>
-internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(call, store)
+internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(turn, store)
 {
     /// <summary>Writes a task's status, and notifies the host.</summary>
-    public Dot WriteStatus(WorkflowId workflow, int task, HlcTimestamp stamp, TaskStatus status)
+    public Dot WriteStatus(WorkflowId workflow, int task, HlcTimestamp timestamp, TaskStatus status)
     {
         // The caller reports a claim itself, because that notice includes how long the task waited.
         if (status is { State: not TaskState.Claimed, Detail: var detail })
-            Call.Outbox.Notify(
-                new TaskMoved(workflow, Store.NameOf(workflow, task), status.Attempt, status.State, detail.Executor, detail.Failure.Code));
-        return Write(stamp, new CellKey(workflow, CellKind.Status, new Subkey((ulong)task)), CellPayloads.Encode(status));
+            Turn.Outbox.Notify(
+                new TaskMoved(workflow, Store.TaskNameOf(workflow, task), status.Attempt, status.State, detail.Executor, detail.Failure.Code));
+        return Write(timestamp, new CellKey(workflow, CellKind.Status, new Subkey((ulong)task)), CellPayloads.Encode(status));
     }
 
     /// <summary>Writes a submission. The definition cell comes last, so a replica that has it usually has the other cells too.</summary>
     public void WriteDefinition(SubmitCommand submit)
     {
-        var (definition, input) = (WriteParts(submit.Id, submit.Definition), WriteParts(submit.Id, submit.Input));
+        var (definition, input) = (WriteChunks(submit.Id, submit.Definition), WriteChunks(submit.Id, submit.Input));
         if (submit.Zone is { } zone) Write(new CellKey(submit.Id, CellKind.RunZone, default), CellPayloads.Write(zone.Write));
         if (CanonicalWorkflow.LevelOf(submit.Definition.Span) > 0)
-            Write(new CellKey(submit.Id, CellKind.Plan, default), CellPayloads.Encode(WriteParts(submit.Id, submit.Plan)));
+            Write(new CellKey(submit.Id, CellKind.Plan, default), CellPayloads.Encode(WriteChunks(submit.Id, submit.Plan)));
         WritePrincipal(submit.Id, CellKind.Submitter, submit.By);
         if (submit.Trace.Length > 0) Write(new CellKey(submit.Id, CellKind.Trace, default), Encoding.UTF8.GetBytes(submit.Trace));
         var value = new DefinitionValue(submit.Namespace, submit.Key, submit.Ack, definition, input)
         {
             Voters = VotersOf(submit),
-            Terms = submit.Terms,
+            Options = submit.Options,
         };
         Write(new CellKey(submit.Id, CellKind.Definition, default), CellPayloads.Encode(value));
     }
@@ -55,7 +55,7 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     /// <summary>Writes a child workflow, with the namespace, acknowledgment level and voters of its parent.</summary>
     public void WriteChild(WorkflowId id, DefinitionValue parent, byte[] definition, byte[] input, byte[] lineage)
     {
-        var value = parent with { Key = "", Terms = null, Definition = WriteParts(id, definition), Input = WriteParts(id, input) };
+        var value = parent with { Key = "", Options = null, Definition = WriteChunks(id, definition), Input = WriteChunks(id, input) };
         Write(new CellKey(id, CellKind.Lineage, default), lineage);
         Write(new CellKey(id, CellKind.Plan, default), CellPayloads.Encode(Blob.Of(default)));
         Write(new CellKey(id, CellKind.Definition, default), CellPayloads.Encode(value));
@@ -66,13 +66,13 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     /// workflow's children or their tombstones may still be stored. This method may close the open log record, so call it before
     /// <see cref="WriteChild"/> and before writing any cell that refers to the child.
     /// </summary>
-    public void DropEarlierUse(WorkflowId child)
+    public void DropPreviousChild(WorkflowId child)
     {
         if (Store.Find(Buckets.BucketOf(child.Place)) is not { } bucket) return;
-        if (bucket.Find(child) is { } held && EarlierChildren.Has(Call, held)) EarlierChildren.SetAside(Call, Store, [held]);
+        if (bucket.Find(child) is { } existing && EarlierUseChildren.IsFromEarlierUse(Turn, existing)) EarlierUseChildren.Quarantine(Turn, Store, [existing]);
         // A log replay reads the archive entry first, so the log must record that a tombstone in the archive no longer applies. Timestamps
         // aren't compared, because restamping can make such a tombstone newer than the workflow.
-        if (bucket.MustLoad(child.Place) || bucket.Forgotten.Find(child) is not null) Store.DropOutlived(bucket.Number, [child]);
+        if (bucket.MustLoad(child.Place) || bucket.Tombstones.Find(child) is not null) Store.DropReusedTombstones(bucket.Number, [child]);
     }
 
     /// <summary>
@@ -88,22 +88,22 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     }
 
     /// <summary>Cancels a workflow method without running its cleanup code.</summary>
-    public void WriteForce(WorkflowCells run) =>
-        Write(new CellKey(run.Id, CellKind.ForcedCancel, Forks.KeyOfForce(run)), CellPayloads.Empty);
+    public void WriteForcedCancel(WorkflowCells run) =>
+        Write(new CellKey(run.Id, CellKind.ForcedCancel, Forks.ForcedCancelKeyOf(run)), CellPayloads.Empty);
 
     /// <summary>Records which results of other tasks an attempt received, in the same log record as its claim.</summary>
-    public void WriteInputs(AttemptId attempt, NodeId executor, IReadOnlyList<TaskInput> given)
+    public void WriteInputs(AttemptId attempt, NodeId executor, IReadOnlyList<TaskInput> inputs)
     {
-        if (given.Count == 0 || Store.Find(attempt.Workflow)?.Definition?.Tasks[attempt.Task].MayBeGiven(given.Count) == false) return;
+        if (inputs.Count == 0 || Store.Find(attempt.Workflow)?.Definition?.Tasks[attempt.Task].IsValidInputCount(inputs.Count) == false) return;
         var key = RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
-        Write(new CellKey(attempt.Workflow, CellKind.Inputs, key), RunPayloads.Encode(new InputsValue(executor, given)));
+        Write(new CellKey(attempt.Workflow, CellKind.Inputs, key), RunPayloads.Encode(new InputsValue(executor, inputs)));
     }
 
     /// <summary>Records in the history that an attempt succeeded without finishing its task.</summary>
-    public void WritePassed(WorkflowId workflow, int task, TaskStatus attempt, string why)
+    public void WritePassed(WorkflowId workflow, int task, TaskStatus attempt, string reason)
     {
         var key = CellPayloads.AttemptEndKey(task, attempt.Generation, attempt.Attempt, attempt.Detail.Executor);
-        Write(new CellKey(workflow, CellKind.AttemptPassed, key), Note.Encode(why));
+        Write(new CellKey(workflow, CellKind.AttemptPassed, key), NotePayload.Encode(reason));
     }
 
     /// <summary>Copies the recorded inputs of a result to a later generation.</summary>
@@ -117,32 +117,32 @@ internal sealed class RunWriter(ReplicaCall call, CellStore store) : CellWriter(
     /// <summary>Writes a result and the SUCCEEDED status that refers to it.</summary>
     public void WriteSuccess(WorkflowId workflow, int task, ResultValue result, ReadOnlyMemory<byte> json, TaskStatusDetail detail)
     {
-        var stamp = Tick();
-        detail = detail with { Executor = result.Executor, Result = WriteResult(workflow, task, stamp, result, json) };
-        var status = new TaskStatus(result.Generation, TaskState.Succeeded, result.Attempt, stamp, Call.Self, detail);
-        WriteStatus(workflow, task, stamp, status);
+        var timestamp = NextTimestamp();
+        detail = detail with { Executor = result.Executor, Result = WriteResult(workflow, task, timestamp, result, json) };
+        var status = new TaskStatus(result.Generation, TaskState.Succeeded, result.Attempt, timestamp, Turn.Self, detail);
+        WriteStatus(workflow, task, timestamp, status);
     }
 
     // The voters are fixed at submission, and don't change when the bucket gets new owners.
     private NodeId[] VotersOf(SubmitCommand submit) => CanonicalWorkflow.IsMajority(submit.Definition.Span)
-        ? [.. Call.Placement.Map.HomeOwners(Buckets.BucketOf(submit.Id.Place)).ToArray().Take(DefinitionValue.VotersMax).Order()]
+        ? [.. Turn.Placement.Map.HomeOwners(Buckets.BucketOf(submit.Id.Place)).ToArray().Take(DefinitionValue.VotersMax).Order()]
         : [];
 
     /// <summary>
     /// Writes a result after its chunks, and returns its dot (the unique ID of the write). The caller writes the status that refers to it
     /// with the same timestamp, so that results and statuses have the same order.
     /// </summary>
-    public Dot WriteResult(WorkflowId workflow, int task, HlcTimestamp stamp, ResultValue result, ReadOnlyMemory<byte> json)
+    public Dot WriteResult(WorkflowId workflow, int task, HlcTimestamp timestamp, ResultValue result, ReadOnlyMemory<byte> json)
     {
-        if (json.Length > Blob.InlineBytesMax) WriteParts(workflow, json);
+        if (json.Length > Blob.InlineBytesMax) WriteChunks(workflow, json);
         var payload = RunPayloads.Encode(result);
-        return Store.Write(Call.Self, stamp, CellOf, Buckets.BucketOf(workflow.Place));
+        return Store.Write(Turn.Self, timestamp, CellOf, Buckets.BucketOf(workflow.Place));
 
-        Cell CellOf(Dot dot) => new(new(workflow, CellKind.Result, CellPayloads.ResultKey(task, dot)), stamp, Call.Self, dot, payload);
+        Cell CellOf(Dot dot) => new(new(workflow, CellKind.Result, CellPayloads.ResultKey(task, dot)), timestamp, Turn.Self, dot, payload);
     }
 
     /// <summary>Writes a value as chunks if it is too large for one cell.</summary>
-    public Blob WriteParts(WorkflowId workflow, ReadOnlyMemory<byte> bytes)
+    public Blob WriteChunks(WorkflowId workflow, ReadOnlyMemory<byte> bytes)
     {
         var blob = Blob.Of(bytes);
         for (var part = 0; part < blob.ChunkCount; part++)

@@ -11,7 +11,7 @@ namespace Swim.Core.Planning;
 /// <param name="Checkpoint">The JSON that an earlier attempt saved, or empty if there is none.</param>
 public sealed record WorkerTerms(long Group, string Capabilities, string Namespace, string Trace, ReadOnlyMemory<byte> Checkpoint)
 {
-    /// <summary>The headers of the top-level workflow, as in <see cref="JobTerms.Headers"/>.</summary>
+    /// <summary>The headers of the top-level workflow, as in <see cref="SubmissionOptions.Headers"/>.</summary>
     internal ReadOnlyMemory<byte> Headers { get; init; }
 
     /// <summary>The request for a workflow method's next decision, or null for a handler.</summary>

@@ -30,7 +30,7 @@ public sealed class PoolDirectory
             : new PoolDirectory(Catalogs.SetItem(node, catalog));
 
     /// <summary>Returns a directory without the catalogs of members that have restarted or left.</summary>
-    internal PoolDirectory Within(Placement placement) => new(Catalogs.RemoveRange(
+    internal PoolDirectory WithoutDepartedMembers(Placement placement) => new(Catalogs.RemoveRange(
         Catalogs.Where(entry => placement.EpochOf(entry.Key) > entry.Value.Epoch || placement.HasLeft(entry.Key))
             .Select(entry => entry.Key)));
 
@@ -38,14 +38,14 @@ public sealed class PoolDirectory
     internal bool IsInProcess(NodeId node, ulong epoch, TaskNeed need)
     {
         if (!Catalogs.TryGetValue(node, out var catalog) || catalog.Epoch != epoch) return false;
-        var isMet = false;
-        for (var at = 0; at < catalog.Groups.Count; at++)
+        var isServed = false;
+        for (var index = 0; index < catalog.Groups.Count; index++)
         {
-            if (!catalog.Groups[at].Meets(need)) continue;
-            if (!catalog.Groups[at].IsInProcess) return false;
-            isMet = true;
+            if (!catalog.Groups[index].Meets(need)) continue;
+            if (!catalog.Groups[index].IsInProcess) return false;
+            isServed = true;
         }
 
-        return isMet;
+        return isServed;
     }
 }

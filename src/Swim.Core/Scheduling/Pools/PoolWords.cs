@@ -18,21 +18,21 @@ public static class PoolWords
     public static string? Missing(TaskNeed need, IEnumerable<WorkerGroup> groups)
     {
         if (groups.Any(group => group.Slots > 0 && group.Meets(need))) return null;
-        var present = groups.Where(static group => group.Workers > 0).ToList();
-        var ofPool = present.FindAll(group => group.Pool == need.Pool);
-        if (ofPool.Count == 0 && WorkerTool.IsMcp(need.Pool))
+        var connected = groups.Where(static group => group.Workers > 0).ToList();
+        var poolGroups = connected.FindAll(group => group.Pool == need.Pool);
+        if (poolGroups.Count == 0 && WorkerTool.IsMcp(need.Pool))
             return $"The MCP server '{ServerOf(need.Pool)}' is not connected. It may be starting; see the log of its node.";
-        if (ofPool.Count == 0)
+        if (poolGroups.Count == 0)
         {
-            var meant = NearestName.Suggest(need.Pool, present.Select(static group => group.Pool).Distinct());
-            return $"No worker serves the pool '{need.Pool}'.{(meant.Length > 0 ? meant : ToolCatalog.Suggest(need.Tool))}";
+            var suggestion = NearestName.Suggest(need.Pool, connected.Select(static group => group.Pool).Distinct());
+            return $"No worker serves the pool '{need.Pool}'.{(suggestion.Length > 0 ? suggestion : ToolCatalog.Suggest(need.Tool))}";
         }
 
-        var ofTool = ofPool.FindAll(group => group.Has(need.Tool));
-        if (ofTool.Count == 0) return Unknown(need, ofPool.SelectMany(static group => group.Tools));
-        return ofTool.Exists(group => group.Meets(need))
+        var toolGroups = poolGroups.FindAll(group => group.Has(need.Tool));
+        if (toolGroups.Count == 0) return Unknown(need, poolGroups.SelectMany(static group => group.Tools));
+        return toolGroups.Exists(group => group.Meets(need))
             ? $"All workers of {need.Tool} are stopping or do not answer."
-            : Lacking(need, ofTool);
+            : DescribeMissingCapability(need, toolGroups);
     }
 
     /// <summary>Returns a message that says that the pool has <paramref name="tools"/>, but not the required handler.</summary>
@@ -43,10 +43,10 @@ public static class PoolWords
     {
         var prefix = need.Pool + ":";
         var names = tools.Select(tool => tool.Split(':')[^1]).Distinct().Order(StringComparer.Ordinal).ToList();
-        var wrong = need.Tool[prefix.Length..];
-        var known = string.Join(", ", names.Take(NamedMax)) + (names.Count > NamedMax ? $" and {names.Count - NamedMax} more" : "");
-        var meant = NearestName.Of(wrong, names) is { } nearest ? prefix + nearest : "";
-        return new Wording($"No worker of the pool '{need.Pool}' has the task '{wrong}'; they have {known}.", meant);
+        var missingName = need.Tool[prefix.Length..];
+        var available = string.Join(", ", names.Take(NamedMax)) + (names.Count > NamedMax ? $" and {names.Count - NamedMax} more" : "");
+        var suggestion = NearestName.Of(missingName, names) is { } nearest ? prefix + nearest : "";
+        return new Wording($"No worker of the pool '{need.Pool}' has the task '{missingName}'; they have {available}.", suggestion);
     }
 
     /// <summary>Returns a message that says that the required MCP server isn't among <paramref name="pools"/>.</summary>
@@ -56,17 +56,17 @@ public static class PoolWords
     public static Wording NoSuchServer(TaskNeed need, IEnumerable<string> pools)
     {
         var servers = pools.Where(WorkerTool.IsMcp).Select(ServerOf).Order(StringComparer.Ordinal).ToList();
-        var known = servers.Count == 0 ? ": start one with --mcp-servers" : $"; they have {string.Join(", ", servers.Take(NamedMax))}";
-        return $"No reachable node has the MCP server '{ServerOf(need.Pool)}'{known}." + Wording.Near(ServerOf(need.Pool), servers);
+        var available = servers.Count == 0 ? ": start one with --mcp-servers" : $"; they have {string.Join(", ", servers.Take(NamedMax))}";
+        return $"No reachable node has the MCP server '{ServerOf(need.Pool)}'{available}." + Wording.Near(ServerOf(need.Pool), servers);
     }
 
     private static string ServerOf(string pool) => pool[WorkerTool.McpPrefix.Length..];
 
-    private static string Lacking(TaskNeed need, List<WorkerGroup> groups)
+    private static string DescribeMissingCapability(TaskNeed need, List<WorkerGroup> groups)
     {
         var offered = groups.SelectMany(static group => group.Capabilities).Distinct().ToList();
-        return need.CapabilityList().Except(offered).FirstOrDefault() is { } lacking
-            ? $"No worker of {need.Tool} has the capability '{lacking}'.{NearestName.Suggest(lacking, offered)}"
+        return need.CapabilityList().Except(offered).FirstOrDefault() is { } missing
+            ? $"No worker of {need.Tool} has the capability '{missing}'.{NearestName.Suggest(missing, offered)}"
             : $"No worker of {need.Tool} has all of these capabilities: {string.Join(", ", need.CapabilityList())}.";
     }
 }

@@ -53,9 +53,9 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
     internal bool Meets(string tool, string capabilities)
     {
         if (!Has(tool)) return false;
-        foreach (var word in capabilities.AsSpan().Split(' '))
+        foreach (var range in capabilities.AsSpan().Split(' '))
         {
-            if (capabilities.Length > 0 && !Capabilities.Contains(capabilities[word])) return false;
+            if (capabilities.Length > 0 && !Capabilities.Contains(capabilities[range])) return false;
         }
 
         return true;

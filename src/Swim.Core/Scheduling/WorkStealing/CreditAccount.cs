@@ -2,7 +2,7 @@ using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
-namespace Swim.Core.Planning.Credits;
+namespace Swim.Core.Planning.WorkStealing;
 
 /// <summary>
 /// A planner's balance of work-stealing credits with one executor, for one epoch (process lifetime) of that executor. A credit is a free
@@ -12,22 +12,22 @@ namespace Swim.Core.Planning.Credits;
 internal sealed class CreditAccount(ulong epoch)
 {
     /// <summary>The minimum interval between updates that aren't urgent, because the queue is often empty for only a moment.</summary>
-    public static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+    public static readonly TimeSpan UpdateInterval = TimeSpan.FromMilliseconds(20);
 
     // After this time plus a round trip, the planner stops waiting for a reply, or for a slot that is being recalled from another planner.
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromMilliseconds(40);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMilliseconds(40);
 
     // The last message is repeated in case it was lost: often while credits are missing, and rarely otherwise.
-    private static readonly TimeSpan RefreshWanting = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan RefreshContent = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RefreshWhileShort = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RefreshWhileSatisfied = TimeSpan.FromSeconds(5);
 
-    private CreditDemand _said = new(0, epoch, 0, 0, 0, 0);
-    private long _saidTicks;
-    private long _newsTicks;
+    private CreditDemand _lastSent = new(0, epoch, 0, 0, 0, 0);
+    private long _lastSentTicks;
+    private long _lastUpdateTicks;
     private long _granted;
     private long _returned;
     private bool _isRecalled;
-    private bool _isAwaited;
+    private bool _awaitsReply;
 
     /// <summary>The executor's latest report about its other slots.</summary>
     public SlotLoad Load { get; set; }
@@ -35,23 +35,23 @@ internal sealed class CreditAccount(ulong epoch)
     /// <summary>The number of the executor's slots that this planner has or could get.</summary>
     public int Free => Available + Load.Spare;
 
-    /// <summary>True if <see cref="Settle"/> has postponed an update that isn't urgent.</summary>
-    public bool IsBehind { get; private set; }
+    /// <summary>True if <see cref="Reconcile"/> has postponed an update that isn't urgent.</summary>
+    public bool HasDeferredUpdate { get; private set; }
 
     /// <summary>The total number of credits that were spent on dispatches.</summary>
     public long Used { get; private set; }
 
     /// <summary>The credits that are reserved for claims whose dispatch is waiting for votes or a quorum.</summary>
-    public int Held { get; set; }
+    public int Reserved { get; set; }
 
     /// <summary>The credits that can be spent now.</summary>
-    public int Available => (int)(_granted - Used - _returned) - Held;
+    public int Available => (int)(_granted - Used - _returned) - Reserved;
 
     /// <summary>True if the planner has no credits, and has told the executor that it wants none.</summary>
-    public bool IsAtRest => Available == 0 && Held == 0 && _said is { Demand: 0, Reserve: 0 };
+    public bool IsIdle => Available == 0 && Reserved == 0 && _lastSent is { Demand: 0, Reserve: 0 };
 
     /// <summary>True if the last message told the executor that tasks are waiting.</summary>
-    public bool IsAsking => _said.Demand > 0;
+    public bool HasAdvertisedDemand => _lastSent.Demand > 0;
 
     /// <summary>Spends a credit. Returns the new total of used credits, or 0 if none is available.</summary>
     public long TryUse() => Available > 0 ? ++Used : 0;
@@ -67,67 +67,67 @@ internal sealed class CreditAccount(ulong epoch)
     {
         // Only a real change restarts the timeout. The planner must not wait twice for the same spare slots, because their holder may have
         // stalled.
-        if (grant.Granted > _granted || grant.Load.Spare != Load.Spare) _newsTicks = now.Ticks;
+        if (grant.Granted > _granted || grant.Load.Spare != Load.Spare) _lastUpdateTicks = now.Ticks;
         _granted = Math.Max(_granted, grant.Granted);
         _isRecalled |= grant.Recall;
-        (_isAwaited, Load) = (false, grant.Load);
+        (_awaitsReply, Load) = (false, grant.Load);
     }
 
     /// <summary>Returns true while the executor's reply to a new demand is outstanding and hasn't timed out.</summary>
-    public bool IsAwaited(Now now, TimeSpan roundTrip) => _isAwaited && IsFresh(now, roundTrip);
+    public bool AwaitsReply(Now now, TimeSpan roundTrip) => _awaitsReply && IsFresh(now, roundTrip);
 
     /// <summary>
     /// Estimates how many of the executor's <paramref name="slots"/> this planner will have soon. All of them count until the executor has
     /// replied or timed out.
     /// </summary>
-    public int Expected(Now now, int slots, TimeSpan roundTrip) =>
-        !IsAsking || IsAwaited(now, roundTrip) ? slots : IsFresh(now, roundTrip) ? Free : Available;
+    public int ExpectedCredits(Now now, int slots, TimeSpan roundTrip) =>
+        !HasAdvertisedDemand || AwaitsReply(now, roundTrip) ? slots : IsFresh(now, roundTrip) ? Free : Available;
 
     /// <summary>
     /// Gives back the credits beyond the planner's need and reserve, or all available credits after a recall or if a more urgent task is
     /// waiting. Returns the message to send, or null if the executor is up to date. An unchanged demand is repeated
-    /// <paramref name="seldom"/> times less often, to limit the traffic when many executors are asked.
+    /// <paramref name="refreshFactor"/> times less often, to limit the traffic when many executors are asked.
     /// </summary>
-    public CreditDemand? Settle(Now now, ulong plannerEpoch, Wanted wanted, int seldom)
+    public CreditDemand? Reconcile(Now now, ulong plannerEpoch, CreditNeed need, int refreshFactor)
     {
-        var (waiting, reserve, bids) = wanted;
+        var (waiting, reserve, bids) = need;
         var isOutbid = bids is [var best, ..] && !MaySpendOn(best.Precedence.Priority);
         _returned += Math.Max(0, Available - (_isRecalled || isOutbid ? 0 : waiting + reserve));
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                Held >= 0 && Used + _returned + Held <= _granted,
+                Reserved >= 0 && Used + _returned + Reserved <= _granted,
                 "a planner never spends or returns more credits than it was granted");
         }
         // The executor counts reserved credits against the first bid, so that bid is increased to make up for them.
-        if (bids is [var first, ..]) bids[0] = first with { Count = first.Count + Held };
-        var demand = new CreditDemand(plannerEpoch, epoch, waiting + Held, reserve, Used, _returned) { Bids = bids };
-        IsBehind = Differs(demand);
+        if (bids is [var first, ..]) bids[0] = first with { Count = first.Count + Reserved };
+        var demand = new CreditDemand(plannerEpoch, epoch, waiting + Reserved, reserve, Used, _returned) { Bids = bids };
+        HasDeferredUpdate = DiffersFromLastSent(demand);
         // A recall gets a reply even if there is nothing to give back, because an earlier message may have been lost.
-        var isDue = _isRecalled || IsUrgent(demand) || (IsBehind && now.Since(_saidTicks) >= Pause);
-        if (!isDue && !IsStale(now, waiting + reserve, seldom)) return null;
-        if (!IsAsking && waiting > 0) (_isAwaited, _newsTicks) = (true, now.Ticks);
-        (_saidTicks, _isRecalled, IsBehind) = (now.Ticks, false, false);
-        return _said = demand;
+        var isDue = _isRecalled || IsUrgent(demand) || (HasDeferredUpdate && now.Since(_lastSentTicks) >= UpdateInterval);
+        if (!isDue && !NeedsRefresh(now, waiting + reserve, refreshFactor)) return null;
+        if (!HasAdvertisedDemand && waiting > 0) (_awaitsReply, _lastUpdateTicks) = (true, now.Ticks);
+        (_lastSentTicks, _isRecalled, HasDeferredUpdate) = (now.Ticks, false, false);
+        return _lastSent = demand;
     }
 
-    private bool IsFresh(Now now, TimeSpan roundTrip) => now.Since(_newsTicks) < AnswerWithin + roundTrip;
+    private bool IsFresh(Now now, TimeSpan roundTrip) => now.Since(_lastUpdateTicks) < ReplyTimeout + roundTrip;
 
-    private bool IsStale(Now now, int wanted, int seldom) =>
-        wanted > Available ? now.Since(_saidTicks) >= RefreshWanting * seldom : Available > 0 && now.Since(_saidTicks) >= RefreshContent;
+    private bool NeedsRefresh(Now now, int wanted, int refreshFactor) =>
+        wanted > Available ? now.Since(_lastSentTicks) >= RefreshWhileShort * refreshFactor : Available > 0 && now.Since(_lastSentTicks) >= RefreshWhileSatisfied;
 
     private bool IsUrgent(CreditDemand demand) =>
-        demand.Reserve != _said.Reserve || demand.Returned != _said.Returned || demand.Demand > 2 * _said.Demand
-        || (demand.Demand < _said.Demand && (Available > 0 || demand.Demand == 0))
-        || TopOf(demand).Priority < TopOf(_said).Priority
-        || (TopOf(demand) is { Priority: Priority.Critical } top && top.Count > TopOf(_said).Count);
+        demand.Reserve != _lastSent.Reserve || demand.Returned != _lastSent.Returned || demand.Demand > 2 * _lastSent.Demand
+        || (demand.Demand < _lastSent.Demand && (Available > 0 || demand.Demand == 0))
+        || MostUrgentOf(demand).Priority < MostUrgentOf(_lastSent).Priority
+        || (MostUrgentOf(demand) is { Priority: Priority.Critical } top && top.Count > MostUrgentOf(_lastSent).Count);
 
     // Progress in the queue is reported only to an executor whose credits were used for it.
-    private bool Differs(CreditDemand demand) =>
-        demand.Demand != _said.Demand || demand.Bids.Count != _said.Bids.Count || TopOf(demand) != TopOf(_said)
-        || (demand.Used != _said.Used && demand.Bids.Count > 0);
+    private bool DiffersFromLastSent(CreditDemand demand) =>
+        demand.Demand != _lastSent.Demand || demand.Bids.Count != _lastSent.Bids.Count || MostUrgentOf(demand) != MostUrgentOf(_lastSent)
+        || (demand.Used != _lastSent.Used && demand.Bids.Count > 0);
 
-    private static (Priority Priority, int Count) TopOf(CreditDemand demand)
+    private static (Priority Priority, int Count) MostUrgentOf(CreditDemand demand)
     {
         if (demand.Bids is not [{ Precedence.Priority: var top }, ..]) return (Priority.Background, 0);
         return (top, Math.Min(demand.Demand, demand.Bids.Sum(bid => bid.Precedence.Priority == top ? bid.Count : 0)));
@@ -137,4 +137,4 @@ internal sealed class CreditAccount(ulong epoch)
 /// <summary>
 /// The credits that a planner wants from one executor: for waiting tasks, and as a reserve. The bids describe the waiting tasks.
 /// </summary>
-internal readonly record struct Wanted(int Waiting, int Reserve, Bid[] Bids);
+internal readonly record struct CreditNeed(int Waiting, int Reserve, Bid[] Bids);

@@ -1,4 +1,4 @@
-namespace Swim.Core.Planning.Credits;
+namespace Swim.Core.Planning.WorkStealing;
 
 /// <summary>
 /// Implements the placement strategy <c>learned</c>, which avoids the nodes or workers on which a tool has cost clearly more than on the
@@ -8,7 +8,7 @@ namespace Swim.Core.Planning.Credits;
 internal static class LearnedRouting
 {
     /// <summary>The number of tasks after which a planner ranks the candidates again.</summary>
-    public const int TurnsOfOrder = 16;
+    public const int PlacementsPerRanking = 16;
 
     private const int PassedOverMax = 500;
     private const double Margin = 1.2;
@@ -16,26 +16,26 @@ internal static class LearnedRouting
     /// <summary>
     /// Returns the offers to ask last. An offer that has been passed over for a long time isn't included, because it may have recovered.
     /// </summary>
-    public static HashSet<Offer> Avoided(List<Offer> offers, string tool, long turn) =>
-        [.. Expensive(offers, tool).Where(offer => !IsStale(offer, turn))];
+    public static HashSet<SlotOffer> Avoided(List<SlotOffer> offers, string tool, long placementCount) =>
+        [.. Expensive(offers, tool).Where(offer => !IsStale(offer, placementCount))];
 
     /// <summary>
     /// Returns the offers, among those with credits, from which the task may choose. An expensive offer that is due for another try is
     /// returned alone.
     /// </summary>
-    public static IEnumerable<Offer> Choice(List<Offer> offers, string tool, long turn)
+    public static IEnumerable<SlotOffer> ChoicesAmong(List<SlotOffer> offers, string tool, long placementCount)
     {
         var expensive = Expensive(offers, tool).ToList();
-        if (expensive.Find(offer => IsStale(offer, turn)) is not { } stale) return offers.Except(expensive);
-        stale.Costs.Doubt(tool);
+        if (expensive.Find(offer => IsStale(offer, placementCount)) is not { } stale) return offers.Except(expensive);
+        stale.Costs.ResetOnNextOutcome(tool);
         return [stale];
     }
 
-    private static bool IsStale(Offer offer, long turn) => turn - offer.LastTurn > PassedOverMax;
+    private static bool IsStale(SlotOffer offer, long placementCount) => placementCount - offer.LastPlacement > PassedOverMax;
 
-    private static IEnumerable<Offer> Expensive(List<Offer> offers, string tool)
+    private static IEnumerable<SlotOffer> Expensive(List<SlotOffer> offers, string tool)
     {
-        var least = offers.Min(offer => offer.Costs.Of(tool));
-        return offers.Where(offer => offer.Costs.Of(tool) > Margin * least);
+        var lowestCost = offers.Min(offer => offer.Costs.CostOf(tool));
+        return offers.Where(offer => offer.Costs.CostOf(tool) > Margin * lowestCost);
     }
 }

@@ -30,12 +30,12 @@ public static class Unsealing
         store.ReadHistoryFrom(disk);
         using var log = CellLog.Open(disk, new CellLogOptions { Owner = owner }, store.Receiver, out var report);
         if (report.DamagedBuckets > 0) throw new CorruptLogException("checkpoint", 0, "some buckets are damaged");
-        var workflows = store.Buckets.Sum(static bucket => (long)(bucket.Sealed?.Sums.Workflows ?? 0));
+        var workflows = store.Buckets.Sum(static bucket => (long)(bucket.Archive?.Totals.Workflows ?? 0));
         if (store.History.All.Count == 0) return 0;
-        if (BytesOfAll(store, disk) is var bytes && bytes > memoryBytes)
+        if (MeasureAllWorkflows(store, disk) is var bytes && bytes > memoryBytes)
             throw new InsufficientMemoryException($"Its workflows take {MemoryShares.Text(bytes)}.");
-        if (store.Buckets.Sum(store.Packs.ThawAll) is > 0 and var lost)
-            throw new CorruptLogException("history", 0, FormattableString.Invariant($"{lost} ended workflows cannot be read"));
+        if (store.Buckets.Sum(store.ArchiveRecovery.UnarchiveAll) is > 0 and var unreadableCount)
+            throw new CorruptLogException("history", 0, FormattableString.Invariant($"{unreadableCount} ended workflows cannot be read"));
         WriteCheckpoint(store, log);
         foreach (var name in disk.List().Where(static name => HistoryFile.NumberOf(name) is not null)) disk.Delete(name);
         IndexSwap.DeleteFrom(disk);
@@ -48,7 +48,7 @@ public static class Unsealing
     {
         // A checkpoint must cover a later record than the previous checkpoint did, so an empty record is appended first.
         var outbox = new Outbox();
-        store.AskForCheckpoint();
+        store.RequestCheckpoint();
         store.Commit(outbox);
         var record = (Persist)outbox.Items[0];
         var checkpointer = new Checkpointer(store);
@@ -59,10 +59,10 @@ public static class Unsealing
     }
 
     // Measures all workflows. With a limit of 0, each entry is measured without being kept in memory.
-    private static long BytesOfAll(CellStore store, IDisk disk)
+    private static long MeasureAllWorkflows(CellStore store, IDisk disk)
     {
-        var files = new HistoryDisk(disk, store.Commons.Shares.OfPackCache);
-        var packs = store.Buckets.SelectMany(static bucket => bucket.Sealed?.All.Where(address => !bucket.IsLoaded(address)) ?? []);
-        return store.Commons.Memory.Bytes + packs.Sum(address => files.ReadPack(address, null, roomBytes: 0)?.HeldBytes ?? 0);
+        var files = new HistoryDisk(disk, store.Resources.Shares.OfPackCache);
+        var entries = store.Buckets.SelectMany(static bucket => bucket.Archive?.All.Where(address => !bucket.IsLoaded(address)) ?? []);
+        return store.Resources.Memory.Bytes + entries.Sum(address => files.ReadEntry(address, null, maxBytes: 0)?.MemoryBytes ?? 0);
     }
 }

@@ -34,10 +34,10 @@ internal enum BackupBlock : byte
 public sealed record BackupHead(string Cluster, long BegunMs, IReadOnlyList<(NodeId Id, ulong Epoch)> Members);
 
 /// <summary>
-/// One page of a bucket's cells in a backup file. <paramref name="IsSealed"/> is true if they came from history files, which implies that a
+/// One page of a bucket's cells in a backup file. <paramref name="IsArchived"/> is true if they came from history files, which implies that a
 /// planner has already evaluated their workflows in this state.
 /// </summary>
-internal sealed record BackupCells(DeltaFrame Frame, bool IsSealed);
+internal sealed record BackupCells(DeltaFrame Frame, bool IsArchived);
 
 /// <summary>Thrown when a backup can't be restored. The message is a complete sentence that explains why.</summary>
 public sealed class BackupException(string message) : Exception(message)

@@ -9,42 +9,42 @@ namespace Swim.Core.Backups;
 
 /// <summary>Identifies one page of a snapshot that an owner has taken of a bucket for a backup.</summary>
 /// <param name="Owner">The node that keeps the snapshot.</param>
-/// <param name="Snapshot">That node's ID for the snapshot.</param>
-/// <param name="Number">The page's number, starting at 0.</param>
-internal readonly record struct PagePlace(NodeId Owner, long Snapshot, int Number)
+/// <param name="SnapshotId">That node's ID for the snapshot.</param>
+/// <param name="PageNumber">The page's number, starting at 0.</param>
+internal readonly record struct PageCursor(NodeId Owner, long SnapshotId, int PageNumber)
 {
     public const int Fields = 3;
 
-    public static PagePlace Read(ref MessagePackReader from) =>
+    public static PageCursor Read(ref MessagePackReader from) =>
         new(from.ReadNode(), from.ReadInt64(), (int)from.ReadCount(int.MaxValue - 1));
 
     public void Write(ref MessagePackWriter to)
     {
         to.Write(Owner.Value);
-        to.Write(Snapshot);
-        to.Write(Number);
+        to.Write(SnapshotId);
+        to.Write(PageNumber);
     }
 }
 
 /// <summary>
 /// Requests a page of a bucket for a backup. If the owner doesn't have the snapshot, it takes a new one and returns its first page.
 /// </summary>
-/// <param name="Number">The bucket's number.</param>
+/// <param name="BucketNumber">The bucket's number.</param>
 /// <param name="SinceMs">
 /// Zero to request all cells. In the backup's second pass, it requests only the submissions and signals from that time on.
 /// </param>
-/// <param name="Place">The requested page, or the default value for the first page.</param>
-internal sealed record BackupCommand(int Number, long SinceMs, PagePlace Place = default) : BucketCommand
+/// <param name="Cursor">The requested page, or the default value for the first page.</param>
+internal sealed record BackupCommand(int BucketNumber, long SinceMs, PageCursor Cursor = default) : BucketCommand
 {
     public static WireForm<BackupCommand> Form => CommandForm.Of<BackupCommand>(
-        2 + PagePlace.Fields,
+        2 + PageCursor.Fields,
         static (ref to, command) =>
         {
-            to.Write(command.Number);
+            to.Write(command.BucketNumber);
             to.Write(command.SinceMs);
-            command.Place.Write(ref to);
+            command.Cursor.Write(ref to);
         },
-        static (ref from, _, _) => new(Buckets.Read(ref from), from.ReadCount(), PagePlace.Read(ref from)))
+        static (ref from, _, _) => new(Buckets.Read(ref from), from.ReadCount(), PageCursor.Read(ref from)))
         .Then(
             LanguageLevel.OfLongOperation,
             static command => command.SkipsUnreadable,
@@ -58,38 +58,38 @@ internal sealed record BackupCommand(int Number, long SinceMs, PagePlace Place =
 
     internal override int OwnerLevel => LanguageLevel.OfBackups;
 
-    internal override int Bucket => Number;
+    internal override int Bucket => BucketNumber;
 
-    internal override NodeId FirstAsked => Place.Owner;
+    internal override NodeId PreferredOwner => Cursor.Owner;
 
-    internal override TimeSpan OwnTime => OwnerChecks.Patience;
+    internal override TimeSpan ServiceTime => BackupCompletenessChecker.CheckTimeout;
 }
 
 /// <summary>The reply to a <c>BackupCommand</c>, with one page of a bucket's cells.</summary>
-/// <param name="Place">Identifies this page.</param>
+/// <param name="Cursor">Identifies this page.</param>
 /// <param name="Frame">The cells, in no particular order.</param>
-/// <param name="IsSealed">True if the cells come from history files.</param>
+/// <param name="IsArchived">True if the cells come from history files.</param>
 /// <param name="IsLast">True if this is the snapshot's last page.</param>
-internal sealed record BackupPage(PagePlace Place, DeltaFrame Frame, bool IsSealed, bool IsLast) : Reply
+internal sealed record BackupPage(PageCursor Cursor, DeltaFrame Frame, bool IsArchived, bool IsLast) : Reply
 {
     public static WireForm<BackupPage> Form => new WireForm<BackupPage>(
-        3 + PagePlace.Fields,
+        3 + PageCursor.Fields,
         static (ref to, page) =>
         {
-            page.Place.Write(ref to);
+            page.Cursor.Write(ref to);
             DeltaFrameCodec.Write(ref to, page.Frame);
-            to.Write(page.IsSealed);
+            to.Write(page.IsArchived);
             to.Write(page.IsLast);
         },
-        static (ref from) => new(PagePlace.Read(ref from), DeltaFrameCodec.Read(ref from), from.ReadBoolean(), from.ReadBoolean()))
+        static (ref from) => new(PageCursor.Read(ref from), DeltaFrameCodec.Read(ref from), from.ReadBoolean(), from.ReadBoolean()))
         .Then(
             LanguageLevel.OfLongOperation,
-            static page => page.LeftOut > 0,
-            static (ref to, page) => to.Write(page.LeftOut),
-            static (ref from, page) => page with { LeftOut = from.ReadIndex() });
+            static page => page.SkippedWorkflows > 0,
+            static (ref to, page) => to.Write(page.SkippedWorkflows),
+            static (ref from, page) => page with { SkippedWorkflows = from.ReadIndex() });
 
     /// <summary>On the last page of the first pass, the number of unreadable workflows that the snapshot has left out.</summary>
-    public int LeftOut { get; init; }
+    public int SkippedWorkflows { get; init; }
 }
 
 /// <summary>
@@ -99,10 +99,10 @@ internal sealed record WritesAsk(long Request, int Bucket) : PeerMessage
 {
     public static WireForm<WritesAsk> Form => new(
         2,
-        static (ref to, ask) =>
+        static (ref to, request) =>
         {
-            to.Write(ask.Request);
-            to.Write(ask.Bucket);
+            to.Write(request.Request);
+            to.Write(request.Bucket);
         },
         static (ref from) => new(from.ReadInt64(), Buckets.Read(ref from)));
 }
@@ -118,12 +118,12 @@ internal sealed record WritesTell(long Request, DotContext Seen, bool IsComplete
 {
     public static WireForm<WritesTell> Form => new(
         4,
-        static (ref to, tell) =>
+        static (ref to, response) =>
         {
-            to.Write(tell.Request);
-            tell.Seen.Write(ref to);
-            to.Write(tell.IsComplete);
-            to.Write(tell.HasCopiedFromAll);
+            to.Write(response.Request);
+            response.Seen.Write(ref to);
+            to.Write(response.IsComplete);
+            to.Write(response.HasCopiedFromAll);
         },
         static (ref from) => new(from.ReadInt64(), DotContext.Read(ref from), from.ReadBoolean(), from.ReadBoolean()));
 }

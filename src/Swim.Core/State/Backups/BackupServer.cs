@@ -12,131 +12,131 @@ namespace Swim.Core.Backups;
 /// Serves the buckets that this node owns to a node that is making a backup. For each bucket, it verifies that the local replica has every
 /// acknowledged write, takes a snapshot, and returns that snapshot page by page. See docs/internals/backups.md.
 /// </summary>
-internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator replicator)
+internal sealed class BackupServer(TurnContext turn, CellStore store, Replicator replicator)
 {
     // Allows several backups at the same time.
-    private const int SnapshotsMax = 8 * BackupRun.Window;
+    private const int SnapshotsMax = 8 * BackupRun.ConcurrentBuckets;
 
-    private const string Unreadable = "HISTORY_UNREADABLE";
+    private const string UnreadableCode = "HISTORY_UNREADABLE";
 
     // An unused snapshot is kept this long, which is enough for a slow reader.
-    private static readonly TimeSpan Life = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan SnapshotLifetime = TimeSpan.FromMinutes(5);
 
     private static readonly Refused Busy = new(RefusalReason.Unavailable, "BUSY", "This node serves too many backups. Try again later.");
 
-    private readonly SortedDictionary<long, Served> _served = [];
-    private long _snapshots;
-    private long _heldBytes;
+    private readonly SortedDictionary<long, SnapshotSession> _sessionBySnapshotId = [];
+    private long _snapshotCount;
+    private long _reservedBytes;
 
-    public OwnerChecks Checks { get; } = new(call, store, replicator);
+    public BackupCompletenessChecker CompletenessChecker { get; } = new(turn, store, replicator);
 
     /// <summary>
     /// Handles a request for a page. Returns a rejection or a repeated page, or null if the reply is sent to the caller separately, now or
     /// later.
     /// </summary>
-    public Reply? Serve(Origin asker, BackupCommand command)
+    public Reply? Serve(CommandOrigin caller, BackupCommand command)
     {
-        if (call.IsDiskFull) return DiskFull.CannotSay;
-        if (Find(command) is not { } served) return Begin(asker, command);
-        served.UntilTicks = call.Now.After(Life);
-        served.Asker = asker;
+        if (turn.IsDiskFull) return DiskFullRejections.StateUnknown;
+        if (FindSession(command) is not { } session) return StartSession(caller, command);
+        session.ExpiresAtTicks = turn.Now.After(SnapshotLifetime);
+        session.Caller = caller;
         // The same page is requested again if a reply was lost or late.
-        if (command.Place == served.Place) return served.Reply;
-        GoOn(served, command.Place);
+        if (command.Cursor == session.Cursor) return session.Reply;
+        ServePage(session, command.Cursor);
         return null;
     }
 
     /// <summary>Drops the snapshots that have expired.</summary>
-    public void Tend()
+    public void OnTick()
     {
-        if (_served.Count == 0) return;
-        foreach (var old in _served.Values.Where(served => served.UntilTicks <= call.Now.Ticks).ToList()) Drop(old.Place.Snapshot);
-        CountHeld();
+        if (_sessionBySnapshotId.Count == 0) return;
+        foreach (var expired in _sessionBySnapshotId.Values.Where(session => session.ExpiresAtTicks <= turn.Now.Ticks).ToList()) Drop(expired.Cursor.SnapshotId);
+        UpdateReservedMemory();
     }
 
-    private void Drop(long snapshot)
+    private void Drop(long snapshotId)
     {
-        if (_served.Remove(snapshot, out var served)) store.Commons.Loans.End(served.Loan);
+        if (_sessionBySnapshotId.Remove(snapshotId, out var session)) store.Resources.PinnedPayloads.Unpin(session.Pinned);
     }
 
-    private void CountHeld()
+    private void UpdateReservedMemory()
     {
-        var bytes = _served.Values.Sum(static served => served.Snapshot.HeldBytes);
-        replicator.Loads.Room.Hold(bytes - _heldBytes);
-        _heldBytes = bytes;
+        var bytes = _sessionBySnapshotId.Values.Sum(static session => session.Snapshot.MemoryBytes);
+        replicator.ArchiveLoader.MemoryGate.Reserve(bytes - _reservedBytes);
+        _reservedBytes = bytes;
     }
 
-    private Served? Find(BackupCommand command)
+    private SnapshotSession? FindSession(BackupCommand command)
     {
-        if (command.Place.Owner != call.Self || _served.GetValueOrDefault(command.Place.Snapshot) is not { } served) return null;
-        var isNext = command.Place.Number == served.Place.Number + 1 && served.Reply is BackupPage;
-        return isNext || command.Place == served.Place ? served : null;
+        if (command.Cursor.Owner != turn.Self || _sessionBySnapshotId.GetValueOrDefault(command.Cursor.SnapshotId) is not { } session) return null;
+        var isNext = command.Cursor.PageNumber == session.Cursor.PageNumber + 1 && session.Reply is BackupPage;
+        return isNext || command.Cursor == session.Cursor ? session : null;
     }
 
-    private Refused? Begin(Origin asker, BackupCommand command)
+    private Refused? StartSession(CommandOrigin caller, BackupCommand command)
     {
-        if (NeededLevel.WhyNot(call, LanguageLevel.OfBackups) is { } tooOld) return tooOld;
+        if (LevelRequirements.CheckMembers(turn, LanguageLevel.OfBackups) is { } tooOld) return tooOld;
         // A stand-in for absent owners continues only so that the check can report which owners are missing.
-        if (!call.Placement.Map.IsHomeOwner(command.Number, call.Self) && !call.Placement.IsOrphan(command.Number)) return OwnerRefusals.NotOwner;
-        if (Checks.Count >= SnapshotsMax) return Busy;
-        Checks.Begin(command.Number, refusal =>
+        if (!turn.Placement.Map.IsHomeOwner(command.BucketNumber, turn.Self) && !turn.Placement.IsOrphan(command.BucketNumber)) return OwnerRejections.NotOwner;
+        if (CompletenessChecker.Count >= SnapshotsMax) return Busy;
+        CompletenessChecker.Begin(command.BucketNumber, rejection =>
         {
-            if (refusal is null) TakeSnapshot(asker, command);
-            else asker.Answer(call, refusal);
+            if (rejection is null) TakeSnapshot(caller, command);
+            else caller.SendReply(turn, rejection);
         });
         return null;
     }
 
-    private void TakeSnapshot(Origin asker, BackupCommand command)
+    private void TakeSnapshot(CommandOrigin caller, BackupCommand command)
     {
-        if (_served.Count >= SnapshotsMax) Drop(_served.MinBy(static one => one.Value.UntilTicks).Key);
-        var number = Forward.NumberOf(call.Placement.Epoch, ++_snapshots);
-        var bucket = store.Find(command.Number);
-        var snapshot = new BucketSnapshot(command.Number, bucket, command.SinceMs);
-        var loan = bucket is null ? [] : store.Commons.Loans.Lend(bucket, store.Commons.Shares.OfBuffer / BackupRun.Window);
-        _served[number] = new Served(command, snapshot, loan) { Asker = asker, UntilTicks = call.Now.After(Life) };
-        GoOn(_served[number], new PagePlace(call.Self, number, 0));
+        if (_sessionBySnapshotId.Count >= SnapshotsMax) Drop(_sessionBySnapshotId.MinBy(static pair => pair.Value.ExpiresAtTicks).Key);
+        var snapshotId = Forward.NumberOf(turn.Placement.Epoch, ++_snapshotCount);
+        var bucket = store.Find(command.BucketNumber);
+        var snapshot = new BucketSnapshot(command.BucketNumber, bucket, command.SinceMs);
+        var pinned = bucket is null ? [] : store.Resources.PinnedPayloads.Pin(bucket, store.Resources.Shares.OfBuffer / BackupRun.ConcurrentBuckets);
+        _sessionBySnapshotId[snapshotId] = new SnapshotSession(command, snapshot, pinned) { Caller = caller, ExpiresAtTicks = turn.Now.After(SnapshotLifetime) };
+        ServePage(_sessionBySnapshotId[snapshotId], new PageCursor(turn.Self, snapshotId, 0));
     }
 
-    private void GoOn(Served served, PagePlace place)
+    private void ServePage(SnapshotSession session, PageCursor cursor)
     {
-        (served.Place, served.Reply) = (place, null);
-        if (served.Snapshot is { MustRead: true, IsSlicing: true }) ReadSlice(served);
-        else if (served.Snapshot.MustRead) Read(served);
-        else Answer(served, served.Snapshot.NextPage(place));
+        (session.Cursor, session.Reply) = (cursor, null);
+        if (session.Snapshot is { MustRead: true, IsSlicing: true }) ReadSlice(session);
+        else if (session.Snapshot.MustRead) ReadEntries(session);
+        else SendReply(session, session.Snapshot.NextPage(cursor));
     }
 
-    private void Read(Served served)
+    private void ReadEntries(SnapshotSession session)
     {
-        var (room, job) = (replicator.Loads.Room, served.Snapshot.NextRead(replicator.Loads.Options.StepBytes));
-        room.Try(job, BackupRun.Window, read =>
+        var (memory, job) = (replicator.ArchiveLoader.MemoryGate, session.Snapshot.CreateReadJob(replicator.ArchiveLoader.Options.StepBytes));
+        memory.RunWithAllowance(job, BackupRun.ConcurrentBuckets, read =>
         {
-            if (read is { LacksRoom: true }) room.Wait(job, read.HeldBytes, again => AfterWait(served, again));
-            else OnRead(served, read);
+            if (read is { IsOutOfMemory: true }) memory.RunWhenMemoryIsFree(job, read.HeldBytes, retried => OnMemoryWaitEnded(session, retried));
+            else OnRead(session, read);
         });
     }
 
     // A full node may never have enough free memory for its largest archive entry, so that entry is read in slices.
-    private void AfterWait(Served served, PacksRead? read)
+    private void OnMemoryWaitEnded(SnapshotSession session, ArchiveReadResult? read)
     {
-        if (read is { LacksRoom: true }) ReadSlice(served);
-        else OnRead(served, read);
+        if (read is { IsOutOfMemory: true }) ReadSlice(session);
+        else OnRead(session, read);
     }
 
-    private void ReadSlice(Served served) =>
-        replicator.Jobs.Start(served.Snapshot.NextSlice(store.Commons.Shares.OfBuffer / BackupRun.Window), cells =>
+    private void ReadSlice(SnapshotSession session) =>
+        replicator.Jobs.Start(session.Snapshot.CreateSliceJob(store.Resources.Shares.OfBuffer / BackupRun.ConcurrentBuckets), cells =>
         {
-            if (cells is not null) served.Snapshot.OnSlice(cells);
-            if (cells is null || call.IsDiskFull) OnRead(served, null);
-            else Answer(served, served.Snapshot.NextPage(served.Place));
+            if (cells is not null) session.Snapshot.OnSlice(cells);
+            if (cells is null || turn.IsDiskFull) OnRead(session, null);
+            else SendReply(session, session.Snapshot.NextPage(session.Cursor));
         });
 
-    private void OnRead(Served served, PacksRead? read)
+    private void OnRead(SnapshotSession session, ArchiveReadResult? read)
     {
-        if (read is not null && MayLeaveOut(served.Command, read.Unreadable) && !call.IsDiskFull)
+        if (read is not null && CanSkip(session.Command, read.Unreadable) && !turn.IsDiskFull)
         {
-            served.Snapshot.OnRead(read);
-            Answer(served, served.Snapshot.NextPage(served.Place));
+            session.Snapshot.OnRead(read);
+            SendReply(session, session.Snapshot.NextPage(session.Cursor));
             return;
         }
 
@@ -148,42 +148,42 @@ internal sealed class BackupServer(ReplicaCall call, CellStore store, Replicator
         }
 
         // A file that has become obsolete since the snapshot isn't damaged. The snapshot is dropped, so that the retry takes a new one.
-        if (damaged.Count == 0) Drop(served.Place.Snapshot);
-        Answer(served, damaged.Count == 0 ? OwnerRefusals.NotYet : CannotRead(served.Command.Number, damaged[0].File.Name));
+        if (damaged.Count == 0) Drop(session.Cursor.SnapshotId);
+        SendReply(session, damaged.Count == 0 ? OwnerRejections.NotYet : UnreadableRejection(session.Command.BucketNumber, damaged[0].File.Name));
     }
 
-    private void Answer(Served served, Reply reply)
+    private void SendReply(SnapshotSession session, Reply reply)
     {
-        if (reply is BackupPage { IsLast: true } last && served.Command.SinceMs == 0)
-            reply = last with { LeftOut = served.Snapshot.UnreadWorkflows };
-        served.Reply = reply;
-        if (!served.Snapshot.SharesPayloads) store.Commons.Loans.End(served.Loan);
-        if (reply is BackupPage { IsLast: true }) Drop(served.Place.Snapshot);
-        CountHeld();
-        served.Asker.Answer(call, reply);
+        if (reply is BackupPage { IsLast: true } last && session.Command.SinceMs == 0)
+            reply = last with { SkippedWorkflows = session.Snapshot.UnreadWorkflows };
+        session.Reply = reply;
+        if (!session.Snapshot.SharesPayloads) store.Resources.PinnedPayloads.Unpin(session.Pinned);
+        if (reply is BackupPage { IsLast: true }) Drop(session.Cursor.SnapshotId);
+        UpdateReservedMemory();
+        session.Caller.SendReply(turn, reply);
     }
 
     // Unreadable entries can't be skipped if another owner is up and may have them, or if an entry is no longer live and has only moved to
     // another file.
-    private bool MayLeaveOut(BackupCommand command, List<PackAddress> unreadable) => unreadable.Count == 0
+    private bool CanSkip(BackupCommand command, List<ArchiveAddress> unreadable) => unreadable.Count == 0
         || (command.SkipsUnreadable && unreadable.TrueForAll(static address => address.IsAlive)
-            && call.Placement.Map.HomeOwners(command.Number).ToArray().All(owner => owner == call.Self || call.Placement.IsDown(owner)));
+            && turn.Placement.Map.HomeOwners(command.BucketNumber).ToArray().All(owner => owner == turn.Self || turn.Placement.IsDown(owner)));
 
     // The caller tries the next owner only if the reason is `Unavailable`.
-    private Refused CannotRead(int bucket, string file) => new(
-        call.Placement.Map.HomeOwners(bucket).Length > 1 ? RefusalReason.Unavailable : RefusalReason.FailedPrecondition, Unreadable,
-        $"{call.Placement.NameOf(call.Self)} cannot read its history file {file}, so a backup would lack workflows. "
+    private Refused UnreadableRejection(int bucket, string file) => new(
+        turn.Placement.Map.HomeOwners(bucket).Length > 1 ? RefusalReason.Unavailable : RefusalReason.FailedPrecondition, UnreadableCode,
+        $"{turn.Placement.NameOf(turn.Self)} cannot read its history file {file}, so a backup would lack workflows. "
         + "'swim backup --skip-unreadable' leaves them out. Or wait until they expire, or stop that node and run 'swim log drop-unreadable'.");
 
     // The state of one snapshot that is being served.
-    private sealed record Served(BackupCommand Command, BucketSnapshot Snapshot, List<WorkflowCells> Loan)
+    private sealed record SnapshotSession(BackupCommand Command, BucketSnapshot Snapshot, List<WorkflowCells> Pinned)
     {
-        public Origin Asker { get; set; }
+        public CommandOrigin Caller { get; set; }
 
-        public long UntilTicks { get; set; }
+        public long ExpiresAtTicks { get; set; }
 
         /// <summary>The page that was requested last.</summary>
-        public PagePlace Place { get; set; }
+        public PageCursor Cursor { get; set; }
 
         /// <summary>The reply for that page, or null while the page is being read.</summary>
         public Reply? Reply { get; set; }

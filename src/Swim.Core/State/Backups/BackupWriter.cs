@@ -14,15 +14,15 @@ namespace Swim.Core.Backups;
 /// </summary>
 internal sealed class BackupWriter
 {
-    private readonly ArrayBufferWriter<byte> _bytes = new();
+    private readonly ArrayBufferWriter<byte> _output = new();
     private readonly ArrayBufferWriter<byte> _content = new();
     private readonly XxHash128 _hash = new();
-    private int _blocks;
+    private int _blockIndex;
 
     public void Begin(BackupHead head)
     {
         Write(BackupFormat.Magic);
-        WriteNumber(BackupFormat.Version);
+        WriteUInt32(BackupFormat.Version);
         WriteBlock(BackupBlock.Head, 3, (ref to) =>
         {
             to.Write(head.Cluster);
@@ -38,7 +38,7 @@ internal sealed class BackupWriter
     public void Add(BackupCells cells) => WriteBlock(BackupBlock.Cells, 2, (ref to) =>
     {
         DeltaFrameCodec.Write(ref to, cells.Frame);
-        to.Write(cells.IsSealed);
+        to.Write(cells.IsArchived);
     });
 
     public void End(long nowMs) => WriteBlock(BackupBlock.End, 2, (ref to) =>
@@ -48,10 +48,10 @@ internal sealed class BackupWriter
     });
 
     /// <summary>Returns the bytes that have been produced since the last call.</summary>
-    public byte[] Take()
+    public byte[] TakeBytes()
     {
-        var bytes = _bytes.WrittenSpan.ToArray();
-        _bytes.ResetWrittenCount();
+        var bytes = _output.WrittenSpan.ToArray();
+        _output.ResetWrittenCount();
         return bytes;
     }
 
@@ -65,12 +65,12 @@ internal sealed class BackupWriter
         writer.Flush();
 
         // A block's index seeds its checksum, so that the reader detects missing, repeated and reordered blocks.
-        var block = HistoryFormat.Compress(_content.WrittenSpan, _blocks++);
-        WriteNumber((uint)block.Length);
+        var block = HistoryFormat.Compress(_content.WrittenSpan, _blockIndex++);
+        WriteUInt32((uint)block.Length);
         Write(block);
     }
 
-    private void WriteNumber(uint number)
+    private void WriteUInt32(uint number)
     {
         Span<byte> bytes = stackalloc byte[sizeof(uint)];
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, number);
@@ -79,7 +79,7 @@ internal sealed class BackupWriter
 
     private void Write(ReadOnlySpan<byte> bytes)
     {
-        _bytes.Write(bytes);
+        _output.Write(bytes);
         _hash.Append(bytes);
     }
 }

@@ -18,7 +18,7 @@ public sealed record CheckedBackup(BackupHead Head, long LatestMs, long Bytes)
     public static CheckedBackup Of(Stream file, Action<long> onProgress)
     {
         var (reader, latestMs) = (new BackupReader(file), 0L);
-        while (reader.Next() is { } cells)
+        while (reader.ReadNextPage() is { } cells)
         {
             foreach (var cell in cells.Frame.Cells) latestMs = Math.Max(latestMs, cell.Timestamp.PhysicalMs);
             onProgress(reader.Offset);

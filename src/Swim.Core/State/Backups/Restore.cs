@@ -35,13 +35,13 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     /// <summary>
     /// Finished workflows are archived whenever they use this much memory: 64 MiB, or an eighth of the node's memory if that is less.
     /// </summary>
-    public long BatchBytes { get; init; } = Math.Min(64 << 20, new MemoryShares(memoryBytes).OfBatch);
+    public long BatchBytes { get; init; } = Math.Min(64 << 20, new MemoryShares(memoryBytes).ArchiveBatchMax);
 
     /// <summary>Called with the number of bytes read from the file. It can throw to abort the restore.</summary>
     public Action<long> OnProgress { get; init; } = static _ => { };
 
     // Accepted work can grow to three quarters of a node's memory, and the archive index can take another sixteenth.
-    private long HeldBytesMax => memoryBytes / 16 * 13;
+    private long MemoryBytesMax => memoryBytes / 16 * 13;
 
     /// <summary>
     /// Runs the restore. Call this method once. When it returns, everything is durable. If it throws, the directory is unusable.
@@ -51,44 +51,44 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     public Restored Run(Stream file, Now now, Prng prng)
     {
         var reader = new BackupReader(file);
-        using var swap = _store.Commons.Index.Swap = new IndexSwap(disk);
+        using var swap = _store.Resources.IndexPages.Swap = new IndexSwap(disk);
         _store.ReadHistoryFrom(disk);
         using var log = CellLog.Open(disk, new CellLogOptions { Owner = self, SegmentBytes = SegmentBytes }, _store.Receiver, out _);
-        var history = new RestoredHistory(_store, disk, BatchBytes);
+        var archiver = new OfflineArchiver(_store, disk, BatchBytes);
         Bucket? current = null;
         // The file interleaves buckets. In this order, only one archived tree is in memory at a time, and all of them come before any
         // unfinished work.
-        foreach (var cells in reader.ReadSorted(static page => (!page.IsSealed, page.Frame.Bucket), OnProgress))
+        foreach (var cells in reader.ReadSorted(static page => (!page.IsArchived, page.Frame.Bucket), OnProgress))
         {
             // A bucket is complete once the next one's unfinished work begins, unless the stream can't seek and the pages are unsorted.
-            if (current is not null && current.Number != cells.Frame.Bucket) LateSuccessors.Remove(current);
+            if (current is not null && current.Number != cells.Frame.Bucket) LateSuccessorRemover.Remove(current);
             var bucket = Merge(cells);
-            if (!cells.IsSealed && file.CanSeek) current = bucket;
-            if (bucket.Number != Buckets.System) history.OnMerged(bucket);
-            if (_store.Commons.Memory.Bytes > HeldBytesMax) history.SealNow();
-            if (_store.Commons.Memory.Bytes > HeldBytesMax) throw TooLarge();
+            if (!cells.IsArchived && file.CanSeek) current = bucket;
+            if (bucket.Number != Buckets.System) archiver.OnMerged(bucket);
+            if (_store.Resources.Memory.Bytes > MemoryBytesMax) archiver.ArchiveNow();
+            if (_store.Resources.Memory.Bytes > MemoryBytesMax) throw TooLargeException();
         }
 
-        foreach (var bucket in _store.WorkflowBuckets) LateSuccessors.Remove(bucket);
+        foreach (var bucket in _store.WorkflowBuckets) LateSuccessorRemover.Remove(bucket);
 
         // If the node would start so full that it rejects new work, archive what has finished, and then apply the hard limit.
         var restored = CountWithin(new MemoryShares(memoryBytes).RefusesAt);
-        if (restored is null) history.SealNow();
-        restored ??= CountWithin(HeldBytesMax) ?? throw TooLarge();
-        BeginCluster(reader.Head, now, prng);
-        _store.ReturnUnsaved(_store.Buckets.Select(static bucket => bucket.Number));
+        if (restored is null) archiver.ArchiveNow();
+        restored ??= CountWithin(MemoryBytesMax) ?? throw TooLargeException();
+        InitializeCluster(reader.Head, now, prng);
+        _store.MarkDirty(_store.Buckets.Select(static bucket => bucket.Number));
         Unsealing.WriteCheckpoint(_store, log);
         return restored;
     }
 
     internal static CellStore CreateStore(long memory) =>
-        new(new HybridLogicalClock(), new Commons(LanguageLevel.Spoken, memory, new IndexLimits(Math.Min(16 << 20, memory / 16))));
+        new(new HybridLogicalClock(), new StoreResources(LanguageLevel.Spoken, memory, new IndexLimits(Math.Min(16 << 20, memory / 16))));
 
     /// <summary>Keeps only as much derived state as a running node does, so that the workflow uses the same memory.</summary>
-    internal static void HoldAsNodeWould(WorkflowCells cells)
+    internal static void TrimDerivedState(WorkflowCells cells)
     {
-        if (!cells.IsOpen) DerivedRun.Of(cells).Rest();
-        else if (RestingJob.IsPossible(cells, cells.Run!)) DerivedRun.Of(cells).RestAsJob(static job => job);
+        if (!cells.IsOpen) DerivedRun.Of(cells).Trim();
+        else if (IdleJob.CanBeIdle(cells, cells.Run!)) DerivedRun.Of(cells).TrimToIdleJob(static job => job);
     }
 
     // As in a log replay, a cell can arrive twice, or after its workflow has been archived.
@@ -97,20 +97,20 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         // Merging an empty frame creates the bucket.
         _store.Merge(DeltaFrame.Repair(cells.Frame.Bucket, [], null));
         var bucket = _store.Find(cells.Frame.Bucket)!;
-        var fresh = cells.IsSealed ? cells.Frame.Cells : WithoutArchived(bucket, cells.Frame.Cells);
-        _store.Packs.LoadAt(bucket, PackPlaces.Of(fresh));
-        foreach (var cell in fresh.Where(static cell => !IsOfOldMembers(cell)))
+        var newCells = cells.IsArchived ? cells.Frame.Cells : WithoutArchived(bucket, cells.Frame.Cells);
+        _store.ArchiveRecovery.LoadAt(bucket, AffectedPlaces.Of(newCells));
+        foreach (var cell in newCells.Where(static cell => !DescribesOldMembers(cell)))
         {
             // A schedule's tombstone would discard a schedule of the same name that was created during the backup.
-            if (cell.Key.Kind != CellKind.Tombstone || !ScheduleVersions.IsSchedule(cell.Key.Workflow)) bucket.Merge(WithOwnVoter(cell));
+            if (cell.Key.Kind != CellKind.Tombstone || !ScheduleVersions.IsSchedule(cell.Key.Workflow)) bucket.Merge(WithLocalVoter(cell));
             // The old writers never write again, so no gap below their last cell will ever be filled.
             bucket.Context.AddRange(cell.Dot.Writer, 1, cell.Dot.Seq);
             _store.Clock.Restore(cell.Timestamp);
         }
 
-        if (!cells.IsSealed) return bucket;
+        if (!cells.IsArchived) return bucket;
         var workflows = cells.Frame.Cells.Select(static cell => cell.Key.Workflow).Distinct();
-        foreach (var workflow in workflows.Select(bucket.Find).OfType<WorkflowCells>()) DerivedRun.Of(workflow).NoteReviewed();
+        foreach (var workflow in workflows.Select(bucket.Find).OfType<WorkflowCells>()) DerivedRun.Of(workflow).MarkReviewed();
         return bucket;
     }
 
@@ -118,54 +118,54 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     // cells that are already archived are skipped.
     private List<Cell> WithoutArchived(Bucket bucket, IReadOnlyList<Cell> cells)
     {
-        var fresh = cells.Select(static cell => (cell.Key, cell.Dot)).ToHashSet();
-        foreach (var pack in PackPlaces.Of(cells).Where(bucket.MustLoad).SelectMany(place => bucket.Sealed!.At(place)).Distinct())
-            fresh.ExceptWith(_files.Scan(pack, (all, _) => all.Select(cell => (cell.Key, cell.Dot)).Where(fresh.Contains).ToList()) ?? []);
-        return [.. cells.Where(cell => fresh.Contains((cell.Key, cell.Dot)))];
+        var newCells = cells.Select(static cell => (cell.Key, cell.Dot)).ToHashSet();
+        foreach (var entry in AffectedPlaces.Of(cells).Where(bucket.MustLoad).SelectMany(place => bucket.Archive!.EntriesAt(place)).Distinct())
+            newCells.ExceptWith(_files.Scan(entry, (all, _) => all.Select(cell => (cell.Key, cell.Dot)).Where(newCells.Contains).ToList()) ?? []);
+        return [.. cells.Where(cell => newCells.Contains((cell.Key, cell.Dot)))];
     }
 
-    private static bool IsOfOldMembers(Cell cell) => cell.Key.Kind is CellKind.Votes or CellKind.ClusterOrigin or CellKind.ClustersJoined;
+    private static bool DescribesOldMembers(Cell cell) => cell.Key.Kind is CellKind.Votes or CellKind.ClusterOrigin or CellKind.ClustersJoined;
 
     // The old cluster's voters no longer exist, so the workflow would wait for their votes indefinitely.
-    private Cell WithOwnVoter(Cell cell) => cell.Key.Kind == CellKind.Definition && CellPayloads.Definition(cell) is { Voters.Count: > 0 } old
-        ? new Cell(cell.Key, cell.Timestamp, cell.Node, cell.Dot, CellPayloads.Encode(old with { Voters = [self] }))
+    private Cell WithLocalVoter(Cell cell) => cell.Key.Kind == CellKind.Definition && CellPayloads.Definition(cell) is { Voters.Count: > 0 } submission
+        ? new Cell(cell.Key, cell.Timestamp, cell.Node, cell.Dot, CellPayloads.Encode(submission with { Voters = [self] }))
         : cell;
 
     // Writes the new cluster's initial state: its language level, its origin, the pause, and the removal of all old members.
-    private void BeginCluster(BackupHead head, Now now, Prng prng)
+    private void InitializeCluster(BackupHead head, Now now, Prng prng)
     {
         _store.UseWriter(WriterId.Next(self, 0, isShared: false, now.WallMs, prng));
-        var byAndAt = SystemCells.Encode(self, now.WallMs);
-        Write(SystemCells.KeyOfLevel(LanguageLevel.OfBackups), byAndAt);
-        Write(ClusterOrigins.KeyOfOrigin(self), byAndAt);
-        Write(ClusterPause.Key, ClusterPause.Encode(isOn: true));
-        foreach (var (id, epoch) in head.Members) Write(SystemCells.KeyOfRemoval(id, epoch), byAndAt);
+        var authorAndTime = SystemCells.Encode(self, now.WallMs);
+        Write(SystemCells.KeyOfLevel(LanguageLevel.OfBackups), authorAndTime);
+        Write(ClusterOriginTracker.KeyOfOrigin(self), authorAndTime);
+        Write(ClusterPause.Key, ClusterPause.Encode(isPaused: true));
+        foreach (var (id, epoch) in head.Members) Write(SystemCells.KeyOfRemoval(id, epoch), authorAndTime);
 
         void Write(CellKey key, byte[] payload)
         {
-            var stamp = _store.Clock.Tick(now);
-            _store.Write(self, stamp, dot => new Cell(key, stamp, self, dot, payload), Buckets.System);
+            var timestamp = _store.Clock.Tick(now);
+            _store.Write(self, timestamp, dot => new Cell(key, timestamp, self, dot, payload), Buckets.System);
         }
     }
 
     // Counts the restored workflows and schedules. Returns null if they need more than `bytesMax` of memory.
     private Restored? CountWithin(long bytesMax)
     {
-        var (workflows, open, schedules) = (_store.WorkflowBuckets.Sum(static bucket => (long)(bucket.Sealed?.Sums.Workflows ?? 0)), 0L, 0L);
+        var (workflows, open, schedules) = (_store.WorkflowBuckets.Sum(static bucket => (long)(bucket.Archive?.Totals.Workflows ?? 0)), 0L, 0L);
         foreach (var cells in _store.WorkflowBuckets.SelectMany(static bucket => bucket.Workflows))
         {
             if (StoredSchedule.Of(cells) is not null) schedules++;
-            if (cells.Submission is null || ScheduleClock.Has(cells.Id)) continue;
-            _store.Budget.Renew();
+            if (cells.Submission is null || ScheduleClock.IsSchedule(cells.Id)) continue;
+            _store.Budget.Reset();
             workflows++;
             if (cells is { Lineage: null, IsOpen: true }) open++;
-            HoldAsNodeWould(cells);
-            if (_store.Commons.Memory.Bytes > bytesMax) return null;
+            TrimDerivedState(cells);
+            if (_store.Resources.Memory.Bytes > bytesMax) return null;
         }
 
         return new Restored(workflows, open, schedules);
     }
 
-    private BackupException TooLarge() =>
+    private BackupException TooLargeException() =>
         new($"It needs more memory than the available {MemoryShares.Text(memoryBytes)}.") { NeedsMoreMemory = true };
 }

@@ -36,7 +36,7 @@ public sealed class Cell
     /// <summary>
     /// Recreates a stored cell whose hash is already known. A <paramref name="valueHash"/> of 0 means that it is unknown.
     /// </summary>
-    internal Cell(CellKey key, HlcTimestamp stamp, NodeId node, Dot dot, byte[] payload, ulong valueHash) : this(key, stamp, node, dot, payload) =>
+    internal Cell(CellKey key, HlcTimestamp timestamp, NodeId node, Dot dot, byte[] payload, ulong valueHash) : this(key, timestamp, node, dot, payload) =>
         _valueHash = valueHash;
 
     /// <summary>The maximum size of a payload: 64 KiB.</summary>
@@ -81,14 +81,14 @@ public sealed class Cell
     {
         get
         {
-            if (_decoded is TaskStatus known) return known;
+            if (_decoded is TaskStatus cached) return cached;
             var reader = new MessagePackReader(Payload);
             return (TaskStatus)(_decoded = TaskStatusCodec.Read(ref reader, Timestamp, Node));
         }
     }
 
     /// <summary>Decodes the payload of a cell of any other kind, and caches the result.</summary>
-    internal T Decoded<T>(Func<Cell, T> decode) where T : class => _decoded as T ?? (T)(_decoded = decode(this));
+    internal T GetDecoded<T>(Func<Cell, T> decode) where T : class => _decoded as T ?? (T)(_decoded = decode(this));
 
     /// <summary>Compares two cells that have the same key. The order is total, and the greater cell wins a merge.</summary>
     public int CompareTo(Cell other) => LwwRegister.Compare(this, other);
@@ -107,7 +107,7 @@ public sealed class Cell
         {
             return CellPayloads.IsWellFormed(this);
         }
-        catch (Exception e) when (Malformed.Covers(e))
+        catch (Exception e) when (Malformed.IsParseError(e))
         {
             return false;
         }
@@ -115,9 +115,9 @@ public sealed class Cell
 
     private ulong HashValue()
     {
-        var order = StableHash.Of(Timestamp.Value, Node.Value);
-        var write = StableHash.Of(Dot.Writer, Dot.Seq, order);
-        var hash = StableHash.Of(_payload, write);
+        var originHash = StableHash.Of(Timestamp.Value, Node.Value);
+        var writeHash = StableHash.Of(Dot.Writer, Dot.Seq, originHash);
+        var hash = StableHash.Of(_payload, writeHash);
         return hash == 0 ? 1 : hash;
     }
 }

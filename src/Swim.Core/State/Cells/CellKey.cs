@@ -331,8 +331,8 @@ public readonly record struct CellKey(WorkflowId Workflow, CellKind Kind, Subkey
     {
         get
         {
-            var place = StableHash.Of(Workflow.Place, Workflow.Content, (ulong)Kind);
-            return StableHash.Of(StableHash.Of(Subkey.A, Subkey.B, place), Subkey.C, place);
+            var seed = StableHash.Of(Workflow.Place, Workflow.Content, (ulong)Kind);
+            return StableHash.Of(StableHash.Of(Subkey.A, Subkey.B, seed), Subkey.C, seed);
         }
     }
 

@@ -27,32 +27,32 @@ namespace Swim.Core.Cells;
 /// <item>Replaying the log produces the state that was in memory.</item>
 /// </list>
 /// </remarks>
-internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = null)
+internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resources = null)
 {
     // The longest range of writes beyond a gap that one frame can add to a causal context.
-    private const ulong GapSpanMax = 4_096;
+    private const ulong RangeBeyondGapMax = 4_096;
     private const int MetaFields = 5;
 
     // The submission time of each workflow that has been quarantined since startup. It distinguishes uses of the same ID.
     private readonly Dictionary<WorkflowId, HlcTimestamp> _quarantinedUses = [];
 
     // The same buckets as in `_buckets`, for lookups in constant time.
-    private readonly Bucket?[] _byNumber = new Bucket?[Swim.Core.Primitives.Buckets.CountOfAll];
+    private readonly Bucket?[] _bucketByNumber = new Bucket?[Swim.Core.Primitives.Buckets.CountOfAll];
     private readonly SortedList<int, Bucket> _buckets = [];
-    private readonly OpenRecord _record = new();
-    private readonly LastOwnWrites _lastOwn = new();
+    private readonly LogRecordBuilder _record = new();
+    private readonly LastLocalWriteTable _lastLocalWrites = new();
     private bool _writerChanged;
     private bool _wantsCheckpoint;
-    private readonly RollbackWatch _rollback = new();
-    private readonly ChangedWorkflows _changed = new();
+    private readonly DiskRollbackDetector _rollbackDetector = new();
+    private readonly ChangedWorkflows _changedWorkflows = new();
 
     // The buckets that have changed since the last checkpoint began.
-    private readonly HashSet<int> _unsaved = [];
+    private readonly HashSet<int> _dirtyBuckets = [];
 
     // The buckets of which recovery couldn't read some state.
-    private readonly SortedSet<int> _damaged = [];
+    private readonly SortedSet<int> _damagedBuckets = [];
     private bool _isAllDamaged;
-    private List<(Cell Before, Cell After)> _flips = [];
+    private List<(Cell Before, Cell After)> _replacedOutcomes = [];
 
     /// <summary>The writer ID in the dots of this node's writes, or 0 until the node has one.</summary>
     public ulong Writer { get; private set; }
@@ -64,7 +64,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     public IEnumerable<Bucket> WorkflowBuckets => _buckets.Values.Where(static bucket => bucket.Number != Swim.Core.Primitives.Buckets.System);
 
     /// <summary>Called for each workflow before its first cell is stored, except in the system bucket.</summary>
-    public Action<WorkflowCells>? Opened { get; set; }
+    public Action<WorkflowCells>? WorkflowOpened { get; set; }
 
     /// <summary>Called for each local write before it is applied.</summary>
     internal Action<Cell>? Writing { get; set; }
@@ -73,48 +73,48 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     internal Action<DeltaFrame>? Merging { get; set; }
 
     /// <summary>Closes the open log record early and replicates its writes. The replicator supplies this callback.</summary>
-    internal Action? Cut { private get; set; }
+    internal Action? CloseRecord { private get; set; }
 
     /// <summary>The number of buckets created since startup. While this value is unchanged, the store has gained no bucket.</summary>
-    public long OpenedCount { get; private set; }
+    public long OpenedBucketCount { get; private set; }
 
     /// <summary>The number of workflows quarantined since startup.</summary>
-    public long SetAsideCount { get; private set; }
+    public long QuarantinedCount { get; private set; }
 
     /// <summary>The number of stored cells, including archived cells.</summary>
     public long CellCount => _buckets.Values.Sum(static bucket => (long)bucket.CellCount);
 
     /// <summary>The work budget of the current turn.</summary>
-    public CallBudget Budget => Commons.Budget;
+    public TurnBudget Budget => Resources.Budget;
 
     /// <summary>The resources that all buckets share.</summary>
-    public Commons Commons { get; } = commons ?? new();
+    public StoreResources Resources { get; } = resources ?? new();
 
-    public HistoryFiles History => Commons.History;
+    public HistoryCatalog History => Resources.History;
 
     /// <summary>Reads archived workflows synchronously while the log is replayed.</summary>
-    public PackRecovery Packs { get => field ??= new PackRecovery(Commons, null); private set; }
+    public ArchiveRecovery ArchiveRecovery { get => field ??= new ArchiveRecovery(Resources, null); private set; }
 
     /// <summary>The callbacks through which the log replays its checkpoint and records into this store.</summary>
     public LogReceiver Receiver => new((_, record) => Recover(record))
     {
         OnMeta = RecoverMeta,
         OnBlock = (_, block) => RecoverBlock(block),
-        OnDamagedBucket = LoseBlock,
-        OnAllDamaged = LoseAll,
+        OnDamagedBucket = OnBucketDamaged,
+        OnAllDamaged = OnAllDamaged,
     };
 
     /// <summary>The clock that issues the timestamps of this node's writes.</summary>
     public HybridLogicalClock Clock => clock;
 
     /// <summary>Tracks the workflow that the core is working on, so that a hang or crash can be attributed to it.</summary>
-    public InHand InHand => Commons.InHand;
+    public InHand CurrentWork => Resources.CurrentWork;
 
     /// <summary>The cluster-wide state in the system bucket.</summary>
     public SystemBucket System => field ??= new SystemBucket(this);
 
     /// <summary>Returns a task's name, or its index if the workflow's definition isn't available.</summary>
-    public string NameOf(WorkflowId workflow, int task) => Find(workflow)?.Definition is { } definition && task < definition.Tasks.Count
+    public string TaskNameOf(WorkflowId workflow, int task) => Find(workflow)?.Definition is { } definition && task < definition.Tasks.Count
         ? definition.Tasks[task].Id
         : task.ToString(CultureInfo.InvariantCulture);
 
@@ -122,7 +122,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     /// True while every member discards the chunks of old schedule versions. It is false during replay, because any release may have
     /// written the log.
     /// </summary>
-    public bool FreesSchedules
+    public bool PurgesOldSchedules
     {
         get;
         set
@@ -130,7 +130,7 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
             if (field == value) return;
             field = value;
             if (!value) return;
-            foreach (var cells in WorkflowBuckets.SelectMany(static bucket => bucket.Workflows)) FreeOldVersions(cells);
+            foreach (var cells in WorkflowBuckets.SelectMany(static bucket => bucket.Workflows)) PurgeOldScheduleVersions(cells);
         }
     }
 
@@ -138,36 +138,36 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     public void UseWriter(ulong writerId)
     {
         Invariant.Holds(writerId != 0, "a writer ID is not zero");
-        if (_record.HasOwn) Cut?.Invoke();
-        Invariant.Holds(!_record.HasOwn, "the writer ID changes between records");
-        Become(writerId);
-        _lastOwn.Clear();
+        if (_record.HasLocalWrites) CloseRecord?.Invoke();
+        Invariant.Holds(!_record.HasLocalWrites, "the writer ID changes between records");
+        SetWriter(writerId);
+        _lastLocalWrites.Clear();
         _writerChanged = true;
     }
 
     /// <summary>The writer IDs of all nodes that this node knows of.</summary>
-    public Writers Writers { get; } = new();
+    public WriterIdRegistry Writers { get; } = new();
 
     /// <summary>The members that may have voted on workflow method journals. The list is stored in the log, but isn't replicated.</summary>
-    public VoterRoll Roll { get; private set; } = VoterRoll.Empty;
+    public VoterRoll VoterRoll { get; private set; } = VoterRoll.Empty;
 
     /// <summary>Replaces the list of possible voters. The next log record stores it.</summary>
-    public void Keep(VoterRoll roll)
+    public void SetVoterRoll(VoterRoll roll)
     {
-        if (!roll.SameAs(Roll)) _record.Roll = Roll = roll;
+        if (!roll.SameAs(VoterRoll)) _record.VoterRoll = VoterRoll = roll;
     }
 
     /// <summary>
     /// True if this node has written cells, but has since handed off all buckets. It may have left the cluster in the meantime, so other
     /// nodes may no longer know its writer ID.
     /// </summary>
-    public bool HasGivenAllAway => !_lastOwn.IsEmpty && !WorkflowBuckets.Any(static bucket => bucket.IsInUse);
+    public bool HasHandedOffAll => !_lastLocalWrites.IsEmpty && !WorkflowBuckets.Any(static bucket => bucket.IsInUse);
 
     /// <summary>Returns a bucket, or null if the bucket has no state.</summary>
-    public Bucket? Find(int bucket) => (uint)bucket < _byNumber.Length ? _byNumber[bucket] : null;
+    public Bucket? Find(int bucket) => (uint)bucket < _bucketByNumber.Length ? _bucketByNumber[bucket] : null;
 
     /// <summary>Parses a canonical workflow definition, using the cache. Returns null if this version can't parse it.</summary>
-    public WorkflowDefinition? Read(ReadOnlyMemory<byte> canonical) => Commons.Definitions.Of(canonical);
+    public WorkflowDefinition? ParseDefinition(ReadOnlyMemory<byte> canonical) => Resources.Definitions.GetOrParse(canonical);
 
     /// <summary>Returns the cells of a workflow, or null if the workflow isn't in memory.</summary>
     public WorkflowCells? Find(WorkflowId workflow) => Find(Swim.Core.Primitives.Buckets.BucketOf(workflow.Place))?.Find(workflow);
@@ -176,76 +176,76 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     /// Returns true, once, after another node has reported writes of this node that this node doesn't have. Its disk has then been rolled
     /// back to an older state, and its next sequence numbers may already be in use.
     /// </summary>
-    public bool TakeRollback() => !_record.HasOwn && _rollback.Take();
+    public bool TakeRollback() => !_record.HasLocalWrites && _rollbackDetector.TakeDetected();
 
     /// <summary>True if <see cref="TakeChanged"/> would return any workflow.</summary>
-    public bool HasChanged => !_changed.IsEmpty;
+    public bool HasChanged => !_changedWorkflows.IsEmpty;
 
     /// <summary>True if the open log record changes the system bucket.</summary>
-    public bool HasSystemNews => _record.TellsOf(Swim.Core.Primitives.Buckets.System);
+    public bool HasSystemChanges => _record.Touches(Swim.Core.Primitives.Buckets.System);
 
     /// <summary>
     /// Closes the open log record if it changes almost as many buckets as its header can list. If a larger record were damaged, all buckets
     /// would count as damaged. Call this method only between two inputs or plans.
     /// </summary>
-    public void CutIfWide()
+    public void CloseRecordIfLarge()
     {
         // The next step may write to both its own bucket and the system bucket.
-        if (_record.BucketCount >= TouchedBuckets.NamedMax - 1) Cut?.Invoke();
+        if (_record.BucketCount >= TouchedBuckets.NamedMax - 1) CloseRecord?.Invoke();
     }
 
     /// <summary>Adds the workflows that have changed since the last call to the list, in no particular order.</summary>
-    public void TakeChanged(List<WorkflowId> into) => _changed.Take(into);
+    public void TakeChanged(List<WorkflowId> into) => _changedWorkflows.DrainTo(into);
 
     /// <summary>The number of results that were discarded because their task already had the maximum number.</summary>
-    public long CappedCount => _buckets.Values.Sum(static bucket => bucket.CappedCount);
+    public long DiscardedResultCount => _buckets.Values.Sum(static bucket => bucket.CappedCount);
 
     /// <summary>
     /// Returns the old and new status cells of the finished tasks whose outcome a merge has replaced since the last call.
     /// </summary>
-    public IReadOnlyList<(Cell Before, Cell After)> TakeFlips()
+    public IReadOnlyList<(Cell Before, Cell After)> TakeReplacedOutcomes()
     {
-        if (_flips.Count == 0) return [];
-        var flips = _flips;
-        _flips = [];
-        return flips;
+        if (_replacedOutcomes.Count == 0) return [];
+        var outcomes = _replacedOutcomes;
+        _replacedOutcomes = [];
+        return outcomes;
     }
 
     /// <summary>True if some state on disk couldn't be read, so this node no longer knows everything that it has written.</summary>
-    public bool IsDamaged => _isAllDamaged || _damaged.Count > 0;
+    public bool IsDamaged => _isAllDamaged || _damagedBuckets.Count > 0;
 
     /// <summary>Returns the buckets that have changed since the last checkpoint began, and marks them as clean.</summary>
-    public SortedSet<int> TakeUnsaved()
+    public SortedSet<int> TakeDirtyBuckets()
     {
-        SortedSet<int> unsaved = [.. _unsaved, .. History.ChangedBuckets];
-        _unsaved.Clear();
-        History.ChangedBuckets.Clear();
-        return unsaved;
+        SortedSet<int> dirty = [.. _dirtyBuckets, .. History.DirtyBuckets];
+        _dirtyBuckets.Clear();
+        History.DirtyBuckets.Clear();
+        return dirty;
     }
 
     /// <summary>Marks buckets as changed, so that the next checkpoint saves them.</summary>
-    public void ReturnUnsaved(IEnumerable<int> buckets) => _unsaved.UnionWith(buckets);
+    public void MarkDirty(IEnumerable<int> buckets) => _dirtyBuckets.UnionWith(buckets);
 
     /// <summary>Writes a cell on this node, and returns the new dot of that write.</summary>
-    public Dot Write(NodeId self, HlcTimestamp stamp, CellKey key, byte[] payload)
+    public Dot Write(NodeId self, HlcTimestamp timestamp, CellKey key, byte[] payload)
     {
-        var bucket = Open(Swim.Core.Primitives.Buckets.BucketOf(key.Workflow.Place));
-        return Write(bucket, new Cell(key, stamp, self, NextDot(bucket), payload));
+        var bucket = GetOrAddBucket(Swim.Core.Primitives.Buckets.BucketOf(key.Workflow.Place));
+        return Write(bucket, new Cell(key, timestamp, self, NextDot(bucket), payload));
     }
 
     /// <summary>Writes a cell that is created from its own dot, such as a result, whose key contains the dot.</summary>
-    public Dot Write(NodeId self, HlcTimestamp stamp, Func<Dot, Cell> make, int number)
+    public Dot Write(NodeId self, HlcTimestamp timestamp, Func<Dot, Cell> createCell, int bucketNumber)
     {
-        var bucket = Open(number);
-        return Write(bucket, make(NextDot(bucket)));
+        var bucket = GetOrAddBucket(bucketNumber);
+        return Write(bucket, createCell(NextDot(bucket)));
     }
 
     private Dot Write(Bucket bucket, Cell cell)
     {
         Invariant.Holds(cell.Payload.Length <= Cell.PayloadBytesMax, "an own cell fits its cap");
         Writing?.Invoke(cell);
-        Apply(bucket, cell, isOwn: true);
-        if (_record.AddOwn(bucket.Number, cell)) _unsaved.Add(bucket.Number);
+        Apply(bucket, cell, isLocal: true);
+        if (_record.AddLocalWrite(bucket.Number, cell)) _dirtyBuckets.Add(bucket.Number);
         return cell.Dot;
     }
 
@@ -255,23 +255,23 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     /// </summary>
     public bool Merge(DeltaFrame frame)
     {
-        var bucket = Open(frame.Bucket);
-        Writers.Note(frame);
-        _rollback.Look(frame, Writer, Math.Max(bucket.Context.SeenUpTo(Writer), _lastOwn.Of(Writer, frame.Bucket)) + 1);
+        var bucket = GetOrAddBucket(frame.Bucket);
+        Writers.Add(frame);
+        _rollbackDetector.Inspect(frame, Writer, Math.Max(bucket.Context.SeenUpTo(Writer), _lastLocalWrites.Of(Writer, frame.Bucket)) + 1);
         // The record that reveals this node's lost writes must also store its next writer ID, and must have no writes under the old ID.
-        if (_rollback.IsSeen && _record.HasOwn) Cut?.Invoke();
+        if (_rollbackDetector.IsDetected && _record.HasLocalWrites) CloseRecord?.Invoke();
         Merging?.Invoke(frame);
         var applied = Apply(bucket, frame.Cells);
-        var seen = bucket.Context.SeenUpTo(frame.Writer);
+        var seenUpTo = bucket.Context.SeenUpTo(frame.Writer);
         // A context stores writes beyond a gap one by one. A very long range is therefore left to repair, which closes the gap.
-        var isTakenIn = frame.Writer != 0 && seen < frame.SeqTo && (frame.SeqFrom <= seen + 1 || frame.SeqTo - frame.SeqFrom < GapSpanMax);
-        var advances = isTakenIn && bucket.Context.AddRange(frame.Writer, frame.SeqFrom, frame.SeqTo);
-        var learns = frame.Context is not null && bucket.Context.Merge(frame.Context);
+        var acceptsRange = frame.Writer != 0 && seenUpTo < frame.SeqTo && (frame.SeqFrom <= seenUpTo + 1 || frame.SeqTo - frame.SeqFrom < RangeBeyondGapMax);
+        var hasAddedRange = acceptsRange && bucket.Context.AddRange(frame.Writer, frame.SeqFrom, frame.SeqTo);
+        var hasMergedContext = frame.Context is not null && bucket.Context.Merge(frame.Context);
         if (Assertions.Enabled)
-            Assertions.Check(bucket.Context.SeenUpTo(frame.Writer) >= seen, "merging a frame never removes writes from the causal context");
-        if (applied.Count == 0 && !learns && !advances) return false;
+            Assertions.Check(bucket.Context.SeenUpTo(frame.Writer) >= seenUpTo, "merging a frame never removes writes from the causal context");
+        if (applied.Count == 0 && !hasMergedContext && !hasAddedRange) return false;
         _record.AddReceived(applied.Count == frame.Cells.Count ? frame : frame with { Cells = applied });
-        _unsaved.Add(frame.Bucket);
+        _dirtyBuckets.Add(frame.Bucket);
         return true;
     }
 
@@ -280,17 +280,17 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     /// at once. Waiting for the first conflicting cell instead could split writes that belong together, such as a child and the status of
     /// the task that starts it.
     /// </summary>
-    public void Forget(Forgetting forgetting)
+    public void Purge(PurgeRecord purge)
     {
-        foreach (var id in forgetting.SetAside)
+        foreach (var id in purge.Quarantined)
         {
             if (Find(id) is { Submission: not null } cells) _quarantinedUses[id] = cells.Created;
         }
 
-        Apply(forgetting);
-        _record.AddForgetting(forgetting);
-        SetAsideCount += forgetting.SetAside.Count;
-        if (_record.HasRemoval) Cut?.Invoke();
+        Apply(purge);
+        _record.AddPurge(purge);
+        QuarantinedCount += purge.Quarantined.Count;
+        if (_record.HasRemoval) CloseRecord?.Invoke();
     }
 
     /// <summary>
@@ -298,76 +298,76 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     /// </summary>
     internal void Reload(WorkflowCells workflow)
     {
-        var bucket = workflow.Home!;
+        var bucket = workflow.OwningBucket!;
         var cells = workflow.All.ToList();
-        bucket.Take(workflow.Id);
-        foreach (var cell in cells) Apply(bucket, cell, isOwn: false);
+        bucket.RemoveWorkflow(workflow.Id);
+        foreach (var cell in cells) Apply(bucket, cell, isLocal: false);
     }
 
     /// <summary>Returns true if a different use of the workflow's ID has been quarantined on this node since startup.</summary>
-    internal bool FollowsQuarantined(WorkflowCells cells) => _quarantinedUses.TryGetValue(cells.Id, out var old) && old != cells.Created;
+    internal bool FollowsQuarantined(WorkflowCells cells) => _quarantinedUses.TryGetValue(cells.Id, out var quarantinedAt) && quarantinedAt != cells.Created;
 
     /// <summary>Returns true if any use of this ID has been quarantined on this node since startup.</summary>
     internal bool HasQuarantined(WorkflowId id) => _quarantinedUses.ContainsKey(id);
 
     /// <summary>Drops tombstones because new workflows with the same IDs are about to be stored.</summary>
-    public void DropOutlived(int bucket, IReadOnlyList<WorkflowId> workflows) =>
-        Forget(new Forgetting(bucket, HlcTimestamp.Zero, workflows, []));
+    public void DropReusedTombstones(int bucket, IReadOnlyList<WorkflowId> workflows) =>
+        Purge(new PurgeRecord(bucket, HlcTimestamp.Zero, workflows, []));
 
     /// <summary>
     /// Drops a bucket's cells and causal context after other nodes have taken them over, and logs the drop. The open record must not change
     /// the bucket already (see <see cref="CanDrop"/>). The sequence number of this node's last write to the bucket is kept, so that it is
     /// never reused.
     /// </summary>
-    public void Drop(int number)
+    public void Drop(int bucketNumber)
     {
-        Invariant.Holds(CanDrop(number), "what a call wrote or received it does not drop");
-        if (!_buckets.ContainsKey(number)) return;
-        _record.AddDrop(number, Clear(number, 0));
-        _unsaved.Add(number);
+        Invariant.Holds(CanDrop(bucketNumber), "what a call wrote or received it does not drop");
+        if (!_buckets.ContainsKey(bucketNumber)) return;
+        _record.AddDrop(bucketNumber, RemoveBucket(bucketNumber, 0));
+        _dirtyBuckets.Add(bucketNumber);
     }
 
     /// <summary>Returns true if the open log record doesn't change the bucket.</summary>
-    public bool CanDrop(int number) => !_record.TellsOf(number);
+    public bool CanDrop(int bucketNumber) => !_record.Touches(bucketNumber);
 
     /// <summary>Returns true if this node wrote to the bucket before dropping it, and hasn't received those writes back.</summary>
-    public bool HasForgottenWrites(int number) =>
-        _lastOwn.Of(Writer, number) > (Find(number)?.Context.SeenUpTo(Writer) ?? 0);
+    public bool IsMissingLocalWrites(int bucketNumber) =>
+        _lastLocalWrites.Of(Writer, bucketNumber) > (Find(bucketNumber)?.Context.SeenUpTo(Writer) ?? 0);
 
     /// <summary>
     /// Clears a bucket's causal context after some of its cells were lost. This node's sequence numbers continue, as they do after a drop.
     /// </summary>
-    public void LoseKnowledgeOf(Bucket bucket)
+    public void ResetAfterDataLoss(Bucket bucket)
     {
-        _lastOwn.Keep(Writer, bucket.Number, bucket.Context.Highest(Writer));
-        bucket.LoseKnowledge();
-        _unsaved.Add(bucket.Number);
+        _lastLocalWrites.Record(Writer, bucket.Number, bucket.Context.Highest(Writer));
+        bucket.ResetAfterDataLoss();
+        _dirtyBuckets.Add(bucket.Number);
     }
 
     /// <summary>Makes the next log record request a checkpoint. That record is written even if nothing has changed.</summary>
-    public void AskForCheckpoint() => _wantsCheckpoint = true;
+    public void RequestCheckpoint() => _wantsCheckpoint = true;
 
     /// <summary>Registers the history files in a data directory. Call this method before opening the log.</summary>
     public void ReadHistoryFrom(IDisk disk)
     {
-        var files = new HistoryDisk(disk, Commons.Shares.OfPackCache);
+        var files = new HistoryDisk(disk, Resources.Shares.OfPackCache);
         foreach (var file in files.ReadTables()) History.Add(file);
-        Packs = new PackRecovery(Commons, files);
+        ArchiveRecovery = new ArchiveRecovery(Resources, files);
     }
 
     /// <summary>
     /// Opens and returns the damaged buckets whose archive index the checkpoint didn't supply. Call this method before
     /// <see cref="EndReadingHistory"/>.
     /// </summary>
-    public IEnumerable<Bucket> OpenUnindexed() => _damaged.Except(Packs.Indexed).Select(Open);
+    public IEnumerable<Bucket> OpenUnindexed() => _damagedBuckets.Except(ArchiveRecovery.IndexedBuckets).Select(GetOrAddBucket);
 
     /// <summary>Ends synchronous reading of history files after the log has been opened. From now on, background jobs read them.</summary>
     public void EndReadingHistory()
     {
-        Packs = new PackRecovery(Commons, null);
+        ArchiveRecovery = new ArchiveRecovery(Resources, null);
         // The entries that the replay has loaded but not changed are about to be unloaded. Until the next checkpoint, another restart would
         // load them again, so they count as freed memory.
-        History.FreedBytes += History.Loaded.Where(pack => Find(pack.Address.Bucket)?.IsLoaded(pack) == true).Sum(static pack => pack.HeldBytes);
+        History.FreedBytes += History.LoadedEntries.Where(entry => Find(entry.Address.Bucket)?.IsLoaded(entry) == true).Sum(static entry => entry.MemoryBytes);
     }
 
     /// <summary>
@@ -377,11 +377,11 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     {
         var reader = new MessagePackReader(meta);
         var fields = reader.ReadArrayHeader();
-        Become(reader.ReadUInt64());
+        SetWriter(reader.ReadUInt64());
         clock.Restore(new HlcTimestamp(reader.ReadUInt64()));
-        for (var left = reader.ReadArrayHeader() / 2; left > 0; left--) _lastOwn.Keep(Writer, reader.ReadInt32(), reader.ReadUInt64());
+        for (var remaining = reader.ReadArrayHeader() / 2; remaining > 0; remaining--) _lastLocalWrites.Record(Writer, reader.ReadInt32(), reader.ReadUInt64());
         if (fields > MetaFields - 2) clock.RestoreBound(new HlcTimestamp(reader.ReadUInt64()));
-        if (fields > MetaFields - 1) Roll = VoterRoll.Read(ref reader);
+        if (fields > MetaFields - 1) VoterRoll = VoterRoll.Read(ref reader);
     }
 
     /// <summary>
@@ -396,9 +396,9 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         writer.WriteArrayHeader(MetaFields);
         writer.Write(Writer);
         writer.Write(clock.Last.Value);
-        _lastOwn.Write(ref writer, Writer);
+        _lastLocalWrites.Write(ref writer, Writer);
         writer.Write(clock.Bound.Value);
-        Roll.Write(ref writer);
+        VoterRoll.Write(ref writer);
         writer.Flush();
         return buffer.WrittenSpan.ToArray();
     }
@@ -409,34 +409,34 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         var reader = new MessagePackReader(block);
         var frame = DeltaFrameCodec.Read(ref reader);
         foreach (var cell in frame.Cells) clock.Restore(cell.Timestamp);
-        var wasUnsaved = _unsaved.Contains(frame.Bucket);
+        var wasDirty = _dirtyBuckets.Contains(frame.Bucket);
         Merge(IsPossiblyDamaged(frame.Bucket) ? frame with { Context = null } : frame);
-        ForgettingCodec.ReadState(ref reader, Open(frame.Bucket).Forgotten, IsPossiblyDamaged(frame.Bucket));
-        clock.Restore(Open(frame.Bucket).Forgotten.Floor);
-        if (frame.Context is not null) Packs.ReadIndex(ref reader, Open(frame.Bucket));
-        EndRecovery();
+        PurgeRecordCodec.ReadState(ref reader, GetOrAddBucket(frame.Bucket).Tombstones, IsPossiblyDamaged(frame.Bucket));
+        clock.Restore(GetOrAddBucket(frame.Bucket).Tombstones.LowWaterMark);
+        if (frame.Context is not null) ArchiveRecovery.ReadIndex(ref reader, GetOrAddBucket(frame.Bucket));
+        DiscardReplayEffects();
 
         // Merging has marked the bucket as changed, but state that comes from the checkpoint needn't be saved again.
-        if (!wasUnsaved && !IsPossiblyDamaged(frame.Bucket)) _unsaved.Remove(frame.Bucket);
+        if (!wasDirty && !IsPossiblyDamaged(frame.Bucket)) _dirtyBuckets.Remove(frame.Bucket);
     }
 
     /// <summary>
     /// Records that some of a bucket's state on disk is lost. Recovery still merges the cells that it can read, but can't tell which writes
     /// are missing. So the causal context stays empty until a peer supplies cells and context together.
     /// </summary>
-    public void LoseBlock(int bucket)
+    public void OnBucketDamaged(int bucket)
     {
-        _damaged.Add(bucket);
-        _unsaved.Add(bucket);
-        Find(bucket)?.LoseKnowledge();
+        _damagedBuckets.Add(bucket);
+        _dirtyBuckets.Add(bucket);
+        Find(bucket)?.ResetAfterDataLoss();
     }
 
     /// <summary>Records that state of unknown buckets is lost, and treats every bucket as damaged.</summary>
-    public void LoseAll()
+    public void OnAllDamaged()
     {
         _isAllDamaged = true;
-        _unsaved.UnionWith(_buckets.Keys);
-        foreach (var bucket in _buckets.Values) bucket.LoseKnowledge();
+        _dirtyBuckets.UnionWith(_buckets.Keys);
+        foreach (var bucket in _buckets.Values) bucket.ResetAfterDataLoss();
     }
 
     /// <summary>Replays one log record: first the dropped buckets, then the frames, and then the purges.</summary>
@@ -444,16 +444,16 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     {
         var reader = new MessagePackReader(record);
         var fields = reader.ReadArrayHeader();
-        Become(reader.ReadUInt64());
+        SetWriter(reader.ReadUInt64());
         var frames = new List<DeltaFrame>();
-        for (var left = reader.ReadArrayHeader(); left > 0; left--) frames.Add(DeltaFrameCodec.Read(ref reader));
-        var forgettings = fields > OpenRecord.FieldsMin ? ForgettingCodec.Read(ref reader) : [];
-        if (fields > OpenRecord.FieldsMin + 1) RecoverDrops(ref reader);
-        if (fields > OpenRecord.FieldsMin + 2) clock.RestoreBound(new HlcTimestamp(reader.ReadUInt64()));
-        if (fields > OpenRecord.FieldsMin + 3) Roll = VoterRoll.Read(ref reader);
-        foreach (var read in frames) Recover(read);
-        foreach (var forgetting in forgettings) Recover(forgetting);
-        EndRecovery();
+        for (var remaining = reader.ReadArrayHeader(); remaining > 0; remaining--) frames.Add(DeltaFrameCodec.Read(ref reader));
+        var purges = fields > LogRecordBuilder.FieldsMin ? PurgeRecordCodec.Read(ref reader) : [];
+        if (fields > LogRecordBuilder.FieldsMin + 1) RecoverDrops(ref reader);
+        if (fields > LogRecordBuilder.FieldsMin + 2) clock.RestoreBound(new HlcTimestamp(reader.ReadUInt64()));
+        if (fields > LogRecordBuilder.FieldsMin + 3) VoterRoll = VoterRoll.Read(ref reader);
+        foreach (var frame in frames) Recover(frame);
+        foreach (var purge in purges) Recover(purge);
+        DiscardReplayEffects();
     }
 
     /// <summary>
@@ -463,122 +463,122 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
     public IReadOnlyList<DeltaFrame> Commit(Outbox outbox)
     {
         if (_record.IsEmpty && !_writerChanged && !_wantsCheckpoint) return [];
-        var own = _record.OwnFrames(Writer);
-        var record = _record.Close(Writer, own, clock.Bound);
+        var localFrames = _record.BuildLocalFrames(Writer);
+        var record = _record.Close(Writer, localFrames, clock.Bound);
         outbox.Add(_wantsCheckpoint ? record with { WantsCheckpoint = true } : record);
         (_writerChanged, _wantsCheckpoint) = (false, false);
-        return own;
+        return localFrames;
     }
 
-    private void Become(ulong writerId) => Writers.Note(Writer = writerId);
+    private void SetWriter(ulong writerId) => Writers.Add(Writer = writerId);
 
     // Replay uses the normal merge path, so its side effects must be discarded. In particular, this node's own writes from its disk aren't
     // a sign of a rollback.
-    private void EndRecovery()
+    private void DiscardReplayEffects()
     {
-        _rollback.Take();
+        _rollbackDetector.TakeDetected();
         _record.Clear();
-        _flips.Clear();
+        _replacedOutcomes.Clear();
     }
 
-    private bool IsPossiblyDamaged(int bucket) => _isAllDamaged || _damaged.Contains(bucket);
+    private bool IsPossiblyDamaged(int bucket) => _isAllDamaged || _damagedBuckets.Contains(bucket);
 
     // A damaged bucket gets no low-water mark, because the mark claims that the replica knows all earlier workflows.
-    private void Recover(Forgetting forgetting)
+    private void Recover(PurgeRecord purge)
     {
-        Packs.LoadAt(Find(forgetting.Bucket), forgetting.Dropped.Concat(forgetting.SetAside).Select(static id => id.Place));
+        ArchiveRecovery.LoadAt(Find(purge.Bucket), purge.DroppedTombstones.Concat(purge.Quarantined).Select(static id => id.Place));
         // Otherwise, a low-water mark that a wrong clock has raised would be later than this node's next submissions.
-        clock.Restore(forgetting.Floor);
-        Apply(IsPossiblyDamaged(forgetting.Bucket) ? forgetting with { Floor = HlcTimestamp.Zero } : forgetting);
+        clock.Restore(purge.LowWaterMark);
+        Apply(IsPossiblyDamaged(purge.Bucket) ? purge with { LowWaterMark = HlcTimestamp.Zero } : purge);
     }
 
-    private void Apply(Forgetting forgetting)
+    private void Apply(PurgeRecord purge)
     {
-        var bucket = Open(forgetting.Bucket);
-        bucket.Forgotten.Raise(forgetting.Floor);
-        foreach (var id in forgetting.Dropped) bucket.DropTombstone(id);
-        foreach (var id in forgetting.SetAside)
+        var bucket = GetOrAddBucket(purge.Bucket);
+        bucket.Tombstones.RaiseLowWaterMark(purge.LowWaterMark);
+        foreach (var id in purge.DroppedTombstones) bucket.DropTombstone(id);
+        foreach (var id in purge.Quarantined)
         {
-            if (bucket.Take(id) is { } cells) bucket.Forgotten.SetAside(cells.All);
+            if (bucket.RemoveWorkflow(id) is { } cells) bucket.Tombstones.Quarantine(cells.All);
         }
 
         // A replay brings back old schedule versions, whose cells would prevent their writers from being retired again.
-        foreach (var (writer, _) in forgetting.Retired)
+        foreach (var (writer, _) in purge.RetiredWriters)
         {
-            foreach (var cells in bucket.Workflows) FreeOldVersions(cells, writer);
+            foreach (var cells in bucket.Workflows) PurgeOldScheduleVersions(cells, writer);
         }
 
-        bucket.Retire(forgetting.Retired);
-        _unsaved.Add(forgetting.Bucket);
+        bucket.RetireWriters(purge.RetiredWriters);
+        _dirtyBuckets.Add(purge.Bucket);
     }
 
     private void Recover(DeltaFrame frame)
     {
         foreach (var cell in frame.Cells) clock.Restore(cell.Timestamp);
-        Packs.LoadAt(Find(frame.Bucket), PackPlaces.Of(frame.Cells));
+        ArchiveRecovery.LoadAt(Find(frame.Bucket), AffectedPlaces.Of(frame.Cells));
         Merge(IsPossiblyDamaged(frame.Bucket) ? DeltaFrame.Repair(frame.Bucket, frame.Cells, null) : frame);
     }
 
     // Anything merged into the bucket so far, even from a checkpoint, either predates the drop or is repeated by a later record.
     private void RecoverDrops(ref MessagePackReader reader)
     {
-        for (var left = reader.ReadArrayHeader() / 2; left > 0; left--)
+        for (var remaining = reader.ReadArrayHeader() / 2; remaining > 0; remaining--)
         {
-            var number = reader.ReadInt32();
-            Clear(number, reader.ReadUInt64());
-            _unsaved.Add(number);
+            var bucketNumber = reader.ReadInt32();
+            RemoveBucket(bucketNumber, reader.ReadUInt64());
+            _dirtyBuckets.Add(bucketNumber);
         }
     }
 
     // Removes a bucket from memory. Returns the highest known sequence number of this node's writes to it.
-    private ulong Clear(int number, ulong known)
+    private ulong RemoveBucket(int bucketNumber, ulong knownLastSeq)
     {
-        var bucket = Open(number);
-        var last = Math.Max(known, bucket.Context.Highest(Writer));
-        _buckets.Remove(number);
-        _byNumber[number] = null;
-        bucket.Leave();
+        var bucket = GetOrAddBucket(bucketNumber);
+        var lastSeq = Math.Max(knownLastSeq, bucket.Context.Highest(Writer));
+        _buckets.Remove(bucketNumber);
+        _bucketByNumber[bucketNumber] = null;
+        bucket.OnDropped();
         // Quarantined cells aren't handed off to another node, so they must survive the drop.
-        if (bucket.Forgotten.Aside.Count > 0) Open(number).Forgotten.SetAside(bucket.Forgotten.Aside);
-        _changed.Forget(number);
+        if (bucket.Tombstones.QuarantinedCells.Count > 0) GetOrAddBucket(bucketNumber).Tombstones.Quarantine(bucket.Tombstones.QuarantinedCells);
+        _changedWorkflows.RemoveBucket(bucketNumber);
         // A schedule has no observer that would notify the schedule clock of its removal.
-        foreach (var cells in bucket.Workflows.Where(static cells => ScheduleVersions.IsSchedule(cells.Id))) _changed.Add(cells.Id);
-        _lastOwn.Keep(Writer, number, last);
-        return _lastOwn.Of(Writer, number);
+        foreach (var cells in bucket.Workflows.Where(static cells => ScheduleVersions.IsSchedule(cells.Id))) _changedWorkflows.Add(cells.Id);
+        _lastLocalWrites.Record(Writer, bucketNumber, lastSeq);
+        return _lastLocalWrites.Of(Writer, bucketNumber);
     }
 
     // Sequence numbers continue after a drop. New writes are then beyond a gap until other nodes send the earlier writes back.
     private Dot NextDot(Bucket bucket)
     {
         Invariant.Holds(Writer != 0, "a node writes only once it has a writer ID");
-        if (_lastOwn.Of(Writer, bucket.Number) is var last && last == 0) return bucket.Context.Next(Writer);
-        var dot = new Dot(Writer, Math.Max(last, bucket.Context.Highest(Writer)) + 1);
+        if (_lastLocalWrites.Of(Writer, bucket.Number) is var lastSeq && lastSeq == 0) return bucket.Context.Next(Writer);
+        var dot = new Dot(Writer, Math.Max(lastSeq, bucket.Context.Highest(Writer)) + 1);
         bucket.Context.Add(dot);
-        _lastOwn.Keep(Writer, bucket.Number, dot.Seq);
+        _lastLocalWrites.Record(Writer, bucket.Number, dot.Seq);
         return dot;
     }
 
-    private Bucket Open(int number)
+    private Bucket GetOrAddBucket(int bucketNumber)
     {
-        if (_byNumber[number] is { } bucket) return bucket;
-        OpenedCount++;
-        return _byNumber[number] = _buckets[number] = new Bucket(number, Commons)
+        if (_bucketByNumber[bucketNumber] is { } bucket) return bucket;
+        OpenedBucketCount++;
+        return _bucketByNumber[bucketNumber] = _buckets[bucketNumber] = new Bucket(bucketNumber, Resources)
         {
-            Flipped = (before, after) => _flips.Add((before, after)),
-            Opened = number == Swim.Core.Primitives.Buckets.System ? null : Opened,
+            OutcomeReplaced = (before, after) => _replacedOutcomes.Add((before, after)),
+            WorkflowOpened = bucketNumber == Swim.Core.Primitives.Buckets.System ? null : WorkflowOpened,
         };
     }
 
     // This removal isn't logged, so a restart needs the memory again until the next checkpoint.
-    private void FreeOldVersions(WorkflowCells cells, ulong? writer = null)
+    private void PurgeOldScheduleVersions(WorkflowCells cells, ulong? writer = null)
     {
         if (ScheduleVersions.CurrentOf(cells) is not { } version) return;
         foreach (var chunk in cells.OfKind(CellKind.Chunk).Where(chunk => ScheduleVersions.IsObsolete(chunk, version)).ToList())
         {
             if (writer is not null && chunk.Dot.Writer != writer) continue;
-            cells.Home!.Remove(cells, chunk);
-            History.FreedBytes += HeldMemory.Of(chunk);
-            _unsaved.Add(cells.Bucket);
+            cells.OwningBucket!.RemoveCell(cells, chunk);
+            History.FreedBytes += MemoryAccount.SizeOf(chunk);
+            _dirtyBuckets.Add(cells.Bucket);
         }
     }
 
@@ -597,14 +597,14 @@ internal sealed class CellStore(HybridLogicalClock clock, Commons? commons = nul
         return applied;
     }
 
-    private bool Apply(Bucket bucket, Cell cell, bool isOwn = false)
+    private bool Apply(Bucket bucket, Cell cell, bool isLocal = false)
     {
-        if (FreesSchedules && cell.Key.Kind == CellKind.Chunk
+        if (PurgesOldSchedules && cell.Key.Kind == CellKind.Chunk
             && ScheduleVersions.IsObsolete(cell, ScheduleVersions.CurrentOf(bucket.Find(cell.Key.Workflow)))) return false;
-        if (!bucket.Merge(cell, isOwn)) return false;
-        if (FreesSchedules && ScheduleVersions.IsVersion(cell)) FreeOldVersions(bucket.Find(cell.Key.Workflow)!);
-        Budget.Spend(cell.Payload.Length + CallBudget.OfItem);
-        if (bucket.Number != Swim.Core.Primitives.Buckets.System) _changed.Add(cell.Key.Workflow);
+        if (!bucket.Merge(cell, isLocal)) return false;
+        if (PurgesOldSchedules && ScheduleVersions.IsVersion(cell)) PurgeOldScheduleVersions(bucket.Find(cell.Key.Workflow)!);
+        Budget.Spend(cell.Payload.Length + TurnBudget.ItemCost);
+        if (bucket.Number != Swim.Core.Primitives.Buckets.System) _changedWorkflows.Add(cell.Key.Workflow);
         return true;
     }
 }

@@ -20,29 +20,29 @@ public sealed partial class WorkflowCells
 
     // Null while there is exactly one writer. `_onlyWrite` then holds its entry, which saves an array.
     private LastWrite[]? _lastWrites = [];
-    private DefinitionValue? _definition;
-    private WorkflowDefinition? _read;
+    private DefinitionValue? _submission;
+    private WorkflowDefinition? _parsedDefinition;
 
     // True while `_parsedDefinition` is current, even if parsing failed and left it null.
-    private bool _isRead;
+    private bool _isParsed;
     private int _level = UnknownLevel;
 
     // The next node in a circular list of the workflows that have the same placement hash (the first half of the ID). It is null if there
     // are no others.
     private WorkflowCells? _nextAtPlace;
-    private long _heldBytes;
-    private bool _isTaken;
+    private long _memoryBytes;
+    private bool _isRemoved;
 
     // Unlike `_isParsed`, this stays true after the cached definition is dropped.
-    private bool _wasRead;
+    private bool _wasEverParsed;
 
-    internal WorkflowCells(WorkflowId id, CellPages pages, Bucket home) => (_cells, Home) = (new CellList(id, pages), home);
+    internal WorkflowCells(WorkflowId id, CellPages pages, Bucket bucket) => (_cells, OwningBucket) = (new CellList(id, pages), bucket);
 
     /// <summary>The workflow's ID.</summary>
     public WorkflowId Id => _cells.Workflow;
 
     /// <summary>The number of the workflow's bucket.</summary>
-    public int Bucket => Home!.Number;
+    public int Bucket => OwningBucket!.Number;
 
     /// <summary>The <see cref="Bucket.Version"/> at which the workflow last changed.</summary>
     public long Version { get; private set; }
@@ -55,8 +55,8 @@ public sealed partial class WorkflowCells
     {
         get
         {
-            if (_definition is null && (_definition = PeekSubmission()) is not null) Follower?.OnDecoded();
-            return _definition;
+            if (_submission is null && (_submission = PeekSubmission()) is not null) Observer?.OnSubmissionDecoded();
+            return _submission;
         }
     }
 
@@ -66,7 +66,7 @@ public sealed partial class WorkflowCells
         get
         {
             if (_level != UnknownLevel) return _level;
-            if (Submission is not { } submission || HeadOf(submission.Definition) is not { } head) return 0;
+            if (Submission is not { } submission || FirstChunkOf(submission.Definition) is not { } head) return 0;
             _level = CanonicalWorkflow.LevelOf(head.Span);
             return _level;
         }
@@ -74,18 +74,18 @@ public sealed partial class WorkflowCells
 
     /// <summary>True once all cells of the submission have arrived: the definition, the input, and any plan and lineage.</summary>
     public bool IsComplete =>
-        Submission is { } submission && IsWhole(submission.Definition) && IsWhole(submission.Input)
-            && (Level == 0 || (Plan is { } plan && IsWhole(plan) && !LacksLineage));
+        Submission is { } submission && HasAllChunks(submission.Definition) && HasAllChunks(submission.Input)
+            && (Level == 0 || (Plan is { } plan && HasAllChunks(plan) && !IsMissingLineage));
 
     /// <summary>
     /// True if the workflow needs a higher language level than this node supports. The node then only stores and replicates it.
     /// </summary>
-    public bool IsAboveThisNode => Level > Commons.Definitions.Level;
+    public bool IsAboveThisNode => Level > Resources.Definitions.Level;
 
     /// <summary>
-    /// True if the workflow's tree is quarantined because it has crashed or hung this node (see <see cref="Commons.Offenders"/>).
+    /// True if the workflow's tree is quarantined because it has crashed or hung this node (see <see cref="StoreResources.QuarantinedRoots"/>).
     /// </summary>
-    internal bool IsSetAside => Commons.Offenders.Count > 0 && Commons.Offenders.Contains(RootId);
+    internal bool IsQuarantined => Resources.QuarantinedRoots.Count > 0 && Resources.QuarantinedRoots.Contains(RootId);
 
     /// <summary>
     /// The parsed definition. It is null while the submission is incomplete, if this version can't parse it, and while the workflow is
@@ -95,88 +95,88 @@ public sealed partial class WorkflowCells
     {
         get
         {
-            if (_isRead || !IsComplete || IsSetAside) return _read;
+            if (_isParsed || !IsComplete || IsQuarantined) return _parsedDefinition;
             if (BytesOf(Plan is { Length: > 0 } plan ? plan : Submission!.Definition) is not { } canonical) return null;
-            using var holding = TakeInHand();
-            Commons.Budget.Spend(canonical.Length);
+            using var scope = BeginWorkScope();
+            Resources.Budget.Spend(canonical.Length);
             var definition = IsAboveThisNode || !DefinitionValue.IsPossibleName(Submission!.Namespace)
                 ? null
-                : Commons.Definitions.Of(canonical);
-            _read = definition is not null && Kinship.Fits(Id, definition, Lineage) ? definition : null;
-            _isRead = true;
-            _wasRead = true;
-            if (_read is { } read && !_isTaken) Commons.Memory.Use(read, canonical.Span);
-            return _read;
+                : Resources.Definitions.GetOrParse(canonical);
+            _parsedDefinition = definition is not null && LineageValidator.IsConsistent(Id, definition, Lineage) ? definition : null;
+            _isParsed = true;
+            _wasEverParsed = true;
+            if (_parsedDefinition is { } parsed && !_isRemoved) Resources.Memory.Retain(parsed, canonical.Span);
+            return _parsedDefinition;
         }
     }
 
     /// <summary>The derived state that is notified of each change, if there is any.</summary>
-    internal ICellFollower? Follower { get; set; }
+    internal ICellObserver? Observer { get; set; }
 
     /// <summary>Frees the cached submission, definition and decoded cells. They are decoded again on demand.</summary>
-    internal void Rest()
+    internal void DropDecodedState()
     {
-        if (_read is { } read && !_isTaken) Commons.Memory.Release(read);
-        (_definition, _read, _isRead) = (null, null, false);
+        if (_parsedDefinition is { } parsed && !_isRemoved) Resources.Memory.Release(parsed);
+        (_submission, _parsedDefinition, _isParsed) = (null, null, false);
         _cells.DropDecoded();
     }
 
     /// <summary>Caches the workflow's cells as objects, because they are about to be read often.</summary>
-    internal void KeepDecoded() => Commons.Decoded.Keep(_cells);
+    internal void CacheDecodedCells() => Resources.DecodedCells.Add(_cells);
 
     /// <summary>Returns false if the workflow certainly has no cell of that kind.</summary>
     internal bool MayHave(CellKind kind) => _cells.MayHave(kind);
 
     /// <summary>The estimated memory that the workflow uses.</summary>
-    internal long HeldBytes => _heldBytes;
+    internal long MemoryBytes => _memoryBytes;
 
     /// <summary>
     /// The memory that the workflow saves by storing payloads as differences from templates. A copy of its cells needs that much more.
     /// </summary>
-    internal int SharedBytes => _cells.SharedBytes;
+    internal int TemplateSavedBytes => _cells.TemplateSavedBytes;
 
     /// <summary>The estimated memory that the workflow's whole tree uses.</summary>
-    internal long TreeBytes => (Lineage is null ? _heldBytes : Home?.Find(RootId)?._heldBytes ?? 0) + Commons.Memory.OfChildren(RootId);
+    internal long TreeBytes => (Lineage is null ? _memoryBytes : OwningBucket?.Find(RootId)?._memoryBytes ?? 0) + Resources.Memory.DescendantBytesOf(RootId);
 
     /// <summary>Adds to the memory that is accounted to the workflow. A negative value releases memory.</summary>
-    internal void Charge(long bytes)
+    internal void ChargeMemory(long bytes)
     {
-        if (_isTaken) return;
-        _heldBytes += bytes;
-        Commons.Memory.Add(bytes, Lineage?.Root);
+        if (_isRemoved) return;
+        _memoryBytes += bytes;
+        Resources.Memory.Add(bytes, Lineage?.Root);
     }
 
     /// <summary>
     /// Releases the workflow's memory accounting after it has left its bucket. Existing references can still read its cells.
     /// </summary>
-    internal void OnTaken()
+    internal void OnRemoved()
     {
-        Commons.Loans.OnTaken(this);
-        if (HasReusableKey) Home?.Keys?.Remove(KeyPlace, Id);
-        var freedBytes = _heldBytes;
-        Charge(-freedBytes);
-        if (_read is { } read && !_isTaken) Commons.Memory.Release(read);
-        if (!_isTaken) Commons.Memory.SharedBytes -= SharedBytes;
-        _isTaken = true;
-        Follower?.OnTaken(freedBytes);
+        Resources.PinnedPayloads.OnRemoved(this);
+        if (HasReusableKey) OwningBucket?.ReusableKeys?.Remove(KeyPlace, Id);
+        var freedBytes = _memoryBytes;
+        ChargeMemory(-freedBytes);
+        if (_parsedDefinition is { } parsed && !_isRemoved) Resources.Memory.Release(parsed);
+        if (!_isRemoved) Resources.Memory.TemplateSavedBytes -= TemplateSavedBytes;
+        _isRemoved = true;
+        Observer?.OnRemoved(freedBytes);
     }
 
     /// <summary>
     /// Reports that a scan of all workflows has processed this one, so that the host doesn't mistake a long scan for a hang.
     /// </summary>
-    internal void NotePassed() => Commons.InHand.Passed++;
+    internal void ReportScanProgress() => Resources.CurrentWork.Passed++;
 
     /// <summary>
     /// Marks this workflow's tree as the core's current work until the result is disposed of, so that a hang or crash can be attributed to
     /// it.
     /// </summary>
-    internal InHand.Holding TakeInHand() => Commons.InHand.Take(new Subject(RootId));
+    internal InHand.Scope BeginWorkScope() => Resources.CurrentWork.BeginScope(new Subject(RootId));
 
     /// <summary>
     /// The conflicting workflows that have the same namespace and idempotency key, but a different document or input. Each was accepted by
     /// a node that didn't know of the others, such as during a partition.
     /// </summary>
-    public IEnumerable<WorkflowCells> Rivals => _nextAtPlace is null ? [] : AtPlace.Skip(1).Where(IsRival);
+    public IEnumerable<WorkflowCells> Rivals => _nextAtPlace is null ? [] : AllAtPlace.Skip(1).Where(HasSameKey);
 
     /// <summary>
     /// The workflow that holds this workflow's idempotency key instead of it. It is null if this workflow holds the key, or has no key.
@@ -190,10 +190,10 @@ public sealed partial class WorkflowCells
     {
         get
         {
-            if (Entered is { Cause: StopCause.Superseded, By: var by } && by != default) return by;
+            if (EnteredPhase is { Cause: StopCause.Superseded, SupersededBy: var by } && by != default) return by;
             if (_nextAtPlace is null) return null;
             // A workflow method that has started keeps its key, because a conflicting run would repeat its effects.
-            var holder = Rivals.Append(this).Min(static one => (!one.HasFirmEntry, one.Id)).Id;
+            var holder = Rivals.Append(this).Min(static candidate => (!candidate.HasCommittedEntry, candidate.Id)).Id;
             return holder == Id ? null : holder;
         }
     }
@@ -202,7 +202,7 @@ public sealed partial class WorkflowCells
     /// True if a later submission with the same job key has replaced this workflow. Unlike a conflict, a replacement isn't caused by a
     /// partition.
     /// </summary>
-    internal bool IsReplaced => Lineage is null && Entered is { Cause: StopCause.Superseded };
+    internal bool IsReplaced => Lineage is null && EnteredPhase is { Cause: StopCause.Superseded };
 
     /// <summary>
     /// True if this node plans the workflow and last saw it unfinished, so it still has to report when the workflow finishes.
@@ -215,7 +215,7 @@ public sealed partial class WorkflowCells
     /// </summary>
     internal ReadOnlySpan<LastWrite> LastWrites => Writes;
 
-    private Commons Commons => Home!.Commons;
+    private StoreResources Resources => OwningBucket!.Resources;
 
     private Span<LastWrite> Writes => _lastWrites is null ? new Span<LastWrite>(ref _onlyWrite) : _lastWrites;
 
@@ -223,7 +223,7 @@ public sealed partial class WorkflowCells
     public HlcTimestamp Created => _cells.TimestampOf(CellKind.Definition) ?? HlcTimestamp.Zero;
 
     /// <summary>The stored phase.</summary>
-    public WorkflowPhase Phase => Entered?.Phase ?? (Find(CellKind.Phase, default) is { } cell ? CellPayloads.Phase(cell) : default);
+    public WorkflowPhase Phase => EnteredPhase?.Phase ?? (Find(CellKind.Phase, default) is { } cell ? CellPayloads.Phase(cell) : default);
 
     /// <summary>Returns a task's winning status, or null if none has been written.</summary>
     public TaskStatus? StatusOf(int task) => Find(CellKind.Status, new Subkey((ulong)task))?.Status;
@@ -235,7 +235,7 @@ public sealed partial class WorkflowCells
     public ReadOnlyMemory<byte>? ResultOf(int task) => WinnerOf(task) is { } cell ? BytesOf(RunPayloads.Result(cell).Output) : null;
 
     /// <summary>Returns the length of the value that <see cref="ResultOf"/> would return, without assembling that value.</summary>
-    public int? ResultLengthOf(int task) => WinnerOf(task) is { } cell && RunPayloads.Result(cell).Output is var output && IsWhole(output) ? output.Length : null;
+    public int? ResultLengthOf(int task) => WinnerOf(task) is { } cell && RunPayloads.Result(cell).Output is var output && HasAllChunks(output) ? output.Length : null;
 
     /// <summary>Returns the cell that holds a task's winning result, or null.</summary>
     public Cell? WinnerOf(int task) =>
@@ -247,29 +247,29 @@ public sealed partial class WorkflowCells
 
     /// <summary>Returns <see cref="Submission"/> without caching it, so that an idle workflow stays small.</summary>
     internal DefinitionValue? PeekSubmission() =>
-        _definition ?? (Find(CellKind.Definition, default) is { } cell ? SubmissionIn(cell) : null);
+        _submission ?? (Find(CellKind.Definition, default) is { } cell ? DecodeSubmission(cell) : null);
 
     // Returns the first part of a blob, which is enough to determine a definition's language level.
-    internal ReadOnlyMemory<byte>? HeadOf(Blob blob) => blob.ChunkCount == 0 ? BytesOf(blob) : Find(CellKind.Chunk, blob.KeyOf(0))?.Payload;
+    internal ReadOnlyMemory<byte>? FirstChunkOf(Blob blob) => blob.ChunkCount == 0 ? BytesOf(blob) : Find(CellKind.Chunk, blob.KeyOf(0))?.Payload;
 
     // The plan to which the document was compiled. It is null until it has arrived, and for workflows that have none.
-    private Blob? Plan => Level > 0 && Find(CellKind.Plan, default) is { } cell ? _flow?.Founding?.Plan ?? CellPayloads.Plan(cell) : null;
+    private Blob? Plan => Level > 0 && Find(CellKind.Plan, default) is { } cell ? _extras?.Original?.Plan ?? CellPayloads.Plan(cell) : null;
 
-    private DefinitionValue SubmissionIn(Cell cell) => _flow?.Founding is { } first
-        ? CellPayloads.Definition(cell) with { Namespace = first.Namespace, Definition = first.Definition, Input = first.Input }
+    private DefinitionValue DecodeSubmission(Cell cell) => _extras?.Original is { } original
+        ? CellPayloads.Definition(cell) with { Namespace = original.Namespace, Definition = original.Definition, Input = original.Input }
         : CellPayloads.Definition(cell);
 
     // The namespace, definition, input and plan are all determined by the ID. Once they have been parsed, a contradicting cell must not
     // change them, or queues and children would refer to tasks that no longer exist.
-    private void KeepFounding(Cell next)
+    private void PreserveOriginal(Cell incoming)
     {
-        if (next.Key.Kind is not (CellKind.Definition or CellKind.Plan) || next.Key.Subkey != default) return;
-        if (!_wasRead) _level = UnknownLevel;
-        else if (!next.Payload.Span.SequenceEqual(Find(next.Key.Kind, default) is { } known ? known.Payload.Span : default))
-            (_flow ??= new()).Founding ??= new Founding(Submission!.Namespace, Submission.Definition, Submission.Input, Plan);
+        if (incoming.Key.Kind is not (CellKind.Definition or CellKind.Plan) || incoming.Key.Subkey != default) return;
+        if (!_wasEverParsed) _level = UnknownLevel;
+        else if (!incoming.Payload.Span.SequenceEqual(Find(incoming.Key.Kind, default) is { } existing ? existing.Payload.Span : default))
+            (_extras ??= new()).Original ??= new OriginalSubmission(Submission!.Namespace, Submission.Definition, Submission.Input, Plan);
     }
 
-    internal bool IsWhole(Blob blob) => blob.ChunkCount == 0 || blob.IsWhole(new GSet(_cells, CellKind.Chunk).Contains);
+    internal bool HasAllChunks(Blob blob) => blob.ChunkCount == 0 || blob.IsWhole(new GSet(_cells, CellKind.Chunk).Contains);
 
     /// <summary>Returns all cells of a kind, sorted by subkey.</summary>
     public IEnumerable<Cell> OfKind(CellKind kind) => new GSet(_cells, kind).From(default);
@@ -282,29 +282,29 @@ public sealed partial class WorkflowCells
     public IEnumerable<Cell> ResultsOf(int task) => new OrSet(_cells, task).Elements;
 
     /// <summary>Returns the cells of a kind whose subkey begins with the task's index, from all generations, in ascending order.</summary>
-    public IEnumerable<Cell> OfTask(CellKind kind, int task) => MayHave(kind) ? From(kind, new Subkey((ulong)task)) : [];
+    public IEnumerable<Cell> OfTask(CellKind kind, int task) => MayHave(kind) ? CellsFrom(kind, new Subkey((ulong)task)) : [];
 
     /// <summary>The total size of the cells of kind <see cref="CellKind.OutputTail"/>.</summary>
-    internal int TailBytes => _flow?.TailBytes ?? 0;
+    internal int OutputTailBytes => _extras?.OutputTailBytes ?? 0;
 
     /// <summary>The total size of the cells of kind <see cref="CellKind.LogPage"/>.</summary>
     internal int LogBytes { get; private set; }
 
     /// <summary>Returns a task's attempts in one generation that finished without a result, in ascending order.</summary>
     public IEnumerable<(int Attempt, NodeId Executor, AttemptEndValue End)> EndsOf(int task, int generation) =>
-        EndCells(task, generation, 0)
+        AttemptEndCells(task, generation, 0)
             .TakeWhile(cell => cell.Key.Subkey.B >> 32 == (ulong)generation)
             .Select(static cell => ((int)(uint)cell.Key.Subkey.B, new NodeId(cell.Key.Subkey.C), CellPayloads.AttemptEnd(cell)));
 
     /// <summary>Returns true if the attempt is known to have finished without a result.</summary>
     public bool HasEnded(int task, int generation, int attempt) => MayHave(CellKind.AttemptEnd) &&
-        EndCells(task, generation, attempt).FirstOrDefault()?.Key.Subkey.B == CellPayloads.AttemptEndKey(task, generation, attempt, NodeId.None).B;
+        AttemptEndCells(task, generation, attempt).FirstOrDefault()?.Key.Subkey.B == CellPayloads.AttemptEndKey(task, generation, attempt, NodeId.None).B;
 
     /// <summary>Counts the attempts of a task that have ended with a snooze within a generation.</summary>
-    internal int SnoozesOf(int task, int generation) => EndsOf(task, generation).Count(static ended => ended.End.IsSnooze);
+    internal int CountSnoozes(int task, int generation) => EndsOf(task, generation).Count(static ended => ended.End.IsSnooze);
 
     /// <summary>Counts the attempts that count toward the retry limit.</summary>
-    internal int FailuresOf(int task, int generation) =>
+    internal int CountFailures(int task, int generation) =>
         MayHave(CellKind.AttemptEnd) ? EndsOf(task, generation).Count(static ended => !ended.End.Lost && !ended.End.IsSnooze) : 0;
 
     /// <summary>True if the attempt that the status names has ended with a snooze.</summary>
@@ -319,7 +319,7 @@ public sealed partial class WorkflowCells
     /// Returns how long the task has been ready to run: since its last dependency finished, or since its retry became due. The value comes
     /// from the cells' timestamps, so any planner can compute it. It is zero if the task has already been assigned.
     /// </summary>
-    internal TimeSpan WaitOf(TaskDefinition task, Now now)
+    internal TimeSpan QueueTimeOf(TaskDefinition task, Now now)
     {
         var sinceMs = StatusOf(task.Index) switch
         {
@@ -333,14 +333,14 @@ public sealed partial class WorkflowCells
     internal long ReadySinceMs(TaskDefinition task)
     {
         var latestMs = Created.PhysicalMs;
-        for (var at = 0; at < task.DependsOn.Count; at++)
-            latestMs = Math.Max(latestMs, EndMsOf(task.DependsOn[at]));
+        for (var index = 0; index < task.DependsOn.Count; index++)
+            latestMs = Math.Max(latestMs, FinishedMsOf(task.DependsOn[index]));
         return latestMs;
     }
 
     // A delay counts as finished at its deadline, however late the planner processed it. Otherwise, the delayed job would lose its position
     // in the queue.
-    private long EndMsOf(int task)
+    private long FinishedMsOf(int task)
     {
         if (StatusOf(task) is not { } status) return 0;
         var isDelay = status.Detail.RetryAtUnixMs > 0 && Definition!.Tasks[task] is { Tool: ControlTools.Wait } wait
@@ -352,26 +352,26 @@ public sealed partial class WorkflowCells
     /// <summary>
     /// Returns the change that merging a cell would make according to the CRDT of its kind, or null if nothing would change.
     /// </summary>
-    internal CellChange? ChangeBy(Cell cell) => cell.Key switch
+    internal CellChange? ComputeMerge(Cell cell) => cell.Key switch
     {
         { Kind: CellKind.Result } key => new OrSet(_cells, (int)key.Subkey.A).Merge(cell),
         { Merge: CellMerge.Presence } key => new GSet(_cells, key.Kind).Merge(cell),
         var key => new LwwRegister(_cells, key.Kind, key.Subkey).Merge(cell),
     };
 
-    /// <summary>Stores a cell at the position that <see cref="ChangeBy"/> returned, replacing any cell that is there.</summary>
-    internal void Put(CellSpot spot, Cell cell, long version)
+    /// <summary>Stores a cell at the position that <see cref="ComputeMerge"/> returned, replacing any cell that is there.</summary>
+    internal void Put(CellPosition position, Cell cell, long version)
     {
         Version = version;
-        if (cell.Key.Kind == CellKind.OutputTail) (_flow ??= new()).TailBytes += GrowthBy(spot, cell);
-        if (cell.Key.Kind == CellKind.LogPage) LogBytes += GrowthBy(spot, cell);
-        KeepFounding(cell);
-        NoteFlow(cell, isNew: !spot.IsFound);
-        if (HasReusableKey && Home is { } home) (home.Keys ??= new()).Add(KeyPlace, Id);
-        PutShared(spot, cell);
-        Follower?.OnCell(cell.Key);
-        if (cell.Key.Kind == CellKind.Definition) _definition = null;
-        Note(cell);
+        if (cell.Key.Kind == CellKind.OutputTail) (_extras ??= new()).OutputTailBytes += GrowthBy(position, cell);
+        if (cell.Key.Kind == CellKind.LogPage) LogBytes += GrowthBy(position, cell);
+        PreserveOriginal(cell);
+        UpdateExtras(cell, isNew: !position.IsFound);
+        if (HasReusableKey && OwningBucket is { } bucket) (bucket.ReusableKeys ??= new()).Add(KeyPlace, Id);
+        PutWithTemplate(position, cell);
+        Observer?.OnCellChanged(cell.Key);
+        if (cell.Key.Kind == CellKind.Definition) _submission = null;
+        TrackLastWrite(cell);
     }
 
     /// <summary>Moves the cells to other pages.</summary>
@@ -386,11 +386,11 @@ public sealed partial class WorkflowCells
         Invariant.Holds(cell.Key.Kind is CellKind.Result or CellKind.Chunk, "only results and chunks are removed singly");
         Version = version;
         _cells.Remove(_cells.Locate(cell.Key.Kind, cell.Key.Subkey));
-        Follower?.OnCell(cell.Key);
+        Observer?.OnCellChanged(cell.Key);
     }
 
     /// <summary>This workflow, followed by the other workflows that have the same placement hash.</summary>
-    internal IEnumerable<WorkflowCells> AtPlace
+    internal IEnumerable<WorkflowCells> AllAtPlace
     {
         get
         {
@@ -412,33 +412,33 @@ public sealed partial class WorkflowCells
 
     internal bool SharesPlace => _nextAtPlace is not null;
 
-    internal WorkflowCells? FindAtPlace(WorkflowId id) => AtPlace.FirstOrDefault(other => other.Id == id);
+    internal WorkflowCells? FindAtPlace(WorkflowId id) => AllAtPlace.FirstOrDefault(other => other.Id == id);
 
     /// <summary>Returns the sequence number of a writer's first write to this workflow, or 0 if there is none.</summary>
     internal ulong FirstWriteOf(ulong writer) => Array.Find(Writes.ToArray(), write => write.Writer == writer).FirstSeq;
 
     /// <summary>Links this workflow into the circular list of the workflows that have the same placement hash.</summary>
-    internal void ShareWith(WorkflowCells other) => (_nextAtPlace, other._nextAtPlace) = (other._nextAtPlace ?? other, this);
+    internal void JoinPlace(WorkflowCells other) => (_nextAtPlace, other._nextAtPlace) = (other._nextAtPlace ?? other, this);
 
     // Stores a cell, as a difference from a template if possible, and accounts for the memory that this saves.
-    private void PutShared(CellSpot spot, Cell cell)
+    private void PutWithTemplate(CellPosition position, Cell cell)
     {
-        var before = SharedBytes;
-        _cells.Put(spot, cell, mayShare: Commons.Memory.SharedBytes < Commons.Shares.OfSharing);
-        if (SharedBytes == before || _isTaken) return;
-        Charge(before - SharedBytes);
-        Commons.Memory.SharedBytes += SharedBytes - before;
+        var savedBefore = TemplateSavedBytes;
+        _cells.Put(position, cell, mayUseTemplate: Resources.Memory.TemplateSavedBytes < Resources.Shares.TemplateSavingsMax);
+        if (TemplateSavedBytes == savedBefore || _isRemoved) return;
+        ChargeMemory(savedBefore - TemplateSavedBytes);
+        Resources.Memory.TemplateSavedBytes += TemplateSavedBytes - savedBefore;
     }
 
     // A linear search is enough, because a workflow has few writers. A write that arrives out of order also updates the version, because a
     // replica that had all earlier cells may be missing that write.
-    private void Note(Cell cell)
+    private void TrackLastWrite(Cell cell)
     {
         var seq = cell.Dot.Seq;
-        foreach (ref var known in Writes)
+        foreach (ref var existing in Writes)
         {
-            if (known.Writer != cell.Dot.Writer) continue;
-            known = known with { FirstSeq = Math.Min(known.FirstSeq, seq), Seq = Math.Max(known.Seq, seq), Version = Version };
+            if (existing.Writer != cell.Dot.Writer) continue;
+            existing = existing with { FirstSeq = Math.Min(existing.FirstSeq, seq), Seq = Math.Max(existing.Seq, seq), Version = Version };
             return;
         }
 
@@ -448,7 +448,7 @@ public sealed partial class WorkflowCells
     }
 
     // Returns a task's attempt-end cells from the given attempt on, sorted by generation, attempt and executor.
-    private IEnumerable<Cell> EndCells(int task, int generation, int attempt) => new GSet(_cells, CellKind.AttemptEnd)
+    private IEnumerable<Cell> AttemptEndCells(int task, int generation, int attempt) => new GSet(_cells, CellKind.AttemptEnd)
         .From(CellPayloads.AttemptEndKey(task, generation, attempt, NodeId.None))
         .TakeWhile(cell => cell.Key.Subkey.A == (ulong)task);
 
@@ -458,16 +458,16 @@ public sealed partial class WorkflowCells
     internal WorkflowCells? LeavePlace()
     {
         if (_nextAtPlace is not { } next) return null;
-        var before = AtPlace.Last();
-        before._nextAtPlace = next == before ? null : next;
+        var previous = AllAtPlace.Last();
+        previous._nextAtPlace = next == previous ? null : next;
         _nextAtPlace = null;
         return next;
     }
 
-    private int GrowthBy(CellSpot spot, Cell cell) => cell.Payload.Length - (_cells.At(spot)?.Payload.Length ?? 0);
+    private int GrowthBy(CellPosition position, Cell cell) => cell.Payload.Length - (_cells.At(position)?.Payload.Length ?? 0);
 
-    private bool IsRival(WorkflowCells other) =>
-        Submission is { Key.Length: > 0 } mine && other.Submission is { } its && its.Key == mine.Key && its.Namespace == mine.Namespace;
+    private bool HasSameKey(WorkflowCells other) =>
+        Submission is { Key.Length: > 0 } submission && other.Submission is { } otherSubmission && otherSubmission.Key == submission.Key && otherSubmission.Namespace == submission.Namespace;
 
-    private sealed record Founding(string Namespace, Blob Definition, Blob Input, Blob? Plan);
+    private sealed record OriginalSubmission(string Namespace, Blob Definition, Blob Input, Blob? Plan);
 }

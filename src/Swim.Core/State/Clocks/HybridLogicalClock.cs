@@ -107,8 +107,8 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
     /// Returns the wall-clock time of an event that has just received this timestamp. That is the timestamp's own time, unless a wrong
     /// clock has left the timestamps in the future.
     /// </summary>
-    internal static long TimeOf(Now now, HlcTimestamp stamp) =>
-        Judge(now, stamp) == SkewVerdict.Accept ? stamp.PhysicalMs : now.WallMs;
+    internal static long WallTimeOf(Now now, HlcTimestamp timestamp) =>
+        Judge(now, timestamp) == SkewVerdict.Accept ? timestamp.PhysicalMs : now.WallMs;
 
     /// <summary>
     /// Moves the clock back. Only offline restamping may call this method, after it has replaced every timestamp later than

@@ -8,7 +8,7 @@ namespace Swim.Core.Clocks;
 /// </summary>
 /// <remarks>
 /// A step of the wall clock by more than <see cref="StepMs"/> takes effect only when the caller, which first checks with the other nodes,
-/// calls <see cref="Follow"/> or <see cref="TakeBack"/>. The class reads no clock itself, and isn't thread-safe.
+/// calls <see cref="Follow"/> or <see cref="StepBack"/>. The class reads no clock itself, and isn't thread-safe.
 /// </remarks>
 /// <param name="wallMs">The wall-clock time at startup.</param>
 /// <param name="bootMs">The time since boot at startup.</param>
@@ -52,12 +52,12 @@ public sealed class PhysicalClock(long wallMs, long bootMs)
         return behindMs > (_isSlewing ? 0 : StepMs) ? behindMs : 0;
     }
 
-    /// <summary>Applies up to <paramref name="mostMs"/> of a backward step of the wall clock.</summary>
-    internal void TakeBack(long wallMs, long bootMs, long mostMs)
+    /// <summary>Applies up to <paramref name="maxMs"/> of a backward step of the wall clock.</summary>
+    internal void StepBack(long wallMs, long bootMs, long maxMs)
     {
         var behindMs = SetBackMs(wallMs, bootMs);
-        _offsetMs -= Math.Min(behindMs, mostMs);
-        _isSlewing = behindMs > mostMs;
+        _offsetMs -= Math.Min(behindMs, maxMs);
+        _isSlewing = behindMs > maxMs;
     }
 
     /// <summary>

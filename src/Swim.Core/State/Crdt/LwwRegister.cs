@@ -34,43 +34,43 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
     /// <summary>Returns the change that the write would make, or null if the write loses or is already stored.</summary>
     public CellChange? Merge(Cell write)
     {
-        var spot = cells.Locate(kind, subkey);
-        var old = cells.At(spot);
+        var position = cells.Locate(kind, subkey);
+        var current = cells.At(position);
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                old is null || Math.Sign(Compare(old, write)) == -Math.Sign(Compare(write, old)),
+                current is null || Math.Sign(Compare(current, write)) == -Math.Sign(Compare(write, current)),
                 "the same write wins whichever of the two arrives first");
         }
-        return old is not null && Compare(old, write) >= 0 ? null : new CellChange(spot, old);
+        return current is not null && Compare(current, write) >= 0 ? null : new CellChange(position, current);
     }
 
     /// <summary>Compares two writes under the same key. The greater write wins a merge.</summary>
-    public static int Compare(Cell one, Cell other)
+    public static int Compare(Cell left, Cell right)
     {
         // A status ranks by its state first. If only time counted, a late RUNNING status would overwrite a result.
-        var order = one.Key.Kind == CellKind.Status ? one.Status.CompareTo(other.Status) : CallOf(one).CompareTo(CallOf(other));
-        if (one.Key.Kind == CellKind.FirmEntry) order = FirmEntry.Of(one).Rank.CompareTo(FirmEntry.Of(other).Rank);
-        if (one.Key.Kind == CellKind.Successor) order = SuccessorLink.Of(one).Number.CompareTo(SuccessorLink.Of(other).Number);
-        if (order == 0 && one.Key.Kind != CellKind.Status) order = CompareTimes(one, other);
-        if (order == 0) order = one.Dot.CompareTo(other.Dot);
-        return order != 0 ? order : one.Payload.Span.SequenceCompareTo(other.Payload.Span);
+        var order = left.Key.Kind == CellKind.Status ? left.Status.CompareTo(right.Status) : CallIdOf(left).CompareTo(CallIdOf(right));
+        if (left.Key.Kind == CellKind.FirmEntry) order = CommittedEntry.Of(left).Rank.CompareTo(CommittedEntry.Of(right).Rank);
+        if (left.Key.Kind == CellKind.Successor) order = SuccessorLink.Of(left).Number.CompareTo(SuccessorLink.Of(right).Number);
+        if (order == 0 && left.Key.Kind != CellKind.Status) order = CompareTimestamps(left, right);
+        if (order == 0) order = left.Dot.CompareTo(right.Dot);
+        return order != 0 ? order : left.Payload.Span.SequenceCompareTo(right.Payload.Span);
     }
 
     // Returns the ID of the client call that the cell records, if any. The latest call must win, even if another planner has stored an
     // earlier call with a later timestamp.
-    private static CallId CallOf(Cell cell) => cell.Key.Kind switch
+    private static CallId CallIdOf(Cell cell) => cell.Key.Kind switch
     {
         CellKind.SkippedCall => CellPayloads.Read(cell, CallId.Read),
-        CellKind.Tombstone when CancelMark.IsIn(cell) => CellPayloads.Tombstone(cell).Mark?.Call ?? default,
+        CellKind.Tombstone when CancellationRecord.IsStoredIn(cell) => CellPayloads.Tombstone(cell).Cancellation?.Call ?? default,
         _ => default,
     };
 
-    private static int CompareTimes(Cell one, Cell other)
+    private static int CompareTimestamps(Cell left, Cell right)
     {
-        var order = one.Timestamp.CompareTo(other.Timestamp);
-        if (order == 0) return one.Node.CompareTo(other.Node);
+        var order = left.Timestamp.CompareTo(right.Timestamp);
+        if (order == 0) return left.Node.CompareTo(right.Node);
         // If the same workflow is submitted twice, the first submission counts.
-        return one.Key.Kind == CellKind.Definition ? -order : order;
+        return left.Key.Kind == CellKind.Definition ? -order : order;
     }
 }

@@ -23,26 +23,26 @@ namespace Swim.Core.Cells;
 internal readonly struct OrSet(CellList cells, int task)
 {
     /// <summary>The elements, in ascending order of their tags.</summary>
-    public IEnumerable<Cell> Elements => Adds.From(new Subkey((ulong)task)).TakeWhile(IsElement);
+    public IEnumerable<Cell> Elements => AllResults.From(new Subkey((ulong)task)).TakeWhile(IsElement);
 
-    private GSet Adds => new(cells, CellKind.Result);
+    private GSet AllResults => new(cells, CellKind.Result);
 
     /// <summary>Returns the element with that tag, or null.</summary>
     public Cell? Find(Dot tag) => cells.At(cells.Locate(CellKind.Result, CellPayloads.ResultKey(task, tag)));
 
     /// <summary>Returns the change that adding the result would make, or null if the result is already stored.</summary>
-    public CellChange? Merge(Cell add)
+    public CellChange? Merge(Cell result)
     {
-        var change = Adds.Merge(add);
-        if (change is not { Replaced: null } added || IsFirst(added.Spot)) return change;
-        var observed = Elements.Append(add).ToList();
+        var change = AllResults.Merge(result);
+        if (change is not { Replaced: null } added || IsOnlyResult(added.Position)) return change;
+        var observed = Elements.Append(result).ToList();
         if (Assertions.Enabled)
             Assertions.Check(observed.Count <= ResultValue.PerTaskMax + 1, "a task never stores more results than the limit");
-        return observed.Count <= ResultValue.PerTaskMax ? added : added with { Removed = observed.Max(RunOrder.OfResults) };
+        return observed.Count <= ResultValue.PerTaskMax ? added : added with { Removed = observed.Max(ResultOrder.WinnerFirst) };
     }
 
     // A fast path, because nearly all tasks have only one result.
-    private bool IsFirst(CellSpot spot) => !IsElement(cells.Before(spot)) && !IsElement(cells.Next(spot));
+    private bool IsOnlyResult(CellPosition position) => !IsElement(cells.Before(position)) && !IsElement(cells.Next(position));
 
     private bool IsElement(Cell? cell) => cell is { Key.Kind: CellKind.Result } && cell.Key.Subkey.A == (ulong)task;
 }

@@ -22,7 +22,7 @@ public static class AtomicFile
     {
         Invariant.Holds(bytes.Length <= BytesMax, "an atomic file is small");
         var temporary = TemporaryOf(name);
-        using (var file = Begin(disk, temporary, bytes.Length))
+        using (var file = OpenTemporary(disk, temporary, bytes.Length))
         {
             file.Write(0, bytes);
             file.SyncData();
@@ -30,14 +30,14 @@ public static class AtomicFile
 
         disk.Rename(temporary, name);
         disk.SyncDirectory();
-        if (keepsRoom) KeepRoom(disk, temporary, bytes.Length);
+        if (keepsRoom) ReserveSpace(disk, temporary, bytes.Length);
     }
 
     /// <summary>Returns the name of the temporary file to which the next content of <paramref name="name"/> is written.</summary>
     public static string TemporaryOf(string name) => name + TemporarySuffix;
 
     // An existing temporary file was either left by a crash, or reserves disk space.
-    private static IDiskFile Begin(IDisk disk, string temporary, int length)
+    private static IDiskFile OpenTemporary(IDisk disk, string temporary, int length)
     {
         if (!disk.List().Contains(temporary)) return disk.Create(temporary, length);
         var file = disk.Open(temporary);
@@ -47,7 +47,7 @@ public static class AtomicFile
         return disk.Create(temporary, length);
     }
 
-    private static void KeepRoom(IDisk disk, string temporary, int length)
+    private static void ReserveSpace(IDisk disk, string temporary, int length)
     {
         try
         {

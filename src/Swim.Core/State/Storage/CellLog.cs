@@ -10,7 +10,7 @@ namespace Swim.Core.Storage;
 /// </summary>
 /// <remarks>
 /// The log consists of preallocated files called segments. Each has a <see cref="SegmentHeader"/>, then records that are each preceded by a
-/// <see cref="LogHead"/>, and then zeros. A checkpoint replaces the segments before it, so disk usage is bounded by the size of the state
+/// <see cref="RecordHeader"/>, and then zeros. A checkpoint replaces the segments before it, so disk usage is bounded by the size of the state
 /// instead of its history.
 /// </remarks>
 public sealed class CellLog : IDisposable
@@ -32,23 +32,23 @@ public sealed class CellLog : IDisposable
     private readonly CheckpointStore _checkpoints;
 
     // The earlier segments, each with the position of its first record and the bytes that it uses.
-    private readonly List<(long First, long Bytes)> _closed;
-    private NextSegment? _next;
+    private readonly List<(long First, long Bytes)> _closedSegments;
+    private NextSegment? _nextSegment;
 
     // Three marks on one scale, which counts the log's bytes at opening plus all bytes appended since: the current value, the value when
     // the current checkpoint began, and the value at which the next checkpoint is due.
-    private long _appendedBytes, _roundBytes, _dueBytes;
+    private long _appendedBytes, _checkpointStartBytes, _checkpointDueBytes;
 
     // True if preparing the next segment ran out of disk space. Nothing more is prepared until the log has rolled over.
-    private bool _hasGivenUp;
+    private bool _isPreparationAbandoned;
 
-    private CellLog(IDisk disk, CellLogOptions options, Segment segment, RecoveryReport report, CheckpointStore checkpoints, List<(long First, long Bytes)> closed)
+    private CellLog(IDisk disk, CellLogOptions options, Segment segment, RecoveryReport report, CheckpointStore checkpoints, List<(long First, long Bytes)> closedSegments)
     {
-        (_disk, _options, _segment, _checkpoints, _closed) = (disk, options, segment, checkpoints, closed);
+        (_disk, _options, _segment, _checkpoints, _closedSegments) = (disk, options, segment, checkpoints, closedSegments);
         Position = DurablePosition = report.LastPosition;
         _appendedBytes = report.Bytes;
         // Damage stays on disk until a new checkpoint replaces it, so that checkpoint is due at once.
-        _dueBytes = report.DamagedBuckets > 0 || report.Damage.Count > 0 ? 0 : DueAfter;
+        _checkpointDueBytes = report.DamagedBuckets > 0 || report.Damage.Count > 0 ? 0 : CheckpointIntervalBytes;
     }
 
     /// <summary>The position of the last appended record, or 0 if there is none.</summary>
@@ -58,7 +58,7 @@ public sealed class CellLog : IDisposable
     public long DurablePosition { get; private set; }
 
     /// <summary>The bytes that the durable part of the log uses in all segments. Unused preallocated space doesn't count.</summary>
-    public long Bytes => _closed.Sum(static file => file.Bytes) + _segment.End;
+    public long Bytes => _closedSegments.Sum(static file => file.Bytes) + _segment.EndOffset;
 
     /// <summary>The size of the newest checkpoint.</summary>
     public long CheckpointBytes => _checkpoints.Bytes;
@@ -69,7 +69,7 @@ public sealed class CellLog : IDisposable
     /// <summary>
     /// True if enough has been appended since the last checkpoint that the caller should start the next one (see <see cref="Write"/>).
     /// </summary>
-    public bool IsCheckpointDue => Position > _checkpoints.Base && _appendedBytes > _dueBytes;
+    public bool IsCheckpointDue => Position > _checkpoints.Base && _appendedBytes > _checkpointDueBytes;
 
     /// <summary>
     /// Opens the log in <paramref name="disk"/>, or creates one. It passes the newest checkpoint, and then every later record in order, to
@@ -92,7 +92,7 @@ public sealed class CellLog : IDisposable
         var segment = recovery.Run(out report);
         try
         {
-            var end = new LogEnd(options.Owner, segment.First, segment.Length, report.LastPosition);
+            var end = new LogEnd(options.Owner, segment.FirstPosition, segment.Length, report.LastPosition);
             if (end != LogEnd.TryRead(disk)) end.Write(disk);
         }
         catch
@@ -101,7 +101,7 @@ public sealed class CellLog : IDisposable
             throw;
         }
 
-        return new CellLog(disk, options, segment, report, checkpoints, recovery.Closed);
+        return new CellLog(disk, options, segment, report, checkpoints, recovery.ClosedSegments);
     }
 
     /// <summary>Opens a log that has never had a checkpoint, and passes each record to <paramref name="onRecord"/>.</summary>
@@ -122,10 +122,10 @@ public sealed class CellLog : IDisposable
     {
         Invariant.Holds(!_isBroken, "a log is not used after its disk failed");
         Invariant.Holds(record.Length <= RecordBytesMax, "a record is no longer than the cap");
-        var size = LogHead.FrameSizeOf(record.Length, buckets);
+        var size = RecordHeader.TotalSizeOf(record.Length, buckets);
         if (_pendingLength + (long)size > _options.PendingBytesMax) Flush();
-        if (!_segment.HasRoom(_pendingLength + (long)size)) RollOver(size);
-        LogHead.Write(Reserve(size), _segment.Seed, Position + 1, (uint)(Position - DurablePosition), record, buckets);
+        if (!_segment.HasSpaceFor(_pendingLength + (long)size)) RollOver(size);
+        RecordHeader.Write(Reserve(size), _segment.Seed, Position + 1, (uint)(Position - DurablePosition), record, buckets);
         _appendedBytes += size;
         return ++Position;
     }
@@ -141,15 +141,15 @@ public sealed class CellLog : IDisposable
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                DurablePosition < Position && _segment.HasRoom(_pendingLength),
+                DurablePosition < Position && _segment.HasSpaceFor(_pendingLength),
                 "a flush writes only new records, and stays within the preallocated segment");
         }
-        Guarded(() =>
+        RunGuarded(() =>
         {
-            _segment.File.Write(_segment.End, _pending.AsSpan(0, _pendingLength));
+            _segment.File.Write(_segment.EndOffset, _pending.AsSpan(0, _pendingLength));
             _segment.File.SyncData();
         });
-        _segment = _segment with { End = _segment.End + _pendingLength };
+        _segment = _segment with { EndOffset = _segment.EndOffset + _pendingLength };
         _pendingLength = 0;
         DurablePosition = Position;
     }
@@ -162,21 +162,21 @@ public sealed class CellLog : IDisposable
     public void Prepare()
     {
         Invariant.Holds(!_isBroken, "a log is not used after its disk failed");
-        var beyondHalf = _segment.End - (_segment.Length / 2);
-        if (beyondHalf <= 0 || _hasGivenUp) return;
+        var beyondHalf = _segment.EndOffset - (_segment.Length / 2);
+        if (beyondHalf <= 0 || _isPreparationAbandoned) return;
         try
         {
-            Guarded(() =>
+            RunGuarded(() =>
             {
-                _next ??= new NextSegment(_disk, NextBytes);
-                var due = 2 * beyondHalf * Math.Max(NextBytes, _segment.Length) / _segment.Length;
-                _next.ZeroTo(Math.Min(due, _next.Zeroed + PrepareBytesMax));
+                _nextSegment ??= new NextSegment(_disk, NextSegmentBytes);
+                var targetBytes = 2 * beyondHalf * Math.Max(NextSegmentBytes, _segment.Length) / _segment.Length;
+                _nextSegment.ZeroTo(Math.Min(targetBytes, _nextSegment.ZeroedBytes + PrepareBytesMax));
             });
         }
         catch (DiskFullException)
         {
-            _hasGivenUp = true;
-            GiveUpNext();
+            _isPreparationAbandoned = true;
+            DiscardNextSegment();
         }
     }
 
@@ -192,58 +192,58 @@ public sealed class CellLog : IDisposable
     {
         Invariant.Holds(!_isBroken, "a log is not used after its disk failed");
         if (piece.Through > DurablePosition) Flush();
-        if (piece.BeginsRound) _roundBytes = _appendedBytes;
+        if (piece.BeginsRound) _checkpointStartBytes = _appendedBytes;
         var step = CheckpointStep.Written;
         try
         {
-            Guarded(() =>
+            RunGuarded(() =>
             {
                 if (!_checkpoints.Write(piece, DurablePosition)) return;
                 step = CheckpointStep.Completed;
-                DropReplaced();
-                _dueBytes = _roundBytes + DueAfter;
+                DeleteReplacedSegments();
+                _checkpointDueBytes = _checkpointStartBytes + CheckpointIntervalBytes;
             });
         }
         catch (DiskFullException)
         {
             step = CheckpointStep.GivenUp;
-            Guarded(_checkpoints.GiveUp);
+            RunGuarded(_checkpoints.DiscardRound);
             // The retry is delayed, because nothing suggests that more space is free.
-            _dueBytes = _appendedBytes + (_options.CheckpointBytes / 8);
+            _checkpointDueBytes = _appendedBytes + (_options.CheckpointBytes / 8);
         }
 
         return step;
     }
 
     /// <summary>Makes a checkpoint due, if a record was appended since the last one.</summary>
-    public void HastenCheckpoint() => _dueBytes = -1;
+    public void HastenCheckpoint() => _checkpointDueBytes = -1;
 
     /// <summary>
     /// Records how far the log is durable. After a graceful shutdown, recovery can then distinguish damage to the last flush from a torn
     /// tail.
     /// </summary>
-    internal void RecordEnd() => Guarded(() => new LogEnd(_options.Owner, _segment.First, _segment.Length, DurablePosition).Write(_disk));
+    internal void RecordEnd() => RunGuarded(() => new LogEnd(_options.Owner, _segment.FirstPosition, _segment.Length, DurablePosition).Write(_disk));
 
     /// <summary>Closes the files without flushing. No caller has been told that the unflushed records are durable.</summary>
     public void Dispose()
     {
         _segment.Dispose();
-        _next?.Dispose();
+        _nextSegment?.Dispose();
         _checkpoints.Dispose();
     }
 
-    private long NextBytes => _options.SegmentBytesAfter(_segment.Length);
+    private long NextSegmentBytes => _options.SegmentBytesAfter(_segment.Length);
 
-    private long DueAfter => Math.Max(_options.CheckpointBytes, _checkpoints.Bytes);
+    private long CheckpointIntervalBytes => Math.Max(_options.CheckpointBytes, _checkpoints.Bytes);
 
     // A segment is deleted once the next segment starts no later than the first record that recovery must replay. The current segment is
     // never deleted.
-    private void DropReplaced()
+    private void DeleteReplacedSegments()
     {
-        while (_closed.Count > 0 && (_closed.Count > 1 ? _closed[1].First : _segment.First) <= _checkpoints.Base + 1)
+        while (_closedSegments.Count > 0 && (_closedSegments.Count > 1 ? _closedSegments[1].First : _segment.FirstPosition) <= _checkpoints.Base + 1)
         {
-            _disk.Delete(Segment.NameOf(_closed[0].First));
-            _closed.RemoveAt(0);
+            _disk.Delete(Segment.NameOf(_closedSegments[0].First));
+            _closedSegments.RemoveAt(0);
         }
     }
 
@@ -253,39 +253,39 @@ public sealed class CellLog : IDisposable
         Flush();
         if (Assertions.Enabled) Assertions.Check(DurablePosition == Position, "a segment is durable before the next one is created");
         var header = new SegmentHeader(_options.Owner, Position + 1);
-        var bytes = Math.Max(NextBytes, SegmentHeader.Size + size);
-        if (bytes > NextBytes) GiveUpNext();
+        var bytes = Math.Max(NextSegmentBytes, SegmentHeader.Size + size);
+        if (bytes > NextSegmentBytes) DiscardNextSegment();
         // An empty segment has the same name as the next one, which replaces it. A file must be closed before it can be replaced.
-        var isReplaced = _segment.First > Position;
+        var isReplaced = _segment.FirstPosition > Position;
         if (isReplaced) _segment.Dispose();
         try
         {
-            Guarded(() =>
+            RunGuarded(() =>
             {
-                var next = _next is null ? Segment.Create(_disk, header, bytes) : _next.Become(header);
-                if (!isReplaced) _closed.Add((_segment.First, _segment.End));
+                var next = _nextSegment is null ? Segment.Create(_disk, header, bytes) : _nextSegment.Complete(header);
+                if (!isReplaced) _closedSegments.Add((_segment.FirstPosition, _segment.EndOffset));
                 _segment.Dispose();
-                (_segment, _next, _hasGivenUp) = (next, null, false);
+                (_segment, _nextSegment, _isPreparationAbandoned) = (next, null, false);
             });
         }
         catch (DiskFullException)
         {
-            GiveUpNext();
-            if (isReplaced) Guarded(() => _segment = _segment with { File = _disk.Open(_segment.File.Name) });
+            DiscardNextSegment();
+            if (isReplaced) RunGuarded(() => _segment = _segment with { File = _disk.Open(_segment.File.Name) });
             throw;
         }
 
         RecordEnd();
     }
 
-    private void GiveUpNext()
+    private void DiscardNextSegment()
     {
-        Guarded(() => _next?.Discard());
-        _next = null;
+        RunGuarded(() => _nextSegment?.Discard());
+        _nextSegment = null;
     }
 
     // Runs I/O, and leaves the log marked as broken if it throws anything other than `DiskFullException`.
-    private void Guarded(Action io)
+    private void RunGuarded(Action io)
     {
         try
         {

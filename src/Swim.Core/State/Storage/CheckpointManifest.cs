@@ -22,69 +22,69 @@ namespace Swim.Core.Storage;
 internal sealed record CheckpointManifest(
     NodeId Owner, long Base, long Through, IReadOnlyDictionary<int, ShardEntry> Shards, ReadOnlyMemory<byte> Meta)
 {
-    /// <summary>The format version of the shard files, and of the manifest unless it <see cref="NamesHistory"/>.</summary>
+    /// <summary>The format version of the shard files, and of the manifest unless it <see cref="UsesHistoryFiles"/>.</summary>
     public const uint Version = 1;
 
     /// <summary>The format version of a manifest that refers to history files, which release 0.3 must reject.</summary>
     public const uint VersionWithHistory = 2;
 
     /// <summary>The manifest's file name.</summary>
-    public const string Name = "checkpoint";
+    public const string FileName = "checkpoint";
 
     /// <summary>The maximum size of <see cref="Meta"/>.</summary>
     public const int MetaBytesMax = 64 << 10;
 
-    private const int HeadBytes = 48, EntryBytes = 24;
+    private const int HeaderBytes = 48, EntryBytes = 24;
 
     private static ReadOnlySpan<byte> Magic => "SWIMCKPT"u8;
 
     /// <summary>True if part of a bucket may be archived in history files.</summary>
-    public bool NamesHistory { get; init; }
+    public bool UsesHistoryFiles { get; init; }
 
     /// <summary>Durably replaces the manifest on disk, which commits the checkpoint.</summary>
     public void Write(IDisk disk)
     {
         Invariant.Holds(Meta.Length <= MetaBytesMax, "the node's part of a checkpoint is small");
-        var bytes = new byte[HeadBytes + (Shards.Count * EntryBytes) + Meta.Length];
+        var bytes = new byte[HeaderBytes + (Shards.Count * EntryBytes) + Meta.Length];
         Magic.CopyTo(bytes);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), NamesHistory ? VersionWithHistory : Version);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(8), UsesHistoryFiles ? VersionWithHistory : Version);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(16), Owner.Value);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(24), Base);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(32), Through);
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(40), Shards.Count);
         BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(44), Meta.Length);
-        var at = HeadBytes;
+        var offset = HeaderBytes;
         foreach (var (shard, entry) in Shards.OrderBy(static entry => entry.Key))
         {
-            entry.Write(bytes.AsSpan(at), shard);
-            at += EntryBytes;
+            entry.Write(bytes.AsSpan(offset), shard);
+            offset += EntryBytes;
         }
 
-        Meta.Span.CopyTo(bytes.AsSpan(at));
+        Meta.Span.CopyTo(bytes.AsSpan(offset));
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(12), ChecksumOf(bytes));
-        AtomicFile.Write(disk, Name, bytes);
+        AtomicFile.Write(disk, FileName, bytes);
     }
 
     /// <summary>Returns the manifest, or null if there is none. Throws if it is damaged or has an unknown format version.</summary>
     public static CheckpointManifest? TryRead(IDisk disk)
     {
-        if (AtomicFile.TryRead(disk, Name) is not { } bytes) return null;
-        if (bytes.Length < HeadBytes || !bytes.AsSpan(0, 8).SequenceEqual(Magic)) throw new CorruptLogException(Name, 0, "this is not a checkpoint");
+        if (AtomicFile.TryRead(disk, FileName) is not { } bytes) return null;
+        if (bytes.Length < HeaderBytes || !bytes.AsSpan(0, 8).SequenceEqual(Magic)) throw new CorruptLogException(FileName, 0, "this is not a checkpoint");
         // The checksum is verified first, so that a flipped bit isn't mistaken for another format version.
-        if (BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(12)) != ChecksumOf(bytes)) throw new CorruptLogException(Name, 0, "the checkpoint has a bad checksum");
+        if (BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(12)) != ChecksumOf(bytes)) throw new CorruptLogException(FileName, 0, "the checkpoint has a bad checksum");
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8));
-        if (version is not (Version or VersionWithHistory)) throw new LogFormatException(Name, version, VersionWithHistory);
-        var (count, meta) = (BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(40)), BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(44)));
-        if (count is < 0 or > Swim.Core.Storage.Shards.Count || meta < 0 || bytes.Length != HeadBytes + (count * EntryBytes) + (long)meta)
-            throw new CorruptLogException(Name, 40, "the checkpoint has a wrong length");
+        if (version is not (Version or VersionWithHistory)) throw new LogFormatException(FileName, version, VersionWithHistory);
+        var (count, metaLength) = (BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(40)), BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(44)));
+        if (count is < 0 or > Swim.Core.Storage.Shards.Count || metaLength < 0 || bytes.Length != HeaderBytes + (count * EntryBytes) + (long)metaLength)
+            throw new CorruptLogException(FileName, 40, "the checkpoint has a wrong length");
         var shards = new SortedDictionary<int, ShardEntry>();
-        for (var i = 0; i < count; i++) shards[ShardEntry.Read(bytes.AsSpan(HeadBytes + (i * EntryBytes)), out var entry)] = entry;
+        for (var i = 0; i < count; i++) shards[ShardEntry.Read(bytes.AsSpan(HeaderBytes + (i * EntryBytes)), out var entry)] = entry;
         return new CheckpointManifest(
             new NodeId(BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(16))),
             BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(24)),
-            BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(32)), shards, bytes.AsMemory(bytes.Length - meta))
+            BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(32)), shards, bytes.AsMemory(bytes.Length - metaLength))
         {
-            NamesHistory = version == VersionWithHistory,
+            UsesHistoryFiles = version == VersionWithHistory,
         };
     }
 

@@ -10,11 +10,11 @@ namespace Swim.Core.Storage;
 /// </summary>
 internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
 {
-    private CheckpointManifest? _newest;
+    private CheckpointManifest? _manifest;
 
     // The shards in which recovery found damage, and that no round has rewritten yet.
-    private SortedSet<int> _damaged = [];
-    private SortedDictionary<int, ShardEntry> _round = [];
+    private SortedSet<int> _damagedShards = [];
+    private SortedDictionary<int, ShardEntry> _writtenShards = [];
     private ShardWriter? _writer;
     private ArrayBufferWriter<byte> _buffer = new();
 
@@ -22,13 +22,13 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
     private bool _hasOrphans;
 
     /// <summary>The position up to which log records needn't be replayed, or 0 if there is no checkpoint.</summary>
-    public long Base => _newest?.Base ?? 0;
+    public long Base => _manifest?.Base ?? 0;
 
     /// <summary>The position up to which the log was durable when the newest checkpoint was committed.</summary>
-    public long Through => _newest?.Through ?? 0;
+    public long Through => _manifest?.Through ?? 0;
 
     /// <summary>The total size of the checkpoint's files.</summary>
-    public long Bytes => _newest?.Shards.Values.Sum(static entry => entry.Bytes) ?? 0;
+    public long Bytes => _manifest?.Shards.Values.Sum(static entry => entry.Bytes) ?? 0;
 
     /// <summary>The number of buckets that couldn't be read.</summary>
     public int DamagedBuckets { get; private set; }
@@ -41,14 +41,14 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
     public void Recover(LogReceiver receiver, Action<LogDamage, string> onDamage)
     {
         if (!TryReadManifest(onDamage)) RecoverOrphans(receiver);
-        if (_newest is null) return;
-        if (_newest.Owner != owner) throw new CorruptLogException(CheckpointManifest.Name, 16, $"the checkpoint was written by node {_newest.Owner}, this is node {owner}");
-        receiver.OnMeta(_newest.Meta);
-        foreach (var (shard, entry) in _newest.Shards)
+        if (_manifest is null) return;
+        if (_manifest.Owner != owner) throw new CorruptLogException(CheckpointManifest.FileName, 16, $"the checkpoint was written by node {_manifest.Owner}, this is node {owner}");
+        receiver.OnMeta(_manifest.Meta);
+        foreach (var (shard, entry) in _manifest.Shards)
         {
             var damaged = new ShardReader(disk, owner, shard, entry).Read(receiver.OnBlock);
             if (damaged.Count == 0) continue;
-            _damaged.Add(shard);
+            _damagedShards.Add(shard);
             DamagedBuckets += damaged.Count;
             foreach (var bucket in damaged) receiver.OnDamagedBucket(bucket);
         }
@@ -59,28 +59,28 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
     {
         ShardWriter.DeleteUnfinished(disk);
         if (_hasOrphans) return;
-        var named = NamesOf(_newest);
-        foreach (var name in disk.List().Where(name => Shards.IsName(name) && !named.Contains(name))) disk.Delete(name);
+        var listedFiles = FileNamesOf(_manifest);
+        foreach (var name in disk.List().Where(name => Shards.IsShardFileName(name) && !listedFiles.Contains(name))) disk.Delete(name);
     }
 
     /// <summary>
     /// Writes a piece, and returns true if it committed the checkpoint. The log must be durable up to everything that the piece contains.
     /// </summary>
-    public bool Write(CheckpointPiece piece, long durable)
+    public bool Write(CheckpointPiece piece, long durablePosition)
     {
-        if (piece.BeginsRound) GiveUp();
+        if (piece.BeginsRound) DiscardRound();
         if (piece.Blocks.Count > 0 || piece.EndsShard) WriteShard(piece);
         if (!piece.EndsRound) return false;
-        Commit(piece, durable);
+        Commit(piece, durablePosition);
         return true;
     }
 
     /// <summary>Discards the current round, and frees its disk space. The newest checkpoint stays valid.</summary>
-    public void GiveUp()
+    public void DiscardRound()
     {
         _writer?.Dispose();
         _writer = null;
-        _round = [];
+        _writtenShards = [];
         _buffer = new();
         DeleteLeftovers();
     }
@@ -94,47 +94,47 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
         Invariant.Holds(_writer.Shard == piece.Shard, "one shard of a checkpoint is written after the other");
         _writer.Add(piece.Blocks, _buffer);
         if (!piece.EndsShard) return;
-        _round[piece.Shard] = _writer.Complete();
+        _writtenShards[piece.Shard] = _writer.Complete();
         _writer = null;
     }
 
-    private void Commit(CheckpointPiece piece, long durable)
+    private void Commit(CheckpointPiece piece, long durablePosition)
     {
         Invariant.Holds(_writer is null, "a round ends with the end of a shard");
         Invariant.Holds(piece.Base > Base, "checkpoints go forward");
         // Otherwise, a record that isn't durable yet could survive a crash in one bucket, while its writes to other buckets are lost.
-        Invariant.Holds(piece.Through <= durable, "a checkpoint is never ahead of the log");
+        Invariant.Holds(piece.Through <= durablePosition, "a checkpoint is never ahead of the log");
         var shards = new SortedDictionary<int, ShardEntry>();
-        foreach (var (shard, entry) in _newest?.Shards ?? new Dictionary<int, ShardEntry>()) shards[shard] = entry;
-        foreach (var (shard, entry) in _round) shards[shard] = entry;
+        foreach (var (shard, entry) in _manifest?.Shards ?? new Dictionary<int, ShardEntry>()) shards[shard] = entry;
+        foreach (var (shard, entry) in _writtenShards) shards[shard] = entry;
         disk.SyncDirectory();
-        var next = new CheckpointManifest(owner, piece.Base, durable, shards, piece.Meta.ToArray()) { NamesHistory = piece.NamesHistory };
+        var next = new CheckpointManifest(owner, piece.Base, durablePosition, shards, piece.Meta.ToArray()) { UsesHistoryFiles = piece.NamesHistory };
         next.Write(disk);
-        KeepDamaged();
-        _newest = next;
-        KeepOrphans();
-        GiveUp();
+        PreserveDamaged();
+        _manifest = next;
+        PreserveOrphans();
+        DiscardRound();
     }
 
     private bool TryReadManifest(Action<LogDamage, string> onDamage)
     {
         try
         {
-            _newest = CheckpointManifest.TryRead(disk);
-            if (_newest is not null || !IsManifestMissing()) return true;
-            onDamage(new LogDamage(CheckpointManifest.Name, 0, 0, 1, 0, null), "the checkpoint is missing");
+            _manifest = CheckpointManifest.TryRead(disk);
+            if (_manifest is not null || !IsManifestMissing()) return true;
+            onDamage(new LogDamage(CheckpointManifest.FileName, 0, 0, 1, 0, null), "the checkpoint is missing");
         }
         catch (CorruptLogException damage)
         {
-            onDamage(new LogDamage(CheckpointManifest.Name, damage.Offset, 0, 1, 0, null), damage.What);
-            DamagedFileCopy.Copy(disk, CheckpointManifest.Name);
+            onDamage(new LogDamage(CheckpointManifest.FileName, damage.Offset, 0, 1, 0, null), damage.What);
+            DamagedFileCopy.Copy(disk, CheckpointManifest.FileName);
         }
 
         return false;
     }
 
     // An unfinished first round also leaves shard files without a manifest, but then the log still starts at record 1.
-    private bool IsManifestMissing() => disk.List().Any(Shards.IsName) && Segment.ListFirstPositions(disk) is [] or [> 1, ..];
+    private bool IsManifestMissing() => disk.List().Any(Shards.IsShardFileName) && Segment.ListFirstPositions(disk) is [] or [> 1, ..];
 
     private void RecoverOrphans(LogReceiver receiver)
     {
@@ -145,26 +145,26 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
         }
     }
 
-    private void KeepOrphans()
+    private void PreserveOrphans()
     {
         if (!_hasOrphans) return;
         _hasOrphans = false;
-        var named = NamesOf(_newest);
-        foreach (var name in disk.List().Where(name => Shards.IsName(name) && !named.Contains(name))) DamagedFileCopy.Move(disk, name);
+        var listedFiles = FileNamesOf(_manifest);
+        foreach (var name in disk.List().Where(name => Shards.IsShardFileName(name) && !listedFiles.Contains(name))) DamagedFileCopy.Move(disk, name);
     }
 
     // Damaged files are renamed for manual inspection instead of being deleted, because they may be the only copy of their data.
-    private void KeepDamaged()
+    private void PreserveDamaged()
     {
-        foreach (var shard in _damaged.Where(_round.ContainsKey))
+        foreach (var shard in _damagedShards.Where(_writtenShards.ContainsKey))
         {
-            var name = Shards.NameOf(shard, _newest!.Shards[shard].Position);
+            var name = Shards.NameOf(shard, _manifest!.Shards[shard].Position);
             if (disk.List().Contains(name)) disk.Rename(name, Shards.DamagedNameOf(shard));
         }
 
-        _damaged = [.. _damaged.Where(shard => !_round.ContainsKey(shard))];
+        _damagedShards = [.. _damagedShards.Where(shard => !_writtenShards.ContainsKey(shard))];
     }
 
-    private static HashSet<string> NamesOf(CheckpointManifest? manifest) =>
+    private static HashSet<string> FileNamesOf(CheckpointManifest? manifest) =>
         [.. manifest?.Shards.Select(static entry => Shards.NameOf(entry.Key, entry.Value.Position)) ?? []];
 }

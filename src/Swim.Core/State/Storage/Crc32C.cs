@@ -21,7 +21,7 @@ internal static class Crc32C
             crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
             bytes = bytes[8..];
         }
-        foreach (var last in bytes) crc = BitOperations.Crc32C(crc, last);
+        foreach (var value in bytes) crc = BitOperations.Crc32C(crc, value);
         return ~crc;
     }
 }

@@ -37,11 +37,11 @@ internal static class DamagedFileCopy
 
     private static void CopyTo(IDisk disk, string name, string copy)
     {
-        using var from = disk.Open(name);
-        using var to = disk.Create(copy, 0);
-        var chunk = new byte[(int)Math.Min(ChunkBytes, Math.Max(1, from.Length))];
-        for (long at = 0; from.Read(at, chunk) is > 0 and var read; at += read) to.Write(at, chunk.AsSpan(0, read));
-        to.SyncData();
+        using var source = disk.Open(name);
+        using var destination = disk.Create(copy, 0);
+        var chunk = new byte[(int)Math.Min(ChunkBytes, Math.Max(1, source.Length))];
+        for (long offset = 0; source.Read(offset, chunk) is > 0 and var read; offset += read) destination.Write(offset, chunk.AsSpan(0, read));
+        destination.SyncData();
     }
 
     private static void DeleteUnfinished(IDisk disk)

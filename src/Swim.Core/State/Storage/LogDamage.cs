@@ -15,5 +15,5 @@ public sealed record LogDamage(string File, long Offset, long Bytes, long First,
     /// <summary>
     /// If the end of the log is lost, a description of what happened to it. More records than the reported range may then be missing.
     /// </summary>
-    internal string? LostEnd { get; init; }
+    internal string? LostEndReason { get; init; }
 }

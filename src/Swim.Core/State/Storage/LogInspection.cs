@@ -73,29 +73,29 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
     private readonly List<SegmentLook> _segments = [];
     private NodeId? _owner;
     private CheckpointManifest? _manifest;
-    private LogEnd? _known;
+    private LogEnd? _logEnd;
 
     /// <summary>Runs the inspection.</summary>
     public LogInspection Run()
     {
-        var checkpoint = Guarded(CheckpointManifest.Name, LookAtCheckpoint);
-        var firsts = Segment.ListFirstPositions(disk);
-        if (firsts.Count > 0 && firsts[0] > (_manifest?.Base ?? 0) + 1) Damaged(Segment.NameOf(firsts[0]), $"record {(_manifest?.Base ?? 0) + 1} is missing before this file");
-        foreach (var first in firsts.Where(_ => _owner is null)) Guarded(Segment.NameOf(first), () => OwnerIn(first));
+        var checkpoint = TryInspect(CheckpointManifest.FileName, InspectCheckpoint);
+        var firstPositions = Segment.ListFirstPositions(disk);
+        if (firstPositions.Count > 0 && firstPositions[0] > (_manifest?.Base ?? 0) + 1) AddDamage(Segment.NameOf(firstPositions[0]), $"record {(_manifest?.Base ?? 0) + 1} is missing before this file");
+        foreach (var first in firstPositions.Where(_ => _owner is null)) TryInspect(Segment.NameOf(first), () => ReadOwner(first));
         _owner ??= LogEnd.TryRead(disk)?.Owner;
-        _known = LogEnd.TryRead(disk, _owner);
-        for (var i = 0; i < firsts.Count; i++)
+        _logEnd = LogEnd.TryRead(disk, _owner);
+        for (var i = 0; i < firstPositions.Count; i++)
         {
-            var (first, next) = (firsts[i], i + 1 < firsts.Count ? firsts[i + 1] : (long?)null);
-            if (Guarded(Segment.NameOf(first), () => LookAt(first, next)) is { } look) _segments.Add(look);
+            var (first, next) = (firstPositions[i], i + 1 < firstPositions.Count ? firstPositions[i + 1] : (long?)null);
+            if (TryInspect(Segment.NameOf(first), () => InspectSegment(first, next)) is { } segment) _segments.Add(segment);
         }
 
-        if (firsts.Count == 0 && _known?.IsMissingAfter(0) == true) Damaged(Segment.NameOf(_known.First), "the log is missing");
-        else if (firsts.Count == 0 && _manifest is not null) Damaged(CheckpointManifest.Name, "the log after the checkpoint is missing");
+        if (firstPositions.Count == 0 && _logEnd?.IsMissingAfter(0) == true) AddDamage(Segment.NameOf(_logEnd.FirstPosition), "the log is missing");
+        else if (firstPositions.Count == 0 && _manifest is not null) AddDamage(CheckpointManifest.FileName, "the log after the checkpoint is missing");
         return new LogInspection(checkpoint, _segments, [.. _faults.Distinct()]) { Owner = _owner };
     }
 
-    private CheckpointSnapshot? LookAtCheckpoint()
+    private CheckpointSnapshot? InspectCheckpoint()
     {
         try
         {
@@ -103,20 +103,20 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
         }
         catch (CorruptLogException damage)
         {
-            Damaged(CheckpointManifest.Name, damage.What);
+            AddDamage(CheckpointManifest.FileName, damage.What);
         }
 
         if (_manifest is null) return null;
         _owner = _manifest.Owner;
         receiver.OnMeta(_manifest.Meta);
         return new CheckpointSnapshot(
-            _manifest.Base, _manifest.Through, [.. _manifest.Shards.Select(entry => LookAt(entry.Key, entry.Value))])
+            _manifest.Base, _manifest.Through, [.. _manifest.Shards.Select(entry => InspectShard(entry.Key, entry.Value))])
         {
-            NamesHistory = _manifest.NamesHistory,
+            NamesHistory = _manifest.UsesHistoryFiles,
         };
     }
 
-    private PartLook LookAt(int shard, ShardEntry entry)
+    private PartLook InspectShard(int shard, ShardEntry entry)
     {
         var buckets = 0;
         var reader = new ShardReader(disk, _owner!.Value, shard, entry);
@@ -127,42 +127,42 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
         });
         foreach (var bucket in damaged) receiver.OnDamagedBucket(bucket);
         if (damaged.Count > 0)
-            Damaged(reader.Name, string.Create(CultureInfo.InvariantCulture, $"these buckets are damaged: {string.Join(", ", damaged)}"));
+            AddDamage(reader.Name, string.Create(CultureInfo.InvariantCulture, $"these buckets are damaged: {string.Join(", ", damaged)}"));
         return new PartLook(reader.Name, shard, entry.Position, entry.Bytes, buckets, damaged);
     }
 
     // Reads the owner from a log file's header. That header may be damaged, so the caller tries each file in turn.
-    private object? OwnerIn(long first)
+    private object? ReadOwner(long first)
     {
         using var file = disk.Open(Segment.NameOf(first));
         _owner = SegmentHeader.TryRead(file)?.Owner;
         return null;
     }
 
-    private SegmentLook LookAt(long first, long? firstOfNext)
+    private SegmentLook InspectSegment(long first, long? firstOfNext)
     {
         using var file = disk.Open(Segment.NameOf(first));
         var header = new SegmentHeader(_owner ?? default, first);
-        if (!header.IsAtStartOf(file)) Damaged(file.Name, "the header has a bad checksum");
-        var walk = new SegmentWalk(new SegmentReader(file, header.Seed), first, firstOfNext, _manifest?.Through ?? 0)
+        if (!header.IsAtStartOf(file)) AddDamage(file.Name, "the header has a bad checksum");
+        var scanner = new SegmentScanner(new SegmentReader(file, header.Seed), first, firstOfNext, _manifest?.Through ?? 0)
         {
-            OnRecord = Take,
+            OnRecord = OnRecord,
             OnDamage = damage => OnDamage(file.Name, damage),
-            Known = _known,
+            KnownEnd = _logEnd,
         };
-        walk.Run();
-        return new SegmentLook(file.Name, first, walk.Records, walk.End, file.Length, firstOfNext is null ? walk.TornBytes : 0);
+        scanner.Run();
+        return new SegmentLook(file.Name, first, scanner.RecordCount, scanner.EndOffset, file.Length, firstOfNext is null ? scanner.TornBytes : 0);
     }
 
     // Records that the checkpoint already contains are skipped.
-    private void Take(long position, ReadOnlyMemory<byte> record)
+    private void OnRecord(long position, ReadOnlyMemory<byte> record)
     {
         if (position > (_manifest?.Base ?? 0)) receiver.OnRecord(position, record);
     }
 
     private void OnDamage(string file, LogDamage damage)
     {
-        Damaged(file, damage.LostEnd ?? Describe(damage));
+        AddDamage(file, damage.LostEndReason ?? Describe(damage));
         if (damage.Buckets is null) receiver.OnAllDamaged();
         foreach (var bucket in damage.Buckets ?? []) receiver.OnDamagedBucket(bucket);
     }
@@ -171,20 +171,20 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
         CultureInfo.InvariantCulture,
         $"{(damage.Records == 1 ? $"record {damage.First} is" : $"records {damage.First} to {damage.Last} are")} damaged ({damage.Bytes} bytes at offset {damage.Offset}, buckets: {(damage.Buckets is null ? "all" : string.Join(", ", damage.Buckets))})");
 
-    private T? Guarded<T>(string file, Func<T?> look) where T : class
+    private T? TryInspect<T>(string file, Func<T?> inspect) where T : class
     {
         try
         {
-            return look();
+            return inspect();
         }
-        catch (Exception fault) when (fault is CorruptLogException or LogFormatException)
+        catch (Exception exception) when (exception is CorruptLogException or LogFormatException)
         {
-            Refuses(file, fault.Message);
+            AddFatalFault(file, exception.Message);
             return null;
         }
     }
 
-    private void Damaged(string file, string message) => _faults.Add(new LogFault(file, message, RefusesStart: false));
+    private void AddDamage(string file, string message) => _faults.Add(new LogFault(file, message, RefusesStart: false));
 
-    private void Refuses(string file, string message) => _faults.Add(new LogFault(file, message, RefusesStart: true));
+    private void AddFatalFault(string file, string message) => _faults.Add(new LogFault(file, message, RefusesStart: true));
 }

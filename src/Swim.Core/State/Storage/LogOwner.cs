@@ -7,7 +7,7 @@ internal static class LogOwner
 {
     /// <summary>True if the directory has a log file or a checkpoint.</summary>
     public static bool HasLog(IDisk disk) =>
-        disk.List().Any(static name => name == CheckpointManifest.Name || Segment.TryParseName(name, out _));
+        disk.List().Any(static name => name == CheckpointManifest.FileName || Segment.TryParseName(name, out _));
 
     /// <summary>Returns the node that the newest readable header identifies, or null if there is none.</summary>
     public static NodeId? Of(IDisk disk)
@@ -18,10 +18,10 @@ internal static class LogOwner
             if (SegmentHeader.TryRead(file) is { } header) return header.Owner;
         }
 
-        return OfCheckpoint(disk) ?? LogEnd.TryRead(disk)?.Owner;
+        return FromCheckpoint(disk) ?? LogEnd.TryRead(disk)?.Owner;
     }
 
-    private static NodeId? OfCheckpoint(IDisk disk)
+    private static NodeId? FromCheckpoint(IDisk disk)
     {
         try
         {

@@ -12,39 +12,39 @@ internal sealed class NextSegment : IDisposable
     private static readonly byte[] _zeros = new byte[PieceBytes];
     private readonly IDisk _disk;
     private readonly IDiskFile _file;
-    private readonly long _bytes;
+    private readonly long _targetBytes;
 
     /// <summary>Creates the temporary file, which will grow to <paramref name="bytes"/>.</summary>
     public NextSegment(IDisk disk, long bytes)
     {
         Segment.DeleteUnfinished(disk);
-        (_disk, _bytes) = (disk, bytes);
-        _file = disk.Create(Segment.NextName, 0);
+        (_disk, _targetBytes) = (disk, bytes);
+        _file = disk.Create(Segment.TemporaryName, 0);
     }
 
     /// <summary>The number of bytes that are zeroed and durable.</summary>
-    public long Zeroed { get; private set; }
+    public long ZeroedBytes { get; private set; }
 
     /// <summary>Continues until at least <paramref name="bytes"/>, or the whole file, are zeroed and durable.</summary>
     public void ZeroTo(long bytes)
     {
-        var end = Math.Min(bytes, _bytes);
-        while (Zeroed < end)
+        var end = Math.Min(bytes, _targetBytes);
+        while (ZeroedBytes < end)
         {
-            var piece = (int)Math.Min(PieceBytes, _bytes - Zeroed);
-            _file.Write(Zeroed, _zeros.AsSpan(0, piece));
+            var piece = (int)Math.Min(PieceBytes, _targetBytes - ZeroedBytes);
+            _file.Write(ZeroedBytes, _zeros.AsSpan(0, piece));
             _file.SyncData();
-            Zeroed += piece;
+            ZeroedBytes += piece;
         }
     }
 
     /// <summary>Zeroes the rest of the file, writes <paramref name="header"/>, and gives the file its final name.</summary>
-    public Segment Become(SegmentHeader header)
+    public Segment Complete(SegmentHeader header)
     {
-        ZeroTo(_bytes);
+        ZeroTo(_targetBytes);
         var seed = Segment.WriteHeader(_file, header);
         _file.Dispose();
-        return Segment.Appear(_disk, header, seed);
+        return Segment.Publish(_disk, header, seed);
     }
 
     /// <summary>Deletes the file, which frees its disk space.</summary>

@@ -14,15 +14,15 @@ namespace Swim.Core.Storage;
 /// </remarks>
 public static class QuarantinedLog
 {
-    private const string Mark = "removed";
-    private const string Since = "state-since";
+    private const string MarkerFileName = "removed";
+    private const string StateSinceFileName = "state-since";
     private const string Prefix = "aside-";
 
     /// <summary>Records that the node was removed as of <paramref name="epoch"/>, so that the next startup quarantines its log.</summary>
-    public static void MarkRemoved(IDisk disk, ulong epoch) => Write(disk, Mark, epoch);
+    public static void MarkRemoved(IDisk disk, ulong epoch) => WriteEpoch(disk, MarkerFileName, epoch);
 
     /// <summary>Returns true from <see cref="MarkRemoved"/> until the log has been quarantined.</summary>
-    public static bool IsMarkedRemoved(IDisk disk) => disk.List().Contains(Mark);
+    public static bool IsMarkedRemoved(IDisk disk) => disk.List().Contains(MarkerFileName);
 
     /// <summary>
     /// Quarantines the log if it is marked. Call this method at startup with the new <paramref name="epoch"/>, before opening the log.
@@ -32,21 +32,21 @@ public static class QuarantinedLog
     public static ulong Prepare(IDisk disk, ulong epoch, IReadOnlyCollection<string> keep)
     {
         var names = disk.List();
-        var since = Read(disk, Since);
-        if (!names.Contains(Mark)) return since;
-        var removed = Read(disk, Mark);
+        var sinceEpoch = ReadEpoch(disk, StateSinceFileName);
+        if (!names.Contains(MarkerFileName)) return sinceEpoch;
+        var removedEpoch = ReadEpoch(disk, MarkerFileName);
         // The epoch is saved before the first file is renamed, so that a restart after a crash continues with the same prefix.
-        if (since <= removed) Write(disk, Since, since = Math.Max(epoch, removed + 1));
-        var prefix = PrefixOf(since);
-        foreach (var name in names.Where(name => !IsOwn(name) && !name.StartsWith(Prefix, StringComparison.Ordinal) && !keep.Any(kept => name == kept || name == AtomicFile.TemporaryOf(kept))))
+        if (sinceEpoch <= removedEpoch) WriteEpoch(disk, StateSinceFileName, sinceEpoch = Math.Max(epoch, removedEpoch + 1));
+        var prefix = PrefixOf(sinceEpoch);
+        foreach (var name in names.Where(name => !IsMarkerFile(name) && !name.StartsWith(Prefix, StringComparison.Ordinal) && !keep.Any(kept => name == kept || name == AtomicFile.TemporaryOf(kept))))
         {
             disk.Rename(name, prefix + name);
         }
 
         disk.SyncDirectory();
-        disk.Delete(Mark);
+        disk.Delete(MarkerFileName);
         disk.SyncDirectory();
-        return since;
+        return sinceEpoch;
     }
 
     /// <summary>
@@ -81,13 +81,13 @@ public static class QuarantinedLog
     internal static List<string> Prefixes(IDisk disk) =>
         [.. disk.List().Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal) && name.Length > PrefixOf(0).Length).Select(static name => name[..PrefixOf(0).Length]).Distinct().Order(StringComparer.Ordinal)];
 
-    private static bool IsOwn(string name) => name.StartsWith(Mark, StringComparison.Ordinal) || name.StartsWith(Since, StringComparison.Ordinal);
+    private static bool IsMarkerFile(string name) => name.StartsWith(MarkerFileName, StringComparison.Ordinal) || name.StartsWith(StateSinceFileName, StringComparison.Ordinal);
 
-    private static string PrefixOf(ulong since) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{since:x16}-");
+    private static string PrefixOf(ulong sinceEpoch) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{sinceEpoch:x16}-");
 
-    private static ulong Read(IDisk disk, string name) => AtomicFile.TryRead(disk, name) is { Length: 8 } bytes ? BinaryPrimitives.ReadUInt64BigEndian(bytes) : 0;
+    private static ulong ReadEpoch(IDisk disk, string name) => AtomicFile.TryRead(disk, name) is { Length: 8 } bytes ? BinaryPrimitives.ReadUInt64BigEndian(bytes) : 0;
 
-    private static void Write(IDisk disk, string name, ulong value)
+    private static void WriteEpoch(IDisk disk, string name, ulong value)
     {
         var bytes = new byte[8];
         BinaryPrimitives.WriteUInt64BigEndian(bytes, value);

@@ -4,13 +4,13 @@ namespace Swim.Core.Storage;
 
 /// <summary>One open file of the write-ahead log, with the offset at which its next record goes.</summary>
 /// <param name="File">The open file, which was preallocated and filled with zeros when it was created.</param>
-/// <param name="First">The position of the file's first record.</param>
+/// <param name="FirstPosition">The position of the file's first record.</param>
 /// <param name="Seed">The checksum of the file's header, which seeds the checksums of its records.</param>
-/// <param name="End">The byte offset at which the next record goes.</param>
-internal sealed record Segment(IDiskFile File, long First, uint Seed, long End) : IDisposable
+/// <param name="EndOffset">The byte offset at which the next record goes.</param>
+internal sealed record Segment(IDiskFile File, long FirstPosition, uint Seed, long EndOffset) : IDisposable
 {
     /// <summary>The name of a new file until it is complete.</summary>
-    public const string NextName = "cells-next.tmp";
+    public const string TemporaryName = "cells-next.tmp";
 
     private const string Prefix = "cells-", Suffix = ".log";
 
@@ -24,13 +24,13 @@ internal sealed record Segment(IDiskFile File, long First, uint Seed, long End) 
     /// <summary>Returns the first position of each log file, in ascending order. Files with other names are ignored.</summary>
     public static List<long> ListFirstPositions(IDisk disk)
     {
-        var found = new List<long>();
+        var positions = new List<long>();
         foreach (var name in disk.List())
         {
-            if (TryParseName(name, out var position)) found.Add(position);
+            if (TryParseName(name, out var position)) positions.Add(position);
         }
-        found.Sort();
-        return found;
+        positions.Sort();
+        return positions;
     }
 
     /// <summary>
@@ -41,25 +41,25 @@ internal sealed record Segment(IDiskFile File, long First, uint Seed, long End) 
     {
         DeleteUnfinished(disk);
         uint seed;
-        using (var file = disk.Create(NextName, bytes)) seed = WriteHeader(file, header);
-        return Appear(disk, header, seed);
+        using (var file = disk.Create(TemporaryName, bytes)) seed = WriteHeader(file, header);
+        return Publish(disk, header, seed);
     }
 
     /// <summary>Writes the header, makes the whole file durable, and returns the header's checksum.</summary>
     public static uint WriteHeader(IDiskFile file, SegmentHeader header)
     {
-        var head = new byte[SegmentHeader.Size];
-        var seed = header.Write(head);
-        file.Write(0, head);
+        var headerBytes = new byte[SegmentHeader.Size];
+        var seed = header.Write(headerBytes);
+        file.Write(0, headerBytes);
         file.SyncData();
         return seed;
     }
 
     /// <summary>Renames the complete and closed temporary file to its final name, and opens it.</summary>
-    public static Segment Appear(IDisk disk, SegmentHeader header, uint seed)
+    public static Segment Publish(IDisk disk, SegmentHeader header, uint seed)
     {
         var name = NameOf(header.FirstPosition);
-        disk.Rename(NextName, name);
+        disk.Rename(TemporaryName, name);
         disk.SyncDirectory();
         // Reopening also makes error messages use the file's final name.
         return new Segment(disk.Open(name), header.FirstPosition, seed, SegmentHeader.Size);
@@ -68,11 +68,11 @@ internal sealed record Segment(IDiskFile File, long First, uint Seed, long End) 
     /// <summary>Deletes any temporary file that a crash has left.</summary>
     public static void DeleteUnfinished(IDisk disk)
     {
-        if (disk.List().Contains(NextName)) disk.Delete(NextName);
+        if (disk.List().Contains(TemporaryName)) disk.Delete(TemporaryName);
     }
 
     /// <summary>Returns true if <paramref name="bytes"/> more bytes fit in the file.</summary>
-    public bool HasRoom(long bytes) => End + bytes <= Length;
+    public bool HasSpaceFor(long bytes) => EndOffset + bytes <= Length;
 
     /// <inheritdoc/>
     public void Dispose() => File.Dispose();

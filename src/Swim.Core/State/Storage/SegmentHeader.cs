@@ -38,9 +38,9 @@ internal readonly record struct SegmentHeader(NodeId Owner, long FirstPosition)
     public bool IsAtStartOf(IDiskFile file)
     {
         Span<byte> bytes = stackalloc byte[Size];
-        if (TryRead(file, bytes) is not { } found) return false;
-        if (found.FirstPosition != FirstPosition) throw new CorruptLogException(file.Name, 0, $"the file starts with record {found.FirstPosition}");
-        if (found.Owner != Owner) throw new CorruptLogException(file.Name, 0, $"the file was written by node {found.Owner}, this is node {Owner}");
+        if (TryRead(file, bytes) is not { } actual) return false;
+        if (actual.FirstPosition != FirstPosition) throw new CorruptLogException(file.Name, 0, $"the file starts with record {actual.FirstPosition}");
+        if (actual.Owner != Owner) throw new CorruptLogException(file.Name, 0, $"the file was written by node {actual.Owner}, this is node {Owner}");
         return true;
     }
 

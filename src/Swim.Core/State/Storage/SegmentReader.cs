@@ -24,35 +24,35 @@ internal sealed class SegmentReader(IDiskFile file, uint seed)
     /// <summary>
     /// Reads the record header at <paramref name="offset"/>. Returns false if it is invalid, or if its record would extend beyond the file.
     /// </summary>
-    public bool TryReadHead(long offset, out LogHead head) =>
-        LogHead.TryRead(Peek(offset, LogHead.SizeMax).Span, seed, out head) && head.Length <= _length - offset - head.Size;
+    public bool TryReadHeader(long offset, out RecordHeader header) =>
+        RecordHeader.TryRead(Peek(offset, RecordHeader.SizeMax).Span, seed, out header) && header.Length <= _length - offset - header.Size;
 
     /// <summary>
     /// Reads the record whose header is at <paramref name="offset"/>. Returns false if the record is damaged. The bytes are valid until the
     /// next call.
     /// </summary>
-    public bool TryReadRecord(long offset, in LogHead head, out ReadOnlyMemory<byte> record)
+    public bool TryReadRecord(long offset, in RecordHeader header, out ReadOnlyMemory<byte> record)
     {
-        var frame = Peek(offset, head.FrameSize);
-        record = frame.Length < head.FrameSize ? default : frame[head.Size..];
-        return frame.Length == head.FrameSize && Crc32C.Of(record.Span, seed) == head.Checksum;
+        var bytes = Peek(offset, header.TotalSize);
+        record = bytes.Length < header.TotalSize ? default : bytes[header.Size..];
+        return bytes.Length == header.TotalSize && Crc32C.Of(record.Span, seed) == header.Checksum;
     }
 
     /// <summary>
     /// Returns the buckets that the header at <paramref name="offset"/> lists. That header must have been read successfully.
     /// </summary>
-    public TouchedBuckets BucketsAt(long offset) => LogHead.BucketsIn(Peek(offset, LogHead.SizeMax).Span);
+    public TouchedBuckets BucketsAt(long offset) => RecordHeader.BucketsIn(Peek(offset, RecordHeader.SizeMax).Span);
 
     /// <summary>
     /// Searches for intact headers at any offset from <paramref name="offset"/> up to <paramref name="end"/>, because lengths can't be
     /// trusted after damage. It returns only headers whose position is plausible, given that the record at position
-    /// <paramref name="missing"/> couldn't be read.
+    /// <paramref name="missingPosition"/> couldn't be read.
     /// </summary>
-    public IEnumerable<(long Offset, LogHead Head)> HeadsFrom(long offset, long end, long missing)
+    public IEnumerable<(long Offset, RecordHeader Header)> FindHeaders(long offset, long end, long missingPosition)
     {
         for (; (offset = FindMagic(offset, end)) < end; offset++)
         {
-            if (TryReadHead(offset, out var head) && head.Position >= missing && head.Position - missing <= _length) yield return (offset, head);
+            if (TryReadHeader(offset, out var header) && header.Position >= missingPosition && header.Position - missingPosition <= _length) yield return (offset, header);
         }
     }
 
@@ -77,10 +77,10 @@ internal sealed class SegmentReader(IDiskFile file, uint seed)
         while (offset < end)
         {
             var chunk = Peek(offset, (int)Math.Min(WindowBytes, end - offset)).Span;
-            var at = chunk.IndexOf(LogHead.Magic);
-            if (at >= 0) return offset + at;
-            if (chunk.Length < LogHead.Magic.Length) break;
-            offset += chunk.Length - LogHead.Magic.Length + 1;
+            var index = chunk.IndexOf(RecordHeader.Magic);
+            if (index >= 0) return offset + index;
+            if (chunk.Length < RecordHeader.Magic.Length) break;
+            offset += chunk.Length - RecordHeader.Magic.Length + 1;
         }
         return end;
     }
@@ -89,8 +89,8 @@ internal sealed class SegmentReader(IDiskFile file, uint seed)
     private ReadOnlyMemory<byte> Peek(long offset, int count)
     {
         if (offset < _windowStart || offset + count > _windowStart + _windowLength) Fill(offset, count);
-        var at = (int)(offset - _windowStart);
-        return _window.AsMemory(at, Math.Max(0, Math.Min(count, _windowLength - at)));
+        var index = (int)(offset - _windowStart);
+        return _window.AsMemory(index, Math.Max(0, Math.Min(count, _windowLength - index)));
     }
 
     private void Fill(long offset, int count)

@@ -40,10 +40,10 @@ internal readonly record struct ShardHeader(NodeId Owner, long Position, int Sha
         if (checksum != ChecksumOf(bytes)) return null;
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes[8..]);
         if (version != CheckpointManifest.Version) throw new LogFormatException(file.Name, version, CheckpointManifest.Version);
-        var found = new ShardHeader(
+        var actual = new ShardHeader(
             new NodeId(BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..])),
             BinaryPrimitives.ReadInt64LittleEndian(bytes[24..]), BinaryPrimitives.ReadInt32LittleEndian(bytes[32..]));
-        return found == expected ? checksum : null;
+        return actual == expected ? checksum : null;
     }
 
     private static uint ChecksumOf(ReadOnlySpan<byte> bytes) => Crc32C.Of(bytes[16..Size], Crc32C.Of(bytes[..12]));

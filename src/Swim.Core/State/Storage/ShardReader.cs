@@ -14,9 +14,9 @@ internal sealed class ShardReader(IDisk disk, NodeId owner, int shard, ShardEntr
     {
     }
 
-    private readonly SortedSet<int> _missing = [.. Shards.BucketsOf(shard)];
-    private readonly SortedSet<int> _damaged = [];
-    private int _found;
+    private readonly SortedSet<int> _missingBuckets = [.. Shards.BucketsOf(shard)];
+    private readonly SortedSet<int> _damagedBuckets = [];
+    private int _blockCount;
 
     /// <summary>The file's name.</summary>
     public string Name { get; } = Shards.NameOf(shard, entry.Position);
@@ -27,36 +27,36 @@ internal sealed class ShardReader(IDisk disk, NodeId owner, int shard, ShardEntr
     /// </summary>
     public SortedSet<int> Read(Action<int, ReadOnlyMemory<byte>> onBlock)
     {
-        var isFollowed = disk.List().Contains(Name) && ReadFile(onBlock);
-        if (!isFollowed) _damaged.UnionWith(_missing);
-        return _damaged;
+        var isReadToEnd = disk.List().Contains(Name) && ReadFile(onBlock);
+        if (!isReadToEnd) _damagedBuckets.UnionWith(_missingBuckets);
+        return _damagedBuckets;
     }
 
     private bool ReadFile(Action<int, ReadOnlyMemory<byte>> onBlock)
     {
         using var file = disk.Open(Name);
         if (ShardHeader.TryRead(file, new ShardHeader(owner, entry.Position, shard)) is not { } seed) return false;
-        var head = new byte[BlockHeader.Size];
+        var headerBytes = new byte[BlockHeader.Size];
         var end = Math.Min(file.Length, entry.Bytes);
-        long at = ShardHeader.Size;
-        while (at + BlockHeader.Size <= end && file.Read(at, head) == head.Length)
+        long offset = ShardHeader.Size;
+        while (offset + BlockHeader.Size <= end && file.Read(offset, headerBytes) == headerBytes.Length)
         {
-            if (!BlockHeader.TryRead(head, seed, out var header) || header.Length < 0 || header.Length > end - at - head.Length) return false;
-            _found++;
-            ReadBlock(file, at + head.Length, header, seed, onBlock);
-            at += head.Length + header.Length;
+            if (!BlockHeader.TryRead(headerBytes, seed, out var header) || header.Length < 0 || header.Length > end - offset - headerBytes.Length) return false;
+            _blockCount++;
+            ReadBlock(file, offset + headerBytes.Length, header, seed, onBlock);
+            offset += headerBytes.Length + header.Length;
         }
 
-        return at == entry.Bytes && _found == entry.Blocks;
+        return offset == entry.Bytes && _blockCount == entry.Blocks;
     }
 
-    private void ReadBlock(IDiskFile file, long at, BlockHeader header, uint seed, Action<int, ReadOnlyMemory<byte>> onBlock)
+    private void ReadBlock(IDiskFile file, long offset, BlockHeader header, uint seed, Action<int, ReadOnlyMemory<byte>> onBlock)
     {
         var block = new byte[header.Length];
-        var isWhole = file.Read(at, block) == block.Length && Crc32C.Of(block, seed) == header.Checksum;
+        var isIntact = file.Read(offset, block) == block.Length && Crc32C.Of(block, seed) == header.Checksum;
         // A long block may be only a part of its bucket. If the file breaks off after it, the bucket must still count as damaged.
-        if (header.Length < CheckpointBlock.PartBytesMin) _missing.Remove(header.Bucket);
-        if (isWhole) onBlock(header.Bucket, block);
-        else _damaged.Add(header.Bucket);
+        if (header.Length < CheckpointBlock.PartBytesMin) _missingBuckets.Remove(header.Bucket);
+        if (isIntact) onBlock(header.Bucket, block);
+        else _damagedBuckets.Add(header.Bucket);
     }
 }

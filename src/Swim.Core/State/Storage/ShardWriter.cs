@@ -13,20 +13,20 @@ internal sealed class ShardWriter : IDisposable
     private readonly ShardHeader _header;
     private readonly IDiskFile _file;
     private readonly uint _seed;
-    private int _blocks;
-    private long _end = ShardHeader.Size;
+    private int _blockCount;
+    private long _endOffset = ShardHeader.Size;
 
     /// <summary>Creates the temporary file, and writes <paramref name="header"/>.</summary>
     public ShardWriter(IDisk disk, ShardHeader header)
     {
         (_disk, _header) = (disk, header);
         DeleteUnfinished(disk);
-        _file = disk.Create(Shards.NextName, 0);
-        var head = new byte[ShardHeader.Size];
-        _seed = header.Write(head);
+        _file = disk.Create(Shards.TemporaryName, 0);
+        var headerBytes = new byte[ShardHeader.Size];
+        _seed = header.Write(headerBytes);
         try
         {
-            _file.Write(0, head);
+            _file.Write(0, headerBytes);
         }
         catch
         {
@@ -41,26 +41,26 @@ internal sealed class ShardWriter : IDisposable
 
     /// <summary>Appends blocks, and combines small ones into one write. They are durable once the file is complete.</summary>
     /// <param name="blocks">The blocks.</param>
-    /// <param name="bytes">
+    /// <param name="buffer">
     /// A buffer to reuse. A new buffer for each piece would be a large object, and would cause full garbage collections.
     /// </param>
-    public void Add(IReadOnlyList<CheckpointBlock> blocks, ArrayBufferWriter<byte> bytes)
+    public void Add(IReadOnlyList<CheckpointBlock> blocks, ArrayBufferWriter<byte> buffer)
     {
-        bytes.ResetWrittenCount();
+        buffer.ResetWrittenCount();
         foreach (var block in blocks)
         {
             Invariant.Holds(Shards.Of(block.Bucket) == Shard, "a block lies in the file of its shard");
             var header = new BlockHeader(block.Bucket, block.Bytes.Length, Crc32C.Of(block.Bytes.Span, _seed));
-            header.Write(bytes.GetSpan(BlockHeader.Size), _seed);
-            bytes.Advance(BlockHeader.Size);
+            header.Write(buffer.GetSpan(BlockHeader.Size), _seed);
+            buffer.Advance(BlockHeader.Size);
             var isLong = block.Bytes.Length >= CheckpointBlock.PartBytesMin;
-            if (!isLong) bytes.Write(block.Bytes.Span);
-            if (isLong || bytes.WrittenCount >= CheckpointBlock.PartBytesMin) Append(bytes);
+            if (!isLong) buffer.Write(block.Bytes.Span);
+            if (isLong || buffer.WrittenCount >= CheckpointBlock.PartBytesMin) Append(buffer);
             if (isLong) Append(block.Bytes.Span);
         }
 
-        if (bytes.WrittenCount > 0) Append(bytes);
-        _blocks += blocks.Count;
+        if (buffer.WrittenCount > 0) Append(buffer);
+        _blockCount += blocks.Count;
     }
 
     /// <summary>Makes the content durable, and gives the file its final name. The name is durable once the directory is synced.</summary>
@@ -68,8 +68,8 @@ internal sealed class ShardWriter : IDisposable
     {
         _file.SyncData();
         _file.Dispose();
-        _disk.Rename(Shards.NextName, Shards.NameOf(Shard, _header.Position));
-        return new ShardEntry(_header.Position, _blocks, _end);
+        _disk.Rename(Shards.TemporaryName, Shards.NameOf(Shard, _header.Position));
+        return new ShardEntry(_header.Position, _blockCount, _endOffset);
     }
 
     /// <summary>Closes the file in whatever state it is.</summary>
@@ -78,18 +78,18 @@ internal sealed class ShardWriter : IDisposable
     /// <summary>Deletes any temporary file that a crash has left.</summary>
     public static void DeleteUnfinished(IDisk disk)
     {
-        if (disk.List().Contains(Shards.NextName)) disk.Delete(Shards.NextName);
+        if (disk.List().Contains(Shards.TemporaryName)) disk.Delete(Shards.TemporaryName);
     }
 
-    private void Append(ArrayBufferWriter<byte> bytes)
+    private void Append(ArrayBufferWriter<byte> buffer)
     {
-        Append(bytes.WrittenSpan);
-        bytes.ResetWrittenCount();
+        Append(buffer.WrittenSpan);
+        buffer.ResetWrittenCount();
     }
 
     private void Append(ReadOnlySpan<byte> bytes)
     {
-        _file.Write(_end, bytes);
-        _end += bytes.Length;
+        _file.Write(_endOffset, bytes);
+        _endOffset += bytes.Length;
     }
 }

@@ -16,7 +16,7 @@ public static class Shards
     public const int BucketsEach = 64;
 
     /// <summary>The name of a new shard file until it is complete.</summary>
-    internal const string NextName = "state-next.tmp";
+    internal const string TemporaryName = "state-next.tmp";
 
     private const string Prefix = "state-", Suffix = ".part";
 
@@ -33,7 +33,7 @@ public static class Shards
 
     /// <summary>Parses the name of a shard file. Returns null for the name of any other file.</summary>
     internal static (int Shard, long Position)? TryParse(string name) =>
-        IsName(name) && name.Length == Prefix.Length + 2 + 1 + 16 + Suffix.Length
+        IsShardFileName(name) && name.Length == Prefix.Length + 2 + 1 + 16 + Suffix.Length
         && int.TryParse(name.AsSpan(Prefix.Length, 2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var shard)
         && long.TryParse(name.AsSpan(Prefix.Length + 3, 16), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var position)
             ? (shard, position)
@@ -45,6 +45,6 @@ public static class Shards
     internal static string DamagedNameOf(int shard) => string.Create(CultureInfo.InvariantCulture, $"damaged-{shard:x2}.part");
 
     /// <summary>Returns true for the name of a shard file of any checkpoint.</summary>
-    internal static bool IsName(string name) =>
+    internal static bool IsShardFileName(string name) =>
         name.StartsWith(Prefix, StringComparison.Ordinal) && name.EndsWith(Suffix, StringComparison.Ordinal);
 }

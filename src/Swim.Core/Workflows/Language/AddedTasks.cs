@@ -13,16 +13,16 @@ internal static partial class AddedTasks
     private const string Echo = "builtin:echo";
 
     /// <summary>Returns the indexes of the helper tasks, in ascending order. The result never includes all tasks.</summary>
-    public static IReadOnlyList<int> Among<T>(IReadOnlyList<T> tasks, Func<T, (string Id, string Tool)> nameOf)
+    public static IReadOnlyList<int> FindIndexes<T>(IReadOnlyList<T> tasks, Func<T, (string Id, string Tool)> nameOf)
     {
-        if (tasks is [var first, var second] && nameOf(first).Tool == ControlTools.Wait && nameOf(second).Id == Jobs.TaskId)
-            return [Jobs.Wait];
+        if (tasks is [var first, var second] && nameOf(first).Tool == ControlTools.Wait && nameOf(second).Id == JobConventions.TaskId)
+            return [JobConventions.WaitIndex];
         var added = new List<int>();
-        for (var at = 0; at < tasks.Count; at++)
+        for (var index = 0; index < tasks.Count; index++)
         {
-            var (id, tool) = nameOf(tasks[at]);
-            if (!OfFlow().IsMatch(id)) return [];
-            if (tool == Echo && OfChoice().IsMatch(id)) added.Add(at);
+            var (id, tool) = nameOf(tasks[index]);
+            if (!FlowTaskIdPattern().IsMatch(id)) return [];
+            if (tool == Echo && BranchTaskIdPattern().IsMatch(id)) added.Add(index);
         }
 
         return added.Count < tasks.Count ? added : [];
@@ -30,8 +30,8 @@ internal static partial class AddedTasks
 
     // A typed flow appends a number to every task ID. In a loop, the element's index follows it.
     [GeneratedRegex(@"-[0-9]+(?:\.[0-9]+)?\z", RegexOptions.CultureInvariant)]
-    private static partial Regex OfFlow();
+    private static partial Regex FlowTaskIdPattern();
 
     [GeneratedRegex(@"\A(?:then|else|chosen|value)-[0-9]+(?:\.[0-9]+)?\z", RegexOptions.CultureInvariant)]
-    private static partial Regex OfChoice();
+    private static partial Regex BranchTaskIdPattern();
 }

@@ -43,9 +43,9 @@ public static class ArgumentResolver
     public static bool TryResolve(
         JsonObject arguments, ValueLookup lookup, [NotNullWhen(true)] out JsonObject? resolved, [NotNullWhen(false)] out TaskFailure? failure)
     {
-        var done = TryResolveValue(arguments, lookup, out var value, out failure);
+        var succeeded = TryResolveValue(arguments, lookup, out var value, out failure);
         resolved = value as JsonObject;
-        return done && resolved is not null;
+        return succeeded && resolved is not null;
     }
 
     /// <summary>
@@ -56,7 +56,7 @@ public static class ArgumentResolver
         TaskDefinition task, ValueLookup lookup, [NotNullWhen(true)] out JsonObject? resolved,
         [NotNullWhen(false)] out TaskFailure? failure)
     {
-        resolved = Resolve(task, Over(lookup), out failure);
+        resolved = Resolve(task, SourceFromLookup(lookup), out failure);
         return resolved is not null;
     }
 
@@ -66,51 +66,51 @@ public static class ArgumentResolver
     public static bool TryResolveValue(
         JsonNode? value, ValueLookup lookup, out JsonNode? resolved, [NotNullWhen(false)] out TaskFailure? failure)
     {
-        resolved = Resolve(value, Over(lookup), out failure);
+        resolved = Resolve(value, SourceFromLookup(lookup), out failure);
         return failure is null;
     }
 
     /// <summary>
     /// Resolves a task's arguments, and converts them to the types that its tool expects. Returns null and a failure on an error.
-    /// <paramref name="pay"/> receives the cost, so that the caller can charge it to a work budget.
+    /// <paramref name="chargeWork"/> receives the cost, so that the caller can charge it to a work budget.
     /// </summary>
-    internal static JsonObject? Resolve(TaskDefinition task, ValueSource source, out TaskFailure? failure, Action<long>? pay = null)
+    internal static JsonObject? Resolve(TaskDefinition task, ValueSource source, out TaskFailure? failure, Action<long>? chargeWork = null)
     {
-        if (Resolve(task.Arguments, source, out failure, pay) is not JsonObject resolved) return null;
-        if (ToolCatalog.Find(task.Tool)?.Prepare(resolved, task.Arguments) is not { } fault) return resolved;
-        failure = new TaskFailure(ToolFailureCode.InvalidArgument, fault.Message, Retryable: false);
+        if (Resolve(task.Arguments, source, out failure, chargeWork) is not JsonObject resolved) return null;
+        if (ToolCatalog.Find(task.Tool)?.Prepare(resolved, task.Arguments) is not { } error) return resolved;
+        failure = new TaskFailure(ToolFailureCode.InvalidArgument, error.Message, Retryable: false);
         return null;
     }
 
-    internal static JsonNode? Resolve(JsonNode? value, ValueSource source, out TaskFailure? failure, Action<long>? pay = null)
+    internal static JsonNode? Resolve(JsonNode? value, ValueSource source, out TaskFailure? failure, Action<long>? chargeWork = null)
     {
-        var pass = new Pass(source);
-        var resolved = pass.Resolve(value, 0);
-        pay?.Invoke(pass.Work);
-        return (failure = pass.Failure) is null ? resolved : null;
+        var resolution = new Resolution(source);
+        var resolved = resolution.Resolve(value, 0);
+        chargeWork?.Invoke(resolution.Work);
+        return (failure = resolution.Failure) is null ? resolved : null;
     }
 
     /// <summary>Adapts a lookup of root values into a source that also follows each reference's path.</summary>
-    internal static ValueSource Over(ValueLookup lookup) => (reference, out failure) =>
+    internal static ValueSource SourceFromLookup(ValueLookup lookup) => (reference, out failure) =>
     {
         JsonNode? found = null;
-        failure = !lookup(reference, out var root) ? Unavailable(reference)
+        failure = !lookup(reference, out var root) ? UnavailableFailure(reference)
             : reference.TryFollow(root, out found) ? null
-            : NothingAt(reference, other => other.TryFollow(root, out _));
+            : MissingPathFailure(reference, other => other.TryFollow(root, out _));
         return found;
     };
 
-    internal static TaskFailure Unavailable(ValueReference reference)
+    internal static TaskFailure UnavailableFailure(ValueReference reference)
     {
         var cause = reference.IsInput ? "The run has no input" : $"Task '{reference.Task}' failed or has no output";
         return new TaskFailure(NotAvailable, $"{cause}, so {reference.ToShown()} has no value.", Retryable: false);
     }
 
     // Tools return bytes that aren't UTF-8 under a name with the suffix _base64, so the message checks for that member.
-    internal static TaskFailure NothingAt(ValueReference reference, Func<ValueReference, bool> isThere)
+    internal static TaskFailure MissingPathFailure(ValueReference reference, Func<ValueReference, bool> exists)
     {
         var last = reference.Steps[^1] + "_base64";
-        var advice = isThere(reference with { Steps = [.. reference.Steps.SkipLast(1), last] })
+        var advice = exists(reference with { Steps = [.. reference.Steps.SkipLast(1), last] })
             ? $"it is no UTF-8 text. Its bytes stand in '{last}', for a program that converts them "
                 + "(base64 -d | iconv -f windows-1252 -t utf-8)."
             : "correct the path, or what it points into.";
@@ -118,12 +118,12 @@ public static class ArgumentResolver
     }
 
     /// <summary>Holds the state of one traversal: the size of the result so far, the work done, and the first failure.</summary>
-    private sealed class Pass(ValueSource source)
+    private sealed class Resolution(ValueSource source)
     {
         /// <summary>The fixed cost of visiting one value.</summary>
-        private const int StepsOfValue = 16;
+        private const int WorkPerValue = 16;
 
-        private int _bytes;
+        private int _resultBytes;
 
         /// <summary>The cost so far: one unit for each byte, plus a fixed amount for each value.</summary>
         public long Work { get; private set; }
@@ -132,7 +132,7 @@ public static class ArgumentResolver
 
         public JsonNode? Resolve(JsonNode? value, int depth)
         {
-            Work += StepsOfValue;
+            Work += WorkPerValue;
             if (Failure is not null) return null;
             if (depth > DocumentLimits.DepthMax) return Fail(TooLarge, $"The arguments nest deeper than {DocumentLimits.DepthMax} levels once outputs are put in.");
             return value switch
@@ -140,7 +140,7 @@ public static class ArgumentResolver
                 JsonObject members => ResolveObject(members, depth),
                 JsonArray items => ResolveArray(items, depth),
                 not null when value.GetValueKind() == JsonValueKind.String => ResolveText(value.GetValue<string>(), depth),
-                _ => Spend(value?.DeepClone(), 8),
+                _ => CountBytes(value?.DeepClone(), 8),
             };
         }
 
@@ -151,7 +151,7 @@ public static class ArgumentResolver
             var result = new JsonObject();
             foreach (var (name, member) in members)
             {
-                Spend(null, name.Length);
+                CountBytes(null, name.Length);
                 result.Add(name, Resolve(member, depth + 1));
             }
             return result;
@@ -159,20 +159,20 @@ public static class ArgumentResolver
 
         private JsonNode? ResolveText(string text, int depth)
         {
-            if (!ValueTemplate.IsIn(text)) return Spend(JsonValue.Create(text), text.Length);
+            if (!ValueTemplate.IsIn(text)) return CountBytes(JsonValue.Create(text), text.Length);
             Work += text.Length;
-            if (ValueTemplate.Parse(text, out var fault) is not { } template)
-                return Fail(Malformed, $"In '{DocumentPath.Shorten(text)}' {fault}.");
+            if (ValueTemplate.Parse(text, out var error) is not { } template)
+                return Fail(Malformed, $"In '{DocumentPath.Shorten(text)}' {error}.");
             if (template.Whole is { } whole) return Insert(ValueOf(whole), depth);
-            var filled = template.Fill(reference => ValueOf(reference) is var value && Failure is null ? Spend(value, SizeOf(value)) : null);
-            return Spend(JsonValue.Create(filled), text.Length);
+            var filled = template.Fill(reference => ValueOf(reference) is var value && Failure is null ? CountBytes(value, SizeOf(value)) : null);
+            return CountBytes(JsonValue.Create(filled), text.Length);
         }
 
         private JsonNode? Insert(JsonNode? value, int depth)
         {
             if (depth + DepthOf(value) > DocumentLimits.DepthMax)
                 return Fail(TooLarge, $"The arguments nest deeper than {DocumentLimits.DepthMax} levels once outputs are put in.");
-            return Spend(value, SizeOf(value))?.DeepClone();
+            return CountBytes(value, SizeOf(value))?.DeepClone();
         }
 
         private JsonNode? ValueOf(ValueReference reference)
@@ -183,11 +183,11 @@ public static class ArgumentResolver
         }
 
         /// <summary>Adds to the size of the result. Returns the value, or fails if the size limit is exceeded.</summary>
-        private JsonNode? Spend(JsonNode? value, int bytes)
+        private JsonNode? CountBytes(JsonNode? value, int bytes)
         {
-            _bytes += bytes;
+            _resultBytes += bytes;
             Work += bytes;
-            return _bytes <= WorkflowLimits.ArgumentsBytesMax ? value : Fail(TooLarge, TooManyBytes.Message);
+            return _resultBytes <= WorkflowLimits.ArgumentsBytesMax ? value : Fail(TooLarge, TooManyBytes.Message);
         }
 
         private JsonNode? Fail(string code, string message)

@@ -10,40 +10,40 @@ namespace Swim.Core.Workflows;
 /// </summary>
 internal static class CanonicalScheduling
 {
-    public static JsonNode? Of(Priority priority) => Word(priority, Priority.Normal);
+    public static JsonNode? Of(Priority priority) => NameUnlessDefault(priority, Priority.Normal);
 
     public static JsonNode? Of(Fairness fairness) =>
-        fairness == Fairness.Default ? null : Fields(("key", fairness.Key), ("weight", fairness.Weight == 1 ? null : fairness.Weight));
+        fairness == Fairness.Default ? null : ObjectWithoutNulls(("key", fairness.Key), ("weight", fairness.Weight == 1 ? null : fairness.Weight));
 
-    public static JsonNode? Of(PlacementRule rule) => rule == PlacementRule.Default ? null : Fields(
+    public static JsonNode? Of(PlacementRule rule) => rule == PlacementRule.Default ? null : ObjectWithoutNulls(
         ("affinity", rule.Affinity.Length == 0 ? null : rule.Affinity),
-        ("locality", Word(rule.Locality, Locality.Any)),
-        ("strategy", Word(rule.Strategy, Strategy.Ring)),
-        ("prefer", List(rule.Prefer.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static word => (JsonNode)word))),
-        ("fallback", Word(rule.Fallback, Fallback.Queue)),
+        ("locality", NameUnlessDefault(rule.Locality, Locality.Any)),
+        ("strategy", NameUnlessDefault(rule.Strategy, Strategy.Ring)),
+        ("prefer", ArrayOrNull(rule.Prefer.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static word => (JsonNode)word))),
+        ("fallback", NameUnlessDefault(rule.Fallback, Fallback.Queue)),
         ("wait_ms", rule.Wait == PlacementRule.Default.Wait ? null : (long)rule.Wait.TotalMilliseconds));
 
     public static JsonNode? Of(IReadOnlyList<Limit> limits, bool rates) =>
-        limits.Count == 0 ? null : List(limits.Where(limit => limit.IsRate == rates).Select(Of));
+        limits.Count == 0 ? null : ArrayOrNull(limits.Where(limit => limit.IsRate == rates).Select(Of));
 
-    public static JsonNode? Of(BreakerRule? rule) => rule is null ? null : Fields(
+    public static JsonNode? Of(BreakerRule? rule) => rule is null ? null : ObjectWithoutNulls(
         ("category", rule.Category.Length == 0 ? null : rule.Category),
         ("failures", rule.Failures),
         ("successes", rule.Successes),
         ("reset", CanonicalFlow.Of(rule.Reset)));
 
-    private static JsonNode Of(Limit limit) => Fields(
+    private static JsonNode Of(Limit limit) => ObjectWithoutNulls(
         ("key", limit.Key),
         ("max", limit.IsRate ? limit.Rate : limit.Max),
-        ("on_limit", Word(limit.OnLimit, OnLimit.Queue)),
+        ("on_limit", NameUnlessDefault(limit.OnLimit, OnLimit.Queue)),
         ("adaptive", limit.IsAdaptive ? true : null));
 
     /// <summary>Returns the lowercase name of an enum value, or null if it is the default.</summary>
-    public static string? Word<T>(T value, T usual)
-        where T : struct, Enum => value.Equals(usual) ? null : EnumName.Lower(value);
+    public static string? NameUnlessDefault<T>(T value, T defaultValue)
+        where T : struct, Enum => value.Equals(defaultValue) ? null : EnumName.Lower(value);
 
-    private static JsonArray? List(IEnumerable<JsonNode> items) => new JsonArray([.. items]) is { Count: > 0 } list ? list : null;
+    private static JsonArray? ArrayOrNull(IEnumerable<JsonNode> items) => new JsonArray([.. items]) is { Count: > 0 } list ? list : null;
 
-    private static JsonObject Fields(params (string Name, JsonNode? Value)[] fields) =>
+    private static JsonObject ObjectWithoutNulls(params (string Name, JsonNode? Value)[] fields) =>
         new(fields.Where(static field => field.Value is not null).Select(static field => KeyValuePair.Create(field.Name, field.Value)));
 }

@@ -39,7 +39,7 @@ public static class CanonicalWorkflow
     }
 
     /// <summary>Returns true if the canonical bytes define a child workflow. Only the start of the bytes is needed.</summary>
-    internal static bool IsChild(ReadOnlySpan<byte> canonical) => Split(canonical, out var rest) > 0 && rest.StartsWith("\"$of\":"u8);
+    internal static bool IsChild(ReadOnlySpan<byte> canonical) => ReadLevel(canonical, out var rest) > 0 && rest.StartsWith("\"$of\":"u8);
 
     /// <summary>
     /// Returns true if the canonical bytes define a workflow with <see cref="WorkflowConsistency.Majority"/>. Only the start of the bytes
@@ -47,7 +47,7 @@ public static class CanonicalWorkflow
     /// </summary>
     public static bool IsMajority(ReadOnlySpan<byte> canonical)
     {
-        Split(canonical, out var rest);
+        ReadLevel(canonical, out var rest);
         return rest.StartsWith("\"consistency\":\"majority\""u8);
     }
 
@@ -55,7 +55,7 @@ public static class CanonicalWorkflow
     /// Returns the <see cref="LanguageLevel"/> that a node must support to run the canonical definition. Only the start of the bytes is
     /// needed.
     /// </summary>
-    public static int LevelOf(ReadOnlySpan<byte> canonical) => Split(canonical, out _);
+    public static int LevelOf(ReadOnlySpan<byte> canonical) => ReadLevel(canonical, out _);
 
     /// <summary>
     /// Returns the labels of a canonical definition, in the format of <see cref="RunLabels"/>. The tasks sort after the labels, and aren't
@@ -68,7 +68,7 @@ public static class CanonicalWorkflow
             var reader = new Utf8JsonReader(canonical, new JsonReaderOptions { MaxDepth = 2 * DocumentLimits.DepthMax });
             return reader.Read() && TrySkipTo(ref reader, "labels"u8) ? ReadLabels(ref reader) : [];
         }
-        catch (Exception fault) when (fault is JsonException or InvalidOperationException)
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
             // The error is reported when the definition is read in order to run it.
             return [];
@@ -111,14 +111,14 @@ public static class CanonicalWorkflow
 
     // Returns the language level, and the bytes after that field. A level that isn't a positive number is returned as int.MaxValue, so that
     // the definition counts as unsupported.
-    private static int Split(ReadOnlySpan<byte> canonical, out ReadOnlySpan<byte> rest)
+    private static int ReadLevel(ReadOnlySpan<byte> canonical, out ReadOnlySpan<byte> rest)
     {
-        var head = "{\"$level\":"u8;
+        var prefix = "{\"$level\":"u8;
         rest = canonical.Length > 0 ? canonical[1..] : canonical;
-        if (!canonical.StartsWith(head)) return 0;
+        if (!canonical.StartsWith(prefix)) return 0;
         var end = canonical.IndexOf((byte)',');
-        if (end < 0 || !Utf8Parser.TryParse(canonical[head.Length..end], out int level, out var taken)) return int.MaxValue;
-        if (taken != end - head.Length || level <= 0) return int.MaxValue;
+        if (end < 0 || !Utf8Parser.TryParse(canonical[prefix.Length..end], out int level, out var consumed)) return int.MaxValue;
+        if (consumed != end - prefix.Length || level <= 0) return int.MaxValue;
         rest = canonical[(end + 1)..];
         return level;
     }
@@ -129,16 +129,16 @@ public static class CanonicalWorkflow
         if (group is not null) WriteField(buffer, "$type", EnumName.Lower(group.Kind));
         if (group?.Aggregate is { } aggregate) WriteValue(buffer, "aggregate", aggregate.Json);
         WriteField(buffer, "complete", CanonicalFlow.Of(group?.Completion ?? default));
-        WriteField(buffer, "consistency", CanonicalScheduling.Word(definition.Consistency, WorkflowConsistency.Any));
+        WriteField(buffer, "consistency", CanonicalScheduling.NameUnlessDefault(definition.Consistency, WorkflowConsistency.Any));
         if (group?.Fallback is { } fallback) WriteValue(buffer, "fallback", fallback.Json);
         WriteTasks(buffer, definition, "finally", Section.Finally);
-        WriteField(buffer, "if_unknown", CanonicalScheduling.Word(group?.IfUnknown ?? default, IfUnknown.Skip));
+        WriteField(buffer, "if_unknown", CanonicalScheduling.NameUnlessDefault(group?.IfUnknown ?? default, IfUnknown.Skip));
         WriteField(buffer, "labels", RunLabels.ToJson(definition.Labels));
         if (definition.MaxConcurrency > 0) WriteField(buffer, "max_concurrency", definition.MaxConcurrency);
         if (definition.Name != WorkflowDefaults.Name) WriteField(buffer, "name", definition.Name);
         WriteTasks(buffer, definition, "on_failure", Section.OnFailure);
-        WriteField(buffer, "on_partial_failure", CanonicalScheduling.Word(group?.OnPartialFailure ?? default, PartialFailure.Abort));
-        WriteField(buffer, "on_winner_change", CanonicalScheduling.Word(definition.OnWinnerChange, WinnerChangePolicy.Accept));
+        WriteField(buffer, "on_partial_failure", CanonicalScheduling.NameUnlessDefault(group?.OnPartialFailure ?? default, PartialFailure.Abort));
+        WriteField(buffer, "on_winner_change", CanonicalScheduling.NameUnlessDefault(definition.OnWinnerChange, WinnerChangePolicy.Accept));
         if (definition.HasOutput) WriteValue(buffer, "output", definition.Output);
         if (group?.IsSequential == true) WriteField(buffer, "parallelism", "sequential");
         if (definition.Retention is { } retention) WriteField(buffer, "retention", DurationText.Of(retention));
@@ -258,10 +258,10 @@ public static class CanonicalWorkflow
             buffer.Integer(retry.MaxAttempts);
         }
 
-        var longest = retry.Backoff > WorkflowDefaults.MaxBackoff ? retry.Backoff : WorkflowDefaults.MaxBackoff;
-        if (retry.MaxBackoff != longest) WriteMilliseconds(buffer, "max_backoff_ms", retry.MaxBackoff);
+        var defaultMaxBackoff = retry.Backoff > WorkflowDefaults.MaxBackoff ? retry.Backoff : WorkflowDefaults.MaxBackoff;
+        if (retry.MaxBackoff != defaultMaxBackoff) WriteMilliseconds(buffer, "max_backoff_ms", retry.MaxBackoff);
         WriteList(buffer, "non_retryable", retry.FinalCodes.Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        WriteField(buffer, "policy", CanonicalScheduling.Word(retry.Growth, BackoffGrowth.Exponential));
+        WriteField(buffer, "policy", CanonicalScheduling.NameUnlessDefault(retry.Growth, BackoffGrowth.Exponential));
         buffer.Close('}');
     }
 

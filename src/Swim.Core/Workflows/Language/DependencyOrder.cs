@@ -17,19 +17,19 @@ public sealed record DependencyOrder(IReadOnlyList<int> Order, int Layers, IRead
     /// </summary>
     public static DependencyOrder Of(IReadOnlyList<IReadOnlyList<int>> dependsOn)
     {
-        var waiting = dependsOn.Select(others => others.Count).ToArray();
+        var blockerCounts = dependsOn.Select(dependencies => dependencies.Count).ToArray();
         var layer = new int[dependsOn.Count];
         var dependents = Reverse(dependsOn);
-        var order = Enumerable.Range(0, waiting.Length).Where(task => waiting[task] == 0).ToList();
+        var order = Enumerable.Range(0, blockerCounts.Length).Where(task => blockerCounts[task] == 0).ToList();
         for (var next = 0; next < order.Count; next++)
         {
             foreach (var dependent in dependents[order[next]])
             {
                 layer[dependent] = Math.Max(layer[dependent], layer[order[next]] + 1);
-                if (--waiting[dependent] == 0) order.Add(dependent);
+                if (--blockerCounts[dependent] == 0) order.Add(dependent);
             }
         }
-        var cycle = order.Count == waiting.Length ? [] : FindCycle(dependsOn, waiting);
+        var cycle = order.Count == blockerCounts.Length ? [] : FindCycle(dependsOn, blockerCounts);
         return new DependencyOrder(order, layer.Length == 0 ? 0 : layer.Max() + 1, cycle);
     }
 
@@ -39,23 +39,23 @@ public sealed record DependencyOrder(IReadOnlyList<int> Order, int Layers, IRead
         for (var task = 0; task < dependents.Length; task++) dependents[task] = [];
         for (var task = 0; task < dependents.Length; task++)
         {
-            foreach (var other in dependsOn[task]) dependents[other].Add(task);
+            foreach (var dependency in dependsOn[task]) dependents[dependency].Add(task);
         }
         return dependents;
     }
 
     // Every task that is still blocked depends on another blocked task, so following those dependencies must eventually revisit a task.
-    private static List<int> FindCycle(IReadOnlyList<IReadOnlyList<int>> dependsOn, int[] waiting)
+    private static List<int> FindCycle(IReadOnlyList<IReadOnlyList<int>> dependsOn, int[] blockerCounts)
     {
-        var passed = new Dictionary<int, int>();
+        var positionInWalk = new Dictionary<int, int>();
         var walk = new List<int>();
-        var task = Array.FindIndex(waiting, count => count > 0);
-        while (passed.TryAdd(task, walk.Count))
+        var task = Array.FindIndex(blockerCounts, count => count > 0);
+        while (positionInWalk.TryAdd(task, walk.Count))
         {
             walk.Add(task);
-            task = dependsOn[task].First(other => waiting[other] > 0);
+            task = dependsOn[task].First(dependency => blockerCounts[dependency] > 0);
         }
-        var cycle = walk[passed[task]..];
+        var cycle = walk[positionInWalk[task]..];
         var lowest = cycle.IndexOf(cycle.Min());
         return [.. cycle[lowest..], .. cycle[..lowest]];
     }

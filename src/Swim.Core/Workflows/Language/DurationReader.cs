@@ -32,7 +32,7 @@ internal static partial class DurationReader
         duration = default;
         text = text.Trim();
         if (text.Length > LengthMax) return false;
-        if (Clock().IsMatch(text)) return TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out duration);
+        if (TimeSpanPattern().IsMatch(text)) return TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out duration);
         var iso = Iso8601().Match(text);
         return TrySum(iso.Success ? (iso.Groups["date"].Value + iso.Groups["time"].Value).ToLowerInvariant() : text, out duration);
     }
@@ -40,13 +40,13 @@ internal static partial class DurationReader
     private static bool TrySum(string text, out TimeSpan duration)
     {
         duration = default;
-        var (ticks, least, end) = (0m, long.MaxValue, 0);
-        for (var part = Part().Match(text); part.Success; part = part.NextMatch())
+        var (ticks, previousUnit, end) = (0m, long.MaxValue, 0);
+        for (var part = PartPattern().Match(text); part.Success; part = part.NextMatch())
         {
             var unit = TicksOf(part.Groups["unit"].Value);
-            if (unit == 0 || unit >= least) return false;
+            if (unit == 0 || unit >= previousUnit) return false;
             ticks += unit * decimal.Parse(part.Groups["number"].Value, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture);
-            (least, end) = (unit, part.Index + part.Length);
+            (previousUnit, end) = (unit, part.Index + part.Length);
         }
 
         if (end == 0 || end < text.Length || ticks > long.MaxValue) return false;
@@ -59,7 +59,7 @@ internal static partial class DurationReader
         name == "M" ? 0 : Array.Find(Units, unit => unit.Names.Contains(name, StringComparer.OrdinalIgnoreCase)).Ticks;
 
     [GeneratedRegex(@"\G(?<number>[0-9]{1,12}(\.[0-9]{1,9})?)\s*(?<unit>[A-Za-z]+)\s*", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex Part();
+    private static partial Regex PartPattern();
 
     // Neither the date part nor the time part accepts months or years.
     [GeneratedRegex(@"^P(?<date>([0-9.]+[WD])*)(T(?<time>([0-9.]+[HMS])+))?\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
@@ -67,5 +67,5 @@ internal static partial class DurationReader
 
     // The format of TimeSpan. Hours are limited to 23, because TimeSpan.TryParse would read a larger number as days.
     [GeneratedRegex(@"^([0-9]{1,8}\.)?([01]?[0-9]|2[0-3]):[0-9]{2}:[0-9]{2}(\.[0-9]{1,7})?\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex Clock();
+    private static partial Regex TimeSpanPattern();
 }

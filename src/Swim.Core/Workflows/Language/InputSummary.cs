@@ -15,18 +15,18 @@ internal static class InputSummary
     // This is long enough for a GUID in quotes.
     private const int ValueLengthMax = 48;
     private const int ReadBytesMax = 4_096;
-    private const string More = "…";
+    private const string Ellipsis = "…";
     private const string InternalPrefix = "swim-";
 
     /// <summary>Summarizes canonical JSON, which may be truncated. Returns an empty string if the JSON is malformed.</summary>
     public static string Of(ReadOnlySpan<byte> json)
     {
-        if (json is not [(byte)'{', ..]) return json.SequenceEqual("null"u8) ? "" : Cut(json, LengthMax);
+        if (json is not [(byte)'{', ..]) return json.SequenceEqual("null"u8) ? "" : Truncate(json, LengthMax);
         try
         {
-            return Cut(MembersOf(WithoutNulls(json[..Math.Min(json.Length, ReadBytesMax)])), LengthMax);
+            return Truncate(MembersOf(WithoutNulls(json[..Math.Min(json.Length, ReadBytesMax)])), LengthMax);
         }
-        catch (Exception invalid) when (invalid is JsonException or InvalidOperationException)
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
             return "";
         }
@@ -63,27 +63,27 @@ internal static class InputSummary
         while (text.Length <= LengthMax && reader.Read())
         {
             if (reader.TokenType == JsonTokenType.EndObject) return text.ToString();
-            var name = Cut(reader.ValueSpan, ValueLengthMax);
+            var name = Truncate(reader.ValueSpan, ValueLengthMax);
             var start = (int)reader.BytesConsumed;
-            var isWhole = reader.Read() && reader.TrySkip();
-            if (name == Jobs.CallMember && isWhole && reader.TokenType == JsonTokenType.String)
+            var isComplete = reader.Read() && reader.TrySkip();
+            if (name == JobConventions.CallMember && isComplete && reader.TokenType == JsonTokenType.String)
                 return string.Concat(reader.GetString()!.Select(static unit => char.IsControl(unit) ? ' ' : unit));
-            var value = isWhole ? json[start..(int)reader.BytesConsumed] : json[start..];
-            if (name == Jobs.ValueMember) Add(text, Cut(value, LengthMax));
-            else if (!name.StartsWith(InternalPrefix, StringComparison.Ordinal)) Add(text, $"{name}: {Cut(value, ValueLengthMax)}");
-            if (!isWhole) break;
+            var value = isComplete ? json[start..(int)reader.BytesConsumed] : json[start..];
+            if (name == JobConventions.ValueMember) Add(text, Truncate(value, LengthMax));
+            else if (!name.StartsWith(InternalPrefix, StringComparison.Ordinal)) Add(text, $"{name}: {Truncate(value, ValueLengthMax)}");
+            if (!isComplete) break;
         }
 
-        return Add(text, More).ToString();
+        return Add(text, Ellipsis).ToString();
     }
 
     private static StringBuilder Add(StringBuilder text, string member) => text.Append(text.Length > 0 ? ", " : "").Append(member);
 
     // A character takes at most four bytes, so if this shortens the text, the overload below shortens it again and appends the ellipsis.
-    private static string Cut(ReadOnlySpan<byte> text, int length) =>
-        Cut(Encoding.UTF8.GetString(text[..Math.Min(text.Length, 4 * (length + 1))]), length);
+    private static string Truncate(ReadOnlySpan<byte> text, int length) =>
+        Truncate(Encoding.UTF8.GetString(text[..Math.Min(text.Length, 4 * (length + 1))]), length);
 
-    private static string Cut(string text, int length) => text.Length <= length
+    private static string Truncate(string text, int length) => text.Length <= length
         ? text
-        : string.Concat(text.AsSpan(0, char.IsHighSurrogate(text[length - 2]) ? length - 2 : length - 1), More);
+        : string.Concat(text.AsSpan(0, char.IsHighSurrogate(text[length - 2]) ? length - 2 : length - 1), Ellipsis);
 }

@@ -36,15 +36,15 @@ internal sealed class JobParameters
         if (input.Length > WorkflowLimits.ArgumentsBytesMax) return null;
         try
         {
-            if (Select(input.Span, into: null) is not { } members) return null;
+            if (CopyArguments(input.Span, destination: null) is not { } members) return null;
             if (members == _names!.Length) return input;
             var arguments = CanonicalBuffer.Rent();
             arguments.Open('{');
-            Select(input.Span, arguments);
+            CopyArguments(input.Span, arguments);
             arguments.Close('}');
             return arguments.Finish();
         }
-        catch (Exception fault) when (fault is JsonException or InvalidOperationException)
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
             return null;
         }
@@ -55,13 +55,13 @@ internal sealed class JobParameters
         argument is JsonValue value && value.TryGetValue(out string? text) && ValueTemplate.Parse(text, out _)?.Whole switch
         {
             { IsInput: true, Steps: [var member] } => member == name,
-            { Task: [Variables.Formula, .. var formula] } => !name.AsSpan().ContainsAny('\\', '\'') && formula == $"$INPUT['{name}']",
+            { Task: [Variables.ExpressionPrefix, .. var formula] } => !name.AsSpan().ContainsAny('\\', '\'') && formula == $"$INPUT['{name}']",
             _ => false,
         };
 
     // Copies the members that are arguments into the buffer, if there is one. Returns the number of members in the input, or null if an
     // argument is missing.
-    private int? Select(ReadOnlySpan<byte> input, CanonicalBuffer? into)
+    private int? CopyArguments(ReadOnlySpan<byte> input, CanonicalBuffer? destination)
     {
         var reader = new Utf8JsonReader(input, Options);
         var (members, found) = (0, 0);
@@ -73,8 +73,8 @@ internal sealed class JobParameters
             reader.Skip();
             if (!isArgument) continue;
             found++;
-            into?.Item();
-            into?.Raw(input[start..(int)reader.BytesConsumed]);
+            destination?.Item();
+            destination?.Raw(input[start..(int)reader.BytesConsumed]);
         }
 
         return found == _names!.Length && !reader.Read() ? members : null;

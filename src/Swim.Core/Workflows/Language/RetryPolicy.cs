@@ -32,14 +32,14 @@ public sealed record RetryPolicy(int MaxAttempts, TimeSpan Backoff, TimeSpan Max
     /// </summary>
     public TimeSpan WaitAfter(int failures, long retryAfterMs, ulong key = 0)
     {
-        var ticks = Math.Min(Grown(failures), MaxBackoff.Ticks);
-        var spread = ticks * JitterPercent / 100;
-        if (spread > 0) ticks -= (long)(StableHash.Of(key, (ulong)failures) % (ulong)spread);
-        var asked = Math.Min(retryAfterMs, (long)MaxBackoff.TotalMilliseconds) * TimeSpan.TicksPerMillisecond;
-        return new TimeSpan(Math.Max(asked, ticks));
+        var ticks = Math.Min(UncappedDelayTicks(failures), MaxBackoff.Ticks);
+        var jitterRange = ticks * JitterPercent / 100;
+        if (jitterRange > 0) ticks -= (long)(StableHash.Of(key, (ulong)failures) % (ulong)jitterRange);
+        var requestedTicks = Math.Min(retryAfterMs, (long)MaxBackoff.TotalMilliseconds) * TimeSpan.TicksPerMillisecond;
+        return new TimeSpan(Math.Max(requestedTicks, ticks));
     }
 
-    private long Grown(int failures)
+    private long UncappedDelayTicks(int failures)
     {
         var ticks = Backoff.Ticks;
         if (Growth != BackoffGrowth.Exponential) return Growth == BackoffGrowth.Fixed ? ticks : ticks * failures;

@@ -18,10 +18,10 @@ public static class RunLabels
     internal const int BytesMax = 2_048;
 
     /// <summary>Validates a set of labels. Returns an error message, or null if they are valid.</summary>
-    public static string? FaultOf(IReadOnlyDictionary<string, string> labels) => FaultIn(labels.ToArray());
+    public static string? FaultOf(IReadOnlyDictionary<string, string> labels) => Validate(labels.ToArray());
 
     /// <inheritdoc cref="FaultOf"/>
-    internal static string? FaultIn(ReadOnlySpan<KeyValuePair<string, string>> labels)
+    internal static string? Validate(ReadOnlySpan<KeyValuePair<string, string>> labels)
     {
         var bytes = 0L;
         foreach (var (name, value) in labels) bytes += Encoding.UTF8.GetByteCount(name) + Encoding.UTF8.GetByteCount(value);
@@ -29,7 +29,7 @@ public static class RunLabels
             return $"A workflow can have {CountMax} labels of {BytesMax} bytes together: remove or shorten some.";
         foreach (var (name, value) in labels)
         {
-            if (!IsLabel(name, value))
+            if (!IsValidLabel(name, value))
                 return $"The label '{DocumentPath.Shorten(name)}' needs a name of letters, digits and _-./ and a value in one line.";
         }
 
@@ -43,7 +43,7 @@ public static class RunLabels
         ? definition
         : definition with
         {
-            Labels = [.. labels.Select(static one => $"{one.Key}={one.Value}").Order(StringComparer.Ordinal)],
+            Labels = [.. labels.Select(static label => $"{label.Key}={label.Value}").Order(StringComparer.Ordinal)],
             Level = Math.Max(definition.Level, TaskFlow.Level),
         };
 
@@ -59,22 +59,22 @@ public static class RunLabels
     {
         foreach (var label in labels)
         {
-            var sign = label.IndexOf('=', StringComparison.Ordinal);
-            map.TryAdd(sign < 0 ? label : label[..sign], label[(sign + 1)..]);
+            var separator = label.IndexOf('=', StringComparison.Ordinal);
+            map.TryAdd(separator < 0 ? label : label[..separator], label[(separator + 1)..]);
         }
     }
 
     internal static JsonObject? ToJson(IReadOnlyList<string> labels) =>
-        labels.Count == 0 ? null : new(ToMap(labels).Select(static one => KeyValuePair.Create(one.Key, (JsonNode?)one.Value)));
+        labels.Count == 0 ? null : new(ToMap(labels).Select(static label => KeyValuePair.Create(label.Key, (JsonNode?)label.Value)));
 
     /// <summary>Returns true if the string is a valid label name.</summary>
-    public static bool IsName(string name) => IsLabel(name, "");
+    public static bool IsName(string name) => IsValidLabel(name, "");
 
-    internal static bool IsLabel(ReadOnlySpan<char> name, ReadOnlySpan<char> value)
+    internal static bool IsValidLabel(ReadOnlySpan<char> name, ReadOnlySpan<char> value)
     {
-        foreach (var unit in name)
+        foreach (var character in name)
         {
-            if (!char.IsLetterOrDigit(unit) && unit is not ('_' or '-' or '.' or '/')) return false;
+            if (!char.IsLetterOrDigit(character) && character is not ('_' or '-' or '.' or '/')) return false;
         }
 
         return !name.IsEmpty && !ControlCharacters.AreIn(value);

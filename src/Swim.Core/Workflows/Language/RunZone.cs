@@ -20,7 +20,7 @@ public sealed record RunZone(string Name, int OffsetMinutes)
     internal static RunZone Read(ref MessagePackReader reader)
     {
         var zone = reader.ReadFields(2, static (ref from) => new RunZone(from.ReadText(1_024), from.ReadInt32()));
-        Malformed.Unless(zone.OffsetMinutes is > -OffsetMinutesMax and < OffsetMinutesMax, "an offset is less than a day");
+        Malformed.ThrowUnless(zone.OffsetMinutes is > -OffsetMinutesMax and < OffsetMinutesMax, "an offset is less than a day");
         return zone;
     }
 

@@ -8,14 +8,14 @@ namespace Swim.Core.Workflows;
 /// </summary>
 internal static class SagaWarnings
 {
-    public static IEnumerable<string> Of(WorkflowDefinition around, TaskDefinition task)
+    public static IEnumerable<string> Of(WorkflowDefinition definition, TaskDefinition task)
     {
-        if (around.IsInSaga && task.Flow is { Rule: StartRule.AnyFailed, Section: Section.Tasks })
+        if (definition.IsInSaga && task.Flow is { Rule: StartRule.AnyFailed, Section: Section.Tasks })
             yield return "a failure stops this task too, since the workflow has 'compensate'. Move it to 'on_failure'.";
-        if (task.Compensation is not { } undo) yield break;
-        var named = ValueTemplate.ReferencesIn(undo.Tasks[0].Arguments).SelectMany(Variables.In).ToList();
-        var usesOutput = named.Any(variable => variable.Task == task.Id);
-        if (undo.Group!.IfUnknown == IfUnknown.Run && usesOutput && !named.Any(static variable => variable.Name == Variables.Undo))
+        if (task.Compensation is not { } compensation) yield break;
+        var variables = ValueTemplate.ReferencesIn(compensation.Tasks[0].Arguments).SelectMany(Variables.ReadBy).ToList();
+        var usesOutput = variables.Any(variable => variable.Task == task.Id);
+        if (compensation.Group!.IfUnknown == IfUnknown.Run && usesOutput && !variables.Any(static variable => variable.Name == Variables.Undo))
             yield return "with 'if_unknown: run', its undo also runs where its $OUTPUT is null. Pass $UNDO.key too.";
     }
 }

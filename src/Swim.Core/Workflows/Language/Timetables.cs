@@ -21,7 +21,7 @@ public static class Timetables
     /// of seconds.
     /// </summary>
     public static TimeSpan? PeriodOf(string text) => text.StartsWith(EveryWord, StringComparison.OrdinalIgnoreCase)
-        && (long?)WaitTerms.LengthOf(text[EveryWord.Length..])?.TotalMilliseconds is > 0 and long ms && ms % 1_000 == 0
+        && (long?)WaitTerms.ParseDuration(text[EveryWord.Length..])?.TotalMilliseconds is > 0 and long ms && ms % 1_000 == 0
             ? TimeSpan.FromMilliseconds(ms)
             : null;
 
@@ -35,11 +35,11 @@ public static class Timetables
     public static IEnumerable<long> After(this Timetable next, long afterMs) => new ScheduleTicks(next).After(afterMs);
 
     /// <summary>Returns the idempotency key of a scheduled run. It is the same on every node, so an occurrence has only one run.</summary>
-    internal static string KeyOf(string schedule, string tick) => $"{KeyPrefix}{schedule}/{tick}";
+    internal static string RunKeyOf(string schedule, string occurrence) => $"{KeyPrefix}{schedule}/{occurrence}";
 
     /// <summary>Returns true if the key belongs to a scheduled run, including a run that was triggered manually.</summary>
-    internal static bool IsKey(string key) => key.StartsWith(KeyPrefix, StringComparison.Ordinal);
+    internal static bool IsRunKey(string key) => key.StartsWith(KeyPrefix, StringComparison.Ordinal);
 
     /// <summary>Returns the occurrence time in the key of a scheduled run, or null for any other key.</summary>
-    internal static long? TickOf(string key) => IsKey(key) ? MomentText.Read(key.Split('/')[^1]) : null;
+    internal static long? OccurrenceOf(string key) => IsRunKey(key) ? Rfc3339Text.Parse(key.Split('/')[^1]) : null;
 }

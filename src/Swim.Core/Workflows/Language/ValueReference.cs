@@ -36,7 +36,7 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
     public bool IsInput => Task.Length == 0;
 
     /// <summary>True if this refers to a variable, secret or expression, as encoded by <see cref="Variables"/>.</summary>
-    internal bool IsExtended => IsSigned(Task);
+    internal bool IsExtended => HasExtendedPrefix(Task);
 
     /// <summary>False if no path can follow the reference, so that the following characters are always literal text.</summary>
     internal bool TakesPath => TakesPathAfter(Task);
@@ -48,7 +48,7 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
     public static bool Begins(ReadOnlySpan<char> text, out int markerLength)
     {
         if (text.StartsWith(OutputMarker, StringComparison.Ordinal)) markerLength = OutputMarker.Length;
-        else if (text.StartsWith(InputMarker, StringComparison.Ordinal) && !IsWord(text[InputMarker.Length..])) markerLength = InputMarker.Length;
+        else if (text.StartsWith(InputMarker, StringComparison.Ordinal) && !StartsWithWordCharacter(text[InputMarker.Length..])) markerLength = InputMarker.Length;
         else markerLength = 0;
         return markerLength > 0;
     }
@@ -67,10 +67,10 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
             var close = text[length..].IndexOf(']');
             if (close < 0) return Fail("the bracket after $OUTPUT is not closed", out fault);
             task = text.Slice(length, close).ToString();
-            if (!TaskId.IsValid(task) && (asSubmitted || !IsSigned(task)))
+            if (!TaskId.IsValid(task) && (asSubmitted || !HasExtendedPrefix(task)))
                 return Fail($"'{DocumentPath.Shorten(task)}' is not a task id", out fault);
             length += close + 1;
-            if (task[0] == Variables.Formula && !Variables.TryReadExpression(ref task, text, ref length))
+            if (task[0] == Variables.ExpressionPrefix && !Variables.TryReadExpression(ref task, text, ref length))
                 return Fail($"'{DocumentPath.Shorten(task)}' is not a task id", out fault);
             if (!TakesPathAfter(task)) return new ValueReference(task, []);
         }
@@ -109,9 +109,9 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
     internal string Write(bool anyScript) =>
         Variables.Write(Task, anyScript) + string.Concat(Steps.Select(step => WriteStep(step, anyScript)));
 
-    private static bool IsSigned(string task) => task is [Variables.Variable or Variables.Secret or Variables.Formula, _, ..];
+    private static bool HasExtendedPrefix(string task) => task is [Variables.VariablePrefix or Variables.SecretPrefix or Variables.ExpressionPrefix, _, ..];
 
-    private static bool TakesPathAfter(string task) => task is not ([Variables.Secret or Variables.Formula, ..] or "@" + Variables.Index);
+    private static bool TakesPathAfter(string task) => task is not ([Variables.SecretPrefix or Variables.ExpressionPrefix, ..] or "@" + Variables.Index);
 
     private static string WriteStep(string step, bool anyScript) => step switch
     {
@@ -148,7 +148,7 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
         return step.ToString();
     }
 
-    internal static bool IsWord(ReadOnlySpan<char> rest) => !rest.IsEmpty && (char.IsAsciiLetterOrDigit(rest[0]) || rest[0] == '_');
+    internal static bool StartsWithWordCharacter(ReadOnlySpan<char> rest) => !rest.IsEmpty && (char.IsAsciiLetterOrDigit(rest[0]) || rest[0] == '_');
 
     private static int LengthOfName(ReadOnlySpan<char> text, bool anyScript)
     {
@@ -156,19 +156,19 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
         while (length < text.Length)
         {
             if (char.IsAsciiLetterOrDigit(text[length]) || text[length] is '_' or '-') length++;
-            else if (anyScript && Rune.DecodeFromUtf16(text[length..], out var rune, out var units) == OperationStatus.Done && IsOfWord(rune)) length += units;
+            else if (anyScript && Rune.DecodeFromUtf16(text[length..], out var rune, out var units) == OperationStatus.Done && IsNameCharacter(rune)) length += units;
             else break;
         }
         return length;
     }
 
     // Accepts letters, digits, combining marks, and the joiners that are used within Persian and Indic words.
-    private static bool IsOfWord(Rune rune) => Rune.IsLetterOrDigit(rune) || rune.Value is 0x200C or 0x200D
+    private static bool IsNameCharacter(Rune rune) => Rune.IsLetterOrDigit(rune) || rune.Value is 0x200C or 0x200D
         || Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark or UnicodeCategory.LetterNumber;
 
-    private static ValueReference? Fail(string why, out string fault)
+    private static ValueReference? Fail(string message, out string error)
     {
-        fault = why;
+        error = message;
         return null;
     }
 

@@ -22,8 +22,8 @@ public sealed record WorkflowDefinition(
     int Layers,
     JsonNode? Output)
 {
-    private Dictionary<string, TaskDefinition>? _byId;
-    private Dictionary<string, TaskDefinition>? _stageOf;
+    private Dictionary<string, TaskDefinition>? _taskById;
+    private Dictionary<string, TaskDefinition>? _stageByTaskId;
 
     /// <summary>The <see cref="LanguageLevel"/> that a node must support to run the workflow.</summary>
     public int Level { get; init; }
@@ -67,7 +67,7 @@ public sealed record WorkflowDefinition(
     /// </summary>
     internal WorkflowKind Kind { get; init; }
 
-    /// <summary>True if the task at <see cref="Jobs.Wait"/> only delays the job or method, and doesn't count as work.</summary>
+    /// <summary>True if the task at <see cref="JobConventions.WaitIndex"/> only delays the job or method, and doesn't count as work.</summary>
     internal bool IsDelayed { get; init; }
 
     /// <summary>
@@ -79,12 +79,12 @@ public sealed record WorkflowDefinition(
     /// <summary>Enumerates the tasks, including those in all nested bodies and compensations.</summary>
     public IEnumerable<TaskDefinition> AllTasks => Tasks.SelectMany(static task => (task.Flow.Body, task.Compensation) switch
     {
-        ({ } body, { } undo) => body.AllTasks.Concat(undo.AllTasks).Prepend(task),
-        var (body, undo) => (body ?? undo)?.AllTasks.Prepend(task) ?? [task],
+        ({ } body, { } compensation) => body.AllTasks.Concat(compensation.AllTasks).Prepend(task),
+        var (body, compensation) => (body ?? compensation)?.AllTasks.Prepend(task) ?? [task],
     });
 
     /// <summary>True if any nested task has a compensation, or runs a child that is a separate saga.</summary>
-    internal bool Compensates =>
+    internal bool HasCompensation =>
         AllTasks.Any(static task => task.Compensation is not null || task.Flow.Body?.Group!.Kind == GroupKind.Saga);
 
     /// <summary>
@@ -93,7 +93,7 @@ public sealed record WorkflowDefinition(
     internal WorkflowDefinition? Template { get; init; }
 
     /// <summary>The number of tasks in each element of a loop.</summary>
-    internal int Width => Template?.Tasks.Count ?? 1;
+    internal int TasksPerElement => Template?.Tasks.Count ?? 1;
 
     /// <summary>
     /// The names of the events that the workflow and its children wait for. It is null if they can't be known, because a name is computed
@@ -107,33 +107,33 @@ public sealed record WorkflowDefinition(
     internal HashSet<string> Secrets => field ??= Shared?.Secrets ??
     [
         .. AllTasks.SelectMany(static task => ValueTemplate.ReferencesIn(task.Arguments))
-            .Where(static reference => reference.Task is [Variables.Secret, ..]).Select(static secret => secret.Write(anyScript: true)),
+            .Where(static reference => reference.Task is [Variables.SecretPrefix, ..]).Select(static secret => secret.Write(anyScript: true)),
     ];
 
     /// <summary>Returns the stage that contains a task with this ID, or null.</summary>
     internal TaskDefinition? StageOf(string id) => Shared is not null
         ? Shared.StageOf(id)
-        : (_stageOf ??= Tasks.Where(static task => task.Flow.Body?.Group!.Kind == GroupKind.Stage)
+        : (_stageByTaskId ??= Tasks.Where(static task => task.Flow.Body?.Group!.Kind == GroupKind.Stage)
         .SelectMany(static stage => stage.Flow.Body!.Tasks.Select(task => (task.Id, stage))).ToDictionary()).GetValueOrDefault(id);
 
     /// <summary>The indexes of the helper tasks that the C# client added. The elements of a loop aren't examined.</summary>
     internal IReadOnlyList<int> Added =>
-        field ??= Shared?.Added ?? (Template is null ? AddedTasks.Among(Tasks, static task => (task.Id, task.Tool)) : []);
+        field ??= Shared?.Added ?? (Template is null ? AddedTasks.FindIndexes(Tasks, static task => (task.Id, task.Tool)) : []);
 
     /// <summary>The reverse dependency graph, which all runs of this definition share.</summary>
-    internal Dependents Dependents => field ??= Shared?.Dependents ?? new(this);
+    internal DependentsIndex Dependents => field ??= Shared?.Dependents ?? new(this);
 
     /// <summary>The parameters of the last task, which is the handler of a job or step.</summary>
     internal JobParameters Parameters => field ??= Shared?.Parameters ?? new(Tasks[^1]);
 
     /// <summary>Returns a task's ID as it appears in the document, without the index of a loop element.</summary>
-    internal string WrittenIdOf(int task) => (Template?.Tasks[task % Width] ?? Tasks[task]).Id;
+    internal string WrittenIdOf(int task) => (Template?.Tasks[task % TasksPerElement] ?? Tasks[task]).Id;
 
     /// <summary>Returns the task with this ID, or null.</summary>
     public TaskDefinition? Find(string id)
     {
         if (Shared is not null) return Shared.Find(id) is { } found ? Tasks[found.Index] : null;
-        return (_byId ??= Tasks.ToDictionary(static task => task.Id, StringComparer.Ordinal)).GetValueOrDefault(id);
+        return (_taskById ??= Tasks.ToDictionary(static task => task.Id, StringComparer.Ordinal)).GetValueOrDefault(id);
     }
 
     // Returns the event that a task waits for, null if there is none, or an empty string if it can't be known.

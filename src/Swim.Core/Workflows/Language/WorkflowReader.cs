@@ -25,11 +25,11 @@ public static class WorkflowReader
     public static WorkflowReading Read(DocumentNode document, ReaderOptions? options = null)
     {
         var context = new ReadingContext(options ?? new ReaderOptions());
-        var place = new PlacedNode(document, "$");
-        var definition = ReadWorkflow(context, place, null);
+        var location = new LocatedNode(document, "$");
+        var definition = ReadWorkflow(context, location, null);
         if (definition is not null && context.MembersLevel > 0) definition = definition with { MembersLevel = context.MembersLevel };
         if (definition is { Level: >= TaskFlow.Level } && context is { Options.IsStored: false, Errors: [] })
-            CheckWhole(context, place, definition);
+            CheckCompiledForm(context, location, definition);
         return context.Errors.Count > 0 || definition is null ? new WorkflowReading(context.Errors) : new WorkflowReading(definition);
     }
 
@@ -39,67 +39,67 @@ public static class WorkflowReader
     /// </summary>
     public static WorkflowReading FromCanonical(ReadOnlySpan<byte> utf8, int level = LanguageLevel.Spoken)
     {
-        if (CanonicalWorkflow.LevelOf(utf8) is var needed && needed > level) return new WorkflowReading([Above(level, needed)]);
+        if (CanonicalWorkflow.LevelOf(utf8) is var needed && needed > level) return new WorkflowReading([LevelTooHigh(level, needed)]);
         var options = level == LanguageLevel.Spoken ? ReaderOptions.Accepted : ReaderOptions.Accepted with { Level = level };
         return JsonDocumentReader.Read(utf8).TryGet(out var root, out var error) ? Read(root, options) : new WorkflowReading([error]);
     }
 
-    private static DocumentError Above(int level, int needed) =>
+    private static DocumentError LevelTooHigh(int level, int needed) =>
         new(DocumentErrorCode.Unimplemented, $"The workflow needs language level {needed}, but this node understands only {level}.",
             0, 0, "$");
 
     /// <summary>
-    /// Reads a document or a stored child workflow. <paramref name="outer"/> has the same meaning as in <see cref="BodyReader"/>.
+    /// Reads a document or a stored child workflow. <paramref name="outerDependencies"/> has the same meaning as in <see cref="BodyReader"/>.
     /// </summary>
     internal static WorkflowDefinition? ReadWorkflow(
-        ReadingContext context, PlacedNode place, List<TaskWait>? outer, GroupKind? kind = null, Scheduling? usual = null)
+        ReadingContext context, LocatedNode location, List<TaskDependency>? outerDependencies, GroupKind? kind = null, Scheduling? inherited = null)
     {
-        if (ObjectFields.Of(context, place, "A workflow", context.Options.IsStored ? StoredFields : Fields) is not { } fields) return null;
+        if (ObjectFields.Of(context, location, "A workflow", context.Options.IsStored ? StoredFields : Fields) is not { } fields) return null;
         if (fields.Integer("$level", 1, int.MaxValue) is >= TaskFlow.Level and <= LanguageLevel.Spoken and var level)
-            context.Need((int)level);
+            context.RequireLevel((int)level);
         var (name, onWinnerChange) = (ReadName(context, fields), ReadWinnerChange(context, fields));
         var (retention, consistency) = (ReadRetention(context, fields), ReadConsistency(context, fields));
         if (context.Depth == 0) context.Consistency = consistency;
         var labels = ReadLabels(context, fields);
         var elements = (int?)fields.Integer("$of", 0, WorkflowLimits.TasksMax);
-        var defaults = ReadDefaults(context, fields, usual);
+        var defaults = ReadDefaults(context, fields, inherited);
         TaskReader.CheckDefaults(context, defaults);
-        var reader = new BodyReader(context, defaults, fields, elements is null ? outer : []);
+        var reader = new BodyReader(context, defaults, fields, elements is null ? outerDependencies : []);
         if (reader.Read(kind ?? fields.Choice<GroupKind>("$type")) is not { } body) return null;
         body = RunLabels.Put(body, labels);
         body = body with { Name = name, OnWinnerChange = onWinnerChange, Retention = retention, Consistency = consistency };
         // The stored form of a child has the 'saga' field, which it inherits from its parent.
-        var isInSaga = fields.Boolean("saga") ?? (body is { Group: null, Level: >= LanguageLevel.OfFailures } && body.Compensates);
+        var isInSaga = fields.Boolean("saga") ?? (body is { Group: null, Level: >= LanguageLevel.OfFailures } && body.HasCompensation);
         if (isInSaga) body = body with { IsInSaga = true };
-        body = MethodReader.Complete(context, place, body);
+        body = MethodReader.Complete(context, location, body);
 
         // A stored child has only its body and its number of elements, so the tasks of the elements are recreated here.
-        return elements is null || body.Group is null ? body : Expansion.Of(body, elements.Value);
+        return elements is null || body.Group is null ? body : LoopExpander.Expand(body, elements.Value);
     }
 
-    private static TaskDefaults ReadDefaults(ReadingContext context, ObjectFields fields, Scheduling? usual)
+    private static TaskDefaults ReadDefaults(ReadingContext context, ObjectFields fields, Scheduling? inherited)
     {
         if (!context.Options.IsStored) context.Known = new KnownValues([], context.Options.Input, null);
         var handling = RetryReader.ErrorHandlingOf(context, fields);
         return new TaskDefaults(
             handling is null ? default : RetryReader.ReadErrorHandling(handling),
-            SchedulingReader.OfWorkflow(context, fields, handling, usual ?? Scheduling.Default),
+            SchedulingReader.ReadForWorkflow(context, fields, handling, inherited ?? Scheduling.Default),
             fields.TryGet("defaults", out var defaults) ? ObjectFields.Of(context, defaults, "defaults", TaskReader.Settings) : null);
     }
 
     // The compiled form is deeper and larger than the document. It must not be stored if it couldn't be read back.
-    private static void CheckWhole(ReadingContext context, PlacedNode place, WorkflowDefinition definition)
+    private static void CheckCompiledForm(ReadingContext context, LocatedNode location, WorkflowDefinition definition)
     {
-        if (definition.AllTasks.Count() is > WorkflowLimits.TasksMax and var count) TaskGraph.TooMany(context, place, count);
+        if (definition.AllTasks.Count() is > WorkflowLimits.TasksMax and var count) TaskGraphBuilder.ReportTooManyTasks(context, location, count);
         else if (FromCanonical(CanonicalWorkflow.Write(definition), context.Options.Level).Errors is [var error, ..])
-            context.Report(error.Code, place, $"The document exceeds a limit once it is compiled. {error.Message}");
+            context.Report(error.Code, location, $"The document exceeds a limit once it is compiled. {error.Message}");
     }
 
     private static string ReadName(ReadingContext context, ObjectFields fields)
     {
         if (fields.Text("name") is not { } name) return WorkflowDefaults.Name;
         if (name.Length is 0 or > WorkflowLimits.NameLengthMax || name.Any(char.IsControl))
-            context.Invalid(fields.TryGet("name", out var field) ? field : fields.Place, $"'name' must have 1 to {WorkflowLimits.NameLengthMax} characters in one line: shorten or correct it.");
+            context.Invalid(fields.TryGet("name", out var field) ? field : fields.Location, $"'name' must have 1 to {WorkflowLimits.NameLengthMax} characters in one line: shorten or correct it.");
         return name;
     }
 
@@ -108,14 +108,14 @@ public static class WorkflowReader
         if (!fields.TryGet("labels", out var field)) return [];
         var members = field.Node.Members;
         var labels =
-            members.ToDictionary(one => one.Name, one => one.Value.Kind == DocumentKind.Boolean ? one.Value.Describe() : one.Value.Written);
+            members.ToDictionary(member => member.Name, member => member.Value.Kind == DocumentKind.Boolean ? member.Value.Describe() : member.Value.Written);
         if (field.Kind != DocumentKind.Map
-            || members.Any(static one => one.Value.Kind is DocumentKind.List or DocumentKind.Map or DocumentKind.Null))
+            || members.Any(static member => member.Value.Kind is DocumentKind.List or DocumentKind.Map or DocumentKind.Null))
             context.Invalid(field, "'labels' has names with texts: write { team: billing }.");
-        else if (RunLabels.FaultOf(labels) is { } fault) context.Invalid(field, fault);
+        else if (RunLabels.FaultOf(labels) is { } error) context.Invalid(field, error);
         else if (!context.Options.IsStored && labels.Values.Any(ValueTemplate.IsIn))
             context.Invalid(field, "References are not replaced in 'labels': give such labels with the submission (--label).");
-        if (labels.Count > 0) context.Need(TaskFlow.Level);
+        if (labels.Count > 0) context.RequireLevel(TaskFlow.Level);
         return labels;
     }
 
@@ -124,17 +124,17 @@ public static class WorkflowReader
         if (!fields.TryGet("retention", out var field)) return null;
         var isNumber = field.Kind == DocumentKind.Number;
         if ((isNumber ? field.Node.Value : fields.Text("retention")) is not { } text) return null;
-        if (!DurationText.TryParse(text, out var given))
+        if (!DurationText.TryParse(text, out var parsed))
         {
             context.Invalid(field, $"'{DocumentPath.Shorten(text)}' is not a retention period: write a number with s, m, h, d or w, such as {(isNumber ? DocumentPath.Shorten(text) : "30")}d.");
             return null;
         }
 
         // The canonical form has only whole seconds.
-        var retention = TimeSpan.FromSeconds(given.Ticks / TimeSpan.TicksPerSecond);
-        var (above, most) = (context.Options.RetentionAbove, ForgettingOptions.RetentionMax);
-        if (retention <= above || retention > most)
-            context.Invalid(field, $"'retention' must be more than {DurationText.Of(above)}, twice this cluster's grace, and at most {DurationText.Of(most)}, and this is {DurationText.Of(retention)}: correct it.");
+        var retention = TimeSpan.FromSeconds(parsed.Ticks / TimeSpan.TicksPerSecond);
+        var (lowerBound, upperBound) = (context.Options.RetentionAbove, ForgettingOptions.RetentionMax);
+        if (retention <= lowerBound || retention > upperBound)
+            context.Invalid(field, $"'retention' must be more than {DurationText.Of(lowerBound)}, twice this cluster's grace, and at most {DurationText.Of(upperBound)}, and this is {DurationText.Of(retention)}: correct it.");
         return retention;
     }
 

@@ -22,49 +22,49 @@ public static partial class WorkflowWarnings
 
     /// <summary>Returns the warnings for a definition, including those for waits that will fail with this input.</summary>
     public static IEnumerable<string> Of(WorkflowDefinition definition, ReadOnlyMemory<byte> input) =>
-        WaitWarnings.InARow(definition).Concat(WaitWarnings.OfInput(definition, input)).Concat(OfTasks(definition));
+        WaitWarnings.FindRepeatedEvents(definition).Concat(WaitWarnings.FindInvalidArguments(definition, input)).Concat(OfTasks(definition));
 
     private static IEnumerable<string> OfTasks(WorkflowDefinition definition) => definition.Tasks.SelectMany(task =>
-        Of(definition, task).Select(doubt => $"Task '{task.Id}': {doubt}").Concat(task.Flow.Body is { } body ? OfTasks(body) : []));
+        Of(definition, task).Select(warning => $"Task '{task.Id}': {warning}").Concat(task.Flow.Body is { } body ? OfTasks(body) : []));
 
-    private static IEnumerable<string> Of(WorkflowDefinition around, TaskDefinition task) =>
-        Secrets(task).Concat(Items(task)).Concat(Numbers(task)).Concat(Aggregate(task)).Concat(Quoted(task)).Concat(States(around, task))
-            .Concat(SagaWarnings.Of(around, task));
+    private static IEnumerable<string> Of(WorkflowDefinition definition, TaskDefinition task) =>
+        SecretSyntaxWarnings(task).Concat(ItemSyntaxWarnings(task)).Concat(NumberWarnings(task)).Concat(AggregateWarnings(task)).Concat(ExpressionWarnings(task)).Concat(StateTestWarnings(definition, task))
+            .Concat(SagaWarnings.Of(definition, task));
 
-    private static IEnumerable<string> Secrets(TaskDefinition task) => Matches(ForeignSecret(), task.Arguments)
-        .Select(static found => $"'{found.Value}' is text. For the secret, write $SECRET[{found.Groups["name"].Value}].");
+    private static IEnumerable<string> SecretSyntaxWarnings(TaskDefinition task) => Matches(ForeignSecretPattern(), task.Arguments)
+        .Select(static match => $"'{match.Value}' is text. For the secret, write $SECRET[{match.Groups["name"].Value}].");
 
     // Warns about another tool's syntax for the loop element. There is no warning if the loop uses $ITEM or $INDEX, because a script that
     // receives the element may have its own variable of that name.
-    private static IEnumerable<string> Items(TaskDefinition loop) =>
+    private static IEnumerable<string> ItemSyntaxWarnings(TaskDefinition loop) =>
         loop.Flow.Body is { Group.Kind: GroupKind.Each } body && !body.AllTasks.Any(UsesItem)
-            ? body.AllTasks.SelectMany(static task => Matches(ForeignItem(), task.Arguments))
-                .Select(static found => $"'{found.Value}' is text. For the element, write $ITEM; for its number, $INDEX.")
+            ? body.AllTasks.SelectMany(static task => Matches(ForeignItemPattern(), task.Arguments))
+                .Select(static match => $"'{match.Value}' is text. For the element, write $ITEM; for its number, $INDEX.")
             : [];
 
-    private static bool UsesItem(TaskDefinition task) => ValueTemplate.ReferencesIn(task.Arguments).SelectMany(Variables.In)
+    private static bool UsesItem(TaskDefinition task) => ValueTemplate.ReferencesIn(task.Arguments).SelectMany(Variables.ReadBy)
         .Any(static variable => variable.Name is Variables.Item or Variables.Index);
 
     // Warns about a number whose spelling changes when it is normalized. As a price, 3.10 equals 3.1, but as a version it doesn't.
-    private static IEnumerable<string> Numbers(TaskDefinition task) => task.IsControl && task.Arguments["foreach"] is JsonArray items
+    private static IEnumerable<string> NumberWarnings(TaskDefinition task) => task.IsControl && task.Arguments["foreach"] is JsonArray items
         ? items.Where(static item => item?.GetValueKind() == JsonValueKind.Number).Select(static item => item!.ToJsonString())
             .Where(static written => JsonNumber.TextOf(written) != written).Take(1).Select(static written =>
                 $"{DocumentPath.Shorten(written)} in 'foreach' becomes {DocumentPath.Shorten(JsonNumber.TextOf(written))}. "
                 + "To keep it as it is, put it in quotes.")
         : [];
 
-    private static IEnumerable<string> Aggregate(TaskDefinition task) => TextsIn(task.Flow.Body?.Group?.Aggregate?.Json as JsonValue)
+    private static IEnumerable<string> AggregateWarnings(TaskDefinition task) => StringsIn(task.Flow.Body?.Group?.Aggregate?.Json as JsonValue)
         .Where(static text => !ValueTemplate.IsIn(text)).Select(static text =>
             $"'aggregate' gives the text '{DocumentPath.Shorten(text)}'. To compute it, write an expression: ${{{{ sum($RESULTS) }}}}.");
 
-    private static IEnumerable<string> Quoted(TaskDefinition task) => ValueTemplate.ReferencesIn(task.Arguments)
-        .Select(static reference => reference.Task is [Variables.Formula, .. var text] ? text : null)
-        .Concat([task.Flow.When, task.Flow.Until]).OfType<string>().SelectMany(static text => new ExpressionSlips(text).Doubts());
+    private static IEnumerable<string> ExpressionWarnings(TaskDefinition task) => ValueTemplate.ReferencesIn(task.Arguments)
+        .Select(static reference => reference.Task is [Variables.ExpressionPrefix, .. var text] ? text : null)
+        .Concat([task.Flow.When, task.Flow.Until]).OfType<string>().SelectMany(static text => new ExpressionLinter(text).FindWarnings());
 
     // Warns about a test of $STATE in 'when' that can never be true, because the start rule skips the task first.
-    private static IEnumerable<string> States(WorkflowDefinition around, TaskDefinition task) =>
-        from test in task.Flow.When is { } condition ? new ExpressionSlips(condition).StateTests() : []
-        where IsRuledOut(test, task.Flow.Rule) && around.Find(test.Task) is { } other && !task.Flow.Watched.Contains(other.Index)
+    private static IEnumerable<string> StateTestWarnings(WorkflowDefinition definition, TaskDefinition task) =>
+        from test in task.Flow.When is { } condition ? new ExpressionLinter(condition).StateTests() : []
+        where IsRuledOut(test, task.Flow.Rule) && definition.Find(test.Task) is { } other && !task.Flow.Watched.Contains(other.Index)
         select $"$STATE[{test.Task}] {(test.IsEqual ? "==" : "!=")} '{test.State}' is never true, since 'depends_on' then skips the task. "
             + $"Remove '{test.Task}' from it, or add run_if: all_done.";
 
@@ -76,12 +76,12 @@ public static partial class WorkflowWarnings
     };
 
     private static IEnumerable<Match> Matches(Regex pattern, JsonNode value) =>
-        TextsIn(value).Select(text => pattern.Match(text)).Where(static found => found.Success);
+        StringsIn(value).Select(text => pattern.Match(text)).Where(static match => match.Success);
 
-    private static IEnumerable<string> TextsIn(JsonNode? value) => value switch
+    private static IEnumerable<string> StringsIn(JsonNode? value) => value switch
     {
-        JsonObject members => members.SelectMany(static member => TextsIn(member.Value)),
-        JsonArray items => items.SelectMany(TextsIn),
+        JsonObject members => members.SelectMany(static member => StringsIn(member.Value)),
+        JsonArray items => items.SelectMany(StringsIn),
         _ => value?.GetValueKind() == JsonValueKind.String ? [value.GetValue<string>()] : [],
     };
 
@@ -90,8 +90,8 @@ public static partial class WorkflowWarnings
         | \$(?:SECRETS|[Ss]ecrets?) \[ (?<name>[\w.-]{1,128}) \]
         | \$SECRETS? \. (?<name>[\w-]{1,128})
         """, RegexOptions.CultureInvariant | RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex ForeignSecret();
+    private static partial Regex ForeignSecretPattern();
 
     [GeneratedRegex(@"(?:\$\{|\{\{)\s{0,4}(?i:item|index|matrix)(?:\.[\w.-]{1,128})?\s{0,4}\}\}?", RegexOptions.CultureInvariant)]
-    private static partial Regex ForeignItem();
+    private static partial Regex ForeignItemPattern();
 }

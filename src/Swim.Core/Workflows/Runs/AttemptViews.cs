@@ -12,22 +12,22 @@ namespace Swim.Core.Runs;
 internal static class AttemptViews
 {
     // The estimated size of a view, excluding its message and its program output.
-    private const int OwnBytes = 64;
+    private const int OverheadBytes = 64;
 
     /// <summary>
-    /// Returns a task's attempts, newest first, as long as they fit into <paramref name="left"/>. Their size is subtracted from that
+    /// Returns a task's attempts, newest first, as long as they fit into <paramref name="remainingBytes"/>. Their size is subtracted from that
     /// budget.
     /// </summary>
-    public static IReadOnlyList<AttemptView> Of(WorkflowCells cells, int task, ref int left)
+    public static IReadOnlyList<AttemptView> Of(WorkflowCells cells, int task, ref int remainingBytes)
     {
         var status = cells.StatusOf(task);
-        if (status is null || left <= 0 || !(cells.MayHave(CellKind.AttemptEnd) || cells.MayHave(CellKind.OutputTail))) return [];
+        if (status is null || remainingBytes <= 0 || !(cells.MayHave(CellKind.AttemptEnd) || cells.MayHave(CellKind.OutputTail))) return [];
         var views = new List<AttemptView>();
-        foreach (var key in Keys(cells, task))
+        foreach (var key in AttemptKeysOf(cells, task))
         {
             var view = Of(cells, key, status);
-            left -= OwnBytes + view.Failure.Message.Length + view.Written.Length;
-            if (left < 0) break;
+            remainingBytes -= OverheadBytes + view.Failure.Message.Length + view.Written.Length;
+            if (remainingBytes < 0) break;
             views.Add(view);
         }
 
@@ -39,12 +39,12 @@ internal static class AttemptViews
     {
         if (cells.StatusOf(attempt.Task) is not { } status) return [];
         var wanted = CellPayloads.AttemptEndKey(attempt.Task, attempt.Generation, attempt.Attempt, NodeId.None);
-        return [.. Keys(cells, attempt.Task).Where(key => key.B == wanted.B).Take(1).Select(key => Of(cells, key, status))];
+        return [.. AttemptKeysOf(cells, attempt.Task).Where(key => key.B == wanted.B).Take(1).Select(key => Of(cells, key, status))];
     }
 
     // The subkey identifies the attempt: A is the task, B is the generation (high half) and attempt number (low half), and C is the
     // executor.
-    private static IEnumerable<Subkey> Keys(WorkflowCells cells, int task) => cells.OfTask(CellKind.AttemptEnd, task)
+    private static IEnumerable<Subkey> AttemptKeysOf(WorkflowCells cells, int task) => cells.OfTask(CellKind.AttemptEnd, task)
         .Concat(cells.OfTask(CellKind.OutputTail, task))
         .Select(static cell => cell.Key.Subkey)
         .Distinct()
@@ -54,11 +54,11 @@ internal static class AttemptViews
     private static AttemptView Of(WorkflowCells cells, Subkey key, TaskStatus status)
     {
         var (generation, attempt) = ((int)(key.B >> 32), (int)(uint)key.B);
-        var (end, tail) = (cells.Find(CellKind.AttemptEnd, key), cells.Find(CellKind.OutputTail, key));
-        var isLast = (status.Generation, status.Attempt, status.Detail.Executor.Value) == (generation, attempt, key.C);
-        var failure = end is not null ? CellPayloads.AttemptEnd(end).Failure : isLast ? status.Detail.Failure : TaskFailure.None;
+        var (end, outputTail) = (cells.Find(CellKind.AttemptEnd, key), cells.Find(CellKind.OutputTail, key));
+        var isLatestAttempt = (status.Generation, status.Attempt, status.Detail.Executor.Value) == (generation, attempt, key.C);
+        var failure = end is not null ? CellPayloads.AttemptEnd(end).Failure : isLatestAttempt ? status.Detail.Failure : TaskFailure.None;
         return new AttemptView(
-            generation, attempt, new NodeId(key.C), failure with { Retryable = false }, (end ?? tail)!.Timestamp.PhysicalMs,
-            tail is null ? OutputTail.Empty : OutputTail.Decode(tail.Payload)!);
+            generation, attempt, new NodeId(key.C), failure with { Retryable = false }, (end ?? outputTail)!.Timestamp.PhysicalMs,
+            outputTail is null ? OutputTail.Empty : OutputTail.Decode(outputTail.Payload)!);
     }
 }

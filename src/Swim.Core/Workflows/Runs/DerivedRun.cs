@@ -13,7 +13,7 @@ namespace Swim.Core.Runs;
 /// for lists. Each part is computed on first use, and is updated or invalidated when a cell changes. To save memory, the task states of a
 /// finished workflow or a waiting job are dropped, and derived again on demand.
 /// </summary>
-internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
+internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
 {
     private RunTable? _table;
     private RunState? _state;
@@ -21,7 +21,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     private RunSummary? _summary;
 
     // Non-null while the workflow is a waiting job that hasn't changed since its task states were dropped.
-    private RestingJob? _job;
+    private IdleJob? _idleJob;
 
     // The time that belongs to the idle job's activity, such as the end of its delay, in Unix milliseconds.
     private long _dueMs;
@@ -36,33 +36,33 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     public HlcTimestamp Created { get; set; }
 
     /// <summary>True while the run is queued for the <c>RunTable</c> to update its indexes.</summary>
-    public bool IsMoved { get; set; }
+    public bool IsDirty { get; set; }
 
     /// <summary>True once the workflow's cells have been removed from this node's memory.</summary>
-    public bool IsGone { get; private set; }
+    public bool IsRemoved { get; private set; }
 
     /// <summary>True while the task states are in memory.</summary>
-    public bool IsAwake => _state is not null;
+    public bool HasTaskStates => _state is not null;
 
     /// <summary>True for a waiting job whose task states were dropped, and that hasn't changed since.</summary>
-    public bool IsRestingJob => _job is not null;
+    public bool IsIdleJob => _idleJob is not null;
 
     /// <summary>
     /// True for an idle job that this node's planner has already planned, so that the job has a timer or is in the ready queue.
     /// </summary>
-    public bool IsPlanned => _job is not null && _isReviewed && _state?.IsTouched != true;
+    public bool IsPlanned => _idleJob is not null && _isReviewed && _state?.IsTouched != true;
 
     /// <summary>The indexes and counts of the <c>RunTable</c> that currently include this run.</summary>
-    public RunSets Sets { get; set; }
+    public RunIndexFlags IndexFlags { get; set; }
 
     /// <summary>Returns true for an idle job that can't start until after the given time.</summary>
-    public bool IsDueAfter(long unixMs) => _job is { Activity: RunActivity.Scheduled or RunActivity.Retrying } && _dueMs > unixMs;
+    public bool IsDueAfter(long unixMs) => _idleJob is { Activity: RunActivity.Scheduled or RunActivity.Retrying } && _dueMs > unixMs;
 
     /// <summary>Marks all tasks for replanning, without deriving their states now.</summary>
     public void TouchAll()
     {
         _state?.TouchAll();
-        if (_job is not null) _isReviewed = false;
+        if (_idleJob is not null) _isReviewed = false;
     }
 
     /// <summary>The state of every task, which is derived on first use. Null until a readable definition has arrived.</summary>
@@ -71,12 +71,12 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
         get
         {
             if (_state is not null || cells.Definition is not { } definition) return _state;
-            using var holding = cells.TakeInHand();
-            _table?.Note(this);
-            cells.Charge(BytesOf(definition));
+            using var subjectScope = cells.BeginWorkScope();
+            _table?.MarkDirty(this);
+            cells.ChargeMemory(BytesOf(definition));
             _state = RunState.Of(cells, definition);
-            if (_job is not null && _isReviewed) _state.NoteSeen();
-            CountEffects();
+            if (_idleJob is not null && _isReviewed) _state.MarkAllExamined();
+            UpdateChargedMemory();
             return _state;
         }
     }
@@ -90,10 +90,10 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     /// </summary>
     public RunFailure? Failure => Summary?.Failure switch
     {
-        { Child: { } id } own when cells.Home?.Find(id) is { } child && child.Lineage?.Parent == cells.Id && !Kinship.IsTooDeep(child)
+        { Child: { } id } firstFailure when cells.OwningBucket?.Find(id) is { } child && child.Lineage?.Parent == cells.Id && !LineageValidator.IsTooDeep(child)
             && Of(child).Failure is { } inner =>
-            inner with { Task = $"{own.Shown.Task}/{inner.Task}" },
-        var own => own?.Shown,
+            inner with { Task = $"{firstFailure.Details.Task}/{inner.Task}" },
+        var firstFailure => firstFailure?.Details,
     };
 
     /// <summary>The work that the workflow is waiting for. Null unless the workflow is open.</summary>
@@ -101,22 +101,22 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     {
         get
         {
-            if (_job is not null) return OpenWork.Of(_job, _dueMs);
+            if (_idleJob is not null) return OpenWork.Of(_idleJob, _dueMs);
             if (!IsOpen) return null;
-            using var holding = cells.TakeInHand();
+            using var subjectScope = cells.BeginWorkScope();
             return State!.Work ??= OpenWork.Of(cells, State);
         }
     }
 
     /// <summary>The activity of the workflow's own tasks, excluding its children. Null unless the workflow is open.</summary>
-    public OwnActivity? Activity
+    public ActivitySummary? Activity
     {
         get
         {
-            if (_job is not null) return OwnActivity.Of(_job, _dueMs);
+            if (_idleJob is not null) return ActivitySummary.Of(_idleJob, _dueMs);
             if (!IsOpen) return null;
-            using var holding = cells.TakeInHand();
-            return State!.Activity ??= OwnActivity.Of(cells, State);
+            using var subjectScope = cells.BeginWorkScope();
+            return State!.Activity ??= ActivitySummary.Of(cells, State);
         }
     }
 
@@ -127,16 +127,16 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     /// True if the planner must examine the workflow even though it may have finished. A merge may have changed the outcome of a child, a
     /// wait, a loop or a retry, or a failure may still have to be reported.
     /// </summary>
-    public bool IsToReview => !_isReviewed && (cells.EventCount > 0 || cells.HasRetries || cells.HasVerdicts
-        || (State is { } run && ((cells.Lineage is not null && (!MergeReports.IsPlain(cells) || Forks.IsUnreported(cells)))
-                || HasLostRound(run)
-            || FailureReports.IsOwed(cells, run))));
+    public bool NeedsReview => !_isReviewed && (cells.EventCount > 0 || cells.HasRetries || cells.HasSagaVerdicts
+        || (State is { } run && ((cells.Lineage is not null && (!MergeReports.HasNoConflicts(cells) || Forks.IsUnreported(cells)))
+                || MayHaveLostRound(run)
+            || FailureReports.IsPending(cells, run))));
 
     /// <summary>Records that the planner has examined the workflow in its current state.</summary>
-    public void NoteReviewed()
+    public void MarkReviewed()
     {
         _isReviewed = true;
-        _table?.Note(this);
+        _table?.MarkDirty(this);
     }
 
     /// <summary>The merge report, or null if there is nothing to report.</summary>
@@ -144,62 +144,62 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     {
         get
         {
-            if (Report is not { } report) return null;
+            if (CachedReport is not { } report) return null;
             // This part isn't cached, because another workflow with the same key can arrive without changing this workflow's cells.
-            if (cells is { IsReplaced: false, SupersededBy: { } holder }) report = MergeReports.Yielded(report, cells, holder);
+            if (cells is { IsReplaced: false, SupersededBy: { } holder }) report = MergeReports.WithSupersedingWorkflow(report, cells, holder);
             return report.IsEmpty ? null : report;
         }
     }
 
-    private MergeReport? Report
+    private MergeReport? CachedReport
     {
         get
         {
-            using var holding = cells.TakeInHand();
+            using var subjectScope = cells.BeginWorkScope();
             return _merges ??= State is { } state ? Forks.AddTo(MergeReports.Of(cells, state), cells) : null;
         }
     }
 
     /// <summary>Returns the derived state that is attached to <paramref name="cells"/>, and creates it if there is none.</summary>
-    public static DerivedRun Of(WorkflowCells cells) => (DerivedRun)(cells.Follower ??= new DerivedRun(cells));
+    public static DerivedRun Of(WorkflowCells cells) => (DerivedRun)(cells.Observer ??= new DerivedRun(cells));
 
     /// <summary>
     /// Starts reporting changes to the table. A workflow that is being unarchived already has cells, so it is indexed immediately.
     /// </summary>
-    public void Join(RunTable table)
+    public void AttachTo(RunTable table)
     {
         _table = table;
         if (!cells.MayHave(CellKind.Definition)) return;
-        table.Place(this, cells.Created);
-        table.Note(this);
+        table.SetListPosition(this, cells.Created);
+        table.MarkDirty(this);
     }
 
     /// <summary>Drops the cached task views after the last client has stopped watching the workflow.</summary>
-    public void StopShowing() => _state?.Shown = null;
+    public void DropViewCache() => _state?.ViewCache = null;
 
     /// <summary>
     /// Frees the memory of a finished workflow. The summary and the merge report are kept, and the rest is derived again on demand.
     /// </summary>
-    public void Rest()
+    public void Trim()
     {
-        if (Summary is null || Report is null) return;
+        if (Summary is null || CachedReport is null) return;
         // Keep the states if the workflow was reopened meanwhile, or if it blocks children. Only its planner cache lists the children to
         // resume.
-        if (_state is { HasMemory: true } && (IsOpen || _state.Memory.Paused.Count > 0 || _state.Memory.Held?.Count > 0)) return;
+        if (_state is { HasCache: true } && (IsOpen || _state.Cache.Paused.Count > 0 || _state.Cache.BlockedByTask?.Count > 0)) return;
         DropStates();
     }
 
     /// <summary>
-    /// Frees the memory of a waiting job. <paramref name="share"/> interns the value that remains, so that similar jobs share one instance.
+    /// Frees the memory of a waiting job. <paramref name="intern"/> interns the value that remains, so that similar jobs share one instance.
     /// </summary>
-    public void RestAsJob(Func<RestingJob, RestingJob> share)
+    public void TrimToIdleJob(Func<IdleJob, IdleJob> intern)
     {
-        if (_job is null && Report is not null)
+        if (_idleJob is null && CachedReport is not null)
         {
-            (var job, _dueMs) = RestingJob.Of(cells, _state!, Summary!);
-            _job = share(job);
-            _summary = _job.Summary;
-            cells.Charge(_job.HeldBytes);
+            (var job, _dueMs) = IdleJob.Of(cells, _state!, Summary!);
+            _idleJob = intern(job);
+            _summary = _idleJob.Summary;
+            cells.ChargeMemory(_idleJob.HeldBytes);
         }
 
         _isReviewed &= !_state!.IsTouched;
@@ -207,61 +207,61 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellFollower
     }
 
     /// <inheritdoc/>
-    public void OnDecoded()
+    public void OnSubmissionDecoded()
     {
-        if (_summary is not null && !IsAwake && !IsGone) _table?.NoteDecoded(this);
+        if (_summary is not null && !HasTaskStates && !IsRemoved) _table?.OnDecoded(this);
     }
 
     /// <inheritdoc/>
-    public void OnCell(in CellKey key)
+    public void OnCellChanged(in CellKey key)
     {
         _state?.OnCell(key);
-        CountEffects();
-        if (_job is not null) cells.Charge(-_job.HeldBytes);
-        (_summary, _job, _isReviewed) = (null, null, false);
+        UpdateChargedMemory();
+        if (_idleJob is not null) cells.ChargeMemory(-_idleJob.HeldBytes);
+        (_summary, _idleJob, _isReviewed) = (null, null, false);
         // The parent's task view includes the progress of this child, so that view is now outdated.
-        if (cells.Lineage is { } lineage && cells.Home?.Find(lineage.Parent) is { } parent) Of(parent)._state?.Shown?.Forget(lineage.Task);
-        if (cells.Lineage is { BeginsSaga: true } called && cells.Home?.Find(called.Root) is { } root) Of(root).OnCellOfChild();
+        if (cells.Lineage is { } lineage && cells.OwningBucket?.Find(lineage.Parent) is { } parent) Of(parent)._state?.ViewCache?.Invalidate(lineage.Task);
+        if (cells.Lineage is { BeginsSaga: true } calledLineage && cells.OwningBucket?.Find(calledLineage.Root) is { } root) Of(root).OnCellOfChild();
         if (!MergeReports.StaysEmpty(_merges, cells, key)) _merges = null;
-        _table?.Note(this);
-        if (key.Kind == CellKind.Definition) _table?.Place(this, cells.Created);
+        _table?.MarkDirty(this);
+        if (key.Kind == CellKind.Definition) _table?.SetListPosition(this, cells.Created);
     }
 
     /// <inheritdoc/>
-    public void OnTaken(long freedBytes)
+    public void OnRemoved(long freedBytes)
     {
-        IsGone = true;
+        IsRemoved = true;
         _table?.Remove(this, freedBytes);
     }
 
-    private static long BytesOf(WorkflowDefinition definition) => HeldMemory.OfRun + ((long)definition.Tasks.Count * HeldMemory.OfTask);
+    private static long BytesOf(WorkflowDefinition definition) => MemoryAccount.PerRun + ((long)definition.Tasks.Count * MemoryAccount.PerTask);
 
     // The summary of a successful run counts the stray effects of its child methods, whose journals may be replicated later than the run.
     private void OnCellOfChild()
     {
         if (_summary?.Outcome != WorkflowState.Succeeded) return;
         _summary = null;
-        _table?.Note(this);
+        _table?.MarkDirty(this);
     }
 
     private void DropStates()
     {
-        if (_state is not null) cells.Charge(-BytesOf(_state.Definition) - _state.EffectBytes);
+        if (_state is not null) cells.ChargeMemory(-BytesOf(_state.Definition) - _state.ChargedBytes);
         _state = null;
-        cells.Rest();
+        cells.DropDecodedState();
     }
 
     // Updates the memory that is charged to the workflow for its compensation state and its journal.
-    private void CountEffects()
+    private void UpdateChargedMemory()
     {
         if (_state is null) return;
         var bytes = (_state.Effects?.HeldBytes ?? 0) + (_state.Method?.HeldBytes ?? 0);
-        if (bytes != _state.EffectBytes) cells.Charge(bytes - _state.EffectBytes);
-        _state.EffectBytes = bytes;
+        if (bytes != _state.ChargedBytes) cells.ChargeMemory(bytes - _state.ChargedBytes);
+        _state.ChargedBytes = bytes;
     }
 
     // Returns true if the workflow has a failure and an `until` task that hasn't succeeded. A merge may have hidden a round in which that
     // task succeeded.
-    private bool HasLostRound(RunState run) => run.Rules.Elements.All.Failed > 0
+    private bool MayHaveLostRound(RunState run) => run.Rules.Elements.All.Failed > 0
         && run.Definition.Tasks.Any(task => task.Flow.Until is not null && run[task.Index] != TaskState.Succeeded);
 }

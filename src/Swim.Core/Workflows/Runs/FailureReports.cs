@@ -13,7 +13,7 @@ internal static class FailureReports
     /// Returns true if the workflow has failed and no report is recorded yet. A workflow that was stopped on purpose can also finish as
     /// Failed, if its last attempt fails, but that isn't reported.
     /// </summary>
-    public static bool IsOwed(WorkflowCells cells, RunState run) => cells.HasFailureHandler
+    public static bool IsPending(WorkflowCells cells, RunState run) => cells.HasFailureHandler
         && run.Outcome is WorkflowState.Failed or WorkflowState.Partial
         && cells.Cause is StopCause.None or StopCause.Timeout or StopCause.Failed or StopCause.ParentGone
         && cells.Find(CellKind.FailureReported, KeyOf(cells)) is null;

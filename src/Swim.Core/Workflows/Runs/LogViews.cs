@@ -10,12 +10,12 @@ internal static class LogViews
     /// <summary>
     /// Returns the requested attempt's log entries, or a rejection if the task isn't found. The workflow's definition must have arrived.
     /// </summary>
-    public static Reply Of(WorkflowCells top, LogsCommand command)
+    public static Reply Of(WorkflowCells workflow, LogsCommand command)
     {
-        var search = new TaskSearch(top, command.Task);
-        if (search.Only is not var (cells, task)) return search.Refusal();
-        var room = new ViewRoom(int.MaxValue, int.MaxValue, 0);
-        var view = WorkflowViews.TaskOf(cells, cells.Run!, task, ref room);
+        var search = new TaskSearch(workflow, command.Task);
+        if (search.Match is not var (cells, task)) return search.ToRejection();
+        var budget = new ViewBudget(int.MaxValue, int.MaxValue, 0);
+        var view = WorkflowViews.TaskOf(cells, cells.Run!, task, ref budget);
         var attempt = new AttemptId(cells.Id, task.Index, view.Generation, command.Attempt == 0 ? view.Attempt : command.Attempt, 0);
         var (entries, next) = Read(cells, attempt, command.From);
         return new LogsShown(view with { DependsOn = [], Attempts = AttemptViews.Of(cells, attempt) }, attempt.Attempt, entries, next);

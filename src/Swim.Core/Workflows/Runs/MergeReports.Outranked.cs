@@ -21,29 +21,29 @@ internal static partial class MergeReports
         && cells.ResultsOf(task).Any(cell => RunPayloads.Result(cell).Generation < generation);
 
     private static bool MayBeOutranked(WorkflowCells cells, TaskDefinition task) =>
-        Generations.MayRiseUnasked(task) && HasOlderResult(cells, task.Index);
+        Generations.MayAdvanceAutomatically(task) && HasOlderResult(cells, task.Index);
 
-    private static IEnumerable<TaskMerge> Outranked(WorkflowCells cells, RunState run) => run.Definition.Tasks
-        .Where(task => Generations.MayRiseUnasked(task) && run[task.Index].IsTerminal())
-        .Select(task => Outranked(cells, run, task.Index)).OfType<TaskMerge>();
+    private static IEnumerable<TaskMerge> FindOutrankedTasks(WorkflowCells cells, RunState run) => run.Definition.Tasks
+        .Where(task => Generations.MayAdvanceAutomatically(task) && run[task.Index].IsTerminal())
+        .Select(task => FindOutrankedOutcomes(cells, run, task.Index)).OfType<TaskMerge>();
 
     // Returns the task's current outcome together with the different outcomes of earlier generations, or null if there are none.
-    private static TaskMerge? Outranked(WorkflowCells cells, RunState run, int task)
+    private static TaskMerge? FindOutrankedOutcomes(WorkflowCells cells, RunState run, int task)
     {
         if (cells.StatusOf(task) is not { Generation: > 0 } status) return null;
-        var stands = cells.WinnerOf(task) is { } winner ? ResultOf(winner).Run.Told : FailureOf(status);
-        if (status.Rank == 0) stands = stands with { ErrorCode = Skipped };
-        var asked = LastAsked(cells, run, task);
+        var current = cells.WinnerOf(task) is { } winner ? ResultOf(winner).Run.Reported : FailureOf(status);
+        if (status.Rank == 0) current = current with { ErrorCode = Skipped };
+        var requestedGeneration = LastRequestedGeneration(cells, run, task);
         var lost = cells.ResultsOf(task).Select(ResultOf).Concat(cells.OfTask(CellKind.Displaced, task).Select(DisplacedOf))
-            .Where(end => end.Generation >= asked && end.Generation < status.Generation).OrderByDescending(static end => end.Generation)
-            .Select(static end => end.Run.Told).Where(end => !end.IsSuccess || end.ResultHash != stands.ResultHash);
-        List<TaskRun> told = [stands, .. lost.Take(MergeReport.NamedMax - 1)];
-        return told.Count < 2 ? null : new(run.Definition.Tasks[task].Id, status.Generation, WinReason.Rank, IsSameResult(told), told);
+            .Where(outcome => outcome.Generation >= requestedGeneration && outcome.Generation < status.Generation).OrderByDescending(static outcome => outcome.Generation)
+            .Select(static outcome => outcome.Run.Reported).Where(outcome => !outcome.IsSuccess || outcome.ResultHash != current.ResultHash);
+        List<TaskRun> reported = [current, .. lost.Take(MergeReport.NamedMax - 1)];
+        return reported.Count < 2 ? null : new(run.Definition.Tasks[task].Id, status.Generation, WinReason.Rank, IsSameResult(reported), reported);
     }
 
     // Returns the last generation that a manual retry or `on_winner_change` started. Earlier outcomes are left out here, because the
     // history or the report's list of consumers already covers them.
-    private static int LastAsked(WorkflowCells cells, RunState run, int task) => cells.OfTask(CellKind.Inputs, task)
-        .Where(_ => run.Comparisons is not null).Select(cell => Consumer(cells, run, cell)?.Generation + 1 ?? 0)
+    private static int LastRequestedGeneration(WorkflowCells cells, RunState run, int task) => cells.OfTask(CellKind.Inputs, task)
+        .Where(_ => run.InputChecks is not null).Select(cell => FindStaleConsumer(cells, run, cell)?.Generation + 1 ?? 0)
         .Append(Generations.LastRetry(cells, task)).Max();
 }

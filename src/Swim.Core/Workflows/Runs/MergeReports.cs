@@ -22,13 +22,13 @@ internal static partial class MergeReports
     /// </summary>
     public static MergeReport Of(WorkflowCells cells, RunState run)
     {
-        if (IsPlain(cells) && !run.Definition.Tasks.Any(task => MayBeOutranked(cells, task))) return None;
-        var tasks = RunsOf(cells, run.Definition)
-            .Select(entry => Merge(run.Definition.Tasks[entry.Key.Task].Id, entry.Key.Generation, entry.Value)).OfType<TaskMerge>()
-            .Concat(Outranked(cells, run)).OrderBy(merge => run.Definition.Find(merge.Task)!.Index).ToList();
-        var consumers = cells.OfKind(CellKind.Inputs).Select(cell => Consumer(cells, run, cell)).OfType<FedConsumer>().ToList();
+        if (HasNoConflicts(cells) && !run.Definition.Tasks.Any(task => MayBeOutranked(cells, task))) return None;
+        var tasks = CollectExecutions(cells, run.Definition)
+            .Select(entry => BuildTaskMerge(run.Definition.Tasks[entry.Key.Task].Id, entry.Key.Generation, entry.Value)).OfType<TaskMerge>()
+            .Concat(FindOutrankedTasks(cells, run)).OrderBy(merge => run.Definition.Find(merge.Task)!.Index).ToList();
+        var consumers = cells.OfKind(CellKind.Inputs).Select(cell => FindStaleConsumer(cells, run, cell)).OfType<FedConsumer>().ToList();
         if (tasks.Count == 0 && consumers.Count == 0) return OnlyRetries;
-        var latestMs = tasks.SelectMany(static task => task.Runs).Select(static told => told.Timestamp.PhysicalMs).DefaultIfEmpty().Max();
+        var latestMs = tasks.SelectMany(static task => task.Runs).Select(static reported => reported.Timestamp.PhysicalMs).DefaultIfEmpty().Max();
         return new MergeReport(tasks, consumers, null, latestMs, tasks.Count, consumers.Count).Cut(MergeReport.ShownMax);
     }
 
@@ -36,11 +36,11 @@ internal static partial class MergeReports
     /// Returns true if the cached report found nothing that ran twice, and the changed cell can't alter that. The caller can then keep the
     /// report.
     /// </summary>
-    public static bool StaysEmpty(MergeReport? before, WorkflowCells cells, in CellKey key) =>
-        ReferenceEquals(before, None) && key.Kind switch
+    public static bool StaysEmpty(MergeReport? cached, WorkflowCells cells, in CellKey key) =>
+        ReferenceEquals(cached, None) && key.Kind switch
         {
             CellKind.Duplicate or CellKind.Displaced or CellKind.AttemptEnd => false,
-            CellKind.FirmEntry or CellKind.JournalEntry or CellKind.Chunk or CellKind.ChildForked => !cells.HasFirmEntry,
+            CellKind.FirmEntry or CellKind.JournalEntry or CellKind.Chunk or CellKind.ChildForked => !cells.HasCommittedEntry,
             CellKind.Result or CellKind.Status when HasOlderResult(cells, (int)key.Subkey.A) => false,
             CellKind.Result => !cells.HasTwoResults(key.Subkey.A),
             _ => true,
@@ -48,7 +48,7 @@ internal static partial class MergeReports
 
     // Returns true if no task has two results, a failure reported by its executor, or a displaced outcome. In that case nothing ran twice,
     // and no attempt used a replaced result.
-    public static bool IsPlain(WorkflowCells cells)
+    public static bool HasNoConflicts(WorkflowCells cells)
     {
         if (cells.OfKind(CellKind.Duplicate).Any() || cells.OfKind(CellKind.Displaced).Any() || cells.OfKind(CellKind.AttemptEnd).Any(static cell => !CellPayloads.AttemptEnd(cell).Lost)) return false;
         return !cells.HasTaskWithTwoResults;
@@ -58,81 +58,81 @@ internal static partial class MergeReports
     /// Adds the workflow that took over this workflow's idempotency key. The time of that event is the cancellation, or the submission if
     /// this workflow had already finished.
     /// </summary>
-    public static MergeReport Yielded(MergeReport report, WorkflowCells cells, WorkflowId holder)
+    public static MergeReport WithSupersedingWorkflow(MergeReport report, WorkflowCells cells, WorkflowId holder)
     {
-        var yieldedMs = cells.Find(CellKind.Phase, default)?.Timestamp.PhysicalMs ?? cells.Created.PhysicalMs;
-        return report with { SupersededBy = holder, LatestUnixMs = Math.Max(report.LatestUnixMs, yieldedMs) };
+        var supersededMs = cells.Find(CellKind.Phase, default)?.Timestamp.PhysicalMs ?? cells.Created.PhysicalMs;
+        return report with { SupersededBy = holder, LatestUnixMs = Math.Max(report.LatestUnixMs, supersededMs) };
     }
 
     // One finished execution of a task. `WasTaskOutcome` is true if the execution was the task's outcome at some point. Such an execution
     // is always reported, because a client may have seen it.
-    private sealed record Run(ulong Token, TaskRun Told, bool HasStood = false)
+    private sealed record ExecutionRecord(ulong Token, TaskRun Reported, bool WasTaskOutcome = false)
     {
-        public (bool, int, NodeId, ulong) Identity => (Told.IsSuccess, Told.Attempt, Told.Executor, Token);
+        public (bool, int, NodeId, ulong) Identity => (Reported.IsSuccess, Reported.Attempt, Reported.Executor, Token);
     }
 
     // Collects all finished executions by task and generation. An execution that two owners stored counts once.
-    private static SortedDictionary<(int Task, int Generation), List<Run>> RunsOf(WorkflowCells cells, WorkflowDefinition definition)
+    private static SortedDictionary<(int Task, int Generation), List<ExecutionRecord>> CollectExecutions(WorkflowCells cells, WorkflowDefinition definition)
     {
-        var runs = new SortedDictionary<(int, int), List<Run>>();
-        foreach (var cell in cells.OfKind(CellKind.AttemptEnd)) Add(cell, EndOf(cell));
+        var runs = new SortedDictionary<(int, int), List<ExecutionRecord>>();
+        foreach (var cell in cells.OfKind(CellKind.AttemptEnd)) Add(cell, FailedAttemptOf(cell));
         foreach (var cell in cells.OfKind(CellKind.Result)) Add(cell, ResultOf(cell));
         foreach (var cell in cells.OfKind(CellKind.Duplicate)) Add(cell, DuplicateOf(cell));
         foreach (var cell in cells.OfKind(CellKind.Displaced))
         {
             Add(cell, DisplacedOf(cell));
-            Add(cell, StandingOf(cells, cell));
+            Add(cell, ReplacementOf(cells, cell));
         }
 
         return runs;
 
-        void Add(Cell cell, (int Generation, Run Run)? entry)
+        void Add(Cell cell, (int Generation, ExecutionRecord Run)? entry)
         {
-            if (entry is not { } found || cell.Key.Subkey.A >= (ulong)definition.Tasks.Count) return;
-            var place = ((int)cell.Key.Subkey.A, found.Generation);
-            if (!runs.TryGetValue(place, out var of)) runs[place] = of = [];
+            if (entry is not { } execution || cell.Key.Subkey.A >= (ulong)definition.Tasks.Count) return;
+            var taskGeneration = ((int)cell.Key.Subkey.A, execution.Generation);
+            if (!runs.TryGetValue(taskGeneration, out var executions)) runs[taskGeneration] = executions = [];
             // A success that a worker reported through two nodes also counts once.
-            var mayRepeat = definition.Tasks[place.Item1].Need.IsForWorker && found.Run.Told.IsSuccess;
-            if (!mayRepeat || !of.Exists(run => run.Token == found.Run.Token && run.Told.ResultHash == found.Run.Told.ResultHash))
-                of.Add(found.Run with { Told = WithHome(cells, place.Item1, found.Generation, found.Run.Told) });
+            var mayRepeat = definition.Tasks[taskGeneration.Item1].Need.IsForWorker && execution.Run.Reported.IsSuccess;
+            if (!mayRepeat || !executions.Exists(other => other.Token == execution.Run.Token && other.Reported.ResultHash == execution.Run.Reported.ResultHash))
+                executions.Add(execution.Run with { Reported = WithHome(cells, taskGeneration.Item1, execution.Generation, execution.Run.Reported) });
         }
     }
 
     // Adds the task's home node, if another node took the attempt from it.
     private static TaskRun WithHome(WorkflowCells cells, int task, int generation, TaskRun run) =>
-        run with { StolenFrom = Steals.From(cells, task, generation, run.Attempt, run.Executor) };
+        run with { StolenFrom = StolenAttemptCell.FindHome(cells, task, generation, run.Attempt, run.Executor) };
 
-    private static (int, Run)? EndOf(Cell cell)
+    private static (int, ExecutionRecord)? FailedAttemptOf(Cell cell)
     {
         var end = CellPayloads.AttemptEnd(cell);
         var (generation, attempt) = Attempt(cell);
-        return end.Lost ? null : (generation, new Run(0, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), cell.Node, cell.Timestamp, false, 0, end.Failure.Code)));
+        return end.Lost ? null : (generation, new ExecutionRecord(0, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), cell.Node, cell.Timestamp, false, 0, end.Failure.Code)));
     }
 
-    private static (int Generation, Run Run) ResultOf(Cell cell)
+    private static (int Generation, ExecutionRecord Run) ResultOf(Cell cell)
     {
         var result = RunPayloads.Result(cell);
-        return (result.Generation, new Run(result.Token, new TaskRun(result.Attempt, result.Executor, cell.Node, cell.Timestamp, true, result.Hash, "")));
+        return (result.Generation, new ExecutionRecord(result.Token, new TaskRun(result.Attempt, result.Executor, cell.Node, cell.Timestamp, true, result.Hash, "")));
     }
 
-    private static (int, Run)? DuplicateOf(Cell cell)
+    private static (int, ExecutionRecord)? DuplicateOf(Cell cell)
     {
         var value = RunPayloads.Duplicate(cell);
         var (generation, attempt) = Attempt(cell);
-        return (generation, new Run(value.Token, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), cell.Node, cell.Timestamp, true, value.Hash, "")));
+        return (generation, new ExecutionRecord(value.Token, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), cell.Node, cell.Timestamp, true, value.Hash, "")));
     }
 
-    private static (int Generation, Run Run) DisplacedOf(Cell cell)
+    private static (int Generation, ExecutionRecord Run) DisplacedOf(Cell cell)
     {
         var value = RunPayloads.Displaced(cell);
         var (generation, attempt) = Attempt(cell);
-        return (generation, new Run(0, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), value.CommittedBy, value.Timestamp, false, 0, value.ErrorCode), true));
+        return (generation, new ExecutionRecord(0, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), value.CommittedBy, value.Timestamp, false, 0, value.ErrorCode), true));
     }
 
     // Returns the failure or cancellation that replaced a displaced outcome. A success needs no entry here, because it has a result cell.
-    private static (int, Run)? StandingOf(WorkflowCells cells, Cell displaced) =>
+    private static (int, ExecutionRecord)? ReplacementOf(WorkflowCells cells, Cell displaced) =>
         cells.StatusOf((int)displaced.Key.Subkey.A) is { Rank: 1 } status && status.Generation == Attempt(displaced).Generation
-            ? (status.Generation, new Run(0, FailureOf(status), true))
+            ? (status.Generation, new ExecutionRecord(0, FailureOf(status), true))
             : null;
 
     private static TaskRun FailureOf(TaskStatus status) =>
@@ -142,29 +142,29 @@ internal static partial class MergeReports
     private static (int Generation, int Attempt) Attempt(Cell cell) => ((int)(cell.Key.Subkey.B >> 32), (int)(uint)cell.Key.Subkey.B);
 
     // Orders the executions of one generation with the winner first. Returns null if fewer than two are worth reporting.
-    private static TaskMerge? Merge(string task, int generation, List<Run> all)
+    private static TaskMerge? BuildTaskMerge(string task, int generation, List<ExecutionRecord> all)
     {
         // One attempt can have two outcomes, if it failed on one side of a partition and was cancelled on the other. It can also have two
         // results, if each side completed a wait with a different event.
-        var stood = all.Where(static run => run.HasStood).Select(static run => run.Identity).ToHashSet();
-        var runs = all.Where(run => run.HasStood || !stood.Contains(run.Identity))
-            .OrderBy(static run => run.Told.IsSuccess ? 0 : IsSkip(run.Told) ? 2 : 1).ThenBy(static run => run.Told.Timestamp)
-            .ThenBy(static run => run.Told.CommittedBy).ThenBy(static run => run.Told.Attempt).ThenBy(static run => run.Told.Executor)
-            .DistinctBy(static run => (run.Identity, run.Told.ResultHash, run.HasStood ? run.Told.Timestamp : default)).ToList();
-        var told = runs.Where(run => run.HasStood || run.Told.IsSuccess || IsContested(runs, run)).Select(static run => run.Told).ToList();
-        if (told.Count < 2) return null;
-        return new TaskMerge(task, generation, Why(told[0], told[1]), IsSameResult(told), [.. told.Take(MergeReport.NamedMax)]);
+        var formerOutcomes = all.Where(static execution => execution.WasTaskOutcome).Select(static execution => execution.Identity).ToHashSet();
+        var runs = all.Where(execution => execution.WasTaskOutcome || !formerOutcomes.Contains(execution.Identity))
+            .OrderBy(static execution => execution.Reported.IsSuccess ? 0 : IsSkip(execution.Reported) ? 2 : 1).ThenBy(static execution => execution.Reported.Timestamp)
+            .ThenBy(static execution => execution.Reported.CommittedBy).ThenBy(static execution => execution.Reported.Attempt).ThenBy(static execution => execution.Reported.Executor)
+            .DistinctBy(static execution => (execution.Identity, execution.Reported.ResultHash, execution.WasTaskOutcome ? execution.Reported.Timestamp : default)).ToList();
+        var reported = runs.Where(execution => execution.WasTaskOutcome || execution.Reported.IsSuccess || IsContested(runs, execution)).Select(static execution => execution.Reported).ToList();
+        if (reported.Count < 2) return null;
+        return new TaskMerge(task, generation, FindWinReason(reported[0], reported[1]), IsSameResult(reported), [.. reported.Take(MergeReport.NamedMax)]);
     }
 
-    private static bool IsSameResult(List<TaskRun> told) =>
-        told.Where(static run => run.IsSuccess).Select(static run => run.ResultHash).Distinct().Count() <= 1;
+    private static bool IsSameResult(List<TaskRun> reported) =>
+        reported.Where(static run => run.IsSuccess).Select(static run => run.ResultHash).Distinct().Count() <= 1;
 
     // Failures before the successful attempt are ordinary retries. A failure of the same or a later attempt must have happened on another
     // side of a partition, and so must two failures with the same attempt number.
-    private static bool IsContested(List<Run> runs, Run failure) =>
-        runs.Exists(run => run != failure && (run.Told.IsSuccess ? run.Told.Attempt <= failure.Told.Attempt : run.Told.Attempt == failure.Told.Attempt));
+    private static bool IsContested(List<ExecutionRecord> runs, ExecutionRecord failure) =>
+        runs.Exists(other => other != failure && (other.Reported.IsSuccess ? other.Reported.Attempt <= failure.Reported.Attempt : other.Reported.Attempt == failure.Reported.Attempt));
 
-    private static WinReason Why(TaskRun winner, TaskRun other) => (winner, other) switch
+    private static WinReason FindWinReason(TaskRun winner, TaskRun other) => (winner, other) switch
     {
         _ when winner.IsSuccess != other.IsSuccess || IsSkip(other) => WinReason.Rank,
         _ when winner.Timestamp != other.Timestamp => WinReason.Earlier,
@@ -173,7 +173,7 @@ internal static partial class MergeReports
     };
 
     // Returns the attempt that an `Inputs` cell describes if that attempt used a replaced result, and null otherwise.
-    private static FedConsumer? Consumer(WorkflowCells cells, RunState run, Cell cell)
+    private static FedConsumer? FindStaleConsumer(WorkflowCells cells, RunState run, Cell cell)
     {
         var tasks = run.Definition.Tasks;
         if (cell.Key.Subkey.A >= (ulong)tasks.Count) return null;
@@ -182,15 +182,15 @@ internal static partial class MergeReports
         var stale = value.Inputs.Where(input => StaleInputs.IsStale(cells, run, input)).Select(input => tasks[input.Task].Id).Take(MergeReport.NamedMax).ToList();
         if (stale.Count == 0) return null;
         var (generation, attempt) = Attempt(cell);
-        return new FedConsumer(task.Id, generation, attempt, value.Executor, stale, AnswerOf(cells, run, task, generation, value));
+        return new FedConsumer(task.Id, generation, attempt, value.Executor, stale, FindPolicyAction(cells, run, task, generation, value));
     }
 
     // Determines how the `on_winner_change` policy has treated an attempt that used a replaced result.
-    private static FlipAnswer AnswerOf(WorkflowCells cells, RunState run, TaskDefinition task, int generation, InputsValue value)
+    private static FlipAnswer FindPolicyAction(WorkflowCells cells, RunState run, TaskDefinition task, int generation, InputsValue value)
     {
         var status = cells.StatusOf(task.Index);
         if (status is not null && status.Generation > generation) return status.Detail.Failure.Code == StaleInputs.Code ? FlipAnswer.Failed : FlipAnswer.Rerun;
-        if (StaleInputs.OfStatus(cells, task) is not { } current || !current.Inputs.SequenceEqual(value.Inputs) || current.Executor != value.Executor) return FlipAnswer.Discarded;
+        if (StaleInputs.RecordedInputsOf(cells, task) is not { } current || !current.Inputs.SequenceEqual(value.Inputs) || current.Executor != value.Executor) return FlipAnswer.Discarded;
         return run.Definition.OnWinnerChange == WinnerChangePolicy.Accept || run.Phase != WorkflowPhase.Active ? FlipAnswer.Accepted : FlipAnswer.Open;
     }
 }

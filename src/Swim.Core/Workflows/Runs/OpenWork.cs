@@ -17,7 +17,7 @@ namespace Swim.Core.Runs;
 /// </summary>
 internal sealed class OpenWork
 {
-    private const int AttemptsOfStuck = 3;
+    private const int StuckAttemptCount = 3;
 
     // Most open workflows are only waiting for a delay, so they share this instance.
     private static readonly OpenWork Nothing = new();
@@ -25,11 +25,11 @@ internal sealed class OpenWork
     private List<WorkflowId>? _children;
     private List<AwaitedEvent>? _waits;
     private Dictionary<TaskNeed, int>? _ready;
-    private int _approvals;
+    private int _approvalCount;
     private bool _hasUnscheduled;
 
     // The time of the latest status change, and the earliest time at which a task in `Ready` is due, in Unix milliseconds.
-    private long _movedMs;
+    private long _lastChangeMs;
     private long _dueMs = long.MaxValue;
 
     /// <summary>The child workflows that the workflow is currently waiting for.</summary>
@@ -52,7 +52,7 @@ internal sealed class OpenWork
     public Dictionary<TaskNeed, int>? Ready => _ready;
 
     /// <summary>The time since which a task in <c>Ready</c> could have started and no status has changed.</summary>
-    public long IdleSinceMs => Math.Max(_movedMs, _dueMs);
+    public long IdleSinceMs => Math.Max(_lastChangeMs, _dueMs);
 
     public bool KeepsFailing { get; private set; }
 
@@ -64,10 +64,10 @@ internal sealed class OpenWork
     /// <summary>Returns true if at least three attempts of the task have ended without success, not counting snoozes.</summary>
     public static bool HasFailedOften(WorkflowCells cells, RunState run, TaskDefinition task) =>
         cells.StatusOf(task.Index) is { } status
-        && status.Attempt - (run[task.Index] == TaskState.RetryWait ? 0 : 1) is >= AttemptsOfStuck and var ended
-        && ended - cells.SnoozesOf(task.Index, status.Generation) >= AttemptsOfStuck;
+        && status.Attempt - (run[task.Index] == TaskState.RetryWait ? 0 : 1) is >= StuckAttemptCount and var ended
+        && ended - cells.CountSnoozes(task.Index, status.Generation) >= StuckAttemptCount;
 
-    public static OpenWork Of(RestingJob job, long dueMs) => job.Need is not { } need ? Nothing : new()
+    public static OpenWork Of(IdleJob job, long dueMs) => job.Need is not { } need ? Nothing : new()
     {
         Tasks = job.Summary.Tasks,
         KeepsFailing = job.KeepsFailing,
@@ -78,33 +78,33 @@ internal sealed class OpenWork
 
     public static OpenWork Of(WorkflowCells cells, RunState run)
     {
-        var work = new OpenWork { _movedMs = cells.Created.PhysicalMs, Tasks = run.Definition.Tasks.Count };
-        foreach (var task in run.Definition.Tasks) work.Take(cells, run, task);
-        foreach (var step in run.Method?.Journal.OpenSteps ?? []) work.Take(cells, step);
+        var work = new OpenWork { _lastChangeMs = cells.Created.PhysicalMs, Tasks = run.Definition.Tasks.Count };
+        foreach (var task in run.Definition.Tasks) work.AddTask(cells, run, task);
+        foreach (var step in run.Method?.Journal.OpenSteps ?? []) work.AddStep(cells, step);
         return work is { _children: null, _ready: null, WaitCount: 0, KeepsFailing: false } ? Nothing : work;
     }
 
-    private void Take(WorkflowCells cells, RunState run, TaskDefinition task)
+    private void AddTask(WorkflowCells cells, RunState run, TaskDefinition task)
     {
         var (state, status) = (run[task.Index], cells.StatusOf(task.Index));
-        _movedMs = Math.Max(_movedMs, status?.Timestamp.PhysicalMs ?? 0);
+        _lastChangeMs = Math.Max(_lastChangeMs, status?.Timestamp.PhysicalMs ?? 0);
         if (state.IsTerminal()) return;
         KeepsFailing |= HasFailedOften(cells, run, task);
-        if (state == TaskState.Running && cells.FollowedBy(task.Index, status) is { } followed) Follow(cells, task, status!, followed);
+        if (state == TaskState.Running && cells.TargetOf(task.Index, status) is { } target) AddControlTarget(cells, task, status!, target);
         if (task.IsControl || state is not (TaskState.Pending or TaskState.RetryWait) || !run.IsReadyByOwnCells(task)) return;
-        _hasUnscheduled = _hasUnscheduled || OwnActivity.OfTask(cells, run, task).Activity != RunActivity.Scheduled;
+        _hasUnscheduled = _hasUnscheduled || ActivitySummary.OfTask(cells, run, task).Activity != RunActivity.Scheduled;
         _ready ??= [];
         _ready[task.Need] = _ready.GetValueOrDefault(task.Need) + 1;
         _dueMs = Math.Min(_dueMs, state == TaskState.RetryWait ? status!.Detail.RetryAtUnixMs : 0);
     }
 
-    private void Take(WorkflowCells cells, Step step)
+    private void AddStep(WorkflowCells cells, Step step)
     {
         if (step.Child is { } child) (_children ??= []).Add(child);
         if (!step.AwaitsEvent) return;
         var isApproval = step.IsApproval ?? AwaitedEvent.IsApproval(step.Name);
         if (!CountWait(isApproval)) return;
-        var path = MethodWords.PathOf(cells, step.Number);
+        var path = MethodRunText.PathOf(cells, step.Number);
         (_waits ??= []).Add(new AwaitedEvent(path, step.Name) { NeedsApproval = isApproval, Receiver = ReceiverOf(cells) });
     }
 
@@ -117,20 +117,20 @@ internal sealed class OpenWork
     {
         AwaitsApproval |= isApproval;
         WaitCount++;
-        return (isApproval ? ++_approvals : WaitCount - _approvals) <= RunDetails.WaitsMax;
+        return (isApproval ? ++_approvalCount : WaitCount - _approvalCount) <= RunDetails.WaitsMax;
     }
 
-    private void Follow(WorkflowCells cells, TaskDefinition task, TaskStatus status, Followed followed)
+    private void AddControlTarget(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlTarget target)
     {
-        if (followed is FollowedChild child) (_children ??= []).Add(child.Id);
-        if (followed is not FollowedWait || task.Arguments["event"] is not { } written) return;
-        var mark = WaitTerms.ApprovalMarkOf(task.Arguments);
-        var isApproval = mark ?? AwaitedEvent.IsApproval(ValueTemplate.TextOf(written));
+        if (target is ChildTarget child) (_children ??= []).Add(child.Id);
+        if (target is not WaitTarget || task.Arguments["event"] is not { } eventTemplate) return;
+        var approvalFlag = WaitTerms.ExplicitApprovalOf(task.Arguments);
+        var isApproval = approvalFlag ?? AwaitedEvent.IsApproval(ValueTemplate.TextOf(eventTemplate));
         // Only listed waits have their name resolved, because a name may be an expression and a loop may have 100,000 waits.
-        if (!CountWait(isApproval) || Events.NameOf(cells, task, status) is not { } name) return;
+        if (!CountWait(isApproval) || EventMatcher.NameOf(cells, task, status) is not { } name) return;
         var wait = new AwaitedEvent(cells.PathOf(task.Index), name)
         {
-            NeedsApproval = mark ?? AwaitedEvent.IsApproval(name),
+            NeedsApproval = approvalFlag ?? AwaitedEvent.IsApproval(name),
             Receiver = ReceiverOf(cells),
         };
         AwaitsApproval |= wait.NeedsApproval;

@@ -44,7 +44,7 @@ public sealed class RunState
 
     private readonly WorkflowCells _cells;
     private readonly TaskState[] _states;
-    private readonly Dependents _dependents;
+    private readonly DependentsIndex _dependents;
 
     private readonly int[] _counts = new int[StateCount];
     private readonly Stack<int> _toDerive = [];
@@ -52,15 +52,15 @@ public sealed class RunState
     // The tasks that the planner must examine, possibly with duplicates. Null if there are none.
     private List<int>? _touched;
     private bool _isAllTouched = true;
-    private RunMemory? _memory;
-    private StartWatch? _start;
+    private PlannerCache? _cache;
+    private StartTracker? _startTracker;
 
     // Caches the first failed task, which every `on_failure` and `finally` task needs. Null until it is requested, and after a main task
     // changes.
     private int? _firstFailed;
 
     // The succeeded tasks whose result is still missing a chunk, by the hash that identifies the result's chunks.
-    private Dictionary<ulong, SortedSet<int>>? _lackingChunks;
+    private Dictionary<ulong, SortedSet<int>>? _tasksAwaitingChunks;
 
     private RunState(WorkflowCells cells, WorkflowDefinition definition)
     {
@@ -68,10 +68,10 @@ public sealed class RunState
         _states = new TaskState[definition.Tasks.Count];
         Array.Fill(_states, TaskState.Pending);
         _counts[(int)TaskState.Pending] = _states.Length;
-        if (definition.OnWinnerChange != WinnerChangePolicy.Accept) Comparisons = new Comparisons(definition);
-        if (definition is { IsInSaga: true, Group: null }) Effects = new EffectBook(cells, () => HasFailed);
+        if (definition.OnWinnerChange != WinnerChangePolicy.Accept) InputChecks = new InputCheckQueue(definition);
+        if (definition is { IsInSaga: true, Group: null }) Effects = new EffectTracker(cells, () => HasFailed);
         if (definition.Kind == WorkflowKind.Method) Method = new MethodRun(cells, definition.Tasks[^1]);
-        Rules = new StartRules(cells, definition, _dependents, Review) { Effects = Effects };
+        Rules = new StartRules(cells, definition, _dependents, QueueForDerivation) { Effects = Effects };
     }
 
     /// <summary>The workflow's definition.</summary>
@@ -84,7 +84,7 @@ public sealed class RunState
     internal StartRules Rules { get; }
 
     /// <summary>The compensation state of a top-level workflow that uses <c>compensate</c>. Null for any other workflow.</summary>
-    internal EffectBook? Effects { get; }
+    internal EffectTracker? Effects { get; }
 
     /// <summary>The journal state. Null unless this is the run of a workflow method.</summary>
     internal MethodRun? Method { get; }
@@ -96,14 +96,14 @@ public sealed class RunState
     internal bool HasFailed => Rules is { HasMainEnded: true, Main.Failed: > 0 };
 
     /// <summary>The planner's cache for this run, which is created on first use.</summary>
-    internal RunMemory Memory => _memory ??= new RunMemory();
+    internal PlannerCache Cache => _cache ??= new PlannerCache();
 
-    internal bool HasMemory => _memory is not null;
+    internal bool HasCache => _cache is not null;
 
     /// <summary>
     /// Tracks whether the workflow has started its work. It is only needed for workflows that share their job key with another.
     /// </summary>
-    internal StartWatch Start => _start ??= new StartWatch(_cells, Definition);
+    internal StartTracker Start => _startTracker ??= new StartTracker(_cells, Definition);
 
     /// <summary>True if the planner has tasks to examine.</summary>
     internal bool IsTouched => _isAllTouched || _touched is not null;
@@ -114,10 +114,10 @@ public sealed class RunState
     /// <summary>
     /// The tasks that may have used a replaced result. Null if the workflow's <c>on_winner_change</c> policy accepts such results.
     /// </summary>
-    internal Comparisons? Comparisons { get; }
+    internal InputCheckQueue? InputChecks { get; }
 
     /// <summary>The task views that were last sent to watching clients. Null while no client is watching.</summary>
-    internal ShownTasks? Shown { get; set; }
+    internal TaskViewCache? ViewCache { get; set; }
 
     /// <summary>The cached output of the workflow, with the version of its bucket at the time when the output was computed.</summary>
     internal (long Version, ReadOnlyMemory<byte> Json, TaskFailure? Failure)? Output { get; set; }
@@ -134,19 +134,19 @@ public sealed class RunState
     internal int LastResultBytes { get; set; }
 
     /// <summary>The memory that is currently charged to the workflow for <c>Effects</c> and <c>Method</c>.</summary>
-    internal long EffectBytes { get; set; }
+    internal long ChargedBytes { get; set; }
 
     /// <summary>The cache for <c>DerivedRun.Work</c>. Any change of a cell clears it.</summary>
     internal OpenWork? Work { get; set; }
 
     /// <summary>The cache for <c>DerivedRun.Activity</c>. Any change of a cell clears it.</summary>
-    internal OwnActivity? Activity { get; set; }
+    internal ActivitySummary? Activity { get; set; }
 
     /// <summary>Derives the states of all tasks, and marks them all as touched. The workflow's definition must have arrived.</summary>
     public static RunState Of(WorkflowCells cells, WorkflowDefinition definition)
     {
         var run = new RunState(cells, definition);
-        for (var at = 0; at < definition.TopologicalOrder.Count; at++) run.Follow(definition.TopologicalOrder[at]);
+        for (var at = 0; at < definition.TopologicalOrder.Count; at++) run.OnTaskChanged(definition.TopologicalOrder[at]);
         return run;
     }
 
@@ -165,15 +165,15 @@ public sealed class RunState
     /// <summary>
     /// Returns true while the task belongs to a retried loop element that is waiting for the loop's <c>max_concurrency</c>.
     /// </summary>
-    internal bool IsHeldByOuterLoop(TaskDefinition task) => RetriedElements.HolderOf(_cells, task.Index) is not null;
+    internal bool IsHeldByOuterLoop(TaskDefinition task) => RetriedElements.FindBlockingLoop(_cells, task.Index) is not null;
 
     /// <summary>Returns true if nothing in the task's own workflow prevents it from starting.</summary>
     internal bool IsReadyByOwnCells(TaskDefinition task)
     {
         if (_cells.AwaitsParent && task.Flow.Section == Section.Tasks) return false;
         var status = _cells.StatusOf(task.Index);
-        if (IsDecided(task, status)) return Rules.HasValues(task);
-        return Rules.Judge(task) == Ending.Succeeded && (HasStarted(status) || Rules.Elements.Admits(task.Index));
+        if (IsStartRuleSettled(task, status)) return Rules.AreInputsFinished(task);
+        return Rules.Evaluate(task) == FlowOutcome.Succeeded && (HasStarted(status) || Rules.Elements.Admits(task.Index));
     }
 
     /// <summary>
@@ -183,7 +183,7 @@ public sealed class RunState
     {
         foreach (var dependency in task.DependsOn)
         {
-            if (Rules[dependency] == Ending.Failed) return Definition.Tasks[dependency];
+            if (Rules[dependency] == FlowOutcome.Failed) return Definition.Tasks[dependency];
         }
 
         return null;
@@ -195,7 +195,7 @@ public sealed class RunState
     public WorkflowState Outcome => this switch
     {
         _ when EndedCount < _states.Length || Effects?.IsBusy == true => Open,
-        { Effects.Debts.Failed: > 0 } => WorkflowState.Failed,
+        { Effects.Counts.Failed: > 0 } => WorkflowState.Failed,
         { IsCutShort: true } or { Phase: WorkflowPhase.RollingBack } =>
             _cells.Cause is StopCause.Timeout or StopCause.Failed or StopCause.ParentGone ? WorkflowState.Failed : WorkflowState.Cancelled,
         { Rules.Elements.All.Failed: 0 } => WorkflowState.Succeeded,
@@ -209,7 +209,7 @@ public sealed class RunState
     /// </summary>
     public WorkflowState Open => Phase switch
     {
-        _ when Effects is { IsWholeDue: true, Debts.Busy: > 0 } => WorkflowState.RollingBack,
+        _ when Effects is { IsWholeDue: true, Counts.Busy: > 0 } => WorkflowState.RollingBack,
         WorkflowPhase.Cancelling when _cells.Cause != StopCause.Failed => WorkflowState.Cancelling,
         WorkflowPhase.RollingBack => WorkflowState.RollingBack,
         _ => WorkflowState.Running,
@@ -227,14 +227,14 @@ public sealed class RunState
         var (touched, isAll) = (_touched, _isAllTouched);
         (_touched, _isAllTouched) = (null, false);
         if (isAll) return Definition.TopologicalOrder;
-        touched!.SortOnce();
+        touched!.SortDistinct();
         return touched!;
     }
 
     /// <summary>
     /// Clears the initial mark on all tasks. It is used when dropped states are derived again, and the planner had already examined them.
     /// </summary>
-    internal void NoteSeen() => _isAllTouched = false;
+    internal void MarkAllExamined() => _isAllTouched = false;
 
     /// <summary>Marks a task for the planner to examine.</summary>
     public void Touch(int task)
@@ -243,32 +243,32 @@ public sealed class RunState
         (_touched ??= []).Add(task);
 
         // If another node plans the run, nothing drains this list, so duplicates are removed to bound its size.
-        if (_touched.Count > 2 * _states.Length) _touched.SortOnce();
+        if (_touched.Count > 2 * _states.Length) _touched.SortDistinct();
     }
 
     /// <summary>Marks every task for the planner to examine, and invalidates the planner's caches.</summary>
     public void TouchAll()
     {
         _isAllTouched = true;
-        _memory?.Invalidate();
+        _cache?.Invalidate();
         Method?.Invalidate();
-        Effects?.Changes.IsAll = true;
+        Effects?.Changes.IncludesAll = true;
     }
 
     /// <summary>
     /// Returns true if the task must stop because its workflow is being stopped. A workflow method isn't stopped: it receives the
     /// cancellation, and finishes by itself.
     /// </summary>
-    internal bool Stops(TaskDefinition task) =>
+    internal bool MustStop(TaskDefinition task) =>
         Phase >= WorkflowPhase.Cancelling && !task.IsReplayed && task.Flow.Section == Section.Tasks;
 
     /// <summary>Returns the main task that failed or was cancelled first, or null if there is none.</summary>
-    internal int? FirstFailed() => Rules.Main.Failed == 0 ? null : _firstFailed ??= FirstFailed(isHandler: false);
+    internal int? FirstFailed() => Rules.Main.Failed == 0 ? null : _firstFailed ??= FirstFailed(isCleanup: false);
 
     /// <summary>
     /// Returns the <c>on_failure</c> or <c>finally</c> task that failed or was cancelled first, or null if there is none.
     /// </summary>
-    internal int? FirstFailedHandler() => FirstFailed(isHandler: true);
+    internal int? FirstFailedHandler() => FirstFailed(isCleanup: true);
 
     /// <summary>
     /// Returns the subkey of the cell that records that the task's <c>when</c> condition was false. It includes a hash of the results that
@@ -277,7 +277,7 @@ public sealed class RunState
     internal Subkey ConditionKey(TaskDefinition task)
     {
         var hash = task.Flow.Section == Section.Tasks ? 0 : (ulong)(FirstFailed() + 1 ?? 0);
-        foreach (var input in task.Inputs) hash = StableHash.Of(StaleInputs.Now(_cells, this, input).Hash, hash);
+        foreach (var input in task.Inputs) hash = StableHash.Of(StaleInputs.CurrentOutcomeOf(_cells, this, input).Hash, hash);
         return new Subkey((ulong)task.Index, hash);
     }
 
@@ -287,16 +287,16 @@ public sealed class RunState
         (Work, Activity) = (null, null);
 
         // For almost every kind of cell, `Subkey.A` is the index of its task. Invalidating a view by mistake is harmless.
-        if (key.Subkey.A < (ulong)_states.Length) Shown?.Forget((int)key.Subkey.A);
+        if (key.Subkey.A < (ulong)_states.Length) ViewCache?.Invalidate((int)key.Subkey.A);
         if (Method?.OnCell(key) == true) Touch(Method.Task.Index);
         switch (key.Kind)
         {
-            case CellKind.Status or CellKind.Result or CellKind.AttemptEnd when key.Subkey.A < (ulong)_states.Length: Follow((int)key.Subkey.A); break;
-            case CellKind.Inputs when key.Subkey.A < (ulong)_states.Length: Comparisons?.Add((int)key.Subkey.A); break;
-            case CellKind.ConditionFalse or CellKind.Reopened when key.Subkey.A < (ulong)_states.Length: Follow((int)key.Subkey.A); break;
+            case CellKind.Status or CellKind.Result or CellKind.AttemptEnd when key.Subkey.A < (ulong)_states.Length: OnTaskChanged((int)key.Subkey.A); break;
+            case CellKind.Inputs when key.Subkey.A < (ulong)_states.Length: InputChecks?.Add((int)key.Subkey.A); break;
+            case CellKind.ConditionFalse or CellKind.Reopened when key.Subkey.A < (ulong)_states.Length: OnTaskChanged((int)key.Subkey.A); break;
             case CellKind.Phase or CellKind.PhaseEntered or CellKind.Paused or CellKind.Released: OnPhase(); break;
             case CellKind.Effect or CellKind.SagaVerdict or CellKind.RollbackBegun when Effects is not null: OnEffect(key); break;
-            case CellKind.Event: _memory?.OnEvent(key.Subkey.A); break;
+            case CellKind.Event: _cache?.OnEvent(key.Subkey.A); break;
             case CellKind.Chunk: OnChunk(key.Subkey.A); break;
             default: break;
         }
@@ -306,25 +306,25 @@ public sealed class RunState
 
     // Returns true if the start rule no longer applies, because the task's first claim has settled it. The exception is a task with the
     // default rule, which makes no further attempt if a merge takes away a success that it needs.
-    private bool IsDecided(TaskDefinition task, TaskStatus? status) => HasStarted(status) && (status!.IsControl
+    private bool IsStartRuleSettled(TaskDefinition task, TaskStatus? status) => HasStarted(status) && (status!.IsControl
         || task.Flow.Rule != StartRule.AllSucceeded || task.Flow.Section != Section.Tasks || Definition.Group?.IsSequential == true);
 
-    private int? FirstFailed(bool isHandler) => Enumerable.Range(0, _states.Length)
-        .Where(task => _states[task] is TaskState.Failed or TaskState.Cancelled && IsHandler(task) == isHandler)
+    private int? FirstFailed(bool isCleanup) => Enumerable.Range(0, _states.Length)
+        .Where(task => _states[task] is TaskState.Failed or TaskState.Cancelled && IsCleanupTask(task) == isCleanup)
         .Select(static task => (int?)task).MinBy(task => _cells.StatusOf(task!.Value)!.Timestamp);
 
-    private bool IsHandler(int task) => Definition.Tasks[task].Flow.Section != Section.Tasks;
+    private bool IsCleanupTask(int task) => Definition.Tasks[task].Flow.Section != Section.Tasks;
 
     // A merge may have replaced the task's result without changing its state, which can change the `when` conditions of its dependents.
-    private void ReviewConditionsOn(int task)
+    private void QueueConditionalDependents(int task)
     {
         foreach (var dependent in _dependents.Of(task))
         {
-            if (Definition.Tasks[dependent].Flow.When is not null) Review(dependent);
+            if (Definition.Tasks[dependent].Flow.When is not null) QueueForDerivation(dependent);
         }
     }
 
-    private void Review(int task)
+    private void QueueForDerivation(int task)
     {
         Touch(task);
         _toDerive.Push(task);
@@ -333,8 +333,8 @@ public sealed class RunState
     private void OnPhase()
     {
         TouchAll();
-        Rules.ReviewHandlers();
-        DeriveAll();
+        Rules.ReevaluateCleanupTasks();
+        DeriveQueued();
     }
 
     // The `on_failure` and `finally` tasks wait for the rollback, so they are derived again when the rollback starts or stops.
@@ -343,62 +343,62 @@ public sealed class RunState
         var wasBusy = Effects!.IsBusy;
         Effects.OnCell(key);
         if (wasBusy == Effects.IsBusy || !Rules.HasMainEnded) return;
-        Rules.ReviewHandlers();
-        DeriveAll();
+        Rules.ReevaluateCleanupTasks();
+        DeriveQueued();
     }
 
     private void OnChunk(ulong hash)
     {
-        if (_lackingChunks is null || !_lackingChunks.Remove(hash, out var tasks)) return;
-        foreach (var task in tasks) Follow(task);
+        if (_tasksAwaitingChunks is null || !_tasksAwaitingChunks.Remove(hash, out var tasks)) return;
+        foreach (var task in tasks) OnTaskChanged(task);
     }
 
     // Derives the task again, then its dependents, and so on through the graph. A stack replaces recursion, because chains can be very
     // long.
-    private void Follow(int changed)
+    private void OnTaskChanged(int changed)
     {
-        _start?.OnChanged(Definition.Tasks[changed]);
-        if (_states[changed].IsTerminal()) ReviewConditionsOn(changed);
-        Review(changed);
-        DeriveAll(changed);
+        _startTracker?.OnChanged(Definition.Tasks[changed]);
+        if (_states[changed].IsTerminal()) QueueConditionalDependents(changed);
+        QueueForDerivation(changed);
+        DeriveQueued(changed);
     }
 
     // A finished task is derived again whenever another of its dependencies finishes. Its dependents are invalidated only if it really
     // changes.
-    private void DeriveAll(int? changed = null)
+    private void DeriveQueued(int? changed = null)
     {
         while (_toDerive.TryPop(out var task))
         {
-            var (before, ending) = (_states[task], Rules[task]);
-            var after = Derive(task);
-            if (before != after) Move(task, before, after);
+            var (before, outcome) = (_states[task], Rules[task]);
+            var after = DeriveTask(task);
+            if (before != after) SetState(task, before, after);
             if (Assertions.Enabled)
             {
                 Assertions.Check(
-                    after.IsTerminal() == (Rules[task] != Ending.Open),
+                    after.IsTerminal() == (Rules[task] != FlowOutcome.Open),
                     "dependents see a task as finished exactly when its state is final");
             }
-            if (!IsHandler(task)) _firstFailed = null;
-            var isNews = task == changed || before != after || ending != Rules[task];
-            if (Comparisons is not null || Shown is not null) Tell(task, isNews && (before.IsTerminal() || after.IsTerminal()));
+            if (!IsCleanupTask(task)) _firstFailed = null;
+            var hasChanged = task == changed || before != after || outcome != Rules[task];
+            if (InputChecks is not null || ViewCache is not null) InvalidateTask(task, hasChanged && (before.IsTerminal() || after.IsTerminal()));
         }
     }
 
     // If a task has finished or was reopened, its dependents may have used a different result, or may be skipped for a different reason.
-    private void Tell(int task, bool withDependents)
+    private void InvalidateTask(int task, bool withDependents)
     {
-        Tell(task);
+        InvalidateTask(task);
         if (!withDependents) return;
-        foreach (var dependent in _dependents.Of(task)) Tell(dependent);
+        foreach (var dependent in _dependents.Of(task)) InvalidateTask(dependent);
     }
 
-    private void Tell(int task)
+    private void InvalidateTask(int task)
     {
-        Comparisons?.Add(task);
-        Shown?.Forget(task);
+        InputChecks?.Add(task);
+        ViewCache?.Invalidate(task);
     }
 
-    private void Move(int task, TaskState before, TaskState after)
+    private void SetState(int task, TaskState before, TaskState after)
     {
         if (Assertions.Enabled)
             Assertions.Check(_states[task] == before && _counts[(int)before] > 0, "a task leaves the state under which it is counted");
@@ -409,50 +409,50 @@ public sealed class RunState
         Touch(task);
     }
 
-    private TaskState Derive(int task)
+    private TaskState DeriveTask(int task)
     {
         var status = _cells.StatusOf(task);
         // A success whose result hasn't arrived yet counts as running, so that no client sees it and no dependent starts without the
         // result.
-        var (state, ending) = IsWithoutResult(task, status) ? (TaskState.Running, Ending.Open) : Derive(Definition.Tasks[task], status);
-        Rules.Set(task, ending);
+        var (state, outcome) = IsResultMissing(task, status) ? (TaskState.Running, FlowOutcome.Open) : DeriveFromStatus(Definition.Tasks[task], status);
+        Rules.Set(task, outcome);
         var resumedAt = RetriedElements.ResumedAt(_cells, task, status);
         if (Rules.Elements.Admit(task, state, status?.Generation ?? 0, resumedAt) is not { } element) return state;
-        foreach (var admitted in Rules.Elements.TasksOf(element)) Review(admitted);
+        foreach (var admitted in Rules.Elements.TasksOf(element)) QueueForDerivation(admitted);
         return state;
     }
 
-    private (TaskState State, Ending Ending) Derive(TaskDefinition task, TaskStatus? status) => status?.State switch
+    private (TaskState State, FlowOutcome Ending) DeriveFromStatus(TaskDefinition task, TaskStatus? status) => status?.State switch
     {
-        TaskState.Succeeded => (TaskState.Succeeded, Ending.Succeeded),
-        TaskState.Cancelled when status.Detail.Failure.Code == FlowCodes.NotNeeded => (TaskState.Skipped, Ending.NotNeeded),
-        TaskState.Cancelled when status.Attempt == 0 && IsPassedInSaga(task) => (TaskState.Skipped, Ending.Passed),
-        TaskState.Failed or TaskState.Cancelled => (status.State, Ending.Failed),
-        _ when IsDecided(task, status) => (status!.State, Ending.Open),
-        _ => Rules.Judge(task) switch
+        TaskState.Succeeded => (TaskState.Succeeded, FlowOutcome.Succeeded),
+        TaskState.Cancelled when status.Detail.Failure.Code == FlowCodes.NotNeeded => (TaskState.Skipped, FlowOutcome.NotNeeded),
+        TaskState.Cancelled when status.Attempt == 0 && IsSkippedInSaga(task) => (TaskState.Skipped, FlowOutcome.SkippedByCondition),
+        TaskState.Failed or TaskState.Cancelled => (status.State, FlowOutcome.Failed),
+        _ when IsStartRuleSettled(task, status) => (status!.State, FlowOutcome.Open),
+        _ => Rules.Evaluate(task) switch
         {
-            (Ending.Failed or Ending.Passed) and var skip => (TaskState.Skipped, skip),
-            Ending.Succeeded when !HasStarted(status) && IsConditionFalse(task) => (TaskState.Skipped, Ending.Passed),
-            _ => (status?.State ?? TaskState.Pending, Ending.Open),
+            (FlowOutcome.Failed or FlowOutcome.SkippedByCondition) and var skip => (TaskState.Skipped, skip),
+            FlowOutcome.Succeeded when !HasStarted(status) && IsConditionFalse(task) => (TaskState.Skipped, FlowOutcome.SkippedByCondition),
+            _ => (status?.State ?? TaskState.Pending, FlowOutcome.Open),
         },
     };
 
     // When one side of a partition times out, it cancels all of its tasks, even those that the other side skips by a condition. Such a task
     // counts as skipped, because a failure would roll back an order that the other side has completed.
-    private bool IsPassedInSaga(TaskDefinition task) => Definition.IsInSaga
-        && Rules.Judge(task) is var verdict && (verdict == Ending.Passed || (verdict == Ending.Succeeded && IsConditionFalse(task)));
+    private bool IsSkippedInSaga(TaskDefinition task) => Definition.IsInSaga
+        && Rules.Evaluate(task) is var ruleResult && (ruleResult == FlowOutcome.SkippedByCondition || (ruleResult == FlowOutcome.Succeeded && IsConditionFalse(task)));
 
     private bool IsConditionFalse(TaskDefinition task) => task.Flow.When is not null
         && _cells.OfTask(CellKind.ConditionFalse, task.Index).Any() && _cells.Find(CellKind.ConditionFalse, ConditionKey(task)) is not null;
 
     // Returns true if the task has succeeded but its result is incomplete here. The task is derived again when a missing chunk arrives.
-    private bool IsWithoutResult(int task, TaskStatus? status)
+    private bool IsResultMissing(int task, TaskStatus? status)
     {
         if (status is not { State: TaskState.Succeeded } || _cells.ResultLengthOf(task) is not null) return false;
         if (_cells.WinnerOf(task) is not { } result) return true;
         var hash = RunPayloads.Result(result).Output.KeyOf(0).A;
-        _lackingChunks ??= [];
-        if (!_lackingChunks.TryGetValue(hash, out var tasks)) _lackingChunks[hash] = tasks = [];
+        _tasksAwaitingChunks ??= [];
+        if (!_tasksAwaitingChunks.TryGetValue(hash, out var tasks)) _tasksAwaitingChunks[hash] = tasks = [];
         tasks.Add(task);
         return true;
     }

@@ -14,7 +14,7 @@ namespace Swim.Core.Runs;
 /// <param name="Namespace">The namespace of the submission.</param>
 /// <param name="Name">The workflow's name.</param>
 /// <param name="Outcome">The workflow's state, which is final once the workflow has finished.</param>
-/// <param name="Open">The state to show instead while the outcome isn't durable enough to show.</param>
+/// <param name="OpenState">The state to show instead while the outcome isn't durable enough to show.</param>
 /// <param name="Tasks">The number of tasks.</param>
 /// <param name="Ended">The number of finished tasks.</param>
 /// <param name="Failed">The number of failed tasks.</param>
@@ -22,27 +22,27 @@ namespace Swim.Core.Runs;
 /// The time at which the last task or compensation finished, in Unix milliseconds, or 0 while the run is open.
 /// </param>
 internal sealed record RunSummary(
-    string Namespace, string Name, WorkflowState Outcome, WorkflowState Open, int Tasks, int Ended, int Failed, long FinishedMs)
+    string Namespace, string Name, WorkflowState Outcome, WorkflowState OpenState, int Tasks, int Ended, int Failed, long FinishedMs)
 {
     public const int MessageBytesMax = 200;
 
     /// <summary>Builds the summary of the run's current state.</summary>
     public static RunSummary Of(WorkflowCells cells, RunState run) => new(
         cells.Submission!.Namespace, run.Definition.Name, run.Outcome, run.Open, run.Definition.Tasks.Count, run.EndedCount, run.CountOf(TaskState.Failed),
-        run.Outcome.IsTerminal() ? LastEndMs(cells, run) : 0)
+        run.Outcome.IsTerminal() ? FinishTimeMsOf(cells, run) : 0)
     {
         Facts = FactsOf(cells, run),
         Failure = run.Outcome is WorkflowState.Failed or WorkflowState.Partial ? FailureOf(cells, run) : null,
         HasUndos = run.Effects is not null,
         IsHaltedByFork = run.Method is not null && cells is { Lineage: null, IsHaltedByFork: true },
-        Added = AddedOf(run),
+        Added = CountAddedTasks(run),
         DelayEndMs = DelayEndOf(cells, run),
     };
 
     public RunFacts? Facts { get; private init; }
 
     /// <summary>The first failed task. Null unless the workflow has failed, completely or partially, because of a task.</summary>
-    public OwnFailure? Failure { get; private init; }
+    public DirectFailure? Failure { get; private init; }
 
     public bool HasUndos { get; private init; }
 
@@ -54,7 +54,7 @@ internal sealed record RunSummary(
     /// <summary>
     /// Counts the helper tasks that the C# client added to the user's steps, such as a job's delay, and how many of them have finished.
     /// </summary>
-    public AddedCount Added { get; private init; }
+    public AddedTaskCount Added { get; private init; }
 
     /// <summary>The time at which a job's delay ended, in Unix milliseconds. It is 0 until then, and for other workflows.</summary>
     public long DelayEndMs { get; init; }
@@ -69,24 +69,24 @@ internal sealed record RunSummary(
     }
 
     private static long DelayEndOf(WorkflowCells cells, RunState run) =>
-        run.Definition.IsDelayed && run[Jobs.Wait].IsTerminal() ? cells.StatusOf(Jobs.Wait)?.Timestamp.PhysicalMs ?? 0 : 0;
+        run.Definition.IsDelayed && run[JobConventions.WaitIndex].IsTerminal() ? cells.StatusOf(JobConventions.WaitIndex)?.Timestamp.PhysicalMs ?? 0 : 0;
 
-    private static AddedCount AddedOf(RunState run)
+    private static AddedTaskCount CountAddedTasks(RunState run)
     {
         var (added, ended) = (run.Definition.Added, 0);
         for (var at = 0; at < added.Count; at++) ended += run[added[at]].IsTerminal() ? 1 : 0;
-        return new AddedCount(added.Count, ended);
+        return new AddedTaskCount(added.Count, ended);
     }
 
-    private static OwnFailure? FailureOf(WorkflowCells cells, RunState run)
+    private static DirectFailure? FailureOf(WorkflowCells cells, RunState run)
     {
         if ((run.FirstFailed() ?? run.FirstFailedHandler()) is not { } index) return null;
         var (task, failure) = (run.Definition.Tasks[index], cells.StatusOf(index)!.Detail.Failure);
-        var shown = new RunFailure(task.Id, task.Tool, failure.Code, CellPayloads.Clip(failure.Message, MessageBytesMax));
-        return new OwnFailure(shown, failure.Code == FlowCodes.ChildFailed ? cells.ChildIdOf(index) : null);
+        var details = new RunFailure(task.Id, task.Tool, failure.Code, CellPayloads.Clip(failure.Message, MessageBytesMax));
+        return new DirectFailure(details, failure.Code == FlowCodes.ChildFailed ? cells.ChildIdOf(index) : null);
     }
 
-    private static long LastEndMs(WorkflowCells cells, RunState run)
+    private static long FinishTimeMsOf(WorkflowCells cells, RunState run)
     {
         var last = run.Effects?.LatestMs ?? 0;
         foreach (var task in run.Definition.Tasks)
@@ -102,4 +102,4 @@ internal sealed record RunSummary(
 /// The first failure among a run's own tasks, and the child workflow that caused it, if any. A summary doesn't include the child's failure,
 /// because that would derive the states of all children at once during startup.
 /// </summary>
-internal sealed record OwnFailure(RunFailure Shown, WorkflowId? Child);
+internal sealed record DirectFailure(RunFailure Details, WorkflowId? Child);

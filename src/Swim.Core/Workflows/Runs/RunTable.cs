@@ -17,41 +17,41 @@ internal sealed class RunTable
 {
     // A finished run keeps its task states for this long, because a client that learns of the outcome usually reads the run within this
     // time.
-    private static readonly TimeSpan RestPeriod = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TrimPeriod = TimeSpan.FromSeconds(1);
 
     // For a run this small, deriving the states again is cheaper than having the garbage collector copy them.
-    private const int FewTasksMax = 32;
+    private const int SmallRunTasksMax = 32;
 
     // Removed runs are purged from the lists once they hold this many bytes. The bound grows with the lists, which keeps the cost linear.
-    private const long GoneBytesMin = 256 << 10;
-    private const long GoneBytesPerEntry = 64;
+    private const long RemovedBytesMin = 256 << 10;
+    private const long RemovedBytesPerEntry = 64;
 
     private const int SharedJobsMax = 1_024;
     private const int SearchedTasksMax = 1_024;
 
     // All runs in list order.
-    private readonly PagedSet<Placed> _placed = new();
+    private readonly PagedSet<OrderEntry> _byListOrder = new();
     private readonly PagedSet<WorkflowId> _open = new();
     private readonly PagedSet<WorkflowId> _openMethods = new();
     private readonly PagedSet<WorkflowId> _withAttempts = new();
-    private readonly HashSet<RestingJob> _sharedJobs = [];
+    private readonly HashSet<IdleJob> _sharedJobs = [];
 
     // Trimmed runs whose submission was decoded again since the last tick.
     private readonly List<DerivedRun> _decoded = [];
 
     // The runs that have changed since the last tick.
-    private List<DerivedRun> _moved = [];
+    private List<DerivedRun> _dirty = [];
 
     // The runs that changed before the last tick.
-    private List<DerivedRun> _movedEarlier = [];
+    private List<DerivedRun> _dirtyEarlier = [];
     private int _runningCount;
 
     // Finished runs that still have their task states. Each trim period moves them to `_dueForTrim`, and the next period trims them.
-    private List<DerivedRun> _ended = [];
-    private List<DerivedRun> _resting = [];
-    private long _restAt;
-    private long _goneBytes;
-    private bool _hasLooked;
+    private List<DerivedRun> _recentlyFinished = [];
+    private List<DerivedRun> _dueForTrim = [];
+    private long _nextTrimTicks;
+    private long _removedBytes;
+    private bool _isFirstPassDone;
 
     /// <summary>The number of workflows in the table.</summary>
     public int Count { get; private set; }
@@ -64,7 +64,7 @@ internal sealed class RunTable
     {
         get
         {
-            Look();
+            ReindexDirty();
             return _runningCount;
         }
     }
@@ -74,7 +74,7 @@ internal sealed class RunTable
     {
         get
         {
-            Look();
+            ReindexDirty();
             return _withAttempts;
         }
     }
@@ -82,7 +82,7 @@ internal sealed class RunTable
     /// <summary>Adds a workflow that this node has begun to store in memory.</summary>
     public void Add(WorkflowCells cells)
     {
-        DerivedRun.Of(cells).Join(this);
+        DerivedRun.Of(cells).AttachTo(this);
         Count++;
     }
 
@@ -93,7 +93,7 @@ internal sealed class RunTable
     {
         get
         {
-            Look();
+            ReindexDirty();
             return _open;
         }
     }
@@ -101,158 +101,158 @@ internal sealed class RunTable
     /// <summary>Returns true if the run is in <see cref="Open"/>.</summary>
     public bool MayHaveWork(DerivedRun run)
     {
-        LookIfMoved(run);
-        return run.Sets.HasFlag(RunSets.MayHaveWork);
+        ReindexIfDirty(run);
+        return run.IndexFlags.HasFlag(RunIndexFlags.MayHaveWork);
     }
 
     /// <summary>Returns the runs that come after a position in list order, which is newest first.</summary>
-    public IEnumerable<(ListPlace Place, DerivedRun Run)> After(ListPlace place) => _placed.From(new Placed(place.Created, null))
+    public IEnumerable<(ListPlace Place, DerivedRun Run)> After(ListPlace place) => _byListOrder.From(new OrderEntry(place.Created, null))
         .Select(static next => (Place: new ListPlace(next.Created, next.Run!.Cells.Id), next.Run)).SkipWhile(next => next.Place <= place);
 
     /// <summary>Does the periodic work: updates the indexes, and trims the finished runs that haven't changed for a whole period.</summary>
-    public void Tend(Now now)
+    public void OnTick(Now now)
     {
-        foreach (var run in _decoded.Where(static run => !run.IsAwake)) run.Cells.Rest();
+        foreach (var run in _decoded.Where(static run => !run.HasTaskStates)) run.Cells.DropDecodedState();
         _decoded.Clear();
 
         // Changed runs wait for one tick. Most runs that other nodes plan finish within that time, so their states are derived only once.
-        LookAt(ref _movedEarlier);
-        (_moved, _movedEarlier) = (_movedEarlier, _moved);
-        if (now.Ticks < _restAt) return;
-        _restAt = now.After(RestPeriod);
-        Look();
-        foreach (var run in _resting.Where(static run => !run.IsMoved && !run.IsGone)) run.Rest();
-        _resting.Clear();
-        (_ended, _resting) = (_resting, _ended);
+        ReindexAll(ref _dirtyEarlier);
+        (_dirty, _dirtyEarlier) = (_dirtyEarlier, _dirty);
+        if (now.Ticks < _nextTrimTicks) return;
+        _nextTrimTicks = now.After(TrimPeriod);
+        ReindexDirty();
+        foreach (var run in _dueForTrim.Where(static run => !run.IsDirty && !run.IsRemoved)) run.Trim();
+        _dueForTrim.Clear();
+        (_recentlyFinished, _dueForTrim) = (_dueForTrim, _recentlyFinished);
     }
 
     /// <summary>Trims all finished runs immediately, unless they may need planning. It is called when memory is low.</summary>
-    public void RestEnded()
+    public void TrimFinished()
     {
-        Look();
-        _resting.RemoveAll(TryRest);
-        _ended.RemoveAll(TryRest);
+        ReindexDirty();
+        _dueForTrim.RemoveAll(TryTrim);
+        _recentlyFinished.RemoveAll(TryTrim);
     }
 
     /// <summary>
     /// Trims a small finished run or waiting job immediately, before its states survive a garbage collection. The caller must ensure that
     /// no command is waiting for the run.
     /// </summary>
-    public void RestIfSmall(DerivedRun run)
+    public void TrimIfSmall(DerivedRun run)
     {
-        if (run is not { IsAwake: true, State: { Definition.Tasks.Count: <= FewTasksMax, Shown: null } state }) return;
-        if (run.Cells is { Lineage: not null, IsStep: false } || state.Method?.JournalIfRead?.Steps.Count > FewTasksMax) return;
+        if (run is not { HasTaskStates: true, State: { Definition.Tasks.Count: <= SmallRunTasksMax, ViewCache: null } state }) return;
+        if (run.Cells is { Lineage: not null, IsStep: false } || state.Method?.JournalIfRead?.Steps.Count > SmallRunTasksMax) return;
 
         // A job that is merely queued usually starts in a moment, so it is left for the tick to trim.
-        if (state[0] != TaskState.Pending && RestingJob.IsPossible(run.Cells, state)) LookIfMoved(run);
-        if (state.HasMemory || MayPlan(state) || run.IsToReview) return;
-        File(run, RunSets.None);
-        run.Rest();
-        run.IsMoved = false;
+        if (state[0] != TaskState.Pending && IdleJob.CanBeIdle(run.Cells, state)) ReindexIfDirty(run);
+        if (state.HasCache || MayNeedPlanning(state) || run.NeedsReview) return;
+        SetIndexFlags(run, RunIndexFlags.None);
+        run.Trim();
+        run.IsDirty = false;
     }
 
     /// <summary>
     /// Queues a run that has changed, or whose states were just derived. Queued runs are reindexed before the indexes are next read.
     /// </summary>
-    public void Note(DerivedRun run)
+    public void MarkDirty(DerivedRun run)
     {
-        if (run.IsMoved || run.IsGone) return;
-        run.IsMoved = true;
-        _moved.Add(run);
+        if (run.IsDirty || run.IsRemoved) return;
+        run.IsDirty = true;
+        _dirty.Add(run);
     }
 
     /// <summary>Records that a reader has decoded the submission of a trimmed run. The next tick drops the decoded copy again.</summary>
-    public void NoteDecoded(DerivedRun run) => _decoded.Add(run);
+    public void OnDecoded(DerivedRun run) => _decoded.Add(run);
 
     /// <summary>Updates the run's position in list order, after its submission or an earlier copy of that submission has arrived.</summary>
-    public void Place(DerivedRun run, HlcTimestamp created)
+    public void SetListPosition(DerivedRun run, HlcTimestamp created)
     {
-        _placed.Remove(PlaceOf(run));
+        _byListOrder.Remove(EntryOf(run));
         run.Created = created;
-        _placed.Put(PlaceOf(run));
+        _byListOrder.Put(EntryOf(run));
     }
 
     /// <summary>Removes a workflow that is no longer in memory.</summary>
     public void Remove(DerivedRun run, long freedBytes)
     {
         Count--;
-        _placed.Remove(PlaceOf(run));
-        File(run, RunSets.None);
-        _goneBytes += freedBytes;
-        var entries = _moved.Count + _movedEarlier.Count + _ended.Count + _resting.Count + _decoded.Count;
-        if (_goneBytes >= GoneBytesMin + (GoneBytesPerEntry * entries)) ReleaseGone();
+        _byListOrder.Remove(EntryOf(run));
+        SetIndexFlags(run, RunIndexFlags.None);
+        _removedBytes += freedBytes;
+        var entries = _dirty.Count + _dirtyEarlier.Count + _recentlyFinished.Count + _dueForTrim.Count + _decoded.Count;
+        if (_removedBytes >= RemovedBytesMin + (RemovedBytesPerEntry * entries)) PurgeRemoved();
     }
 
     // The lists keep removed runs alive. Their memory already counts as free, and may be used to load an archive entry long before the next
     // period would drop them.
-    private void ReleaseGone()
+    private void PurgeRemoved()
     {
-        _moved.RemoveAll(static run => run.IsGone);
-        _movedEarlier.RemoveAll(static run => run.IsGone);
-        _ended.RemoveAll(static run => run.IsGone);
-        _resting.RemoveAll(static run => run.IsGone);
-        _decoded.RemoveAll(static run => run.IsGone);
-        _goneBytes = 0;
+        _dirty.RemoveAll(static run => run.IsRemoved);
+        _dirtyEarlier.RemoveAll(static run => run.IsRemoved);
+        _recentlyFinished.RemoveAll(static run => run.IsRemoved);
+        _dueForTrim.RemoveAll(static run => run.IsRemoved);
+        _decoded.RemoveAll(static run => run.IsRemoved);
+        _removedBytes = 0;
     }
 
-    private static Placed PlaceOf(DerivedRun run) => new(run.Created, run);
+    private static OrderEntry EntryOf(DerivedRun run) => new(run.Created, run);
 
-    private bool TryRest(DerivedRun run)
+    private bool TryTrim(DerivedRun run)
     {
-        if (run.Sets.HasFlag(RunSets.MayHaveWork)) return false;
-        if (run is { IsAwake: true, IsGone: false }) run.Rest();
+        if (run.IndexFlags.HasFlag(RunIndexFlags.MayHaveWork)) return false;
+        if (run is { HasTaskStates: true, IsRemoved: false }) run.Trim();
         return true;
     }
 
-    private void Look()
+    private void ReindexDirty()
     {
-        LookAt(ref _movedEarlier);
-        LookAt(ref _moved);
+        ReindexAll(ref _dirtyEarlier);
+        ReindexAll(ref _dirty);
     }
 
-    private void LookAt(ref List<DerivedRun> list)
+    private void ReindexAll(ref List<DerivedRun> list)
     {
         if (list.Count == 0) return;
-        var moved = list;
+        var dirty = list;
         list = [];
-        foreach (var run in moved)
+        foreach (var run in dirty)
         {
-            LookIfMoved(run);
+            ReindexIfDirty(run);
 
             // The first pass covers all recovered workflows. Reporting progress keeps the watchdog from mistaking it for a hang.
-            if (!_hasLooked) run.Cells.NotePassed();
+            if (!_isFirstPassDone) run.Cells.ReportScanProgress();
         }
 
-        _hasLooked = true;
+        _isFirstPassDone = true;
     }
 
-    private void LookIfMoved(DerivedRun run)
+    private void ReindexIfDirty(DerivedRun run)
     {
-        if (run is { IsMoved: true, IsGone: false }) Look(run);
-        run.IsMoved = false;
+        if (run is { IsDirty: true, IsRemoved: false }) Reindex(run);
+        run.IsDirty = false;
     }
 
-    private void Look(DerivedRun run)
+    private void Reindex(DerivedRun run)
     {
-        var wasAwake = run.IsAwake;
+        var hadStates = run.HasTaskStates;
         if (run.State is not { } state) return;
-        File(run, SetsOf(run, state));
-        if (RestingJob.IsPossible(run.Cells, state)) run.RestAsJob(Share);
+        SetIndexFlags(run, IndexFlagsOf(run, state));
+        if (IdleJob.CanBeIdle(run.Cells, state)) run.TrimToIdleJob(Intern);
         if (!state.Outcome.IsTerminal()) return;
 
         // If the states were derived only for this update, no other reader needs them, so they are dropped immediately.
-        if (wasAwake) _ended.Add(run);
-        else run.Rest();
+        if (hadStates) _recentlyFinished.Add(run);
+        else run.Trim();
     }
 
-    private void File(DerivedRun run, RunSets sets)
+    private void SetIndexFlags(DerivedRun run, RunIndexFlags flags)
     {
-        var changed = run.Sets ^ sets;
-        run.Sets = sets;
-        if (changed.HasFlag(RunSets.Running)) _runningCount += sets.HasFlag(RunSets.Running) ? 1 : -1;
-        Update(_open, RunSets.MayHaveWork);
-        Update(_openMethods, RunSets.Method);
-        Update(_withAttempts, RunSets.HasAttempts);
+        var changed = run.IndexFlags ^ flags;
+        run.IndexFlags = flags;
+        if (changed.HasFlag(RunIndexFlags.Running)) _runningCount += flags.HasFlag(RunIndexFlags.Running) ? 1 : -1;
+        Update(_open, RunIndexFlags.MayHaveWork);
+        Update(_openMethods, RunIndexFlags.Method);
+        Update(_withAttempts, RunIndexFlags.HasAttempts);
         if (Assertions.Enabled)
         {
             Assertions.Check(
@@ -260,16 +260,16 @@ internal sealed class RunTable
                 "every running workflow is among those that may need planning");
         }
 
-        void Update(PagedSet<WorkflowId> set, RunSets which)
+        void Update(PagedSet<WorkflowId> set, RunIndexFlags flag)
         {
-            if (!changed.HasFlag(which)) return;
-            if (sets.HasFlag(which)) set.Put(run.Cells.Id);
+            if (!changed.HasFlag(flag)) return;
+            if (flags.HasFlag(flag)) set.Put(run.Cells.Id);
             else set.Remove(run.Cells.Id);
         }
     }
 
     // Returns a shared instance that equals the job.
-    private RestingJob Share(RestingJob job)
+    private IdleJob Intern(IdleJob job)
     {
         if (_sharedJobs.TryGetValue(job, out var known)) return known;
         if (_sharedJobs.Count == SharedJobsMax) _sharedJobs.Clear();
@@ -277,11 +277,11 @@ internal sealed class RunTable
         return job;
     }
 
-    private static RunSets SetsOf(DerivedRun run, RunState state)
+    private static RunIndexFlags IndexFlagsOf(DerivedRun run, RunState state)
     {
-        if (state.Outcome.IsTerminal()) return MayPlan(state) || run.IsToReview ? RunSets.MayHaveWork : RunSets.None;
-        var sets = RunSets.MayHaveWork | RunSets.Running | (state.Method is null ? RunSets.None : RunSets.Method);
-        return MayHaveAttempts(run.Cells, state) ? sets | RunSets.HasAttempts : sets;
+        if (state.Outcome.IsTerminal()) return MayNeedPlanning(state) || run.NeedsReview ? RunIndexFlags.MayHaveWork : RunIndexFlags.None;
+        var flags = RunIndexFlags.MayHaveWork | RunIndexFlags.Running | (state.Method is null ? RunIndexFlags.None : RunIndexFlags.Method);
+        return MayHaveAttempts(run.Cells, state) ? flags | RunIndexFlags.HasAttempts : flags;
     }
 
     // Waits and child workflows are also in the Running state, but have no executor. Large runs are rare, so they are assumed to have
@@ -298,13 +298,13 @@ internal sealed class RunTable
         return false;
     }
 
-    private static bool MayPlan(RunState run) =>
+    private static bool MayNeedPlanning(RunState run) =>
         !run.Outcome.IsTerminal() || (run.Phase == WorkflowPhase.Active && run.Definition.OnWinnerChange != WinnerChangePolicy.Accept);
 
     // An entry in list order. An entry without a run is a search key, which sorts before all runs with the same timestamp.
-    private readonly record struct Placed(HlcTimestamp Created, DerivedRun? Run) : IComparable<Placed>
+    private readonly record struct OrderEntry(HlcTimestamp Created, DerivedRun? Run) : IComparable<OrderEntry>
     {
-        public int CompareTo(Placed other)
+        public int CompareTo(OrderEntry other)
         {
             if (Created != other.Created) return other.Created.CompareTo(Created);
             if (Run is null || other.Run is null) return Run is null ? -1 : 1;

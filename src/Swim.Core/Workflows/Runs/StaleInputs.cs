@@ -20,26 +20,26 @@ internal static class StaleInputs
     /// Returns the inputs to record for a new claim: the current outcomes of the tasks that this task refers to, and of the failed task
     /// that it reacts to.
     /// </summary>
-    public static IReadOnlyList<TaskInput> Winners(WorkflowCells cells, TaskDefinition task)
+    public static IReadOnlyList<TaskInput> CurrentInputsOf(WorkflowCells cells, TaskDefinition task)
     {
         if (!task.RecordsInputs) return [];
         var run = cells.Run!;
         var failed = !task.FollowsFailure ? null : task.Flow.Section == Section.OnFailure
             ? run.FirstFailed()
             : run.FailedDependency(task)?.Index;
-        var decisive = failed is null ? task.Inputs : [.. task.Inputs.Union([failed.Value]).Order()];
-        return [.. decisive.Select(other => Now(cells, run, other))];
+        var inputTasks = failed is null ? task.Inputs : [.. task.Inputs.Union([failed.Value]).Order()];
+        return [.. inputTasks.Select(other => CurrentOutcomeOf(cells, run, other))];
     }
 
     /// <summary>Returns the winning result of a task. If there is none, the dot is zero and the hash holds the task's state.</summary>
-    public static TaskInput Now(WorkflowCells cells, RunState run, int task) =>
+    public static TaskInput CurrentOutcomeOf(WorkflowCells cells, RunState run, int task) =>
         cells.WinnerOf(task) is { } cell ? new(task, cell.Dot, RunPayloads.Result(cell).Hash) : new(task, default, (ulong)run[task]);
 
     /// <summary>
     /// Returns the recorded inputs of the attempt in the task's current status. Returns null if it had none, or if their cell hasn't
     /// arrived.
     /// </summary>
-    public static InputsValue? OfStatus(WorkflowCells cells, TaskDefinition task, bool evenCancelled = false)
+    public static InputsValue? RecordedInputsOf(WorkflowCells cells, TaskDefinition task, bool evenCancelled = false)
     {
         if (!task.RecordsInputs || cells.StatusOf(task.Index) is not { } status) return null;
         if ((TokenOf(cells, task.Index, status) ?? (evenCancelled ? status.Detail.Token : null)) is not { } token) return null;
@@ -48,8 +48,8 @@ internal static class StaleInputs
     }
 
     /// <summary>Returns the inputs of the task's current attempt that have since been replaced.</summary>
-    public static IEnumerable<TaskInput> OfTask(WorkflowCells cells, RunState run, TaskDefinition task) =>
-        OfStatus(cells, task)?.Inputs.Where(input => IsStale(cells, run, input)) ?? [];
+    public static IEnumerable<TaskInput> FindStale(WorkflowCells cells, RunState run, TaskDefinition task) =>
+        RecordedInputsOf(cells, task)?.Inputs.Where(input => IsStale(cells, run, input)) ?? [];
 
     /// <summary>Returns true if the input's task has now finished with a different result or state than the recorded one.</summary>
     public static bool IsStale(WorkflowCells cells, RunState run, TaskInput input)

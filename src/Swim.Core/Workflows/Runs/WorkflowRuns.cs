@@ -18,7 +18,7 @@ public static class WorkflowRuns
         public RunState? Run => DerivedRun.Of(cells).State;
 
         /// <summary>True if the workflow's definition is readable and the workflow hasn't finished.</summary>
-        public bool IsOpen => DerivedRun.Of(cells).IsRestingJob || (cells.Run is { } run && !run.Outcome.IsTerminal());
+        public bool IsOpen => DerivedRun.Of(cells).IsIdleJob || (cells.Run is { } run && !run.Outcome.IsTerminal());
 
         /// <summary>
         /// The report of the tasks that ran twice and the attempts that used a replaced result. Null if neither has happened, and until a

@@ -28,53 +28,53 @@ internal static class WorkflowViews
     /// </summary>
     public const int MessagesLengthMax = 3 << 19;
 
-    private const int BeginningLength = 80;
+    private const int TruncatedLength = 80;
 
     /// <summary>Builds the view of a workflow, or of a range of its tasks. The workflow's definition must have arrived.</summary>
     public static WorkflowView Of(WorkflowCells cells, RunState run, AckLevel durable, int from = 0, int count = int.MaxValue)
     {
-        var left = ViewRoom.Full;
+        var remaining = ViewBudget.Full;
         var tasks = new List<TaskView>(Math.Min(count, run.Definition.Tasks.Count));
         for (var at = from; at < run.Definition.Tasks.Count && tasks.Count < count; at++)
-            tasks.Add(TaskOf(cells, run, run.Definition.Tasks[at], ref left));
+            tasks.Add(TaskOf(cells, run, run.Definition.Tasks[at], ref remaining));
         return Of(cells, run, durable, tasks);
     }
 
     /// <summary>
     /// Builds the view for clients that watch the workflow. Only the tasks that changed since the last call are rendered again.
     /// </summary>
-    public static WorkflowView OfFollowed(WorkflowCells cells, RunState run, AckLevel durable)
+    public static WorkflowView OfWatched(WorkflowCells cells, RunState run, AckLevel durable)
     {
-        var shown = run.Shown ??= new ShownTasks(run.Definition.Tasks.Count);
+        var cache = run.ViewCache ??= new TaskViewCache(run.Definition.Tasks.Count);
         var tasks = new List<TaskView>(run.Definition.Tasks.Count);
         foreach (var task in run.Definition.Tasks)
         {
-            if (shown[task.Index] is null) Show(cells, run, task, shown);
-            tasks.Add(shown[task.Index]!);
+            if (cache[task.Index] is null) RenderIntoCache(cells, run, task, cache);
+            tasks.Add(cache[task.Index]!);
         }
 
-        return shown.Fits ? Of(cells, run, durable, tasks) : Of(cells, run, durable);
+        return cache.Fits ? Of(cells, run, durable, tasks) : Of(cells, run, durable);
     }
 
-    private static void Show(WorkflowCells cells, RunState run, TaskDefinition task, ShownTasks shown)
+    private static void RenderIntoCache(WorkflowCells cells, RunState run, TaskDefinition task, TaskViewCache cache)
     {
-        var left = ViewRoom.Full;
-        var view = TaskOf(cells, run, task, ref left);
-        shown.Keep(task.Index, view, (ViewRoom.Full - left) with { Outputs = view.OutputBytes });
+        var remaining = ViewBudget.Full;
+        var view = TaskOf(cells, run, task, ref remaining);
+        cache.Set(task.Index, view, (ViewBudget.Full - remaining) with { Outputs = view.OutputBytes });
     }
 
     private static WorkflowView Of(WorkflowCells cells, RunState run, AckLevel durable, List<TaskView> tasks)
     {
         var definition = run.Definition;
         var outcome = run.Outcome;
-        var finished = outcome.IsTerminal() ? DerivedRun.Of(cells).Summary!.FinishedMs : 0;
+        var finishedMs = outcome.IsTerminal() ? DerivedRun.Of(cells).Summary!.FinishedMs : 0;
         var (output, facts) = (OutputOf(cells, run, out var failure), RunSummary.FactsOf(cells, run));
         if (failure is not null && failure != FlowCodes.NotHereYet && outcome == WorkflowState.Succeeded)
             facts = (facts ?? new([], false, null)) with { OutputError = $"{failure.Code}: {failure.Message}" };
         if (facts?.Rollback is { } counts) facts = facts with { Rollback = RollbackViews.WithEffects(counts, cells, run) };
         return new WorkflowView(
             cells.Id, cells.Submission!.Namespace, definition.Name, outcome, tasks, output, definition.Layers,
-            cells.Created.PhysicalMs, finished, durable, cells.SupersededBy)
+            cells.Created.PhysicalMs, finishedMs, durable, cells.SupersededBy)
         {
             SubmittedBy = cells.Submitter?.Name ?? "",
             CancelledBy = cells.Canceller?.Name ?? "",
@@ -90,10 +90,10 @@ internal static class WorkflowViews
     private static Reply OfTask(WorkflowCells cells, RunState run, AckLevel durable, string path)
     {
         var search = new TaskSearch(cells, path);
-        if (search.IsAmbiguous) return search.Refusal();
-        var left = new ViewRoom(int.MaxValue, int.MaxValue, AttemptView.OfTaskBytesMax);
+        if (search.IsAmbiguous) return search.ToRejection();
+        var remaining = new ViewBudget(int.MaxValue, int.MaxValue, AttemptView.OfTaskBytesMax);
         var view = Of(cells, run, durable, count: 0) with { Output = default };
-        return new Shown(search.Only is var (home, task) ? view with { Tasks = [TaskOf(home, home.Run!, task, ref left)] } : view);
+        return new Shown(search.Match is var (taskCells, task) ? view with { Tasks = [TaskOf(taskCells, taskCells.Run!, task, ref remaining)] } : view);
     }
 
     /// <summary>
@@ -107,39 +107,39 @@ internal static class WorkflowViews
         return new Shown(Of(cells, run, durable, from, count)) { Page = (from, run.Definition.Tasks.Count) };
     }
 
-    /// <summary>Builds the view of one task within the budget <paramref name="left"/>, and subtracts the space that it uses.</summary>
-    public static TaskView TaskOf(WorkflowCells cells, RunState run, TaskDefinition task, ref ViewRoom left)
+    /// <summary>Builds the view of one task within the budget <paramref name="remaining"/>, and subtracts the space that it uses.</summary>
+    public static TaskView TaskOf(WorkflowCells cells, RunState run, TaskDefinition task, ref ViewBudget remaining)
     {
         var length = cells.ResultLengthOf(task.Index) ?? 0;
-        var isShown = length <= left.Outputs;
-        if (isShown) left.Outputs -= length;
+        var includesOutput = length <= remaining.Outputs;
+        if (includesOutput) remaining.Outputs -= length;
         var state = run[task.Index];
         var status = state == TaskState.Skipped ? null : cells.StatusOf(task.Index);
-        var failure = state == TaskState.Skipped ? FlowWords.WhySkipped(cells, task) : FailureOf(status);
-        if (failure?.Message.Length > BeginningLength && (left.Messages -= failure.Message.Length) < 0)
-            failure = failure with { Message = BeginningOf(failure.Message) };
+        var failure = state == TaskState.Skipped ? FlowText.SkipReasonOf(cells, task) : FailureOf(status);
+        if (failure?.Message.Length > TruncatedLength && (remaining.Messages -= failure.Message.Length) < 0)
+            failure = failure with { Message = Truncate(failure.Message) };
         var detail = status?.Detail ?? TaskStatusDetail.Empty;
-        var ended = status is not null && status.State.IsTerminal();
-        var room = (int)left.Attempts;
-        var attempts = AttemptViews.Of(cells, task.Index, ref room);
-        left.Attempts = room;
+        var isFinished = status is not null && status.State.IsTerminal();
+        var attemptBytes = (int)remaining.Attempts;
+        var attempts = AttemptViews.Of(cells, task.Index, ref attemptBytes);
+        remaining.Attempts = attemptBytes;
         return new TaskView(
             task.Id, task.Tool, NamesOf(run.Definition, task.DependsOn), state, status?.Attempt ?? 0,
-            detail.Executor, isShown ? cells.ResultOf(task.Index) ?? default : default, length, failure, StartedOf(status, detail),
-            ended ? status!.Timestamp.PhysicalMs : 0)
+            detail.Executor, includesOutput ? cells.ResultOf(task.Index) ?? default : default, length, failure, StartedOf(status, detail),
+            isFinished ? status!.Timestamp.PhysicalMs : 0)
         {
             Generation = cells.StatusOf(task.Index)?.Generation ?? 0,
             Attempts = attempts,
             Child = status?.IsControl == true ? cells.ChildIdOf(task.Index) : null,
             Progress = state != TaskState.Running ? null
-                : status!.IsControl ? FlowWords.ProgressOf(cells, task, status!)
+                : status!.IsControl ? FlowText.ProgressOf(cells, task, status!)
                 : ProgressOf(run, task.Index, detail.Token),
             StaleInputs = task.RecordsInputs ? StaleInputsOf(cells, run, task) : [],
         };
     }
 
     private static string[] StaleInputsOf(WorkflowCells cells, RunState run, TaskDefinition task) =>
-        NamesOf(run.Definition, [.. StaleInputs.OfTask(cells, run, task).Take(MergeReport.NamedMax).Select(static input => input.Task)]);
+        NamesOf(run.Definition, [.. StaleInputs.FindStale(cells, run, task).Take(MergeReport.NamedMax).Select(static input => input.Task)]);
 
     private static string[] NamesOf(WorkflowDefinition definition, IReadOnlyList<int> tasks)
     {
@@ -149,7 +149,7 @@ internal static class WorkflowViews
     }
 
     private static TaskProgress? ProgressOf(RunState run, int task, ulong token) =>
-        run.Progress?.GetValueOrDefault(task) is { } said && said.Token == token ? said.Progress : null;
+        run.Progress?.GetValueOrDefault(task) is { } report && report.Token == token ? report.Progress : null;
 
     // The executor's start time arrives with the result. Until then, the claim's timestamp, which is the token, serves as the start time.
     private static long StartedOf(TaskStatus? status, TaskStatusDetail detail) =>
@@ -159,8 +159,8 @@ internal static class WorkflowViews
         status?.Detail.Failure is { } failure && (failure.Code.Length > 0 || failure.Retryable) ? failure : null;
 
     // Avoids splitting a surrogate pair.
-    private static string BeginningOf(string message) =>
-        $"{message.AsSpan(0, char.IsHighSurrogate(message[BeginningLength - 1]) ? BeginningLength - 1 : BeginningLength)}… (ask for this task alone to read on)";
+    private static string Truncate(string message) =>
+        $"{message.AsSpan(0, char.IsHighSurrogate(message[TruncatedLength - 1]) ? TruncatedLength - 1 : TruncatedLength)}… (ask for this task alone to read on)";
 
     // If the output refers to a task without a result, it stays empty, and the task's error explains why. The output is cached, because it
     // can be expensive to compute and every waiting client receives it.
@@ -169,11 +169,11 @@ internal static class WorkflowViews
         failure = null;
         var definition = run.Definition;
         if (!definition.HasOutput || !run.Outcome.IsTerminal() || definition.Template is not null) return default;
-        if (run.Output?.Version != cells.Home!.Version)
+        if (run.Output?.Version != cells.OwningBucket!.Version)
         {
-            var values = new FlowValues { NeedsSuccess = true };
+            var values = new FlowValueResolver { NeedsSuccess = true };
             var value = values.Resolve(definition.Output, new ValueScope(cells, 0));
-            run.Output = (cells.Home.Version, values.Failure is null ? CanonicalJson.Write(value) : default, AsOfOutput(values.Failure));
+            run.Output = (cells.OwningBucket.Version, values.Failure is null ? CanonicalJson.Write(value) : default, ToOutputFailure(values.Failure));
         }
 
         failure = run.Output.Value.Failure;
@@ -181,7 +181,7 @@ internal static class WorkflowViews
     }
 
     // The standard message is about a task's arguments, so it is reworded for the workflow's output.
-    private static TaskFailure? AsOfOutput(TaskFailure? failure) => failure != ArgumentResolver.TooManyBytes ? failure : failure with
+    private static TaskFailure? ToOutputFailure(TaskFailure? failure) => failure != ArgumentResolver.TooManyBytes ? failure : failure with
     {
         Message = $"The workflow's 'output' exceeds {WorkflowLimits.ArgumentsBytesMax} bytes: read the outputs of its tasks singly.",
     };

@@ -21,12 +21,12 @@ internal static class ProgressCells
         var furthest = default(ScheduleProgress);
         foreach (var cell in cells.OfKind(CellKind.ScheduleProgress))
         {
-            var one = CellPayloads.Read(cell, ScheduleProgress.Read);
-            if (cell.Key.Subkey == default) furthest = one;
-            if (one.TickMs > Math.Max(sinceMs, furthest.TickMs) && one.TickMs <= untilMs)
-                furthest = one with { Backfill = furthest.Backfill, BackfilledMs = furthest.BackfilledMs };
-            if (one.Backfill == backfill && (furthest.Backfill != backfill || one.BackfilledMs > furthest.BackfilledMs))
-                furthest = furthest with { Backfill = one.Backfill, BackfilledMs = one.BackfilledMs };
+            var progress = CellPayloads.Read(cell, ScheduleProgress.Read);
+            if (cell.Key.Subkey == default) furthest = progress;
+            if (progress.TickMs > Math.Max(sinceMs, furthest.TickMs) && progress.TickMs <= untilMs)
+                furthest = progress with { Backfill = furthest.Backfill, BackfilledMs = furthest.BackfilledMs };
+            if (progress.Backfill == backfill && (furthest.Backfill != backfill || progress.BackfilledMs > furthest.BackfilledMs))
+                furthest = furthest with { Backfill = progress.Backfill, BackfilledMs = progress.BackfilledMs };
         }
 
         return furthest;
@@ -36,14 +36,14 @@ internal static class ProgressCells
     /// Writes the progress, and a copy if an owner is away. A backfill always writes a copy, because it can get far before a partition is
     /// noticed.
     /// </summary>
-    public static void Write(ReplicaCall call, RunWriter writes, WorkflowCells cells, ScheduleProgress progress, bool isBackfill)
+    public static void Write(TurnContext turn, RunWriter writes, WorkflowCells cells, ScheduleProgress progress, bool isBackfill)
     {
         var (key, payload) = (new CellKey(cells.Id, CellKind.ScheduleProgress, default), CellPayloads.Write(progress.Write));
         writes.Write(key, payload);
-        var homes = call.Placement.Map.HomeOwners(cells.Bucket);
-        if (!isBackfill && homes.SequenceEqual(call.Placement.ActingOwners(cells.Bucket))) return;
+        var homeOwners = turn.Placement.Map.HomeOwners(cells.Bucket);
+        if (!isBackfill && homeOwners.SequenceEqual(turn.Placement.ActingOwners(cells.Bucket))) return;
 
         // Each home owner has its own copy, numbered by its rank. All stand-ins share the first copy.
-        writes.Write(key with { Subkey = new Subkey((ulong)(homes.IndexOf(call.Self) + 2)) }, payload);
+        writes.Write(key with { Subkey = new Subkey((ulong)(homeOwners.IndexOf(turn.Self) + 2)) }, payload);
     }
 }

@@ -2,7 +2,7 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
-using Swim.Core.Planning.Credits;
+using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Workflows.Tools;
@@ -14,153 +14,153 @@ namespace Swim.Core.Schedules;
 /// and starts an <c>OccurrenceFiring</c> for each one that is due. Schedules that other nodes plan cost no time until this node takes them
 /// over. See docs/internals/execution.md.
 /// </summary>
-internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter writes, Duties duties, Offers offers, Asking ask)
+internal sealed class ScheduleClock(TurnContext turn, CellStore store, RunWriter writes, PlannerRole plannerRole, SlotOfferTable offers, CommandSender send)
 {
     // The limit on occurrences in progress. An occurrence counts once more for every `BytesPerWeight` of its document and input.
-    private const int FiringMax = 512;
-    private const int FiringBytes = 16 * 1024;
-    private const int LooksInCallMax = 1_024;
-    private const long AgainMs = 500;
-    private const long HeldLongMs = 3_600_000;
+    private const int FiringWeightMax = 512;
+    private const int BytesPerWeight = 16 * 1024;
+    private const int ChecksPerTurnMax = 1_024;
+    private const long RetryDelayMs = 500;
+    private const long BlockedNoticeAfterMs = 3_600_000;
 
     // Counting this many missed occurrences uses up one check, which keeps a turn short after a long outage.
-    private const int MissedPerLook = 32;
+    private const int MissedPerCheck = 32;
 
-    private readonly SortedSet<(long AtMs, WorkflowId Id)> _ordered = [];
+    private readonly SortedSet<(long AtMs, WorkflowId Id)> _byNextCheck = [];
     private readonly SortedDictionary<WorkflowId, Entry> _entries = [];
-    private readonly SortedSet<WorkflowId> _ofOthers = [];
-    private readonly ClockJumps _jumps = new();
-    private int _firing;
+    private readonly SortedSet<WorkflowId> _plannedElsewhere = [];
+    private readonly ClockJumpDetector _jumps = new();
+    private int _firingWeight;
 
     public ScheduleIndex Index { get; } = new(store);
 
     /// <summary>The time of the next check of any schedule, in Unix milliseconds, or <c>long.MaxValue</c> if there is none.</summary>
-    public long NextMs => _ordered.Count == 0 ? long.MaxValue : _ordered.Min.AtMs;
+    public long NextMs => _byNextCheck.Count == 0 ? long.MaxValue : _byNextCheck.Min.AtMs;
 
     /// <summary>Like <c>NextMs</c>, but without the occurrences that are already due and are waiting.</summary>
-    public long NextTickMs => _ordered.Where(one => _entries[one.Id].Problem is null).Select(static one => one.AtMs)
+    public long NextOccurrenceMs => _byNextCheck.Where(check => _entries[check.Id].Problem is null).Select(static check => check.AtMs)
         .FirstOrDefault(long.MaxValue);
 
-    public static bool Has(WorkflowId id) => ScheduleVersions.IsSchedule(id);
+    public static bool IsSchedule(WorkflowId id) => ScheduleVersions.IsSchedule(id);
 
     /// <summary>Queues a schedule for an immediate check, because one of its cells has changed.</summary>
-    public void Note(WorkflowId id)
+    public void OnChanged(WorkflowId id)
     {
         if (!_entries.TryGetValue(id, out var entry)) _entries[id] = entry = new Entry();
-        _ofOthers.Remove(id);
-        Index.Note(id);
-        if (!entry.IsFiring) Set(id, entry, 0);
+        _plannedElsewhere.Remove(id);
+        Index.OnChanged(id);
+        if (!entry.IsFiring) ScheduleCheck(id, entry, 0);
     }
 
     /// <summary>Checks which schedules this node has taken over, after the set of buckets that it plans may have changed.</summary>
-    public void LookAgain()
+    public void Reevaluate()
     {
-        foreach (var id in _ofOthers.Where(id => !IsOfOthers(id)).ToList()) Note(id);
+        foreach (var id in _plannedElsewhere.Where(id => !IsPlannedElsewhere(id)).ToList()) OnChanged(id);
     }
 
-    public ScheduleView ViewOf(ScheduleState schedule) => schedule.View(schedule.Ticks is null
-        ? $"{call.Placement.NameOf(call.Self)} does not know the time zone {schedule.Stored.Timing.Zone}: upgrade that node."
-        : _ofOthers.Contains(schedule.Cells.Id) ? ""
+    public ScheduleView ViewOf(ScheduleState schedule) => schedule.View(schedule.Occurrences is null
+        ? $"{turn.Placement.NameOf(turn.Self)} does not know the time zone {schedule.Stored.Timing.Zone}: upgrade that node."
+        : _plannedElsewhere.Contains(schedule.Cells.Id) ? ""
         : _entries.GetValueOrDefault(schedule.Cells.Id)?.Problem ?? "",
         _entries.GetValueOrDefault(schedule.Cells.Id)?.Missed.PendingIn(schedule) ?? 0);
 
     /// <summary>
     /// Checks the schedules that are due. It runs in every turn, so it also continues a schedule whose firing has just finished.
     /// </summary>
-    public void Tend()
+    public void FireDue()
     {
         // If the clock was set back, the next occurrences were computed from a time that is still in the future.
-        if (_jumps.Take(call.Now) < -HybridLogicalClock.HoldAheadMs) _entries.Keys.ToList().ForEach(Note);
-        for (var looks = 0; looks < LooksInCallMax && _firing < FiringMax && TakeDue() is { } id; looks++)
+        if (_jumps.TakeJumpMs(turn.Now) < -HybridLogicalClock.HoldAheadMs) _entries.Keys.ToList().ForEach(OnChanged);
+        for (var checks = 0; checks < ChecksPerTurnMax && _firingWeight < FiringWeightMax && TakeDue() is { } id; checks++)
         {
-            if (IsOfOthers(id)) LeaveToOthers(id);
-            else if (ScheduleState.Of(call, store, id) is { } schedule) looks += Look(id, _entries[id], schedule) / MissedPerLook;
+            if (IsPlannedElsewhere(id)) MarkPlannedElsewhere(id);
+            else if (ScheduleState.Of(turn, store, id) is { } schedule) checks += Check(id, _entries[id], schedule) / MissedPerCheck;
             else if (_entries.Remove(id)) Index.Remove(id);
         }
     }
 
     private WorkflowId? TakeDue()
     {
-        if (_ordered.Count == 0 || (_ordered.Min is var first && first.AtMs > call.Now.WallMs)) return null;
-        _ordered.Remove(first);
+        if (_byNextCheck.Count == 0 || (_byNextCheck.Min is var first && first.AtMs > turn.Now.WallMs)) return null;
+        _byNextCheck.Remove(first);
         return first.Id;
     }
 
-    private bool IsOfOthers(WorkflowId id) => !duties.Plans(id) && store.Find(id) is not null;
+    private bool IsPlannedElsewhere(WorkflowId id) => !plannerRole.Plans(id) && store.Find(id) is not null;
 
-    private void LeaveToOthers(WorkflowId id)
+    private void MarkPlannedElsewhere(WorkflowId id)
     {
-        _ofOthers.Add(id);
+        _plannedElsewhere.Add(id);
         _entries[id].PlannedSinceMs = null;
     }
 
     private bool IsServed(string tool) =>
-        !WorkerTool.Is(tool) || offers.Directory.GroupsOn(call.Placement.TakesTasks).Any(group => group.Slots > 0 && group.Has(tool));
+        !WorkerTool.Is(tool) || offers.Directory.GroupsOn(turn.Placement.TakesTasks).Any(group => group.Slots > 0 && group.Has(tool));
 
     // Fires the schedule's next occurrence if it is due, or queues the next check. Returns the number of missed occurrences that it
     // counted.
-    private int Look(WorkflowId id, Entry entry, ScheduleState schedule)
+    private int Check(WorkflowId id, Entry entry, ScheduleState schedule)
     {
-        using var holding = store.InHand.Take(new Subject(id, schedule.Stored.Name));
-        var due = schedule.Next() ?? new DueTick(long.MaxValue, long.MaxValue, false);
-        var missed = due.IsBackfill || schedule.IsPaused ? 0 : CountMissed(entry, schedule, Math.Min(due.TickMs, call.Now.WallMs));
+        using var subjectScope = store.CurrentWork.BeginScope(new Subject(id, schedule.Stored.Name));
+        var due = schedule.Next() ?? new DueOccurrence(long.MaxValue, long.MaxValue, false);
+        var missed = due.IsBackfill || schedule.IsPaused ? 0 : CountMissed(entry, schedule, Math.Min(due.OccurrenceMs, turn.Now.WallMs));
         if (!due.IsBackfill) due = due with { Missed = entry.Missed.PendingIn(schedule) };
-        entry.PlannedSinceMs = Math.Min(entry.PlannedSinceMs ?? long.MaxValue, call.Now.WallMs);
-        if (due.AtMs > call.Now.WallMs) Set(id, entry, due.AtMs).Problem = null;
+        entry.PlannedSinceMs = Math.Min(entry.PlannedSinceMs ?? long.MaxValue, turn.Now.WallMs);
+        if (due.AtMs > turn.Now.WallMs) ScheduleCheck(id, entry, due.AtMs).Problem = null;
         // An occurrence that had to wait may wait again, for example for owners that are cut off. Such retries get only half of the
         // capacity.
-        else if (entry.Problem is not null && _firing >= FiringMax / 2) Set(id, entry, call.Now.WallMs + AgainMs);
+        else if (entry.Problem is not null && _firingWeight >= FiringWeightMax / 2) ScheduleCheck(id, entry, turn.Now.WallMs + RetryDelayMs);
         else Fire(id, entry, schedule, due with { PlannedSinceMs = entry.PlannedSinceMs.Value });
         return missed;
     }
 
     private int CountMissed(Entry entry, ScheduleState schedule, long beforeMs)
     {
-        var known = entry.Missed.PendingIn(schedule);
-        entry.Missed = entry.Missed.Before(beforeMs, schedule);
-        var count = (int)(entry.Missed.Count - known);
-        if (count > 0) call.Outbox.Notify(new TicksMissed(schedule.Namespace, schedule.Stored.Name, call.Now.WallMs, count));
+        var alreadyCounted = entry.Missed.PendingIn(schedule);
+        entry.Missed = entry.Missed.CountUntil(beforeMs, schedule);
+        var count = (int)(entry.Missed.Count - alreadyCounted);
+        if (count > 0) turn.Outbox.Notify(new TicksMissed(schedule.Namespace, schedule.Stored.Name, turn.Now.WallMs, count));
         return count;
     }
 
-    private void Fire(WorkflowId id, Entry entry, ScheduleState schedule, DueTick due)
+    private void Fire(WorkflowId id, Entry entry, ScheduleState schedule, DueOccurrence due)
     {
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                !entry.IsFiring && (due.IsBackfill || due.TickMs > schedule.FromMs),
+                !entry.IsFiring && (due.IsBackfill || due.OccurrenceMs > schedule.HandledUntilMs),
                 "a schedule fires one occurrence at a time, and none that it has handled");
         }
-        var weight = 1 + ((schedule.Stored.Definition.Length + schedule.Stored.Input.Length) / FiringBytes);
-        (entry.IsFiring, _firing) = (true, _firing + weight);
-        if (entry.Problem is null || due.IsBackfill) entry.TriedSinceMs = call.Now.WallMs;
-        else if (call.Now.WallMs - entry.TriedSinceMs > HeldLongMs && call.Now.WallMs - due.PlannedSinceMs > HeldLongMs)
-            call.Outbox.Notify(new TickHeld(schedule.Namespace, schedule.Stored.Name, call.Now.WallMs, entry.Problem));
-        new Firing(call, store, writes, ask, schedule, due, OnDone) { IsServed = IsServed, MayWrite = MayWrite }.Begin();
+        var weight = 1 + ((schedule.Stored.Definition.Length + schedule.Stored.Input.Length) / BytesPerWeight);
+        (entry.IsFiring, _firingWeight) = (true, _firingWeight + weight);
+        if (entry.Problem is null || due.IsBackfill) entry.TriedSinceMs = turn.Now.WallMs;
+        else if (turn.Now.WallMs - entry.TriedSinceMs > BlockedNoticeAfterMs && turn.Now.WallMs - due.PlannedSinceMs > BlockedNoticeAfterMs)
+            turn.Outbox.Notify(new TickHeld(schedule.Namespace, schedule.Stored.Name, turn.Now.WallMs, entry.Problem));
+        new OccurrenceFiring(turn, store, writes, send, schedule, due, OnDone) { IsServed = IsServed, MayWrite = MayWrite }.Begin();
 
-        bool MayWrite() => duties.IsComplete(schedule.Cells.Bucket);
+        bool MayWrite() => plannerRole.HasCompleteReplica(schedule.Cells.Bucket);
 
         void OnDone(string? problem)
         {
-            if (Assertions.Enabled) Assertions.Check(entry.IsFiring && _firing >= weight, "each firing completes only once");
-            (entry.IsFiring, entry.Problem, _firing) = (false, problem, _firing - weight);
+            if (Assertions.Enabled) Assertions.Check(entry.IsFiring && _firingWeight >= weight, "each firing completes only once");
+            (entry.IsFiring, entry.Problem, _firingWeight) = (false, problem, _firingWeight - weight);
             // The longer an occurrence has been tried, the less often it is retried. Its age must not count instead, or a schedule with a
             // short period would never catch up.
-            var againMs = Math.Clamp((call.Now.WallMs - entry.TriedSinceMs) / 10, AgainMs / 2, 10 * AgainMs);
-            Set(id, entry, problem is null ? 0 : call.Now.WallMs + againMs);
+            var retryDelayMs = Math.Clamp((turn.Now.WallMs - entry.TriedSinceMs) / 10, RetryDelayMs / 2, 10 * RetryDelayMs);
+            ScheduleCheck(id, entry, problem is null ? 0 : turn.Now.WallMs + retryDelayMs);
         }
     }
 
-    private Entry Set(WorkflowId id, Entry entry, long atMs)
+    private Entry ScheduleCheck(WorkflowId id, Entry entry, long atMs)
     {
-        _ordered.Remove((entry.AtMs, id));
-        _ordered.Add((entry.AtMs = atMs, id));
+        _byNextCheck.Remove((entry.NextCheckMs, id));
+        _byNextCheck.Add((entry.NextCheckMs = atMs, id));
         return entry;
     }
 
     private sealed class Entry
     {
-        public long AtMs { get; set; }
+        public long NextCheckMs { get; set; }
 
         /// <summary>The time since which this node has planned the schedule without interruption, or null.</summary>
         public long? PlannedSinceMs { get; set; }
@@ -168,7 +168,7 @@ internal sealed class ScheduleClock(ReplicaCall call, CellStore store, RunWriter
         /// <summary>The time at which the current occurrence was first tried.</summary>
         public long TriedSinceMs { get; set; }
 
-        public MissedTicks Missed { get; set; }
+        public MissedOccurrences Missed { get; set; }
 
         public bool IsFiring { get; set; }
 

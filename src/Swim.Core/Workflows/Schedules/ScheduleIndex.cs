@@ -18,7 +18,7 @@ internal sealed class ScheduleIndex(CellStore store)
     // A change is reported before the schedule's cells are stored, so the schedule is indexed only when the next page is requested.
     private readonly SortedSet<WorkflowId> _changed = [];
 
-    public void Note(WorkflowId id) => _changed.Add(id);
+    public void OnChanged(WorkflowId id) => _changed.Add(id);
 
     public void Remove(WorkflowId id)
     {

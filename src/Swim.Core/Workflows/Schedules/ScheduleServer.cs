@@ -12,37 +12,37 @@ namespace Swim.Core.Schedules;
 /// triggering them. A method that returns null sends its reply later, once the change is durable.
 /// </summary>
 internal sealed class ScheduleServer(
-    ReplicaCall call, CellStore store, RunWriter writes, ScheduleClock clock, SubmitWaits waits, CommandRelay relay, Duties duties)
+    TurnContext turn, CellStore store, RunWriter writes, ScheduleClock clock, DurabilityWaitTable waits, CommandRelay relay, PlannerRole plannerRole)
 {
-    public Reply? Serve(Origin asker, ScheduleCommand command)
+    public Reply? Serve(CommandOrigin caller, ScheduleCommand command)
     {
-        if (!call.Placement.Acts(command.Bucket)) return call.IsDiskFull ? DiskFull.CannotSay : OwnerRefusals.NotOwner;
+        if (!turn.Placement.Acts(command.Bucket)) return turn.IsDiskFull ? DiskFullRejections.StateUnknown : OwnerRejections.NotOwner;
         var bytes = command.Definition.Length + command.Input.Length;
-        if (bytes > 0 && writes.Memory.WhyNotGrow(command.Bucket, bytes) is { } full) return full;
-        if (bytes > 0 && EphemeralVoters.WhyNot(call, command.Definition.Span) is { } noVoters) return noVoters;
-        var replaced = ReplacedTerms(command);
-        if (new ScheduleEdits(call, store, writes, command).Apply() is { } refusal) return refusal;
-        var schedule = ScheduleState.Of(call, store, command.Id);
-        if (command.Action == ScheduleAction.Trigger) return Trigger(asker, command, schedule!);
-        var shown = new ScheduleShown(schedule is null ? null : clock.ViewOf(schedule), AckLevel.None) { ReplacedTerms = replaced };
+        if (bytes > 0 && writes.Memory.ValidateGrowth(command.Bucket, bytes) is { } full) return full;
+        if (bytes > 0 && EphemeralVoters.Validate(turn, command.Definition.Span) is { } noVoters) return noVoters;
+        var replaced = FindReplacedOptions(command);
+        if (new ScheduleEditor(turn, store, writes, command).Apply() is { } rejection) return rejection;
+        var schedule = ScheduleState.Of(turn, store, command.Id);
+        if (command.Action == ScheduleAction.Trigger) return Trigger(caller, command, schedule!);
+        var shown = new ScheduleShown(schedule is null ? null : clock.ViewOf(schedule), AckLevel.None) { ReplacedOptions = replaced };
         if (command.IsRead)
         {
-            return command.WithDocument && schedule is not null ? (Reply?)WithDocument(shown, schedule) ?? OwnerRefusals.NotYet : shown;
+            return command.WithDocument && schedule is not null ? (Reply?)WithDocument(shown, schedule) ?? OwnerRejections.NotYet : shown;
         }
 
         return store.Find(command.Id) is { Submission: not null } cells
-            ? waits.Add(waits.For(asker, cells) with { Done = shown })
+            ? waits.Add(waits.CreateWait(caller, cells) with { PreparedReply = shown })
             : new Refused(RefusalReason.FailedPrecondition, "IMPOSSIBLE_STATE", "The schedule's data is damaged. Use another name.");
     }
 
     /// <summary>Returns the page of schedules in the buckets that are <paramref name="served"/> here.</summary>
     public SchedulesListed List(ListSchedulesCommand list, BucketSet served, BucketSet missing)
     {
-        var found = clock.Index.After(list.Namespace, list.After, list.NamePart)
+        var schedules = clock.Index.After(list.Namespace, list.After, list.NamePart)
             .Where(place => served.Contains(Buckets.BucketOf(place.Id.Place)))
-            .Select(place => ScheduleState.Of(call, store, place.Id)).OfType<ScheduleState>()
-            .Where(one => one.Namespace == list.Namespace).Take(list.Limit + 1).ToList();
-        return new SchedulesListed([.. found.Take(list.Limit).Select(Listed)], found.Count > list.Limit, missing);
+            .Select(place => ScheduleState.Of(turn, store, place.Id)).OfType<ScheduleState>()
+            .Where(schedule => schedule.Namespace == list.Namespace).Take(list.Limit + 1).ToList();
+        return new SchedulesListed([.. schedules.Take(list.Limit).Select(ToListed)], schedules.Count > list.Limit, missing);
     }
 
     // Returns null until the document and the input have reached this node.
@@ -51,42 +51,42 @@ internal sealed class ScheduleServer(
             ? shown with { Definition = definition, Input = input }
             : null;
 
-    private static ListPlace PlaceOf(ScheduleState schedule) => new(schedule.Cells.Created, schedule.Cells.Id);
+    private static ListPlace PositionOf(ScheduleState schedule) => new(schedule.Cells.Created, schedule.Cells.Id);
 
     // Returns the options of the schedule that a command replaces, if their headers differ from the new ones.
-    private JobTerms? ReplacedTerms(ScheduleCommand command)
+    private SubmissionOptions? FindReplacedOptions(ScheduleCommand command)
     {
-        if (command.Action != ScheduleAction.Replace || ScheduleState.Of(call, store, command.Id) is not { } old) return null;
-        var terms = old.Stored.Terms ?? new JobTerms();
-        return terms.Headers.Span.SequenceEqual((command.Terms?.Headers ?? default).Span) ? null : terms;
+        if (command.Action != ScheduleAction.Replace || ScheduleState.Of(turn, store, command.Id) is not { } old) return null;
+        var options = old.Stored.Options ?? new SubmissionOptions();
+        return options.Headers.Span.SequenceEqual((command.Options?.Headers ?? default).Span) ? null : options;
     }
 
-    private ListedSchedule Listed(ScheduleState schedule)
+    private ListedSchedule ToListed(ScheduleState schedule)
     {
-        using var holding = store.InHand.Take(new Subject(schedule.Cells.Id, schedule.Stored.Name));
-        return new ListedSchedule(PlaceOf(schedule), clock.ViewOf(schedule));
+        using var subjectScope = store.CurrentWork.BeginScope(new Subject(schedule.Cells.Id, schedule.Stored.Name));
+        return new ListedSchedule(PositionOf(schedule), clock.ViewOf(schedule));
     }
 
     // A run that counts for the overlap policy is recorded first, so that no occurrence starts without knowing about it. The reply waits
     // until that record is durable too.
-    private Refused? Trigger(Origin asker, ScheduleCommand command, ScheduleState schedule)
+    private Refused? Trigger(CommandOrigin caller, ScheduleCommand command, ScheduleState schedule)
     {
-        if (schedule.Submission($"by-hand-{command.RequestId}") is not { } submit) return OwnerRefusals.NotYet;
+        if (schedule.BuildSubmission($"by-hand-{command.RequestId}") is not { } submit) return OwnerRejections.NotYet;
         if (command.CountsForOverlap) TriggeredRuns.Add(writes, schedule.Cells, submit.Id);
-        relay.AskForPart(submit, reply =>
+        relay.SendInternal(submit, reply =>
         {
-            if (reply is Submitted { Existing: false } run) NoteManualRun(command, run.Id);
+            if (reply is Submitted { Existing: false } run) RecordManualRun(command, run.Id);
             if (command.CountsForOverlap && reply is Submitted && store.Find(command.Id) is { Submission: not null } cells)
-                waits.Add(waits.For(asker, cells) with { Done = reply });
-            else asker.Answer(call, reply);
+                waits.Add(waits.CreateWait(caller, cells) with { PreparedReply = reply });
+            else caller.SendReply(turn, reply);
         });
         return null;
     }
 
     // The schedule may have been deleted or handed over while the run was being submitted.
-    private void NoteManualRun(ScheduleCommand command, WorkflowId run)
+    private void RecordManualRun(ScheduleCommand command, WorkflowId run)
     {
-        if (duties.Commits(command.Id) && ScheduleState.Of(call, store, command.Id) is { } schedule)
-            LastRunCell.Write(writes, schedule.Cells, new LastRun(run, call.Now.WallMs, schedule.Progress.Run));
+        if (plannerRole.MayCommit(command.Id) && ScheduleState.Of(turn, store, command.Id) is { } schedule)
+            LastRunCell.Write(writes, schedule.Cells, new LastRun(run, turn.Now.WallMs, schedule.Progress.Run));
     }
 }

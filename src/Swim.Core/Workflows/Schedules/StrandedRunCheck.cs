@@ -6,17 +6,17 @@ namespace Swim.Core.Schedules;
 /// <summary>
 /// Determines whether a schedule's run is stranded: nothing is running in it or its children, and all remaining tasks wait for handlers
 /// that no worker has. A stranded run doesn't block later occurrences. The check sends commands like a client, because the run may be
-/// stored on other nodes. In case of any doubt, <paramref name="then"/> receives false.
+/// stored on other nodes. In case of any doubt, <paramref name="onResult"/> receives false.
 /// </summary>
-internal sealed class StrandedRunCheck(Asking ask, string @namespace, Predicate<string> isServed, Action<bool> then)
+internal sealed class StrandedRunCheck(CommandSender send, string @namespace, Predicate<string> isServed, Action<bool> onResult)
 {
     private const int WorkflowsMax = 1_000;
 
     private readonly Queue<WorkflowId> _children = [];
-    private int _workflows;
-    private bool _lacksHandler;
+    private int _workflowCount;
+    private bool _isHandlerMissing;
 
-    public void LookAt(WorkflowId workflow) => ask(new ExplainCommand(@namespace, workflow, ""), OnExplained);
+    public void Check(WorkflowId workflow) => send(new ExplainCommand(@namespace, workflow, ""), OnExplained);
 
     private static bool IsBlocked(TaskExplanation task) =>
         task.Reason is WaitReason.NoMember or WaitReason.Dependencies or WaitReason.Child;
@@ -26,25 +26,25 @@ internal sealed class StrandedRunCheck(Asking ask, string @namespace, Predicate<
     // An explanation omits the running tasks, and names neither tools nor children. So the workflow's view is requested too.
     private void OnExplained(Reply reply)
     {
-        if (reply is Explained { Tasks.Count: > 0 } explained && explained.Tasks.All(IsBlocked) && ++_workflows <= WorkflowsMax)
-            ask(new GetCommand(@namespace, explained.Id, TimeSpan.Zero), shown => OnShown(explained, shown));
-        else then(false);
+        if (reply is Explained { Tasks.Count: > 0 } explained && explained.Tasks.All(IsBlocked) && ++_workflowCount <= WorkflowsMax)
+            send(new GetCommand(@namespace, explained.Id, TimeSpan.Zero), shown => OnShown(explained, shown));
+        else onResult(false);
     }
 
     private void OnShown(Explained explained, Reply reply)
     {
-        var lacking = explained.Tasks.Where(static task => task.Reason == WaitReason.NoMember).Select(static task => task.Task).ToHashSet();
+        var unservedTasks = explained.Tasks.Where(static task => task.Reason == WaitReason.NoMember).Select(static task => task.Task).ToHashSet();
         // The run's planner may not know yet about a worker that this node knows.
         if (reply is not Shown { View.Tasks: var tasks }
-            || tasks.Any(task => IsActive(task) || (lacking.Contains(task.Id) && isServed(task.Tool))))
+            || tasks.Any(task => IsActive(task) || (unservedTasks.Contains(task.Id) && isServed(task.Tool))))
         {
-            then(false);
+            onResult(false);
             return;
         }
 
-        _lacksHandler |= lacking.Count > 0;
+        _isHandlerMissing |= unservedTasks.Count > 0;
         foreach (var task in tasks.Where(static task => task.State == TaskState.Running)) _children.Enqueue(task.Child!.Value);
-        if (_children.TryDequeue(out var child)) LookAt(child);
-        else then(_lacksHandler);
+        if (_children.TryDequeue(out var child)) Check(child);
+        else onResult(_isHandlerMissing);
     }
 }

@@ -14,10 +14,10 @@ namespace Swim.Node.Api.Local;
 [SuppressMessage("Design", "CA1001", Justification = "The caller may cancel while the call ends. The source holds no timer by then.")]
 internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions options)
 {
-    private static readonly Action<object?> CancelCall = static call => ((DirectCall)call!)._ending.Cancel();
+    private static readonly Action<object?> CancelCall = static call => ((DirectCall)call!)._cancellation.Cancel();
 
     // Cancelled by the caller's token, the client's disposal, the node's shutdown, or the earlier of the caller's and the node's deadlines.
-    private readonly CancellationTokenSource _ending = new();
+    private readonly CancellationTokenSource _cancellation = new();
 
     /// <summary>Gets the size of the request. A large one is validated on the thread pool, so that it can't block a UI thread.</summary>
     public long Size { get; init; }
@@ -26,7 +26,7 @@ internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions
     /// Returns true if a request is small, not counting an attached job, and serialization wouldn't change it. Serialization replaces half
     /// of a surrogate pair with U+FFFD.
     /// </summary>
-    public static bool CanCarry(IMessage request)
+    public static bool IsEligible(IMessage request)
     {
         var size = request.CalculateSize();
         if (size > LocalCall.SmallBytes) return false;
@@ -53,27 +53,27 @@ internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions
         using var byCaller = options.CancellationToken.UnsafeRegister(CancelCall, this);
         using var byClient = invoker.Closed.UnsafeRegister(CancelCall, this);
         using var byNode = invoker.Node.Stopping.UnsafeRegister(CancelCall, this);
-        var endsAtDeadline = StartTimer(waitMs);
+        var isCallerDeadlineFirst = StartTimer(waitMs);
         var status = StatusCode.OK;
         try
         {
             if (Size > LocalCall.SmallBytes) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             var trace = (options.Headers?.GetValue(TraceHeaders.ParentName) ?? "", options.Headers?.GetValue(TraceHeaders.StateName) ?? "");
-            var context = new DirectContext(trace, _ending.Token) { NamesSettings = invoker.IsInApplication };
-            var answer = await serve(request, context).ConfigureAwait(false);
+            var context = new DirectContext(trace, _cancellation.Token) { UsesSettingNames = invoker.IsInApplication };
+            var response = await serve(request, context).ConfigureAwait(false);
             // A submission that waits for the workflow to finish returns a response even if that wait was interrupted.
-            return Interruption(endsAtDeadline) is { } interruption ? throw interruption : answer;
+            return FindInterruptionError(isCallerDeadlineFirst) is { } interruption ? throw interruption : response;
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            var failure = Interruption(endsAtDeadline) ?? FailureOf(fault);
+            var failure = FindInterruptionError(isCallerDeadlineFirst) ?? FailureOf(exception);
             status = failure.StatusCode;
             throw invoker.IsInApplication ? LocalCall.WithSettingNames(failure) : failure;
         }
         finally
         {
-            _ending.CancelAfter(Timeout.Infinite);
-            invoker.OnEnded?.Invoke(route, status.ToString());
+            _cancellation.CancelAfter(Timeout.Infinite);
+            invoker.OnCallFinished?.Invoke(route, status.ToString());
         }
     }
 
@@ -81,25 +81,25 @@ internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions
     private bool StartTimer(int waitMs)
     {
         if (!invoker.Node.HasDeadlines) return false;
-        var left = (options.Deadline ?? DateTime.MaxValue) - DateTime.UtcNow;
-        var most = CoreCalls.Patience + TimeSpan.FromMilliseconds(Math.Max(0, waitMs));
-        _ending.CancelAfter(new TimeSpan(Math.Clamp(left.Ticks, 0, most.Ticks)));
-        return left <= most;
+        var remaining = (options.Deadline ?? DateTime.MaxValue) - DateTime.UtcNow;
+        var nodeTimeout = CoreCalls.CallTimeout + TimeSpan.FromMilliseconds(Math.Max(0, waitMs));
+        _cancellation.CancelAfter(new TimeSpan(Math.Clamp(remaining.Ticks, 0, nodeTimeout.Ticks)));
+        return remaining <= nodeTimeout;
     }
 
     // Returns the error that a gRPC client would report if the caller cancelled the call or its deadline passed. Otherwise, returns null.
-    private RpcException? Interruption(bool endsAtDeadline)
+    private RpcException? FindInterruptionError(bool isCallerDeadlineFirst)
     {
-        if (!_ending.IsCancellationRequested) return null;
+        if (!_cancellation.IsCancellationRequested) return null;
         if (options.CancellationToken.IsCancellationRequested || invoker.Closed.IsCancellationRequested)
             return new(Status.DefaultCancelled);
-        return endsAtDeadline && !invoker.Node.Stopping.IsCancellationRequested ? new(new Status(StatusCode.DeadlineExceeded, "")) : null;
+        return isCallerDeadlineFirst && !invoker.Node.Stopping.IsCancellationRequested ? new(new Status(StatusCode.DeadlineExceeded, "")) : null;
     }
 
-    private RpcException FailureOf(Exception fault) => fault switch
+    private RpcException FailureOf(Exception exception) => exception switch
     {
-        RpcException refusal => refusal,
-        OperationCanceledException when _ending.IsCancellationRequested => CoreCalls.Interrupted(invoker.Node),
-        _ => new RpcException(new Status(StatusCode.Unknown, fault.Message, fault)),
+        RpcException rpcException => rpcException,
+        OperationCanceledException when _cancellation.IsCancellationRequested => CoreCalls.Interrupted(invoker.Node),
+        _ => new RpcException(new Status(StatusCode.Unknown, exception.Message, exception)),
     };
 }

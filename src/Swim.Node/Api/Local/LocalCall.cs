@@ -23,12 +23,12 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
     /// <summary>The largest request that is processed on the caller's thread.</summary>
     public const int SmallBytes = 4_096;
 
-    private readonly CancellationTokenSource _ending = new();
+    private readonly CancellationTokenSource _cancellation = new();
 
-    public delegate Task Serving(ApiMethod api, IMessage request, ServerCallContext context);
+    public delegate Task ServiceCall(ApiMethod api, IMessage request, ServerCallContext context);
 
-    /// <inheritdoc cref="LocalInvoker.OnEnded"/>
-    public Action<string, string>? OnEnded { get; init; }
+    /// <inheritdoc cref="LocalInvoker.OnCallFinished"/>
+    public Action<string, string>? OnCallFinished { get; init; }
 
     /// <inheritdoc cref="LocalInvoker.Visitor"/>
     public ApiCall? Visitor { get; init; }
@@ -36,21 +36,21 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
     /// <inheritdoc cref="LocalInvoker.IsInApplication"/>
     public bool IsInApplication { get; init; }
 
-    public void Cancel() => _ending.Cancel();
+    public void Cancel() => _cancellation.Cancel();
 
     /// <summary>Runs the call. Every failure is thrown as an <see cref="RpcException"/>.</summary>
-    public async Task RunAsync(IMessage request, Serving serve)
+    public async Task RunAsync(IMessage request, ServiceCall serve)
     {
         using var byCaller = options.CancellationToken.Register(Cancel);
         using var byClient = closed.Register(Cancel);
-        if (options.Deadline is { } deadline && node.HasDeadlines) _ending.CancelAfter(Max(deadline - DateTime.UtcNow, TimeSpan.Zero));
+        if (options.Deadline is { } deadline && node.HasDeadlines) _cancellation.CancelAfter(Max(deadline - DateTime.UtcNow, TimeSpan.Zero));
         var bytes = request.ToByteArray();
-        var from = Visitor is null ? IPAddress.Loopback : Visitor.RemoteAddress;
+        var remoteAddress = Visitor is null ? IPAddress.Loopback : Visitor.RemoteAddress;
         // Validating a large document is slow, and the caller may be on a UI thread.
         if (bytes.Length > SmallBytes) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        var failure = await PassGateAsync(bytes, from, serve).ConfigureAwait(false);
-        _ending.CancelAfter(Timeout.Infinite);
-        OnEnded?.Invoke(method.FullName, (failure?.StatusCode ?? StatusCode.OK).ToString());
+        var failure = await AuthorizeAndServeAsync(bytes, remoteAddress, serve).ConfigureAwait(false);
+        _cancellation.CancelAfter(Timeout.Infinite);
+        OnCallFinished?.Invoke(method.FullName, (failure?.StatusCode ?? StatusCode.OK).ToString());
         if (failure is not null) throw IsInApplication ? WithSettingNames(failure) : failure;
     }
 
@@ -59,25 +59,25 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
     {
         if (failure.Trailers.GetValueBytes(ApiErrors.Trailer) is not { } bytes) return failure;
         var error = V1.Error.Parser.ParseFrom(bytes);
-        error.Message = SettingNames.InPlaceOfFlags(error.Message);
+        error.Message = SettingNames.ReplaceFlags(error.Message);
         return ApiErrors.Of(failure.StatusCode, error);
     }
 
-    private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
+    private static TimeSpan Max(TimeSpan first, TimeSpan second) => first > second ? first : second;
 
-    private async Task<RpcException?> PassGateAsync(byte[] request, IPAddress? from, Serving serve)
+    private async Task<RpcException?> AuthorizeAndServeAsync(byte[] request, IPAddress? remoteAddress, ServiceCall serve)
     {
         var api = ApiMethods.Find(method)!;
         var http = new DefaultHttpContext();
         foreach (var header in options.Headers ?? Metadata.Empty) http.Request.Headers[header.Key] = header.Value;
-        var call = new HttpCall(http, _ending.Token) { NamesSettings = IsInApplication };
+        var call = new HttpCall(http, _cancellation.Token) { UsesSettingNames = IsInApplication };
         if (node.Gate is not { } gate) return await TryServeAsync(api, request, serve, call).ConfigureAwait(false);
-        http.RequestAborted = _ending.Token;
-        http.Connection.RemoteIpAddress = from;
+        http.RequestAborted = _cancellation.Token;
+        http.Connection.RemoteIpAddress = remoteAddress;
         RpcException? failure = null;
         var serving = Visitor is null
-            ? gate.InvokeOwnAsync(http, api.Rule, ServeAsync)
-            : gate.InvokeForAsync(Visitor, http, api.Rule, ServeAsync);
+            ? gate.InvokeAsApplicationAsync(http, api.Rule, ServeAsync)
+            : gate.InvokeOnBehalfOfAsync(Visitor, http, api.Rule, ServeAsync);
         await serving.ConfigureAwait(false);
         return failure ?? http.Features.Get<ApiCall>()?.Denied?.ToException();
 
@@ -91,24 +91,24 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
     }
 
     // The service gets a copy that is parsed from bytes, so that it sees the same strings as it would in a remote call.
-    private async Task<RpcException?> TryServeAsync(ApiMethod api, byte[] request, Serving serve, HttpCall context)
+    private async Task<RpcException?> TryServeAsync(ApiMethod api, byte[] request, ServiceCall serve, HttpCall context)
     {
         if (request.Length > GrpcSetup.RequestBytesMax)
             return ApiErrors.Of(
                 StatusCode.ResourceExhausted, "RESOURCE_EXHAUSTED", $"A request can have {GrpcSetup.RequestBytesMax} bytes.");
         try
         {
-            await serve(api, api.ParseRequest(node, request), context).WaitAsync(_ending.Token).ConfigureAwait(false);
+            await serve(api, api.ParseRequest(node, request), context).WaitAsync(_cancellation.Token).ConfigureAwait(false);
             return null;
         }
-        catch (Exception) when (_ending.IsCancellationRequested)
+        catch (Exception) when (_cancellation.IsCancellationRequested)
         {
-            var isWished = options.CancellationToken.IsCancellationRequested || closed.IsCancellationRequested || options.Deadline is null;
-            return new RpcException(new Status(isWished ? StatusCode.Cancelled : StatusCode.DeadlineExceeded, ""));
+            var wasCancelled = options.CancellationToken.IsCancellationRequested || closed.IsCancellationRequested || options.Deadline is null;
+            return new RpcException(new Status(wasCancelled ? StatusCode.Cancelled : StatusCode.DeadlineExceeded, ""));
         }
-        catch (Exception fault) when (fault is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            return fault as RpcException ?? new RpcException(new Status(StatusCode.Unknown, fault.Message, fault));
+            return exception as RpcException ?? new RpcException(new Status(StatusCode.Unknown, exception.Message, exception));
         }
     }
 }

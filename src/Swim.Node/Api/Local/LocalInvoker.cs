@@ -20,7 +20,7 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
     public CancellationToken Closed => closed;
 
     /// <summary>A callback that receives the route and the status of each finished call.</summary>
-    public Action<string, string>? OnEnded { get; init; }
+    public Action<string, string>? OnCallFinished { get; init; }
 
     /// <summary>
     /// The dashboard request on whose behalf, and with whose permissions, the calls are made. It is null for the application's own client.
@@ -39,11 +39,11 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
     public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
     {
-        var call = CallOf(method, options);
+        var call = CreateCall(method, options);
         var pipe = new Pipe<TResponse>();
         _ = pipe.CloseAfterAsync(call.RunAsync((IMessage)request, (api, copy, context) =>
         {
-            pipe.Ending = context.CancellationToken;
+            pipe.Cancellation = context.CancellationToken;
             return api.StreamAsync(node, copy, pipe, context);
         }));
         return new(pipe, NoHeaders, static () => Status.DefaultSuccess, static () => Metadata.Empty, call.Cancel);
@@ -63,34 +63,34 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
         Method<TRequest, TResponse> method, CallOptions options, object request) => request switch
         {
             _ when node.Gate is not null => null,
-            V1.SubmitWorkflowRequest submit when method.Name == nameof(WorkflowsService.SubmitWorkflow) && DirectCall.CanCarry(submit) =>
+            V1.SubmitWorkflowRequest submit when method.Name == nameof(WorkflowsService.SubmitWorkflow) && DirectCall.IsEligible(submit) =>
                 new DirectCall(this, method.FullName, options) { Size = submit.Size }
                     .Start(Workflows.SubmitWorkflow, submit, submit.WaitMs),
-            V1.SubmitWorkflowsRequest batch when batch.Entries.All(DirectCall.CanCarry) =>
+            V1.SubmitWorkflowsRequest batch when batch.Entries.All(DirectCall.IsEligible) =>
                 new DirectCall(this, method.FullName, options) { Size = batch.Entries.Sum(static entry => entry.Request?.Size ?? 0L) }
                     .Start(Workflows.SubmitWorkflows, batch, waitMs: 0),
-            V1.GetWorkflowRequest get when method.Name == nameof(WorkflowsService.GetWorkflow) && DirectCall.CanCarry(get) =>
+            V1.GetWorkflowRequest get when method.Name == nameof(WorkflowsService.GetWorkflow) && DirectCall.IsEligible(get) =>
                 new DirectCall(this, method.FullName, options).Start(Workflows.GetWorkflow, get, get.WaitMs),
             _ => null,
         };
 
     private AsyncUnaryCall<TResponse> CallWithCopy<TResponse>(IMethod method, CallOptions options, IMessage request)
     {
-        var call = CallOf(method, options);
-        return new(AnswerAsync(), NoHeaders, static () => Status.DefaultSuccess, static () => Metadata.Empty, call.Cancel);
+        var call = CreateCall(method, options);
+        return new(GetResponseAsync(), NoHeaders, static () => Status.DefaultSuccess, static () => Metadata.Empty, call.Cancel);
 
-        async Task<TResponse> AnswerAsync()
+        async Task<TResponse> GetResponseAsync()
         {
-            IMessage? answer = null;
+            IMessage? response = null;
             await call.RunAsync(
-                request, async (api, copy, context) => answer = await api.CallAsync(node, copy, context).ConfigureAwait(false))
+                request, async (api, copy, context) => response = await api.CallAsync(node, copy, context).ConfigureAwait(false))
                 .ConfigureAwait(false);
-            return (TResponse)answer!;
+            return (TResponse)response!;
         }
     }
 
-    private LocalCall CallOf(IMethod method, CallOptions options) =>
-        new(node, method, options, closed) { OnEnded = OnEnded, Visitor = Visitor, IsInApplication = IsInApplication };
+    private LocalCall CreateCall(IMethod method, CallOptions options) =>
+        new(node, method, options, closed) { OnCallFinished = OnCallFinished, Visitor = Visitor, IsInApplication = IsInApplication };
 
     private static IMessage ToWire(object request) => request switch
     {
@@ -107,13 +107,13 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
         private readonly Channel<T> _messages = Channel.CreateBounded<T>(1);
         private RpcException? _failure;
 
-        public CancellationToken Ending { get; set; }
+        public CancellationToken Cancellation { get; set; }
 
         public WriteOptions? WriteOptions { get; set; }
 
         public T Current { get; private set; } = default!;
 
-        public Task WriteAsync(T message) => _messages.Writer.WriteAsync(message, Ending).AsTask();
+        public Task WriteAsync(T message) => _messages.Writer.WriteAsync(message, Cancellation).AsTask();
 
         public async Task WriteAsync(T message, CancellationToken cancellationToken) =>
             await WriteAsync(message).WaitAsync(cancellationToken).ConfigureAwait(false);

@@ -13,7 +13,7 @@ namespace Swim.Node.Api.Pages;
 /// </summary>
 internal sealed class MetricsPage : IDisposable
 {
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _scrapeLock = new(1);
     private readonly NodeGauges _gauges;
     private readonly PrometheusScrape _scrape;
 
@@ -43,15 +43,15 @@ internal sealed class MetricsPage : IDisposable
     /// </summary>
     public async Task<string> WriteAsync(CancellationToken cancellation)
     {
-        await _turn.WaitAsync(cancellation).ConfigureAwait(false);
+        await _scrapeLock.WaitAsync(cancellation).ConfigureAwait(false);
         try
         {
-            await _gauges.LookAsync().ConfigureAwait(false);
+            await _gauges.RefreshAsync().ConfigureAwait(false);
             return _scrape.Write();
         }
         finally
         {
-            _turn.Release();
+            _scrapeLock.Release();
         }
     }
 
@@ -59,7 +59,7 @@ internal sealed class MetricsPage : IDisposable
     public void Dispose()
     {
         _scrape.Dispose();
-        _turn.Dispose();
+        _scrapeLock.Dispose();
     }
 
     private async Task ScrapeAsync(HttpContext context)

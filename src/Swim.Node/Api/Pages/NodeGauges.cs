@@ -14,102 +14,102 @@ internal sealed class NodeGauges
 {
     private readonly Func<NodeParts?> _parts;
     private readonly MembershipGauges _membership;
-    private readonly RecentSnapshot<StateSnapshot> _look;
+    private readonly RecentSnapshot<StateSnapshot> _snapshot;
 
     /// <summary>Registers the gauges. The <paramref name="parts"/> callback returns null until the node has started.</summary>
     public NodeGauges(Meter meter, Func<NodeParts?> parts, int slots)
     {
         _parts = parts;
-        _look = new(() => parts()?.State.LookAsync(), TimeProvider.System);
+        _snapshot = new(() => parts()?.State.GetSnapshotAsync(), TimeProvider.System);
         _membership = new MembershipGauges(meter, parts);
         meter.CreateObservableGauge("swim_ready", () => _parts() is { IsReady: true } ? 1 : 0, description: "1 while the node has joined, its clock is correct and its disk is not full.");
-        meter.CreateObservableGauge("swim_open", () => OfParts(static parts => Openness.IsOpen(parts.Options) ? 1 : 0),
+        meter.CreateObservableGauge("swim_open", () => FromNode(static parts => OpenAccessCheck.IsOpen(parts.Options) ? 1 : 0),
             description: "1 if other machines can use this node without a token.");
         meter.CreateObservableGauge("swim_slots", () => slots, description: "Tasks that can run here at once.");
         meter.CreateObservableGauge("swim_loop_inputs", Inputs, description: "Inputs waiting to be processed, by loop.");
-        meter.CreateObservableGauge("swim_watches", () => OfParts(static parts => parts.Watches.Taken), description: "Clients that watch a workflow.");
+        meter.CreateObservableGauge("swim_watches", () => FromNode(static parts => parts.Watches.Count), description: "Clients that watch a workflow.");
         meter.CreateObservableCounter("swim_cells_rejected_total", RejectedCells, description: "Rejected cells and frames of other nodes, by reason.");
         meter.CreateObservableCounter("swim_repair_unexplained_total", UnexplainedRepairs, description: "Buckets that differed although both nodes had seen the same writes.");
-        OfState(meter, "swim_frames_held", static look => look.FramesHeld, "Frames held back until this node's clock has reached their timestamps.");
+        AddStateGauge(meter, "swim_frames_held", static snapshot => snapshot.FramesHeld, "Frames held back until this node's clock has reached their timestamps.");
         meter.CreateObservableGauge("swim_clock_off_seconds", ClockSkew,
             description: "Clock skew while it is too large: positive if this node's clock is ahead, negative if behind; otherwise 0.");
-        OfState(
-            meter, "swim_stamps_ahead_seconds", static look => look.StampsAheadMs / 1_000, "How far this node's timestamps are in the future.");
-        OfState(meter, "swim_clock_refused_by", static look => look.ClockRefusedBy, "Members that rejected this node's timestamps in the last minute.");
-        OfState(meter, "swim_slots_busy", static look => look.SlotsBusy, "Tasks running here.");
-        OfState(
-            meter, "swim_worker_attempts", static look => look.WorkerAttempts, "Tasks running in the handlers and workers of this node.");
-        OfState(meter, "swim_worker_slots", static look => look.WorkerSlots, "Slots that the handlers and workers of this node offer.");
-        OfState(meter, "swim_draining", static look => look.IsDraining ? 1 : 0, "1 while the node accepts no new tasks.");
-        OfState(meter, "swim_tasks_waiting", static look => look.TasksWaiting, "Tasks planned here that wait for a free slot.");
-        OfState(meter, "swim_tasks_queued", static look => look.TasksQueued, "Tasks planned here that have not started, ready or not.");
-        OfState(meter, "swim_tasks_unserved", static look => look.TasksUnserved,
+        AddStateGauge(
+            meter, "swim_stamps_ahead_seconds", static snapshot => snapshot.TimestampsAheadMs / 1_000, "How far this node's timestamps are in the future.");
+        AddStateGauge(meter, "swim_clock_refused_by", static snapshot => snapshot.ClockRejectedBy, "Members that rejected this node's timestamps in the last minute.");
+        AddStateGauge(meter, "swim_slots_busy", static snapshot => snapshot.SlotsBusy, "Tasks running here.");
+        AddStateGauge(
+            meter, "swim_worker_attempts", static snapshot => snapshot.WorkerAttempts, "Tasks running in the handlers and workers of this node.");
+        AddStateGauge(meter, "swim_worker_slots", static snapshot => snapshot.WorkerSlots, "Slots that the handlers and workers of this node offer.");
+        AddStateGauge(meter, "swim_draining", static snapshot => snapshot.IsDraining ? 1 : 0, "1 while the node accepts no new tasks.");
+        AddStateGauge(meter, "swim_tasks_waiting", static snapshot => snapshot.TasksWaiting, "Tasks planned here that wait for a free slot.");
+        AddStateGauge(meter, "swim_tasks_queued", static snapshot => snapshot.TasksQueued, "Tasks planned here that have not started, ready or not.");
+        AddStateGauge(meter, "swim_tasks_unserved", static snapshot => snapshot.TasksUnserved,
             "Tasks planned here that wait for what no worker has served for five minutes.");
-        OfState(meter, "swim_workflows", static look => look.Workflows, "Workflows stored here.");
-        OfState(meter, "swim_workflows_running", static look => look.WorkflowsRunning, "Workflows stored here that have not ended.");
-        OfState(meter, "swim_memory_held_bytes", static look => look.HeldBytes, "Memory that the workflows stored here take.");
-        meter.CreateObservableGauge("swim_memory_limit_bytes", () => OfParts(static parts => parts.Options.Memory.Bytes),
+        AddStateGauge(meter, "swim_workflows", static snapshot => snapshot.Workflows, "Workflows stored here.");
+        AddStateGauge(meter, "swim_workflows_running", static snapshot => snapshot.WorkflowsRunning, "Workflows stored here that have not ended.");
+        AddStateGauge(meter, "swim_memory_held_bytes", static snapshot => snapshot.HeldBytes, "Memory that the workflows stored here take.");
+        meter.CreateObservableGauge("swim_memory_limit_bytes", () => FromNode(static parts => parts.Options.Memory.Bytes),
             description: "Memory that the node may use; it refuses new workflows when they take half.");
-        meter.CreateObservableGauge("swim_stalled", () => OfParts(static parts => parts.Watchdog.Stall is null ? 0 : 1),
+        meter.CreateObservableGauge("swim_stalled", () => FromNode(static parts => parts.Watchdog.Stall is null ? 0 : 1),
             description: "1 while a loop of the node stands still.");
-        meter.CreateObservableGauge("swim_cluster_paused", () => OfParts(static parts => parts.State.IsClusterPaused ? 1 : 0),
+        meter.CreateObservableGauge("swim_cluster_paused", () => FromNode(static parts => parts.State.IsClusterPaused ? 1 : 0),
             description: "1 from a restore until the cluster is resumed.");
-        meter.CreateObservableGauge("swim_paused_pools", () => OfParts(static parts => parts.State.PoolPauses.Count),
+        meter.CreateObservableGauge("swim_paused_pools", () => FromNode(static parts => parts.State.PoolPauses.Count),
             description: "Pools and handlers that are paused, or were resumed under a rate limit.");
-        OfState(meter, "swim_offenders", static look => look.Offenders.Count, "Workflows and schedules set aside for stopping this node.");
-        OfState(meter, "swim_cells", static look => look.Cells, "Cells stored here.");
-        OfState(
-            meter, "swim_lost_cells", static look => look.LostCells, "Unreplicated cells: only the aside-* files of this node have them.");
-        OfState(meter, "swim_tombstones", static look => look.Tombstones, "Tombstones (records of deleted workflows) stored here.");
-        OfState(meter, "swim_floor_lag_seconds", static look => (long)look.FloorLag.TotalSeconds,
+        AddStateGauge(meter, "swim_offenders", static snapshot => snapshot.Quarantined.Count, "Workflows and schedules set aside for stopping this node.");
+        AddStateGauge(meter, "swim_cells", static snapshot => snapshot.Cells, "Cells stored here.");
+        AddStateGauge(
+            meter, "swim_lost_cells", static snapshot => snapshot.LostCells, "Unreplicated cells: only the aside-* files of this node have them.");
+        AddStateGauge(meter, "swim_tombstones", static snapshot => snapshot.Tombstones, "Tombstones (records of deleted workflows) stored here.");
+        AddStateGauge(meter, "swim_floor_lag_seconds", static snapshot => (long)snapshot.LowWaterMarkLag.TotalSeconds,
             "Age of the low-water mark: the time since every member was last in contact, at least the grace period.");
-        OfState(meter, "swim_writers_most", static look => look.WritersMost,
+        AddStateGauge(meter, "swim_writers_most", static snapshot => snapshot.MaxWriterIds,
             "Highest number of writer IDs in a bucket; at 64 no more are added.");
-        meter.CreateObservableCounter("swim_writers_retired_total", () => OfLook(static look => look.WritersRetired), description: "Unused writer IDs deleted here.");
-        meter.CreateObservableCounter("swim_workflows_collected_total", () => OfLook(static look => look.WorkflowsCollected), description: "Workflows planned here that were deleted after their retention period.");
-        meter.CreateObservableCounter("swim_workflows_below_floor_total", () => OfLook(static look => look.WorkflowsBelowFloor),
+        meter.CreateObservableCounter("swim_writers_retired_total", () => FromSnapshot(static snapshot => snapshot.WritersRetired), description: "Unused writer IDs deleted here.");
+        meter.CreateObservableCounter("swim_workflows_collected_total", () => FromSnapshot(static snapshot => snapshot.WorkflowsCollected), description: "Workflows planned here that were deleted after their retention period.");
+        meter.CreateObservableCounter("swim_workflows_below_floor_total", () => FromSnapshot(static snapshot => snapshot.WorkflowsBelowLowWaterMark),
             description: "Times that a workflow from another node was rejected because it was probably deleted here already.");
-        meter.CreateObservableCounter("swim_workflows_set_aside_total", () => OfLook(static look => look.WorkflowsSetAside), description: "Workflows quarantined on this node's disk because every other owner rejects them.");
-        OfState(meter, "swim_handoff_buckets", static look => look.HandoffBuckets, "Buckets stored here that must be moved to their owners.");
-        OfState(meter, "swim_handoff_waiting", static look => look.HandoffWaiting, "Transfers of buckets that wait for an owner that is down.");
+        meter.CreateObservableCounter("swim_workflows_set_aside_total", () => FromSnapshot(static snapshot => snapshot.WorkflowsQuarantined), description: "Workflows quarantined on this node's disk because every other owner rejects them.");
+        AddStateGauge(meter, "swim_handoff_buckets", static snapshot => snapshot.HandoffBuckets, "Buckets stored here that must be moved to their owners.");
+        AddStateGauge(meter, "swim_handoff_waiting", static snapshot => snapshot.HandoffWaiting, "Transfers of buckets that wait for an owner that is down.");
         // Prometheus stores values as doubles, which represent 48 bits exactly.
-        OfState(meter, "swim_ring_fingerprint", static look => (long)(look.RingFingerprint >> 16), "Upper 48 bits of the ring's fingerprint; equal on nodes that agree on all owners.");
-        OfState(meter, "swim_ring_others", static look => look.OnOtherRings, "Members that are up and last reported a different ring.");
-        meter.CreateObservableCounter("swim_rings_alone_total", () => OfLook(static look => look.RingsAlone), description: "Times that this node changed its ring although the others had not agreed to it within 10 s.");
-        OfState(meter, "swim_members_flapping", static look => look.Flapping,
+        AddStateGauge(meter, "swim_ring_fingerprint", static snapshot => (long)(snapshot.RingFingerprint >> 16), "Upper 48 bits of the ring's fingerprint; equal on nodes that agree on all owners.");
+        AddStateGauge(meter, "swim_ring_others", static snapshot => snapshot.OnOtherRings, "Members that are up and last reported a different ring.");
+        meter.CreateObservableCounter("swim_rings_alone_total", () => FromSnapshot(static snapshot => snapshot.UnilateralRingChanges), description: "Times that this node changed its ring although the others had not agreed to it within 10 s.");
+        AddStateGauge(meter, "swim_members_flapping", static snapshot => snapshot.Flapping,
             "Flapping members: they get no new tasks until 5 minutes after they were last dead.");
-        OfState(meter, "swim_bootstrapping_buckets", static look => look.InitialSync, "Buckets whose initial sync is not complete.");
-        meter.CreateObservableCounter("swim_buckets_handed_over_total", () => OfLook(static look => look.BucketsHandedOver), description: "Buckets moved to their owners and deleted here.");
-        OfState(meter, "swim_log_bytes", static look => look.LogBytes, "Size of the log.");
-        OfState(meter, "swim_checkpoint_bytes", static look => look.CheckpointBytes, "Size of the newest checkpoint.");
+        AddStateGauge(meter, "swim_bootstrapping_buckets", static snapshot => snapshot.InitialSync, "Buckets whose initial sync is not complete.");
+        meter.CreateObservableCounter("swim_buckets_handed_over_total", () => FromSnapshot(static snapshot => snapshot.BucketsHandedOver), description: "Buckets moved to their owners and deleted here.");
+        AddStateGauge(meter, "swim_log_bytes", static snapshot => snapshot.LogBytes, "Size of the log.");
+        AddStateGauge(meter, "swim_checkpoint_bytes", static snapshot => snapshot.CheckpointBytes, "Size of the newest checkpoint.");
         AddHistory(meter);
         AddMethods(meter);
     }
 
     /// <summary>Takes new snapshots of the membership loop and the state loop for the next scrape.</summary>
-    public Task LookAsync() => Task.WhenAll(_membership.LookAsync(), _look.RefreshAsync());
+    public Task RefreshAsync() => Task.WhenAll(_membership.RefreshAsync(), _snapshot.RefreshAsync());
 
     private void AddMethods(Meter meter)
     {
-        OfState(meter, "swim_methods_without_quorum", static look => look.Methods.WithoutQuorum,
+        AddStateGauge(meter, "swim_methods_without_quorum", static snapshot => snapshot.Methods.WithoutQuorum,
             "Runs of workflow methods planned here that wait for a quorum.");
-        OfState(meter, "swim_methods_blocked", static look => look.Methods.Blocked, "Runs of workflow methods planned here that are blocked.");
-        OfState(meter, "swim_methods_near_limit", static look => look.Methods.NearLimit,
+        AddStateGauge(meter, "swim_methods_blocked", static snapshot => snapshot.Methods.Blocked, "Runs of workflow methods planned here that are blocked.");
+        AddStateGauge(meter, "swim_methods_near_limit", static snapshot => snapshot.Methods.NearLimit,
             "Runs of workflow methods planned here whose journals are past half of a limit.");
     }
 
     private void AddHistory(Meter meter)
     {
-        OfState(meter, "swim_history_workflows", static look => look.History.Workflows, "Ended workflows in history files.");
-        OfState(meter, "swim_history_bytes", static look => look.History.Bytes, "Size of the history files.");
-        OfState(meter, "swim_history_files", static look => look.History.Files, "History files.");
-        meter.CreateObservableCounter("swim_history_reads_total", () => OfLook(static look => look.History.PacksRead),
+        AddStateGauge(meter, "swim_history_workflows", static snapshot => snapshot.History.Workflows, "Ended workflows in history files.");
+        AddStateGauge(meter, "swim_history_bytes", static snapshot => snapshot.History.Bytes, "Size of the history files.");
+        AddStateGauge(meter, "swim_history_files", static snapshot => snapshot.History.Files, "History files.");
+        meter.CreateObservableCounter("swim_history_reads_total", () => FromSnapshot(static snapshot => snapshot.History.PacksRead),
             description: "Workflows and tombstones that were read from history files.");
-        meter.CreateObservableCounter("swim_history_damaged_files_total", () => OfLook(static look => look.History.DamagedFiles),
+        meter.CreateObservableCounter("swim_history_damaged_files_total", () => FromSnapshot(static snapshot => snapshot.History.DamagedFiles),
             description: "History files that were found damaged.");
-        OfState(meter, "swim_disk_short", static look => look.IsDiskShort ? 1 : 0, "1 while new workflows are refused for want of space.");
-        OfState(meter, "swim_disk_free_bytes", static look => look.DiskFreeBytes ?? -1, "Free space of the data directory; -1 if unknown.");
-        OfState(meter, "swim_disk_lasts_seconds", static look => (long?)look.DiskLasts?.TotalSeconds ?? -1,
+        AddStateGauge(meter, "swim_disk_short", static snapshot => snapshot.IsDiskLow ? 1 : 0, "1 while new workflows are refused for want of space.");
+        AddStateGauge(meter, "swim_disk_free_bytes", static snapshot => snapshot.DiskFreeBytes ?? -1, "Free space of the data directory; -1 if unknown.");
+        AddStateGauge(meter, "swim_disk_lasts_seconds", static snapshot => (long?)snapshot.TimeUntilDiskLow?.TotalSeconds ?? -1,
             "Time until new workflows are refused, if the history grows as in the last day; -1 if it does not grow.");
     }
 
@@ -119,21 +119,21 @@ internal sealed class NodeGauges
         NodeMetrics.Labelled(parts.Membership.InputsWaiting, "loop", "membership"),
     ];
 
-    private IEnumerable<Measurement<long>> RejectedCells() => _look.Read() is not { } look ? [] :
+    private IEnumerable<Measurement<long>> RejectedCells() => _snapshot.Read() is not { } snapshot ? [] :
     [
-        NodeMetrics.Labelled(look.CellsMalformed, "reason", "malformed"),
-        NodeMetrics.Labelled(look.FramesTooFarAhead, "reason", "too_far_ahead"),
-        NodeMetrics.Labelled(look.FramesWithoutRoom, "reason", "no_room"),
+        NodeMetrics.Labelled(snapshot.CellsMalformed, "reason", "malformed"),
+        NodeMetrics.Labelled(snapshot.FramesTooFarAhead, "reason", "too_far_ahead"),
+        NodeMetrics.Labelled(snapshot.FramesOverCapacity, "reason", "no_room"),
     ];
 
-    private IEnumerable<Measurement<double>> ClockSkew() => _look.Read() is { } look ? [new(look.ClockOffMs / 1_000.0)] : [];
+    private IEnumerable<Measurement<double>> ClockSkew() => _snapshot.Read() is { } snapshot ? [new(snapshot.ClockOffMs / 1_000.0)] : [];
 
-    private IEnumerable<Measurement<long>> UnexplainedRepairs() => OfLook(static look => look.RepairsUnexplained);
+    private IEnumerable<Measurement<long>> UnexplainedRepairs() => FromSnapshot(static snapshot => snapshot.RepairsUnexplained);
 
-    private IEnumerable<Measurement<long>> OfLook(Func<StateSnapshot, long> read) => _look.Read() is { } look ? [new(read(look))] : [];
+    private IEnumerable<Measurement<long>> FromSnapshot(Func<StateSnapshot, long> read) => _snapshot.Read() is { } snapshot ? [new(read(snapshot))] : [];
 
-    private IEnumerable<Measurement<long>> OfParts(Func<NodeParts, long> read) => _parts() is { } parts ? [new(read(parts))] : [];
+    private IEnumerable<Measurement<long>> FromNode(Func<NodeParts, long> read) => _parts() is { } parts ? [new(read(parts))] : [];
 
-    private void OfState(Meter meter, string name, Func<StateSnapshot, long> read, string description) =>
-        meter.CreateObservableGauge(name, () => OfLook(read), description: description);
+    private void AddStateGauge(Meter meter, string name, Func<StateSnapshot, long> read, string description) =>
+        meter.CreateObservableGauge(name, () => FromSnapshot(read), description: description);
 }

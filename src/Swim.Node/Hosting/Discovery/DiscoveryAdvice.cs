@@ -13,16 +13,16 @@ internal static class DiscoveryAdvice
 
     public const string NotRead = "it is still reading the table of members.";
 
-    public static string Unusable(IMemberStore store, Exception fault)
+    public static string StoreUnusable(IMemberStore store, Exception exception)
     {
-        var reason = fault is OperationCanceledException ? "no answer in time" : fault.GetBaseException().Message.Split('\n')[0].Trim();
+        var reason = exception is OperationCanceledException ? "no answer in time" : exception.GetBaseException().Message.Split('\n')[0].Trim();
         return $"the table of members cannot be used ({reason}). {store.Advice}";
     }
 
-    public static string WhyNotJoined(ListView view)
+    public static string NotJoinedReason(DiscoveryView view)
     {
         if (view.All.Count == 0) return NotRead;
-        if (view.IsDeserted)
+        if (view.IsAbandoned)
         {
             return $"its members ({Names(view.All)}) are down, and their disks may hold jobs. Start one of them with its data directory. "
                 + "If those are gone for good, set --bootstrap for one start to begin a new cluster.";
@@ -35,9 +35,9 @@ internal static class DiscoveryAdvice
     }
 
     /// <summary>Returns a warning about a second cluster in the same table, or null if there is none.</summary>
-    public static string? SecondCluster(IMemberStore store, List<ListedMember> strangers) => strangers.Count == 0 ? null
-        : $"A second cluster ({Names(strangers)}) uses the name '{store.Name}' in this database. Each has its own jobs, and schedules "
-            + $"fire in both. To merge them for good, start this instance once with --seeds {strangers[0].Address} and the same keys. "
+    public static string? SecondCluster(IMemberStore store, List<ListedMember> otherClusterMembers) => otherClusterMembers.Count == 0 ? null
+        : $"A second cluster ({Names(otherClusterMembers)}) uses the name '{store.Name}' in this database. Each has its own jobs, and schedules "
+            + $"fire in both. To merge them for good, start this instance once with --seeds {otherClusterMembers[0].Address} and the same keys. "
             + "To keep them apart, give one another name in DiscoverThrough.";
 
     private static string Names(IEnumerable<ListedMember> entries) =>

@@ -11,11 +11,11 @@ internal sealed class RemovalGuard(TimeSpan silence, TimeProvider clock)
     private readonly Lock _lock = new();
     private readonly AcknowledgmentVeto _veto = new(silence);
     private readonly long _startedAt = clock.GetTimestamp();
-    private TaskCompletionSource _asked = NewSignal();
-    private TaskCompletionSource? _mark;
+    private TaskCompletionSource _flagRequested = NewSignal();
+    private TaskCompletionSource? _flagWritten;
 
     /// <summary>A task that completes when a new flag is requested, so that the discovery loop renews the entry immediately.</summary>
-    public Task Asked => Volatile.Read(ref _asked).Task;
+    public Task FlagRequested => Volatile.Read(ref _flagRequested).Task;
 
     private TimeSpan Elapsed => clock.GetElapsedTime(_startedAt);
 
@@ -25,18 +25,18 @@ internal sealed class RemovalGuard(TimeSpan silence, TimeProvider clock)
     public void OnRestarted()
     {
         lock (_lock) _veto.MayBeRemoved = true;
-        _ = MarkAsync();
+        _ = RequestFlagAsync();
     }
 
     /// <summary>Requests the flag. The task completes once the table has it.</summary>
-    public Task MarkAsync()
+    public Task RequestFlagAsync()
     {
         lock (_lock)
         {
             _veto.RequestFlag(Elapsed);
-            if (_mark is null) _asked.TrySetResult();
-            _mark ??= NewSignal();
-            return _mark.Task;
+            if (_flagWritten is null) _flagRequested.TrySetResult();
+            _flagWritten ??= NewSignal();
+            return _flagWritten.Task;
         }
     }
 
@@ -47,9 +47,9 @@ internal sealed class RemovalGuard(TimeSpan silence, TimeProvider clock)
     {
         lock (_lock)
         {
-            _asked = NewSignal();
-            if (!_veto.BeginRenewal(Elapsed, hasCopies)) _mark = null;
-            return _mark;
+            _flagRequested = NewSignal();
+            if (!_veto.BeginRenewal(Elapsed, hasCopies)) _flagWritten = null;
+            return _flagWritten;
         }
     }
 
@@ -57,11 +57,11 @@ internal sealed class RemovalGuard(TimeSpan silence, TimeProvider clock)
     /// Records that the entry was written, and releases the waiting callers if the flag can be trusted. A member that has been silent may
     /// already have been removed, and only the other members can tell it that.
     /// </summary>
-    public void OnRenewed(TaskCompletionSource? mark, bool reachesMost)
+    public void OnRenewed(TaskCompletionSource? flagWritten, bool reachesMajority)
     {
         lock (_lock)
         {
-            if (_veto.OnRenewed(Elapsed, reachesMost)) mark?.TrySetResult();
+            if (_veto.OnRenewed(Elapsed, reachesMajority)) flagWritten?.TrySetResult();
         }
     }
 

@@ -18,26 +18,26 @@ internal sealed class Watchdog : IDisposable
 
     private readonly StateLoop _state;
     private readonly MembershipLoop _membership;
-    private readonly Incidents _incidents;
+    private readonly IncidentStore _incidents;
     private readonly LimitLog _log;
     private readonly StallTimes _times;
     private readonly Action<Exception> _onFatal;
-    private readonly StallWatch _ofState = new();
-    private readonly StallWatch _ofMembership = new();
-    private readonly StallWatch _ofDisk = new();
-    private readonly ThreadPoolWatch _ofThreadPool = new();
+    private readonly StallDetector _stateStall = new();
+    private readonly StallDetector _membershipStall = new();
+    private readonly StallDetector _diskStall = new();
+    private readonly ThreadPoolMonitor _threadPoolStall = new();
     private readonly ManualResetEventSlim _stop = new();
     private readonly Thread _thread;
     private volatile string? _stall;
-    private volatile bool _hasOffender;
+    private volatile bool _isQuarantinePending;
 
     public Watchdog(
-        StateLoop state, MembershipLoop membership, Incidents incidents, LimitLog log, StallTimes times, Action<Exception> onFatal)
+        StateLoop state, MembershipLoop membership, IncidentStore incidents, LimitLog log, StallTimes times, Action<Exception> onFatal)
     {
         (_state, _membership, _incidents, _log, _times, _onFatal) = (state, membership, incidents, log, times, onFatal);
         _thread = new Thread(Run) { IsBackground = true, Name = "swim-watchdog" };
-        state.Loop.OnThrowing = () => Blame(state.InHand.Subject);
-        state.OffenderDeleted += incidents.Forget;
+        state.Loop.OnThrowing = () => Blame(state.CurrentWork.Subject);
+        state.QuarantinedWorkflowDeleted += incidents.Remove;
     }
 
     public required PendingIo Disk { get; init; }
@@ -45,10 +45,10 @@ internal sealed class Watchdog : IDisposable
     /// <summary>Describes the current stall, or is null if there is none.</summary>
     public string? Stall => _stall;
 
-    private TimeSpan LoopTime => Math.Max(_ofState.Looks, _ofMembership.Looks) * _times.Period;
+    private TimeSpan LoopStallTime => Math.Max(_stateStall.StalledSamples, _membershipStall.StalledSamples) * _times.Period;
 
     // Half of the timeout is enough, because a loop that is waiting for the disk may have started its input a little earlier.
-    private bool IsDiskToBlame => 2 * _ofDisk.Looks * _times.Period >= _times.Notice;
+    private bool IsDiskToBlame => 2 * _diskStall.StalledSamples * _times.Period >= _times.LoopTimeout;
 
     public void Start() => _thread.Start();
 
@@ -69,7 +69,7 @@ internal sealed class Watchdog : IDisposable
     {
         try
         {
-            while (!_stop.Wait(_times.Period)) Look();
+            while (!_stop.Wait(_times.Period)) Check();
         }
 #pragma warning disable CA1031 // A node that nobody watches must not go on as if somebody did.
         catch (Exception failure)
@@ -79,45 +79,45 @@ internal sealed class Watchdog : IDisposable
         }
     }
 
-    private void Look()
+    private void Check()
     {
         var oldestIo = Disk.Oldest;
-        _ofState.Look(_state.Loop.Steps, _state.InHand.Subject, _state.InHand.Passed);
-        _ofMembership.Look(_membership.Loop.Steps);
+        _stateStall.Sample(_state.Loop.Steps, _state.CurrentWork.Subject, _state.CurrentWork.Passed);
+        _membershipStall.Sample(_membership.Loop.Steps);
 
         // The disk is sampled like a loop. An odd step count means that it is busy, and progress means that the oldest operation has
         // changed.
-        _ofDisk.Look(steps: oldestIo == 0 ? 0 : 1, passed: oldestIo);
-        _ofThreadPool.Look(ThreadPool.PendingWorkItemCount, ThreadPool.CompletedWorkItemCount, Environment.CpuUsage.TotalTime);
+        _diskStall.Sample(steps: oldestIo == 0 ? 0 : 1, progress: oldestIo);
+        _threadPoolStall.Sample(ThreadPool.PendingWorkItemCount, ThreadPool.CompletedWorkItemCount, Environment.CpuUsage.TotalTime);
 
-        var isStalled = LoopTime >= _times.Notice || _ofDisk.Looks * _times.Period >= _times.DiskNotice
-            || _ofThreadPool.Looks * _times.Period >= _times.ThreadPoolNotice;
-        if (isStalled && _stall is null) Begin();
-        else if (!isStalled && _stall is not null) End();
+        var isStalled = LoopStallTime >= _times.LoopTimeout || _diskStall.StalledSamples * _times.Period >= _times.DiskTimeout
+            || _threadPoolStall.StalledSamples * _times.Period >= _times.ThreadPoolTimeout;
+        if (isStalled && _stall is null) OnStallStarted();
+        else if (!isStalled && _stall is not null) OnStallEnded();
         // A stall that the disk causes isn't fatal, because a restarted node would wait for the same disk.
-        else if (LoopTime >= _times.End && !_state.WaitsForDisk && !IsDiskToBlame)
+        else if (LoopStallTime >= _times.FatalTimeout && !_state.WaitsForDisk && !IsDiskToBlame)
             throw new NodeStalledException($"{_stall} Start the node again.");
     }
 
-    private void Begin()
+    private void OnStallStarted()
     {
-        var isLoopStalled = LoopTime >= _times.Notice;
+        var isLoopStalled = LoopStallTime >= _times.LoopTimeout;
         _stall = isLoopStalled ? ReportLoop() : ReportResource();
 
         // If only the disk or the thread pool has stalled and no peer can take over, the node keeps doing whatever it still can.
         if (!isLoopStalled && _membership.Members.Members.Values.Count(static member => member.IsLive) <= 1) return;
         _state.Loop.IsSuspended = true;
         _membership.Loop.IsSuspended = true;
-        _state.Refusal = new Refused(RefusalReason.Unavailable, "STALLED", $"This node does not work. {_stall} Use another node.");
+        _state.Rejection = new Refused(RefusalReason.Unavailable, "STALLED", $"This node does not work. {_stall} Use another node.");
     }
 
     private string ReportLoop()
     {
-        var isState = _ofState.Looks >= _ofMembership.Looks;
+        var isState = _stateStall.StalledSamples >= _membershipStall.StalledSamples;
         var waitsForDisk = IsDiskToBlame || (isState && _state.WaitsForDisk);
-        var culprit = isState && !waitsForDisk ? _ofState.Culprit : null;
+        var culprit = isState && !waitsForDisk ? _stateStall.Culprit : null;
         var where = waitsForDisk ? "waiting for the disk" : $"at {culprit?.ToString() ?? "no workflow or schedule"}";
-        var (loop, seconds) = (isState ? "state" : "membership", (long)LoopTime.TotalSeconds);
+        var (loop, seconds) = (isState ? "state" : "membership", (long)LoopStallTime.TotalSeconds);
         Report(() =>
         {
             _log.Stalled(loop, seconds, where);
@@ -128,7 +128,7 @@ internal sealed class Watchdog : IDisposable
 
     private string ReportResource()
     {
-        var stall = _ofDisk.Looks * _times.Period >= _times.DiskNotice
+        var stall = _diskStall.StalledSamples * _times.Period >= _times.DiskTimeout
             ? "The node's disk isn't responding. Check its volume."
             : "The thread pool is blocked. Look for synchronous waits in the application.";
         Report(() => _log.ResourceStalled(stall));
@@ -136,11 +136,11 @@ internal sealed class Watchdog : IDisposable
     }
 
     // Resumes the node. A workflow can be quarantined only by a restart, because state that was derived from it exists throughout the core.
-    private void End()
+    private void OnStallEnded()
     {
-        if (_hasOffender) throw new NodeStalledException($"{_stall} That was the second time: start the node again to set it aside.");
+        if (_isQuarantinePending) throw new NodeStalledException($"{_stall} That was the second time: start the node again to set it aside.");
         Report(() => _log.Moves());
-        _state.Refusal = null;
+        _state.Rejection = null;
         _membership.Loop.IsSuspended = false;
         _state.Loop.IsSuspended = false;
         _stall = null;
@@ -149,8 +149,8 @@ internal sealed class Watchdog : IDisposable
     private void Blame(Subject subject)
     {
         if (subject == default) return;
-        var isSecond = _incidents.Note(subject.Id, HostClock.Now.WallMs);
-        if (isSecond) _hasOffender = true;
+        var isSecond = _incidents.Record(subject.Id, HostClock.Now.WallMs);
+        if (isSecond) _isQuarantinePending = true;
         _log.Blamed(subject.ToString(), isSecond ? "It is set aside from the next start on" : "If it does so again, it is set aside");
     }
 }

@@ -26,16 +26,16 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
     /// </summary>
     public IPAddress? RemoteAddress { get; } = http.Connection.RemoteIpAddress;
 
-    public string Address { get; } = TextOf(http.Connection.RemoteIpAddress);
+    public string Address { get; } = FormatAddress(http.Connection.RemoteIpAddress);
 
     /// <summary>The caller's token, if its signature is valid. It may have expired or been revoked.</summary>
     public ClusterToken? Token { get; set; }
 
     /// <summary>The caller's node certificate, if it presented one and no token.</summary>
-    public NodeProof? Peer { get; set; }
+    public NodeCertificateCheck? Peer { get; set; }
 
     /// <summary>The reason why the caller isn't authenticated, or null if it is.</summary>
-    public Denial? Doubt { get; set; }
+    public Denial? AuthenticationFailure { get; set; }
 
     public string Name { get; set; } = "";
 
@@ -55,7 +55,7 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
     /// <summary>Returns the security context of a call. It is null on a node without TLS, where every caller has full access.</summary>
     public static ApiCall? Of(ServerCallContext context) => HttpCall.FeatureOf<ApiCall>(context);
 
-    public static string TextOf(IPAddress? address) => $"{(address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)}";
+    public static string FormatAddress(IPAddress? address) => $"{(address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)}";
 
     /// <summary>Records the workflow for the audit trail, and returns the caller's identity to store with that workflow.</summary>
     public Principal ActOn(WorkflowId workflow) => ActOn(workflow.ToString());
@@ -70,20 +70,20 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
     public void RequireNamespace(string name)
     {
         Namespace = name;
-        if (!Grants.Covers(name)) throw Deny(Lacks($"the namespace '{name}'"));
+        if (!Grants.Covers(name)) throw Deny(MissingPermission($"the namespace '{name}'"));
     }
 
     public void RequireTools(IEnumerable<string> tools)
     {
         if (Reserved is { } pools && tools.FirstOrDefault(pools.HasTool) is { } reserved)
             throw Deny(Denial.Forbidden($"Only the application's own code can submit work for {reserved}, which {pools.Owner} added."));
-        if (tools.FirstOrDefault(tool => !Grants.MayUse(tool)) is { } missing) throw Deny(Lacks($"the grant {missing}"));
+        if (tools.FirstOrDefault(tool => !Grants.MayUse(tool)) is { } missing) throw Deny(MissingPermission($"the grant {missing}"));
     }
 
     public void RequirePools(IReadOnlyList<string> pools)
     {
         Subject = string.Join(',', pools);
-        if (pools.FirstOrDefault(pool => !Grants.MayServe(pool)) is { } missing) throw Deny(Lacks($"the grant serve={missing}"));
+        if (pools.FirstOrDefault(pool => !Grants.MayServe(pool)) is { } missing) throw Deny(MissingPermission($"the grant serve={missing}"));
     }
 
     /// <summary>
@@ -92,10 +92,10 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
     /// </summary>
     public void RequireUserUnless(bool isLocal)
     {
-        if (!isLocal && Grants.Role < rule.Role) throw Deny(Denial.NoToken);
+        if (!isLocal && Grants.Role < rule.Role) throw Deny(Denial.TokenRequired);
     }
 
-    public Denial Lacks(string what) => Denial.Forbidden($"This needs {what}, but the token of {Name} allows only '{Grants}'.");
+    public Denial MissingPermission(string permission) => Denial.Forbidden($"This needs {permission}, but the token of {Name} allows only '{Grants}'.");
 
     /// <summary>Records a denial, and returns the exception to throw.</summary>
     public RpcException Deny(Denial denial) => (Denied = denial).ToException();

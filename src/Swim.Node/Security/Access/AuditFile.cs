@@ -32,7 +32,7 @@ internal sealed class AuditFile(string path, SecurityLog log, long bytesMax = 64
 
     private void Append(string line)
     {
-        if (new FileInfo(path) is { Exists: true } present && present.Length >= bytesMax) Rotate();
+        if (new FileInfo(path) is { Exists: true } existing && existing.Length >= bytesMax) Rotate();
         using var file = PrivateFile.Open(path, FileMode.Append);
         // After a failed write, as on a full disk, the file may end with a partial line.
         var bytes = Encoding.UTF8.GetBytes(_mayBeTorn ? $"\n{line}\n" : $"{line}\n");

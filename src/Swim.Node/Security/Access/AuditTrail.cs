@@ -13,9 +13,9 @@ namespace Swim.Node.Security.Access;
 /// </summary>
 internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock)
 {
-    private const int RefusalsMax = 10, AddressesMax = 100, SubjectLengthMax = 255;
+    private const int RejectionsPerSecondMax = 10, AddressesMax = 100, SubjectLengthMax = 255;
     private static readonly JsonSerializerOptions Json = new() { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
-    private readonly Dictionary<string, int> _refusals = [];
+    private readonly Dictionary<string, int> _rejectionsByAddress = [];
 
     /// <summary>
     /// Records a call before it changes anything. Returns false if the line can't be written, in which case the call must be rejected.
@@ -26,34 +26,34 @@ internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock
     public void End(ApiCall call, bool hasBegun)
     {
         if (hasBegun) Write(call, call.Denied?.Code ?? ResultOf(call.Http));
-        else if (call.Denied is { } denial) Refuse(call, denial);
-        else if (call.Http.Features.Get<HttpRefusal>() is { Status: StatusCodes.Status403Forbidden } refusal)
-            Refuse(call, Denial.Forbidden(refusal.Message));
+        else if (call.Denied is { } denial) RecordRejection(call, denial);
+        else if (call.Http.Features.Get<HttpRefusal>() is { Status: StatusCodes.Status403Forbidden } rejection)
+            RecordRejection(call, Denial.Forbidden(rejection.Message));
     }
 
     /// <summary>Records a rejected call. If its address has had too many rejections in this second, the call is only counted.</summary>
-    public void Refuse(ApiCall call, Denial denial)
+    public void RecordRejection(ApiCall call, Denial denial)
     {
-        if (HasRoom(call.Address)) Write(call, denial.Code);
+        if (TryCountRejection(call.Address)) Write(call, denial.Code);
     }
 
     /// <summary>Writes the number of rejections that got no line of their own, and resets the counts. Call this every second.</summary>
     public void Flush()
     {
-        lock (_refusals)
+        lock (_rejectionsByAddress)
         {
-            foreach (var (address, count) in _refusals.Where(static one => one.Value > RefusalsMax))
-                Append(new { time = clock.GetUtcNow(), node = $"{self}", address, result = "MORE_REFUSED", count = count - RefusalsMax });
-            _refusals.Clear();
+            foreach (var (address, count) in _rejectionsByAddress.Where(static entry => entry.Value > RejectionsPerSecondMax))
+                Append(new { time = clock.GetUtcNow(), node = $"{self}", address, result = "MORE_REFUSED", count = count - RejectionsPerSecondMax });
+            _rejectionsByAddress.Clear();
         }
     }
 
-    private bool HasRoom(string address)
+    private bool TryCountRejection(string address)
     {
-        lock (_refusals)
+        lock (_rejectionsByAddress)
         {
-            if (_refusals.Count >= AddressesMax && !_refusals.ContainsKey(address)) address = "others";
-            return (_refusals[address] = _refusals.GetValueOrDefault(address) + 1) <= RefusalsMax;
+            if (_rejectionsByAddress.Count >= AddressesMax && !_rejectionsByAddress.ContainsKey(address)) address = "others";
+            return (_rejectionsByAddress[address] = _rejectionsByAddress.GetValueOrDefault(address) + 1) <= RejectionsPerSecondMax;
         }
     }
 

@@ -15,21 +15,21 @@ internal sealed record Denial(StatusCode Status, string Code, string Message)
 {
     public const string ForbiddenCode = "PERMISSION_DENIED";
 
-    public static readonly Denial InTheClear = new(StatusCode.Unauthenticated, "TLS_REQUIRED",
+    public static readonly Denial TlsRequired = new(StatusCode.Unauthenticated, "TLS_REQUIRED",
         "This node takes only TLS. Get a token ('swim token user' on a node), then use 'swim login', SWIM_TOKEN, or https "
         + "with the root of 'swim ca'. On the node's machine, set SWIM_DATA to its data directory. A node needs --tls or --join.");
 
-    public static readonly Denial NoToken = new(StatusCode.Unauthenticated, "TOKEN_REQUIRED",
+    public static readonly Denial TokenRequired = new(StatusCode.Unauthenticated, "TOKEN_REQUIRED",
         "This needs a token in the header 'authorization: Bearer TOKEN'. 'swim token user' on a node makes one.");
 
     public static readonly Denial Removed = new(StatusCode.PermissionDenied, "NODE_REMOVED", "The caller was removed from the cluster.");
 
-    public static readonly Denial NoAudit = new(StatusCode.Unavailable, "AUDIT_FAILED",
+    public static readonly Denial AuditFailed = new(StatusCode.Unavailable, "AUDIT_FAILED",
         "This node cannot write its audit trail, so it accepts no changes. Its log says why. Use another node.");
 
     public TimeSpan RetryAfter { get; init; }
 
-    public static Denial Unproven(string code, string message) => new(StatusCode.Unauthenticated, code, message);
+    public static Denial Unauthenticated(string code, string message) => new(StatusCode.Unauthenticated, code, message);
 
     public static Denial Forbidden(string message) => new(StatusCode.PermissionDenied, ForbiddenCode, message);
 
@@ -52,12 +52,12 @@ internal sealed record Denial(StatusCode Status, string Code, string Message)
     }
 
     // Percent-encodes only the bytes that gRPC requires, because some clients don't decode other escapes.
-    private static string Escaped(byte unit) => unit is < 0x20 or > 0x7E or (byte)'%' ? $"%{unit:X2}" : $"{(char)unit}";
+    private static string Escaped(byte value) => value is < 0x20 or > 0x7E or (byte)'%' ? $"%{value:X2}" : $"{(char)value}";
 
     // A plaintext request gets 403 instead of 401. Status 401 asks for a token, which must never be sent in plaintext.
     private Task WriteHttpAsync(HttpContext context)
     {
-        var problem = this == InTheClear ? Problem.Of(StatusCodes.Status403Forbidden, Code, Message) : Problem.Of(ToException());
+        var problem = this == TlsRequired ? Problem.Of(StatusCodes.Status403Forbidden, Code, Message) : Problem.Of(ToException());
         if (problem.Status == StatusCodes.Status401Unauthorized) context.Response.Headers.WWWAuthenticate = "Bearer";
         (context.Response.Headers.XContentTypeOptions, context.Response.Headers.CacheControl) = ("nosniff", "no-store");
         return problem.WriteAsync(context);

@@ -25,13 +25,13 @@ internal sealed record Dialog(PageAction Action, IReadOnlyList<DialogLine> Lines
     /// Null while the dialog asks for confirmation. Afterward, the number of targets that succeeded, and <c>Lines</c> then has only the
     /// other targets.
     /// </summary>
-    public int? Done { get; init; }
+    public int? SucceededCount { get; init; }
 
     /// <summary>The number of lines for runs that a bulk action skipped, because they are outdated or no longer waiting.</summary>
-    public int Skipped { get; init; }
+    public int SkippedCount { get; init; }
 
     /// <summary>True if cancelling would start compensations.</summary>
-    public bool HasUndos { get; init; }
+    public bool HasCompensations { get; init; }
 
     /// <summary>The run's input, which is shown to the person who approves or rejects it. It is empty in all other dialogs.</summary>
     public string InputJson { get; init; } = "";
@@ -42,7 +42,7 @@ internal sealed record Dialog(PageAction Action, IReadOnlyList<DialogLine> Lines
     /// <summary>The HTTP status code of the page, or null to use the screen's status code.</summary>
     public int? Status { get; init; }
 
-    public string Counted(int count) => Texts.Count(count, Action switch
+    public string FormatCount(int count) => DisplayText.Count(count, Action switch
     {
         { IsForSchedule: true } => "schedule",
         { IsForPool: true } => Lines.Any(static line => line.Target.Id.Contains(':', StringComparison.Ordinal)) ? "handler" : "pool",
@@ -52,7 +52,7 @@ internal sealed record Dialog(PageAction Action, IReadOnlyList<DialogLine> Lines
 }
 
 /// <summary>One row of a dialog: a target with its name and state. <c>Detail</c> says what the action affects or why it failed.</summary>
-internal sealed record DialogLine(Target Target, string Name, Look? Look, string Detail)
+internal sealed record DialogLine(ActionTarget Target, string Name, Look? Look, string Detail)
 {
     /// <summary>A one-line summary of the run's input.</summary>
     public string Arguments { get; init; } = "";

@@ -15,30 +15,30 @@ namespace Swim.Node.Web.Actions;
 /// <param name="Method">The name of the API method. The role that it requires determines who sees the button.</param>
 /// <param name="Effect">The dialog's description of what will happen.</param>
 /// <param name="CallAsync">Performs the action on one target.</param>
-internal sealed record PageAction(string Name, string Label, string Method, string Effect, Func<Visit, Target, PostedForm, Task> CallAsync)
+internal sealed record PageAction(string Name, string Label, string Method, string Effect, Func<Visit, ActionTarget, PostedForm, Task> CallAsync)
 {
     public static readonly PageAction Retry = new(
         "retry", "Retry", nameof(WorkflowsService.RetryWorkflow),
         "Unsuccessful tasks run again with the same idempotency keys. If a compensation failed, only compensations are retried.",
-        static (visit, target, form) => visit.Visitor.Workflows.RetryWorkflowAsync(RetryOf(visit, target, form)).ResponseAsync)
+        static (visit, target, form) => visit.Visitor.Workflows.RetryWorkflowAsync(CreateRetryRequest(visit, target, form)).ResponseAsync)
     { AppliesTo = static run => run.State > WorkflowState.Succeeded && !IsRolledBack(run), IsForTask = true, TakesReason = true };
 
     public static readonly PageAction RunNow = new(
         "run-now", "Run now", nameof(WorkflowsService.RescheduleWorkflow),
         "Skips the remaining delay or retry delay. The run keeps its ID and failure count.", RunNowAsync)
-    { AppliesTo = AwaitsTime, TakesReason = true };
+    { AppliesTo = IsDelayed, TakesReason = true };
 
     public static readonly PageAction Approve = new(
         "approve", "Approve", nameof(WorkflowsService.SignalWorkflow),
         "Every task that waits for this event succeeds, anywhere in the run and its children.",
-        static (visit, target, form) => SignalAsync(visit, target, form, AnswerOf(visit, form, isApproved: true)))
+        static (visit, target, form) => SignalAsync(visit, target, form, ApprovalPayload(visit, form, isApproved: true)))
     { AppliesTo = AwaitsApproval, IsForEvent = true, TakesReason = true };
 
     public static readonly PageAction Reject = new(
         "reject", "Reject", nameof(WorkflowsService.SignalWorkflow),
         "Every task that waits for this event fails with REJECTED, anywhere in the run and its children.",
-        static (visit, target, form) => SignalAsync(visit, target, form, AnswerOf(visit, form, isApproved: false)))
-    { AppliesTo = AwaitsApproval, IsForEvent = true, TakesReason = true, IsDrastic = true };
+        static (visit, target, form) => SignalAsync(visit, target, form, ApprovalPayload(visit, form, isApproved: false)))
+    { AppliesTo = AwaitsApproval, IsForEvent = true, TakesReason = true, IsDestructive = true };
 
     public static readonly PageAction Signal = new(
         "signal", "Signal", nameof(WorkflowsService.SignalWorkflow), "The event is kept until a task waits for it.",
@@ -49,58 +49,58 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
     public static readonly PageAction Discard = new(
         "discard", "Discard", nameof(WorkflowsService.DiscardSignal),
         "The workflow method will never receive this signal. If the signal blocks the run, the run continues.", DiscardAsync)
-    { IsDrastic = true };
+    { IsDestructive = true };
 
     public static readonly PageAction Pause = new(
         "pause", "Pause", nameof(WorkflowsService.PauseWorkflow), "No new tasks start. Running tasks, waits and timeouts continue.",
-        static (visit, target, form) => visit.Visitor.Workflows.PauseWorkflowAsync(PauseOf(visit, target, form)).ResponseAsync)
+        static (visit, target, form) => visit.Visitor.Workflows.PauseWorkflowAsync(CreatePauseRequest(visit, target, form)).ResponseAsync)
     { AppliesTo = static run => run is { State: WorkflowState.Running, Paused: false, ParentId: "" }, TakesReason = true };
 
     public static readonly PageAction Resume = new(
         "resume", "Resume", nameof(WorkflowsService.ResumeWorkflow), "Tasks can start again.",
-        static (visit, target, form) => visit.Visitor.Workflows.ResumeWorkflowAsync(PauseOf(visit, target, form)).ResponseAsync)
+        static (visit, target, form) => visit.Visitor.Workflows.ResumeWorkflowAsync(CreatePauseRequest(visit, target, form)).ResponseAsync)
     { AppliesTo = static run => run.Paused, TakesReason = true };
 
     public static readonly PageAction Cancel = new(
         "cancel", "Cancel", nameof(WorkflowsService.CancelWorkflow),
         "Running tasks are stopped, and no others start. Compensations and cleanup tasks run.",
         static (visit, target, form) => CancelAsync(visit, target, form, isForced: false))
-    { AppliesTo = static run => run is { State: WorkflowState.Running, ParentId: "" }, IsDrastic = true };
+    { AppliesTo = static run => run is { State: WorkflowState.Running, ParentId: "" }, IsDestructive = true };
 
     public static readonly PageAction ForceCancel = new(
         "force-cancel", "Force cancel", nameof(WorkflowsService.CancelWorkflow),
         "The method and its children stop without running any more code, including finally blocks. Compensations still run.",
         static (visit, target, form) => CancelAsync(visit, target, form, isForced: true))
-    { AppliesTo = static run => run.Details?.Block is not null, IsDrastic = true };
+    { AppliesTo = static run => run.Details?.Block is not null, IsDestructive = true };
 
     public static readonly PageAction RollBack = new(
         "rollback", "Roll back", nameof(WorkflowsService.RollbackWorkflow),
         "Running tasks are stopped, and compensations run in reverse order. Even a successful run becomes cancelled, and it "
         + "cannot be retried.",
-        static (visit, target, form) => visit.Visitor.Workflows.RollbackWorkflowAsync(RollbackOf(visit, target, form)).ResponseAsync)
-    { AppliesTo = HasEffectsLeft, TakesReason = true, IsDrastic = true };
+        static (visit, target, form) => visit.Visitor.Workflows.RollbackWorkflowAsync(CreateRollbackRequest(visit, target, form)).ResponseAsync)
+    { AppliesTo = HasUncompensatedEffects, TakesReason = true, IsDestructive = true };
 
     public static readonly PageAction Waive = new(
         "waive", "Waive", nameof(WorkflowsService.WaiveEffects),
         "Confirms that you reversed this effect manually. It counts as compensated, and compensations that were waiting for it start.",
-        static (visit, target, form) => visit.Visitor.Workflows.WaiveEffectsAsync(RollbackOf(visit, target, form)).ResponseAsync)
-    { IsForTask = true, TakesReason = true, IsDrastic = true };
+        static (visit, target, form) => visit.Visitor.Workflows.WaiveEffectsAsync(CreateRollbackRequest(visit, target, form)).ResponseAsync)
+    { IsForTask = true, TakesReason = true, IsDestructive = true };
 
     public static readonly PageAction Delete = new(
         "delete", "Delete", nameof(WorkflowsService.DeleteWorkflow),
         "Also deletes child runs, outputs, logs and history. This cannot be undone.",
         static (visit, target, _) =>
             visit.Visitor.Workflows.DeleteWorkflowAsync(new() { Namespace = visit.Namespace, WorkflowId = target.Id }).ResponseAsync)
-    { AppliesTo = static run => run is { State: >= WorkflowState.Succeeded, ParentId: "" }, IsDrastic = true };
+    { AppliesTo = static run => run is { State: >= WorkflowState.Succeeded, ParentId: "" }, IsDestructive = true };
 
     public static readonly PageAction PauseSchedule = new(
         "pause-schedule", "Pause", nameof(SchedulesService.PauseSchedule), "Occurrences are skipped until you resume the schedule.",
-        static (visit, target, _) => visit.Visitor.Schedules.PauseScheduleAsync(ScheduleOf(visit, target)).ResponseAsync)
+        static (visit, target, _) => visit.Visitor.Schedules.PauseScheduleAsync(ToScheduleRequest(visit, target)).ResponseAsync)
     { IsForSchedule = true };
 
     public static readonly PageAction ResumeSchedule = new(
         "resume-schedule", "Resume", nameof(SchedulesService.ResumeSchedule), "The schedule continues at its next occurrence.",
-        static (visit, target, _) => visit.Visitor.Schedules.ResumeScheduleAsync(ScheduleOf(visit, target)).ResponseAsync)
+        static (visit, target, _) => visit.Visitor.Schedules.ResumeScheduleAsync(ToScheduleRequest(visit, target)).ResponseAsync)
     { IsForSchedule = true };
 
     public static readonly PageAction Trigger = new(
@@ -134,7 +134,7 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
         "The other members take over its data. Work that is stored only on its disk is lost. This cannot be undone.",
         static (visit, target, form) =>
             visit.Visitor.Cluster.RemoveMemberAsync(new() { Member = target.Id, Force = form["force"].Length > 0 }).ResponseAsync)
-    { IsDrastic = true };
+    { IsDestructive = true };
 
     /// <summary>The actions that apply to a whole run, in the order of their buttons.</summary>
     public static IReadOnlyList<PageAction> ForRuns { get; } =
@@ -161,14 +161,14 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
     public bool TakesRate { get; private init; }
 
     /// <summary>True if the action stops or destroys something.</summary>
-    public bool IsDrastic { get; private init; }
+    public bool IsDestructive { get; private init; }
 
     public static PageAction? Find(string name) =>
         ForRuns.Concat([Waive, Discard, PauseSchedule, ResumeSchedule, Trigger, PausePool, ResumePool, ChangeRate, RemoveMember])
             .FirstOrDefault(action => action.Name == name);
 
     /// <summary>Creates a retry request. Without a form, the request is a dry run for the confirmation dialog.</summary>
-    public static RetryWorkflowRequest RetryOf(Visit visit, Target target, PostedForm? form) => new()
+    public static RetryWorkflowRequest CreateRetryRequest(Visit visit, ActionTarget target, PostedForm? form) => new()
     {
         Namespace = visit.Namespace,
         WorkflowId = target.Id,
@@ -185,17 +185,17 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
 
     private static bool AwaitsApproval(WorkflowSummary run) => run.Details?.Concerns.Contains(RunConcern.Approval) == true;
 
-    private static bool AwaitsTime(WorkflowSummary run) =>
+    private static bool IsDelayed(WorkflowSummary run) =>
         run is { State: WorkflowState.Running, Paused: false, Activity: WorkflowActivity.Scheduled or WorkflowActivity.Retrying };
 
-    private static bool HasEffectsLeft(WorkflowSummary run) =>
+    private static bool HasUncompensatedEffects(WorkflowSummary run) =>
         run.Details?.HasUndos == true
         && (run.Rollback is null || run.State is WorkflowState.Running or WorkflowState.Partial or WorkflowState.Succeeded);
 
-    private static PauseWorkflowRequest PauseOf(Visit visit, Target target, PostedForm form) =>
+    private static PauseWorkflowRequest CreatePauseRequest(Visit visit, ActionTarget target, PostedForm form) =>
         new() { Namespace = visit.Namespace, WorkflowId = target.Id, Reason = form["reason"], RequestId = form.RequestId };
 
-    private static RollbackWorkflowRequest RollbackOf(Visit visit, Target target, PostedForm form) => new()
+    private static RollbackWorkflowRequest CreateRollbackRequest(Visit visit, ActionTarget target, PostedForm form) => new()
     {
         Namespace = visit.Namespace,
         WorkflowId = target.Id,
@@ -204,12 +204,12 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
         RequestId = form.RequestId,
     };
 
-    private static ScheduleRequest ScheduleOf(Visit visit, Target target) => new() { Namespace = visit.Namespace, Name = target.Id };
+    private static ScheduleRequest ToScheduleRequest(Visit visit, ActionTarget target) => new() { Namespace = visit.Namespace, Name = target.Id };
 
-    private static string AnswerOf(Visit visit, PostedForm form, bool isApproved) =>
+    private static string ApprovalPayload(Visit visit, PostedForm form, bool isApproved) =>
         new JsonObject { ["approved"] = isApproved, ["by"] = visit.Visitor.Name, ["comment"] = form["reason"] }.ToJsonString();
 
-    private static Task<SignalWorkflowResponse> SignalAsync(Visit visit, Target target, PostedForm form, string payload) =>
+    private static Task<SignalWorkflowResponse> SignalAsync(Visit visit, ActionTarget target, PostedForm form, string payload) =>
         visit.Visitor.Workflows.SignalWorkflowAsync(new()
         {
             Namespace = visit.Namespace,
@@ -219,14 +219,14 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
             EventId = form.RequestId,
         }).ResponseAsync;
 
-    private static Task<DiscardSignalResponse> DiscardAsync(Visit visit, Target target, PostedForm form)
+    private static Task<DiscardSignalResponse> DiscardAsync(Visit visit, ActionTarget target, PostedForm form)
     {
         var (name, id) = SignalReference.Parse(target.Part);
         var request = new DiscardSignalRequest { Namespace = visit.Namespace, WorkflowId = target.Id, Name = name, EventId = id };
         return visit.Visitor.Workflows.DiscardSignalAsync(request).ResponseAsync;
     }
 
-    private static async Task RunNowAsync(Visit visit, Target target, PostedForm form)
+    private static async Task RunNowAsync(Visit visit, ActionTarget target, PostedForm form)
     {
         var request = new RescheduleWorkflowRequest
         {
@@ -239,7 +239,7 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
         throw ApiErrors.Of(StatusCode.FailedPrecondition, "NOT_WAITING", "It no longer waits for a delay or a retry.");
     }
 
-    private static Task CancelAsync(Visit visit, Target target, PostedForm form, bool isForced)
+    private static Task CancelAsync(Visit visit, ActionTarget target, PostedForm form, bool isForced)
     {
         var api = visit.Visitor.Workflows;
         var request = new CancelWorkflowRequest { Namespace = visit.Namespace, WorkflowId = target.Id, Force = isForced };

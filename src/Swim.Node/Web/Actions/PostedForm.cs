@@ -16,13 +16,13 @@ internal sealed class PostedForm(IFormCollection fields)
     /// <summary>An idempotency key that is generated when the form is rendered, so that posting the form twice acts only once.</summary>
     public string RequestId => this["request"];
 
-    public IReadOnlyList<Target> Targets => [.. fields["target"].Concat(PackedTargets).Distinct().Select(text => TargetOf(text ?? ""))];
+    public IReadOnlyList<ActionTarget> Targets => [.. fields["target"].Concat(PackedTargets).Distinct().Select(text => ParseTarget(text ?? ""))];
 
     private IEnumerable<string> PackedTargets =>
-        this["targets"].Split(' ', Questions.TargetsMax + 1, StringSplitOptions.RemoveEmptyEntries).Select(Uri.UnescapeDataString);
+        this["targets"].Split(' ', DialogBuilder.TargetsMax + 1, StringSplitOptions.RemoveEmptyEntries).Select(Uri.UnescapeDataString);
 
     /// <summary>Joins targets into one field, because an application's middleware rejects a form with more than 1,024 fields.</summary>
-    public static string Pack(IEnumerable<Target> targets) =>
+    public static string Pack(IEnumerable<ActionTarget> targets) =>
         string.Join(' ', targets.Select(static target => Uri.EscapeDataString(target.ToString())));
 
     public static async Task<PostedForm> ReadAsync(HttpContext http)
@@ -34,29 +34,29 @@ internal sealed class PostedForm(IFormCollection fields)
         try
         {
             // The hosting application's middleware may already have read the form.
-            var read = http.Features.Get<IFormFeature>()?.Form;
-            return new(read ?? await new FormFeature(http.Request, Limits).ReadFormAsync(http.RequestAborted).ConfigureAwait(false));
+            var alreadyRead = http.Features.Get<IFormFeature>()?.Form;
+            return new(alreadyRead ?? await new FormFeature(http.Request, Limits).ReadFormAsync(http.RequestAborted).ConfigureAwait(false));
         }
-        catch (InvalidDataException fault)
+        catch (InvalidDataException exception)
         {
-            throw new HttpRefusal(StatusCodes.Status400BadRequest, "INVALID_ARGUMENT", $"The form cannot be read: {fault.Message}");
+            throw new HttpRefusal(StatusCodes.Status400BadRequest, "INVALID_ARGUMENT", $"The form cannot be read: {exception.Message}");
         }
     }
 
     // Only a run has parts. A colon in the name of a schedule, handler or member belongs to that name.
-    private Target TargetOf(string text) =>
+    private ActionTarget ParseTarget(string text) =>
         PageAction.Find(this["action"]) is { } action && (action.IsForSchedule || action.IsForPool || action == PageAction.RemoveMember)
-            ? new Target(text)
-            : Target.Read(text);
+            ? new ActionTarget(text)
+            : ActionTarget.Read(text);
 }
 
 /// <summary>
 /// The object of a dashboard action. <c>Id</c> identifies a run, schedule, pool or member, and <c>Part</c> optionally identifies a task or
 /// event of a run.
 /// </summary>
-internal sealed record Target(string Id, string Part = "")
+internal sealed record ActionTarget(string Id, string Part = "")
 {
-    public static Target Read(string text) => text.Split(':', 2) is [var id, var part] ? new(id, part) : new(text);
+    public static ActionTarget Read(string text) => text.Split(':', 2) is [var id, var part] ? new(id, part) : new(text);
 
     public override string ToString() => Part.Length == 0 ? Id : $"{Id}:{Part}";
 }

@@ -12,9 +12,9 @@ namespace Swim.Node.Web.Graphs;
 internal sealed record GraphBox(string Title, string Detail, Look Look, string? Link)
 {
     /// <summary>True if the box represents several tasks.</summary>
-    public bool IsFolded { get; init; }
+    public bool IsCollapsed { get; init; }
 
-    public bool IsChosen { get; init; }
+    public bool IsSelected { get; init; }
 }
 
 /// <summary>
@@ -24,21 +24,21 @@ internal sealed record GraphBox(string Title, string Detail, Look Look, string? 
 internal sealed class Graph
 {
     public const int BoxWidth = 184, BoxHeight = 54;
-    private const int StepGap = 40, Gap = 16, Margin = 8, PassageHeight = 2, TipLength = 7;
+    private const int LayerGap = 40, Gap = 16, Margin = 8, WaypointHeight = 2, TipLength = 7;
 
     // A graph of this width is still readable when it is scaled down to fit the page.
     private const int FittingWidthMax = 1_560;
 
     public Graph(IReadOnlyList<TaskGroup> groups, IReadOnlyList<GraphBox> boxes)
     {
-        var lanes = new Lanes(groups);
-        var across = PlacesOf(lanes, groups.Count, BoxWidth, BoxHeight);
-        var down = PlacesOf(lanes, groups.Count, BoxHeight, BoxWidth);
-        IsDownward = SizeOf(across).Width > Math.Max(FittingWidthMax, SizeOf(down).Height);
-        var places = IsDownward ? down : across;
-        Boxes = [.. boxes.Select((box, at) => (box, IsDownward ? new Point(places[at].Y, places[at].X) : places[at].Location))];
-        Arrows = [.. lanes.Links.Order().Select(link => PathOf(places[link.From], places[link.To], link.To < groups.Count))];
-        var size = SizeOf(places);
+        var layout = new LayeredLayout(groups);
+        var horizontal = Arrange(layout, groups.Count, BoxWidth, BoxHeight);
+        var vertical = Arrange(layout, groups.Count, BoxHeight, BoxWidth);
+        IsDownward = SizeOf(horizontal).Width > Math.Max(FittingWidthMax, SizeOf(vertical).Height);
+        var bounds = IsDownward ? vertical : horizontal;
+        Boxes = [.. boxes.Select((box, index) => (box, IsDownward ? new Point(bounds[index].Y, bounds[index].X) : bounds[index].Location))];
+        Arrows = [.. layout.Links.Order().Select(link => PathOf(bounds[link.From], bounds[link.To], link.To < groups.Count))];
+        var size = SizeOf(bounds);
         Size = IsDownward ? new Size(size.Height, size.Width) : size;
     }
 
@@ -50,7 +50,7 @@ internal sealed class Graph
     /// <summary>False if the graph is so wide that it must be scrolled.</summary>
     public bool Fits => Size.Width <= FittingWidthMax;
 
-    public IReadOnlyList<(GraphBox Box, Point At)> Boxes { get; }
+    public IReadOnlyList<(GraphBox Box, Point Position)> Boxes { get; }
 
     /// <summary>The arrows, as SVG path data.</summary>
     public IReadOnlyList<string> Arrows { get; }
@@ -59,28 +59,28 @@ internal sealed class Graph
     public static string TitleOf(TaskGroup group)
     {
         if (group.Tasks is [var only]) return only.Id;
-        var (count, first) = (Texts.Number(group.Tasks.Count), group.Tasks[0]);
-        var stem = TaskGroups.StemOf(first.Id);
-        return group.Tasks.All(task => TaskGroups.StemOf(task.Id) == stem) ? $"{count} × {stem}"
+        var (count, first) = (DisplayText.Number(group.Tasks.Count), group.Tasks[0]);
+        var baseId = TaskGroups.BaseIdOf(first.Id);
+        return group.Tasks.All(task => TaskGroups.BaseIdOf(task.Id) == baseId) ? $"{count} × {baseId}"
             : group.Tasks.All(task => task.Tool == first.Tool) ? $"{count} × {first.Tool}"
             : $"{count} tasks";
     }
 
     // Returns a rectangle for each box, and then for each waypoint of an arrow that crosses a layer. The layers follow each other along the
     // X axis; a downward graph swaps the axes afterward.
-    private static List<Rectangle> PlacesOf(Lanes lanes, int boxes, int length, int breadth)
+    private static List<Rectangle> Arrange(LayeredLayout layout, int boxCount, int length, int breadth)
     {
         return
         [
-            .. lanes.Offsets(BreadthOf, Gap).Select((offset, at) =>
-                new Rectangle(Margin + (lanes.StepOf[at] * (length + StepGap)), Margin + offset, length, BreadthOf(at))),
+            .. layout.Offsets(BreadthOf, Gap).Select((offset, index) =>
+                new Rectangle(Margin + (layout.LayerOf[index] * (length + LayerGap)), Margin + offset, length, BreadthOf(index))),
         ];
 
-        int BreadthOf(int place) => place < boxes ? breadth : PassageHeight;
+        int BreadthOf(int vertex) => vertex < boxCount ? breadth : WaypointHeight;
     }
 
-    private static Size SizeOf(List<Rectangle> places) =>
-        new(places.Max(static place => place.Right) + Margin, places.Max(static place => place.Bottom) + Margin);
+    private static Size SizeOf(List<Rectangle> bounds) =>
+        new(bounds.Max(static rectangle => rectangle.Right) + Margin, bounds.Max(static rectangle => rectangle.Bottom) + Margin);
 
     // An arrow curves only between layers. It ends with an arrowhead at a box, and continues straight through a waypoint.
     private static string PathOf(Rectangle from, Rectangle to, bool endsAtBox)

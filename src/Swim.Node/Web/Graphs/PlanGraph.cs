@@ -9,16 +9,16 @@ internal static class PlanGraph
     /// <summary>Returns null if the plan is empty, which means that the node is too old to provide one.</summary>
     public static Graph? Draw(IReadOnlyList<PlannedTask> plan)
     {
-        var top = plan.Where(static task => !task.Path.Contains('/', StringComparison.Ordinal)).ToDictionary(static task => task.Path);
-        if (top.Count == 0) return null;
+        var topLevel = plan.Where(static task => !task.Path.Contains('/', StringComparison.Ordinal)).ToDictionary(static task => task.Path);
+        if (topLevel.Count == 0) return null;
         var groups = TaskGroups.Of(
-            [.. top.Values.Select(static one => new V1.Task { Id = one.Path, Tool = one.Tool, DependsOn = { one.DependsOn } })]);
-        return new Graph(groups, [.. groups.Select(group => BoxOf(group, top[group.Id]))]);
+            [.. topLevel.Values.Select(static task => new V1.Task { Id = task.Path, Tool = task.Tool, DependsOn = { task.DependsOn } })]);
+        return new Graph(groups, [.. groups.Select(group => BoxOf(group, topLevel[group.Id]))]);
     }
 
     private static GraphBox BoxOf(TaskGroup group, PlannedTask first)
     {
         var detail = group.Tasks.Count > 1 ? "" : first.Repeats ? "a loop" : first.Tool;
-        return new GraphBox(Graph.TitleOf(group), detail, Look.Pending, null) { IsFolded = group.Tasks.Count > 1 || first.Repeats };
+        return new GraphBox(Graph.TitleOf(group), detail, Look.Pending, null) { IsCollapsed = group.Tasks.Count > 1 || first.Repeats };
     }
 }

@@ -11,7 +11,7 @@ internal static class RunGraph
 {
     // The number of child workflows to read is limited, because each costs two API calls.
     private const int ChildrenMax = 12;
-    private const int FirstTasks = 20;
+    private const int SampledTasks = 20;
 
     public static async Task<Graph?> DrawAsync(Visit visit, IReadOnlyList<TaskGroup> groups)
     {
@@ -20,8 +20,8 @@ internal static class RunGraph
         foreach (var group in groups)
         {
             var box = group.Tasks is [var task] ? BoxOf(visit, task) : BoxOf(visit, group);
-            var isOpened = group.Tasks is [{ ChildId.Length: > 0 }] && children++ < ChildrenMax;
-            boxes.Add(isOpened ? await WithChildAsync(visit, box, group.Tasks[0].ChildId).ConfigureAwait(false) : box);
+            var showsChild = group.Tasks is [{ ChildId.Length: > 0 }] && children++ < ChildrenMax;
+            boxes.Add(showsChild ? await WithChildAsync(visit, box, group.Tasks[0].ChildId).ConfigureAwait(false) : box);
         }
 
         return new Graph(groups, boxes);
@@ -31,25 +31,25 @@ internal static class RunGraph
     {
         var look = Look.Of(task);
         var time = task is { StartedUnixMs: > 0, State: TaskState.Running or TaskState.Succeeded or TaskState.Failed }
-            ? $" · {visit.Clock.Took(task.StartedUnixMs, task.FinishedUnixMs)}"
+            ? $" · {visit.Clock.Duration(task.StartedUnixMs, task.FinishedUnixMs)}"
             : "";
-        var link = $"{visit.Address.Plain.Without("attempt").With("task", task.Id)}#task";
-        return new GraphBox(task.Id, look.Word + time, look, link) { IsChosen = visit.Address["task"] == task.Id };
+        var link = $"{visit.Address.WithoutDialog.Without("attempt").With("task", task.Id)}#task";
+        return new GraphBox(task.Id, look.Word + time, look, link) { IsSelected = visit.Address["task"] == task.Id };
     }
 
     private static GraphBox BoxOf(Visit visit, TaskGroup group)
     {
-        var look = Look.Of(group.Tasks.MinBy(TaskGroups.RankOf)!);
-        var ended = group.Tasks.Count(static task => task.State >= TaskState.Succeeded);
-        var detail = DetailOf(look, group.Tasks.Count, ended, group.Tasks.Count(static task => task.State == TaskState.Failed));
-        var link = $"{visit.Address.Plain.Without("from").With("group", group.Id)}#tasks";
-        return new GraphBox(Graph.TitleOf(group), detail, look, link) { IsFolded = true, IsChosen = visit.Address["group"] == group.Id };
+        var look = Look.Of(group.Tasks.MinBy(TaskGroups.DisplayPriority)!);
+        var finished = group.Tasks.Count(static task => task.State >= TaskState.Succeeded);
+        var detail = DetailOf(look, group.Tasks.Count, finished, group.Tasks.Count(static task => task.State == TaskState.Failed));
+        var link = $"{visit.Address.WithoutDialog.Without("from").With("group", group.Id)}#tasks";
+        return new GraphBox(Graph.TitleOf(group), detail, look, link) { IsCollapsed = true, IsSelected = visit.Address["group"] == group.Id };
     }
 
-    private static string DetailOf(Look look, int tasks, int ended, int failed)
+    private static string DetailOf(Look look, int tasks, int finished, int failed)
     {
-        var progress = ended < tasks ? $"{100L * ended / tasks} % ended" : null;
-        var failures = failed > 0 ? $"{Texts.Number(failed)} failed" : null;
+        var progress = finished < tasks ? $"{100L * finished / tasks} % ended" : null;
+        var failures = failed > 0 ? $"{DisplayText.Number(failed)} failed" : null;
         return string.Join(", ", new[] { progress, failures }.OfType<string>().DefaultIfEmpty(look.Word));
     }
 
@@ -57,17 +57,17 @@ internal static class RunGraph
     // the loop.
     private static async Task<GraphBox> WithChildAsync(Visit visit, GraphBox box, string id)
     {
-        var request = new GetWorkflowRequest { Namespace = visit.Namespace, WorkflowId = id, PageSize = FirstTasks };
-        var first = await Answer.OfAsync(visit.Visitor.Workflows.GetWorkflowAsync(request)).ConfigureAwait(false);
-        if (first.Value is not { } child || await visit.SummaryAsync(id).ConfigureAwait(false) is not { Tasks: > 0 } counts) return box;
-        var stems = child.Tasks.Select(static task => TaskGroups.StemOf(task.Id)).Distinct().ToList();
-        var isLoop = child.Tasks.Count > 0 && stems[0] != child.Tasks[0].Id && (stems.Count < FirstTasks || counts.Tasks <= FirstTasks);
+        var request = new GetWorkflowRequest { Namespace = visit.Namespace, WorkflowId = id, PageSize = SampledTasks };
+        var firstPage = await ApiResult.CaptureAsync(visit.Visitor.Workflows.GetWorkflowAsync(request)).ConfigureAwait(false);
+        if (firstPage.Value is not { } child || await visit.SummaryAsync(id).ConfigureAwait(false) is not { Tasks: > 0 } counts) return box;
+        var baseIds = child.Tasks.Select(static task => TaskGroups.BaseIdOf(task.Id)).Distinct().ToList();
+        var isLoop = child.Tasks.Count > 0 && baseIds[0] != child.Tasks[0].Id && (baseIds.Count < SampledTasks || counts.Tasks <= SampledTasks);
         return box with
         {
-            Title = isLoop ? $"{Texts.Number(counts.Tasks / stems.Count)} × {box.Title}" : box.Title,
+            Title = isLoop ? $"{DisplayText.Number(counts.Tasks / baseIds.Count)} × {box.Title}" : box.Title,
             Detail = DetailOf(box.Look, counts.Tasks, counts.TasksDone, counts.TasksFailed),
             Link = $"{visit.Address.Run(id)}",
-            IsFolded = true,
+            IsCollapsed = true,
         };
     }
 }

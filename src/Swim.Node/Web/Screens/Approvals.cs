@@ -9,5 +9,5 @@ internal static class Approvals
     /// <summary>
     /// Returns true if the wait is for an approval. Nodes before version 0.5 don't report that, so it is inferred from the event's name.
     /// </summary>
-    public static bool Has(EventWait wait) => wait.HasApproval ? wait.Approval : AwaitedEvent.IsApproval(wait.Event);
+    public static bool IsApproval(EventWait wait) => wait.HasApproval ? wait.Approval : AwaitedEvent.IsApproval(wait.Event);
 }

@@ -24,7 +24,7 @@ internal sealed record ChainDetails(WorkflowChain Position, WorkflowSummary? New
         {
             // A run in the middle may not know the newest run, but the first run does.
             var request = new GetWorkflowRequest { Namespace = visit.Namespace, WorkflowId = chain.FirstId, PageSize = 1 };
-            var first = await Answer.OfAsync(visit.Visitor.Workflows.GetWorkflowAsync(request)).ConfigureAwait(false);
+            var first = await ApiResult.CaptureAsync(visit.Visitor.Workflows.GetWorkflowAsync(request)).ConfigureAwait(false);
             chain = new WorkflowChain(chain) { NewestId = first.Value?.Chain?.NewestId ?? chain.NewestId };
         }
 

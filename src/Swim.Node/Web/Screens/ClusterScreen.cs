@@ -8,17 +8,17 @@ namespace Swim.Node.Web.Screens;
 /// twice.
 /// </summary>
 internal sealed record ClusterScreen(
-    IReadOnlyDictionary<string, NodeReport> Reports, ReachPicture Reach, Answer<GetRingResponse> Ring, Answer<ListMergesResponse> Merges)
+    IReadOnlyDictionary<string, NodeReport> Reports, ConnectivityDiagram Reach, ApiResult<GetRingResponse> Ring, ApiResult<ListMergesResponse> Merges)
     : Screen("Cluster", "cluster")
 {
     public static async Task<ClusterScreen> ReadAsync(Visit visit)
     {
-        var (visitor, space) = (visit.Visitor, visit.Namespace);
-        var merges = Answer.OfAsync(visitor.Workflows.ListMergesAsync(new() { Namespace = space, PageToken = visit.Address["after"] }));
-        var ring = Answer.OfAsync(visitor.Cluster.GetRingAsync(new()));
-        var gathered = await Answer.OfAsync(visitor.Cluster.GetReportsAsync(new() { Namespace = space })).ConfigureAwait(false);
-        var reports = (gathered.Value?.Reports ?? []).DistinctBy(static one => one.NodeId).ToDictionary(static one => one.NodeId);
-        var picture = new ReachPicture(visit.Members, reports);
-        return new ClusterScreen(reports, picture, await ring.ConfigureAwait(false), await merges.ConfigureAwait(false));
+        var (visitor, namespaceName) = (visit.Visitor, visit.Namespace);
+        var merges = ApiResult.CaptureAsync(visitor.Workflows.ListMergesAsync(new() { Namespace = namespaceName, PageToken = visit.Address["after"] }));
+        var ring = ApiResult.CaptureAsync(visitor.Cluster.GetRingAsync(new()));
+        var reportsResult = await ApiResult.CaptureAsync(visitor.Cluster.GetReportsAsync(new() { Namespace = namespaceName })).ConfigureAwait(false);
+        var reports = (reportsResult.Value?.Reports ?? []).DistinctBy(static report => report.NodeId).ToDictionary(static report => report.NodeId);
+        var diagram = new ConnectivityDiagram(visit.Members, reports);
+        return new ClusterScreen(reports, diagram, await ring.ConfigureAwait(false), await merges.ConfigureAwait(false));
     }
 }

@@ -13,7 +13,7 @@ internal static class RequestSteps
     public static bool IsRequest(StepDetails step) =>
         step.Kind == WorkflowStepKind.Event && (step.Reply is not null || step.Error is not null);
 
-    public static string NameOf(StepDetails step) => IsRequest(step) ? $"request '{step.Name}'" : StepWords.NameOf(step);
+    public static string NameOf(StepDetails step) => IsRequest(step) ? $"request '{step.Name}'" : StepText.NameOf(step);
 
     public static StepValue? ArgumentsOf(StepDetails step) => IsRequest(step) ? step.Result : step.Arguments;
 

@@ -11,8 +11,8 @@ namespace Swim.Node.Web.Screens;
 /// <param name="Run">The workflow, with all its tasks.</param>
 /// <param name="Summary">The run's list entry, which determines the available buttons.</param>
 /// <param name="Steps">The tasks that the workflow's author wrote, without those that the client generated.</param>
-/// <param name="Sentence">The headline that explains why the run failed or what it is waiting for.</param>
-internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnlyList<V1.Task> Steps, string Sentence)
+/// <param name="Headline">The headline that explains why the run failed or what it is waiting for.</param>
+internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnlyList<V1.Task> Steps, string Headline)
     : Screen(Run.Name, "")
 {
     private const int HistoryPageSize = 200;
@@ -23,46 +23,46 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnl
 
     public TaskDetails? Task { get; private init; }
 
-    public Answer<GetHistoryResponse>? History { get; private init; }
+    public ApiResult<GetHistoryResponse>? History { get; private init; }
 
-    public Answer<GetInputResponse>? Input { get; private init; }
+    public ApiResult<GetInputResponse>? Input { get; private init; }
 
     /// <summary>The status of the workflow method, or null if the run isn't a workflow method.</summary>
-    public Answer<GetWorkflowStatusResponse>? Method { get; private init; }
+    public ApiResult<GetWorkflowStatusResponse>? Method { get; private init; }
 
     public MethodSteps? MethodSteps { get; private init; }
 
     /// <summary>The run's chain, or null unless the run has continued as a new run or continues an earlier run.</summary>
     public ChainDetails? Chain { get; private init; }
 
-    public bool IsJob => Steps is [{ Id: Jobs.TaskId }];
+    public bool IsJob => Steps is [{ Id: JobConventions.TaskId }];
 
     public static async Task<RunScreen> ReadAsync(Visit visit)
     {
-        var (api, space, address) = (visit.Visitor.Workflows, visit.Namespace, visit.Address);
-        var run = await api.GetWorkflowAsync(new() { Namespace = space, WorkflowId = address["run"] }).ConfigureAwait(false);
+        var (api, namespaceName, address) = (visit.Visitor.Workflows, visit.Namespace, visit.Address);
+        var run = await api.GetWorkflowAsync(new() { Namespace = namespaceName, WorkflowId = address["run"] }).ConfigureAwait(false);
         var summary = SummaryOf(run, await visit.SummaryAsync(run.WorkflowId).ConfigureAwait(false));
-        var steps = WrittenSteps.Of(run.Tasks);
-        var sentence = await new RunSentence(visit, run, summary, steps).MakeAsync().ConfigureAwait(false);
+        var steps = AuthoredTasks.Of(run.Tasks);
+        var headline = await new RunHeadline(visit, run, summary, steps).BuildAsync().ConfigureAwait(false);
         var chain = await ChainDetails.ReadAsync(visit, run).ConfigureAwait(false);
-        var screen = new RunScreen(run, summary, steps, sentence) { Chain = chain };
+        var screen = new RunScreen(run, summary, steps, headline) { Chain = chain };
         if (run.Method is not null)
         {
-            var status = api.GetWorkflowStatusAsync(new() { Namespace = space, WorkflowId = run.WorkflowId });
-            screen = screen with { Method = await Answer.OfAsync(status).ConfigureAwait(false) };
+            var status = api.GetWorkflowStatusAsync(new() { Namespace = namespaceName, WorkflowId = run.WorkflowId });
+            screen = screen with { Method = await ApiResult.CaptureAsync(status).ConfigureAwait(false) };
         }
 
         if (address["tab"] == "input")
         {
-            var input = api.GetInputAsync(new() { Namespace = space, WorkflowId = run.WorkflowId });
-            return screen with { Input = await Answer.OfAsync(input).ConfigureAwait(false) };
+            var input = api.GetInputAsync(new() { Namespace = namespaceName, WorkflowId = run.WorkflowId });
+            return screen with { Input = await ApiResult.CaptureAsync(input).ConfigureAwait(false) };
         }
 
         if (address["tab"] != "history")
             return await (run.Method is null ? screen.WithTasksAsync(visit) : screen.WithStepsAsync(visit)).ConfigureAwait(false);
         var history = api.GetHistoryAsync(
-            new() { Namespace = space, WorkflowId = run.WorkflowId, PageSize = HistoryPageSize, PageToken = address["after"] });
-        return screen with { History = await Answer.OfAsync(history).ConfigureAwait(false) };
+            new() { Namespace = namespaceName, WorkflowId = run.WorkflowId, PageSize = HistoryPageSize, PageToken = address["after"] });
+        return screen with { History = await ApiResult.CaptureAsync(history).ConfigureAwait(false) };
     }
 
     // The run and its list entry were read at different times, possibly from different owners. The entry's details are dropped if its state
@@ -82,8 +82,8 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnl
     };
 
     // If the URL selects no task, the default is the first failed task, or the only task.
-    private string? ChosenTask(Visit visit) => visit.Address["task"] is [_, ..] asked
-        ? asked
+    private string? SelectedTaskPath(Visit visit) => visit.Address["task"] is [_, ..] requested
+        ? requested
         : Summary.Details?.Failure?.Task ?? (Steps is [var only] ? only.Id : null);
 
     private async Task<RunScreen> WithTasksAsync(Visit visit)
@@ -95,7 +95,7 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnl
         {
             Graph = await RunGraph.DrawAsync(visit, groups).ConfigureAwait(false),
             Timeline = new Timeline(visit, Run, shown),
-            Task = ChosenTask(visit) is { } path ? await TaskDetails.ReadAsync(visit, Run.WorkflowId, path).ConfigureAwait(false) : null,
+            Task = SelectedTaskPath(visit) is { } path ? await TaskDetails.ReadAsync(visit, Run.WorkflowId, path).ConfigureAwait(false) : null,
         };
     }
 
@@ -103,7 +103,7 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnl
     private async Task<RunScreen> WithStepsAsync(Visit visit)
     {
         var steps = await MethodSteps.ReadAsync(visit, Run.WorkflowId).ConfigureAwait(false);
-        var path = steps.Chosen is null or { Kind: WorkflowStepKind.Task } ? visit.Address["task"] : "";
+        var path = steps.Selected is null or { Kind: WorkflowStepKind.Task } ? visit.Address["task"] : "";
         return this with
         {
             MethodSteps = steps,

@@ -43,15 +43,15 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
 
     public static string NameOf(WorkflowActivity activity) => $"{activity}".ToLowerInvariant();
 
-    public static async Task<RunSearch> OfAsync(Visit visit)
+    public static async Task<RunSearch> CreateAsync(Visit visit)
     {
-        var (request, text) = (RequestOf(visit), visit.Address["q"]);
+        var (request, text) = (BuildRequest(visit), visit.Address["q"]);
         // Spaces around pasted text are ignored, unless a key has exactly those spaces.
         if (TypedName.Parse(text) is var name && name != text && !await IsKeyAsync(visit, text).ConfigureAwait(false)) text = name;
         if (text.Length == 0) return new RunSearch(visit, request);
-        var id = await IdOfAsync(visit, text).ConfigureAwait(false);
+        var id = await FindIdAsync(visit, text).ConfigureAwait(false);
         var mayBeKey = id != text && (request.Key.Length == 0 || request.Key == text);
-        if (mayBeKey && await HasRunsAsync(visit, text).ConfigureAwait(false)) request.Key = text;
+        if (mayBeKey && await HasRunsWithKeyAsync(visit, text).ConfigureAwait(false)) request.Key = text;
         else if (id is not null) request.IdPrefix = id;
         else request.NamePart = text;
         return new RunSearch(visit, request);
@@ -59,32 +59,32 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
 
     public async Task<ListWorkflowsResponse> PageAsync(int size, string token)
     {
-        var asked = new ListWorkflowsRequest(request) { PageSize = size, PageToken = token };
+        var query = new ListWorkflowsRequest(request) { PageSize = size, PageToken = token };
         try
         {
-            var page = await ListAsync(asked).ConfigureAwait(false);
+            var page = await ListAsync(query).ConfigureAwait(false);
             return page.Workflows.All(IsMatch) ? page : throw NodeTooOld();
         }
-        catch (RpcException failure) when (asked.NamePart.Length > 0 && ApiErrors.CodeOf(failure) == "MEMBER_TOO_OLD")
+        catch (RpcException failure) when (query.NamePart.Length > 0 && ApiErrors.CodeOf(failure) == "MEMBER_TOO_OLD")
         {
-            (asked.NamePrefix, asked.NamePart) = (asked.NamePart, "");
-            return await ListAsync(asked).ConfigureAwait(false);
+            (query.NamePrefix, query.NamePart) = (query.NamePart, "");
+            return await ListAsync(query).ConfigureAwait(false);
         }
     }
 
-    private static ListWorkflowsRequest RequestOf(Visit visit)
+    private static ListWorkflowsRequest BuildRequest(Visit visit)
     {
         var address = visit.Address;
-        var state = States.FirstOrDefault(one => one.Name.Equals(address["state"], StringComparison.OrdinalIgnoreCase));
+        var state = States.FirstOrDefault(entry => entry.Name.Equals(address["state"], StringComparison.OrdinalIgnoreCase));
         var request = new ListWorkflowsRequest
         {
             Namespace = visit.Namespace,
             Details = true,
-            States = { state.States ?? throw Unknown("state", address["state"], States.Skip(1).Select(static one => one.Name)) },
+            States = { state.States ?? throw UnknownValue("state", address["state"], States.Skip(1).Select(static entry => entry.Name)) },
             Paused = state.Name == "paused",
             Activities = { Activities.Where(activity => NameOf(activity) == state.Name) },
             Key = address["key"],
-            Concern = ConcernOf(address["needs"]),
+            Concern = ParseConcern(address["needs"]),
             Labels = { address["label"] is [_, ..] label ? [label] : Array.Empty<string>() },
             Error = address["error"],
             FailedTool = address["tool"],
@@ -97,51 +97,51 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
     private static void SetTimes(Visit visit, ListWorkflowsRequest request)
     {
         var time = visit.Address["time"].ToLowerInvariant();
-        var since = visit.Clock.Read("From", visit.Address["since"], looksAhead: time == "due");
-        var until = visit.Clock.Read("To", visit.Address["until"], looksAhead: time == "due");
+        var since = visit.Clock.Parse("From", visit.Address["since"], isFuture: time == "due");
+        var until = visit.Clock.Parse("To", visit.Address["until"], isFuture: time == "due");
         if (until != 0 && since > until) throw ApiErrors.Invalid("'From' is later than 'To': swap them.");
         if (time is "" or "submitted") (request.SinceUnixMs, request.UntilUnixMs) = (since, until);
         else if (time == "finished") (request.FinishedSinceUnixMs, request.FinishedUntilUnixMs) = (since, until);
         else if (time == "due") (request.DueSinceUnixMs, request.DueUntilUnixMs) = (since, until);
-        else throw Unknown("time", time, Times.Select(static one => one.Label.ToLowerInvariant()));
+        else throw UnknownValue("time", time, Times.Select(static entry => entry.Label.ToLowerInvariant()));
     }
 
     private static RpcException NodeTooOld() => ApiErrors.Invalid("This filter needs a node of a later version.");
 
-    private static RunConcern ConcernOf(string name)
+    private static RunConcern ParseConcern(string name)
     {
-        var all = Enum.GetValues<RunConcern>();
-        var found = Array.Find(all, concern => NameOf(concern).Equals(name, StringComparison.OrdinalIgnoreCase));
-        return found != default || name.Length == 0 ? found : throw Unknown("needs", name, all.Skip(1).Select(NameOf));
+        var concerns = Enum.GetValues<RunConcern>();
+        var match = Array.Find(concerns, concern => NameOf(concern).Equals(name, StringComparison.OrdinalIgnoreCase));
+        return match != default || name.Length == 0 ? match : throw UnknownValue("needs", name, concerns.Skip(1).Select(NameOf));
     }
 
-    private static RpcException Unknown(string field, string given, IEnumerable<string> known) =>
-        ApiErrors.Invalid($"{field} cannot be '{given}': use {string.Join(", ", known)}.");
+    private static RpcException UnknownValue(string field, string value, IEnumerable<string> known) =>
+        ApiErrors.Invalid($"{field} cannot be '{value}': use {string.Join(", ", known)}.");
 
     private static async Task<bool> IsKeyAsync(Visit visit, string text) =>
-        await IdOfAsync(visit, text).ConfigureAwait(false) is not null || await HasRunsAsync(visit, text).ConfigureAwait(false);
+        await FindIdAsync(visit, text).ConfigureAwait(false) is not null || await HasRunsWithKeyAsync(visit, text).ConfigureAwait(false);
 
     // Looking up a reusable key finds only its open job, so finished runs need a list request.
-    private static async Task<bool> HasRunsAsync(Visit visit, string text)
+    private static async Task<bool> HasRunsWithKeyAsync(Visit visit, string text)
     {
         var listing = visit.Visitor.Workflows.ListWorkflowsAsync(new() { Namespace = visit.Namespace, Key = text, PageSize = 1 });
-        return (await Answer.OfAsync(listing).ConfigureAwait(false)).Value?.Workflows is [var run] && run.Key == text;
+        return (await ApiResult.CaptureAsync(listing).ConfigureAwait(false)).Value?.Workflows is [var run] && run.Key == text;
     }
 
     // Returns the ID of the run with this key, or else the text itself if it is the prefix of an existing ID, or else null.
-    private static async Task<string?> IdOfAsync(Visit visit, string text)
+    private static async Task<string?> FindIdAsync(Visit visit, string text)
     {
         var api = visit.Visitor.Workflows;
-        var keyed = await Answer.OfAsync(api.FindWorkflowAsync(new() { Namespace = visit.Namespace, Key = text })).ConfigureAwait(false);
-        if (keyed.Value is { } found) return found.WorkflowId;
+        var byKey = await ApiResult.CaptureAsync(api.FindWorkflowAsync(new() { Namespace = visit.Namespace, Key = text })).ConfigureAwait(false);
+        if (byKey.Value is { } match) return match.WorkflowId;
         var mayBeId = text.Length is >= IdDigitsMin and <= IdDigits && text.All(char.IsAsciiHexDigit);
         return mayBeId && await visit.SummaryAsync(text).ConfigureAwait(false) is not null ? text : null;
     }
 
-    private async Task<ListWorkflowsResponse> ListAsync(ListWorkflowsRequest asked)
+    private async Task<ListWorkflowsResponse> ListAsync(ListWorkflowsRequest query)
     {
-        var page = await visit.Visitor.Workflows.ListWorkflowsAsync(asked).ConfigureAwait(false);
-        return OlderNodes.HasTimeFilter(asked) && !page.FilteredByTime ? throw NodeTooOld() : page;
+        var page = await visit.Visitor.Workflows.ListWorkflowsAsync(query).ConfigureAwait(false);
+        return NodeCompatibility.HasTimeFilter(query) && !page.FilteredByTime ? throw NodeTooOld() : page;
     }
 
     // 'swim ui' may be connected to an older node, which ignores filters that it doesn't know.

@@ -9,7 +9,7 @@ namespace Swim.Node.Web.Screens;
 /// The data for the dashboard's home screen: the runs that need attention, the activity of the last 15 minutes, and the runs that match the
 /// filter.
 /// </summary>
-internal sealed record RunsScreen(Answer<GetOverviewResponse> Overview, Answer<ListWorkflowsResponse> List, bool IsFiltered)
+internal sealed record RunsScreen(ApiResult<GetOverviewResponse> Overview, ApiResult<ListWorkflowsResponse> List, bool IsFiltered)
     : Screen("Runs", "")
 {
     private const int PageSize = 30;
@@ -22,10 +22,10 @@ internal sealed record RunsScreen(Answer<GetOverviewResponse> Overview, Answer<L
 
     public static async Task<RunsScreen> ReadAsync(Visit visit)
     {
-        var list = await Answer.OfAsync(ListAsync(visit)).ConfigureAwait(false);
-        if (list.Problem is { Status: StatusCodes.Status403Forbidden, Error: var refusal })
-            throw ApiErrors.Of(StatusCode.PermissionDenied, refusal);
-        var overview = await Answer.OfAsync(visit.Visitor.Workflows.GetOverviewAsync(new() { Namespace = visit.Namespace }))
+        var list = await ApiResult.CaptureAsync(ListAsync(visit)).ConfigureAwait(false);
+        if (list.Problem is { Status: StatusCodes.Status403Forbidden, Error: var error })
+            throw ApiErrors.Of(StatusCode.PermissionDenied, error);
+        var overview = await ApiResult.CaptureAsync(visit.Visitor.Workflows.GetOverviewAsync(new() { Namespace = visit.Namespace }))
             .ConfigureAwait(false);
         var screen = new RunsScreen(overview, list, RunSearch.Fields.Any(field => visit.Address[field].Length > 0))
         {
@@ -34,12 +34,12 @@ internal sealed record RunsScreen(Answer<GetOverviewResponse> Overview, Answer<L
         if (screen.IsFiltered || screen.BlockedCount == 0) return screen;
         var blocked = visit.Visitor.Workflows.ListWorkflowsAsync(
             new() { Namespace = visit.Namespace, Concern = RunConcern.Blocked, Details = true, PageSize = BlockedShown });
-        return screen with { Blocked = (await Answer.OfAsync(blocked).ConfigureAwait(false)).Value?.Workflows ?? [] };
+        return screen with { Blocked = (await ApiResult.CaptureAsync(blocked).ConfigureAwait(false)).Value?.Workflows ?? [] };
     }
 
     private static async Task<ListWorkflowsResponse> ListAsync(Visit visit)
     {
-        var search = await RunSearch.OfAsync(visit).ConfigureAwait(false);
+        var search = await RunSearch.CreateAsync(visit).ConfigureAwait(false);
         return await search.PageAsync(PageSize, visit.Address["after"]).ConfigureAwait(false);
     }
 }

@@ -44,15 +44,15 @@ internal sealed record ProblemScreen(V1.Error Error, string Section) : Screen("E
 /// <summary>The login form, which asks for a token.</summary>
 internal sealed record LoginScreen : Screen
 {
-    public LoginScreen(PageAddress next, string? refusal)
+    public LoginScreen(PageAddress next, string? errorMessage)
         : base("Log in", "")
     {
-        (Next, Refusal) = (next, refusal);
-        if (refusal is not null) Status = StatusCodes.Status403Forbidden;
+        (Next, ErrorMessage) = (next, errorMessage);
+        if (errorMessage is not null) Status = StatusCodes.Status403Forbidden;
     }
 
     /// <summary>The page to open after a successful login.</summary>
     public PageAddress Next { get; }
 
-    public string? Refusal { get; }
+    public string? ErrorMessage { get; }
 }

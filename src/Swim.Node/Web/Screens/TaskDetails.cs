@@ -7,16 +7,16 @@ namespace Swim.Node.Web.Screens;
 /// <param name="Found">The workflow, filtered to this task.</param>
 /// <param name="Arguments">The attempt's arguments, in which secrets appear only by name.</param>
 /// <param name="Log">The attempt's log, which also identifies the attempt.</param>
-internal sealed record TaskDetails(string Path, Answer<Workflow> Found, Answer<GetInputResponse> Arguments, Answer<GetLogsResponse> Log)
+internal sealed record TaskDetails(string Path, ApiResult<Workflow> Found, ApiResult<GetInputResponse> Arguments, ApiResult<GetLogsResponse> Log)
 {
     public V1.Task? Task => Found.Value?.Tasks.FirstOrDefault();
 
     public static async Task<TaskDetails> ReadAsync(Visit visit, string id, string path)
     {
-        var (api, space, attempt) = (visit.Visitor.Workflows, visit.Namespace, visit.Address.Number("attempt"));
-        var found = Answer.OfAsync(api.GetWorkflowAsync(new() { Namespace = space, WorkflowId = id, TaskId = path }));
-        var arguments = Answer.OfAsync(api.GetInputAsync(new() { Namespace = space, WorkflowId = id, TaskId = path, Attempt = attempt }));
-        var log = Answer.OfAsync(api.GetLogsAsync(new() { Namespace = space, WorkflowId = id, TaskId = path, Attempt = attempt }));
+        var (api, namespaceName, attempt) = (visit.Visitor.Workflows, visit.Namespace, visit.Address.Number("attempt"));
+        var found = ApiResult.CaptureAsync(api.GetWorkflowAsync(new() { Namespace = namespaceName, WorkflowId = id, TaskId = path }));
+        var arguments = ApiResult.CaptureAsync(api.GetInputAsync(new() { Namespace = namespaceName, WorkflowId = id, TaskId = path, Attempt = attempt }));
+        var log = ApiResult.CaptureAsync(api.GetLogsAsync(new() { Namespace = namespaceName, WorkflowId = id, TaskId = path, Attempt = attempt }));
         return new TaskDetails(
             path, await found.ConfigureAwait(false), await arguments.ConfigureAwait(false), await log.ConfigureAwait(false));
     }

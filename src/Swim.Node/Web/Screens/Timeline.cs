@@ -13,7 +13,7 @@ internal sealed class Timeline
 
     private readonly Visit _visit;
     private readonly Workflow _run;
-    private readonly Dictionary<string, V1.Task> _byId;
+    private readonly Dictionary<string, V1.Task> _dependenciesById;
 
     public Timeline(Visit visit, Workflow run, IReadOnlyList<V1.Task> tasks)
     {
@@ -21,11 +21,11 @@ internal sealed class Timeline
         (Count, From) = (tasks.Count, Math.Min(visit.Address.Number("from"), Math.Max(0, tasks.Count - 1)));
         EndMs = Math.Max(run.CreatedUnixMs + 1, run.FinishedUnixMs > 0 ? run.FinishedUnixMs : visit.Clock.NowMs);
         // If the tasks fill several pages, the tasks that need attention come first.
-        IEnumerable<V1.Task> ordered = tasks.Count > PageSize ? tasks.OrderBy(TaskGroups.RankOf) : tasks;
-        var shown = ordered.Skip(From).Take(PageSize).ToList();
-        var awaited = shown.SelectMany(static task => task.DependsOn).ToHashSet(StringComparer.Ordinal);
-        _byId = run.Tasks.Where(task => awaited.Contains(task.Id)).ToDictionary(static task => task.Id, StringComparer.Ordinal);
-        Rows = [.. shown.Select(task => (task, PartsOf(task)))];
+        IEnumerable<V1.Task> ordered = tasks.Count > PageSize ? tasks.OrderBy(TaskGroups.DisplayPriority) : tasks;
+        var visible = ordered.Skip(From).Take(PageSize).ToList();
+        var dependencyIds = visible.SelectMany(static task => task.DependsOn).ToHashSet(StringComparer.Ordinal);
+        _dependenciesById = run.Tasks.Where(task => dependencyIds.Contains(task.Id)).ToDictionary(static task => task.Id, StringComparer.Ordinal);
+        Rows = [.. visible.Select(task => (task, PartsOf(task)))];
     }
 
     public int Count { get; }
@@ -38,15 +38,15 @@ internal sealed class Timeline
 
     private List<BarPart> PartsOf(V1.Task task)
     {
-        var before = task.DependsOn.Select(id => _byId.GetValueOrDefault(id)).OfType<V1.Task>().ToList();
-        if (task.Attempt == 0 && task.Attempts.Count == 0 && !IsReady(task, before)) return [];
-        var (parts, at) = (new List<BarPart>(), before.Select(static one => one.FinishedUnixMs).Append(_run.CreatedUnixMs).Max());
-        var hasOwnTimes = task.StartedUnixMs > 0 && task.State is not (TaskState.Pending or TaskState.RetryWait);
+        var dependencies = task.DependsOn.Select(id => _dependenciesById.GetValueOrDefault(id)).OfType<V1.Task>().ToList();
+        if (task.Attempt == 0 && task.Attempts.Count == 0 && !IsReady(task, dependencies)) return [];
+        var (parts, cursorMs) = (new List<BarPart>(), dependencies.Select(static dependency => dependency.FinishedUnixMs).Append(_run.CreatedUnixMs).Max());
+        var hasStarted = task.StartedUnixMs > 0 && task.State is not (TaskState.Pending or TaskState.RetryWait);
         // Only the end time of an earlier attempt is stored, so its segment includes the wait before it.
-        foreach (var past in task.Attempts.Where(one => !hasOwnTimes || !IsCurrent(one, task)).OrderBy(static one => one.FinishedUnixMs))
+        foreach (var past in task.Attempts.Where(attempt => !hasStarted || !IsCurrent(attempt, task)).OrderBy(static attempt => attempt.FinishedUnixMs))
             Add("earlier", past.FinishedUnixMs, $"Attempt {past.Attempt} on {_visit.NameOf(past.Executor)}, {past.Error?.Code}");
         var end = task.FinishedUnixMs > 0 ? task.FinishedUnixMs : EndMs;
-        if (!hasOwnTimes || task.Tool == ControlTools.Wait)
+        if (!hasStarted || task.Tool == ControlTools.Wait)
         {
             Add("waiting", end, "Waiting");
             return parts;
@@ -56,17 +56,17 @@ internal sealed class Timeline
         Add(Look.Of(task).Tone, end, task.Executor.Length == 0 ? "Running" : $"Attempt {task.Attempt} on {_visit.NameOf(task.Executor)}");
         return parts;
 
-        void Add(string kind, long until, string what)
+        void Add(string kind, long until, string label)
         {
-            var (from, to) = (at, Math.Max(at, until));
-            var title = $"{what}: {_visit.Clock.Exact(from)} to {_visit.Clock.Exact(to)}";
+            var (from, to) = (cursorMs, Math.Max(cursorMs, until));
+            var title = $"{label}: {_visit.Clock.PreciseTime(from)} to {_visit.Clock.PreciseTime(to)}";
             if (to > from || kind != "waiting") parts.Add(new BarPart(kind, PercentOf(from), PercentOf(to), title));
-            at = to;
+            cursorMs = to;
         }
     }
 
-    private static bool IsReady(V1.Task task, List<V1.Task> before) =>
-        task.State == TaskState.Pending && before.TrueForAll(static one => one.State >= TaskState.Succeeded);
+    private static bool IsReady(V1.Task task, List<V1.Task> dependencies) =>
+        task.State == TaskState.Pending && dependencies.TrueForAll(static dependency => dependency.State >= TaskState.Succeeded);
 
     private static bool IsCurrent(TaskAttempt past, V1.Task task) => (past.Generation, past.Attempt) == (task.Generation, task.Attempt);
 

@@ -19,7 +19,7 @@ public abstract class View : ComponentBase
     private protected PageClock Clock => Visit.Clock;
 
     /// <summary>The address of the current screen, without a dialog.</summary>
-    private protected PageAddress Here => field ??= Visit.Address.Plain;
+    private protected PageAddress Here => field ??= Visit.Address.WithoutDialog;
 
     /// <summary>Returns the value for <c>aria-current</c>. Razor omits the attribute if the value is null.</summary>
     private protected static string? Current(bool isCurrent) => isCurrent ? "true" : null;

@@ -19,13 +19,13 @@ internal static class BodyText
     public static string? Decode(HttpContentHeaders headers, byte[] body)
     {
         if (headers.ContentType is null)
-            return !IsPacked(headers) && Utf8.IsValid(body) && !body.Contains((byte)0) ? Encoding.UTF8.GetString(body) : null;
+            return !IsCompressed(headers) && Utf8.IsValid(body) && !body.Contains((byte)0) ? Encoding.UTF8.GetString(body) : null;
         if (!IsText(headers)) return null;
         try
         {
             return EncodingOf(CharsetOf(headers), body).GetString(body).TrimStart('\uFEFF');
         }
-        catch (Exception fault) when (fault is ArgumentException or NotSupportedException)
+        catch (Exception exception) when (exception is ArgumentException or NotSupportedException)
         {
             // The charset is unknown, or the bytes aren't valid in it.
             return null;
@@ -43,14 +43,14 @@ internal static class BodyText
     private static string CharsetOf(HttpContentHeaders headers) => headers.ContentType?.CharSet?.Trim('"') ?? "";
 
     // A compressed body is never decompressed, so it isn't text, whatever its content type says.
-    private static bool IsPacked(HttpContentHeaders headers) => headers.NonValidated.TryGetValues("Content-Encoding", out var codings)
+    private static bool IsCompressed(HttpContentHeaders headers) => headers.NonValidated.TryGetValues("Content-Encoding", out var codings)
         && !codings.ToString().Equals("identity", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsText(HttpContentHeaders headers)
     {
-        if (IsPacked(headers) || headers.ContentType?.MediaType is not { } media) return false;
-        var ending = media[(media.LastIndexOfAny(['/', '+']) + 1)..].ToUpperInvariant();
+        if (IsCompressed(headers) || headers.ContentType?.MediaType is not { } media) return false;
+        var subtype = media[(media.LastIndexOfAny(['/', '+']) + 1)..].ToUpperInvariant();
         return media.StartsWith("text/", StringComparison.OrdinalIgnoreCase)
-            || ending is "JSON" or "XML" or "YAML" or "JAVASCRIPT" or "X-NDJSON" or "X-WWW-FORM-URLENCODED";
+            || subtype is "JSON" or "XML" or "YAML" or "JAVASCRIPT" or "X-NDJSON" or "X-WWW-FORM-URLENCODED";
     }
 }

@@ -10,7 +10,7 @@ namespace Swim.Node.Workers.Http;
 /// </summary>
 internal sealed class HttpAccess(IReadOnlyList<IPNetwork> allowed)
 {
-    private static readonly IPNetwork[] Refused =
+    private static readonly IPNetwork[] NonPublicRanges =
     [
         // "This network", private, carrier-grade NAT, loopback, link-local, special use, benchmarking, multicast, reserved: RFC 6890.
         .. Networks("0.0.0.0/8 10.0.0.0/8 100.64.0.0/10 127.0.0.0/8 169.254.0.0/16 172.16.0.0/12 192.0.0.0/24 192.168.0.0/16 198.18.0.0/15 224.0.0.0/4 240.0.0.0/4"),
@@ -31,15 +31,15 @@ internal sealed class HttpAccess(IReadOnlyList<IPNetwork> allowed)
     /// <summary>Returns true if a connection to <paramref name="address"/> may be opened.</summary>
     public bool IsAllowed(IPAddress address)
     {
-        var plain = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
-        if (IsIn(allowed, plain)) return true;
-        return Embedded(plain) is { } inner ? IsIn(allowed, inner) || IsPublic(inner) : IsPublic(plain);
+        var normalized = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
+        if (IsIn(allowed, normalized)) return true;
+        return EmbeddedIPv4Of(normalized) is { } inner ? IsIn(allowed, inner) || IsPublic(inner) : IsPublic(normalized);
     }
 
     private static bool IsPublic(IPAddress address) =>
-        !IsIn(Refused, address) && (address.AddressFamily == AddressFamily.InterNetwork || GlobalUnicast.Contains(address));
+        !IsIn(NonPublicRanges, address) && (address.AddressFamily == AddressFamily.InterNetwork || GlobalUnicast.Contains(address));
 
-    private static IPAddress? Embedded(IPAddress address)
+    private static IPAddress? EmbeddedIPv4Of(IPAddress address)
     {
         if (address.AddressFamily != AddressFamily.InterNetworkV6) return null;
         var bytes = address.GetAddressBytes();

@@ -11,7 +11,7 @@ namespace Swim.Node.Workers.Http;
 /// <summary>Converts the HTTP response of <c>http:get</c> or <c>http:post</c> to the result or failure of the attempt.</summary>
 internal static class HttpReply
 {
-    private const int ShownBytes = 1_024;
+    private const int ErrorBodyBytesMax = 1_024;
 
     /// <summary>
     /// Reads the body, up to its size limit. A status of 400 or more is a failure. <paramref name="isRepeat"/> is true if an earlier
@@ -21,7 +21,7 @@ internal static class HttpReply
         string tool, HttpResponseMessage response, bool isRepeat, CancellationToken cancellation)
     {
         var isFailure = (int)response.StatusCode >= 400;
-        var (body, isWhole) = await BodyAsync(response, isFailure ? ShownBytes : HttpTool.BodyBytesMax, cancellation).ConfigureAwait(false);
+        var (body, isWhole) = await BodyAsync(response, isFailure ? ErrorBodyBytesMax : HttpTool.BodyBytesMax, cancellation).ConfigureAwait(false);
         if (isFailure) return Failed(tool, response, body, isRepeat);
         if (!isWhole) return TooLarge($"{tool}: the body has more than {HttpTool.BodyBytesMax} bytes. Request less, or fetch it with a program that stores it elsewhere.");
         var headers = HeadersOf(response);
@@ -53,8 +53,8 @@ internal static class HttpReply
     {
         if (outcome.Output?.DeepClone() is not JsonObject result) return outcome;
         result[name] = value;
-        var more = ToolOutcome.Succeeded(result);
-        return more.IsSuccess && JsonDocumentReader.Read(more.OutputJson.Span).Root is not null ? more : outcome;
+        var extended = ToolOutcome.Succeeded(result);
+        return extended.IsSuccess && JsonDocumentReader.Read(extended.OutputJson.Span).Root is not null ? extended : outcome;
     }
 
     public static ToolOutcome TooLarge(string message) => ToolOutcome.Failed(HttpTool.ResponseTooLarge, message);
@@ -63,13 +63,13 @@ internal static class HttpReply
     {
         var status = (int)response.StatusCode;
         var headers = response.Content.Headers;
-        var start = (BodyText.IsUtf8(headers) ? OutputText.Of(body) : BodyText.Decode(headers, body) ?? "").Trim();
-        var said = start.Length == 0 ? "." : $": {start}";
-        var message = string.Create(CultureInfo.InvariantCulture, $"{tool}: the answer was {status} {response.ReasonPhrase}{said}");
-        var pause = RetryAfter.Of(response);
+        var excerpt = (BodyText.IsUtf8(headers) ? OutputText.Of(body) : BodyText.Decode(headers, body) ?? "").Trim();
+        var suffix = excerpt.Length == 0 ? "." : $": {excerpt}";
+        var message = string.Create(CultureInfo.InvariantCulture, $"{tool}: the answer was {status} {response.ReasonPhrase}{suffix}");
+        var retryAfter = RetryAfter.Of(response);
         // After a repeated key, status 409 means that the request of an earlier attempt is still in progress.
-        var retryable = status is 408 or 425 or 429 or >= 500 || (status == 409 && isRepeat) || pause is not null;
-        return ToolOutcome.Failed(HttpTool.Status, message, retryable, pause ?? default);
+        var retryable = status is 408 or 425 or 429 or >= 500 || (status == 409 && isRepeat) || retryAfter is not null;
+        return ToolOutcome.Failed(HttpTool.Status, message, retryable, retryAfter ?? default);
     }
 
     private static async Task<(byte[] Body, bool IsWhole)> BodyAsync(HttpResponseMessage response, int bytesMax, CancellationToken cancellation)

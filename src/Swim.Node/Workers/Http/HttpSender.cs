@@ -13,7 +13,7 @@ internal sealed class HttpSender : IDisposable
     private const int ResponseHeadersKib = 16;
 
     // The connection timeout for each address of a host except the last, which gets the rest of the task's timeout.
-    private static readonly TimeSpan AddressShare = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PerAddressTimeout = TimeSpan.FromSeconds(5);
     private readonly HttpAccess _access;
     private readonly Func<string, CancellationToken, Task<IPAddress[]>> _resolve;
     private readonly HttpMessageInvoker _invoker;
@@ -50,11 +50,11 @@ internal sealed class HttpSender : IDisposable
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
     {
         var (host, port) = (context.DnsEndPoint.Host, context.DnsEndPoint.Port);
-        var found = IPAddress.TryParse(host, out var literal) ? [literal] : await _resolve(host, cancellation).ConfigureAwait(false);
+        var resolved = IPAddress.TryParse(host, out var literal) ? [literal] : await _resolve(host, cancellation).ConfigureAwait(false);
         // The error doesn't include the resolved addresses, so that workflow authors can't learn how names resolve inside this network.
-        var addresses = found.Where(_access.IsAllowed).ToArray();
+        var addresses = resolved.Where(_access.IsAllowed).ToArray();
         if (addresses.Length == 0)
             throw new HttpRefusedException($"this node must not connect to '{host}'. Use a public address, or {_access.Advice}.");
-        return await EachAddress.ConnectAsync(addresses, port, AddressShare, cancellation).ConfigureAwait(false);
+        return await MultiAddressConnector.ConnectAsync(addresses, port, PerAddressTimeout, cancellation).ConfigureAwait(false);
     }
 }

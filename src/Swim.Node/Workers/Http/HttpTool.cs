@@ -52,36 +52,36 @@ internal sealed class HttpTool(HttpAccess access, Func<string, CancellationToken
     public async Task<ToolOutcome> RunAsync(
         string tool, JsonObject arguments, string idempotencyKey, int attempt, CancellationToken cancellation)
     {
-        if (HttpCommand.Read(tool, arguments, idempotencyKey, out var refusal) is not { } command) return refusal;
+        if (HttpCommand.Read(tool, arguments, idempotencyKey, out var failure) is not { } command) return failure;
         try
         {
-            return await FollowAsync(command, attempt, cancellation).ConfigureAwait(false);
+            return await SendWithRedirectsAsync(command, attempt, cancellation).ConfigureAwait(false);
         }
-        catch (Exception fault) when (fault is HttpRequestException or IOException or HttpRefusedException)
+        catch (Exception exception) when (exception is HttpRequestException or IOException or HttpRefusedException)
         {
             cancellation.ThrowIfCancellationRequested();
-            return OutcomeOf(tool, fault);
+            return OutcomeOf(tool, exception);
         }
     }
 
     public void Dispose() => _sender.Dispose();
 
-    private static ToolOutcome OutcomeOf(string tool, Exception fault) => (fault.GetBaseException(), fault) switch
+    private static ToolOutcome OutcomeOf(string tool, Exception exception) => (exception.GetBaseException(), exception) switch
     {
         (HttpRefusedException refused, _) => ToolOutcome.Failed(AddressRefused, $"{tool}: {refused.Message}"),
         (_, HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded }) => HttpReply.TooLarge($"{tool}: the headers of the response are too long."),
-        _ => ToolOutcome.Failed(Unreachable, $"{tool}: {CauseText.Of(fault)}", retryable: true),
+        _ => ToolOutcome.Failed(Unreachable, $"{tool}: {CauseText.Of(exception)}", retryable: true),
     };
 
     private static bool IsRedirect(HttpStatusCode status) => (int)status is 301 or 302 or 303 or 307 or 308;
 
-    private async Task<ToolOutcome> FollowAsync(HttpCommand command, int attempt, CancellationToken cancellation)
+    private async Task<ToolOutcome> SendWithRedirectsAsync(HttpCommand command, int attempt, CancellationToken cancellation)
     {
         for (var redirects = 0; redirects <= RedirectsMax; redirects++)
         {
             using var request = command.ToRequest();
             using var response = await _sender.SendAsync(request, cancellation).ConfigureAwait(false);
-            var isRepeat = attempt > 1 && command.HasKey;
+            var isRepeat = attempt > 1 && command.HasIdempotencyKey;
             if (!IsRedirect(response.StatusCode) || !response.Headers.NonValidated.Contains("Location"))
                 return await HttpReply.ReadAsync(command.Tool, response, isRepeat, cancellation).ConfigureAwait(false);
             command = command.Redirected(response.StatusCode, response.Headers.Location);

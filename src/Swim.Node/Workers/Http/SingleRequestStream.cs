@@ -7,13 +7,13 @@ namespace Swim.Node.Workers.Http;
 /// resends a request that has no body up to three more times, although the server may have acted on each. It doesn't retry after an
 /// exception, so this stream throws one in that case.
 /// </summary>
-internal sealed class SingleRequestStream(Stream inner) : WatchedStream(inner)
+internal sealed class SingleRequestStream(Stream inner) : FilteringStream(inner)
 {
-    private bool _hasAnswer;
+    private bool _hasResponse;
 
     protected override int OnRead(Span<byte> bytes)
     {
-        _hasAnswer |= !bytes.IsEmpty;
-        return _hasAnswer ? bytes.Length : throw new IOException("The server closed the connection without an answer.");
+        _hasResponse |= !bytes.IsEmpty;
+        return _hasResponse ? bytes.Length : throw new IOException("The server closed the connection without an answer.");
     }
 }

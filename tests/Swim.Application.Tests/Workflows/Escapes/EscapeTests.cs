@@ -138,10 +138,10 @@ public sealed class EscapeTests
     {
         const string Switch = "Swim.Workflows.DisableEscapeTracking";
         // The shared listener starts first, so that other tests are unaffected.
-        Assert.True(await RuntimeEvents.TryStartAsync());
+        Assert.True(await RuntimeEventListener.TryStartAsync());
 
         AppContext.SetSwitch(Switch, true);
-        using var listener = await RuntimeEvents.ListenAsync();
+        using var listener = await RuntimeEventListener.ListenAsync();
         AppContext.SetSwitch(Switch, false);
 
         Assert.Null(listener);

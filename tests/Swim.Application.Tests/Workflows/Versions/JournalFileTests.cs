@@ -25,7 +25,7 @@ public sealed class JournalFileTests : IDisposable
         var run = await cluster.RunAsync(
             wf => wf.CallAsync((Tools t) => t.Note($"{wf.Headers["who"]} {wf.Namespace} {wf.WorkflowId} {wf.NewGuid()} {wf.Now:O}")),
             new() { Headers = new Dictionary<string, string> { ["who"] = "Zoë 🙂" } });
-        var journal = await JournalDownload.ReadAsync(cluster.Client, "", run.Id, default);
+        var journal = await JournalDownloader.ReadAsync(cluster.Client, "", run.Id, default);
 
         foreach (var encoding in (Encoding[])[Encoding.ASCII, Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode, Encoding.UTF32])
         {
@@ -44,7 +44,7 @@ public sealed class JournalFileTests : IDisposable
         var run = await cluster.RunAsync(wf => wf.WaitForAsync(Scripted.Number));
         await run.ForceCancelAsync();
         await cluster.SettleAsync();
-        var journal = await JournalDownload.ReadAsync(cluster.Client, "", run.Id, default);
+        var journal = await JournalDownloader.ReadAsync(cluster.Client, "", run.Id, default);
 
         Assert.Empty(journal.Decisions[1].Inputs);
         Assert.Empty(await CheckAsync(JournalText.Write(journal, isIndented: false)));

@@ -38,7 +38,7 @@ public sealed class OpenEntitiesTests : IDisposable
         Assert.StartsWith(RenamedMember, Assert.Single(await CheckAsync<Basket<Original, Renamed>>()));
 
         await ContinueAsync("now");
-        var journal = await JournalDownload.ReadAsync(_cluster.Client, "", run.Id, default);
+        var journal = await JournalDownloader.ReadAsync(_cluster.Client, "", run.Id, default);
         await File.WriteAllTextAsync(_path, JournalText.Write(journal, isIndented: true));
 
         Assert.Equal(3, journal.SwimJournal);
@@ -97,7 +97,7 @@ public sealed class OpenEntitiesTests : IDisposable
         Assert.Equal([listed], await ReadAsync(listed, newest));
 
         async Task<IEnumerable<string>> ReadAsync(params string[] ids) =>
-            (await new ChainDownload(_cluster.Client, "", ids).ReadAsync(ids[0], default)).Select(static one => one.Run.WorkflowId);
+            (await new ChainDownloader(_cluster.Client, "", ids).ReadAsync(ids[0], default)).Select(static one => one.Run.WorkflowId);
     }
 
     [Fact]
@@ -106,8 +106,8 @@ public sealed class OpenEntitiesTests : IDisposable
         var first = (await _basket.StartAsync()).Id;
         await ContinueAsync("now");
 
-        var journals = await new ChainDownload(_cluster.Client, "", [first]) { SuccessorsMax = 0 }.ReadAsync(first, default);
-        var successor = await new PendingDownload(_cluster.Client, journals[1], default).AddAsync();
+        var journals = await new ChainDownloader(_cluster.Client, "", [first]) { SuccessorsMax = 0 }.ReadAsync(first, default);
+        var successor = await new PendingWorkDownloader(_cluster.Client, journals[1], default).AddAsync();
         await File.WriteAllTextAsync(_path, JournalText.Write(successor, isIndented: false));
 
         Assert.Empty(await ReplayOf<Unchanged>().CheckFileAsync(_path));

@@ -30,8 +30,8 @@ public sealed class StoredDataTests : IDisposable
     public async Task Each_stored_value_is_read_with_the_new_type(string place, bool reportsRemoval)
     {
         var run = await StoreAsync(place);
-        var journal = await JournalDownload.ReadAsync(_cluster.Client, "", run.Id, default);
-        await new PendingDownload(_cluster.Client, journal, default).AddAsync();
+        var journal = await JournalDownloader.ReadAsync(_cluster.Client, "", run.Id, default);
+        await new PendingWorkDownloader(_cluster.Client, journal, default).AddAsync();
         await File.WriteAllTextAsync(_path, JournalText.Write(journal, isIndented: true));
         Assert.Equal(place == "unreceived result", journal.Pending is { Results.Count: 1 });
 

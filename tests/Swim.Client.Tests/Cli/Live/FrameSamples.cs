@@ -10,7 +10,7 @@ internal static class FrameSamples
 {
     public const long Now = 1_700_000_010_000;
 
-    public static FrameSetting Setting(int columns, int rows = 24, Glyphs? glyphs = null) =>
+    public static FrameContext Setting(int columns, int rows = 24, Glyphs? glyphs = null) =>
         new(new ScreenSize(columns, rows), glyphs ?? Glyphs.Unicode, Now, id => id == "aa" ? "alpha" : "a-node-with-a-long-name");
 
     /// <summary>One task in each state.</summary>
@@ -41,7 +41,7 @@ internal static class FrameSamples
         return workflow;
     }
 
-    public static string Text(IEnumerable<StyledLine> frame, int columns) => string.Join('\n', frame.Select(line => line.ToText(columns - 1, hasColour: false)));
+    public static string Text(IEnumerable<StyledLine> frame, int columns) => string.Join('\n', frame.Select(line => line.ToText(columns - 1, useColor: false)));
 
     private static WorkflowTask Begun(string id, TaskState state, int attempt, params string[] after)
     {

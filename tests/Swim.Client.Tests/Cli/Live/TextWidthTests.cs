@@ -44,5 +44,5 @@ public sealed class TextWidthTests
     [InlineData("a\U0001F1E9\U0001F1EAb", 3, "a~")]
     [InlineData("a\u001Bbc", 3, "a\u001B~")]
     [InlineData("🚀🚀", 3, "🚀~")]
-    public void A_cut_text_is_never_wider_and_never_half_a_character(string text, int columns, string cut) => Assert.Equal(cut, TextWidth.Cut(text, columns, "~"));
+    public void A_cut_text_is_never_wider_and_never_half_a_character(string text, int columns, string cut) => Assert.Equal(cut, TextWidth.Truncate(text, columns, "~"));
 }

@@ -88,7 +88,7 @@ public sealed class WorkflowFrameTests
     public void The_end_is_the_whole_tree_however_high()
     {
         var workflow = FrameSamples.Wide(100);
-        Assert.Equal(101, WorkflowFrame.RenderEnd(workflow, FrameSamples.Setting(80, rows: 8)).Count);
+        Assert.Equal(101, WorkflowFrame.RenderFinal(workflow, FrameSamples.Setting(80, rows: 8)).Count);
     }
 
     [Fact]
@@ -101,7 +101,7 @@ public sealed class WorkflowFrameTests
             {
                 var frame = WorkflowFrame.Render(workflow, FrameSamples.Setting(columns, rows));
                 Assert.InRange(frame.Count, 1, Math.Max(1, rows - 1));
-                Assert.All(frame, line => Assert.InRange(TextWidth.Of(line.ToText(columns, hasColour: false)), 0, columns));
+                Assert.All(frame, line => Assert.InRange(TextWidth.Of(line.ToText(columns, useColor: false)), 0, columns));
             }
         }
     }
@@ -110,7 +110,7 @@ public sealed class WorkflowFrameTests
     public void No_text_from_elsewhere_commands_the_terminal()
     {
         var frame = WorkflowFrame.Render(Hostile(), FrameSamples.Setting(120) with { NameOf = static _ => "no\u001bde\u009b" });
-        Assert.All(frame, line => Assert.DoesNotContain(line.ToText(120, hasColour: false), char.IsControl));
+        Assert.All(frame, line => Assert.DoesNotContain(line.ToText(120, useColor: false), char.IsControl));
     }
 
     [Fact]
@@ -141,6 +141,6 @@ public sealed class WorkflowFrameTests
         return workflow;
     }
 
-    private static void AssertFrame(string expected, Workflow workflow, FrameSetting setting) =>
+    private static void AssertFrame(string expected, Workflow workflow, FrameContext setting) =>
         Assert.Equal(expected.ReplaceLineEndings("\n"), FrameSamples.Text(WorkflowFrame.Render(workflow, setting), setting.Size.Columns));
 }

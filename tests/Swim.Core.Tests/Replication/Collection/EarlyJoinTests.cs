@@ -90,7 +90,7 @@ public sealed class EarlyJoinTests
         cluster.RunUntil(() => cluster.Replicas[new NodeId(1)].OriginCellCount > 0, 1_000);
         cluster.StopAll([1], forMs: 2_000);
         Assert.Equal((1, 0), (cluster.Recovered(1).OriginCellCount, two.OriginsBy(1)));
-        cluster.Adjust = static (_, usual) => usual with { Forgetting = Forgetting, KnownMembers = [], OwesOrigin = true };
+        cluster.Adjust = static (_, usual) => usual with { Forgetting = Forgetting, KnownMembers = [], HasPendingOrigin = true };
         cluster.RestartJoined([1]);
         Assert.Equal((Jobs, 0, true), two.Finish());
     }
@@ -120,7 +120,7 @@ public sealed class EarlyJoinTests
         cluster.RunFor(90_000);
         cluster.StopAll([3], forMs: 2_000);
         cluster.SetLogBack(3, copied);
-        Assert.True(cluster.Recovered(3).LacksOrigin(cluster.NowMs));
+        Assert.True(cluster.Recovered(3).IsMissingOrigin(cluster.NowMs));
         cluster.RestartJoined([3]);
         cluster.RunFor(8_000);
         Assert.Equal((Jobs, 0), (cluster.Started, cluster.Replicas.Values.Sum(static replica => replica.WorkflowCount)));
@@ -195,7 +195,7 @@ public sealed class EarlyJoinTests
         }
 
         public int OriginsBy(int node) => Cluster.Recovered(node).Held.Where(static bucket => bucket.Number == Buckets.System)
-            .SelectMany(static bucket => bucket.Cells).Count(cell => cell.Key == ClusterOrigins.KeyOfOrigin(new NodeId((ulong)node)));
+            .SelectMany(static bucket => bucket.Cells).Count(cell => cell.Key == ClusterOriginTracker.KeyOfOrigin(new NodeId((ulong)node)));
 
         /// <summary>Lets the marks count again, and then sends each job its event.</summary>
         public (int Finished, long Quarantined, bool IsJoin) Finish()

@@ -138,7 +138,7 @@ public sealed class OutdatedOwnerTests
     {
         var store = new CellStore(new HybridLogicalClock());
         var records = 0;
-        while (store.Find(Job.Bucket)?.Forgotten.Aside.Any(aside => aside.Key == cell.Key) != true)
+        while (store.Find(Job.Bucket)?.Tombstones.QuarantinedCells.Any(aside => aside.Key == cell.Key) != true)
             store.Recover(_cluster.LogOf(Outdated)[records++]);
         return records;
     }

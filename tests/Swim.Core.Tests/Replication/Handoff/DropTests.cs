@@ -21,7 +21,7 @@ public sealed class DropTests
         WriteThree();
         Drop(_store);
         Assert.Equal((0L, null), (_store.CellCount, _store.Find(Bucket)));
-        Assert.True(_store.HasForgottenWrites(Bucket));
+        Assert.True(_store.IsMissingLocalWrites(Bucket));
         Assert.Equal(4UL, Write(_store));
         Assert.Equal(5UL, Write(_store));
         Assert.Equal(0UL, _store.Find(Bucket)!.Context.SeenUpTo(Writer));
@@ -35,7 +35,7 @@ public sealed class DropTests
         Drop(_store);
         Write(_store);
         _store.Merge(DeltaFrame.Repair(Bucket, [], before));
-        Assert.False(_store.HasForgottenWrites(Bucket));
+        Assert.False(_store.IsMissingLocalWrites(Bucket));
         Assert.Equal(4UL, _store.Find(Bucket)!.Context.SeenUpTo(Writer));
         Assert.Empty(_store.Find(Bucket)!.Context.Cloud);
     }
@@ -74,9 +74,9 @@ public sealed class DropTests
         Assert.NotEmpty(Blocks(_store));
         Drop(_store);
         Assert.Empty(Blocks(_store));
-        Assert.Equal([Bucket], _store.TakeUnsaved());
+        Assert.Equal([Bucket], _store.TakeDirtyBuckets());
         var replayed = Replayed(null, 0);
-        Assert.Equal([Bucket], replayed.TakeUnsaved());
+        Assert.Equal([Bucket], replayed.TakeDirtyBuckets());
     }
 
     [Fact]

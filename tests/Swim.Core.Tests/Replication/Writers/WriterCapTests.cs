@@ -30,26 +30,26 @@ public sealed class WriterCapTests
         Tend();
         Tend();
         Assert.Equal(new ManyWriters(Number, Many), Assert.Single(Notices().OfType<ManyWriters>()));
-        Assert.Equal(Many, _cap.Most);
+        Assert.Equal(Many, _cap.HighestWriterCount);
     }
 
     [Fact]
     public void Who_does_not_write_there_is_barred_once_the_context_is_full()
     {
-        Fill(WriterCap.Full - 1);
-        Assert.False(_cap.IsBarred(Number));
-        Fill(WriterCap.Full);
-        Assert.True(_cap.IsBarred(Number));
-        Assert.False(_cap.IsBarred(Number + 1));
-        Assert.Equal((RefusalReason.ResourceExhausted, "TOO_MANY_WRITERS"), (_cap.Refusal.Reason, _cap.Refusal.Code));
+        Fill(WriterCap.DefaultLimit - 1);
+        Assert.False(_cap.RejectsNewWork(Number));
+        Fill(WriterCap.DefaultLimit);
+        Assert.True(_cap.RejectsNewWork(Number));
+        Assert.False(_cap.RejectsNewWork(Number + 1));
+        Assert.Equal((RefusalReason.ResourceExhausted, "TOO_MANY_WRITERS"), (_cap.Rejection.Reason, _cap.Rejection.Code));
     }
 
     [Fact]
     public void Who_writes_there_already_is_not()
     {
-        Fill(WriterCap.Full);
+        Fill(WriterCap.DefaultLimit);
         _states.Take((_states.State.Store.Writer, 1));
-        Assert.False(_cap.IsBarred(Number));
+        Assert.False(_cap.RejectsNewWork(Number));
     }
 
     [Fact]
@@ -61,26 +61,26 @@ public sealed class WriterCapTests
         FillWithFormer(511);
         Tend();
         Assert.Single(Notices().OfType<ManyWriters>());
-        Assert.False(_cap.IsBarred(Number));
+        Assert.False(_cap.RejectsNewWork(Number));
         FillWithFormer(512);
-        Assert.True(_cap.IsBarred(Number));
-        Assert.Contains("512", _cap.Refusal.Message, StringComparison.Ordinal);
+        Assert.True(_cap.RejectsNewWork(Number));
+        Assert.Contains("512", _cap.Rejection.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Writers_of_former_members_leave_the_members_all_their_room()
     {
         FillWithFormer(100);
-        Fill(WriterCap.Full - 1);
-        Assert.False(_cap.IsBarred(Number));
-        Fill(WriterCap.Full);
-        Assert.True(_cap.IsBarred(Number));
+        Fill(WriterCap.DefaultLimit - 1);
+        Assert.False(_cap.RejectsNewWork(Number));
+        Fill(WriterCap.DefaultLimit);
+        Assert.True(_cap.RejectsNewWork(Number));
     }
 
     private void Tend()
     {
         _states.State.Now = _states.State.Now with { Ticks = _states.State.Now.Ticks + TimeSpan.TicksPerSecond };
-        _cap.Tend();
+        _cap.OnTick();
     }
 
     private List<Notice> Notices() => [.. _states.State.Outbox.Items.OfType<Notice>()];

@@ -96,13 +96,13 @@ public sealed class WriterProperties
     private static void Merge(WriterStates to, WriterStates from)
     {
         if (to == from) return;
-        to.State.Store.Merge(to.Guard.Pass(Other, DeltaFrame.Repair(Number, [], from.Context.Clone())));
+        to.State.Store.Merge(to.Guard.Filter(Other, DeltaFrame.Repair(Number, [], from.Context.Clone())));
         foreach (var told in to.TakeSent().OfType<WritersRetired>()) Retire(from, told.Writers);
     }
 
     private static void Retire(WriterStates replica, IReadOnlyList<ulong> writers)
     {
         foreach (var writer in writers.Distinct().Where(replica.State.Store.Writers.IsSuperseded).ToList())
-            replica.State.Store.Forget(new Forgetting(Number, HlcTimestamp.Zero, [], []) { Retired = [(writer, replica.Context.Highest(writer))] });
+            replica.State.Store.Purge(new PurgeRecord(Number, HlcTimestamp.Zero, [], []) { RetiredWriters = [(writer, replica.Context.Highest(writer))] });
     }
 }

@@ -115,7 +115,7 @@ public sealed class WriterRetirementTests
         var states = Retired();
         var context = ContextOf((_new, 2), (_last, 1));
         context.Add(new Dot(_old, 9));
-        states.State.Store.Merge(states.Guard.Pass(Other, DeltaFrame.Repair(Number, [], context)));
+        states.State.Store.Merge(states.Guard.Filter(Other, DeltaFrame.Repair(Number, [], context)));
         Assert.Empty(states.Context.Cloud);
         Assert.Equal(_old, Assert.Single(Assert.IsType<WritersRetired>(Assert.Single(states.TakeSent())).Writers));
     }
@@ -125,10 +125,10 @@ public sealed class WriterRetirementTests
     {
         var states = Filled();
         states.State.Store.Writers.Horizon = At(90_000);
-        states.Retirement.Tend(states.Held);
-        states.Retirement.Tend(states.Held);
+        states.Retirement.OnBucketVisited(states.Held);
+        states.Retirement.OnBucketVisited(states.Held);
         Assert.Equal(5UL, states.Context.SeenUpTo(_old));
-        states.Retirement.Tend(states.Held);
+        states.Retirement.OnBucketVisited(states.Held);
         Assert.Equal(0UL, states.Context.SeenUpTo(_old));
     }
 
@@ -138,12 +138,12 @@ public sealed class WriterRetirementTests
         var states = new WriterStates();
         states.Take((_new, 2));
         states.State.Store.Writers.Horizon = At(90_000);
-        states.State.Store.Forget(new Forgetting(Number, At(80_000), [], []));
+        states.State.Store.Purge(new PurgeRecord(Number, At(80_000), [], []));
         var key = new CellKey(CellOf(_old, 5).Key.Workflow, CellKind.Tombstone, default);
         var tombstone = new Cell(key, At(0), Other, new Dot(_old, 5), CellPayloads.Encode(new TombstoneValue(At(-1_000), WorkflowState.Succeeded)));
         var intake = Intakes.Of(states.State.Call, states.State.Store, new(states.State.Call));
         Assert.True(intake.TryMerge(Other, DeltaFrame.Repair(Number, [tombstone], ContextOf((_old, 5)))));
-        Assert.Equal((0, 5UL), (states.Held.Forgotten.TombstoneCount, states.Context.SeenUpTo(_old)));
+        Assert.Equal((0, 5UL), (states.Held.Tombstones.Count, states.Context.SeenUpTo(_old)));
     }
 
     [Fact]
@@ -204,8 +204,8 @@ public sealed class WriterRetirementTests
         var states = Filled();
         var entries = Enumerable.Range(1, DotContext.WritersMax + 1).Select(static at => ((ulong)at << 40, 1UL)).ToArray();
         var context = Huge(entries);
-        states.State.Store.Merge(states.Guard.Pass(Other, DeltaFrame.Repair(Number, [CellOf(_last, 1)], context)));
-        Assert.Equal((1L, 3, 1), (states.Guard.OverlongCount, states.Context.WriterCount, states.Held.CellCount));
+        states.State.Store.Merge(states.Guard.Filter(Other, DeltaFrame.Repair(Number, [CellOf(_last, 1)], context)));
+        Assert.Equal((1L, 3, 1), (states.Guard.OversizedContextCount, states.Context.WriterCount, states.Held.CellCount));
     }
 
     [Fact]

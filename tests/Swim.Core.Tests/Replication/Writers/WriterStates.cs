@@ -26,16 +26,16 @@ internal sealed class WriterStates
             static id => new NodeId((ulong)id), static id => new MemberRecord(new NodeId((ulong)id), 1, 1, MemberState.Alive, new MemberMeta($"n{id}", "h", 1, 2, 3, "", 16)));
         foreach (var dead in down ?? []) records = records.SetItem(dead, records[dead] with { State = MemberState.Dead });
         State.Placement = Placement.Build(7, 3, State.Call.Self, new MembersSnapshot(1, records, 1), null);
-        State.Store.Cut = () => State.Store.Commit(State.Outbox);
+        State.Store.CloseRecord = () => State.Store.Commit(State.Outbox);
         Acks = new ReplicationAcks(State.Call, State.Store);
         Retirement = new WriterRetirement(State.Call, State.Store, Acks);
-        Guard = new WriterGuard(State.Call, State.Store);
+        Guard = new RetiredWriterFilter(State.Call, State.Store);
     }
 
     public LoneReplica State { get; }
     public ReplicationAcks Acks { get; }
     public WriterRetirement Retirement { get; }
-    public WriterGuard Guard { get; }
+    public RetiredWriterFilter Guard { get; }
 
     public Bucket Held => State.Store.Find(Number)!;
 
@@ -52,7 +52,7 @@ internal sealed class WriterStates
     /// <summary>Looks at the bucket until all that can retire has.</summary>
     public void LookLong()
     {
-        for (var look = 0; look < 3; look++) Retirement.Tend(Held);
+        for (var look = 0; look < 3; look++) Retirement.OnBucketVisited(Held);
     }
 
     /// <summary>A frame comes as one of repair does.</summary>
@@ -60,7 +60,7 @@ internal sealed class WriterStates
 
     public void Take(IReadOnlyList<Cell> cells, params (ulong Writer, ulong Seq)[] entries)
     {
-        State.Store.Merge(Guard.Pass(Other, DeltaFrame.Repair(Number, cells, ContextOf(entries))));
+        State.Store.Merge(Guard.Filter(Other, DeltaFrame.Repair(Number, cells, ContextOf(entries))));
         State.Store.Commit(State.Outbox);
     }
 

@@ -33,9 +33,9 @@ public sealed class PatternTests
     [Fact]
     public void Matching_is_paid_in_steps()
     {
-        var budget = new Budget();
+        var budget = new StepBudget();
         budget.Spend(ExpressionLimits.StepsMax - 50_000);
-        Assert.Throws<ExpressionException>(() => new Patterns(budget).Match(Repeat("ab", 1000), "(a.{0,20}){20}[^ab]"));
+        Assert.Throws<ExpressionException>(() => new PatternCache(budget).Match(Repeat("ab", 1000), "(a.{0,20}){20}[^ab]"));
     }
 
     [Theory]
@@ -45,7 +45,7 @@ public sealed class PatternTests
         var random = new Prng(seed);
         for (var i = 0; i < 500; i++)
         {
-            var (pattern, patterns) = (Draw(random, 3), new Patterns(new Budget()));
+            var (pattern, patterns) = (Draw(random, 3), new PatternCache(new StepBudget()));
             for (var length = 0; length < 7; length++)
             {
                 var text = string.Concat(Enumerable.Range(0, length).Select(_ => "aabAB1.\n"[random.Next(8)]));

@@ -1,4 +1,4 @@
-using Swim.Node.Sealing;
+using Swim.Node.Encryption;
 using Xunit;
 
 namespace Swim.Node.Tests.Transport.Sealing;
@@ -48,10 +48,10 @@ public sealed class KeyRingTests
         Assert.Equal(KeyChange.IsPrimary, ring.Without(one.Fingerprint, out _));
         Assert.Equal(KeyChange.Done, ring.Using(two.Fingerprint, out ring));
         Assert.Equal([two, one], ring.Keys);
-        Assert.Equal(KeyChange.Nothing, ring.Using(two.Fingerprint, out _));
+        Assert.Equal(KeyChange.Unchanged, ring.Using(two.Fingerprint, out _));
         Assert.Equal(KeyChange.Done, ring.Without(one.Fingerprint, out ring));
         Assert.Equal([two], ring.Keys);
-        Assert.Equal(KeyChange.Nothing, ring.Without(one.Fingerprint, out _));
+        Assert.Equal(KeyChange.Unchanged, ring.Without(one.Fingerprint, out _));
         Assert.Equal(KeyChange.Unknown, ring.Using(one.Fingerprint, out _));
     }
 }

@@ -1,6 +1,6 @@
 using System.Runtime.Versioning;
 using Swim.Node.Configuration;
-using Swim.Node.Sealing;
+using Swim.Node.Encryption;
 using Xunit;
 
 namespace Swim.Node.Tests.Transport.Sealing;

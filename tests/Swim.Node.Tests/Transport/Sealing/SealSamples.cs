@@ -1,5 +1,5 @@
 using Swim.Core.Primitives;
-using Swim.Node.Sealing;
+using Swim.Node.Encryption;
 
 namespace Swim.Node.Tests.Transport.Sealing;
 
@@ -28,5 +28,5 @@ internal static class SealSamples
         return [.. Enumerable.Range(1, 200).Select(static number => (byte)number).Where(number => ids.Add(Key(number).Id)).Take(count)];
     }
 
-    public static AesGcmSeal Seal(KeyRing ring, ulong node = 2, ulong epoch = 1, string cluster = "test", Func<ulong>? salt = null) => new(ring, cluster, new NodeId(node), epoch, salt);
+    public static AesGcmPacketCipher Seal(KeyRing ring, ulong node = 2, ulong epoch = 1, string cluster = "test", Func<ulong>? salt = null) => new(ring, cluster, new NodeId(node), epoch, salt);
 }

@@ -40,7 +40,7 @@ internal sealed class CancelEndsChainChecker(MethodLedger ledger, IReadOnlyList<
         var evidence = Ledger.Cluster.Evidence;
         var skew = TimeSpan.FromMilliseconds(run.RunsOfKey.Max(SkewMsOf));
         if (evidence.Writes.SubmissionsOf(run.First.Id).Any(write => write.At + skew > cancellation.SentAt)) return null;
-        var record = CancelMark.IdOf(WorkflowId.PlaceOf(Caller.Namespace, entity.Key));
+        var record = CancellationRecord.IdOf(WorkflowId.PlaceOf(Caller.Namespace, entity.Key));
         var wasUninformed = run.RunsOfKey.SelectMany(evidence.Writes.Of)
             .Any(write => write.Kind == CellKind.JournalEntry && evidence.WasUninformed(write, missed => missed.Workflow == record));
         return wasUninformed && Ledger.Cluster.Excuses.Use(Excuse.EachSideRunsKey, entity)

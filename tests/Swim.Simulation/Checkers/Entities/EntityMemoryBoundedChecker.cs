@@ -23,7 +23,7 @@ internal sealed class EntityMemoryBoundedChecker(IReadOnlyList<Entity> entities)
 
     public void Look(Simulator cluster) => _violation ??= FindOnNodes(cluster, OfReferences);
 
-    public string? FindViolation(Simulator cluster) => _violation ?? (cluster.World.Sealing is { } sealing
+    public string? FindViolation(Simulator cluster) => _violation ?? (cluster.World.Archiving is { } sealing
         ? FindOnNodes(cluster, (entity, bucket) => OfFinishedRuns(entity, bucket, Math.Max(sealing.BatchBytes, sealing.BeginBytes ?? 0)))
         : null);
 
@@ -36,7 +36,7 @@ internal sealed class EntityMemoryBoundedChecker(IReadOnlyList<Entity> entities)
 
     private static string? OfReferences(Entity entity, Bucket bucket)
     {
-        var stale = bucket.Keys?.Of(PlaceOf(entity)).Count(id => bucket.Find(id) is null);
+        var stale = bucket.ReusableKeys?.Of(PlaceOf(entity)).Count(id => bucket.Find(id) is null);
         if (stale > 0) return $"indexes {stale} runs that are not in memory";
         return InMemory(entity, bucket).Any(static run => run.OfKind(CellKind.Successor).Count() > LinksMax) ? "collects links" : null;
     }
@@ -46,7 +46,7 @@ internal sealed class EntityMemoryBoundedChecker(IReadOnlyList<Entity> entities)
     {
         var continued = entity.Runs.Where(static run => run.Successors.Count > 0).Select(run => bucket.Find(run.Id));
         var unsealed = continued.OfType<WorkflowCells>().Where(run => !bucket.IsLoaded(run.Id.Place)).ToList();
-        var bytes = unsealed.Sum(static run => run.HeldBytes);
+        var bytes = unsealed.Sum(static run => run.MemoryBytes);
         return bytes > fileBytes ? $"keeps {unsealed.Count} finished runs with {bytes} bytes in memory" : null;
     }
 

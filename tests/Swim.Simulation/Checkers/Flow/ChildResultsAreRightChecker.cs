@@ -30,7 +30,7 @@ internal sealed class ChildResultsAreRightChecker(FlowLedger ledger) : FlowCheck
             && state.EffectOf(task, claim.Generation) == state.EffectOf(task, generation);
         if (state.Cells.ChildIdOf(task) is not { } id)
             return end.IsSuccess && !(mayBeKept && Use(Excuse.SuccessBeforeRetry, state, task)) ? "has succeeded and names no child" : null;
-        if (Ledger.StateOf(state.Cells.Relative(id)) is not { IsOpen: false } child) return $"has ended, and its child {id} has not";
+        if (Ledger.StateOf(state.Cells.FindRelative(id)) is not { IsOpen: false } child) return $"has ended, and its child {id} has not";
 
         var due = RoundsAreRightChecker.AfterUntil(Ledger, state, task, new FlowCompletion(child).End);
         if (end.Seen == due.Seen) return null;
@@ -46,7 +46,7 @@ internal sealed class ChildResultsAreRightChecker(FlowLedger ledger) : FlowCheck
     {
         if (write is not { Child: { } id, End: { State: TaskState.Failed or TaskState.Succeeded } end }) return null;
         if (end.Code == "LOST" && write.Written.AtMostOnce) return null;
-        var round = new FlowCompletion(Ledger.StateOf(write.State.Cells.Relative(id))!).End;
+        var round = new FlowCompletion(Ledger.StateOf(write.State.Cells.FindRelative(id))!).End;
         var due = RoundsAreRightChecker.AfterUntil(Ledger, write.State, write.Task, round);
         return $"{due}" == $"{end}" ? null : $"ends as {end}, and by its child {id} must be {due}";
     }

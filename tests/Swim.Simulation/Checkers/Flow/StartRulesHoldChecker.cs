@@ -29,7 +29,7 @@ internal sealed class StartRulesHoldChecker(FlowLedger ledger) : FlowChecker(led
 
     protected override string? OfEnd(FlowState state, int task)
     {
-        var (room, end, run) = (ViewRoom.Full, state[task], state.Cells.Run!);
+        var (room, end, run) = (ViewBudget.Full, state[task], state.Cells.Run!);
         var shown = WorkflowViews.TaskOf(state.Cells, run, run.Definition.Tasks[task], ref room);
         if (end.IsOpen) return $"is {shown.State} and must run to an end";
         // What is left of an element that is not needed has that code too.

@@ -29,7 +29,7 @@ internal sealed class ValuesAreRightChecker(FlowLedger ledger) : FlowChecker(led
         if (state[task].State is not (TaskState.Succeeded or TaskState.Failed) || state.IsOpen) return null;
         if (Ledger.ClaimOf(state, task) is not { } claim) return state[task].IsSuccess ? "has succeeded without a claim" : null;
         var (cells, now) = (state.Cells, state.GivenTo(task));
-        var isFlagged = StaleInputs.OfTask(cells, cells.Run!, cells.Definition!.Tasks[task])
+        var isFlagged = StaleInputs.FindStale(cells, cells.Run!, cells.Definition!.Tasks[task])
             .Any(input => state.Run.NamedBy(task).Contains(input.Task));
         if (isFlagged == (claim.Given == now))
             return $"is {(isFlagged ? "" : "not ")}flagged: it was given {claim.Given}, and {now} stands";

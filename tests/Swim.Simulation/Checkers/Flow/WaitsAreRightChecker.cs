@@ -58,7 +58,7 @@ internal sealed class WaitsAreRightChecker(FlowLedger ledger) : FlowChecker(ledg
         : claim.Written.Ms == 0 ? long.MaxValue : claim.WallMs + claim.Written.Ms;
 
     private static ulong EventsAfter(FlowState state, int task, Core.Crdt.TaskStatus? status) =>
-        (state.Cells.FollowedBy(task, status) as FollowedWait)?.EventsAfter ?? 0;
+        (state.Cells.TargetOf(task, status) as WaitTarget)?.EventsAfter ?? 0;
 
     private static string RoundOf(FlowState state, int generation) => $"{state.Run.Rounds}/{generation}";
 

@@ -43,7 +43,7 @@ internal sealed class CallBalance(MethodLedger ledger, SubmittedRun run, MadeCal
     private bool HasStrayEffects(SubmittedRun? method) => method is not null
         && (method.Status?.StrayEffects.Count > 0 || ledger.Runs.Any(child => child.Parent?.Run == method && HasStrayEffects(child)));
 
-    private bool HasSucceeded(string tool) => executions[tool].Any(static one => one.Attempt.End!.Kind == AttemptOutcomeKind.Succeeded);
+    private bool HasSucceeded(string tool) => executions[tool].Any(static one => one.Attempt.Result!.Kind == AttemptOutcomeKind.Succeeded);
 
     private string? OfKeptCharge()
     {
@@ -51,7 +51,7 @@ internal sealed class CallBalance(MethodLedger ledger, SubmittedRun run, MadeCal
         if (IsSuccessSeen || IsListed || !HasSucceeded(MethodDocuments.Charge)) return null;
 
         // A fault may have kept the success from every owner.
-        var mayBeUnheard = executions[MethodDocuments.Charge].Where(static one => one.Attempt.End!.Kind == AttemptOutcomeKind.Succeeded)
+        var mayBeUnheard = executions[MethodDocuments.Charge].Where(static one => one.Attempt.Result!.Kind == AttemptOutcomeKind.Succeeded)
             .All(one => ledger.Cluster.Evidence.WasDisrupted(one.Attempt.Id, one.At + StepTimeMax));
         return mayBeUnheard && ledger.Cluster.Excuses.Use(Excuse.StoppedStepTookEffect, Charge!.Key)
             ? null

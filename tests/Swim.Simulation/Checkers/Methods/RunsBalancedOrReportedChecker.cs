@@ -7,14 +7,14 @@ namespace Swim.Simulation.Checkers.Methods;
 internal sealed class RunsBalancedOrReportedChecker : MethodChecker
 {
     public RunsBalancedOrReportedChecker(MethodLedger ledger)
-        : base(ledger) => ledger.Cluster.Notices.Watch += OnNotice;
+        : base(ledger) => ledger.Cluster.Notices.OnNotice += OnNotice;
 
     public override string Name => "RunsBalancedOrReported";
 
     protected override string? OfRun(SubmittedRun run)
     {
         var executions = Ledger.Executions.FindAll(execution => execution.MadeBy?.Run == run.Id);
-        if (executions.Exists(static execution => execution.Attempt.End is null)) return "has a handler that still runs";
+        if (executions.Exists(static execution => execution.Attempt.Result is null)) return "has a handler that still runs";
         return First(
             from call in Ledger.LastOf(run)?.Chain.SelectMany(static made => made.Calls) ?? []
             let own = executions.Where(execution => call.HasPassed(execution.Call)).ToLookup(static execution => execution.Tool)

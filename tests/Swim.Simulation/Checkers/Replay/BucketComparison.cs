@@ -9,16 +9,16 @@ namespace Swim.Simulation.Checkers.Replay;
 internal static class BucketComparison
 {
     /// <summary>Describes the first difference, or returns null.</summary>
-    public static string? FindDifference(Bucket held, Bucket replayed, PackCopies copies, Predicate<Cell>? mayReturn = null)
+    public static string? FindDifference(Bucket held, Bucket replayed, ArchiveCopies copies, Predicate<Cell>? mayReturn = null)
     {
-        if (held.Forgotten.Floor != replayed.Forgotten.Floor)
-            return $"the low-water mark is {held.Forgotten.Floor} in memory and {replayed.Forgotten.Floor} after replay";
+        if (held.Tombstones.LowWaterMark != replayed.Tombstones.LowWaterMark)
+            return $"the low-water mark is {held.Tombstones.LowWaterMark} in memory and {replayed.Tombstones.LowWaterMark} after replay";
         if (!held.Context.SameAs(replayed.Context))
             return $"the context is {Describe(held.Context)} in memory and {Describe(replayed.Context)} after replay";
         return CompareCells(held, replayed, copies, mayReturn) ?? CompareQuarantined(held, replayed);
     }
 
-    private static string? CompareCells(Bucket held, Bucket replayed, PackCopies copies, Predicate<Cell>? mayReturn)
+    private static string? CompareCells(Bucket held, Bucket replayed, ArchiveCopies copies, Predicate<Cell>? mayReturn)
     {
         if (held.Digest == replayed.Digest && PacksOf(held).SequenceEqual(PacksOf(replayed))
             && TombstonesOf(held).SequenceEqual(TombstonesOf(replayed))) return null;
@@ -37,12 +37,12 @@ internal static class BucketComparison
 
     // Replay may quarantine more: a record can be replayed over a checkpoint that already has a later use of the same ID.
     private static string? CompareQuarantined(Bucket held, Bucket replayed) =>
-        held.Forgotten.Aside.ExceptBy(replayed.Forgotten.Aside.Select(static cell => cell.Key), static cell => cell.Key)
+        held.Tombstones.QuarantinedCells.ExceptBy(replayed.Tombstones.QuarantinedCells.Select(static cell => cell.Key), static cell => cell.Key)
             .Select(static cell => $"replay loses the quarantined cell {cell.Key}").FirstOrDefault();
 
-    private static Dictionary<CellKey, Cell> CellsOf(Bucket bucket, PackCopies copies)
+    private static Dictionary<CellKey, Cell> CellsOf(Bucket bucket, ArchiveCopies copies)
     {
-        var cells = bucket.Unsealed.ToDictionary(static cell => cell.Key);
+        var cells = bucket.UnarchivedCells.ToDictionary(static cell => cell.Key);
         foreach (var cell in PacksOf(bucket).SelectMany(pack => copies.Files[pack.File][pack.Ordinal]))
         {
             if (!cells.TryGetValue(cell.Key, out var other) || other.CompareTo(cell) < 0) cells[cell.Key] = cell;
@@ -60,9 +60,9 @@ internal static class BucketComparison
     }
 
     private static IEnumerable<(int File, int Ordinal)> PacksOf(Bucket bucket) =>
-        bucket.Sealed?.All.Select(static pack => (pack.File.Number, pack.Ordinal)) ?? [];
+        bucket.Archive?.All.Select(static pack => (pack.File.Number, pack.Ordinal)) ?? [];
 
-    private static IEnumerable<ulong> TombstonesOf(Bucket bucket) => bucket.Forgotten.Tombstones.Select(static entry => entry.Cell.Digest);
+    private static IEnumerable<ulong> TombstonesOf(Bucket bucket) => bucket.Tombstones.All.Select(static entry => entry.Cell.Digest);
 
     private static string Describe(DotContext context) => $"{{{string.Join(' ', context.Vector)}; {string.Join(' ', context.Cloud)}}}";
 }

@@ -30,7 +30,7 @@ internal sealed class LogReplay(Simulator cluster, SimNode node)
         {
             var (held, replayed) = (memory.FindInMemory(number) ?? empty, _store.Find(number) ?? empty);
             if (held == replayed) continue;
-            var difference = BucketComparison.FindDifference(held, replayed, node.Copies, cell => HasExpiredUnread(held, cell));
+            var difference = BucketComparison.FindDifference(held, replayed, node.ArchiveCopies, cell => HasExpiredUnread(held, cell));
             if (difference is null) continue;
             if (!IsDamaged(number)) return $"in bucket {number}, {difference}";
             cluster.Excuses.Use(Excuse.DiskDamaged, (node.Index, number));
@@ -63,13 +63,13 @@ internal sealed class LogReplay(Simulator cluster, SimNode node)
     }
 
     // A node drops an expired pack that it can't read without logging its cells. If the log still has them, they expire again.
-    private bool HasExpiredUnread(Bucket held, Cell cell) => cell.Timestamp < held.Forgotten.Floor
-        && node.Copies.Files.Any(file => node.DamagedHistory.Contains(HistoryFile.NameOf(file.Key))
+    private bool HasExpiredUnread(Bucket held, Cell cell) => cell.Timestamp < held.Tombstones.LowWaterMark
+        && node.ArchiveCopies.Files.Any(file => node.DamagedHistory.Contains(HistoryFile.NameOf(file.Key))
             && file.Value.Exists(pack => pack.Any(cell.SameAs)))
         && cluster.Excuses.Use(Excuse.DiskDamaged, (node.Index, held.Number));
 
     // A bucket is exempt only while its recovery depends on a file that a fault has damaged, so until a checkpoint replaces that file.
     private bool IsDamaged(int bucket) =>
         (node.DecayCount > 0 && _damaged.Contains(bucket))
-        || _store.Find(bucket)?.Sealed?.All.Any(pack => node.DamagedHistory.Contains(pack.File.Name)) == true;
+        || _store.Find(bucket)?.Archive?.All.Any(pack => node.DamagedHistory.Contains(pack.File.Name)) == true;
 }

@@ -25,9 +25,9 @@ internal sealed class ReplayMatchesMemoryChecker(Simulator cluster) : IChecker, 
 
     string? IChecker.FindViolation(Simulator cluster) => _violation;
 
-    public void OnDiskSetBack(int node, bool toBackup) => _logs.Remove(node);
+    public void OnDiskReplaced(int node, bool toBackup) => _logs.Remove(node);
 
-    public void OnBeganAnew(int node) => _logs.Remove(node);
+    public void OnLogQuarantined(int node) => _logs.Remove(node);
 
     public void OnLogOpened(int node, StateKernel kernel)
     {
@@ -71,12 +71,12 @@ internal sealed class ReplayMatchesMemoryChecker(Simulator cluster) : IChecker, 
         reader.ReadArrayHeader();
         reader.Skip();
         reader.Skip();
-        var forgettings = ForgettingCodec.Read(ref reader);
+        var forgettings = PurgeRecordCodec.Read(ref reader);
         if (forgettings.Count == 0 && reader.ReadArrayHeader() == 0) return false;
 
         var (frames, droppedBuckets) = LoggedRecord.Read(record);
-        var removed = forgettings.SelectMany(static forgetting => forgetting.Dropped.Concat(forgetting.SetAside)).ToHashSet();
-        var buckets = forgettings.Where(static forgetting => forgetting.Retired.Count > 0)
+        var removed = forgettings.SelectMany(static forgetting => forgetting.DroppedTombstones.Concat(forgetting.Quarantined)).ToHashSet();
+        var buckets = forgettings.Where(static forgetting => forgetting.RetiredWriters.Count > 0)
             .Select(static forgetting => forgetting.Bucket).Concat(droppedBuckets).ToHashSet();
         return frames.Exists(frame => buckets.Contains(frame.Bucket) || frame.Cells.Any(cell => removed.Contains(cell.Key.Workflow)));
     }

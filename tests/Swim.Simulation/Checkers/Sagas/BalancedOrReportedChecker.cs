@@ -104,7 +104,7 @@ internal sealed class BalancedOrReportedChecker(Workload work, Bank bank) : IChe
 
     private bool Use(Excuse excuse, Payment payment) => work.Cluster.Excuses.Use(excuse, payment.Key);
 
-    private static bool HasEverSucceeded(Payment payment, WorkflowCells root) => root.Home!.Workflows.Any(cells =>
+    private static bool HasEverSucceeded(Payment payment, WorkflowCells root) => root.OwningBucket!.Workflows.Any(cells =>
         cells.Lineage is { SagaChild: var child, Covers: 0 } lineage && lineage.Saga == payment.Saga && child == default
         && cells.Definition is not null && Owners.StateOf(cells) is { Outcome: WorkflowState.Succeeded, Rules.Main.NotNeeded: 0 });
 }

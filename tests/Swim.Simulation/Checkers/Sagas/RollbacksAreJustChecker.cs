@@ -40,9 +40,9 @@ internal sealed class RollbacksAreJustChecker(Simulator simulator) : IChecker, I
         (CellKind.Reopened, var key) when cells.Phase == WorkflowPhase.RollingBack && !IsHandler(cells, key) =>
             "has retried a task after the rollback of",
         (CellKind.Status, var key) when cell.Status is { State: TaskState.Claimed, Attempt: 1 } && IsHandler(cells, key)
-            && cells.StatusOf((int)key.A) is null && Owners.StateOf(cells).Effects?.Debts.Busy > 0 =>
+            && cells.StatusOf((int)key.A) is null && Owners.StateOf(cells).Effects?.Counts.Busy > 0 =>
                 "has begun a handler before the undos of",
-        (CellKind.Tombstone, _) when Owners.StateOf(cells).Effects?.Debts.Failed > 0 => "has deleted the record of a failed undo with",
+        (CellKind.Tombstone, _) when Owners.StateOf(cells).Effects?.Counts.Failed > 0 => "has deleted the record of a failed undo with",
         _ => null,
     };
 

@@ -42,7 +42,7 @@ internal sealed record AttemptToken(AttemptId Attempt, string Tool, long Started
                 new TimeSpan(reader.ReadCount(WorkflowLimits.TimeoutMax.Ticks)));
             return token.Encode() == text ? token : null;
         }
-        catch (Exception fault) when (Malformed.Covers(fault) || fault is FormatException)
+        catch (Exception exception) when (Malformed.IsParseError(exception) || exception is FormatException)
         {
             return null;
         }

@@ -35,7 +35,7 @@ public static class HelloRules
         if (hello.Tokens.Count > TokensMax) yield return $"A worker can bring {TokensMax} attempts along.";
         if (hello.Capabilities.Count > WorkerTool.CapabilitiesMax || !hello.Capabilities.All(WorkerTool.IsName))
             yield return $"A worker can have {WorkerTool.CapabilitiesMax} capabilities, each of {WorkerTool.NameRule}.";
-        foreach (var fault in hello.Pools.SelectMany(FaultsIn)) yield return fault;
+        foreach (var error in hello.Pools.SelectMany(FaultsIn)) yield return error;
     }
 
     private static IEnumerable<string> FaultsIn(ServedPool pool)
@@ -49,7 +49,7 @@ public static class HelloRules
             yield return $"The pool '{name}' names a task twice.";
         if (pool.Handlers.Sum(static handler => handler.Schema.Length) > SchemasLengthMax)
             yield return $"The schemas of the pool '{name}' can have {SchemasLengthMax} characters together.";
-        foreach (var fault in pool.Handlers.SelectMany(FaultsIn)) yield return fault;
+        foreach (var error in pool.Handlers.SelectMany(FaultsIn)) yield return error;
     }
 
     private static IEnumerable<string> FaultsIn(HandlerOffer handler)

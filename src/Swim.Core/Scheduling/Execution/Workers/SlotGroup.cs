@@ -13,14 +13,14 @@ namespace Swim.Core.Execution.Workers;
 internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
 {
     private static readonly Comparer<WorkerSlots> LeastBusy =
-        Comparer<WorkerSlots>.Create(static (one, other) => (one.Busy, one.Turn).CompareTo((other.Busy, other.Turn)));
+        Comparer<WorkerSlots>.Create(static (left, right) => (left.Busy, left.Turn).CompareTo((right.Busy, right.Turn)));
 
-    private readonly SortedSet<WorkerSlots> _withRoom = new(LeastBusy);
+    private readonly SortedSet<WorkerSlots> _withIdleSlots = new(LeastBusy);
     private long _lastTurn;
     private int _idle;
     private int _offered;
     private int _tripped;
-    private bool _isUngranted;
+    private bool _isGrantDeferred;
 
     /// <summary>The pool, handlers and capabilities that the group's workers share.</summary>
     public WorkerGroup Kind => kind;
@@ -29,7 +29,7 @@ internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
     public string Key => key;
 
     /// <summary>The limit that the group's only worker has across its pools, or null if there is none.</summary>
-    public SharedSlots? Shared { get; set; }
+    public WorkerSlotLimit? TotalLimit { get; set; }
 
     public SlotLedger Ledger { get; } = new(MemberMeta.SlotsMax);
 
@@ -37,10 +37,10 @@ internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
     public SortedSet<string> WorkerIds { get; } = new(StringComparer.Ordinal);
 
     /// <summary>When a worker last left the group.</summary>
-    public long LeftTicks { get; set; }
+    public long LastLeaveTicks { get; set; }
 
     /// <summary>The least busy worker with an idle slot, or null if all are busy.</summary>
-    public WorkerSlots? Next => Shared is { IsFull: true } ? null : _withRoom.Min;
+    public WorkerSlots? Next => TotalLimit is { IsFull: true } ? null : _withIdleSlots.Min;
 
     public WorkerGroup Describe() =>
         kind with
@@ -51,14 +51,14 @@ internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
             WorkerIds = [.. WorkerIds.Take(WorkerGroup.NamedMax)],
         };
 
-    /// <summary>Recounts a worker's slots from its current state, and adds <paramref name="more"/> to its busy count.</summary>
-    public void Update(WorkerSlots slots, int more = 0)
+    /// <summary>Recounts a worker's slots from its current state, and adds <paramref name="busyChange"/> to its busy count.</summary>
+    public void Update(WorkerSlots slots, int busyChange = 0)
     {
-        Count(slots, -1);
-        if (slots.Idle > 0) _withRoom.Remove(slots);
-        (slots.Busy, slots.IsOffered, slots.Turn) = (slots.Busy + more, slots.Worker.TakesTasks, ++_lastTurn);
-        if (slots.Idle > 0) _withRoom.Add(slots);
-        Count(slots, 1);
+        AddToTotals(slots, -1);
+        if (slots.Idle > 0) _withIdleSlots.Remove(slots);
+        (slots.Busy, slots.IsOffered, slots.Turn) = (slots.Busy + busyChange, slots.Worker.TakesTasks, ++_lastTurn);
+        if (slots.Idle > 0) _withIdleSlots.Add(slots);
+        AddToTotals(slots, 1);
         if (Assertions.Enabled)
         {
             Assertions.Check(
@@ -70,33 +70,33 @@ internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
     /// <summary>
     /// Applies the state of a worker's circuit breaker. The worker offers no slot while it is open, and one while it is half-open.
     /// </summary>
-    public void FollowBreaker(ExecutorCall call, WorkerSlots slots)
+    public void ApplyBreakerState(ExecutorContext context, WorkerSlots slots)
     {
         if (slots.Breaker is not { } breaker) return;
-        breaker.Lets(call.Now);
-        if (breaker.State == slots.Counted) return;
-        call.Outbox.Notify(new WorkerBreakerMoved(slots.Worker.Id, kind.Pool, breaker.State));
-        Count(slots, -1);
-        _withRoom.Remove(slots);
-        slots.Counted = breaker.State;
+        breaker.Allows(context.Now);
+        if (breaker.State == slots.CountedBreakerState) return;
+        context.Outbox.Notify(new WorkerBreakerMoved(slots.Worker.Id, kind.Pool, breaker.State));
+        AddToTotals(slots, -1);
+        _withIdleSlots.Remove(slots);
+        slots.CountedBreakerState = breaker.State;
         onTripped();
-        if (slots.Idle > 0) _withRoom.Add(slots);
-        Count(slots, 1);
+        if (slots.Idle > 0) _withIdleSlots.Add(slots);
+        AddToTotals(slots, 1);
     }
 
     /// <summary>Grants the idle slots to the planners that want them, or defers that to the end of the turn.</summary>
-    public void Grant(ExecutorCall call)
+    public void Grant(ExecutorContext context)
     {
-        if (call.Ungranted is null && Shared is not null) Shared.Grant(call);
-        else if (call.Ungranted is null) call.Grant(Ledger.GrantOf(_idle), kind.Number);
-        else if (!_isUngranted) call.Ungranted.Add(this);
-        _isUngranted = call.Ungranted is not null;
+        if (context.DeferredGrants is null && TotalLimit is not null) TotalLimit.Grant(context);
+        else if (context.DeferredGrants is null) context.SendGrants(Ledger.GrantOf(_idle), kind.Number);
+        else if (!_isGrantDeferred) context.DeferredGrants.Add(this);
+        _isGrantDeferred = context.DeferredGrants is not null;
     }
 
-    private void Count(WorkerSlots slots, int sign)
+    private void AddToTotals(WorkerSlots slots, int sign)
     {
         _idle += sign * slots.Idle;
         if (slots.IsOffered) _offered += sign * slots.Count;
-        if (slots is { IsOffered: true, Counted: not BreakerState.Closed }) _tripped += sign;
+        if (slots is { IsOffered: true, CountedBreakerState: not BreakerState.Closed }) _tripped += sign;
     }
 }

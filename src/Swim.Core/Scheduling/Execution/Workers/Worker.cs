@@ -33,26 +33,26 @@ internal sealed class Worker(long connection, WorkerHello hello)
     public bool IsRetired { get; set; }
 
     /// <summary>True once a supervised worker has failed to stop an attempt in time.</summary>
-    public bool Hangs { get; set; }
+    public bool IsHung { get; set; }
 
     /// <summary>True once the worker has answered a ping. A worker that only connects must not take tasks away from others.</summary>
-    public bool HasAnswered { get; set; }
+    public bool HasAnsweredPing { get; set; }
 
     /// <summary>
     /// The time since the worker's last message. It is summed from the node's ticks, because a node that stalled couldn't have received
     /// anything meanwhile.
     /// </summary>
-    public TimeSpan Silent { get; set; }
+    public TimeSpan SilentFor { get; set; }
 
-    public bool IsHeard => IsConnected && Silent < WorkerTiming.Silence;
+    public bool IsResponsive => IsConnected && SilentFor < WorkerTiming.Silence;
 
-    public bool TakesTasks => IsHeard && HasAnswered && !IsDraining && !IsRetired && !Hangs;
+    public bool TakesTasks => IsResponsive && HasAnsweredPing && !IsDraining && !IsRetired && !IsHung;
 
     public WorkerLoad Load => new()
     {
-        IsHeard = IsHeard && HasAnswered,
+        IsHeard = IsResponsive && HasAnsweredPing,
         IsRetired = IsRetired,
-        Hangs = Hangs,
+        Hangs = IsHung,
         Attempts = Attempts.Count,
         Usage = Slots.Max(static slots => (double)slots.Busy / slots.Count),
         Backlog = Slots.Max(static slots => (double)slots.Group.Ledger.Unmet / slots.Count),
@@ -82,11 +82,11 @@ internal sealed class WorkerSlots(Worker worker, SlotGroup group, ServedPool poo
     public Breaker? Breaker { get; set; }
 
     /// <summary>The breaker's state when the group last counted these slots.</summary>
-    public BreakerState Counted { get; set; }
+    public BreakerState CountedBreakerState { get; set; }
 
     public int Idle => IsOffered ? Math.Max(0, Usable - Busy) : 0;
 
-    private int Usable => Counted switch
+    private int Usable => CountedBreakerState switch
     {
         BreakerState.Closed => Count,
         BreakerState.HalfOpen => 1,

@@ -10,13 +10,13 @@ namespace Swim.Core.Execution.Workers;
 /// An attempt that one of this node's workers is running, with its time limits. To stop it, the node tells the worker and waits for a grace
 /// period. After that, the node reports an outcome without the handler, whose own result then counts as late.
 /// </summary>
-internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeId planner, Now begun)
+internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeId planner, Now started)
 {
-    private const int ReturnsMax = 3;
+    private const int ReconnectsMax = 3;
 
-    private int _returns;
-    private long _deadlineTicks = begun.Ticks;
-    private long _aliveTicks = begun.Ticks;
+    private int _reconnects;
+    private long _deadlineTicks = started.Ticks;
+    private long _aliveTicks = started.Ticks;
     private long _stoppedTicks;
     private long _keyUntilTicks = long.MinValue;
 
@@ -42,7 +42,7 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     public long LeaseUntilUnixMs { get; set; }
 
     /// <summary>The outcome to report for the attempt, once its worker has been told to stop it. It is null before that.</summary>
-    public (AttemptOutcomeKind Kind, TaskFailure Failure)? Verdict { get; private set; }
+    public (AttemptOutcomeKind Kind, TaskFailure Failure)? StopOutcome { get; private set; }
 
     /// <summary>The era of the worker's circuit breaker in which the attempt started.</summary>
     public int BreakerEra { get; set; }
@@ -51,57 +51,57 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     public bool HasEnded { get; set; }
 
     /// <summary>True if the reported outcome isn't the handler's own, because the handler is still running or succeeded too late.</summary>
-    public bool HasMoreToSay { get; set; }
+    public bool ExpectsLateResult { get; set; }
 
     /// <summary>The handler's result, if the reported outcome doesn't include it.</summary>
     public ResultInput? LateResult { get; set; }
 
     /// <summary>True once an owner has asked for <see cref="LateResult"/>.</summary>
-    public bool IsAwaited { get; set; }
+    public bool IsLateResultWanted { get; set; }
 
     /// <summary>True if a success counts for as long as <see cref="KeepsKey"/> holds.</summary>
     public bool AcceptsLateSuccess { get; private set; }
 
     /// <summary>Returns true while the worker must keep the attempt, because its compensation depends on what the handler does.</summary>
-    public bool WaitsForHandler(Now now) => IsAwaited && HasMoreToSay && now.Since(_stoppedTicks) < WorkerTiming.KeyGrace;
+    public bool WaitsForHandler(Now now) => IsLateResultWanted && ExpectsLateResult && now.Since(_stoppedTicks) < WorkerTiming.KeyGrace;
 
     /// <summary>Lets the attempt run for at least the given time from now.</summary>
-    public void Extend(Now now, TimeSpan time)
+    public void Extend(Now now, TimeSpan duration)
     {
-        _deadlineTicks = Math.Max(_deadlineTicks, now.Ticks + Math.Clamp(time.Ticks, 0, WorkflowLimits.TimeoutMax.Ticks));
+        _deadlineTicks = Math.Max(_deadlineTicks, now.Ticks + Math.Clamp(duration.Ticks, 0, WorkflowLimits.TimeoutMax.Ticks));
         OnAlive(now);
     }
 
     /// <summary>Excludes a period, such as a debugger's pause, from the attempt's time limits.</summary>
-    public void Excuse(TimeSpan time)
+    public void ExtendLimitsBy(TimeSpan duration)
     {
-        _deadlineTicks += time.Ticks;
-        _aliveTicks += time.Ticks;
-        _stoppedTicks += time.Ticks;
+        _deadlineTicks += duration.Ticks;
+        _aliveTicks += duration.Ticks;
+        _stoppedTicks += duration.Ticks;
     }
 
     /// <summary>Records a sign of life from the handler, which restarts the heartbeat timeout.</summary>
-    public void OnAlive(Now now) => (_aliveTicks, _returns) = (now.Ticks, 0);
+    public void OnAlive(Now now) => (_aliveTicks, _reconnects) = (now.Ticks, 0);
 
     /// <summary>
     /// Gives a reconnected worker a moment to repeat an extension of the deadline, unless it keeps reconnecting without any progress.
     /// </summary>
-    public void OnReturned(Now now)
+    public void OnReconnected(Now now)
     {
-        if (++_returns > ReturnsMax) return;
-        var left = token.Timeout.Ticks - (Math.Max(0, now.WallMs - token.StartedUnixMs) * Now.TicksPerMs);
-        (_deadlineTicks, _aliveTicks) = (Math.Max(_deadlineTicks, now.Ticks + Math.Max(left, WorkerTiming.Silence.Ticks)), now.Ticks);
+        if (++_reconnects > ReconnectsMax) return;
+        var remainingTicks = token.Timeout.Ticks - (Math.Max(0, now.WallMs - token.StartedUnixMs) * Now.TicksPerMs);
+        (_deadlineTicks, _aliveTicks) = (Math.Max(_deadlineTicks, now.Ticks + Math.Max(remainingTicks, WorkerTiming.Silence.Ticks)), now.Ticks);
     }
 
-    public void Stop(Now now, AttemptOutcomeKind kind, TaskFailure failure) => (Verdict, _stoppedTicks) = ((kind, failure), now.Ticks);
+    public void Stop(Now now, AttemptOutcomeKind kind, TaskFailure failure) => (StopOutcome, _stoppedTicks) = ((kind, failure), now.Ticks);
 
     /// <summary>Returns true if the worker was told to stop the attempt, and the grace period has passed.</summary>
-    public bool IsOverdue(Now now) => Verdict is not null && now.Since(_stoppedTicks) >= WorkerTiming.StopGrace;
+    public bool IsOverdue(Now now) => StopOutcome is not null && now.Since(_stoppedTicks) >= WorkerTiming.StopGrace;
 
     /// <summary>
     /// Records the planner's notice that the attempt has a concurrency key. The notice expires unless a planner repeats it.
     /// </summary>
-    public void OnKey(Now now, bool acceptsLate) => (_keyUntilTicks, AcceptsLateSuccess) = (now.After(WorkerTiming.KeyNotice), acceptsLate);
+    public void OnKeyNotice(Now now, bool acceptsLate) => (_keyUntilTicks, AcceptsLateSuccess) = (now.After(WorkerTiming.KeyNotice), acceptsLate);
 
     /// <summary>
     /// Returns true while reporting an outcome would give the attempt's key to another task, although its handler may still be running.

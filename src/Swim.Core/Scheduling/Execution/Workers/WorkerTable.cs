@@ -15,7 +15,7 @@ internal sealed class WorkerTable
     public const int WorkersMax = 20_000;
 
     private static readonly Refused Full = new(RefusalReason.ResourceExhausted, "TOO_MANY_WORKERS",
-        $"This node has its limit of {WorkersMax} workers, or of {SlotGroups.CountMax} kinds of them. Use another node.");
+        $"This node has its limit of {WorkersMax} workers, or of {SlotGroupTable.CountMax} kinds of them. Use another node.");
 
     private static readonly Refused Draining =
         new(RefusalReason.Unavailable, "DRAINING", "This node takes no new tasks. Use another node.");
@@ -23,19 +23,19 @@ internal sealed class WorkerTable
     private static readonly Refused Replaced =
         new(RefusalReason.AlreadyExists, "WORKER_REPLACED", "A worker with the same ID has connected. Give each worker its own ID.");
 
-    private static readonly Refused Unheard =
+    private static readonly Refused NoHeartbeat =
         new(RefusalReason.Unavailable, "NO_HEARTBEAT", "The worker's lease has ended. Answer each ping with a heartbeat.");
 
     private readonly SortedDictionary<long, Worker> _workers = [];
     private readonly Dictionary<string, Worker> _byId = [];
-    private readonly LastDeciders _deciders = new();
+    private readonly DecisionAffinityCache _decisionAffinity = new();
 
-    public WorkerTable(EndReports ends, NoteBook notes) =>
-        (Attempts, Catalog) = (new WorkerAttempts(ends, notes), new CatalogSender(Groups));
+    public WorkerTable(OutcomeReporter outcomes, NoteBufferTable notes) =>
+        (Attempts, Catalog) = (new WorkerAttemptTable(outcomes, notes), new CatalogSender(Groups));
 
-    public SlotGroups Groups { get; } = new();
+    public SlotGroupTable Groups { get; } = new();
 
-    public WorkerAttempts Attempts { get; }
+    public WorkerAttemptTable Attempts { get; }
 
     public CatalogSender Catalog { get; }
 
@@ -44,150 +44,150 @@ internal sealed class WorkerTable
 
     public Worker? Find(string id) => _byId.GetValueOrDefault(id);
 
-    public void OnPlacement(ExecutorCall call)
+    public void OnPlacementChanged(ExecutorContext context)
     {
-        foreach (var group in Groups.All) group.Ledger.Keep(call.Placement);
-        Catalog.OnPlacement();
+        foreach (var group in Groups.All) group.Ledger.Keep(context.Placement);
+        Catalog.OnPlacementChanged();
     }
 
-    public void OnInput(ExecutorCall call, long connection, WorkerInput input)
+    public void OnInput(ExecutorContext context, long connection, WorkerInput input)
     {
-        if (input is SupervisorInput told) OnSupervisor(call, told);
-        if (!_workers.TryGetValue(connection, out var worker) && input is WorkerHello hello) OnHello(call, connection, hello);
+        if (input is SupervisorInput supervisorInput) OnSupervisor(context, supervisorInput);
+        if (!_workers.TryGetValue(connection, out var worker) && input is WorkerHello hello) OnHello(context, connection, hello);
         if (worker is not { IsConnected: true }) return;
-        if (input is WorkerGone) Disconnect(call, worker);
-        else OnHeard(call, worker, input);
-        Catalog.Tend(call);
+        if (input is WorkerGone) Disconnect(context, worker);
+        else OnWorkerMessage(context, worker, input);
+        Catalog.OnTick(context);
     }
 
-    public void OnDemand(ExecutorCall call, NodeId planner, CreditDemand demand)
+    public void OnDemand(ExecutorContext context, NodeId planner, CreditDemand demand)
     {
         var group = Groups.Find(demand.Group);
         group?.Ledger.OnDemand(planner, demand);
-        group?.Grant(call);
+        group?.Grant(context);
     }
 
     /// <summary>Assigns a dispatched attempt to the least busy worker that can run it. Returns false if none has an idle slot.</summary>
-    public bool TryAssign(ExecutorCall call, NodeId planner, Dispatch dispatch)
+    public bool TryAssign(ExecutorContext context, NodeId planner, Dispatch dispatch)
     {
-        var terms = dispatch.ForWorker!;
-        var group = terms.Group == 0 ? FirstWithRoom(dispatch.Tool, terms.Capabilities) : Groups.Find(terms.Group);
-        if (group?.Next is not { } slots || !group.Kind.Meets(dispatch.Tool, terms.Capabilities)) return false;
-        if (terms.Decide is not null && group.WorkerIds.Count > 1) slots = ChooseDecider(dispatch.Attempt, slots);
-        Attempts.Assign(call, planner, dispatch, slots);
+        var options = dispatch.ForWorker!;
+        var group = options.Group == 0 ? FirstWithIdleSlot(dispatch.Tool, options.Capabilities) : Groups.Find(options.Group);
+        if (group?.Next is not { } slots || !group.Kind.Meets(dispatch.Tool, options.Capabilities)) return false;
+        if (options.Decide is not null && group.WorkerIds.Count > 1) slots = ChooseWorkerForDecision(dispatch.Attempt, slots);
+        Attempts.Assign(context, planner, dispatch, slots);
         return true;
     }
 
     /// <summary>
-    /// Checks the workers and their attempts, and grants idle slots. <paramref name="length"/> is the time since the last tick.
+    /// Checks the workers and their attempts, and grants idle slots. <paramref name="tickLength"/> is the time since the last tick.
     /// </summary>
-    public void Tend(ExecutorCall call, TimeSpan length, bool isHeartbeatDue)
+    public void OnTick(ExecutorContext context, TimeSpan tickLength, bool isHeartbeatDue)
     {
         if (Groups.Version == 0) return;
-        foreach (var worker in _workers.Values.ToList()) Tend(call, worker, length, isHeartbeatDue);
-        Attempts.Tend(call, isHeartbeatDue);
-        Groups.Tend(call.Now);
+        foreach (var worker in _workers.Values.ToList()) CheckWorker(context, worker, tickLength, isHeartbeatDue);
+        Attempts.OnTick(context, isHeartbeatDue);
+        Groups.OnTick(context.Now);
         foreach (var group in Groups.All)
         {
             // This also repeats the recalls that weren't answered.
             group.Ledger.Close(IsDraining);
-            group.Grant(call);
+            group.Grant(context);
         }
 
-        Catalog.Tend(call);
+        Catalog.OnTick(context);
     }
 
     // The worker that made a run's last decision needs no replay, so it is preferred. It isn't waited for, and isn't preferred after a
     // failure.
-    private WorkerSlots ChooseDecider(AttemptId attempt, WorkerSlots leastBusy)
+    private WorkerSlots ChooseWorkerForDecision(AttemptId attempt, WorkerSlots leastBusy)
     {
-        var last = attempt.Attempt == 1 && _deciders.Find(attempt.Workflow) is { } id ? Find(id) : null;
+        var last = attempt.Attempt == 1 && _decisionAffinity.Find(attempt.Workflow) is { } id ? Find(id) : null;
         var chosen = last?.Slots.Find(slots => slots.Group == leastBusy.Group && slots.Idle > 0) ?? leastBusy;
-        _deciders.Note(attempt.Workflow, chosen.Worker.Id);
+        _decisionAffinity.Record(attempt.Workflow, chosen.Worker.Id);
         return chosen;
     }
 
-    private SlotGroup? FirstWithRoom(string tool, string capabilities) =>
+    private SlotGroup? FirstWithIdleSlot(string tool, string capabilities) =>
         Groups.All.FirstOrDefault(group => group.Next is not null && group.Kind.Meets(tool, capabilities));
 
-    private void Tend(ExecutorCall call, Worker worker, TimeSpan length, bool isPingDue)
+    private void CheckWorker(ExecutorContext context, Worker worker, TimeSpan tickLength, bool isPingDue)
     {
-        foreach (var slots in worker.Slots) slots.Group.FollowBreaker(call, slots);
+        foreach (var slots in worker.Slots) slots.Group.ApplyBreakerState(context, slots);
         // Handlers in this process are alive as long as the process is, however busy they are.
-        if (!worker.IsInProcess || !worker.IsConnected) worker.Silent += length;
-        Groups.Refresh(call, worker);
-        if (worker.Silent >= WorkerTiming.Lease) Dismiss(call, worker, Unheard);
-        else if (IsDraining && !worker.IsInProcess && worker.Attempts.Count == 0) Dismiss(call, worker, Draining);
-        else if (isPingDue && worker.IsConnected) call.Outbox.Add(new PingWorker(worker.Connection, worker.IsDraining));
+        if (!worker.IsInProcess || !worker.IsConnected) worker.SilentFor += tickLength;
+        Groups.Refresh(context, worker);
+        if (worker.SilentFor >= WorkerTiming.Lease) Dismiss(context, worker, NoHeartbeat);
+        else if (IsDraining && !worker.IsInProcess && worker.Attempts.Count == 0) Dismiss(context, worker, Draining);
+        else if (isPingDue && worker.IsConnected) context.Outbox.Add(new PingWorker(worker.Connection, worker.IsDraining));
     }
 
-    private void OnHello(ExecutorCall call, long connection, WorkerHello hello)
+    private void OnHello(ExecutorContext context, long connection, WorkerHello hello)
     {
-        var (worker, former) = (new Worker(connection, hello), _byId.GetValueOrDefault(hello.Id));
-        if (former is not null) HangUp(call, former, Replaced);
-        var refusal = IsDraining && !hello.IsInProcess && hello.Tokens.Count == 0 ? Draining
+        var (worker, previous) = (new Worker(connection, hello), _byId.GetValueOrDefault(hello.Id));
+        if (previous is not null) CloseConnection(context, previous, Replaced);
+        var rejection = IsDraining && !hello.IsInProcess && hello.Tokens.Count == 0 ? Draining
             : _workers.Count >= WorkersMax || !Groups.TryJoin(worker, hello) ? Full : null;
-        if (refusal is not null)
+        if (rejection is not null)
         {
-            HangUp(call, worker, refusal);
+            CloseConnection(context, worker, rejection);
             return;
         }
 
         _workers[connection] = _byId[hello.Id] = worker;
-        Attempts.Adopt(call, worker, hello.Tokens);
+        Attempts.Adopt(context, worker, hello.Tokens);
         // An attempt of the previous connection that the worker didn't bring along never reached it.
-        if (former is not null) Remove(call, former);
-        call.Outbox.Add(new PingWorker(connection));
+        if (previous is not null) Remove(context, previous);
+        context.Outbox.Add(new PingWorker(connection));
     }
 
-    private void OnSupervisor(ExecutorCall call, SupervisorInput input)
+    private void OnSupervisor(ExecutorContext context, SupervisorInput input)
     {
         if (Find(input.WorkerId) is not { } worker) return;
         worker.IsRetired = true;
-        Groups.Refresh(call, worker);
-        if (input is WorkerExited) Dismiss(call, worker, Unheard);
+        Groups.Refresh(context, worker);
+        if (input is WorkerExited) Dismiss(context, worker, NoHeartbeat);
     }
 
-    private void OnHeard(ExecutorCall call, Worker worker, WorkerInput input)
+    private void OnWorkerMessage(ExecutorContext context, Worker worker, WorkerInput input)
     {
-        worker.Silent = TimeSpan.Zero;
-        worker.HasAnswered |= input is WorkerHeartbeat;
+        worker.SilentFor = TimeSpan.Zero;
+        worker.HasAnsweredPing |= input is WorkerHeartbeat;
         worker.IsDraining |= input is WorkerDrains;
-        Groups.Refresh(call, worker);
-        if (input is WorkerDrains) call.Outbox.Add(new PingWorker(worker.Connection, IsDrained: true));
-        if (input is AttemptInput said) Attempts.OnInput(call, worker, said);
+        Groups.Refresh(context, worker);
+        if (input is WorkerDrains) context.Outbox.Add(new PingWorker(worker.Connection, IsDrained: true));
+        if (input is AttemptInput attemptInput) Attempts.OnInput(context, worker, attemptInput);
     }
 
-    private void Dismiss(ExecutorCall call, Worker worker, Refused why)
+    private void Dismiss(ExecutorContext context, Worker worker, Refused reason)
     {
-        HangUp(call, worker, why);
-        Remove(call, worker);
+        CloseConnection(context, worker, reason);
+        Remove(context, worker);
     }
 
-    private void HangUp(ExecutorCall call, Worker worker, Refused why)
+    private void CloseConnection(ExecutorContext context, Worker worker, Refused reason)
     {
         if (!worker.IsConnected) return;
-        call.Outbox.Add(new DismissWorker(worker.Connection, why));
-        Disconnect(call, worker);
+        context.Outbox.Add(new DismissWorker(worker.Connection, reason));
+        Disconnect(context, worker);
     }
 
-    private void Disconnect(ExecutorCall call, Worker worker)
+    private void Disconnect(ExecutorContext context, Worker worker)
     {
         worker.IsConnected = false;
-        Groups.Leave(call, worker);
-        if (worker.Attempts.Count == 0) Remove(call, worker);
+        Groups.Leave(context, worker);
+        if (worker.Attempts.Count == 0) Remove(context, worker);
     }
 
-    private void Remove(ExecutorCall call, Worker worker)
+    private void Remove(ExecutorContext context, Worker worker)
     {
         // A handler may ignore its cancellation, and a process may be killed before it has reported. During a graceful stop, neither must
         // count as a crash.
         if (worker.IsDraining || IsDraining)
         {
-            foreach (var attempt in worker.Attempts.Values) Attempts.TryStop(call, attempt.Id, Losses.Stop);
+            foreach (var attempt in worker.Attempts.Values) Attempts.TryStop(context, attempt.Id, LossPolicy.Stop);
         }
 
-        Attempts.Lose(call, worker);
+        Attempts.AbandonAll(context, worker);
         _workers.Remove(worker.Connection);
         if (_byId.GetValueOrDefault(worker.Id) == worker) _byId.Remove(worker.Id);
     }

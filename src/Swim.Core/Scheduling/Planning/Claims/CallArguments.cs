@@ -24,7 +24,7 @@ internal readonly record struct CallArguments(ReadOnlyMemory<byte> Json, TaskFai
     /// <summary>
     /// Resolves the arguments from the inputs that were recorded with a claim. Returns null if that record hasn't arrived.
     /// </summary>
-    public static CallArguments? Given(WorkflowCells cells, AttemptId attempt, NodeId executor)
+    public static CallArguments? OfClaim(WorkflowCells cells, AttemptId attempt, NodeId executor)
     {
         var key = RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
         var cell = cells.Find(CellKind.Inputs, key);
@@ -36,14 +36,14 @@ internal readonly record struct CallArguments(ReadOnlyMemory<byte> Json, TaskFai
     /// Returns the arguments that an attempt received or would receive, with each secret as it is written in the document. Returns null if
     /// the attempt hasn't started and its dependencies haven't finished.
     /// </summary>
-    public static CallArguments? ToShow(WorkflowCells cells, TaskDefinition task, int generation, int attempt)
+    public static CallArguments? ForDisplay(WorkflowCells cells, TaskDefinition task, int generation, int attempt)
     {
-        var wanted = RunPayloads.InputsKey(task.Index, generation, attempt, 0, NodeId.None).B;
-        var claims = cells.OfTask(CellKind.Inputs, task.Index).Where(cell => cell.Key.Subkey.B == wanted).ToList();
-        if (claims.Count == 0 && task.Inputs.Any(input => !cells.Run![input].IsTerminal())) return null;
+        var attemptKey = RunPayloads.InputsKey(task.Index, generation, attempt, 0, NodeId.None).B;
+        var inputCells = cells.OfTask(CellKind.Inputs, task.Index).Where(cell => cell.Key.Subkey.B == attemptKey).ToList();
+        if (inputCells.Count == 0 && task.Inputs.Any(input => !cells.Run![input].IsTerminal())) return null;
         // Both sides of a partition may have made this attempt.
         var executor = cells.StatusOf(task.Index)?.Detail.Executor;
-        var claim = claims.Find(cell => RunPayloads.Inputs(cell).Executor == executor) ?? claims.FirstOrDefault();
+        var claim = inputCells.Find(cell => RunPayloads.Inputs(cell).Executor == executor) ?? inputCells.FirstOrDefault();
         return Of(ScopeOf(cells, task.Index, generation, attempt, claim), Variables.SecretMarker[..^1]);
     }
 
@@ -51,14 +51,14 @@ internal readonly record struct CallArguments(ReadOnlyMemory<byte> Json, TaskFai
     {
         Generation = generation,
         Attempt = attempt,
-        Given = inputs is null ? [] : [.. RunPayloads.Inputs(inputs).Inputs.Select(GivenEnd.Of)],
+        Given = inputs is null ? [] : [.. RunPayloads.Inputs(inputs).Inputs.Select(DependencyOutcome.Of)],
     };
 
     private static CallArguments Of(ValueScope scope, string mark = "")
     {
         if (FromInput(scope) is { } stored) return new(stored, null, mark);
-        var values = new FlowValues { SecretMark = mark };
-        var json = CanonicalJson.Write(values.Arguments(scope));
+        var values = new FlowValueResolver { SecretMark = mark };
+        var json = CanonicalJson.Write(values.ResolveArguments(scope));
 
         // A safe mark can be chosen only once the content is known, so arguments with secrets are resolved twice.
         return values is { HasSecrets: true, Failure: null, SecretMark: "" } ? Of(scope, MarkFor(json)) : new(json, values.Failure, mark);
@@ -71,7 +71,7 @@ internal readonly record struct CallArguments(ReadOnlyMemory<byte> Json, TaskFai
         if (definition is not { Kind: not WorkflowKind.Graph, Group: null or { Kind: GroupKind.Run } }) return null;
         if (scope.Task != definition.Tasks.Count - 1 || !definition.Parameters.AreInputMembers) return null;
         if (cells.Input is not { } input) return null;
-        cells.Home!.Budget.Spend(input.Length);
+        cells.OwningBucket!.Budget.Spend(input.Length);
         return definition.Parameters.ArgumentsIn(input);
     }
 

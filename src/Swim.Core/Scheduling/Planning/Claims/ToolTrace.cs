@@ -20,19 +20,19 @@ public static class ToolTrace
     /// <summary>
     /// Adds the trace context to the arguments. They are returned unchanged if they already have a trace context, or have no space for one.
     /// </summary>
-    internal static ReadOnlyMemory<byte> Into(string tool, ReadOnlyMemory<byte> arguments, string trace)
+    internal static ReadOnlyMemory<byte> Inject(string tool, ReadOnlyMemory<byte> arguments, string trace)
     {
-        var (place, parent, state) =
+        var (section, parent, state) =
             tool == ToolCatalog.Shell ? ("env", "TRACEPARENT", "TRACESTATE") : ("headers", "traceparent", "tracestate");
-        if (trace.Length == 0 || !CanonicalJson.TryRead(arguments.Span, out var read) || read is not JsonObject fields) return arguments;
-        if (!fields.ContainsKey(place)) fields[place] = new JsonObject();
-        if (fields[place] is not JsonObject { Count: <= HeadersMax - 2 } named || Has(named, parent) || Has(named, state)) return arguments;
+        if (trace.Length == 0 || !CanonicalJson.TryRead(arguments.Span, out var parsed) || parsed is not JsonObject fields) return arguments;
+        if (!fields.ContainsKey(section)) fields[section] = new JsonObject();
+        if (fields[section] is not JsonObject { Count: <= HeadersMax - 2 } entries || ContainsName(entries, parent) || ContainsName(entries, state)) return arguments;
         var parts = trace.Split(' ', 2);
-        named[parent] = parts[0];
-        if (parts is [_, { Length: > 0 } text] && text.All(static unit => unit is >= ' ' and <= '~')) named[state] = text;
+        entries[parent] = parts[0];
+        if (parts is [_, { Length: > 0 } text] && text.All(static character => character is >= ' ' and <= '~')) entries[state] = text;
         var traced = CanonicalJson.Write(fields);
         return traced.Length <= WorkflowLimits.ArgumentsBytesMax ? traced : arguments;
     }
 
-    private static bool Has(JsonObject named, string name) => named.Any(one => one.Key.Equals(name, StringComparison.OrdinalIgnoreCase));
+    private static bool ContainsName(JsonObject entries, string name) => entries.Any(entry => entry.Key.Equals(name, StringComparison.OrdinalIgnoreCase));
 }

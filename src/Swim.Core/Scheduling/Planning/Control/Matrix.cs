@@ -14,11 +14,11 @@ internal sealed class Matrix
 
     // These are filled only for the axes that 'exclude' names. They map a text, or an item's index, to the index of the first item with the
     // same text.
-    private readonly Dictionary<string, int>?[] _firstByText;
-    private readonly int[]?[] _firstEqual;
+    private readonly Dictionary<string, int>?[] _firstIndexByText;
+    private readonly int[]?[] _firstEqualIndex;
 
     // The key has one bit for each axis that an entry names. The values are the entries' item indexes, encoded by KeyOf.
-    private readonly SortedDictionary<int, HashSet<int>> _excluded = [];
+    private readonly SortedDictionary<int, HashSet<int>> _excludedByAxisMask = [];
 
     /// <summary>
     /// Creates a matrix of at most 16 lists. No list may be empty, and the number of combinations must fit in an <c>int</c>.
@@ -26,8 +26,8 @@ internal sealed class Matrix
     public Matrix(IReadOnlyList<(string Name, List<DocumentNode> Items)> axes, DocumentNode exclude)
     {
         _axes = axes;
-        _firstByText = new Dictionary<string, int>?[axes.Count];
-        _firstEqual = new int[]?[axes.Count];
+        _firstIndexByText = new Dictionary<string, int>?[axes.Count];
+        _firstEqualIndex = new int[]?[axes.Count];
         Count = axes.Aggregate(1, static (product, axis) => product * axis.Items.Count);
         foreach (var entry in exclude.Items) Exclude(entry);
     }
@@ -36,18 +36,18 @@ internal sealed class Matrix
     public int Count { get; }
 
     /// <summary>The number of values that <see cref="Rows"/> compares.</summary>
-    public long Work => Count * _excluded.Keys.Sum(static named => (long)int.PopCount(named));
+    public long ComparisonCount => Count * _excludedByAxisMask.Keys.Sum(static axisMask => (long)int.PopCount(axisMask));
 
     /// <summary>Returns the combinations that aren't excluded. The first list varies slowest.</summary>
     public IEnumerable<DocumentNode> Rows()
     {
         var picks = new int[_axes.Count];
-        var excluded = _excluded.ToArray();
+        var excluded = _excludedByAxisMask.ToArray();
         for (var row = 0; row < Count; row++)
         {
             if (!Array.Exists(excluded, set => set.Value.Contains(KeyOf(set.Key, picks))))
-                yield return Values.Map(_axes.Select((axis, at) => (axis.Name, axis.Items[picks[at]])));
-            for (var at = picks.Length - 1; at >= 0 && ++picks[at] == _axes[at].Items.Count; at--) picks[at] = 0;
+                yield return ValueNodes.Map(_axes.Select((axis, axisIndex) => (axis.Name, axis.Items[picks[axisIndex]])));
+            for (var axisIndex = picks.Length - 1; axisIndex >= 0 && ++picks[axisIndex] == _axes[axisIndex].Items.Count; axisIndex--) picks[axisIndex] = 0;
         }
     }
 
@@ -57,35 +57,35 @@ internal sealed class Matrix
 
     private void Exclude(DocumentNode entry)
     {
-        var (named, picks) = (0, new int[_axes.Count]);
-        for (var at = 0; at < _axes.Count; at++)
+        var (axisMask, picks) = (0, new int[_axes.Count]);
+        for (var axisIndex = 0; axisIndex < _axes.Count; axisIndex++)
         {
-            if (entry.Find(_axes[at].Name) is not { } value) continue;
-            if (!FirstByText(at).TryGetValue(TextOf(value), out picks[at])) return;
-            named |= 1 << at;
+            if (entry.Find(_axes[axisIndex].Name) is not { } value) continue;
+            if (!FirstIndexByText(axisIndex).TryGetValue(TextOf(value), out picks[axisIndex])) return;
+            axisMask |= 1 << axisIndex;
         }
 
-        if (!_excluded.TryGetValue(named, out var keys)) _excluded[named] = keys = [];
-        keys.Add(KeyOf(named, picks));
+        if (!_excludedByAxisMask.TryGetValue(axisMask, out var keys)) _excludedByAxisMask[axisMask] = keys = [];
+        keys.Add(KeyOf(axisMask, picks));
     }
 
-    private Dictionary<string, int> FirstByText(int axis)
+    private Dictionary<string, int> FirstIndexByText(int axis)
     {
-        if (_firstByText[axis] is { } known) return known;
-        var first = _firstByText[axis] = [];
+        if (_firstIndexByText[axis] is { } cached) return cached;
+        var first = _firstIndexByText[axis] = [];
         var texts = _axes[axis].Items.Select(TextOf);
-        _firstEqual[axis] = [.. texts.Select((text, item) => first.TryAdd(text, item) ? item : first[text])];
+        _firstEqualIndex[axis] = [.. texts.Select((text, item) => first.TryAdd(text, item) ? item : first[text])];
         return first;
     }
 
     // Encodes the picked items of the masked axes as one mixed-radix number.
-    private int KeyOf(int named, int[] picks)
+    private int KeyOf(int axisMask, int[] picks)
     {
         var key = 0;
-        for (; named != 0; named &= named - 1)
+        for (; axisMask != 0; axisMask &= axisMask - 1)
         {
-            var at = int.TrailingZeroCount(named);
-            key = (key * _axes[at].Items.Count) + _firstEqual[at]![picks[at]];
+            var axisIndex = int.TrailingZeroCount(axisMask);
+            key = (key * _axes[axisIndex].Items.Count) + _firstEqualIndex[axisIndex]![picks[axisIndex]];
         }
 
         return key;

@@ -11,35 +11,35 @@ namespace Swim.Core.Planning.Control;
 /// Changes the time at which a delayed or retrying task is due, by rewriting its status. The new status wins over the old one because its
 /// timestamp is later, and loses to the next attempt and to any outcome.
 /// </summary>
-internal sealed class Rescheduler(ReplicaCall call, RunWriter writes)
+internal sealed class Rescheduler(TurnContext turn, RunWriter writes)
 {
     /// <summary>
     /// Returns the tasks of a workflow and its children that are waiting for a delay, or for a retry that isn't due yet. Waits for events
     /// are not included.
     /// </summary>
-    public List<(WorkflowCells Cells, TaskDefinition Task)> MovableOf(WorkflowCells top) =>
+    public List<(WorkflowCells Cells, TaskDefinition Task)> FindReschedulable(WorkflowCells root) =>
     [
-        .. from cells in top.Tree()
+        .. from cells in root.Tree()
            from task in cells.Definition!.Tasks
-           where DueMsOf(cells, task) > call.Now.WallMs && !cells.Run!.Stops(task)
+           where DueMsOf(cells, task) > turn.Now.WallMs && !cells.Run!.MustStop(task)
            select (cells, task),
     ];
 
-    public void Move(WorkflowCells cells, TaskDefinition task, long dueMs)
+    public void Reschedule(WorkflowCells cells, TaskDefinition task, long dueMs)
     {
         var status = cells.StatusOf(task.Index)!;
-        var detail = cells.FollowedBy(task.Index, status) is FollowedWait wait
+        var detail = cells.TargetOf(task.Index, status) is WaitTarget wait
             ? ControlStatus.With(status.Detail, wait with { DeadlineMs = dueMs })
             : status.Detail with { RetryAtUnixMs = dueMs };
-        var stamp = writes.Tick();
-        var moved = status with { Timestamp = stamp, Node = call.Self, Detail = detail };
-        writes.Write(stamp, new CellKey(cells.Id, CellKind.Status, new Subkey((ulong)task.Index)), CellPayloads.Encode(moved));
+        var timestamp = writes.NextTimestamp();
+        var moved = status with { Timestamp = timestamp, Node = turn.Self, Detail = detail };
+        writes.Write(timestamp, new CellKey(cells.Id, CellKind.Status, new Subkey((ulong)task.Index)), CellPayloads.Encode(moved));
     }
 
     private static long DueMsOf(WorkflowCells cells, TaskDefinition task) => cells.StatusOf(task.Index) switch
     {
         { State: TaskState.RetryWait, IsControl: false } status => status.Detail.RetryAtUnixMs,
-        { State: TaskState.Running } status when cells.FollowedBy(task.Index, status) is FollowedWait wait
+        { State: TaskState.Running } status when cells.TargetOf(task.Index, status) is WaitTarget wait
             && !task.Arguments.ContainsKey("event") => wait.DeadlineMs,
         _ => 0,
     };

@@ -12,26 +12,26 @@ internal sealed class ProbeQueue
     // starve it.
     private const int PassedOverMax = 2;
 
-    private readonly SortedSet<HeldTask> _tasks = new(
-        Comparer<HeldTask>.Create(static (one, other) => (one.Attempt, one.Arrival).CompareTo((other.Attempt, other.Arrival))));
+    private readonly SortedSet<BlockedTask> _byAttempt = new(
+        Comparer<BlockedTask>.Create(static (left, right) => (left.Attempt, left.Arrival).CompareTo((right.Attempt, right.Arrival))));
 
-    private readonly SortedSet<HeldTask> _byArrival = new(
-        Comparer<HeldTask>.Create(static (one, other) => one.Arrival.CompareTo(other.Arrival)));
+    private readonly SortedSet<BlockedTask> _byArrival = new(
+        Comparer<BlockedTask>.Create(static (left, right) => left.Arrival.CompareTo(right.Arrival)));
 
     private long _arrivals;
     private int _passedOver;
     private bool _prefersNewest = true;
 
-    public int Count => _tasks.Count;
+    public int Count => _byAttempt.Count;
 
     /// <summary>The oldest of the tasks with the fewest attempts, or null if the queue is empty.</summary>
-    public HeldTask? First => _tasks.Min;
+    public BlockedTask? First => _byAttempt.Min;
 
     /// <summary>
     /// Returns the oldest or newest of the tasks with the fewest attempts, or occasionally the oldest task of all. The queue must not be
     /// empty.
     /// </summary>
-    public HeldTask ChooseProbe()
+    public BlockedTask ChooseProbe()
     {
         if (_byArrival.Min!.Attempt > First!.Attempt && ++_passedOver > PassedOverMax)
         {
@@ -39,21 +39,21 @@ internal sealed class ProbeQueue
             return _byArrival.Min;
         }
 
-        return _prefersNewest ? _tasks.GetViewBetween(First, First with { Arrival = long.MaxValue }).Max! : First;
+        return _prefersNewest ? _byAttempt.GetViewBetween(First, First with { Arrival = long.MaxValue }).Max! : First;
     }
 
-    public HeldTask Add(TaskRef task, int attempt)
+    public BlockedTask Add(TaskRef task, int attempt)
     {
-        var held = new HeldTask(task, attempt, ++_arrivals);
-        _tasks.Add(held);
-        _byArrival.Add(held);
-        return held;
+        var blocked = new BlockedTask(task, attempt, ++_arrivals);
+        _byAttempt.Add(blocked);
+        _byArrival.Add(blocked);
+        return blocked;
     }
 
-    public void Remove(HeldTask held)
+    public void Remove(BlockedTask blocked)
     {
-        _tasks.Remove(held);
-        _byArrival.Remove(held);
+        _byAttempt.Remove(blocked);
+        _byArrival.Remove(blocked);
     }
 
     /// <summary>Switches between the oldest and the newest task after a failed probe, because bad inputs tend to arrive together.</summary>
@@ -61,7 +61,7 @@ internal sealed class ProbeQueue
 }
 
 /// <summary>A task that is waiting for a circuit breaker, with the number of its next attempt.</summary>
-internal sealed record HeldTask(TaskRef Task, int Attempt, long Arrival)
+internal sealed record BlockedTask(TaskRef Task, int Attempt, long Arrival)
 {
     public bool IsRetry => Attempt > 1;
 }

@@ -14,7 +14,7 @@ internal sealed class OwnedLimit(LimitKey key)
     public LimitKey Key => key;
 
     /// <summary>
-    /// The time from which this node may grant permits, or null if another node owns the limit. See <see cref="Tenure.GrantsFrom"/>.
+    /// The time from which this node may grant permits, or null if another node owns the limit. See <see cref="LimitOwnerLease.GrantsFrom"/>.
     /// </summary>
     public long? GrantsFrom { get; set; }
 
@@ -24,21 +24,21 @@ internal sealed class OwnedLimit(LimitKey key)
     public HashSet<PermitLease> Holders { get; } = [];
 
     /// <summary>The waiting requests that don't queue: they cancel either their own task or a running one if the limit is full.</summary>
-    public HashSet<PermitLease> Impatient { get; } = [];
+    public HashSet<PermitLease> CancellingRequests { get; } = [];
 
     /// <summary>
     /// Returns the leases to cancel so that only the newest tasks remain within the limit. At least one request with
     /// <see cref="OnLimit.CancelRunning"/> must be waiting.
     /// </summary>
-    public List<PermitLease> Displaced(out PermitLease newest)
+    public List<PermitLease> FindDisplaced(out PermitLease newest)
     {
-        var contenders = Holders.Where(static lease => lease.RevokedFor is null).Concat(Impatient)
+        var contenders = Holders.Where(static lease => lease.RevokedFor is null).Concat(CancellingRequests)
             .OrderByDescending(static lease => (lease.Ask.Submitted, lease.Ask.Precedence.SinceMs, lease.Ask.Id.Attempt)).ToList();
         newest = contenders[0];
-        return [.. contenders.Skip(contenders.Find(Impatient.Contains)!.Ask.Max)];
+        return [.. contenders.Skip(contenders.Find(CancellingRequests.Contains)!.Ask.Max)];
     }
 
-    public string HeldBy() => LimitWords.HeldBy(Holders.Select(static lease => LimitWords.NameOf(lease.Ask)), Holders.Count);
+    public string DescribeHolders() => LimitText.HeldBy(Holders.Select(static lease => LimitText.NameOf(lease.Ask)), Holders.Count);
 }
 
 /// <summary>
@@ -56,17 +56,17 @@ internal sealed class PermitLease(OwnedLimit limit, NodeId planner, PermitAsk as
     /// The reference to this lease in the expiry queue. It is cleared on release, so that the queue doesn't keep the lease and its key in
     /// memory.
     /// </summary>
-    public StrongBox<PermitLease?> Handle => field ??= new(this);
+    public StrongBox<PermitLease?> ExpiryHandle => field ??= new(this);
 
     /// <summary>When the latest request was sent, by the planner's monotonic clock.</summary>
-    public long AskedTicks { get; set; } = long.MinValue;
+    public long RequestSentTicks { get; set; } = long.MinValue;
 
     public long UntilTicks { get; set; }
 
     /// <summary>True if the attempt has started, and counts against a rate limit until <c>UntilTicks</c>.</summary>
-    public bool IsSpent { get; set; }
+    public bool IsChargedToRate { get; set; }
 
-    /// <summary>The <see cref="LearnedLimit.Era"/> in which the permit was granted, if the limit is adaptive.</summary>
+    /// <summary>The <see cref="AdaptiveLimit.Era"/> in which the permit was granted, if the limit is adaptive.</summary>
     public int Era { get; set; }
 
     /// <summary>A sentence that names the newer task for which this permit was revoked, or null if it wasn't revoked.</summary>

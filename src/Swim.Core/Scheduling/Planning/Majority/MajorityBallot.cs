@@ -11,7 +11,7 @@ namespace Swim.Core.Planning.Majority;
 internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> voters, Placement placement)
 {
     private readonly SortedSet<NodeId> _granted = [];
-    private readonly SortedDictionary<NodeId, (LeaseVote Vote, long Ticks)> _refused = [];
+    private readonly SortedDictionary<NodeId, (LeaseVote Vote, long Ticks)> _rejected = [];
 
     /// <summary>The attempt whose lease is voted on.</summary>
     public AttemptId Attempt => attempt;
@@ -23,13 +23,13 @@ internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> vo
     public ulong Round { get; private set; }
 
     /// <summary>When the current round began.</summary>
-    public long AskedTicks { get; private set; }
+    public long RequestedTicks { get; private set; }
 
     /// <summary>The voters that have granted the lease in this round.</summary>
     public IReadOnlyCollection<NodeId> Granted => _granted;
 
     /// <summary>The voters that have rejected the lease in this round, each with its vote and the time at which that arrived.</summary>
-    public IReadOnlyDictionary<NodeId, (LeaseVote Vote, long Ticks)> Refused => _refused;
+    public IReadOnlyDictionary<NodeId, (LeaseVote Vote, long Ticks)> Rejected => _rejected;
 
     /// <summary>The number of votes that make a majority.</summary>
     public int Needed => NeededOf(Counted.Count);
@@ -38,7 +38,7 @@ internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> vo
     public bool IsWon => Counted.Count > 0 && _granted.Count >= Needed;
 
     /// <summary>True if so many voters have rejected the lease that the round can't be won.</summary>
-    public bool IsHopeless => Counted.Count - _refused.Count < Needed;
+    public bool IsLost => Counted.Count - _rejected.Count < Needed;
 
     /// <summary>Returns the size of a majority among the given number of voters.</summary>
     public static int NeededOf(int counted) => (counted / 2) + 1;
@@ -49,22 +49,22 @@ internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> vo
     /// <summary>Begins a new round, and discards the earlier votes.</summary>
     public void Begin(ulong round, Placement placement, long ticks)
     {
-        (Round, AskedTicks) = (round, ticks);
+        (Round, RequestedTicks) = (round, ticks);
         Counted = CountedOf(voters, placement);
         _granted.Clear();
-        _refused.Clear();
+        _rejected.Clear();
     }
 
     /// <summary>Creates the request to send to each voter in <see cref="Counted"/>.</summary>
-    public AskedLease Ask(Placement placement, IReadOnlyList<ulong> ended) => new(attempt, ended, voters, MajorityVoter.CountingOf(placement, voters));
+    public AskedLease CreateRequest(Placement placement, IReadOnlyList<ulong> ended) => new(attempt, ended, voters, MajorityVoter.CountingOf(placement, voters));
 
     /// <summary>Records a vote. Returns true only for the vote that wins the round.</summary>
-    public bool Take(NodeId from, ulong round, LeaseVote vote, long ticks)
+    public bool RecordVote(NodeId from, ulong round, LeaseVote vote, long ticks)
     {
         if (round != Round || !Counted.Contains(from)) return false;
         var wasWon = IsWon;
         if (vote.Verdict == VoteVerdict.Granted) _granted.Add(from);
-        else _refused[from] = (vote, ticks);
+        else _rejected[from] = (vote, ticks);
         return IsWon && !wasWon;
     }
 }

@@ -20,10 +20,10 @@ internal static class MajorityTiming
     public const long RemainingMsMax = 3_600_000;
 
     /// <summary>How long the planner waits for the votes on a new claim.</summary>
-    public static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan VoteTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The longest delay before a rejected claim is requested again.</summary>
-    public static readonly TimeSpan RetryMax = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(1);
 
     /// <summary>A lease is renewed only if its executor has sent a heartbeat within this time, which is three heartbeat periods.</summary>
     public static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(3);
@@ -31,6 +31,6 @@ internal static class MajorityTiming
     /// <summary>
     /// Returns the wall-clock time at which an executor must stop an attempt, given the timestamp of the last round that was won.
     /// </summary>
-    public static long UntilMs(ulong round, TimeSpan lease) =>
+    public static long ExecutorDeadlineMs(ulong round, TimeSpan lease) =>
         new HlcTimestamp(round).PhysicalMs + (long)lease.TotalMilliseconds - StopMs - SkewMs;
 }

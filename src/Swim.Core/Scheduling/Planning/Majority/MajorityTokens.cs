@@ -11,14 +11,14 @@ namespace Swim.Core.Planning.Majority;
 internal static class MajorityTokens
 {
     private const int Remainders = 64;
-    private const int OfVoters = 16;
+    private const int VoterRemainders = 16;
 
     public static ulong Next(HybridLogicalClock clock, Now now, NodeId planner, IReadOnlyList<NodeId> voters)
     {
-        var place = voters.TakeWhile(voter => voter != planner).Count();
-        var own = place < Math.Min(voters.Count, OfVoters) ? (ulong)place : OfVoters + (planner.Value % (Remainders - OfVoters));
+        var voterIndex = voters.TakeWhile(voter => voter != planner).Count();
+        var remainder = voterIndex < Math.Min(voters.Count, VoterRemainders) ? (ulong)voterIndex : VoterRemainders + (planner.Value % (Remainders - VoterRemainders));
         var token = clock.Tick(now).Value;
-        while (token % Remainders != own) token = clock.Tick(now).Value;
+        while (token % Remainders != remainder) token = clock.Tick(now).Value;
         return token;
     }
 }

@@ -1,9 +1,9 @@
-using Swim.Core.Agreement;
 using Swim.Core.Cells;
+using Swim.Core.Consensus;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Crdt;
 using Swim.Core.Planning.Control;
-using Swim.Core.Planning.Credits;
+using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
@@ -22,7 +22,7 @@ namespace Swim.Core.Planning.Methods;
 /// <list type="number">
 /// <item><c>AdvanceTask</c> finds new inputs (<c>DecisionInputCollector.HasAny</c>), such as a step's outcome, a signal, a timer or a
 /// cancellation. A run without inputs sleeps, and needs no term.</item>
-/// <item><c>TryGetLeadership</c> obtains the run's term from <c>Proposer.Lead</c>. The run is planned again when a quorum has confirmed the
+/// <item><c>TryGetLeadership</c> obtains the run's term from <c>Proposer.EnsureLeadership</c>. The run is planned again when a quorum has confirmed the
 /// term (<c>Wake</c>).</item>
 /// <item><c>MethodStatusWriter.RequestDecision</c> makes the method's task pending in a new generation. <c>Planner</c> then claims it like
 /// any other task, and <c>DecisionCoordinator.AttachRequest</c> adds the inputs to the dispatch.</item>
@@ -44,14 +44,14 @@ namespace Swim.Core.Planning.Methods;
 /// </list>
 /// </remarks>
 internal sealed class MethodPlanner(
-    ReplicaCall call, CellStore store, RunWriter writes, Proposer proposer, Decisions decisions, Offers offers, Agenda agenda,
-    TaskEnds ends, Handovers handovers)
+    TurnContext turn, CellStore store, RunWriter writes, Proposer proposer, DecisionCoordinator decisions, SlotOfferTable offers, ReplanQueue replans,
+    TaskOutcomeWriter outcomes, HandoverCoordinator handovers)
 {
-    private const long ForkPauseMs = 5_000;
+    private const long ForkRecheckMs = 5_000;
 
-    private readonly MethodStatuses _statuses = new(call, writes);
-    private readonly StepChildren _children = new(call, store, writes, agenda);
-    private readonly BlockedRuns _blocked = new(call, store, offers, agenda);
+    private readonly MethodStatusWriter _statuses = new(turn, writes);
+    private readonly StepChildSupervisor _children = new(turn, store, writes, replans);
+    private readonly BlockedRunRetrier _blocked = new(turn, store, offers, replans);
 
     private enum NextAction
     {
@@ -73,17 +73,17 @@ internal sealed class MethodPlanner(
     /// <summary>
     /// Performs the next action for a task of a workflow method's run. Returns true if the caller should now plan the task like any other.
     /// </summary>
-    public bool Follow(WorkflowCells root, RunState run, TaskDefinition task)
+    public bool AdvanceTask(WorkflowCells root, RunState run, TaskDefinition task)
     {
         // Cancelling the delay before a method finishes the run, so that must wait until a quorum has confirmed the cancellation.
-        if (!task.IsReplayed) return run[task.Index].IsTerminal() || !run.Stops(task) || root.HasLostKey || proposer.Lead(root)?.IsIdle == true;
+        if (!task.IsReplayed) return run[task.Index].IsTerminal() || !run.MustStop(task) || root.HasLostKey || proposer.EnsureLeadership(root)?.IsIdle == true;
 
         var method = run.Method!;
         ReleaseHeld(root, method);
-        agenda.Drop(root.Id, Agenda.Timer);
-        if (root.Lineage is not null && Forks.IsUnreported(root)) writes.Write(Forks.MarkOf(root), CellPayloads.Empty);
-        if (root.IsForced && method.HasTaskEnded) WakeChildren(root);
-        if (root is { Lineage: null, IsForced: true, HasFork: true, IsHaltedByFork: false }) WakeBranches(root, method);
+        replans.Remove(root.Id, ReplanQueue.MethodTimerIndex);
+        if (root.Lineage is not null && Forks.IsUnreported(root)) writes.Write(Forks.MarkerKeyOf(root), CellPayloads.Empty);
+        if (root.IsForceCancelled && method.HasTaskEnded) WakeChildren(root);
+        if (root is { Lineage: null, IsForceCancelled: true, HasFork: true, IsHaltedByFork: false }) WakeBranches(root, method);
 
         var status = root.StatusOf(task.Index);
         var action = run[task.Index].IsTerminal() ? NextAction.None : ChooseAction(root, method, status);
@@ -92,18 +92,18 @@ internal sealed class MethodPlanner(
         Perform(action, root, method, status);
 
         // A signal appends an empty entry to a run that is just starting. That must not cost the run its first attempt.
-        if (action != NextAction.None || method.Asked?.Request.After != 0) method.Asked = null;
+        if (action != NextAction.None || method.RequestedDecision?.Request.After != 0) method.RequestedDecision = null;
         return false;
     }
 
     /// <summary>Replans the runs that have obtained a term or a confirmation, and the other runs that compete for their keys.</summary>
     public void Wake()
     {
-        while (proposer.Woken.TryDequeue(out var id))
+        while (proposer.RunsToReplan.TryDequeue(out var id))
         {
             if (store.Find(id) is not { Definition: { } definition } root) continue;
-            foreach (var task in definition.Tasks) agenda.Soon(root, task.Index);
-            foreach (var rival in root.Rivals) agenda.Soon(rival.Id);
+            foreach (var task in definition.Tasks) replans.AddNow(root, task.Index);
+            foreach (var conflicting in root.Rivals) replans.AddNow(conflicting.Id);
         }
     }
 
@@ -113,57 +113,57 @@ internal sealed class MethodPlanner(
         if (ended.EventCount == 0 || ended.Method!.Journal is not { Inbox: { UnreceivedCount: > 0 } inbox } journal) return;
         if (journal.Successor is not { } successor)
         {
-            call.Outbox.Notify(new SignalsLeftOver(ended.Id, inbox.UnreceivedCount, NameOf(inbox.Unreceived.First())));
+            turn.Outbox.Notify(new SignalsLeftOver(ended.Id, inbox.UnreceivedCount, NameOf(inbox.Unreceived.First())));
             return;
         }
 
         // A signal with a misspelled name would be copied from run to run forever.
         var awaited = journal.Steps.Where(static step => step.AwaitsEvent).Select(static wait => StableHash.Of(wait.Name)).ToHashSet();
         var ignored = inbox.Unreceived.Where(cell => cell.Key.Subkey.C < ended.Created.Value && !awaited.Contains(cell.Key.Subkey.A));
-        if (ignored.ToList() is [var first, ..] all) call.Outbox.Notify(new SignalsPassedOver(successor, all.Count, NameOf(first)));
+        if (ignored.ToList() is [var first, ..] all) turn.Outbox.Notify(new SignalsPassedOver(successor, all.Count, NameOf(first)));
 
         static string NameOf(Cell signal) => CellPayloads.Read(signal, EventValue.Read).Name;
     }
 
     /// <summary>Releases the in-memory state of a run that has finished or was deleted.</summary>
-    public void Forget(WorkflowId workflow)
+    public void RemoveRun(WorkflowId workflow)
     {
         proposer.Forget(workflow);
-        _blocked.Forget(workflow);
+        _blocked.Remove(workflow);
     }
 
-    public void Tend()
+    public void OnTick()
     {
-        proposer.Tend();
-        _blocked.Tend();
+        proposer.OnTick();
+        _blocked.OnTick();
     }
 
     // After a fork, the run may have finished on one branch while steps of the other branch are still open.
     private void WakeChildren(WorkflowCells root)
     {
         foreach (var child in root.OpenStepChildren().Where(static child => child is { IsOpen: true, Phase: WorkflowPhase.Active }))
-            agenda.Soon(child.Id);
+            replans.AddNow(child.Id);
     }
 
     // A called workflow may have succeeded on a lost branch before its caller received the result. No journal refers to it, so the bucket
     // is searched.
     private void WakeBranches(WorkflowCells root, MethodRun method)
     {
-        if (method.HasWokenBranches) return;
-        method.HasWokenBranches = true;
-        foreach (var child in root.Home!.Workflows.Where(one => one.Lineage?.BeginsSaga == true && one.RootId == root.Id)) agenda.Soon(child.Id);
+        if (method.HasReplannedBranches) return;
+        method.HasReplannedBranches = true;
+        foreach (var child in root.OwningBucket!.Workflows.Where(workflow => workflow.Lineage?.BeginsSaga == true && workflow.RootId == root.Id)) replans.AddNow(child.Id);
     }
 
     private void ReleaseHeld(WorkflowCells root, MethodRun method)
     {
-        if (method.Held.Count == 0 || (root.IsOpen && (method.IsCancelPending || proposer.Lead(root) is null))) return;
-        foreach (var id in method.Held)
+        if (method.BlockedWorkflows.Count == 0 || (root.IsOpen && (method.IsCancelPending || proposer.EnsureLeadership(root) is null))) return;
+        foreach (var id in method.BlockedWorkflows)
         {
-            root.Relative(id)?.Run!.TouchAll();
-            agenda.Soon(id);
+            root.FindRelative(id)?.Run!.TouchAll();
+            replans.AddNow(id);
         }
 
-        method.Held.Clear();
+        method.BlockedWorkflows.Clear();
     }
 
     private static NextAction ChooseAction(WorkflowCells root, MethodRun method, TaskStatus? status)
@@ -174,35 +174,35 @@ internal sealed class MethodPlanner(
         if (root.HasLostKey && isStopped) return NextAction.YieldKey;
         if (journal.IsBehind) return NextAction.CatchUp;
         if (root.HasLostKey || status?.State == TaskState.Succeeded) return NextAction.None;
-        if (method.IsRetryPending || (root.IsForced && journal.End is null)) return NextAction.RewindOrCancel;
+        if (method.IsRetryPending || (root.IsForceCancelled && journal.FinalCommand is null)) return NextAction.RewindOrCancel;
         var isUnstarted = journal.Decisions.Count == 0 && method.Chain.Head == journal.Tail;
         return isUnstarted && !EndsWithoutCode(root, method) && !root.Run!.IsReady(method.Task) ? NextAction.None : NextAction.AdvanceSteps;
     }
 
     // A successor has the state of its chain, so it runs its code and can clean up, unless that code can't even start.
     private static bool EndsWithoutCode(WorkflowCells root, MethodRun method) =>
-        method.Journal.Decisions.Count == 0 && root.Phase != WorkflowPhase.Active && (!root.IsSuccessor || method.Block is not null);
+        method.Journal.Decisions.Count == 0 && root.Phase != WorkflowPhase.Active && (!root.IsSuccessor || method.BlockReason is not null);
 
     // Starts and stops the children of steps, and takes a term if there is more to do. Returns the action that follows from that.
     private NextAction AdvanceSteps(WorkflowCells root, MethodRun method, TaskStatus? status)
     {
         var journal = method.Journal;
-        var work = _children.Follow(root, journal);
+        var work = _children.Reconcile(root, journal);
         if (work.Touched.Count > 0) root.Run!.Touch(method.Task.Index);
         var mustHandOver = journal.Successor is not null && method.Handover?.Stage != HandoverStage.Done;
-        var isDue = journal.End is null ? new DecisionInputs(root, journal, call.Now.WallMs).HasAny : work.IsDone || mustHandOver;
-        if (!isDue && MethodStatuses.IsWaiting(method, status) && method.Chain.Head == journal.Tail) return NextAction.Sleep;
+        var isDue = journal.FinalCommand is null ? new DecisionInputCollector(root, journal, turn.Now.WallMs).HasAny : work.IsDone || mustHandOver;
+        if (!isDue && MethodStatusWriter.IsWaiting(method, status) && method.Chain.Head == journal.Tail) return NextAction.Sleep;
         if (EndsWithoutCode(root, method)) return NextAction.RewindOrCancel;
-        if (TakeLead(root, journal) is not { } lead) return NextAction.None;
+        if (TryGetLeadership(root, journal) is not { } leadership) return NextAction.None;
         if (mustHandOver) return NextAction.HandOver;
-        if (journal.End is null && MethodStatuses.IsAsking(method, status))
+        if (journal.FinalCommand is null && MethodStatusWriter.IsRequestingDecision(method, status))
         {
-            var mustRepeat = status is not null && (IsOrphaned(lead, method, status) || _blocked.TryHasten(root, method, status));
+            var mustRepeat = status is not null && (IsOrphaned(leadership, method, status) || _blocked.ShouldRetryEarly(root, method, status));
             return mustRepeat ? NextAction.RepeatAttempt : NextAction.RunAttempt;
         }
 
-        if (isDue) return journal.End is null ? NextAction.RequestDecision : NextAction.Finish;
-        return MethodStatuses.IsWaiting(method, status) ? NextAction.None : NextAction.MarkWaiting;
+        if (isDue) return journal.FinalCommand is null ? NextAction.RequestDecision : NextAction.Finish;
+        return MethodStatusWriter.IsWaiting(method, status) ? NextAction.None : NextAction.MarkWaiting;
     }
 
     private void Perform(NextAction action, WorkflowCells root, MethodRun method, TaskStatus? status)
@@ -210,42 +210,42 @@ internal sealed class MethodPlanner(
         switch (action)
         {
             // Nothing else would wake a child of the lost branch after the forced cancellation.
-            case NextAction.AwaitForcedCancel: agenda.After(ForkPauseMs, root.Id, Agenda.Timer); break;
+            case NextAction.AwaitForcedCancel: replans.AddAfter(ForkRecheckMs, root.Id, ReplanQueue.MethodTimerIndex); break;
             // Taking a term fetches the entries that are missing.
-            case NextAction.CatchUp: proposer.Lead(root); break;
+            case NextAction.CatchUp: proposer.EnsureLeadership(root); break;
             case NextAction.YieldKey:
-                ends.Cancel(root, method.Task.Index, status, null);
-                if (method.Journal.IsBehind) proposer.Lead(root);
+                outcomes.Cancel(root, method.Task.Index, status, null);
+                if (method.Journal.IsBehind) proposer.EnsureLeadership(root);
                 break;
-            case NextAction.RewindOrCancel when TakeLead(root, method.Journal) is { } lead:
-                if (method.IsRetryPending) decisions.Rewind(lead);
-                else decisions.CancelWithoutCode(lead);
+            case NextAction.RewindOrCancel when TryGetLeadership(root, method.Journal) is { } leadership:
+                if (method.IsRetryPending) decisions.Rewind(leadership);
+                else decisions.CancelWithoutCode(leadership);
                 break;
             case NextAction.Sleep when method.Journal is { NextDeadlineMs: { } dueMs, AheadMs: var aheadMs }:
-                agenda.After(dueMs - aheadMs - call.Now.WallMs, root.Id, Agenda.Timer);
+                replans.AddAfter(dueMs - aheadMs - turn.Now.WallMs, root.Id, ReplanQueue.MethodTimerIndex);
                 break;
-            case NextAction.RequestDecision: _statuses.Ask(root); break;
-            case NextAction.RepeatAttempt: _statuses.Repeat(root, status!); break;
-            case NextAction.MarkWaiting: _statuses.Wait(root); break;
-            case NextAction.HandOver when TakeLead(root, method.Journal) is { } lead: handovers.Advance(lead); break;
-            case NextAction.Finish when method.Journal.End is { } end: _statuses.End(root, end); break;
+            case NextAction.RequestDecision: _statuses.RequestDecision(root); break;
+            case NextAction.RepeatAttempt: _statuses.RetryNow(root, status!); break;
+            case NextAction.MarkWaiting: _statuses.MarkWaiting(root); break;
+            case NextAction.HandOver when TryGetLeadership(root, method.Journal) is { } leadership: handovers.Advance(leadership); break;
+            case NextAction.Finish when method.Journal.FinalCommand is { } end: _statuses.Finish(root, end); break;
         }
     }
 
     // Returns null unless this node can append now. A new term may commit more entries, which must be carried out first.
-    private Leadership? TakeLead(WorkflowCells root, Journal journal)
+    private Leadership? TryGetLeadership(WorkflowCells root, Journal journal)
     {
         var tail = journal.Tail;
-        return proposer.Lead(root) is { TailSerial: null } lead && lead.Tail == tail ? lead : null;
+        return proposer.EnsureLeadership(root) is { PendingTailSerial: null } leadership && leadership.Tail == tail ? leadership : null;
     }
 
     // The inputs that were sent to an attempt of another term are no longer known, so its answer couldn't be stored.
-    private bool IsOrphaned(Leadership lead, MethodRun method, TaskStatus status) =>
+    private bool IsOrphaned(Leadership leadership, MethodRun method, TaskStatus status) =>
         status.State is TaskState.Claimed or TaskState.Running
-        && (method.Asked?.Attempt, method.Asked?.Term) != (ClaimedAttempt.Of(lead.Root.Id, method.Task.Index, status), lead.Term)
+        && (method.RequestedDecision?.Attempt, method.RequestedDecision?.Term) != (ClaimedAttempt.Of(leadership.Root.Id, method.Task.Index, status), leadership.Term)
         && !HasDied(status.Detail.Executor, status.Detail.ExecutorEpoch);
 
     // An attempt whose executor has died must count as lost. Otherwise, a method that crashes its planner's process would be retried
     // without a delay.
-    private bool HasDied(NodeId executor, ulong epoch) => call.Placement.EpochOf(executor) > epoch || call.Placement.IsDown(executor);
+    private bool HasDied(NodeId executor, ulong epoch) => turn.Placement.EpochOf(executor) > epoch || turn.Placement.IsDown(executor);
 }

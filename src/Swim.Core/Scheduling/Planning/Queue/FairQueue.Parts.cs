@@ -22,7 +22,7 @@ internal sealed partial class FairQueue<TItem, TLine>
     internal sealed class Lane(Line line)
     {
         private static readonly Comparer<Entry> ByArrival =
-            Comparer<Entry>.Create(static (one, other) => one.Arrival.CompareTo(other.Arrival));
+            Comparer<Entry>.Create(static (left, right) => left.Arrival.CompareTo(right.Arrival));
 
         public Line Line => line;
         public SortedSet<Entry> Entries { get; } = new(ByArrival);
@@ -31,7 +31,7 @@ internal sealed partial class FairQueue<TItem, TLine>
         /// <summary>The precedence of the item that entered last. Its weight applies to the whole lane.</summary>
         public Precedence Precedence { get; set; }
 
-        public Turns.Share? Share { get; set; }
+        public FairShareClock.Share? Share { get; set; }
 
         /// <summary>The lane's sort key within its line.</summary>
         public QueueOrder Order { get; set; }
@@ -42,7 +42,7 @@ internal sealed partial class FairQueue<TItem, TLine>
     /// <summary>The items that wait for the same resource. A line that becomes empty is discarded, and never reused.</summary>
     internal sealed class Line(TLine key, string scope)
     {
-        private static readonly Comparer<Lane> ByOrder = Comparer<Lane>.Create(static (one, other) => one.Order.CompareTo(other.Order));
+        private static readonly Comparer<Lane> ByOrder = Comparer<Lane>.Create(static (left, right) => left.Order.CompareTo(right.Order));
         private readonly Dictionary<(Priority, ulong), Lane> _lanes = [];
         private readonly SortedSet<Lane> _sorted = new(ByOrder);
 
@@ -62,7 +62,7 @@ internal sealed partial class FairQueue<TItem, TLine>
             {
                 // The lane's fairness key may have been served in other lanes, which makes its position stale. That only moves a lane back,
                 // so it is enough to fix the front.
-                while (_sorted.Min is { } lane && lane.Order.Turn != lane.Share!.Turn) Sort(lane, lane.Share);
+                while (_sorted.Min is { } lane && lane.Order.Turn != lane.Share!.Turn) Reposition(lane, lane.Share);
                 return _sorted.Min!;
             }
         }
@@ -70,20 +70,20 @@ internal sealed partial class FairQueue<TItem, TLine>
         /// <summary>
         /// Returns the first lane. Among lanes of the same aged priority, the lane with the favored fairness key comes first.
         /// </summary>
-        public (QueueOrder Order, Lane Lane) FirstFavouring(ulong? favoured)
+        public (QueueOrder Order, Lane Lane) FirstFavoring(ulong? favored)
         {
             var lane = First;
             var order = lane.Order;
-            for (var given = order.Priority; favoured is not null && given <= Priority.Background; given++)
+            for (var priority = order.Priority; favored is not null && priority <= Priority.Background; priority++)
             {
-                if (_lanes.TryGetValue((given, favoured.Value), out var own) && own.Order with { Turn = 0 } is var ahead
-                    && ahead.CompareTo(order) < 0) (order, lane) = (ahead, own);
+                if (_lanes.TryGetValue((priority, favored.Value), out var favoredLane) && favoredLane.Order with { Turn = 0 } is var ahead
+                    && ahead.CompareTo(order) < 0) (order, lane) = (ahead, favoredLane);
             }
 
             return (order, lane);
         }
 
-        public Lane Open(Precedence precedence)
+        public Lane GetOrAddLane(Precedence precedence)
         {
             var name = (precedence.Priority, precedence.Key);
             if (!_lanes.TryGetValue(name, out var lane)) _lanes[name] = lane = new Lane(this);
@@ -91,15 +91,15 @@ internal sealed partial class FairQueue<TItem, TLine>
             return lane;
         }
 
-        public void Sort(Lane lane, Turns.Share share)
+        public void Reposition(Lane lane, FairShareClock.Share share)
         {
             _sorted.Remove(lane);
             var (sinceMs, number) = lane.Head.Arrival;
-            (lane.Share, lane.Order) = (share, new QueueOrder(share.Round.Name.Priority, share.Turn, sinceMs, number));
+            (lane.Share, lane.Order) = (share, new QueueOrder(share.KeyGroup.Name.Priority, share.Turn, sinceMs, number));
             _sorted.Add(lane);
         }
 
-        public void Close(Lane lane)
+        public void RemoveLane(Lane lane)
         {
             _sorted.Remove(lane);
             _lanes.Remove((lane.Precedence.Priority, lane.Precedence.Key));

@@ -18,7 +18,7 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
     private const int KeptCapacityMax = 4_096;
     private readonly Dictionary<TItem, Entry> _entries = [];
     private readonly Dictionary<TLine, Line> _lines = [];
-    private readonly Turns _turns = new();
+    private readonly FairShareClock _fairShares = new();
     private long _nowMs;
 
     public int Count => _entries.Count;
@@ -41,11 +41,11 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
     {
         Leave(item);
         if (!_lines.TryGetValue(key, out var line)) _lines[key] = line = new Line(key, scopeOf(key));
-        var lane = line.Open(precedence);
+        var lane = line.GetOrAddLane(precedence);
         var entry = _entries[item] = new Entry(item, lane, precedence.SinceMs, ++Version);
         lane.Entries.Add(entry);
         line.Count++;
-        if (lane.Head == entry) Place(lane);
+        if (lane.Head == entry) Reposition(lane);
     }
 
     /// <summary>Removes an item without charging its fairness key. Does nothing if the item isn't waiting.</summary>
@@ -62,7 +62,7 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
                 (Count == 0) == (_lines.Count == 0) && entry.Line.Count >= entry.Lane.Entries.Count,
                 "the lines count exactly the items that wait");
         }
-        Place(entry.Lane);
+        Reposition(entry.Lane);
     }
 
     /// <summary>Removes an item that has been served, and charges its fairness key.</summary>
@@ -73,16 +73,16 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
     }
 
     /// <summary>
-    /// Returns the first item among the lines that can be served. Within the highest priority, the <paramref name="favoured"/> fairness key
+    /// Returns the first item among the lines that can be served. Within the highest priority, the <paramref name="favored"/> fairness key
     /// goes first.
     /// </summary>
-    public Entry? Next(Func<Line, bool> isOpen, ulong? favoured = null)
+    public Entry? Next(Func<Line, bool> canServe, ulong? favored = null)
     {
         (QueueOrder Order, Lane? Lane) next = default;
         foreach (var line in _lines.Values)
         {
-            var first = line.FirstFavouring(favoured);
-            if ((next.Lane is null || first.Order.CompareTo(next.Order) < 0) && isOpen(line)) next = first;
+            var first = line.FirstFavoring(favored);
+            if ((next.Lane is null || first.Order.CompareTo(next.Order) < 0) && canServe(line)) next = first;
         }
 
         return next.Lane?.Head;
@@ -95,21 +95,21 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
     {
         if (Math.Abs(nowMs - _nowMs) < AgingPeriodMs) return;
         _nowMs = nowMs;
-        foreach (var lane in Lines.SelectMany(static line => line.Lanes).Where(lane => Aged(lane.Head) != lane.Order.Priority).ToList())
+        foreach (var lane in Lines.SelectMany(static line => line.Lanes).Where(lane => AgedPriorityOf(lane.Head) != lane.Order.Priority).ToList())
         {
-            Place(lane);
+            Reposition(lane);
             Version++;
         }
     }
 
     /// <summary>Returns an item's current priority, including aging.</summary>
-    public Priority Aged(Entry entry) => entry.Precedence.AgedAt(_nowMs, aging);
+    public Priority AgedPriorityOf(Entry entry) => entry.Precedence.AgedAt(_nowMs, aging);
 
-    private void Place(Lane lane)
+    private void Reposition(Lane lane)
     {
-        var former = lane.Share;
-        if (lane.Entries.Count == 0) lane.Line.Close(lane);
-        else lane.Line.Sort(lane, _turns.Join(lane.Line.Scope, lane.Head.Precedence with { Priority = Aged(lane.Head) }));
-        if (former is not null) _turns.Leave(former);
+        var previousShare = lane.Share;
+        if (lane.Entries.Count == 0) lane.Line.RemoveLane(lane);
+        else lane.Line.Reposition(lane, _fairShares.Join(lane.Line.Scope, lane.Head.Precedence with { Priority = AgedPriorityOf(lane.Head) }));
+        if (previousShare is not null) _fairShares.Leave(previousShare);
     }
 }

@@ -1,5 +1,5 @@
 using Swim.Core.Cells;
-using Swim.Core.Planning.Credits;
+using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Workflows;
@@ -11,47 +11,47 @@ namespace Swim.Core.Planning.Queue;
 /// task isn't bound to a node while it waits: it leaves the queue when a credit (a promised free slot) for its line arrives. The queue is
 /// only in memory.
 /// </summary>
-internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offers)
+internal sealed class ReadyQueue(TurnContext turn, CellStore store, SlotOfferTable offers)
 {
-    private readonly Deadlines _deadlines = new(call) { IgnoresJumps = true };
+    private readonly DeadlineQueue _waitTimeouts = new(turn) { IgnoresJumps = true };
     private long _homesVersion;
 
-    public SlotQueue Tasks { get; } = new(call.Settings.Aging, static wish => wish.Pool);
+    public SlotQueue Tasks { get; } = new(turn.Settings.Aging, static preference => preference.Pool);
 
     /// <summary>The earliest time at which a task has waited too long for a slot.</summary>
-    public long NextTicks => _deadlines.NextTicks;
+    public long NextTicks => _waitTimeouts.NextTicks;
 
     /// <summary>Adds a task. A task that is already queued keeps its position.</summary>
-    public void Enter(TaskTerms terms)
+    public void Enter(ResolvedTaskOptions options)
     {
-        if (Tasks.Find(terms.Ref) is not null) return;
-        Tasks.Enter(terms.Ref, WishOf(terms), terms.Precedence);
-        if (terms.Task.Scheduling.Placement is { Fallback: not Fallback.Queue } rule) _deadlines.Add(terms.Ref, rule.Wait);
+        if (Tasks.Find(options.Ref) is not null) return;
+        Tasks.Enter(options.Ref, PreferenceOf(options), options.Precedence);
+        if (options.Task.Scheduling.Placement is { Fallback: not Fallback.Queue } rule) _waitTimeouts.Add(options.Ref, rule.Wait);
     }
 
-    public bool HasWorkerFor(TaskTerms terms) => offers.For(WishOf(terms)).All.Any(static one => one.Offer.Group?.Slots > 0);
+    public bool HasWorkerFor(ResolvedTaskOptions options) => offers.RankingFor(PreferenceOf(options)).All.Any(static candidate => candidate.Offer.Group?.Slots > 0);
 
     /// <summary>Removes a task if it is queued.</summary>
     public void Leave(TaskRef task)
     {
         Tasks.Leave(task);
-        _deadlines.Remove(task);
+        _waitTimeouts.Remove(task);
     }
 
     /// <summary>
     /// Removes and returns the first task for which there is a credit, or else a task whose wait has timed out. Returns null if there is
     /// neither.
     /// </summary>
-    public Turn? TakeNext(CreditBook credits)
+    public DequeuedTask? TakeNext(WorkStealingScheduler credits)
     {
         if (Tasks.Count == 0) return null;
-        if (_homesVersion != offers.Version) Rehome();
-        var next = Tasks.Next(credits.HasFor, credits.TakeFavoured());
+        if (_homesVersion != offers.Version) UpdateHomeNodes();
+        var next = Tasks.Next(credits.HasCreditFor, credits.TakeFavoredKey());
         var priority = next?.Lane.Order.Priority ?? default;
         if (next is not null) Tasks.Serve(next);
-        if ((next?.Item ?? _deadlines.TakeDue()) is not { } task) return null;
+        if ((next?.Item ?? _waitTimeouts.TakeDue()) is not { } task) return null;
         Leave(task);
-        return new Turn(task, next?.Line.Key, priority);
+        return new DequeuedTask(task, next?.Line.Key, priority);
     }
 
     /// <summary>
@@ -61,42 +61,42 @@ internal sealed class ReadyQueue(ReplicaCall call, CellStore store, Offers offer
         .GroupBy(static entry => entry.Line.Scope).SelectMany(pool => AheadOf(pool.Key, [.. pool.OrderBy(OrderOf)])).ToDictionary();
 
     // Determines which slots the task may use, given the current members and workers.
-    private SlotWish WishOf(TaskTerms terms)
+    private SlotPreference PreferenceOf(ResolvedTaskOptions options)
     {
-        var rule = terms.Task.Scheduling.Placement;
-        var wish = new SlotWish(terms.Task.Need, rule.Prefer, Strategy: rule.Strategy) { Version = terms.Version };
-        return terms.Affinity is { } place ? wish with { Home = offers.HomeOf(wish, place), Locality = rule.Locality } : wish;
+        var rule = options.Task.Scheduling.Placement;
+        var preference = new SlotPreference(options.Task.Need, rule.Prefer, Strategy: rule.Strategy) { Version = options.Version };
+        return options.Affinity is { } affinity ? preference with { Home = offers.HomeOf(preference, affinity), Locality = rule.Locality } : preference;
     }
 
     // This takes one pass over the queue, however many tasks are requested. Each queued task is counted in the gap between two requested
     // ones.
-    private IEnumerable<(TaskRef, int)> AheadOf(string pool, List<SlotQueue.Entry> asked)
+    private IEnumerable<(TaskRef, int)> AheadOf(string pool, List<SlotQueue.Entry> entries)
     {
-        var (orders, between) = (asked.ConvertAll(OrderOf), new int[asked.Count + 1]);
+        var (orders, between) = (entries.ConvertAll(OrderOf), new int[entries.Count + 1]);
         var lanes = Tasks.Lines.Where(line => line.Scope == pool).SelectMany(static line => line.Lanes);
-        foreach (var at in lanes.SelectMany(static lane => lane.Entries).Select(entry => orders.BinarySearch(OrderOf(entry))))
-            between[at < 0 ? ~at : at + 1]++;
-        for (int at = 0, ahead = 0; at < asked.Count; at++) yield return (asked[at].Item, ahead += between[at]);
+        foreach (var index in lanes.SelectMany(static lane => lane.Entries).Select(entry => orders.BinarySearch(OrderOf(entry))))
+            between[index < 0 ? ~index : index + 1]++;
+        for (int index = 0, ahead = 0; index < entries.Count; index++) yield return (entries[index].Item, ahead += between[index]);
     }
 
-    private QueueOrder OrderOf(SlotQueue.Entry entry) => new(Tasks.Aged(entry), 0, entry.Arrival.SinceMs, entry.Arrival.Number);
+    private QueueOrder OrderOf(SlotQueue.Entry entry) => new(Tasks.AgedPriorityOf(entry), 0, entry.Arrival.SinceMs, entry.Arrival.Number);
 
     // A task's home node depends on the members and workers, so tasks may have to change lines when those change.
-    private void Rehome()
+    private void UpdateHomeNodes()
     {
         _homesVersion = offers.Version;
         var lanes = Tasks.Lines.Where(static line => line.Key.Home is not null).SelectMany(static line => line.Lanes);
         foreach (var entry in lanes.SelectMany(static lane => lane.Entries).ToList())
         {
             if (store.Find(entry.Item.Workflow) is not { Run: { } run } cells) continue;
-            var wish = WishOf(new TaskTerms(cells, run.Definition.Tasks[entry.Item.Task], call.Now));
-            if (wish != entry.Line.Key) Tasks.Enter(entry.Item, wish, entry.Precedence);
+            var preference = PreferenceOf(new ResolvedTaskOptions(cells, run.Definition.Tasks[entry.Item.Task], turn.Now));
+            if (preference != entry.Line.Key) Tasks.Enter(entry.Item, preference, entry.Precedence);
         }
     }
 }
 
 /// <summary>A task that has just been taken from the ready queue.</summary>
 /// <param name="Task">The task.</param>
-/// <param name="Wish">The slots for which there is a credit, or null if the task has waited too long for one.</param>
+/// <param name="Preference">The slots for which there is a credit, or null if the task has waited too long for one.</param>
 /// <param name="Priority">The task's current priority, including aging.</param>
-internal sealed record Turn(TaskRef Task, SlotWish? Wish, Priority Priority);
+internal sealed record DequeuedTask(TaskRef Task, SlotPreference? Preference, Priority Priority);

@@ -18,12 +18,12 @@ namespace Swim.Core.Planning.Sagas;
 /// and a fact is a cell about it, such as a claim, a success or the outcome of its undo. All facts are written to the top-level workflow.
 /// Task statuses can't be used instead, because a merge replaces them, and nothing tracks a superseded child.
 /// </summary>
-internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
+internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
 {
     private const string BrokenConnection = "HTTP_UNREACHABLE";
     private const string McpTransportError = "MCP_ERROR";
 
-    private static readonly string[] GatewayAnswers = ["the answer was 502", "the answer was 504"];
+    private static readonly string[] GatewayErrors = ["the answer was 502", "the answer was 504"];
 
     private static readonly byte[] Null = [.. "null"u8];
 
@@ -35,36 +35,36 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         ?? TaskKeys.Of(cells, attempt.Task, attempt.Generation);
 
     /// <summary>Records the facts of a claim. It is called for every claim, in the same log record.</summary>
-    public void OnClaimed(WorkflowCells cells, AttemptId attempt, IReadOnlyList<TaskInput> given)
+    public void OnClaimed(WorkflowCells cells, AttemptId attempt, IReadOnlyList<TaskInput> inputs)
     {
-        if (cells.IsUndo) Begin(cells);
+        if (cells.IsUndo) OnUndoClaimed(cells);
         if (!cells.Definition!.Tasks[attempt.Task].HasUndoableAttempts) return;
         var id = new EffectId(cells.SagaId, TaskKeys.Of(cells, attempt.Task, attempt.Generation));
-        var claim = ClaimOf(cells, attempt, given);
-        Write(cells.Root!, id, claim with { End = claim.IsUndoneIfUnknown ? ClaimEnd.Awaited : ClaimEnd.Untracked });
+        var claim = ClaimOf(cells, attempt, inputs);
+        Write(cells.Root!, id, claim with { End = claim.IsUndoneIfUnknown ? ClaimEndState.Awaited : ClaimEndState.Untracked });
     }
 
     /// <summary>
     /// Records the facts of a reported outcome, even one that is otherwise ignored. Returns false if the executor must report it again.
     /// </summary>
-    public bool TryNote(WorkflowCells cells, AttemptEnded ended)
+    public bool TryRecordOutcome(WorkflowCells cells, AttemptEnded ended)
     {
-        if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) return TryNoteSuccess(cells, ended.Attempt, ended.Outcome.Output);
+        if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) return TryRecordSuccess(cells, ended.Attempt, ended.Outcome.Output);
         var task = cells.Definition!.Tasks[ended.Attempt.Task];
-        return !task.HasUndoableAttempts || MayGoOn(task, ended) || TryNoteEnd(cells, ended.Attempt);
+        return !task.HasUndoableAttempts || MayStillTakeEffect(task, ended) || TryRecordEnd(cells, ended.Attempt);
     }
 
     /// <summary>
     /// Records that an attempt didn't succeed and can no longer have an effect. Returns false if that can't be recorded yet.
     /// </summary>
-    public bool TryNoteEnd(WorkflowCells cells, AttemptId attempt)
+    public bool TryRecordEnd(WorkflowCells cells, AttemptId attempt)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
         if (task.Compensation?.Group!.IfUnknown != IfUnknown.Run) return true;
-        if (cells.Effects is not { } book) return cells.Root is not null;
+        if (cells.Effects is not { } effects) return cells.Root is not null;
         if (EffectOf(cells, attempt) is not { } id) return false;
         var claim = KnownClaimOf(cells, attempt);
-        if (claim.End != ClaimEnd.Ended && MayUndoAgain(task, book.Find(id))) Write(cells.Root!, id, claim with { End = ClaimEnd.Ended });
+        if (claim.End != ClaimEndState.Ended && MayCompensateAgain(task, effects.Find(id))) Write(cells.Root!, id, claim with { End = ClaimEndState.Ended });
         return true;
     }
 
@@ -72,19 +72,19 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
     /// Records a called workflow that has a compensation as one effect of the calling method, once it has succeeded and its step is closed.
     /// That also applies to a late success and to a forked history, unless the called workflow's own saga is rolling it back.
     /// </summary>
-    public void NoteCall(WorkflowCells called)
+    public void RecordCall(WorkflowCells called)
     {
-        if (called is not { Definition.Tasks: [{ Compensation: not null }], OwnStep: var step, Parent: { Effects: { } book } caller }) return;
+        if (called is not { Definition.Tasks: [{ Compensation: not null }], ParentStep: var step, Parent: { Effects: { } effects } caller }) return;
         var isEffect = step?.State switch
         {
             StepState.Succeeded => true,
             null or StepState.Open => called is { Root.HasFork: true, Run.Outcome: WorkflowState.Succeeded },
-            _ => called.Run!.Outcome == WorkflowState.Succeeded && (step.State == StepState.Stopped || book.Find(called.SagaId) is null),
+            _ => called.Run!.Outcome == WorkflowState.Succeeded && (step.State == StepState.Stopped || effects.Find(called.SagaId) is null),
         };
         var id = new EffectId(caller.SagaId, TaskKeys.Of(called, 0, generation: 0));
-        if (!isEffect || book.WhyBegun(called.SagaId) != StopCause.None || book.Find(id)?.IsDone == true) return;
+        if (!isEffect || effects.RollbackCauseOf(called.SagaId) != StopCause.None || effects.Find(id)?.HasSucceeded == true) return;
         var result = called.ResultOf(0) ?? called.ReceivedResultUnless(0) ?? default;
-        var output = ReadsOutput(called, called.Definition!.Tasks[0]) ? writes.WriteParts(caller.RootId, result) : Blob.Of(default);
+        var output = ReadsOutput(called, called.Definition!.Tasks[0]) ? writes.WriteChunks(caller.RootId, result) : Blob.Of(default);
         Write(caller.Root!, id, new AttemptFact(EffectFactKind.Succeeded, called.Id, 0, 0, 0) { SagaChild = caller.SagaChild, Output = output });
     }
 
@@ -94,7 +94,7 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         var (arguments, scheduling) = (task.Compensation!.Tasks[0].Arguments, task.Compensation.Tasks[0].Scheduling);
         string[] keys = [scheduling.Fairness.Key, scheduling.Placement.Affinity, .. scheduling.Limits.Select(static limit => limit.Key)];
         return keys.Select(static key => (JsonNode)key).Append(arguments).SelectMany(static value => ValueTemplate.ReferencesIn(value))
-            .SelectMany(Variables.In).Any(variable => variable.Task == cells.Definition!.WrittenIdOf(task.Index));
+            .SelectMany(Variables.ReadBy).Any(variable => variable.Task == cells.Definition!.WrittenIdOf(task.Index));
     }
 
     /// <summary>Writes a fact. Returns false if that fact is already stored.</summary>
@@ -104,17 +104,17 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
 
         // Compensations are ordered by the first success. The key includes the node, because a second planner's record of that success
         // would otherwise replace its timestamp.
-        var hash = fact.Kind == EffectFactKind.Succeeded ? StableHash.Of(payload, call.Self.Value) : StableHash.Of(payload);
+        var hash = fact.Kind == EffectFactKind.Succeeded ? StableHash.Of(payload, turn.Self.Value) : StableHash.Of(payload);
         var key = new Subkey(effect.Saga, effect.Key, hash);
         if (root.Find(CellKind.Effect, key) is not null) return false;
         writes.Write(new CellKey(root.Id, CellKind.Effect, key), payload);
         // The write has made the effect table read all facts of this effect again, so that work is charged.
-        root.Home!.Budget.Spend((long)(root.Effects?.Find(effect)?.Attempts.Count ?? 0) * CallBudget.OfItem);
+        root.OwningBucket!.Budget.Spend((long)(root.Effects?.Find(effect)?.Attempts.Count ?? 0) * TurnBudget.ItemCost);
         return true;
     }
 
     /// <summary>Makes a saga's rollback irrevocable, whatever any side of a partition has decided or will decide.</summary>
-    public void Begin(WorkflowCells root, ulong saga, StopCause cause)
+    public void BeginRollback(WorkflowCells root, ulong saga, StopCause cause)
     {
         if (saga == Saga.Whole) WritePhase(root, cause);
         else writes.Write(new CellKey(root.Id, CellKind.RollbackBegun, new Subkey(saga, (ulong)cause)), CellPayloads.Empty);
@@ -129,49 +129,49 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
 
     // A handler that its node has abandoned may still be running. So may a request that the server hasn't answered itself, including one
     // sent by a program that was killed.
-    private static bool MayGoOn(TaskDefinition task, AttemptEnded ended)
+    private static bool MayStillTakeEffect(TaskDefinition task, AttemptEnded ended)
     {
         if (task.Need.IsForWorker && !ended.IsFromWorker) return true;
         var isCutOff = ended.Outcome is { Kind: AttemptOutcomeKind.Stopped } or { Failure.Code: ToolFailureCode.Timeout or BrokenConnection };
         var failure = ended.Outcome.Failure;
         if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost)
-            return isCutOff || GatewayAnswers.Any(answer => failure.Message.StartsWith($"{task.Tool}: {answer}", StringComparison.Ordinal));
+            return isCutOff || GatewayErrors.Any(prefix => failure.Message.StartsWith($"{task.Tool}: {prefix}", StringComparison.Ordinal));
         return WorkerTool.IsMcp(task.Tool) ? isCutOff || failure.Code == McpTransportError : task.Tool == ToolCatalog.Shell && isCutOff;
     }
 
     // Recording the end of an attempt makes its compensation due again, which a waiver and at_most_once forbid.
-    private static bool MayUndoAgain(TaskDefinition task, Effect? effect) => effect is null
-        || (effect is { IsDone: false, Standing: not EffectStanding.Waived }
-            && !(task.Compensation!.Tasks[0].AtMostOnce && effect.Children.Any()));
+    private static bool MayCompensateAgain(TaskDefinition task, Effect? effect) => effect is null
+        || (effect is { HasSucceeded: false, Status: not EffectStanding.Waived }
+            && !(task.Compensation!.Tasks[0].AtMostOnce && effect.AllUndos.Any()));
 
     private static AttemptFact KnownClaimOf(WorkflowCells cells, AttemptId attempt)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
-        return cells.Effects!.ClaimOf(attempt)?.Fact is { } known && task.MayBeGiven(known.Given.Count)
+        return cells.Effects!.ClaimOf(attempt)?.Fact is { } known && task.IsValidInputCount(known.InputOutcomes.Count)
             ? known
-            : ClaimOf(cells, attempt, StaleInputs.Winners(cells, task));
+            : ClaimOf(cells, attempt, StaleInputs.CurrentInputsOf(cells, task));
     }
 
-    private static AttemptFact ClaimOf(WorkflowCells cells, AttemptId attempt, IReadOnlyList<TaskInput> given) =>
+    private static AttemptFact ClaimOf(WorkflowCells cells, AttemptId attempt, IReadOnlyList<TaskInput> inputs) =>
         new(EffectFactKind.Claimed, cells.Id, attempt.Task, attempt.Generation, attempt.Token)
         {
             SagaChild = cells.SagaChild,
             IsUndoneIfUnknown = cells.Definition!.Tasks[attempt.Task].Compensation!.Group!.IfUnknown == IfUnknown.Run,
-            Given = [.. given.Select(GivenEnd.Of)],
+            InputOutcomes = [.. inputs.Select(DependencyOutcome.Of)],
         };
 
-    private bool TryNoteSuccess(WorkflowCells cells, AttemptId attempt, ReadOnlyMemory<byte> output)
+    private bool TryRecordSuccess(WorkflowCells cells, AttemptId attempt, ReadOnlyMemory<byte> output)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
         if (!task.HasUndoableAttempts) return true;
-        if (cells.Effects is not { } book) return cells.Root is not null;
+        if (cells.Effects is not { } effects) return cells.Root is not null;
         if (EffectOf(cells, attempt) is not { } id) return false;
-        if (book.Find(id)?.IsDone == true) return true;
+        if (effects.Find(id)?.HasSucceeded == true) return true;
         var claim = KnownClaimOf(cells, attempt);
-        var json = ReturnedWorkflow.IsIn(output) ? Null : output;
-        var isKept = ReadsOutput(cells, task) && HasRoom(cells, json.Length);
-        var kept = isKept ? writes.WriteParts(cells.RootId, json) : claim.Output;
-        Write(cells.Root!, id, claim with { Kind = EffectFactKind.Succeeded, Output = kept, End = ClaimEnd.Untracked });
+        var json = ReturnedWorkflow.IsEncodedIn(output) ? Null : output;
+        var storesOutput = ReadsOutput(cells, task) && HasCapacity(cells, json.Length);
+        var storedOutput = storesOutput ? writes.WriteChunks(cells.RootId, json) : claim.Output;
+        Write(cells.Root!, id, claim with { Kind = EffectFactKind.Succeeded, Output = storedOutput, End = ClaimEndState.Untracked });
         return true;
     }
 
@@ -183,24 +183,24 @@ internal sealed class EffectWriter(ReplicaCall call, RunWriter writes)
         if (cells.Effects!.ClaimOf(attempt) is not null)
             return new EffectId(cells.SagaId, KeyOf(cells, attempt));
         var known = cells.StatusOf(attempt.Task)?.Generation ?? 0;
-        var lacksKey = Generations.LacksKey(cells, cells.Definition!.Tasks[attempt.Task], attempt.Generation);
-        if ((lacksKey || known < attempt.Generation) && call.Placement.OtherHolders.Any(call.Placement.IsDown)) return null;
+        var lacksKey = Generations.IsRetryCellMissing(cells, cells.Definition!.Tasks[attempt.Task], attempt.Generation);
+        if ((lacksKey || known < attempt.Generation) && turn.Placement.OtherHolders.Any(turn.Placement.IsDown)) return null;
         var generation = lacksKey ? Generations.LastRetry(cells, attempt.Task, attempt.Generation) : attempt.Generation;
         return new EffectId(cells.SagaId, TaskKeys.Of(cells, attempt.Task, generation));
     }
 
     // The compensation needs the output even if the workflow has exhausted its share of memory, so only the node's memory counts.
-    private bool HasRoom(WorkflowCells cells, int bytes) =>
-        writes.Memory.FailureOf(cells, bytes) is null || writes.Memory.WhyNotGrow(cells.Bucket, bytes) is null;
+    private bool HasCapacity(WorkflowCells cells, int bytes) =>
+        writes.Memory.FindStorageFailure(cells, bytes) is null || writes.Memory.ValidateGrowth(cells.Bucket, bytes) is null;
 
     // The rollback becomes irrevocable when its first undo is claimed, not when that undo is created. Otherwise, an isolated node without
     // workers would reverse an order that the other nodes completed.
-    private void Begin(WorkflowCells undo)
+    private void OnUndoClaimed(WorkflowCells undo)
     {
-        if (undo.Effects!.WhyBegun(undo.SagaId) != StopCause.None) return;
-        var saga = undo.SagaId == Saga.Whole ? undo.Root : undo.Relative(undo.SagaChild);
+        if (undo.Effects!.RollbackCauseOf(undo.SagaId) != StopCause.None) return;
+        var saga = undo.SagaId == Saga.Whole ? undo.Root : undo.FindRelative(undo.SagaChild);
         var cause = saga is { Run.IsCutShort: true, Cause: StopCause.Cancelled or StopCause.Timeout } ? saga.Cause : StopCause.Failed;
-        Begin(undo.Root!, undo.SagaId, cause);
-        call.Outbox.Notify(new RollbackBegun(undo.RootId, saga?.Parent?.PathOf(saga.Lineage!.Task) ?? ""));
+        BeginRollback(undo.Root!, undo.SagaId, cause);
+        turn.Outbox.Notify(new RollbackBegun(undo.RootId, saga?.Parent?.PathOf(saga.Lineage!.Task) ?? ""));
     }
 }

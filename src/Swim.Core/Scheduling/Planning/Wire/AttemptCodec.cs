@@ -32,9 +32,9 @@ internal static class AttemptCodec
             0,
             static outcome => RetryAfterMs(outcome) > 0,
             static (ref to, outcome) => to.Write(RetryAfterMs(outcome)),
-            static (ref from, outcome) => outcome with { Failure = outcome.Failure with { RetryAfter = ReadWait(ref from) } })
+            static (ref from, outcome) => outcome with { Failure = outcome.Failure with { RetryAfter = ReadRetryAfter(ref from) } })
         .Then(
-            JobTerms.Level,
+            SubmissionOptions.Level,
             static outcome => outcome.Failure.IsSnooze,
             static (ref to, outcome) => to.Write(outcome.Failure.IsSnooze),
             static (ref from, outcome) => outcome with { Failure = outcome.Failure with { IsSnooze = from.ReadBoolean() } });
@@ -65,9 +65,9 @@ internal static class AttemptCodec
 
     public static void AddTo(WireTable<MessageType, PeerMessage> table)
     {
-        table.Add(MessageType.AttemptEnded, WithLater(new(2, WriteEnd, ReadEnd)).OnlyIf(0, static end => end.IsPlain));
+        table.Add(MessageType.AttemptEnded, WithOptionalFields(new(2, WriteEnd, ReadEnd)).OnlyIf(0, static end => end.IsPlain));
 
-        table.Add(MessageType.AttemptEndedWithNotes, WithLater(new(
+        table.Add(MessageType.AttemptEndedWithNotes, WithOptionalFields(new(
             5,
             static (ref to, end, level) =>
             {
@@ -185,11 +185,11 @@ internal static class AttemptCodec
     private static AttemptEnded ReadEnd(ref MessagePackReader reader)
     {
         var end = new AttemptEnded(AttemptId.Read(ref reader), OutcomeForm.Read(ref reader));
-        return end.Outcome.Kind == AttemptOutcomeKind.Stopped ? end with { LostWorker = OldTexts.WorkerIn(end.Outcome.Failure) } : end;
+        return end.Outcome.Kind == AttemptOutcomeKind.Stopped ? end with { LostWorker = LegacyMessageParser.ParseLostWorker(end.Outcome.Failure) } : end;
     }
 
     // Adds the optional fields that both message types for an outcome share.
-    private static WireForm<AttemptEnded> WithLater(WireForm<AttemptEnded> form) => form.Then(
+    private static WireForm<AttemptEnded> WithOptionalFields(WireForm<AttemptEnded> form) => form.Then(
         LanguageLevel.SkipsFields,
         static end => end.LostWorker.Length > 0,
         static (ref to, end) => to.Write(end.LostWorker),
@@ -217,12 +217,12 @@ internal static class AttemptCodec
     private static List<LogEntry> ReadEntries(ref MessagePackReader reader)
     {
         var entries = reader.ReadList(LogEntry.Read);
-        Malformed.Unless(entries.Sum(static entry => entry.Bytes) <= 2 * LogEntry.OfAttemptBytes, "notes have only the end of a log");
+        Malformed.ThrowUnless(entries.Sum(static entry => entry.Bytes) <= 2 * LogEntry.OfAttemptBytes, "notes have only the end of a log");
         return entries;
     }
 
     private static long RetryAfterMs(AttemptOutcome outcome) => Math.Max(0, (long)outcome.Failure.RetryAfter.TotalMilliseconds);
 
-    private static TimeSpan ReadWait(ref MessagePackReader reader) =>
+    private static TimeSpan ReadRetryAfter(ref MessagePackReader reader) =>
         TimeSpan.FromMilliseconds(Math.Min(reader.ReadCount(long.MaxValue), (long)WorkflowLimits.RetryAfterMax.TotalMilliseconds));
 }

@@ -18,7 +18,7 @@ internal static class DispatchCodec
         table.Add(MessageType.DispatchWithPrivateHttp, new WireForm<Dispatch>(
             1,
             (ref to, dispatch, level) => table.Write(ref to, dispatch with { HasPrivateHttp = false }, level),
-            (ref from) => (Dispatch)table.Read(ref from, MayHaveGrant) with { HasPrivateHttp = true })
+            (ref from) => (Dispatch)table.Read(ref from, MayBeInPrivateHttpEnvelope) with { HasPrivateHttp = true })
             .OnlyIf(0, static dispatch => dispatch.HasPrivateHttp));
 
         table.Add(MessageType.DispatchWithTerms, new WireForm<Dispatch>(
@@ -29,7 +29,7 @@ internal static class DispatchCodec
                 SchedulingCodec.WritePriority(ref to, dispatch.Preemptible);
                 table.Write(ref to, dispatch with { Call = null, Preemptible = null }, level);
             },
-            (ref from) => Unwrap(CallTerms.Read(ref from), SchedulingCodec.ReadPriorityOrNil(ref from), table.Read(ref from, IsPlain)))
+            (ref from) => Unwrap(CallTerms.Read(ref from), SchedulingCodec.ReadPriorityOrNil(ref from), table.Read(ref from, IsInnermost)))
             .OnlyIf(0, static dispatch => dispatch.Call is not null));
 
         table.Add(MessageType.PreemptibleDispatch, new WireForm<Dispatch>(
@@ -39,33 +39,33 @@ internal static class DispatchCodec
                 SchedulingCodec.WritePriority(ref to, dispatch.Preemptible);
                 table.Write(ref to, dispatch with { Preemptible = null }, level);
             },
-            (ref from) => Unwrap(null, SchedulingCodec.ReadPriorityOrNil(ref from), table.Read(ref from, IsPlain)))
+            (ref from) => Unwrap(null, SchedulingCodec.ReadPriorityOrNil(ref from), table.Read(ref from, IsInnermost)))
             .OnlyIf(0, static dispatch => dispatch.Preemptible is not null));
 
         table.Add(MessageType.DispatchForWorker, new WireForm<Dispatch>(
             14,
             static (ref to, dispatch) =>
             {
-                var terms = dispatch.ForWorker!;
+                var options = dispatch.ForWorker!;
                 Write(ref to, dispatch);
                 to.Write(dispatch.LeaseUntilUnixMs);
-                to.Write(terms.Group);
-                to.Write(terms.Capabilities);
-                to.Write(terms.Namespace);
-                to.Write(terms.Trace);
-                to.Write(terms.Checkpoint.Span);
+                to.Write(options.Group);
+                to.Write(options.Capabilities);
+                to.Write(options.Namespace);
+                to.Write(options.Trace);
+                to.Write(options.Checkpoint.Span);
             },
-            static (ref from) => Read(ref from, leastTicks: 0) with
+            static (ref from) => Read(ref from, minTimeoutTicks: 0) with
             {
                 LeaseUntilUnixMs = from.ReadCount(),
                 ForWorker = new WorkerTerms(from.ReadCount(), from.ReadText(), from.ReadText(), from.ReadText(), from.ReadBinary()),
             })
             .Then(
-                JobTerms.Level,
+                SubmissionOptions.Level,
                 static dispatch => !dispatch.ForWorker!.Headers.IsEmpty,
                 static (ref to, dispatch) => to.Write(dispatch.ForWorker!.Headers.Span),
                 static (ref from, dispatch) =>
-                    dispatch with { ForWorker = dispatch.ForWorker! with { Headers = from.ReadBinary(JobTerms.HeaderJsonBytesMax) } })
+                    dispatch with { ForWorker = dispatch.ForWorker! with { Headers = from.ReadBinary(SubmissionOptions.HeaderJsonBytesMax) } })
             .Then(
                 JournalLimits.Level,
                 static dispatch => dispatch.ForWorker!.Decide is not null,
@@ -86,7 +86,7 @@ internal static class DispatchCodec
                     dispatch with { ForWorker = dispatch.ForWorker! with { MaxAttempts = (int)from.ReadCount(int.MaxValue) } })
             .OnlyIf(0, static dispatch => dispatch.ForWorker is not null));
 
-        table.Add(MessageType.Dispatch, new WireForm<Dispatch>(8, Write, static (ref from) => Read(ref from, leastTicks: 1))
+        table.Add(MessageType.Dispatch, new WireForm<Dispatch>(8, Write, static (ref from) => Read(ref from, minTimeoutTicks: 1))
             .Then(
                 0,
                 static dispatch => dispatch.LeaseUntilUnixMs != 0,
@@ -94,10 +94,10 @@ internal static class DispatchCodec
                 static (ref from, dispatch) => dispatch with { LeaseUntilUnixMs = from.ReadCount(long.MaxValue) }));
     }
 
-    private static bool IsPlain(MessageType type) => type is MessageType.Dispatch or MessageType.DispatchForWorker;
+    private static bool IsInnermost(MessageType type) => type is MessageType.Dispatch or MessageType.DispatchForWorker;
 
-    private static bool MayHaveGrant(MessageType type) =>
-        IsPlain(type) || type is MessageType.DispatchWithTerms or MessageType.PreemptibleDispatch;
+    private static bool MayBeInPrivateHttpEnvelope(MessageType type) =>
+        IsInnermost(type) || type is MessageType.DispatchWithTerms or MessageType.PreemptibleDispatch;
 
     private static Dispatch Unwrap(CallTerms? call, Priority? preemptible, PeerMessage inner) =>
         (Dispatch)inner with { Call = call, Preemptible = preemptible };
@@ -115,12 +115,12 @@ internal static class DispatchCodec
     }
 
     // A timeout of zero is valid only for a worker's task, because only a handler has a default timeout of its own.
-    private static Dispatch Read(ref MessagePackReader reader, long leastTicks)
+    private static Dispatch Read(ref MessagePackReader reader, long minTimeoutTicks)
     {
         var dispatch = new Dispatch(
             AttemptId.Read(ref reader), reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadCount(), reader.ReadText(),
             reader.ReadBinary(), new TimeSpan(reader.ReadCount(366 * TimeSpan.TicksPerDay)));
-        Malformed.Unless(dispatch.Timeout.Ticks >= leastTicks, "a tool of the node has a timeout");
+        Malformed.ThrowUnless(dispatch.Timeout.Ticks >= minTimeoutTicks, "a tool of the node has a timeout");
         return dispatch with { TaskName = reader.ReadText() };
     }
 }

@@ -44,7 +44,7 @@ internal sealed class PoolProcess(TimeSpan started, TimeSpan startTimeout)
     // How long the other attempts of a process with a hung handler may take to finish.
     private static readonly TimeSpan HungGrace = TimeSpan.FromSeconds(30);
 
-    private TimeSpan _heard = started;
+    private TimeSpan _lastHeardAt = started;
     private TimeSpan _terminateAt = TimeSpan.MaxValue;
     private TimeSpan? _killAt;
 
@@ -53,29 +53,29 @@ internal sealed class PoolProcess(TimeSpan started, TimeSpan startTimeout)
     public bool HasConnected { get; private set; }
 
     /// <summary>The reason why the process must stop, or null while it is wanted.</summary>
-    public ExitReason? Verdict { get; private set; }
+    public ExitReason? StopReason { get; private set; }
 
     // A silent worker still counts as heard for the first part of its lease, so only the rest of the lease is waited for here.
-    private TimeSpan Patience => HasConnected ? WorkerTiming.Lease - WorkerTiming.Silence : startTimeout;
+    private TimeSpan SilenceTimeout => HasConnected ? WorkerTiming.Lease - WorkerTiming.Silence : startTimeout;
 
     public void Observe(TimeSpan now, WorkerLoad load)
     {
         Load = load;
-        if (load.IsHeard) (HasConnected, _heard) = (true, now);
-        if (load.Hangs && Verdict != ExitReason.Hung) (Verdict, _terminateAt) = (ExitReason.Hung, now + HungGrace);
-        if (_killAt is null && now - _heard >= Patience)
-            (Verdict, _killAt) = (Verdict ?? (HasConnected ? ExitReason.Silent : ExitReason.NotConnected), now);
+        if (load.IsHeard) (HasConnected, _lastHeardAt) = (true, now);
+        if (load.Hangs && StopReason != ExitReason.Hung) (StopReason, _terminateAt) = (ExitReason.Hung, now + HungGrace);
+        if (_killAt is null && now - _lastHeardAt >= SilenceTimeout)
+            (StopReason, _killAt) = (StopReason ?? (HasConnected ? ExitReason.Silent : ExitReason.NotConnected), now);
     }
 
     /// <summary>Marks the process as no longer needed. It finishes its attempts first, however long they take.</summary>
-    public void Dismiss() => Verdict ??= ExitReason.Idle;
+    public void Dismiss() => StopReason ??= ExitReason.Idle;
 
     public ProcessAction? NextAction(TimeSpan now)
     {
-        if (Verdict is null) return null;
+        if (StopReason is null) return null;
         if (now >= _killAt) return ProcessAction.Kill;
         if (Load is { IsHeard: true, IsRetired: false }) return ProcessAction.Retire;
-        if (Verdict == ExitReason.Hung && Load.Attempts == 0) return ProcessAction.Kill;
+        if (StopReason == ExitReason.Hung && Load.Attempts == 0) return ProcessAction.Kill;
         if (_killAt is not null || (Load.Attempts > 0 && now < _terminateAt)) return null;
         _killAt = now + PoolScaler.StopGrace;
         return ProcessAction.Terminate;

@@ -23,13 +23,13 @@ public sealed class PoolScaler(PoolSettings pool)
 
     // The index is a number of processes, and the value is the time until which that many are kept.
     private readonly TimeSpan[] _keptUntil = new TimeSpan[pool.Max + 1];
-    private readonly RestartPause _pause = new();
+    private readonly RestartPause _restartPause = new();
     private TimeSpan _now;
     private TimeSpan _nextStart;
     private int _backlogTicks;
     private int _lastNumber;
 
-    private IEnumerable<PoolProcess> Wanted => _processes.Values.Where(static process => process.Verdict is null);
+    private IEnumerable<PoolProcess> ActiveProcesses => _processes.Values.Where(static process => process.StopReason is null);
 
     /// <summary>
     /// Advances the time by one period, and returns the actions that the host must perform. Process numbers are never reused.
@@ -40,10 +40,10 @@ public sealed class PoolScaler(PoolSettings pool)
     {
         _now += Period;
         foreach (var (number, process) in _processes) process.Observe(_now, loadOf(number));
-        _keptUntil[Math.Min(Needed(), pool.Max)] = _now + pool.IdleTimeout;
+        _keptUntil[Math.Min(NeededCount(), pool.Max)] = _now + pool.IdleTimeout;
         var size = takesTasks ? Math.Max(pool.Min, Array.FindLastIndex(_keptUntil, until => until > _now)) : 0;
         ShrinkTo(size);
-        return [.. Stops(), .. GrowTo(size)];
+        return [.. StopActions(), .. GrowTo(size)];
     }
 
     /// <summary>Records that a process has exited or could not be started, and returns the reason.</summary>
@@ -52,28 +52,28 @@ public sealed class PoolScaler(PoolSettings pool)
         var process = _processes[number];
         _processes.Remove(number);
         // Processes that fail together lengthen the restart delay only once.
-        if (process.Verdict != ExitReason.Idle && _now >= _nextStart) _nextStart = _now + _pause.Next(process.HasConnected);
-        return process.Verdict ?? ExitReason.Crashed;
+        if (process.StopReason != ExitReason.Idle && _now >= _nextStart) _nextStart = _now + _restartPause.Next(process.HasConnected);
+        return process.StopReason ?? ExitReason.Crashed;
     }
 
     // The pool at most doubles in one step, because the tasks may be short, and other nodes see the same backlog.
-    private int Needed()
+    private int NeededCount()
     {
-        var loads = Wanted.Select(static process => process.Load).Where(static load => load.IsHeard).ToList();
+        var loads = ActiveProcesses.Select(static process => process.Load).Where(static load => load.IsHeard).ToList();
         var backlog = loads.Select(static load => load.Backlog).DefaultIfEmpty().Max();
-        _backlogTicks = backlog > 0 && loads.Count == Wanted.Count() ? Math.Min(_backlogTicks + 1, BacklogTicksMin) : 0;
-        var more = _backlogTicks == BacklogTicksMin ? Math.Min(backlog, loads.Count) : 0;
-        return (int)Math.Ceiling(Math.Round(loads.Sum(static load => load.Usage) + more, 6));
+        _backlogTicks = backlog > 0 && loads.Count == ActiveProcesses.Count() ? Math.Min(_backlogTicks + 1, BacklogTicksMin) : 0;
+        var extra = _backlogTicks == BacklogTicksMin ? Math.Min(backlog, loads.Count) : 0;
+        return (int)Math.Ceiling(Math.Round(loads.Sum(static load => load.Usage) + extra, 6));
     }
 
     // A process that is still starting doesn't count, so it never displaces a connected one.
     private void ShrinkTo(int size)
     {
-        var busiestFirst = Wanted.Where(process => size == 0 || process.Load.IsHeard).OrderByDescending(static one => one.Load.Usage);
+        var busiestFirst = ActiveProcesses.Where(process => size == 0 || process.Load.IsHeard).OrderByDescending(static process => process.Load.Usage);
         foreach (var process in busiestFirst.Skip(size)) process.Dismiss();
     }
 
-    private IEnumerable<(int, ProcessAction)> Stops()
+    private IEnumerable<(int, ProcessAction)> StopActions()
     {
         foreach (var (number, process) in _processes)
         {
@@ -83,7 +83,7 @@ public sealed class PoolScaler(PoolSettings pool)
 
     private IEnumerable<(int, ProcessAction)> GrowTo(int size)
     {
-        while (_now >= _nextStart && _processes.Count < pool.Max && Wanted.Count() < size)
+        while (_now >= _nextStart && _processes.Count < pool.Max && ActiveProcesses.Count() < size)
         {
             _processes[++_lastNumber] = new PoolProcess(_now, pool.StartTimeout);
             yield return (_lastNumber, ProcessAction.Start);

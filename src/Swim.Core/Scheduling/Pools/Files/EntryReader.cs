@@ -10,10 +10,10 @@ namespace Swim.Core.Pools.Files;
 /// </summary>
 /// <param name="context">Collects the errors.</param>
 /// <param name="textOf">Returns the value of a string node, for example with variables expanded.</param>
-internal sealed class EntryReader(ReadingContext context, Func<PlacedNode, string> textOf)
+internal sealed class EntryReader(ReadingContext context, Func<LocatedNode, string> textOf)
 {
     /// <summary>Returns the members of an object field, or none if the field is missing.</summary>
-    public IEnumerable<(string Name, PlacedNode Key, PlacedNode Value)> Members(ObjectFields fields, string name)
+    public IEnumerable<(string Name, LocatedNode Key, LocatedNode Value)> ReadMembers(ObjectFields fields, string name)
     {
         if (!fields.TryGet(name, out var field)) return [];
         if (field.Kind != DocumentKind.Map)
@@ -21,45 +21,45 @@ internal sealed class EntryReader(ReadingContext context, Func<PlacedNode, strin
         return field.Node.Members.Select(member => (member.Name, field.NameOf(member), field.Member(member)));
     }
 
-    public void CheckName(string name, PlacedNode key)
+    public void CheckName(string name, LocatedNode key)
     {
         if (!WorkerTool.IsName(name)) context.Invalid(key, $"'{DocumentPath.Shorten(name)}' cannot be a name: use {WorkerTool.NameRule}.");
     }
 
-    public ProgramSettings Program(ObjectFields fields)
+    public ProgramSettings ReadProgram(ObjectFields fields)
     {
-        var command = Texts(fields, "command") ?? [];
-        if (command is [] or ["", ..]) context.Invalid(fields.Place, "'command' is missing: name the program to start.");
-        return new ProgramSettings([.. command, .. Texts(fields, "args") ?? []], Pairs(fields, "env"), Text(fields, "cwd") ?? ".");
+        var command = ReadStrings(fields, "command") ?? [];
+        if (command is [] or ["", ..]) context.Invalid(fields.Location, "'command' is missing: name the program to start.");
+        return new ProgramSettings([.. command, .. ReadStrings(fields, "args") ?? []], ReadPairs(fields, "env"), ReadString(fields, "cwd") ?? ".");
     }
 
-    public string? Text(ObjectFields fields, string name) => fields.TryGet(name, out var field) ? Text(field) : null;
+    public string? ReadString(ObjectFields fields, string name) => fields.TryGet(name, out var field) ? ReadString(field) : null;
 
     /// <summary>Reads a list of strings, or a single string as a list of one. Returns null if the field is missing.</summary>
-    public List<string>? Texts(ObjectFields fields, string name)
+    public List<string>? ReadStrings(ObjectFields fields, string name)
     {
         if (!fields.TryGet(name, out var field)) return null;
-        return field.Kind == DocumentKind.List ? [.. field.Node.Items.Select((_, index) => Text(field.Item(index)))] : [Text(field)];
+        return field.Kind == DocumentKind.List ? [.. field.Node.Items.Select((_, index) => ReadString(field.Item(index)))] : [ReadString(field)];
     }
 
-    public Dictionary<string, string> Pairs(ObjectFields fields, string name)
+    public Dictionary<string, string> ReadPairs(ObjectFields fields, string name)
     {
-        var members = Members(fields, name).ToList();
+        var members = ReadMembers(fields, name).ToList();
         foreach (var member in members.Where(static member => member.Name.Length == 0 || member.Name.AsSpan().ContainsAny("=\0 ")))
             context.Invalid(member.Key, $"A name in '{name}' cannot be empty, or hold a space or '=': write NAME: VALUE.");
-        return members.ToDictionary(static member => member.Name, member => Text(member.Value));
+        return members.ToDictionary(static member => member.Name, member => ReadString(member.Value));
     }
 
-    private string Text(PlacedNode place)
+    private string ReadString(LocatedNode node)
     {
-        if (place.Kind is DocumentKind.List or DocumentKind.Map or DocumentKind.Null)
-            context.Invalid(place, $"This must be a string, and it is {place.Node.Describe()}: put it in quotes.");
-        if (place.Node.Written.Contains('\0', StringComparison.Ordinal)) context.Invalid(place, "This has a zero character: remove it.");
-        return place.Kind switch
+        if (node.Kind is DocumentKind.List or DocumentKind.Map or DocumentKind.Null)
+            context.Invalid(node, $"This must be a string, and it is {node.Node.Describe()}: put it in quotes.");
+        if (node.Node.Written.Contains('\0', StringComparison.Ordinal)) context.Invalid(node, "This has a zero character: remove it.");
+        return node.Kind switch
         {
-            DocumentKind.Text => textOf(place),
-            DocumentKind.Number => place.Node.Written,
-            _ => place.Node.IsTrue ? "true" : "false",
+            DocumentKind.Text => textOf(node),
+            DocumentKind.Number => node.Node.Written,
+            _ => node.Node.IsTrue ? "true" : "false",
         };
     }
 }

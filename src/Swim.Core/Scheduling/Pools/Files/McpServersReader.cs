@@ -32,7 +32,7 @@ public sealed partial class McpServersReader
         DocumentNode root, Func<string, string?> variables)
     {
         var reader = new McpServersReader(variables);
-        return ([.. reader.ReadAll(new PlacedNode(root, "$"))], reader._context.Errors);
+        return ([.. reader.ReadAll(new LocatedNode(root, "$"))], reader._context.Errors);
     }
 
     private static string? FirstOf(ObjectFields fields, string[] names) => Array.Find(names, name => fields.TryGet(name, out _));
@@ -40,12 +40,12 @@ public sealed partial class McpServersReader
     [GeneratedRegex(@"\$\{(?:env:)?(?<name>[^{}]+?)(?::-(?<default>[^{}]*))?\}")]
     private static partial Regex Variable();
 
-    private IEnumerable<McpServerSettings> ReadAll(PlacedNode root)
+    private IEnumerable<McpServerSettings> ReadAll(LocatedNode root)
     {
         if (ObjectFields.Of(_context, root, "The file", Sections) is not { } file) yield break;
         var section = FirstOf(file, Sections);
         if (section is null) _context.Invalid(root, "The file has no 'mcpServers': put the servers into an object of that name.");
-        foreach (var (name, key, value) in _entries.Members(file, section ?? ""))
+        foreach (var (name, key, value) in _entries.ReadMembers(file, section ?? ""))
         {
             if (ObjectFields.Of(_context, value, "A server", Fields) is not { } fields || fields.Boolean("disabled") == true) continue;
             _entries.CheckName(name, key);
@@ -56,20 +56,20 @@ public sealed partial class McpServersReader
     private McpServerSettings ReadOne(string name, ObjectFields fields) =>
         new(name, (int)(fields.Integer("slots", 1, SlotsMax) ?? SlotsDefault))
         {
-            Included = _entries.Texts(fields, "includeTools"),
-            Excluded = [.. _entries.Texts(fields, "excludeTools") ?? [], .. _entries.Texts(fields, "disabledTools") ?? []],
+            Included = _entries.ReadStrings(fields, "includeTools"),
+            Excluded = [.. _entries.ReadStrings(fields, "excludeTools") ?? [], .. _entries.ReadStrings(fields, "disabledTools") ?? []],
         };
 
     private McpServerSettings WithTransport(McpServerSettings server, ObjectFields fields)
     {
         var (hasCommand, hasUrl) = (fields.TryGet("command", out _), fields.TryGet(FirstOf(fields, Urls) ?? "", out var url));
-        if (hasCommand && !hasUrl) return server with { Program = _entries.Program(fields) };
+        if (hasCommand && !hasUrl) return server with { Program = _entries.ReadProgram(fields) };
         if (hasUrl && !hasCommand) return server with { Url = ReadUrl(url), Headers = ReadHeaders(fields) };
-        _context.Invalid(fields.Place, "A server needs either 'command' or 'url': give one of them.");
+        _context.Invalid(fields.Location, "A server needs either 'command' or 'url': give one of them.");
         return server;
     }
 
-    private Uri? ReadUrl(PlacedNode field)
+    private Uri? ReadUrl(LocatedNode field)
     {
         if (Uri.TryCreate(Expand(field), UriKind.Absolute, out var url) && url.Scheme is "http" or "https") return url;
         _context.Invalid(field, "This is not a URL: write one that starts with http:// or https://.");
@@ -79,22 +79,22 @@ public sealed partial class McpServersReader
     // Values are trimmed, because a token that came from a file often ends with a line break.
     private Dictionary<string, string> ReadHeaders(ObjectFields fields)
     {
-        var headers = _entries.Pairs(fields, "headers").ToDictionary(static header => header.Key, static header => header.Value.Trim());
+        var headers = _entries.ReadPairs(fields, "headers").ToDictionary(static header => header.Key, static header => header.Value.Trim());
         foreach (var (name, _) in headers.Where(static header => !IsHeader(header.Key, header.Value)))
-            _context.Invalid(fields.Place, $"The header '{DocumentPath.Shorten(name)}' has a character that HTTP forbids: remove it.");
+            _context.Invalid(fields.Location, $"The header '{DocumentPath.Shorten(name)}' has a character that HTTP forbids: remove it.");
         return headers;
 
         static bool IsHeader(string name, string value) =>
-            name.All(static unit => char.IsAsciiLetterOrDigit(unit) || unit is '-' or '_' or '.')
+            name.All(static character => char.IsAsciiLetterOrDigit(character) || character is '-' or '_' or '.')
             && !value.AsSpan().ContainsAnyExceptInRange(' ', '~');
     }
 
-    private string Expand(PlacedNode place) => Variable().Replace(place.Node.Value, found =>
+    private string Expand(LocatedNode node) => Variable().Replace(node.Node.Value, match =>
     {
-        var (name, fallback) = (found.Groups["name"].Value, found.Groups["default"]);
+        var (name, fallback) = (match.Groups["name"].Value, match.Groups["default"]);
         var value = _variables(name);
         if (value is null && !fallback.Success)
-            _context.Invalid(place, $"The variable '{DocumentPath.Shorten(name)}' is not set: set it for the node, or write the value.");
+            _context.Invalid(node, $"The variable '{DocumentPath.Shorten(name)}' is not set: set it for the node, or write the value.");
         return string.IsNullOrEmpty(value) ? fallback.Value : value;
     });
 }

@@ -15,19 +15,19 @@ public sealed class PoolsReader
     private readonly ReadingContext _context = new(new ReaderOptions());
     private readonly EntryReader _entries;
 
-    private PoolsReader() => _entries = new EntryReader(_context, static place => place.Node.Value);
+    private PoolsReader() => _entries = new EntryReader(_context, static node => node.Node.Value);
 
     /// <summary>Returns the pools and the errors. If there are errors, the pools must not be used.</summary>
     public static (IReadOnlyList<PoolSettings> Pools, IReadOnlyList<DocumentError> Errors) Read(DocumentNode root)
     {
         var reader = new PoolsReader();
-        return ([.. reader.ReadAll(new PlacedNode(root, "$"))], reader._context.Errors);
+        return ([.. reader.ReadAll(new LocatedNode(root, "$"))], reader._context.Errors);
     }
 
-    private IEnumerable<PoolSettings> ReadAll(PlacedNode root)
+    private IEnumerable<PoolSettings> ReadAll(LocatedNode root)
     {
         if (ObjectFields.Of(_context, root, "The file", ["pools"]) is not { } file) yield break;
-        foreach (var (name, key, value) in _entries.Members(file, "pools"))
+        foreach (var (name, key, value) in _entries.ReadMembers(file, "pools"))
         {
             _entries.CheckName(name, key);
             if (ObjectFields.Of(_context, value, "A pool", Fields) is { } fields) yield return ReadOne(name, fields);
@@ -36,7 +36,7 @@ public sealed class PoolsReader
 
     private PoolSettings ReadOne(string name, ObjectFields fields)
     {
-        var pool = new PoolSettings(name, _entries.Program(fields));
+        var pool = new PoolSettings(name, _entries.ReadProgram(fields));
         var min = fields.Integer("min", 1, ProcessesMax) ?? pool.Min;
         return pool with
         {

@@ -17,25 +17,25 @@ namespace Swim.Core.Sealing.Rows;
 /// workflow's cells. Times are in milliseconds.
 /// </summary>
 /// <param name="Kind">The namespace, name, state and whether the workflow is a child. It has no meaning for a tombstone.</param>
-/// <param name="Place">The sort position in lists, which is the submission time and the ID. A tombstone uses its own timestamp.</param>
-/// <param name="Pack">The ordinal of the archive entry that holds the cells.</param>
+/// <param name="ListPosition">The sort position in lists, which is the submission time and the ID. A tombstone uses its own timestamp.</param>
+/// <param name="EntryOrdinal">The ordinal of the archive entry that holds the cells.</param>
 /// <param name="FinishedMs">When the workflow finished.</param>
 /// <param name="LastWriteMs">The latest timestamp of the workflow's cells. For a tombstone, it is the start of its grace period.</param>
 /// <param name="RetentionMs">The workflow's own retention period, or <see cref="NoRetention"/> if the node's setting applies.</param>
 /// <param name="Details">The serialized <see cref="RowDetails"/>. The value is empty for a tombstone.</param>
 internal readonly record struct HistoryRow(
-    RunKind Kind, ListPlace Place, int Pack, long FinishedMs, long LastWriteMs, long RetentionMs, ReadOnlyMemory<byte> Details)
+    RunKind Kind, ListPlace ListPosition, int EntryOrdinal, long FinishedMs, long LastWriteMs, long RetentionMs, ReadOnlyMemory<byte> Details)
 {
     public const long NoRetention = -1;
 
-    public int Bucket => Buckets.BucketOf(Place.Id.Place);
+    public int Bucket => Buckets.BucketOf(ListPosition.Id.Place);
 
     public SectionKind Section => Details.IsEmpty ? SectionKind.Tombstones
         : Kind.State == WorkflowState.Succeeded ? SectionKind.Succeeded
         : SectionKind.Unsuccessful;
 
     /// <summary>Creates the row of a finished workflow.</summary>
-    public static HistoryRow Of(WorkflowCells cells, int pack, long lastWriteMs)
+    public static HistoryRow Of(WorkflowCells cells, int entryOrdinal, long lastWriteMs)
     {
         var run = DerivedRun.Of(cells);
         var summary = run.Summary!;
@@ -44,20 +44,20 @@ internal readonly record struct HistoryRow(
             Errors = summary.Outcome == WorkflowState.Succeeded ? [] : [.. WorkflowLister.ErrorsOf(cells).Distinct()],
             Merges = run.Merges?.Cut(MergeReport.ListedMax),
             Brief = RunBriefs.Of(cells, default, withInput: true),
-            Added = summary.Added.Tasks,
+            AddedTaskCount = summary.Added.Tasks,
             DelayMs = Math.Max(0, summary.DelayEndMs - cells.Created.PhysicalMs),
         };
         return new HistoryRow(
             new RunKind(summary.Namespace, summary.Name, summary.Outcome, cells.Lineage is not null),
-            new ListPlace(cells.Created, cells.Id), pack, summary.FinishedMs, lastWriteMs,
+            new ListPlace(cells.Created, cells.Id), entryOrdinal, summary.FinishedMs, lastWriteMs,
             (long?)cells.Definition!.Retention?.TotalMilliseconds ?? NoRetention, CellPayloads.Write(details.Write));
     }
 
-    public static HistoryRow Of(Cell tombstone, int pack) => new(
-        new RunKind("", "", default, false), new ListPlace(tombstone.Timestamp, tombstone.Key.Workflow), pack,
+    public static HistoryRow Of(Cell tombstone, int entryOrdinal) => new(
+        new RunKind("", "", default, false), new ListPlace(tombstone.Timestamp, tombstone.Key.Workflow), entryOrdinal,
         tombstone.Timestamp.PhysicalMs, GraceStartOf(tombstone).PhysicalMs, NoRetention, default);
 
-    public long RetentionMsUnder(ForgettingOptions settings) =>
+    public long EffectiveRetentionMs(ForgettingOptions settings) =>
         RetentionMs == NoRetention ? (long)settings.RetentionOf(Kind.State).TotalMilliseconds : RetentionMs;
 
     public RowDetails ReadDetails()
@@ -68,13 +68,13 @@ internal readonly record struct HistoryRow(
 
     // A job key's record (`KeyRecord`) has a creation time in the future, so that it is kept longer.
     private static HlcTimestamp GraceStartOf(Cell tombstone) =>
-        CancelMark.IsIn(tombstone) && CellPayloads.Tombstone(tombstone).Created is var created && created > tombstone.Timestamp
+        CancellationRecord.IsStoredIn(tombstone) && CellPayloads.Tombstone(tombstone).Created is var created && created > tombstone.Timestamp
             ? created
             : tombstone.Timestamp;
 }
 
 /// <summary>The part of a history file's row that is decoded only if the rest of the row matches a search.</summary>
-internal sealed record RowDetails(int Tasks, int Ended, int Failed, bool HasUndos, RunFacts? Facts, RunFailure? Failure)
+internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks, bool HasUndos, RunFacts? Facts, RunFailure? Failure)
 {
     private static readonly WireForm<RowDetails> Form = new WireForm<RowDetails>(8, WriteFields, ReadFields)
         .Then(
@@ -84,9 +84,9 @@ internal sealed record RowDetails(int Tasks, int Ended, int Failed, bool HasUndo
             static (ref from, row) => row with { Brief = from.ReadOptional(RunBrief.Form.Read) })
         .Then(
             0,
-            static row => row.Added > 0,
-            static (ref to, row) => to.Write(row.Added),
-            static (ref from, row) => row with { Added = from.ReadIndex() })
+            static row => row.AddedTaskCount > 0,
+            static (ref to, row) => to.Write(row.AddedTaskCount),
+            static (ref from, row) => row with { AddedTaskCount = from.ReadIndex() })
         .Then(
             0,
             static row => row.DelayMs > 0,
@@ -102,7 +102,7 @@ internal sealed record RowDetails(int Tasks, int Ended, int Failed, bool HasUndo
     public RunBrief? Brief { get; init; }
 
     /// <summary>The number of tasks that the client generated (see <see cref="AddedTasks"/>).</summary>
-    public int Added { get; init; }
+    public int AddedTaskCount { get; init; }
 
     /// <summary>How long the job was delayed.</summary>
     public long DelayMs { get; init; }
@@ -122,8 +122,8 @@ internal sealed record RowDetails(int Tasks, int Ended, int Failed, bool HasUndo
     private static void WriteFields(ref MessagePackWriter writer, RowDetails row)
     {
         writer.Write(row.Tasks);
-        writer.Write(row.Ended);
-        writer.Write(row.Failed);
+        writer.Write(row.FinishedTasks);
+        writer.Write(row.FailedTasks);
         writer.Write(row.HasUndos);
         FactsCodec.Write(ref writer, row.Facts, LanguageLevel.Spoken);
         RunFailure.Form.Write(ref writer, row.Failure, LanguageLevel.Spoken);

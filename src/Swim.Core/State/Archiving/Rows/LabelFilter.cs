@@ -12,7 +12,7 @@ internal static class LabelFilter
     private const int Probes = 4;
 
     /// <summary>Builds the filter for labels of the form <c>name=value</c>.</summary>
-    public static byte[] Of(IEnumerable<string> labels)
+    public static byte[] Build(IEnumerable<string> labels)
     {
         var keys = new HashSet<ulong>();
         foreach (var label in labels)
@@ -29,8 +29,8 @@ internal static class LabelFilter
     /// <summary>
     /// Returns false if the section certainly has no such label. Pass either a whole label, or a name to match any value.
     /// </summary>
-    public static bool MayHave(byte[] filter, string wanted) =>
-        BitsOf(StableHash.Of(wanted), filter.Length).All(bit => (filter[bit >> 3] & (1 << (int)(bit & 7))) != 0);
+    public static bool MayContain(byte[] filter, string labelOrName) =>
+        BitsOf(StableHash.Of(labelOrName), filter.Length).All(bit => (filter[bit >> 3] & (1 << (int)(bit & 7))) != 0);
 
     // Double hashing (Kirsch, Mitzenmacher 2006).
     private static IEnumerable<long> BitsOf(ulong key, int bytes) =>

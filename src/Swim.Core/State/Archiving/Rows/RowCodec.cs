@@ -31,29 +31,29 @@ internal static class RowCodec
     /// Writes a row. The finish time is relative to the submission, and the last write is relative to the finish time, because small
     /// numbers take fewer bytes.
     /// </summary>
-    public static void Write(ref MessagePackWriter writer, in HistoryRow row, int kind)
+    public static void Write(ref MessagePackWriter writer, in HistoryRow row, int kindIndex)
     {
-        writer.Write(kind);
-        writer.Write(row.Place.Created.Value);
-        writer.WriteIdFields(row.Place.Id);
-        writer.Write(row.Pack);
-        writer.Write(row.FinishedMs - row.Place.Created.PhysicalMs);
+        writer.Write(kindIndex);
+        writer.Write(row.ListPosition.Created.Value);
+        writer.WriteIdFields(row.ListPosition.Id);
+        writer.Write(row.EntryOrdinal);
+        writer.Write(row.FinishedMs - row.ListPosition.Created.PhysicalMs);
         writer.Write(row.LastWriteMs - row.FinishedMs);
         writer.Write(row.RetentionMs);
         writer.Write(row.Details.Span);
     }
 
-    public static void ReadBlock(byte[] block, IReadOnlyList<RunKind> kinds, List<HistoryRow> into)
+    public static void ReadBlock(byte[] block, IReadOnlyList<RunKind> kinds, List<HistoryRow> rows)
     {
         var reader = new MessagePackReader(block);
         while (!reader.End)
         {
             var kind = kinds[reader.ReadInt32()];
-            var place = new ListPlace(new HlcTimestamp(reader.ReadUInt64()), reader.ReadIdFields());
-            var pack = reader.ReadInt32();
-            var finishedMs = place.Created.PhysicalMs + reader.ReadInt64();
+            var position = new ListPlace(new HlcTimestamp(reader.ReadUInt64()), reader.ReadIdFields());
+            var entryOrdinal = reader.ReadInt32();
+            var finishedMs = position.Created.PhysicalMs + reader.ReadInt64();
             var lastWriteMs = finishedMs + reader.ReadInt64();
-            into.Add(new HistoryRow(kind, place, pack, finishedMs, lastWriteMs, reader.ReadInt64(), reader.ReadBytes()!.Value.First));
+            rows.Add(new HistoryRow(kind, position, entryOrdinal, finishedMs, lastWriteMs, reader.ReadInt64(), reader.ReadBytes()!.Value.First));
         }
     }
 }

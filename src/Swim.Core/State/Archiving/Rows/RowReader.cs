@@ -16,7 +16,7 @@ internal sealed class RowReader(HistoryDisk disk, FileSnapshot snapshot, Section
 
     public RowSection Section { get; } = snapshot.File.Table!.Sections[(int)kind];
 
-    public bool IsEmpty => Section.Newest.Count == 0;
+    public bool IsEmpty => Section.NewestByBlock.Count == 0;
 
     /// <summary>The number of rows read so far, including the rows of entries that are no longer live.</summary>
     public int RowsRead { get; private set; }
@@ -31,25 +31,25 @@ internal sealed class RowReader(HistoryDisk disk, FileSnapshot snapshot, Section
     {
         if (labels.Count == 0) return true;
         var filter = disk.ReadBlock(File, Section.FirstBlock + 1);
-        return labels.All(label => LabelFilter.MayHave(filter, label));
+        return labels.All(label => LabelFilter.MayContain(filter, label));
     }
 
     /// <summary>Returns the rows of the live archive entries in the given buckets, newest first.</summary>
-    public IEnumerable<HistoryRow> Rows(BucketSet buckets) => Rows(buckets, new HlcTimestamp(ulong.MaxValue));
+    public IEnumerable<HistoryRow> ReadRows(BucketSet buckets) => ReadRows(buckets, new HlcTimestamp(ulong.MaxValue));
 
     /// <summary>Returns the same rows, but skips the blocks in which every row is newer than <paramref name="newest"/>.</summary>
-    public IEnumerable<HistoryRow> Rows(BucketSet buckets, HlcTimestamp newest)
+    public IEnumerable<HistoryRow> ReadRows(BucketSet buckets, HlcTimestamp newest)
     {
-        var (rows, first) = (new List<HistoryRow>(), 0);
-        while (first + 1 < Section.Newest.Count && Section.Newest[first + 1] > newest) first++;
-        for (var block = first; block < Section.Newest.Count; block++)
+        var (rows, firstBlock) = (new List<HistoryRow>(), 0);
+        while (firstBlock + 1 < Section.NewestByBlock.Count && Section.NewestByBlock[firstBlock + 1] > newest) firstBlock++;
+        for (var block = firstBlock; block < Section.NewestByBlock.Count; block++)
         {
             rows.Clear();
             RowCodec.ReadBlock(disk.ReadBlock(File, Section.FirstBlock + 2 + block), Kinds, rows);
             RowsRead += rows.Count;
             foreach (var row in rows)
             {
-                if (snapshot.Alive[row.Pack] && buckets.Contains(row.Bucket)) yield return row;
+                if (snapshot.LiveEntries[row.EntryOrdinal] && buckets.Contains(row.Bucket)) yield return row;
             }
         }
     }

@@ -18,159 +18,159 @@ namespace Swim.Core.Sealing.Search;
 /// those that it reports as unavailable.
 /// </remarks>
 internal sealed class HistoryLister(
-    ReplicaCall call, CellStore store, WorkflowLister lister, Overviews overviews, RunScans scans, HistoryJobs jobs, PackLoads loads)
+    TurnContext turn, CellStore store, WorkflowLister lister, OverviewCache overviews, RunScanner scans, HistoryJobRunner jobs, ArchiveLoader loads)
 {
-    private const int WaitingMax = 64;
+    private const int QueuedSearchesMax = 64;
 
     // If an ID prefix matches no more than this many archive entries, loading them is faster than a search.
-    private const int PacksMax = 16;
+    private const int DirectLoadEntriesMax = 16;
 
     // An overview that was expensive to compute is cached longer.
-    private static readonly TimeSpan LifePerRow = TimeSpan.FromMicroseconds(3);
+    private static readonly TimeSpan CacheTimePerRow = TimeSpan.FromMicroseconds(3);
 
     // Only one search runs at a time. Each queued callback is told whether its caller is still waiting.
-    private readonly Queue<(long UntilTicks, Action<bool> Begin)> _waiting = [];
+    private readonly Queue<(long UntilTicks, Action<bool> Begin)> _queuedSearches = [];
     private bool _isSearching;
 
-    public PageReply? List(ListCommand list, BucketSet served, BucketSet missing, Action<PageReply?> later)
+    public PageReply? List(ListCommand list, BucketSet served, BucketSet missing, Action<PageReply?> onCompleted)
     {
-        var isSearched = store.History.HasAlive && SearchFiles.SectionsFor(list).Length > 0;
-        if (isSearched && PacksFor(list, served) is { } packs)
+        var needsArchive = store.History.HasLiveEntries && SearchArchivedJob.SectionsFor(list).Length > 0;
+        if (needsArchive && EntriesForIdPrefix(list, served) is { } entries)
         {
-            if (packs.TrueForAll(pack => store.Find(pack.Bucket)!.IsLoaded(pack))) return lister.ListById(list, served, missing);
-            return loads.TryLoad(packs, 0, isRead => ListAgain(isRead && IsServed(packs[0].Bucket))) ? null : Missing(list);
+            if (entries.TrueForAll(entry => store.Find(entry.Bucket)!.IsLoaded(entry))) return lister.ListById(list, served, missing);
+            return loads.TryLoad(entries, 0, isRead => ListAgain(isRead && IsServed(entries[0].Bucket))) ? null : AllMissingPage(list);
         }
 
-        if (lister.ListById(list, served, missing) is { } byId) return WithSealed(list, served, byId, FilesFor(list), later);
-        var first = lister.Begin(list, served, missing);
-        if (scans.TryAtOnce(first, list.After)) return WithSealed(list, served, first.Result, FilesFor(list), later);
-        return TryQueue(served, later, BeginLong) ? null : Missing(list);
+        if (lister.ListById(list, served, missing) is { } byId) return WithArchived(list, served, byId, SnapshotFilesFor(list), onCompleted);
+        var scan = lister.BeginPage(list, served, missing);
+        if (scans.TryCompleteNow(scan, list.After)) return WithArchived(list, served, scan.Result, SnapshotFilesFor(list), onCompleted);
+        return TryQueue(served, onCompleted, BeginLongScan) ? null : AllMissingPage(list);
 
-        RunScans.LongScan BeginLong()
+        RunScanner.LongScan BeginLongScan()
         {
-            var (page, files) = (lister.Begin(list, served, missing), FilesFor(list));
-            return new(page, list.After, isWhole => Finish(isWhole, served, later, () => WithSealed(list, served, page.Result, files, later)))
+            var (page, files) = (lister.BeginPage(list, served, missing), SnapshotFilesFor(list));
+            return new(page, list.After, isComplete => Finish(isComplete, served, onCompleted, () => WithArchived(list, served, page.Result, files, onCompleted)))
             {
-                UntilTicks = call.Now.After(call.Settings.ListTimeout),
+                UntilTicks = turn.Now.After(turn.Settings.ListTimeout),
             };
         }
 
         void ListAgain(bool canList)
         {
-            if (!canList) later(null);
-            else if (List(list, served, missing, later) is { } page) later(page);
+            if (!canList) onCompleted(null);
+            else if (List(list, served, missing, onCompleted) is { } page) onCompleted(page);
         }
     }
 
-    public PageReply? Count(OverviewCommand overview, BucketSet served, BucketSet missing, Action<PageReply?> later)
+    public PageReply? Count(OverviewCommand overview, BucketSet served, BucketSet missing, Action<PageReply?> onCompleted)
     {
-        if (overviews.Find(overview.Namespace, served) is { } kept) return new Overview([kept], false, missing);
-        if (_waiting.Count >= WaitingMax) return Missing(overview);
-        var first = overviews.Begin(overview.Namespace, served);
-        if (scans.TryAtOnce(first, ListPlace.Start)) return AddSealed(first, FilesIfAny());
-        return TryQueue(served, later, BeginLong) ? null : Missing(overview);
+        if (overviews.Find(overview.Namespace, served) is { } cached) return new Overview([cached], false, missing);
+        if (_queuedSearches.Count >= QueuedSearchesMax) return AllMissingPage(overview);
+        var scan = overviews.BeginScan(overview.Namespace, served);
+        if (scans.TryCompleteNow(scan, ListPlace.Start)) return AddArchived(scan, SnapshotFiles());
+        return TryQueue(served, onCompleted, BeginLongScan) ? null : AllMissingPage(overview);
 
-        RunScans.LongScan? BeginLong()
+        RunScanner.LongScan? BeginLongScan()
         {
             // Another dashboard may have requested the same overview while this request was queued.
-            if (overviews.Find(overview.Namespace, served) is { } made)
+            if (overviews.Find(overview.Namespace, served) is { } cachedMeanwhile)
             {
-                later(new Overview([made], false, missing));
+                onCompleted(new Overview([cachedMeanwhile], false, missing));
                 return null;
             }
 
-            var (count, files) = (overviews.Begin(overview.Namespace, served), FilesIfAny());
-            return new(count, ListPlace.Start, isWhole => Finish(isWhole, served, later, () => AddSealed(count, files)));
+            var (count, files) = (overviews.BeginScan(overview.Namespace, served), SnapshotFiles());
+            return new(count, ListPlace.Start, isComplete => Finish(isComplete, served, onCompleted, () => AddArchived(count, files)));
         }
 
-        PageReply? AddSealed(Overviews.Count count, List<FileSnapshot>? files)
+        PageReply? AddArchived(OverviewCache.Scan count, List<FileSnapshot>? files)
         {
-            if (files is null) return Keep(count, 0);
-            var job = new CountFiles(overview.Namespace, served, files, count.Tally);
-            return TrySearch(job, counted => later(counted?.Rows is { } rows ? Keep(count, rows) : null)) ? null : Missing(overview);
+            if (files is null) return CacheOverview(count, 0);
+            var job = new CountArchivedJob(overview.Namespace, served, files, count.Tally);
+            return TrySearch(job, result => onCompleted(result?.Rows is { } rows ? CacheOverview(count, rows) : null)) ? null : AllMissingPage(overview);
         }
 
-        Overview Keep(Overviews.Count count, long rows) =>
-            new([overviews.Keep(overview.Namespace, served, count.Tally, count.Life + (rows * LifePerRow))], false, missing);
+        Overview CacheOverview(OverviewCache.Scan count, long rows) =>
+            new([overviews.Add(overview.Namespace, served, count.Tally, count.Lifetime + (rows * CacheTimePerRow))], false, missing);
     }
 
-    private List<FileSnapshot>? FilesIfAny() => store.History.HasAlive ? store.History.Snapshot() : null;
+    private List<FileSnapshot>? SnapshotFiles() => store.History.HasLiveEntries ? store.History.Snapshot() : null;
 
-    private List<FileSnapshot>? FilesFor(ListCommand list) => SearchFiles.SectionsFor(list).Length > 0 ? FilesIfAny() : null;
+    private List<FileSnapshot>? SnapshotFilesFor(ListCommand list) => SearchArchivedJob.SectionsFor(list).Length > 0 ? SnapshotFiles() : null;
 
-    private PageReply? WithSealed(ListCommand list, BucketSet served, Listed held, List<FileSnapshot>? files, Action<PageReply?> later)
+    private PageReply? WithArchived(ListCommand list, BucketSet served, Listed inMemory, List<FileSnapshot>? files, Action<PageReply?> onCompleted)
     {
-        if (files is null) return held;
-        var job = new SearchFiles(list, served, files);
-        return TrySearch(job, searched => later(searched is null ? null : Joined(list, served, held, searched))) ? null : Missing(list);
+        if (files is null) return inMemory;
+        var job = new SearchArchivedJob(list, served, files);
+        return TrySearch(job, searchResult => onCompleted(searchResult is null ? null : MergeResults(list, served, inMemory, searchResult))) ? null : AllMissingPage(list);
     }
 
-    private bool TryQueue(BucketSet served, Action<PageReply?> later, Func<RunScans.LongScan?> begin) => scans.TryQueue(isAwaited =>
+    private bool TryQueue(BucketSet served, Action<PageReply?> onCompleted, Func<RunScanner.LongScan?> begin) => scans.TryQueue(isCallerWaiting =>
     {
-        if (isAwaited && served.Members.All(IsServed)) return begin();
-        later(null);
+        if (isCallerWaiting && served.Members.All(IsServed)) return begin();
+        onCompleted(null);
         return null;
     });
 
     // A bucket that was handed off during the scan would be missing from the result, so the request fails instead.
-    private void Finish(bool isWhole, BucketSet served, Action<PageReply?> later, Func<PageReply?> result)
+    private void Finish(bool isComplete, BucketSet served, Action<PageReply?> onCompleted, Func<PageReply?> result)
     {
-        if (!isWhole || !served.Members.All(IsServed)) later(null);
-        else if (result() is { } page) later(page);
+        if (!isComplete || !served.Members.All(IsServed)) onCompleted(null);
+        else if (result() is { } page) onCompleted(page);
     }
 
     // Returns an empty page that reports all requested buckets as missing.
-    private static PageReply Missing(PageCommand command) => command.PageOf([], false, command.Buckets);
+    private static PageReply AllMissingPage(PageCommand command) => command.PageOf([], false, command.Buckets);
 
     // Merges the two results. Whatever could be read is returned, and the buckets of unreadable files are reported as missing.
-    private Listed? Joined(ListCommand list, BucketSet served, Listed held, Searched searched)
+    private Listed? MergeResults(ListCommand list, BucketSet served, Listed inMemory, ArchiveSearchResult searchResult)
     {
-        foreach (var file in searched.Damaged) jobs.OnDamaged(file);
-        if (searched.Workflows is not { } found) return null;
-        var (missing, lacksFile) = (held.Missing.Clone(), store.History.LacksFile);
-        foreach (var bucket in served.Members.Where(one => lacksFile || searched.Damaged.Any(file => file.Table!.Buckets.Contains(one))))
+        foreach (var file in searchResult.DamagedFiles) jobs.OnDamaged(file);
+        if (searchResult.Workflows is not { } archived) return null;
+        var (missing, isFileMissing) = (inMemory.Missing.Clone(), store.History.IsFileMissing);
+        foreach (var bucket in served.Members.Where(candidate => isFileMissing || searchResult.DamagedFiles.Any(file => file.Table!.Buckets.Contains(candidate))))
             missing.Add(bucket);
-        var all = held.Workflows.Concat(found).DistinctBy(static one => one.Place).OrderBy(static one => one.Place).ToList();
-        return new Listed([.. all.Take(list.Limit)], held.HasMore || all.Count > list.Limit, missing);
+        var merged = inMemory.Workflows.Concat(archived).DistinctBy(static workflow => workflow.Place).OrderBy(static workflow => workflow.Place).ToList();
+        return new Listed([.. merged.Take(list.Limit)], inMemory.HasMore || merged.Count > list.Limit, missing);
     }
 
-    private bool IsServed(int bucket) => call.Placement.Acts(bucket) && call.MayTell(bucket);
+    private bool IsServed(int bucket) => turn.Placement.Acts(bucket) && turn.MayServeReads(bucket);
 
     // Returns the archive entries that can match the list's ID prefix, or null if the files must be searched instead.
-    private List<PackAddress>? PacksFor(ListCommand list, BucketSet served)
+    private List<ArchiveAddress>? EntriesForIdPrefix(ListCommand list, BucketSet served)
     {
         if (ListFilter.PlacesOf(list.IdPrefix) is not var (first, last)) return null;
         var bucket = Buckets.BucketOf(first);
-        if (!served.Contains(bucket) || store.Find(bucket)?.Sealed is not { } part) return [];
-        var packs = part.Between(first, last).Take(PacksMax + 1).ToList();
-        return packs.Count <= PacksMax ? packs : null;
+        if (!served.Contains(bucket) || store.Find(bucket)?.Archive is not { } archive) return [];
+        var entries = archive.EntriesBetween(first, last).Take(DirectLoadEntriesMax + 1).ToList();
+        return entries.Count <= DirectLoadEntriesMax ? entries : null;
     }
 
-    private bool TrySearch<T>(HistoryJob<T> job, Action<T?> then)
+    private bool TrySearch<T>(HistoryJob<T> job, Action<T?> onResult)
         where T : class
     {
-        if (_waiting.Count >= WaitingMax) return false;
-        _waiting.Enqueue((call.Now.After(call.Settings.ListTimeout), Begin));
-        BeginNext();
+        if (_queuedSearches.Count >= QueuedSearchesMax) return false;
+        _queuedSearches.Enqueue((turn.Now.After(turn.Settings.ListTimeout), Begin));
+        StartNextSearch();
         return true;
 
-        void Begin(bool isAwaited)
+        void Begin(bool isCallerWaiting)
         {
-            _isSearching = isAwaited;
-            if (isAwaited) jobs.Start(job, End);
-            else then(null);
+            _isSearching = isCallerWaiting;
+            if (isCallerWaiting) jobs.Start(job, End);
+            else onResult(null);
         }
 
         void End(T? result)
         {
             _isSearching = false;
-            then(result);
-            BeginNext();
+            onResult(result);
+            StartNextSearch();
         }
     }
 
-    private void BeginNext()
+    private void StartNextSearch()
     {
-        while (!_isSearching && _waiting.TryDequeue(out var next)) next.Begin(call.Now.Ticks < next.UntilTicks);
+        while (!_isSearching && _queuedSearches.TryDequeue(out var next)) next.Begin(turn.Now.Ticks < next.UntilTicks);
     }
 }

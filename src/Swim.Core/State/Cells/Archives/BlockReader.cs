@@ -16,7 +16,7 @@ internal sealed class BlockReader(IDiskFile file, long offset, long end) : IDisp
     private const int CellBytesMax = Cell.PayloadBytesMax + 256;
 
     private readonly byte[] _input = new byte[InputBytes];
-    private long _offset = offset + HistoryFormat.BlockHeadBytes;
+    private long _offset = offset + HistoryFormat.BlockHeaderBytes;
     private BrotliDecoder _decoder;
 
     // The part of `_input` that has been read from the file but not yet decompressed.
@@ -24,25 +24,25 @@ internal sealed class BlockReader(IDiskFile file, long offset, long end) : IDisp
     private byte[] _window = new byte[HistoryFormat.PieceBytes];
 
     // The part of `_window` that has been decompressed but not yet parsed.
-    private ReadOnlyMemory<byte> _content;
+    private ReadOnlyMemory<byte> _unparsed;
     private bool _isAtEnd;
 
     /// <summary>
     /// Skips the given number of entries, and moves to the cells of the next entry. Returns that entry's frame header and its size.
     /// </summary>
-    public (DeltaFrameCodec.Head Head, int Bytes) Seek(int packsBefore)
+    public (DeltaFrameCodec.Header Head, int Bytes) Seek(int entriesToSkip)
     {
-        for (; packsBefore > 0; packsBefore--) Skip(ReadLength());
+        for (; entriesToSkip > 0; entriesToSkip--) Skip(ReadLength());
         var bytes = ReadLength();
-        for (var wanted = CellBytesMax; ; wanted = 2 * _content.Length)
+        for (var wanted = CellBytesMax; ; wanted = 2 * _unparsed.Length)
         {
-            if (TryReadHead(wanted) is { } head) return (head, bytes);
+            if (TryReadHeader(wanted) is { } header) return (header, bytes);
         }
     }
 
-    public IEnumerable<Cell> Cells(DeltaFrameCodec.Head head)
+    public IEnumerable<Cell> ReadCells(DeltaFrameCodec.Header header)
     {
-        for (var left = head.Cells; left > 0; left--) yield return ReadCell(head);
+        for (var remaining = header.CellCount; remaining > 0; remaining--) yield return ReadCell(header);
     }
 
     public void Dispose() => _decoder.Dispose();
@@ -50,40 +50,40 @@ internal sealed class BlockReader(IDiskFile file, long offset, long end) : IDisp
     // Reads the MessagePack binary header that precedes each entry.
     private int ReadLength()
     {
-        var head = Peek(1 + sizeof(int)).Span;
-        var (length, size) = head switch
+        var header = Peek(1 + sizeof(int)).Span;
+        var (length, size) = header switch
         {
             [MessagePackCode.Bin8, var only, ..] => (only, 2),
-            [MessagePackCode.Bin16, _, _, ..] => (BinaryPrimitives.ReadUInt16BigEndian(head[1..]), 3),
-            [MessagePackCode.Bin32, _, _, _, _, ..] => (BinaryPrimitives.ReadInt32BigEndian(head[1..]), 5),
-            _ => throw Damaged(),
+            [MessagePackCode.Bin16, _, _, ..] => (BinaryPrimitives.ReadUInt16BigEndian(header[1..]), 3),
+            [MessagePackCode.Bin32, _, _, _, _, ..] => (BinaryPrimitives.ReadInt32BigEndian(header[1..]), 5),
+            _ => throw DamagedException(),
         };
-        _content = _content[size..];
+        _unparsed = _unparsed[size..];
         return length;
     }
 
     // A frame header lists all workflows of the entry, and doesn't state its own length. Returns null if the header is longer than the
     // buffered bytes.
-    private DeltaFrameCodec.Head? TryReadHead(int bytes)
+    private DeltaFrameCodec.Header? TryReadHeader(int bytes)
     {
         var reader = new MessagePackReader(Peek(bytes));
         try
         {
-            var head = DeltaFrameCodec.ReadHead(ref reader);
-            _content = _content[(int)reader.Consumed..];
-            return head;
+            var header = DeltaFrameCodec.ReadHeader(ref reader);
+            _unparsed = _unparsed[(int)reader.Consumed..];
+            return header;
         }
         catch (EndOfStreamException)
         {
-            return _isAtEnd ? throw Damaged() : null;
+            return _isAtEnd ? throw DamagedException() : null;
         }
     }
 
-    private Cell ReadCell(in DeltaFrameCodec.Head head)
+    private Cell ReadCell(in DeltaFrameCodec.Header header)
     {
         var reader = new MessagePackReader(Peek(CellBytesMax));
-        var cell = DeltaFrameCodec.ReadCell(ref reader, head);
-        _content = _content[(int)reader.Consumed..];
+        var cell = DeltaFrameCodec.ReadCell(ref reader, header);
+        _unparsed = _unparsed[(int)reader.Consumed..];
         return cell;
     }
 
@@ -92,8 +92,8 @@ internal sealed class BlockReader(IDiskFile file, long offset, long end) : IDisp
         while (bytes > 0)
         {
             var step = Math.Min(bytes, Peek(1).Length);
-            if (step == 0) throw Damaged();
-            _content = _content[step..];
+            if (step == 0) throw DamagedException();
+            _unparsed = _unparsed[step..];
             bytes -= step;
         }
     }
@@ -101,27 +101,27 @@ internal sealed class BlockReader(IDiskFile file, long offset, long end) : IDisp
     // Returns at least the given number of unparsed bytes, unless the block ends first.
     private ReadOnlyMemory<byte> Peek(int bytes)
     {
-        if (_content.Length >= bytes || _isAtEnd) return _content;
+        if (_unparsed.Length >= bytes || _isAtEnd) return _unparsed;
         if (bytes > _window.Length) _window = new byte[bytes];
-        _content.CopyTo(_window);
-        var filled = _content.Length;
+        _unparsed.CopyTo(_window);
+        var filled = _unparsed.Length;
         while (filled < _window.Length && !_isAtEnd) filled += Decompress(_window.AsSpan(filled));
-        return _content = _window.AsMemory(0, filled);
+        return _unparsed = _window.AsMemory(0, filled);
     }
 
-    private int Decompress(Span<byte> room)
+    private int Decompress(Span<byte> destination)
     {
-        var status = _decoder.Decompress(_compressed.Span, room, out var consumed, out var written);
+        var status = _decoder.Decompress(_compressed.Span, destination, out var consumed, out var written);
         _compressed = _compressed[consumed..];
         _isAtEnd = status == OperationStatus.Done;
-        if (status == OperationStatus.InvalidData) throw Damaged();
+        if (status == OperationStatus.InvalidData) throw DamagedException();
         if (status != OperationStatus.NeedMoreData) return written;
         var read = file.Read(_offset, _input.AsSpan(0, (int)Math.Min(InputBytes, end - _offset)));
-        if (read == 0) throw Damaged();
+        if (read == 0) throw DamagedException();
         _offset += read;
         _compressed = _input.AsMemory(0, read);
         return written;
     }
 
-    private DiskException Damaged() => new($"{file.Name} has a block that cannot be read.");
+    private DiskException DamagedException() => new($"{file.Name} has a block that cannot be read.");
 }

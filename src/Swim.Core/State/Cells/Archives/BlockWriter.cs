@@ -11,32 +11,32 @@ namespace Swim.Core.Cells.Packs;
 /// Writes the blocks of a history file that hold archive entries (archived workflow trees). It encodes, compresses and writes each block
 /// piece by piece, so a large block is never copied in memory. The file's number seeds the checksums.
 /// </summary>
-internal sealed class BlockWriter(int number)
+internal sealed class BlockWriter(int fileNumber)
 {
     private const int OutputBytes = 16 << 10;
 
-    private readonly Pieces _pieces = new();
+    private readonly PieceBuffer _pieces = new();
     private readonly byte[] _output = new byte[OutputBytes];
 
     /// <summary>
     /// Compresses the entries only to measure their block. The file begins with a table that lists all block sizes, so each block is
     /// compressed twice.
     /// </summary>
-    public PackBlock Measure(IReadOnlyList<CompactCells> packs)
+    public EntryBlock Measure(IReadOnlyList<CompactCells> entries)
     {
-        var block = new PackBlock(packs, [.. packs.Select(LengthOf)], 0);
-        var stored = (long)HistoryFormat.BlockHeadBytes;
-        Compress(block, piece => stored += piece.Length);
-        return block with { StoredBytes = stored };
+        var block = new EntryBlock(entries, [.. entries.Select(EncodedLengthOf)], 0);
+        var storedBytes = (long)HistoryFormat.BlockHeaderBytes;
+        Compress(block, piece => storedBytes += piece.Length);
+        return block with { StoredBytes = storedBytes };
     }
 
     /// <summary>Writes a measured block. The header is written last, because it contains the checksum.</summary>
-    public void Write(IDiskFile file, long offset, PackBlock block)
+    public void Write(IDiskFile file, long offset, EntryBlock block)
     {
-        var head = new byte[HistoryFormat.BlockHeadBytes];
-        BinaryPrimitives.WriteInt32LittleEndian(head.AsSpan(sizeof(uint)), block.ContentBytes);
-        var checksum = Crc32C.Of(head.AsSpan(sizeof(uint)), (uint)number);
-        var end = offset + head.Length;
+        var header = new byte[HistoryFormat.BlockHeaderBytes];
+        BinaryPrimitives.WriteInt32LittleEndian(header.AsSpan(sizeof(uint)), block.ContentBytes);
+        var checksum = Crc32C.Of(header.AsSpan(sizeof(uint)), (uint)fileNumber);
+        var end = offset + header.Length;
         Compress(block, piece =>
         {
             checksum = Crc32C.Of(piece, checksum);
@@ -44,38 +44,38 @@ internal sealed class BlockWriter(int number)
             end += piece.Length;
         });
         Invariant.Holds(end - offset == block.StoredBytes, "a block is compressed to the same size each time");
-        BinaryPrimitives.WriteUInt32LittleEndian(head, checksum);
-        file.Write(offset, head);
+        BinaryPrimitives.WriteUInt32LittleEndian(header, checksum);
+        file.Write(offset, header);
     }
 
-    private static void Encode(ref MessagePackWriter writer, CompactCells pack)
+    private static void Encode(ref MessagePackWriter writer, CompactCells entry)
     {
-        if (pack.Frame is { } frame) writer.WriteRaw(frame);
-        else DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(pack.Bucket, pack, null));
+        if (entry.Frame is { } frame) writer.WriteRaw(frame);
+        else DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(entry.Bucket, entry, null));
     }
 
-    private int LengthOf(CompactCells pack)
+    private int EncodedLengthOf(CompactCells entry)
     {
         var length = 0;
         _pieces.Begin((piece, _) => length += piece.Length);
         var writer = new MessagePackWriter(_pieces);
-        Encode(ref writer, pack);
+        Encode(ref writer, entry);
         writer.Flush();
         _pieces.End();
         return length;
     }
 
-    private void Compress(PackBlock block, Action<ReadOnlySpan<byte>> take)
+    private void Compress(EntryBlock block, Action<ReadOnlySpan<byte>> onPiece)
     {
-        var encoder = new BrotliEncoder(HistoryFormat.Quality, HistoryFormat.Window);
+        var encoder = new BrotliEncoder(HistoryFormat.BrotliQuality, HistoryFormat.BrotliWindowBits);
         try
         {
             _pieces.Begin(Feed);
             var writer = new MessagePackWriter(_pieces);
-            foreach (var (at, pack) in block.Packs.Index())
+            foreach (var (index, entry) in block.Entries.Index())
             {
-                writer.WriteRaw(PackBlock.HeadOf(block.Lengths[at]));
-                Encode(ref writer, pack);
+                writer.WriteRaw(EntryBlock.BinaryHeaderOf(block.Lengths[index]));
+                Encode(ref writer, entry);
             }
 
             writer.Flush();
@@ -93,7 +93,7 @@ internal sealed class BlockWriter(int number)
             {
                 status = encoder.Compress(piece, _output, out var consumed, out var written, isLast);
                 piece = piece[consumed..];
-                if (written > 0) take(_output.AsSpan(0, written));
+                if (written > 0) onPiece(_output.AsSpan(0, written));
             }
 
             Invariant.Holds(status == OperationStatus.Done, "Brotli takes any bytes");
@@ -102,18 +102,18 @@ internal sealed class BlockWriter(int number)
 
     // A buffer that passes its content to a callback in pieces. Brotli's fast levels compress each piece separately, so a piece is as long
     // as Brotli's window.
-    private sealed class Pieces : IBufferWriter<byte>
+    private sealed class PieceBuffer : IBufferWriter<byte>
     {
         private readonly ArrayBufferWriter<byte> _buffer = new();
-        private Action<ReadOnlySpan<byte>, bool> _take = static (_, _) => { };
+        private Action<ReadOnlySpan<byte>, bool> _onPiece = static (_, _) => { };
 
-        public void Begin(Action<ReadOnlySpan<byte>, bool> take)
+        public void Begin(Action<ReadOnlySpan<byte>, bool> onPiece)
         {
-            _take = take;
+            _onPiece = onPiece;
             _buffer.ResetWrittenCount();
         }
 
-        public void End() => _take(_buffer.WrittenSpan, true);
+        public void End() => _onPiece(_buffer.WrittenSpan, true);
 
         public void Advance(int count) => _buffer.Advance(count);
 
@@ -123,15 +123,15 @@ internal sealed class BlockWriter(int number)
         // same in both passes.
         public Memory<byte> GetMemory(int sizeHint = 0)
         {
-            const int RoomMin = 1 << 10;
+            const int SizeMin = 1 << 10;
             if (_buffer.WrittenCount >= HistoryFormat.PieceBytes)
             {
-                _take(_buffer.WrittenSpan, false);
+                _onPiece(_buffer.WrittenSpan, false);
                 _buffer.ResetWrittenCount();
             }
 
-            var room = Math.Max(sizeHint, RoomMin);
-            return _buffer.GetMemory(room)[..room];
+            var size = Math.Max(sizeHint, SizeMin);
+            return _buffer.GetMemory(size)[..size];
         }
     }
 }
@@ -140,16 +140,16 @@ internal sealed class BlockWriter(int number)
 /// One block of a history file that is about to be written: its archive entries, the encoded length of each entry, and the block's
 /// compressed size.
 /// </summary>
-internal sealed record PackBlock(IReadOnlyList<CompactCells> Packs, int[] Lengths, long StoredBytes)
+internal sealed record EntryBlock(IReadOnlyList<CompactCells> Entries, int[] Lengths, long StoredBytes)
 {
     /// <summary>The block's size before compression.</summary>
-    public int ContentBytes => Lengths.Sum(static length => HeadOf(length).Length + length);
+    public int ContentBytes => Lengths.Sum(static length => BinaryHeaderOf(length).Length + length);
 
     /// <summary>
     /// Returns the header of a MessagePack binary value. The library's writer isn't used, because it would request a buffer for the whole
     /// value.
     /// </summary>
-    public static byte[] HeadOf(int length) => length switch
+    public static byte[] BinaryHeaderOf(int length) => length switch
     {
         <= byte.MaxValue => [MessagePackCode.Bin8, (byte)length],
         <= ushort.MaxValue => [MessagePackCode.Bin16, (byte)(length >> 8), (byte)length],

@@ -13,8 +13,8 @@ namespace Swim.Core.Cells.Packs;
 public sealed class HistoryDisk(IDisk disk, long cacheBytes)
 {
     private readonly Dictionary<(HistoryFile File, int Index), byte[]> _cache = [];
-    private readonly Queue<(HistoryFile File, int Index)> _cached = [];
-    private long _bytes;
+    private readonly Queue<(HistoryFile File, int Index)> _evictionOrder = [];
+    private long _cachedBytes;
 
     internal IDisk Disk => disk;
 
@@ -29,8 +29,8 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
     }
 
     /// <exception cref="UnreadableHistoryException">The block is damaged.</exception>
-    internal byte[] ReadBlock(HistoryFile file, int index) =>
-        Read(file, opened => HistoryFormat.Decompress(HistoryFormat.ReadStored(opened, file.Table!, index), file.Number));
+    internal byte[] ReadBlock(HistoryFile file, int blockIndex) =>
+        Read(file, openFile => HistoryFormat.Decompress(HistoryFormat.ReadCompressed(openFile, file.Table!, blockIndex), file.Number));
 
     /// <summary>
     /// Opens a file and passes it to <paramref name="read"/>. The file counts as damaged if it is missing, if reading fails, or if the
@@ -41,54 +41,54 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
     internal T Read<T>(HistoryFile file, Func<IDiskFile, T?> read)
         where T : class
     {
-        IDiskFile? opened = null;
+        IDiskFile? openFile = null;
         try
         {
-            opened = disk.Open(file.Name);
-            return read(opened) ?? throw new DiskException($"{file.Name} has a bad checksum.");
+            openFile = disk.Open(file.Name);
+            return read(openFile) ?? throw new DiskException($"{file.Name} has a bad checksum.");
         }
         catch (DiskException failure)
         {
-            if (opened is null && disk.List().Contains(file.Name)) throw;
+            if (openFile is null && disk.List().Contains(file.Name)) throw;
             throw new UnreadableHistoryException(file, failure);
         }
         finally
         {
-            opened?.Dispose();
+            openFile?.Dispose();
         }
     }
 
     /// <summary>Reads an archive entry (an archived workflow tree). Returns null if the entry can't be read.</summary>
-    internal Pack? ReadPack(PackAddress address) => ReadPack(address, null, long.MaxValue)?.Pack;
+    internal ArchiveEntry? ReadEntry(ArchiveAddress address) => ReadEntry(address, null, long.MaxValue)?.Entry;
 
     /// <summary>
-    /// Reads an archive entry, but keeps its cells only if one of them is wanted and they fit in <paramref name="roomBytes"/>. Returns null
+    /// Reads an archive entry, but keeps its cells only if one of them is wanted and they fit in <paramref name="maxBytes"/>. Returns null
     /// if the entry can't be read.
     /// </summary>
-    internal PackFound? ReadPack(PackAddress address, Func<Cell, bool>? isWanted, long roomBytes) =>
-        Scan(address, (cells, bytes) => PackFound.Of(address, cells, bytes, isWanted, roomBytes));
+    internal EntryReadResult? ReadEntry(ArchiveAddress address, Func<Cell, bool>? isWanted, long maxBytes) =>
+        Scan(address, (cells, bytes) => EntryReadResult.Of(address, cells, bytes, isWanted, maxBytes));
 
     /// <summary>Computes an entry's outline without holding all of its cells in memory. Returns null if the entry can't be read.</summary>
-    internal PackOutline? ReadOutline(PackAddress address) => Scan(address, static (cells, _) => PackOutline.Of(cells));
+    internal ArchiveOutline? ReadOutline(ArchiveAddress address) => Scan(address, static (cells, _) => ArchiveOutline.Of(cells));
 
     /// <summary>
-    /// Streams an entry's cells to <paramref name="take"/>, together with the entry's uncompressed size. The callback can enumerate the
+    /// Streams an entry's cells to <paramref name="consume"/>, together with the entry's uncompressed size. The callback can enumerate the
     /// cells only once. Returns the callback's result, or null if the entry can't be read.
     /// </summary>
-    internal T? Scan<T>(PackAddress address, Func<IEnumerable<Cell>, int, T> take)
+    internal T? Scan<T>(ArchiveAddress address, Func<IEnumerable<Cell>, int, T> consume)
         where T : class
     {
-        if (address.File.Table is not { } table || address.Ordinal >= table.Packs) return null;
+        if (address.File.Table is not { } table || address.Ordinal >= table.EntryCount) return null;
 
         // Find the block that contains the entry, and the number of entries that precede it in that block.
-        var found = Array.BinarySearch(table.FirstPacks, address.Ordinal);
-        var index = found >= 0 ? found : ~found - 1;
-        var before = address.Ordinal - table.FirstPacks[index];
-        if (_cache.TryGetValue((address.File, index), out var cached)) return FromBlock(cached);
+        var searchResult = Array.BinarySearch(table.FirstOrdinals, address.Ordinal);
+        var blockIndex = searchResult >= 0 ? searchResult : ~searchResult - 1;
+        var entriesBefore = address.Ordinal - table.FirstOrdinals[blockIndex];
+        if (_cache.TryGetValue((address.File, blockIndex), out var cached)) return FromBlock(cached);
         try
         {
-            return Read(address.File, opened =>
-                HistoryFormat.IsLarge(opened, table, index) ? FromPieces(opened) : FromBlock(ReadIntoCache(opened, address.File, index)));
+            return Read(address.File, openFile =>
+                HistoryFormat.IsLarge(openFile, table, blockIndex) ? FromLargeBlock(openFile) : FromBlock(ReadIntoCache(openFile, address.File, blockIndex)));
         }
         catch (UnreadableHistoryException)
         {
@@ -99,27 +99,27 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
         {
             if (block is null) return null;
             var reader = new MessagePackReader(block);
-            for (var left = before; left > 0; left--) reader.Skip();
+            for (var remaining = entriesBefore; remaining > 0; remaining--) reader.Skip();
             var bytes = reader.ReadBytes()!.Value;
             var inner = new MessagePackReader(bytes);
             var frame = DeltaFrameCodec.Read(ref inner);
-            return frame.Bucket == address.Bucket ? take(frame.Cells, (int)bytes.Length) : null;
+            return frame.Bucket == address.Bucket ? consume(frame.Cells, (int)bytes.Length) : null;
         }
 
-        T? FromPieces(IDiskFile opened)
+        T? FromLargeBlock(IDiskFile openFile)
         {
-            using var reader = HistoryFormat.OpenLarge(opened, table, index, address.File.Number);
-            return reader?.Seek(before) is var (head, bytes) && head.Bucket == address.Bucket ? take(reader.Cells(head), bytes) : null;
+            using var reader = HistoryFormat.OpenLarge(openFile, table, blockIndex, address.File.Number);
+            return reader?.Seek(entriesBefore) is var (header, bytes) && header.Bucket == address.Bucket ? consume(reader.ReadCells(header), bytes) : null;
         }
     }
 
-    private byte[]? ReadIntoCache(IDiskFile opened, HistoryFile file, int index)
+    private byte[]? ReadIntoCache(IDiskFile openFile, HistoryFile file, int blockIndex)
     {
-        if (HistoryFormat.Decompress(HistoryFormat.ReadStored(opened, file.Table!, index), file.Number) is not { } block) return null;
-        _cache[(file, index)] = block;
-        _cached.Enqueue((file, index));
-        _bytes += block.Length;
-        while (_bytes > cacheBytes && _cache.Remove(_cached.Dequeue(), out var oldest)) _bytes -= oldest.Length;
+        if (HistoryFormat.Decompress(HistoryFormat.ReadCompressed(openFile, file.Table!, blockIndex), file.Number) is not { } block) return null;
+        _cache[(file, blockIndex)] = block;
+        _evictionOrder.Enqueue((file, blockIndex));
+        _cachedBytes += block.Length;
+        while (_cachedBytes > cacheBytes && _cache.Remove(_evictionOrder.Dequeue(), out var oldest)) _cachedBytes -= oldest.Length;
         return block;
     }
 }

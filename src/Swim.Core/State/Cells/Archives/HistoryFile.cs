@@ -13,7 +13,7 @@ internal sealed class HistoryFile(int number, HistoryTable? table)
 {
     private const string Prefix = "history-";
 
-    private BitArray _alive = new(table?.Packs ?? 0);
+    private BitArray _liveEntries = new(table?.EntryCount ?? 0);
 
     // True while a snapshot refers to `_liveEntries`, which must then be copied before the next change.
     private bool _isShared;
@@ -25,16 +25,16 @@ internal sealed class HistoryFile(int number, HistoryTable? table)
     public HistoryTable? Table => table;
 
     /// <summary>The number of live entries.</summary>
-    public int AliveCount { get; private set; }
+    public int LiveCount { get; private set; }
 
     /// <summary>True while the entries of a new file are still being added to the indexes.</summary>
-    public bool IsFilling { get; set; }
+    public bool IsBeingIndexed { get; set; }
 
     /// <summary>True once any part of the file couldn't be read.</summary>
     public bool IsDamaged { get; set; }
 
     /// <summary>True if the file has no live entries, so it can be deleted after the next checkpoint.</summary>
-    public bool IsDead => AliveCount == 0 && !IsFilling;
+    public bool IsDead => LiveCount == 0 && !IsBeingIndexed;
 
     public static string NameOf(int number) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{number:x5}");
 
@@ -46,25 +46,25 @@ internal sealed class HistoryFile(int number, HistoryTable? table)
             ? number
             : null;
 
-    public bool IsAlive(int ordinal) => ordinal < _alive.Length && _alive[ordinal];
+    public bool IsAlive(int ordinal) => ordinal < _liveEntries.Length && _liveEntries[ordinal];
 
     public void SetAlive(int ordinal, bool isAlive)
     {
         if (IsAlive(ordinal) == isAlive) return;
-        if (_isShared) _alive = new BitArray(_alive);
+        if (_isShared) _liveEntries = new BitArray(_liveEntries);
         _isShared = false;
-        if (ordinal >= _alive.Length) _alive.Length = 2 * (ordinal + 1);
-        _alive[ordinal] = isAlive;
-        AliveCount += isAlive ? 1 : -1;
+        if (ordinal >= _liveEntries.Length) _liveEntries.Length = 2 * (ordinal + 1);
+        _liveEntries[ordinal] = isAlive;
+        LiveCount += isAlive ? 1 : -1;
     }
 
     /// <summary>Returns a snapshot of the live entries that another thread can read.</summary>
     public FileSnapshot Snapshot()
     {
         _isShared = true;
-        return new FileSnapshot(this, _alive);
+        return new FileSnapshot(this, _liveEntries);
     }
 }
 
 /// <summary>A history file, with a bit for each of its entries that tells whether the entry was live when the snapshot was taken.</summary>
-internal readonly record struct FileSnapshot(HistoryFile File, BitArray Alive);
+internal readonly record struct FileSnapshot(HistoryFile File, BitArray LiveEntries);

@@ -38,27 +38,27 @@ public abstract record HistoryJob : Output
     {
         try
         {
-            return new HistoryDone { Number = Number, Result = ResultOf(disk) };
+            return new HistoryDone { Number = Number, Result = ExecuteUntyped(disk) };
         }
         catch (DiskException failure) when (failure is not DiskSyncException)
         {
-            return Fail(failure.Message) with { Unreadable = (failure as UnreadableHistoryException)?.File };
+            return Fail(failure.Message) with { UnreadableFile = (failure as UnreadableHistoryException)?.File };
         }
     }
 
     /// <summary>Creates the result that reports a disk failure for this job.</summary>
     public HistoryDone Fail(string reason) => new() { Number = Number, Failure = reason };
 
-    private protected abstract object ResultOf(HistoryDisk disk);
+    private protected abstract object ExecuteUntyped(HistoryDisk disk);
 }
 
 /// <summary>A job that produces a <typeparamref name="T"/>.</summary>
 internal abstract record HistoryJob<T> : HistoryJob
     where T : class
 {
-    protected abstract T Work(HistoryDisk disk);
+    protected abstract T Execute(HistoryDisk disk);
 
-    private protected sealed override object ResultOf(HistoryDisk disk) => Work(disk);
+    private protected sealed override object ExecuteUntyped(HistoryDisk disk) => Execute(disk);
 }
 
 /// <summary>The result of a <see cref="HistoryJob"/>. The host passes it to the core without inspecting it.</summary>
@@ -72,7 +72,7 @@ public sealed record HistoryDone
     internal string? Failure { get; init; }
 
     /// <summary>The damaged file that made the job fail, if any.</summary>
-    internal HistoryFile? Unreadable { get; init; }
+    internal HistoryFile? UnreadableFile { get; init; }
 }
 
 /// <summary>Reports that a history file couldn't be written, read or deleted. It is raised at most once per minute.</summary>

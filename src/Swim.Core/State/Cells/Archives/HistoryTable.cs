@@ -8,13 +8,13 @@ namespace Swim.Core.Cells.Packs;
 /// The immutable table of contents of a history file, which stays in memory. A history file holds archive entries (archived workflow
 /// trees), followed by summary rows that searches read instead of the entries. See docs/internals/protocol.md.
 /// </summary>
-/// <param name="Packs">The number of archive entries in the file.</param>
+/// <param name="EntryCount">The number of archive entries in the file.</param>
 /// <param name="BlockEnds">The end offset of each block, relative to the start of the first block.</param>
-/// <param name="FirstPacks">The ordinal of the first entry in each block of entries. Those blocks come first in the file.</param>
+/// <param name="FirstOrdinals">The ordinal of the first entry in each block of entries. Those blocks come first in the file.</param>
 /// <param name="Buckets">The buckets that have entries in the file.</param>
 /// <param name="Sections">The sections of rows, one for each <see cref="SectionKind"/> and in that order.</param>
 internal sealed record HistoryTable(
-    int Packs, IReadOnlyList<long> BlockEnds, int[] FirstPacks, BucketSet Buckets, IReadOnlyList<RowSection> Sections)
+    int EntryCount, IReadOnlyList<long> BlockEnds, int[] FirstOrdinals, BucketSet Buckets, IReadOnlyList<RowSection> Sections)
 {
     private const int Version = 1;
     private const int Fields = 6;
@@ -27,7 +27,7 @@ internal sealed record HistoryTable(
 
     public static HistoryTable Read(ref MessagePackReader reader)
     {
-        Malformed.Unless(reader.ReadArrayHeader() == Fields && reader.ReadInt32() == Version, "a history file has a known version");
+        Malformed.ThrowUnless(reader.ReadArrayHeader() == Fields && reader.ReadInt32() == Version, "a history file has a known version");
         return new HistoryTable(
             reader.ReadIndex(), reader.ReadList(static (ref from) => from.ReadCount()).ToArray(),
             [.. reader.ReadList(static (ref from) => from.ReadIndex())], reader.ReadBuckets(), reader.ReadList(RowSection.Read));
@@ -37,9 +37,9 @@ internal sealed record HistoryTable(
     {
         writer.WriteArrayHeader(Fields);
         writer.Write(Version);
-        writer.Write(Packs);
+        writer.Write(EntryCount);
         writer.WriteList(BlockEnds, static (ref to, end) => to.Write(end));
-        writer.WriteList(FirstPacks, static (ref to, first) => to.Write(first));
+        writer.WriteList(FirstOrdinals, static (ref to, first) => to.Write(first));
         writer.Write(Buckets.Bytes);
         writer.WriteList(Sections, static (ref to, section) => section.Write(ref to));
     }
@@ -62,15 +62,15 @@ internal enum SectionKind
 /// <param name="FirstBlock">
 /// The index of the block that lists the rows' kinds. The label filter is in the next block, and the rows follow it.
 /// </param>
-/// <param name="Newest">
+/// <param name="NewestByBlock">
 /// The submission time of the first workflow in each block of rows. The list is empty if the section has no rows.
 /// </param>
 /// <param name="Oldest">The submission time of the last row's workflow.</param>
-/// <param name="LastEndMs">The latest finish time of any row.</param>
-/// <param name="FirstWriteMs">The earliest last-write time among the workflows that use the node's retention period.</param>
-/// <param name="FirstExpiryMs">The earliest expiry time among the workflows that have their own retention period.</param>
+/// <param name="LastFinishedMs">The latest finish time of any row.</param>
+/// <param name="EarliestLastWriteMs">The earliest last-write time among the workflows that use the node's retention period.</param>
+/// <param name="EarliestExpiryMs">The earliest expiry time among the workflows that have their own retention period.</param>
 internal sealed record RowSection(
-    int FirstBlock, IReadOnlyList<HlcTimestamp> Newest, HlcTimestamp Oldest, long LastEndMs, long FirstWriteMs, long FirstExpiryMs)
+    int FirstBlock, IReadOnlyList<HlcTimestamp> NewestByBlock, HlcTimestamp Oldest, long LastFinishedMs, long EarliestLastWriteMs, long EarliestExpiryMs)
 {
     private const int Fields = 6;
 
@@ -86,10 +86,10 @@ internal sealed record RowSection(
     {
         writer.WriteArrayHeader(Fields);
         writer.Write(FirstBlock);
-        writer.WriteList(Newest, static (ref to, stamp) => to.Write(stamp.Value));
+        writer.WriteList(NewestByBlock, static (ref to, timestamp) => to.Write(timestamp.Value));
         writer.Write(Oldest.Value);
-        writer.Write(LastEndMs);
-        writer.Write(FirstWriteMs);
-        writer.Write(FirstExpiryMs);
+        writer.Write(LastFinishedMs);
+        writer.Write(EarliestLastWriteMs);
+        writer.Write(EarliestExpiryMs);
     }
 }

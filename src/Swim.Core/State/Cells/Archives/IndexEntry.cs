@@ -20,14 +20,14 @@ internal readonly record struct IndexEntry(ulong Value) : IComparable<IndexEntry
     private const int PrefixBits = 24;
     private const int NumberBits = 20;
 
-    public IndexEntry(int prefix, int file, int ordinal)
-        : this(((ulong)prefix << (2 * NumberBits)) | ((ulong)file << NumberBits) | (uint)ordinal)
+    public IndexEntry(int prefix, int fileNumber, int ordinal)
+        : this(((ulong)prefix << (2 * NumberBits)) | ((ulong)fileNumber << NumberBits) | (uint)ordinal)
     {
     }
 
     public int Prefix => (int)(Value >> (2 * NumberBits));
 
-    public int File => (int)(Value >> NumberBits) & (NumbersMax - 1);
+    public int FileNumber => (int)(Value >> NumberBits) & (NumbersMax - 1);
 
     public int Ordinal => (int)Value & (NumbersMax - 1);
 

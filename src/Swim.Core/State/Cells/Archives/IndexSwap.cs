@@ -11,7 +11,7 @@ public sealed class IndexSwap : IDisposable
     internal const string FileName = "index-swap";
 
     private readonly IDisk _disk;
-    private readonly Stack<long> _free = [];
+    private readonly Stack<long> _freeSlots = [];
     private IDiskFile? _file;
     private long _length;
     private bool _isClosed;
@@ -46,14 +46,14 @@ public sealed class IndexSwap : IDisposable
     }
 
     /// <summary>
-    /// Writes a page over its <paramref name="former"/> copy, or into a free slot. All slots have the same size. Returns null if the disk
+    /// Writes a page over its <paramref name="previous"/> copy, or into a free slot. All slots have the same size. Returns null if the disk
     /// is full or has failed, and the previous copy is then no longer valid.
     /// </summary>
-    internal SwappedPage? TryWrite(ReadOnlySpan<byte> page, SwappedPage? former, int slotBytes)
+    internal SwappedPage? TryWrite(ReadOnlySpan<byte> page, SwappedPage? previous, int slotBytes)
     {
         // After disposal, another node may be using the directory.
         ObjectDisposedException.ThrowIf(_isClosed, this);
-        var offset = former?.Offset ?? TakeSlot(slotBytes);
+        var offset = previous?.Offset ?? AllocateSlot(slotBytes);
         try
         {
             (_file ??= _disk.Create(FileName, 0)).Write(offset, page);
@@ -61,7 +61,7 @@ public sealed class IndexSwap : IDisposable
         }
         catch (DiskException)
         {
-            _free.Push(offset);
+            _freeSlots.Push(offset);
             return null;
         }
     }
@@ -75,11 +75,11 @@ public sealed class IndexSwap : IDisposable
             throw new DiskException($"{FileName} is damaged. No data is lost: start the node again, and check its disk.");
     }
 
-    internal void Free(SwappedPage page) => _free.Push(page.Offset);
+    internal void Free(SwappedPage page) => _freeSlots.Push(page.Offset);
 
-    private long TakeSlot(int bytes)
+    private long AllocateSlot(int bytes)
     {
-        if (_free.TryPop(out var free)) return free;
+        if (_freeSlots.TryPop(out var freeOffset)) return freeOffset;
         _length += bytes;
         return _length - bytes;
     }

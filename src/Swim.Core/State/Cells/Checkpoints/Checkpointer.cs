@@ -19,32 +19,32 @@ internal sealed class Checkpointer(CellStore store)
     /// <summary>A piece is closed once it reaches this size. A single larger bucket forms its own piece.</summary>
     public const int PieceBytes = 256 << 10;
 
-    private readonly SortedSet<int> _left = [];
-    private SortedSet<int> _round = [];
+    private readonly SortedSet<int> _remainingShards = [];
+    private SortedSet<int> _roundBuckets = [];
     private int _nextBucket;
-    private long _base;
-    private bool _begins;
+    private long _basePosition;
+    private bool _isFirstPiece;
 
     // The history files that had no live entries when the round began. They can be deleted once the round completes.
-    private List<HistoryFile> _dead = [];
-    private long _freedBytes;
+    private List<HistoryFile> _deadFiles = [];
+    private long _freedBytesAtStart;
 
     // The workflows whose payloads the current piece shares.
-    private List<WorkflowCells> _loan = [];
+    private List<WorkflowCells> _pinned = [];
     private ArrayBufferWriter<byte> _scratch = new();
 
     /// <summary>True while a round is in progress.</summary>
-    public bool IsUnderWay { get => store.History.IsCheckpointUnderWay; private set => store.History.IsCheckpointUnderWay = value; }
+    public bool IsInProgress { get => store.History.IsCheckpointInProgress; private set => store.History.IsCheckpointInProgress = value; }
 
     /// <summary>Starts a round that covers everything that the log records up to <paramref name="position"/> wrote.</summary>
     public void Begin(long position)
     {
-        Invariant.Holds(!IsUnderWay, "one checkpoint is made at a time");
-        (IsUnderWay, _begins, _base, _nextBucket) = (true, true, position, 0);
-        _round = store.TakeUnsaved();
-        _dead = [.. store.History.All.Where(static file => file.IsDead)];
-        _freedBytes = store.History.FreedBytes;
-        _left.UnionWith(_round.Select(Shards.Of));
+        Invariant.Holds(!IsInProgress, "one checkpoint is made at a time");
+        (IsInProgress, _isFirstPiece, _basePosition, _nextBucket) = (true, true, position, 0);
+        _roundBuckets = store.TakeDirtyBuckets();
+        _deadFiles = [.. store.History.All.Where(static file => file.IsDead)];
+        _freedBytesAtStart = store.History.FreedBytes;
+        _remainingShards.UnionWith(_roundBuckets.Select(Shards.Of));
     }
 
     /// <summary>
@@ -52,51 +52,51 @@ internal sealed class Checkpointer(CellStore store)
     /// </summary>
     public CheckpointPiece Next(long position)
     {
-        Invariant.Holds(IsUnderWay && (_begins || _left.Count > 0), "a piece is taken from a round that has one");
-        store.Commons.Loans.End(_loan);
-        var shard = _left.Count > 0 ? _left.Min : 0;
-        var (blocks, isEnd) = _left.Count > 0 ? Fill(shard) : ([], false);
-        if (isEnd) _left.Remove(shard);
-        var piece = new CheckpointPiece(_base, position, shard, blocks) { BeginsRound = _begins, EndsShard = isEnd, EndsRound = _left.Count == 0, Meta = _left.Count == 0 ? store.EncodeMeta() : default };
-        _begins = false;
-        return piece.EndsRound && store.History.All.Except(_dead).Any() ? piece with { NamesHistory = true } : piece;
+        Invariant.Holds(IsInProgress && (_isFirstPiece || _remainingShards.Count > 0), "a piece is taken from a round that has one");
+        store.Resources.PinnedPayloads.Unpin(_pinned);
+        var shard = _remainingShards.Count > 0 ? _remainingShards.Min : 0;
+        var (blocks, endsShard) = _remainingShards.Count > 0 ? TakeBlocks(shard) : ([], false);
+        if (endsShard) _remainingShards.Remove(shard);
+        var piece = new CheckpointPiece(_basePosition, position, shard, blocks) { BeginsRound = _isFirstPiece, EndsShard = endsShard, EndsRound = _remainingShards.Count == 0, Meta = _remainingShards.Count == 0 ? store.EncodeMeta() : default };
+        _isFirstPiece = false;
+        return piece.EndsRound && store.History.All.Except(_deadFiles).Any() ? piece with { NamesHistory = true } : piece;
     }
 
     /// <summary>Ends the round. If it didn't complete, its buckets are marked as changed again.</summary>
     public void End(bool isCompleted)
     {
-        if (!isCompleted) store.ReturnUnsaved(_round);
-        else store.History.Unnamed.AddRange(_dead);
+        if (!isCompleted) store.MarkDirty(_roundBuckets);
+        else store.History.UnreferencedFiles.AddRange(_deadFiles);
         // This also applies to a round that ran out of disk space. Otherwise, the next checkpoint would be requested at once.
-        store.History.FreedBytes -= _freedBytes;
-        store.Commons.Loans.End(_loan);
-        _left.Clear();
+        store.History.FreedBytes -= _freedBytesAtStart;
+        store.Resources.PinnedPayloads.Unpin(_pinned);
+        _remainingShards.Clear();
         _scratch = new();
-        _round = [];
-        IsUnderWay = false;
+        _roundBuckets = [];
+        IsInProgress = false;
     }
 
-    private (IReadOnlyList<CheckpointBlock> Blocks, bool IsEnd) Fill(int shard)
+    private (IReadOnlyList<CheckpointBlock> Blocks, bool EndsShard) TakeBlocks(int shard)
     {
         var blocks = new List<CheckpointBlock>();
         var bytes = 0;
         foreach (var number in Shards.BucketsOf(shard).Where(number => number >= _nextBucket))
         {
             if (bytes >= PieceBytes) return (blocks, false);
-            var own = store.Find(number) is { } bucket ? new BucketBlocks(bucket, _scratch) : null;
+            var bucketBlocks = store.Find(number) is { } bucket ? new BucketBlocks(bucket, _scratch) : null;
 
             // A bucket with several blocks gets a piece to itself.
-            if (own is { Count: > 1 } && blocks.Count > 0) return (blocks, false);
+            if (bucketBlocks is { Count: > 1 } && blocks.Count > 0) return (blocks, false);
             _nextBucket = number + 1;
-            if (own is null) continue;
-            if (own.Count > 1)
+            if (bucketBlocks is null) continue;
+            if (bucketBlocks.Count > 1)
             {
-                _loan = store.Commons.Loans.Lend(store.Find(number)!, store.Commons.Shares.OfBuffer);
-                return (own, false);
+                _pinned = store.Resources.PinnedPayloads.Pin(store.Find(number)!, store.Resources.Shares.OfBuffer);
+                return (bucketBlocks, false);
             }
 
-            blocks.Add(own[0]);
-            bytes += own[0].Bytes.Length;
+            blocks.Add(bucketBlocks[0]);
+            bytes += bucketBlocks[0].Bytes.Length;
         }
 
         return (blocks, true);

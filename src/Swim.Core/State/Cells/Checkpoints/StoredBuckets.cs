@@ -32,7 +32,7 @@ public static class StoredBuckets
     public static (LogInspection Log, IReadOnlyList<StoredBucket> Buckets) Of(IDisk disk)
     {
         var (store, log) = Read(disk);
-        return (log, [.. store.Buckets.Where(static bucket => bucket.IsInUse).ToList().Select(bucket => TakeOut(store, bucket))]);
+        return (log, [.. store.Buckets.Where(static bucket => bucket.IsInUse).ToList().Select(bucket => SummarizeAndDrop(store, bucket))]);
     }
 
     /// <summary>
@@ -51,39 +51,39 @@ public static class StoredBuckets
         store.ReadHistoryFrom(disk);
         var log = LogInspection.Of(disk, store.Receiver with
         {
-            OnRecord = (position, record) => Take($"record {position}", () => store.Recover(record)),
-            OnMeta = meta => Take("the checkpoint", () => store.RecoverMeta(meta)),
-            OnBlock = (bucket, block) => Take($"bucket {bucket} of the checkpoint", () => store.RecoverBlock(block)),
+            OnRecord = (position, record) => RecoverOrThrow($"record {position}", () => store.Recover(record)),
+            OnMeta = meta => RecoverOrThrow("the checkpoint", () => store.RecoverMeta(meta)),
+            OnBlock = (bucket, block) => RecoverOrThrow($"bucket {bucket} of the checkpoint", () => store.RecoverBlock(block)),
         });
-        var faults = store.History.All.Where(static file => !file.IsDead).Select(file => FaultOf(disk, file)).OfType<LogFault>();
+        var faults = store.History.All.Where(static file => !file.IsDead).Select(file => FindFault(disk, file)).OfType<LogFault>();
         return (store, log with { Faults = [.. log.Faults, .. faults] });
     }
 
-    private static LogFault? FaultOf(IDisk disk, HistoryFile history)
+    private static LogFault? FindFault(IDisk disk, HistoryFile history)
     {
         if (!disk.List().Contains(history.Name)) return new LogFault(history.Name, "the file is missing", RefusesStart: false);
         using var file = disk.Open(history.Name);
-        return HistoryFormat.IsWhole(file, history.Number) ? null : new LogFault(history.Name, "a block is damaged", RefusesStart: false);
+        return HistoryFormat.IsIntact(file, history.Number) ? null : new LogFault(history.Name, "a block is damaged", RefusesStart: false);
     }
 
     // Buckets are unarchived and dropped one at a time, because the whole history may not fit in memory.
-    private static StoredBucket TakeOut(CellStore store, Bucket bucket)
+    private static StoredBucket SummarizeAndDrop(CellStore store, Bucket bucket)
     {
-        store.Packs.ThawAll(bucket);
-        bucket.DropPacks();
-        var stored = Of(bucket);
+        store.ArchiveRecovery.UnarchiveAll(bucket);
+        bucket.DropArchive();
+        var stored = Summarize(bucket);
         store.Drop(bucket.Number);
         return stored;
     }
 
-    private static StoredBucket Of(Bucket bucket) => new(
+    private static StoredBucket Summarize(Bucket bucket) => new(
         bucket.Number,
         bucket.CellCount,
-        bucket.Forgotten.TombstoneCount,
+        bucket.Tombstones.Count,
         HashOf((ref MessagePackWriter writer) => DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(bucket.Number, [.. bucket.CellsAndTombstones], null))),
         HashOf((ref MessagePackWriter writer) => bucket.Context.Write(ref writer)));
 
-    private static string HashOf(Writing write)
+    private static string HashOf(WriteAction write)
     {
         var buffer = new ArrayBufferWriter<byte>(4096);
         var writer = new MessagePackWriter(buffer);
@@ -93,17 +93,17 @@ public static class StoredBuckets
     }
 
     // Reports malformed content as a corrupt file, because a node wouldn't start with it either.
-    private static void Take(string what, Action recover)
+    private static void RecoverOrThrow(string description, Action recover)
     {
         try
         {
             recover();
         }
-        catch (Exception fault) when (Malformed.Covers(fault))
+        catch (Exception exception) when (Malformed.IsParseError(exception))
         {
-            throw new CorruptLogException("the log", 0, $"{what} has a valid checksum but malformed content: {fault.Message}");
+            throw new CorruptLogException("the log", 0, $"{description} has a valid checksum but malformed content: {exception.Message}");
         }
     }
 
-    private delegate void Writing(ref MessagePackWriter writer);
+    private delegate void WriteAction(ref MessagePackWriter writer);
 }

@@ -14,7 +14,7 @@ public sealed record LevelRaised(int Level) : Output;
 /// </summary>
 internal sealed class ClusterLevel
 {
-    private long _version;
+    private long _bucketVersion;
 
     /// <summary>The level. It is 0 until a feature has been used that the first release doesn't have.</summary>
     public int Value { get; private set; }
@@ -22,8 +22,8 @@ internal sealed class ClusterLevel
     /// <summary>Rereads the system bucket if it has changed. Returns true if the level has increased.</summary>
     public bool Refresh(CellStore store)
     {
-        if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _version) return false;
-        _version = bucket.Version;
+        if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _bucketVersion) return false;
+        _bucketVersion = bucket.Version;
         var levels = bucket.Cells.Where(static cell => cell.Key.Kind == CellKind.LevelRaised)
             .Select(static cell => (int)cell.Key.Subkey.A);
         var highest = levels.DefaultIfEmpty(0).Max();

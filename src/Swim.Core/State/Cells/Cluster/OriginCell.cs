@@ -13,12 +13,12 @@ internal static class OriginCell
     // About as many member IDs as fit in one cell.
     private const int MembersMax = 7_000;
 
-    public static byte[] Encode(NodeId by, long atUnixMs, IReadOnlyCollection<NodeId> members)
+    public static byte[] Encode(NodeId writtenBy, long atUnixMs, IReadOnlyCollection<NodeId> members)
     {
         var buffer = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(buffer);
         writer.WriteArrayHeader(3);
-        writer.Write(by.Value);
+        writer.Write(writtenBy.Value);
         writer.Write(atUnixMs);
         writer.WriteArrayHeader(Math.Min(members.Count, MembersMax));
         foreach (var member in members.Take(MembersMax)) writer.Write(member.Value);
@@ -39,10 +39,10 @@ internal static class OriginCell
             if (reader.ReadArrayHeader() < 3) return members;
             reader.ReadUInt64();
             reader.ReadInt64();
-            for (var left = reader.ReadArrayHeader(); left > 0; left--) members.Add(new NodeId(reader.ReadUInt64()));
+            for (var remaining = reader.ReadArrayHeader(); remaining > 0; remaining--) members.Add(new NodeId(reader.ReadUInt64()));
             return members;
         }
-        catch (Exception thrown) when (Malformed.Covers(thrown))
+        catch (Exception exception) when (Malformed.IsParseError(exception))
         {
             return members;
         }

@@ -53,13 +53,13 @@ internal static class SystemCells
     /// </summary>
     public static int ReadLevel(in CellKey key, ref MessagePackReader reader)
     {
-        Malformed.Unless(key.Subkey is { A: > 0 and <= int.MaxValue, B: 0, C: 0 }, "a level is a number from 1 on");
+        Malformed.ThrowUnless(key.Subkey is { A: > 0 and <= int.MaxValue, B: 0, C: 0 }, "a level is a number from 1 on");
         Malformed.Skip(ref reader);
         return (int)key.Subkey.A;
     }
 
     /// <summary>Decodes a validated removal cell.</summary>
-    public static Removal Removal(Cell cell)
+    public static Removal DecodeRemoval(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
         return ReadRemoval(cell.Key, ref reader);
@@ -68,7 +68,7 @@ internal static class SystemCells
     /// <summary>Reads a removal. Throws <see cref="MessagePackSerializationException"/> if the cell is malformed.</summary>
     public static Removal ReadRemoval(in CellKey key, ref MessagePackReader reader)
     {
-        Malformed.Unless(key.Subkey is { A: > 0, B: > 0, C: 0 } && reader.ReadArrayHeader() >= 2, "a removal names node and epoch");
+        Malformed.ThrowUnless(key.Subkey is { A: > 0, B: > 0, C: 0 } && reader.ReadArrayHeader() >= 2, "a removal names node and epoch");
         return new Removal(new NodeId(key.Subkey.A), key.Subkey.B, new NodeId(reader.ReadUInt64()), reader.ReadInt64());
     }
 }

@@ -35,8 +35,8 @@ internal static class ScheduleVersions
     public static bool IsObsolete(Cell chunk, Cell? version)
     {
         if (version is null || chunk.Timestamp >= version.Timestamp) return false;
-        var first = chunk.Key.Subkey with { C = 0 };
-        var stored = CellPayloads.Read(version, StoredSchedule.Read);
-        return first != stored?.Definition.KeyOf(0) && first != stored?.Input.KeyOf(0);
+        var firstChunkKey = chunk.Key.Subkey with { C = 0 };
+        var schedule = CellPayloads.Read(version, StoredSchedule.Read);
+        return firstChunkKey != schedule?.Definition.KeyOf(0) && firstChunkKey != schedule?.Input.KeyOf(0);
     }
 }

@@ -8,15 +8,15 @@ namespace Swim.Core.Cells;
 /// last page, so this record tells which workflows are complete and can be archived earlier. It isn't persisted. See
 /// docs/internals/history.md.
 /// </summary>
-/// <param name="From">The node that sends the pages.</param>
-/// <param name="Theirs">The sender's causal context (the writes that it had seen) as of the latest page.</param>
-/// <param name="Last">The last workflow in the pages received so far.</param>
-/// <param name="Ahead">The workflow that is being fetched out of order, ahead of the pages, or null.</param>
-internal sealed record CopyProgress(NodeId From, DotContext Theirs, WorkflowId Last, WorkflowId? Ahead)
+/// <param name="Sender">The node that sends the pages.</param>
+/// <param name="RemoteContext">The sender's causal context (the writes that it had seen) as of the latest page.</param>
+/// <param name="LastWorkflow">The last workflow in the pages received so far.</param>
+/// <param name="PrefetchedWorkflow">The workflow that is being fetched out of order, ahead of the pages, or null.</param>
+internal sealed record CopyProgress(NodeId Sender, DotContext RemoteContext, WorkflowId LastWorkflow, WorkflowId? PrefetchedWorkflow)
 {
     /// <summary>When the next page first arrived without being merged, or null if no page is blocked.</summary>
-    public long? HeldUpSinceTicks { get; init; }
+    public long? BlockedSinceTicks { get; init; }
 
     /// <summary>Returns true if the next page may contain more cells of the workflow.</summary>
-    public bool MayGrow(WorkflowId workflow) => workflow == Last || workflow == Ahead;
+    public bool MayBeIncomplete(WorkflowId workflow) => workflow == LastWorkflow || workflow == PrefetchedWorkflow;
 }

@@ -23,10 +23,10 @@ public sealed record DeltaFrame(int Bucket, ulong Writer, ulong SeqFrom, ulong S
     public const int CellsBytesMax = 512 * 1024;
 
     // The approximate size of a cell without its payload.
-    private const int CellBytes = 64;
+    private const int CellOverheadBytes = 64;
 
     /// <summary>Returns the size that a cell counts toward <see cref="CellsBytesMax"/>.</summary>
-    public static int BytesOf(Cell cell) => cell.Payload.Length + CellBytes;
+    public static int BytesOf(Cell cell) => cell.Payload.Length + CellOverheadBytes;
 
     /// <summary>Creates a repair frame. Pass the context only with the last cells of an exchange.</summary>
     public static DeltaFrame Repair(int bucket, IReadOnlyList<Cell> cells, DotContext? context) => new(bucket, 0, 0, 0, cells, context);

@@ -30,9 +30,9 @@ public static class DeltaFrameCodec
     private const int CellFieldsWithExecutor = 9;
 
     // The cell count is untrusted input, so no more than this capacity is allocated before the cells have been read.
-    private const int CellsAtFirst = 64;
+    private const int InitialCellCapacityMax = 64;
 
-    private const int TableLengthKeptMax = 1_024;
+    private const int ReusedTablesCellsMax = 1_024;
 
     // The ID tables, which are reused for all frames that have at most `ReusedTablesCellsMax` cells.
     [ThreadStatic]
@@ -42,7 +42,7 @@ public static class DeltaFrameCodec
     public static void Write(ref MessagePackWriter writer, DeltaFrame frame)
     {
         var (workflows, nodes, writerIds) = TablesOf(frame.Cells);
-        var (seqBase, hlcBase) = Bases(frame);
+        var (seqBase, hlcBase) = BasesOf(frame);
 
         writer.WriteArrayHeader(Fields);
         writer.Write(Version);
@@ -59,11 +59,11 @@ public static class DeltaFrameCodec
         writer.WriteArrayHeader(writerIds.Count);
         foreach (var writerId in writerIds) writer.Write(writerId);
         writer.WriteArrayHeader(frame.Cells.Count);
-        for (var at = 0; at < frame.Cells.Count; at++)
+        for (var index = 0; index < frame.Cells.Count; index++)
         {
-            var cell = frame.Cells[at];
-            var isCut = ExecutorField.TryFind(cell, out var place, out var executor);
-            writer.WriteArrayHeader(isCut ? CellFieldsWithExecutor : CellFields);
+            var cell = frame.Cells[index];
+            var hasExecutor = ExecutorField.TryFind(cell, out var executorOffset, out var executor);
+            writer.WriteArrayHeader(hasExecutor ? CellFieldsWithExecutor : CellFields);
             writer.Write(workflows.BinarySearch(cell.Key.Workflow));
             writer.Write((byte)cell.Key.Kind);
             WriteSubkey(ref writer, cell.Key.Subkey);
@@ -71,7 +71,7 @@ public static class DeltaFrameCodec
             writer.Write(cell.Dot.Seq - seqBase);
             writer.Write(cell.Timestamp.Value - hlcBase);
             writer.Write(nodes.BinarySearch(cell.Node.Value));
-            if (isCut) WriteCut(ref writer, cell, place, nodes.BinarySearch(executor));
+            if (hasExecutor) WriteWithoutExecutor(ref writer, cell, executorOffset, nodes.BinarySearch(executor));
             else writer.Write(cell.Payload.Span);
         }
 
@@ -85,15 +85,15 @@ public static class DeltaFrameCodec
     /// </summary>
     public static DeltaFrame Read(ref MessagePackReader reader)
     {
-        var head = ReadHead(ref reader);
-        var cells = new List<Cell>(Math.Min(head.Cells, CellsAtFirst));
-        for (var left = head.Cells; left > 0; left--) cells.Add(ReadCell(ref reader, head));
+        var header = ReadHeader(ref reader);
+        var cells = new List<Cell>(Math.Min(header.CellCount, InitialCellCapacityMax));
+        for (var remaining = header.CellCount; remaining > 0; remaining--) cells.Add(ReadCell(ref reader, header));
         var context = reader.TryReadNil() ? null : DotContext.Read(ref reader);
-        return new DeltaFrame(head.Bucket, head.Writer, head.SeqFrom, head.SeqTo, cells, context);
+        return new DeltaFrame(header.Bucket, header.Writer, header.SeqFrom, header.SeqTo, cells, context);
     }
 
     /// <summary>Reads the fields that precede a frame's cells.</summary>
-    internal static Head ReadHead(ref MessagePackReader reader)
+    internal static Header ReadHeader(ref MessagePackReader reader)
     {
         Expect(reader.ReadArrayHeader() == Fields && reader.ReadByte() is > 0 and <= Version);
         var bucket = reader.ReadInt32();
@@ -107,22 +107,22 @@ public static class DeltaFrameCodec
         var workflows = ReadWorkflows(ref reader);
         var nodes = ReadNumbers(ref reader);
         var writerIds = ReadNumbers(ref reader);
-        return new Head(bucket, writerId, seqFrom, seqTo, seqBase, hlcBase, workflows, nodes, writerIds, reader.ReadArrayHeader());
+        return new Header(bucket, writerId, seqFrom, seqTo, seqBase, hlcBase, workflows, nodes, writerIds, reader.ReadArrayHeader());
     }
 
     /// <summary>Reads the next cell of the frame that has the given header.</summary>
-    internal static Cell ReadCell(ref MessagePackReader reader, in Head head)
+    internal static Cell ReadCell(ref MessagePackReader reader, in Header header)
     {
         var fields = reader.ReadArrayHeader();
         Expect(fields is CellFields or CellFieldsWithExecutor);
-        var workflow = At(head.Workflows, reader.ReadInt32());
+        var workflow = Lookup(header.Workflows, reader.ReadInt32());
         var kind = (CellKind)reader.ReadByte();
         var subkey = ReadSubkey(ref reader);
-        var dot = new Dot(At(head.Writers, reader.ReadInt32()), checked(head.SeqBase + reader.ReadUInt64()));
-        var stamp = new HlcTimestamp(checked(head.HlcBase + reader.ReadUInt64()));
-        var node = new NodeId(At(head.Nodes, reader.ReadInt32()));
-        var payload = fields == CellFields ? ReadPayload(ref reader) : ReadCutPayload(ref reader, head.Nodes);
-        return new Cell(new CellKey(workflow, kind, subkey), stamp, node, dot, payload);
+        var dot = new Dot(Lookup(header.Writers, reader.ReadInt32()), checked(header.SeqBase + reader.ReadUInt64()));
+        var timestamp = new HlcTimestamp(checked(header.HlcBase + reader.ReadUInt64()));
+        var node = new NodeId(Lookup(header.Nodes, reader.ReadInt32()));
+        var payload = fields == CellFields ? ReadPayload(ref reader) : ReadWithExecutor(ref reader, header.Nodes);
+        return new Cell(new CellKey(workflow, kind, subkey), timestamp, node, dot, payload);
     }
 
     // Most subkeys are one small number, which is written without an array.
@@ -147,19 +147,19 @@ public static class DeltaFrameCodec
         return new Subkey(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64());
     }
 
-    private static void WriteCut(ref MessagePackWriter writer, Cell cell, int place, int executor)
+    private static void WriteWithoutExecutor(ref MessagePackWriter writer, Cell cell, int executorOffset, int executor)
     {
-        var (head, tail) = ExecutorField.Cut(cell, place);
-        writer.WriteBinHeader(head.Length + tail.Length);
-        writer.WriteRaw(head.Span);
-        writer.WriteRaw(tail.Span);
+        var (before, after) = ExecutorField.Cut(cell, executorOffset);
+        writer.WriteBinHeader(before.Length + after.Length);
+        writer.WriteRaw(before.Span);
+        writer.WriteRaw(after.Span);
         writer.Write(executor);
     }
 
-    private static byte[] ReadCutPayload(ref MessagePackReader reader, ulong[] nodes)
+    private static byte[] ReadWithExecutor(ref MessagePackReader reader, ulong[] nodes)
     {
-        var cut = ReadPayload(ref reader);
-        var payload = ExecutorField.Insert(cut, At(nodes, reader.ReadInt32()));
+        var withoutExecutor = ReadPayload(ref reader);
+        var payload = ExecutorField.Insert(withoutExecutor, Lookup(nodes, reader.ReadInt32()));
         Expect(payload is not null);
         return payload!;
     }
@@ -167,38 +167,38 @@ public static class DeltaFrameCodec
     // Builds the ID tables, each sorted and without duplicates. The lists are valid until this thread writes its next frame.
     private static (List<WorkflowId> Workflows, List<ulong> Nodes, List<ulong> Writers) TablesOf(IReadOnlyList<Cell> cells)
     {
-        var (workflows, nodes, writers) = cells.Count > TableLengthKeptMax ? ([], [], []) : _tables ??= ([], [], []);
+        var (workflows, nodes, writers) = cells.Count > ReusedTablesCellsMax ? ([], [], []) : _tables ??= ([], [], []);
         workflows.Clear();
         nodes.Clear();
         writers.Clear();
-        for (var at = 0; at < cells.Count; at++)
+        for (var index = 0; index < cells.Count; index++)
         {
-            var cell = cells[at];
-            Note(workflows, cell.Key.Workflow);
-            Note(writers, cell.Dot.Writer);
-            Note(nodes, cell.Node.Value);
-            if (ExecutorField.TryFind(cell, out _, out var executor)) Note(nodes, executor);
+            var cell = cells[index];
+            AddIfNotRecent(workflows, cell.Key.Workflow);
+            AddIfNotRecent(writers, cell.Dot.Writer);
+            AddIfNotRecent(nodes, cell.Node.Value);
+            if (ExecutorField.TryFind(cell, out _, out var executor)) AddIfNotRecent(nodes, executor);
         }
 
-        workflows.SortOnce();
-        nodes.SortOnce();
-        writers.SortOnce();
+        workflows.SortDistinct();
+        nodes.SortDistinct();
+        writers.SortDistinct();
         return (workflows, nodes, writers);
     }
 
     // Skips most duplicates before sorting. It checks the last two values, because the writing node and the executor alternate.
-    private static void Note<T>(List<T> values, T value) where T : IComparable<T>
+    private static void AddIfNotRecent<T>(List<T> values, T value) where T : IComparable<T>
     {
         if (values.Count > 0 && values[^1].CompareTo(value) == 0) return;
         if (values.Count > 1 && values[^2].CompareTo(value) == 0) return;
         values.Add(value);
     }
 
-    private static (ulong Seq, ulong Hlc) Bases(DeltaFrame frame)
+    private static (ulong Seq, ulong Hlc) BasesOf(DeltaFrame frame)
     {
         if (frame.Cells.Count == 0) return (0, 0);
         var (seq, hlc) = (ulong.MaxValue, ulong.MaxValue);
-        for (var at = 0; at < frame.Cells.Count; at++) (seq, hlc) = (Math.Min(seq, frame.Cells[at].Dot.Seq), Math.Min(hlc, frame.Cells[at].Timestamp.Value));
+        for (var index = 0; index < frame.Cells.Count; index++) (seq, hlc) = (Math.Min(seq, frame.Cells[index].Dot.Seq), Math.Min(hlc, frame.Cells[index].Timestamp.Value));
         return (seq, hlc);
     }
 
@@ -207,7 +207,7 @@ public static class DeltaFrameCodec
         var numbers = reader.ReadArrayHeader();
         Expect(numbers % 2 == 0);
         var workflows = new WorkflowId[numbers / 2];
-        for (var at = 0; at < workflows.Length; at++) workflows[at] = new WorkflowId(reader.ReadUInt64(), reader.ReadUInt64());
+        for (var index = 0; index < workflows.Length; index++) workflows[index] = new WorkflowId(reader.ReadUInt64(), reader.ReadUInt64());
         return workflows;
     }
 
@@ -215,7 +215,7 @@ public static class DeltaFrameCodec
     private static ulong[] ReadNumbers(ref MessagePackReader reader)
     {
         var numbers = new ulong[reader.ReadArrayHeader()];
-        for (var at = 0; at < numbers.Length; at++) numbers[at] = reader.ReadUInt64();
+        for (var index = 0; index < numbers.Length; index++) numbers[index] = reader.ReadUInt64();
         return numbers;
     }
 
@@ -226,7 +226,7 @@ public static class DeltaFrameCodec
         return bytes!.Value.IsSingleSegment ? bytes.Value.FirstSpan.ToArray() : bytes.Value.ToArray();
     }
 
-    private static T At<T>(T[] table, int index) =>
+    private static T Lookup<T>(T[] table, int index) =>
         index >= 0 && index < table.Length ? table[index] : throw new MessagePackSerializationException("An index lies outside its table.");
 
     private static void Expect(bool condition)
@@ -235,7 +235,7 @@ public static class DeltaFrameCodec
     }
 
     /// <summary>The fields that precede a frame's cells, and the number of cells that follow.</summary>
-    internal readonly record struct Head(
+    internal readonly record struct Header(
         int Bucket, ulong Writer, ulong SeqFrom, ulong SeqTo, ulong SeqBase, ulong HlcBase, WorkflowId[] Workflows, ulong[] Nodes,
-        ulong[] Writers, int Cells);
+        ulong[] Writers, int CellCount);
 }

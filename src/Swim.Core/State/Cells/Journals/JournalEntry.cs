@@ -9,9 +9,9 @@ namespace Swim.Core.Cells.Journals;
 /// </summary>
 /// <param name="Id">The entry's ID, which is also the ID of its decision.</param>
 /// <param name="Rank">The term in which the entry was written, and its position in the journal, starting at 1.</param>
-/// <param name="Previous">The ID of the previous entry, or 0.</param>
-/// <param name="Bytes">The size of the body, or 0 if it is empty.</param>
-internal sealed record JournalEntry(ulong Id, EntryRank Rank, ulong Previous, int Bytes)
+/// <param name="PreviousId">The ID of the previous entry, or 0.</param>
+/// <param name="BodyBytes">The size of the body, or 0 if it is empty.</param>
+internal sealed record JournalEntry(ulong Id, EntryRank Rank, ulong PreviousId, int BodyBytes)
 {
     private const int Fields = 4;
 
@@ -21,13 +21,13 @@ internal sealed record JournalEntry(ulong Id, EntryRank Rank, ulong Previous, in
     /// </summary>
     public int? RewindsTo { get; init; }
 
-    public bool IsDecision => Bytes > 0 && RewindsTo is null;
+    public bool IsDecision => BodyBytes > 0 && RewindsTo is null;
 
     public int Number => Rank.Number;
 
     public Subkey Key => new((ulong)Number, Id);
 
-    public Subkey PreviousKey => new((ulong)Number - 1, Previous);
+    public Subkey PreviousKey => new((ulong)Number - 1, PreviousId);
 
     public static (JournalEntry Entry, Blob Body) Of(Cell cell) => CellPayloads.Read(cell, (ref from) => Read(cell.Key.Subkey, ref from));
 
@@ -36,9 +36,9 @@ internal sealed record JournalEntry(ulong Id, EntryRank Rank, ulong Previous, in
         var fields = reader.ReadArrayHeader();
         CellPayloads.Expect(fields >= Fields && key is { A: > 0 and < int.MaxValue, C: 0 });
         var rank = new EntryRank(Term.Read(ref reader), (int)key.A);
-        var previous = reader.ReadUInt64();
-        var body = Blob.ReadShared(ref reader);
-        return (new JournalEntry(key.B, rank, previous, body.Length) { RewindsTo = fields > Fields ? reader.ReadIndex() : null }, body);
+        var previousId = reader.ReadUInt64();
+        var body = Blob.ReadWithoutCopy(ref reader);
+        return (new JournalEntry(key.B, rank, previousId, body.Length) { RewindsTo = fields > Fields ? reader.ReadIndex() : null }, body);
     }
 
     /// <summary>Returns the ID of the child workflow that runs one of the decision's calls.</summary>
@@ -46,13 +46,13 @@ internal sealed record JournalEntry(ulong Id, EntryRank Rank, ulong Previous, in
 
     /// <summary>Returns the ID of the new run that this entry's decision continues as. That run is in the same bucket.</summary>
     public WorkflowId SuccessorOf(WorkflowId run) =>
-        new(Buckets.Beside(run.Place, StableHash.Of(run.Place, run.Content, Id)), StableHash.Of(Id, run.Content));
+        new(Buckets.InSameBucket(run.Place, StableHash.Of(run.Place, run.Content, Id)), StableHash.Of(Id, run.Content));
 
     public byte[] Encode(Blob body) => CellPayloads.Write((ref writer) =>
     {
         writer.WriteArrayHeader(RewindsTo is null ? Fields : Fields + 1);
         Rank.Term.Write(ref writer);
-        writer.Write(Previous);
+        writer.Write(PreviousId);
         body.Write(ref writer);
         if (RewindsTo is { } number) writer.Write(number);
     });

@@ -28,7 +28,7 @@ internal sealed record StoredRetry(int Generation, IReadOnlyList<(int Step, int 
             var reader = new MessagePackReader(run.BytesOf(JournalEntry.Of(run.Find(CellKind.JournalEntry, entry.Key)!).Body) ?? default);
             return Form.Read(ref reader);
         }
-        catch (Exception fault) when (Malformed.Covers(fault))
+        catch (Exception exception) when (Malformed.IsParseError(exception))
         {
             return new StoredRetry(0, []);
         }

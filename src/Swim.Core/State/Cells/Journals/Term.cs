@@ -15,7 +15,7 @@ internal readonly record struct Term(long Round, NodeId Planner) : IComparable<T
 
     public static Term Of(Subkey key) => new((long)key.A, new NodeId(key.B));
 
-    public static Term Max(Term one, Term other) => one.CompareTo(other) >= 0 ? one : other;
+    public static Term Max(Term left, Term right) => left.CompareTo(right) >= 0 ? left : right;
 
     /// <summary>Reads a term from the next two fields of the enclosing array.</summary>
     public static Term Read(ref MessagePackReader reader) => new(reader.ReadCount(RoundMax), reader.ReadNode());

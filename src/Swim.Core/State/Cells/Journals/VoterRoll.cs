@@ -12,10 +12,10 @@ namespace Swim.Core.Cells.Journals;
 /// <param name="Members">
 /// The possible voters, sorted by ID. Each has the lowest number of owners that a bucket had while it was a member.
 /// </param>
-/// <param name="Former">
+/// <param name="FormerMembers">
 /// The members that had permanently stopped voting by the last catch-up. Any other member that has left may have voted since.
 /// </param>
-internal sealed record VoterRoll(bool HasCaughtUp, IReadOnlyList<(NodeId Id, int Owners)> Members, IReadOnlyList<NodeId> Former)
+internal sealed record VoterRoll(bool HasCaughtUp, IReadOnlyList<(NodeId Id, int Owners)> Members, IReadOnlyList<NodeId> FormerMembers)
 {
     public static readonly VoterRoll Empty = new(false, [], []);
 
@@ -35,9 +35,9 @@ internal sealed record VoterRoll(bool HasCaughtUp, IReadOnlyList<(NodeId Id, int
             to.Write(member.Id.Value);
             to.Write(member.Owners);
         });
-        writer.WriteList(Former, static (ref to, member) => to.Write(member.Value));
+        writer.WriteList(FormerMembers, static (ref to, member) => to.Write(member.Value));
     }
 
     public bool SameAs(VoterRoll other) =>
-        HasCaughtUp == other.HasCaughtUp && Members.SequenceEqual(other.Members) && Former.SequenceEqual(other.Former);
+        HasCaughtUp == other.HasCaughtUp && Members.SequenceEqual(other.Members) && FormerMembers.SequenceEqual(other.FormerMembers);
 }

@@ -8,25 +8,25 @@ namespace Swim.Core.Cells;
 /// </summary>
 internal sealed class KeyIndex
 {
-    private readonly Dictionary<ulong, SortedSet<WorkflowId>> _byKey = [];
+    private readonly Dictionary<ulong, SortedSet<WorkflowId>> _idsByKeyPlace = [];
 
-    public bool Has(ulong keyPlace) => _byKey.ContainsKey(keyPlace);
+    public bool Contains(ulong keyPlace) => _idsByKeyPlace.ContainsKey(keyPlace);
 
     /// <summary>Returns true if no other workflow in memory can have this workflow's key.</summary>
-    public bool HasOnly(WorkflowCells cells) => _byKey.GetValueOrDefault(cells.KeyPlace) is { Count: 1 } ids && ids.Min == cells.Id
-        && cells.Home!.WorkflowsAt(cells.KeyPlace).Count == 0;
+    public bool HasOnly(WorkflowCells cells) => _idsByKeyPlace.GetValueOrDefault(cells.KeyPlace) is { Count: 1 } ids && ids.Min == cells.Id
+        && cells.OwningBucket!.WorkflowsAt(cells.KeyPlace).Count == 0;
 
     /// <summary>Returns a copy of the IDs with this key, in ascending order.</summary>
-    public List<WorkflowId> Of(ulong keyPlace) => _byKey.TryGetValue(keyPlace, out var ids) ? [.. ids] : [];
+    public List<WorkflowId> Of(ulong keyPlace) => _idsByKeyPlace.TryGetValue(keyPlace, out var ids) ? [.. ids] : [];
 
     public void Add(ulong keyPlace, WorkflowId id)
     {
-        if (!_byKey.TryGetValue(keyPlace, out var ids)) _byKey[keyPlace] = ids = [];
+        if (!_idsByKeyPlace.TryGetValue(keyPlace, out var ids)) _idsByKeyPlace[keyPlace] = ids = [];
         ids.Add(id);
     }
 
     public void Remove(ulong keyPlace, WorkflowId id)
     {
-        if (_byKey.TryGetValue(keyPlace, out var ids) && ids.Remove(id) && ids.Count == 0) _byKey.Remove(keyPlace);
+        if (_idsByKeyPlace.TryGetValue(keyPlace, out var ids) && ids.Remove(id) && ids.Count == 0) _idsByKeyPlace.Remove(keyPlace);
     }
 }

@@ -9,7 +9,7 @@ namespace Swim.Core.Cells;
 /// as they are.
 /// </summary>
 /// <remarks>
-/// The record is stored as the <see cref="CancelMark"/> of an unused placement hash in the key's bucket, called its shadow place. A node of
+/// The record is stored as the <see cref="CancellationRecord"/> of an unused placement hash in the key's bucket, called its shadow place. A node of
 /// release 0.5 therefore merges, replicates and expires it correctly without knowing its meaning. See docs/internals/jobs.md.
 /// </remarks>
 internal readonly record struct KeyRecord(string Namespace, ulong ShadowPlace)
@@ -20,7 +20,7 @@ internal readonly record struct KeyRecord(string Namespace, ulong ShadowPlace)
     /// <summary>
     /// The placement hash (first half of the ID) that must be loaded from the archive before the record is read or written.
     /// </summary>
-    public ulong Place => CancelMark.IdOf(ShadowPlace).Place;
+    public ulong Place => CancellationRecord.IdOf(ShadowPlace).Place;
 
     public static KeyRecord OfReplacement(string @namespace, ulong keyPlace) => new(@namespace, ShadowOf(keyPlace, 1));
 
@@ -28,5 +28,5 @@ internal readonly record struct KeyRecord(string Namespace, ulong ShadowPlace)
 
     // The archive index has only the high bits of a placement hash. If the record's hash were close to its key's, every lookup of the key
     // would read the record from disk.
-    private static ulong ShadowOf(ulong keyPlace, ulong kind) => Buckets.Beside(keyPlace, StableHash.Of(keyPlace, kind));
+    private static ulong ShadowOf(ulong keyPlace, ulong kind) => Buckets.InSameBucket(keyPlace, StableHash.Of(keyPlace, kind));
 }

@@ -16,10 +16,10 @@ internal struct CellRow
     /// <summary>The maximum length of an inline payload.</summary>
     public const int PayloadBytesMax = 45;
 
-    private const byte LongMark = byte.MaxValue;
+    private const byte LongLength = byte.MaxValue;
 
     private Subkey _subkey;
-    private HlcTimestamp _stamp;
+    private HlcTimestamp _timestamp;
     private NodeId _node;
     private Dot _dot;
     private CellKind _kind;
@@ -27,13 +27,13 @@ internal struct CellRow
     private byte _template;
 
     // Holds either the inline bytes, or the cell's value hash followed by `Slot`.
-    private ShortPayload _payload;
+    private InlinePayload _payload;
 
     public readonly CellKind Kind => _kind;
 
     public readonly Subkey Subkey => _subkey;
 
-    public readonly HlcTimestamp Timestamp => _stamp;
+    public readonly HlcTimestamp Timestamp => _timestamp;
 
     /// <summary>
     /// The number of the template from which the bytes are a <see cref="PayloadDelta"/>, or 0 if they are the payload itself.
@@ -41,7 +41,7 @@ internal struct CellRow
     public readonly byte Template => _template;
 
     /// <summary>True if the bytes are stored outside the row.</summary>
-    public readonly bool IsLong => _length == LongMark;
+    public readonly bool IsLong => _length == LongLength;
 
     /// <summary>The inline bytes. Valid only if the row isn't long.</summary>
     [UnscopedRef]
@@ -60,9 +60,9 @@ internal struct CellRow
     /// </summary>
     public void Set(Cell cell, ReadOnlySpan<byte> bytes, byte template)
     {
-        (_subkey, _stamp, _node, _dot, _kind) = (cell.Key.Subkey, cell.Timestamp, cell.Node, cell.Dot, cell.Key.Kind);
+        (_subkey, _timestamp, _node, _dot, _kind) = (cell.Key.Subkey, cell.Timestamp, cell.Node, cell.Dot, cell.Key.Kind);
         _template = template;
-        _length = bytes.Length <= PayloadBytesMax ? (byte)bytes.Length : LongMark;
+        _length = bytes.Length <= PayloadBytesMax ? (byte)bytes.Length : LongLength;
         if (IsLong) MemoryMarshal.Write(_payload, cell.ValueHash);
         else bytes.CopyTo(_payload);
     }
@@ -75,10 +75,10 @@ internal struct CellRow
     }
 
     public readonly Cell ToCell(WorkflowId workflow, byte[] payload) =>
-        new(new CellKey(workflow, _kind, _subkey), _stamp, _node, _dot, payload, IsLong ? MemoryMarshal.Read<ulong>(_payload) : 0);
+        new(new CellKey(workflow, _kind, _subkey), _timestamp, _node, _dot, payload, IsLong ? MemoryMarshal.Read<ulong>(_payload) : 0);
 
     [InlineArray(PayloadBytesMax)]
-    private struct ShortPayload
+    private struct InlinePayload
     {
         private byte _first;
     }

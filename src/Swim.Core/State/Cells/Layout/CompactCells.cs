@@ -13,21 +13,21 @@ namespace Swim.Core.Cells;
 /// </remarks>
 internal sealed class CompactCells(int bucket) : IReadOnlyList<Cell>
 {
-    private const int RunLength = 256;
+    private const int SegmentLength = 256;
 
     // A cell object uses about as much memory as a payload of this size.
     private const int SmallPayloadBytes = 192;
 
     // The approximate size of a serialized cell without its payload.
-    private const int CellBytes = 24;
+    private const int CellOverheadBytes = 24;
 
-    private readonly List<Run> _runs = new(1);
+    private readonly List<CellSegment> _segments = new(1);
 
     // The last segment while cells are still being added to it.
-    private List<Cell>? _open;
+    private List<Cell>? _openSegment;
 
     // Caches the serialized segment that was read last.
-    private Decoded? _decoded;
+    private DecodedSegment? _lastDecoded;
 
     public int Bucket => bucket;
 
@@ -37,9 +37,9 @@ internal sealed class CompactCells(int bucket) : IReadOnlyList<Cell>
     public long Bytes { get; private set; }
 
     /// <summary>The serialized frame of all cells if they are stored as a single frame, and otherwise null.</summary>
-    public byte[]? Frame => _runs is [var only] && _open is null ? only.Frame : null;
+    public byte[]? Frame => _segments is [var only] && _openSegment is null ? only.Frame : null;
 
-    public Cell this[int index] => RunAt(index / RunLength)[index % RunLength];
+    public Cell this[int index] => SegmentAt(index / SegmentLength)[index % SegmentLength];
 
     public static CompactCells Of(int bucket, IEnumerable<Cell> cells)
     {
@@ -51,45 +51,45 @@ internal sealed class CompactCells(int bucket) : IReadOnlyList<Cell>
 
     public void Add(Cell cell)
     {
-        if (_open is { Count: RunLength }) Close();
-        (_open ??= []).Add(cell);
+        if (_openSegment is { Count: SegmentLength }) Close();
+        (_openSegment ??= []).Add(cell);
         Count++;
     }
 
     /// <summary>Compacts the last segment. The caller must not add cells afterward.</summary>
     public void Close()
     {
-        if (_open is not { } cells) return;
-        _open = null;
+        if (_openSegment is not { } cells) return;
+        _openSegment = null;
         var payloadBytes = cells.Sum(static cell => cell.Payload.Length);
-        var isShared = payloadBytes >= cells.Count * SmallPayloadBytes;
-        var frame = isShared ? null : CellPayloads.Write((ref writer) => DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(bucket, cells, null)));
-        _runs.Add(new Run(isShared ? cells : null, frame));
-        Bytes += frame?.Length ?? (payloadBytes + (cells.Count * CellBytes));
+        var keepsObjects = payloadBytes >= cells.Count * SmallPayloadBytes;
+        var frame = keepsObjects ? null : CellPayloads.Write((ref writer) => DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(bucket, cells, null)));
+        _segments.Add(new CellSegment(keepsObjects ? cells : null, frame));
+        Bytes += frame?.Length ?? (payloadBytes + (cells.Count * CellOverheadBytes));
     }
 
     public IEnumerator<Cell> GetEnumerator()
     {
-        for (var number = 0; number * RunLength < Count; number++)
+        for (var number = 0; number * SegmentLength < Count; number++)
         {
-            foreach (var cell in RunAt(number)) yield return cell;
+            foreach (var cell in SegmentAt(number)) yield return cell;
         }
     }
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private IReadOnlyList<Cell> RunAt(int number)
+    private IReadOnlyList<Cell> SegmentAt(int number)
     {
-        if (number == _runs.Count) return _open!;
-        if (_runs[number].Cells is { } shared) return shared;
-        if (_decoded is { } last && last.Number == number) return last.Cells;
-        var reader = new MessagePackReader(_runs[number].Frame);
+        if (number == _segments.Count) return _openSegment!;
+        if (_segments[number].Cells is { } objects) return objects;
+        if (_lastDecoded is { } last && last.Number == number) return last.Cells;
+        var reader = new MessagePackReader(_segments[number].Frame);
         var cells = DeltaFrameCodec.Read(ref reader).Cells;
-        _decoded = new Decoded(number, cells);
+        _lastDecoded = new DecodedSegment(number, cells);
         return cells;
     }
 
-    private readonly record struct Run(List<Cell>? Cells, byte[]? Frame);
+    private readonly record struct CellSegment(List<Cell>? Cells, byte[]? Frame);
 
-    private sealed record Decoded(int Number, IReadOnlyList<Cell> Cells);
+    private sealed record DecodedSegment(int Number, IReadOnlyList<Cell> Cells);
 }

@@ -15,46 +15,46 @@ internal static class PayloadDelta
     /// <summary>The maximum length of a payload and of a template.</summary>
     public const int LengthMax = 4_095;
 
-    private const int MatchMin = 8;
-    private const int StepBytes = 4;
+    private const int MatchLengthMin = 8;
+    private const int StepOverheadBytes = 4;
     private const int StartBits = 12;
 
     // Each failed search scans the whole template. After this many failures, the rest of the payload is probably the user's own data.
     private const int MissesMax = 48;
 
     /// <summary>Encodes a payload into <paramref name="delta"/>. Returns the length of the delta, or -1 if it doesn't fit.</summary>
-    public static int Write(ReadOnlySpan<byte> payload, ReadOnlySpan<byte> template, Span<byte> delta)
+    public static int Encode(ReadOnlySpan<byte> payload, ReadOnlySpan<byte> template, Span<byte> delta)
     {
-        var (written, done, expected) = (0, 0, 0);
-        for (int at = 0, misses = 0; at + MatchMin <= payload.Length && misses < MissesMax;)
+        var (written, encodedUpTo, searchFrom) = (0, 0, 0);
+        for (int offset = 0, misses = 0; offset + MatchLengthMin <= payload.Length && misses < MissesMax;)
         {
-            var start = Find(payload.Slice(at, MatchMin), template, expected);
+            var start = Find(payload.Slice(offset, MatchLengthMin), template, searchFrom);
             if (start < 0)
             {
                 misses++;
-                at += MatchMin / 2;
+                offset += MatchLengthMin / 2;
                 continue;
             }
 
             // Extend the match backward over bytes that the search has skipped.
-            for (; at > done && start > 0 && payload[at - 1] == template[start - 1]; start--) at--;
-            var length = payload[at..].CommonPrefixLength(template[start..]);
-            if (!TryWriteSteps(payload[done..at], start, length, delta, ref written)) return -1;
-            at += length;
-            done = at;
-            expected = start + length;
+            for (; offset > encodedUpTo && start > 0 && payload[offset - 1] == template[start - 1]; start--) offset--;
+            var length = payload[offset..].CommonPrefixLength(template[start..]);
+            if (!TryWriteSteps(payload[encodedUpTo..offset], start, length, delta, ref written)) return -1;
+            offset += length;
+            encodedUpTo = offset;
+            searchFrom = start + length;
         }
 
-        return done == payload.Length || TryWriteSteps(payload[done..], 0, 0, delta, ref written) ? written : -1;
+        return encodedUpTo == payload.Length || TryWriteSteps(payload[encodedUpTo..], 0, 0, delta, ref written) ? written : -1;
     }
 
     /// <summary>Reconstructs the payload from a delta and its template.</summary>
-    public static byte[] Read(ReadOnlySpan<byte> delta, ReadOnlySpan<byte> template)
+    public static byte[] Decode(ReadOnlySpan<byte> delta, ReadOnlySpan<byte> template)
     {
-        var payload = new byte[LengthOf(delta)];
-        for (var rest = payload.AsSpan(); !delta.IsEmpty; delta = delta[(delta[0] + StepBytes)..])
+        var payload = new byte[PayloadLengthOf(delta)];
+        for (var rest = payload.AsSpan(); !delta.IsEmpty; delta = delta[(delta[0] + StepOverheadBytes)..])
         {
-            var (start, length) = CopyOf(delta);
+            var (start, length) = CopyRangeOf(delta);
             delta.Slice(1, delta[0]).CopyTo(rest);
             template.Slice(start, length).CopyTo(rest[delta[0]..]);
             rest = rest[(delta[0] + length)..];
@@ -64,18 +64,18 @@ internal static class PayloadDelta
     }
 
     /// <summary>Returns the length of the payload that a delta encodes.</summary>
-    public static int LengthOf(ReadOnlySpan<byte> delta)
+    public static int PayloadLengthOf(ReadOnlySpan<byte> delta)
     {
         var length = 0;
-        for (; !delta.IsEmpty; delta = delta[(delta[0] + StepBytes)..]) length += delta[0] + CopyOf(delta).Length;
+        for (; !delta.IsEmpty; delta = delta[(delta[0] + StepOverheadBytes)..]) length += delta[0] + CopyRangeOf(delta).Length;
         return length;
     }
 
     // Searches from the end of the previous match first, because the next match usually follows it.
-    private static int Find(ReadOnlySpan<byte> wanted, ReadOnlySpan<byte> template, int expected) =>
-        template[expected..].IndexOf(wanted) is >= 0 and var ahead ? expected + ahead : template[..expected].IndexOf(wanted);
+    private static int Find(ReadOnlySpan<byte> wanted, ReadOnlySpan<byte> template, int searchFrom) =>
+        template[searchFrom..].IndexOf(wanted) is >= 0 and var ahead ? searchFrom + ahead : template[..searchFrom].IndexOf(wanted);
 
-    private static (int Start, int Length) CopyOf(ReadOnlySpan<byte> step)
+    private static (int Start, int Length) CopyRangeOf(ReadOnlySpan<byte> step)
     {
         var copy = BinaryPrimitives.ReadUInt16LittleEndian(step[(step[0] + 1)..]) | (step[step[0] + 3] << 16);
         return (copy & ((1 << StartBits) - 1), copy >> StartBits);
@@ -89,13 +89,13 @@ internal static class PayloadDelta
         }
 
         var step = delta[written..];
-        if (step.Length < literal.Length + StepBytes) return false;
+        if (step.Length < literal.Length + StepOverheadBytes) return false;
         var copy = start | (length << StartBits);
         step[0] = (byte)literal.Length;
         literal.CopyTo(step[1..]);
         BinaryPrimitives.WriteUInt16LittleEndian(step[(literal.Length + 1)..], unchecked((ushort)copy));
         step[literal.Length + 3] = (byte)(copy >> 16);
-        written += literal.Length + StepBytes;
+        written += literal.Length + StepOverheadBytes;
         return true;
     }
 }

@@ -12,7 +12,7 @@ internal sealed class PayloadTemplates
 {
     // Each doubling of the length has eight size classes. So a kind has at most 212 templates, and a template's number fits in a byte.
     private const int SizeBits = 3;
-    private const int PerSizeMax = 4;
+    private const int TemplatesPerSizeMax = 4;
 
     // A key and a few arguments take about this much, so no other template would give a smaller delta.
     private const int GoodDeltaBytes = 96;
@@ -20,13 +20,13 @@ internal sealed class PayloadTemplates
     // A candidate is compared with this many payloads before it is replaced, because the jobs of several handlers may alternate.
     private const int TrialsMax = 16;
 
-    private readonly Dictionary<CellKind, List<byte[]>> _byKind = [];
-    private readonly Dictionary<(CellKind Kind, int Size), SizeClass> _sizes = [];
-    private byte[] _best = new byte[PayloadDelta.LengthMax];
-    private byte[] _trial = new byte[PayloadDelta.LengthMax];
+    private readonly Dictionary<CellKind, List<byte[]>> _templatesByKind = [];
+    private readonly Dictionary<(CellKind Kind, int Size), SizeClass> _sizeClasses = [];
+    private byte[] _bestDelta = new byte[PayloadDelta.LengthMax];
+    private byte[] _trialDelta = new byte[PayloadDelta.LengthMax];
 
     /// <summary>Gets a template. The templates of each kind are numbered from 1.</summary>
-    public byte[] this[CellKind kind, byte number] => _byKind[kind][number - 1];
+    public byte[] this[CellKind kind, byte number] => _templatesByKind[kind][number - 1];
 
     /// <summary>
     /// Returns the number of the best template for the cell, or 0 if no template saves at least a quarter. The delta is valid until the
@@ -40,40 +40,40 @@ internal sealed class PayloadTemplates
 
         var shift = int.Log2(payload.Length) - SizeBits;
         var key = (cell.Key.Kind, payload.Length >> shift << shift);
-        if (!_sizes.TryGetValue(key, out var size)) _sizes[key] = size = new SizeClass();
+        if (!_sizeClasses.TryGetValue(key, out var sizeClass)) _sizeClasses[key] = sizeClass = new SizeClass();
         var (best, length) = ((byte)0, payload.Length / 4 * 3);
-        foreach (var number in size.Numbers)
+        foreach (var number in sizeClass.TemplateNumbers)
         {
-            if (PayloadDelta.Write(payload, this[key.Kind, number], _trial.AsSpan(0, length)) is not (>= 0 and var written)) continue;
-            (_best, _trial) = (_trial, _best);
+            if (PayloadDelta.Encode(payload, this[key.Kind, number], _trialDelta.AsSpan(0, length)) is not (>= 0 and var written)) continue;
+            (_bestDelta, _trialDelta) = (_trialDelta, _bestDelta);
             (best, length) = (number, written);
-            delta = _best.AsSpan(0, length);
+            delta = _bestDelta.AsSpan(0, length);
             if (length <= GoodDeltaBytes) return best;
         }
 
         // A payload that already matches a template well doesn't become one, so that the remaining templates are left for other handlers.
-        if (size.Numbers.Count == PerSizeMax || length <= payload.Length / 8) return best;
-        if (!MatchesCandidate(size, cell, deltaBytesMax: best == 0 ? length : length / 2)) return best;
-        if (!_byKind.TryGetValue(key.Kind, out var all)) _byKind[key.Kind] = all = [];
-        all.Add(payload);
-        size.Numbers.Add((byte)all.Count);
+        if (sizeClass.TemplateNumbers.Count == TemplatesPerSizeMax || length <= payload.Length / 8) return best;
+        if (!MatchesCandidate(sizeClass, cell, deltaBytesMax: best == 0 ? length : length / 2)) return best;
+        if (!_templatesByKind.TryGetValue(key.Kind, out var templates)) _templatesByKind[key.Kind] = templates = [];
+        templates.Add(payload);
+        sizeClass.TemplateNumbers.Add((byte)templates.Count);
         return best;
     }
 
     // Returns true if the payload resembles a recent payload of another workflow. Without this test, payloads that only one workflow has
     // could take all templates, and a backlog would need more memory after a restart.
-    private bool MatchesCandidate(SizeClass size, Cell cell, int deltaBytesMax)
+    private bool MatchesCandidate(SizeClass sizeClass, Cell cell, int deltaBytesMax)
     {
-        if (size is not { TrialsLeft: > 0, Candidate: { } candidate })
+        if (sizeClass is not { TrialsLeft: > 0, Candidate: { } candidate })
         {
-            size.Candidate = cell;
-            size.TrialsLeft = TrialsMax;
+            sizeClass.Candidate = cell;
+            sizeClass.TrialsLeft = TrialsMax;
             return false;
         }
 
         if (cell.Key.Workflow == candidate.Key.Workflow) return false;
-        var matches = PayloadDelta.Write(cell.PayloadBytes, candidate.PayloadBytes, _trial.AsSpan(0, deltaBytesMax)) >= 0;
-        size.TrialsLeft = matches ? 0 : size.TrialsLeft - 1;
+        var matches = PayloadDelta.Encode(cell.PayloadBytes, candidate.PayloadBytes, _trialDelta.AsSpan(0, deltaBytesMax)) >= 0;
+        sizeClass.TrialsLeft = matches ? 0 : sizeClass.TrialsLeft - 1;
         return matches;
     }
 
@@ -82,7 +82,7 @@ internal sealed class PayloadTemplates
 
     private sealed class SizeClass
     {
-        public List<byte> Numbers { get; } = [];
+        public List<byte> TemplateNumbers { get; } = [];
 
         public Cell? Candidate { get; set; }
 

@@ -20,18 +20,18 @@ public readonly record struct MemoryShares(long Bytes)
     internal const int LargeValueBytes = 64 * 1024;
 
     // A value that is larger than 1/512 of the memory is weighted as more than its size.
-    private const int PartOfPlainWeight = 512;
+    private const int PlainWeightDivisor = 512;
 
     // The free memory that a stream of large values needs, as a multiple of one value's size. It covers the copies in transit and headroom
     // for the garbage collector.
-    private const int ValuesOfReserve = 160;
+    private const int ReserveFactor = 160;
     private const long ReserveMax = 160L << 20;
 
     /// <summary>Gets the usage at which a node rejects new work.</summary>
-    public long RefusesAt => StartOf(MemoryPressure.Full);
+    public long RefusesAt => ThresholdOf(MemoryPressure.Full);
 
     /// <summary>Gets the usage at which a node runs one workflow at a time.</summary>
-    public long WaitsAt => StartOf(MemoryPressure.Throttled);
+    public long WaitsAt => ThresholdOf(MemoryPressure.Throttled);
 
     /// <summary>Gets the memory that one workflow and its children may use.</summary>
     public long OfWorkflow => Bytes / 4;
@@ -43,26 +43,26 @@ public readonly record struct MemoryShares(long Bytes)
     /// Gets the most memory that payload templates may save. Without them, a node that starts rejecting new work would be at the critical
     /// level.
     /// </summary>
-    internal long OfSharing => StartOf(MemoryPressure.Critical) - RefusesAt;
+    internal long TemplateSavingsMax => ThresholdOf(MemoryPressure.Critical) - RefusesAt;
 
     /// <summary>Gets the memory of the workflows that go into one history file.</summary>
-    internal long OfBatch => Bytes / 8;
+    internal long ArchiveBatchMax => Bytes / 8;
 
     /// <summary>Gets the smallest batch that is worth a history file on a node that is rejecting new work.</summary>
-    internal long OfLeastBatch => Bytes / 256;
+    internal long ArchiveBatchMin => Bytes / 256;
 
     /// <summary>Gets how much memory archiving can free before a checkpoint is due.</summary>
-    internal long OfCheckpoint => Bytes / 16;
+    internal long CheckpointThreshold => Bytes / 16;
 
     /// <summary>
     /// Gets how much memory archiving can free before it waits for that checkpoint. A restart would need that memory again.
     /// </summary>
-    internal long OfReplay => Bytes / 4;
+    internal long ReplayMax => Bytes / 4;
 
     /// <summary>
     /// Gets the growth after which a node reports its usage again, and after which a throttled node starts no further workflow.
     /// </summary>
-    internal long OfStep => Bytes / 64;
+    internal long GrowthStep => Bytes / 64;
 
     /// <summary>Gets the memory that one queue or cache may use.</summary>
     public long OfBuffer => Bytes / 32;
@@ -71,13 +71,13 @@ public readonly record struct MemoryShares(long Bytes)
     public long OfPackCache => Math.Min(Bytes / 128, 8 << 20);
 
     /// <summary>Gets how much of the archive index stays in memory.</summary>
-    internal long OfIndex => Bytes / 16;
+    internal long ArchiveIndexMax => Bytes / 16;
 
     // Measured in canonical bytes. A parsed definition is 10 to 50 times as large.
-    internal long OfDefinitions => Math.Min(SharedDefinitions.BytesMax, Bytes / 512);
+    internal long DefinitionCacheMax => Math.Min(DefinitionCache.BytesMax, Bytes / 512);
 
     /// <summary>Returns the usage at which a pressure level begins.</summary>
-    internal long StartOf(MemoryPressure level) => level switch
+    internal long ThresholdOf(MemoryPressure level) => level switch
     {
         <= MemoryPressure.High => Bytes / 8 * (int)level,
         MemoryPressure.Full => Bytes / 2,
@@ -90,7 +90,7 @@ public readonly record struct MemoryShares(long Bytes)
     internal MemoryPressure PressureAt(long usedBytes)
     {
         var level = MemoryPressure.None;
-        while (level < MemoryPressure.Exhausted && usedBytes >= StartOf(level + 1)) level++;
+        while (level < MemoryPressure.Exhausted && usedBytes >= ThresholdOf(level + 1)) level++;
         return level;
     }
 
@@ -102,14 +102,14 @@ public readonly record struct MemoryShares(long Bytes)
 
     /// <summary>Returns the same usage, with the threshold of <paramref name="limit"/> in place of two thirds.</summary>
     internal long FailsAt(long resultBytes, MemoryPressure limit) =>
-        Math.Clamp(Bytes - Math.Min(ValuesOfReserve * resultBytes, ReserveMax), Bytes / 3, StartOf(limit));
+        Math.Clamp(Bytes - Math.Min(ReserveFactor * resultBytes, ReserveMax), Bytes / 3, ThresholdOf(limit));
 
     /// <summary>
     /// Returns how much of <see cref="OfBuffer"/> a large value takes while it is in transit. That is its size, or more on a small node,
     /// which has no space for the copies of as many values.
     /// </summary>
     internal long WeightOf(long valueBytes) =>
-        Math.Max(valueBytes, valueBytes * Math.Min(valueBytes, WorkflowLimits.ResultBytesMax) * PartOfPlainWeight / Bytes);
+        Math.Max(valueBytes, valueBytes * Math.Min(valueBytes, WorkflowLimits.ResultBytesMax) * PlainWeightDivisor / Bytes);
 
     /// <summary>Formats a size for display, rounded up to whole mebibytes.</summary>
     public static string Text(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{(bytes + (1 << 20) - 1) >> 20} MiB");

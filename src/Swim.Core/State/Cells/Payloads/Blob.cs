@@ -68,9 +68,9 @@ public sealed class Blob
         var bytes = new byte[Length];
         for (var chunk = 0; chunk < ChunkCount; chunk++)
         {
-            var place = bytes.AsSpan(chunk * ChunkBytes, Math.Min(ChunkBytes, Length - (chunk * ChunkBytes)));
-            if (find(KeyOf(chunk)) is not { } part || part.Length != place.Length) return null;
-            part.Span.CopyTo(place);
+            var destination = bytes.AsSpan(chunk * ChunkBytes, Math.Min(ChunkBytes, Length - (chunk * ChunkBytes)));
+            if (find(KeyOf(chunk)) is not { } part || part.Length != destination.Length) return null;
+            part.Span.CopyTo(destination);
         }
 
         if (StableHash.Of128(bytes) != _hash) return null;
@@ -109,12 +109,12 @@ public sealed class Blob
     /// </summary>
     public static Blob Read(ref MessagePackReader reader)
     {
-        var blob = ReadShared(ref reader);
+        var blob = ReadWithoutCopy(ref reader);
         return blob.ChunkCount == 0 ? Of(blob._inline.ToArray()) : blob;
     }
 
     /// <summary>Reads a blob without copying its inline bytes. Use this method only on a cell's payload, which never changes.</summary>
-    internal static Blob ReadShared(ref MessagePackReader reader)
+    internal static Blob ReadWithoutCopy(ref MessagePackReader reader)
     {
         if (reader.NextMessagePackType != MessagePackType.Array)
         {
@@ -130,7 +130,7 @@ public sealed class Blob
         return new Blob(default, length, new UInt128(reader.ReadUInt64(), reader.ReadUInt64()));
     }
 
-    internal static bool IsChunk(Cell cell) => cell.Payload.Length is > 0 and <= ChunkBytes && cell.Key.Subkey.C <= BytesMax / ChunkBytes;
+    internal static bool IsValidChunk(Cell cell) => cell.Payload.Length is > 0 and <= ChunkBytes && cell.Key.Subkey.C <= BytesMax / ChunkBytes;
 
     private static void Expect(bool condition)
     {

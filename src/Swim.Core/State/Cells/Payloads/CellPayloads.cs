@@ -24,7 +24,7 @@ public sealed record DefinitionValue(string Namespace, string Key, AckLevel Ack,
     public IReadOnlyList<NodeId> Voters { get; init; } = [];
 
     /// <summary>The submission's job options. They are null for most workflows, and for every child.</summary>
-    internal JobTerms? Terms { get; init; }
+    internal SubmissionOptions? Options { get; init; }
 
     /// <summary>The maximum number of <see cref="Voters"/>.</summary>
     public const int VotersMax = 1_024;
@@ -68,7 +68,7 @@ public sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
 public sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome)
 {
     /// <summary>The cancellation of a job key, if the tombstone stores one instead of a deleted workflow.</summary>
-    internal CancelMark? Mark { get; init; }
+    internal CancellationRecord? Cancellation { get; init; }
 }
 
 /// <summary>Encodes, decodes and validates the canonical MessagePack payloads of cells.</summary>
@@ -79,12 +79,12 @@ public sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome)
 /// </remarks>
 public static class CellPayloads
 {
-    private const int SpareBytes = 1_024;
-    private const int SpareBytesMax = 64 * 1_024;
-    private const int FieldsWithTerms = 7;
+    private const int BufferBytes = 1_024;
+    private const int ReusedBufferBytesMax = 64 * 1_024;
+    private const int FieldsWithOptions = 7;
 
     [ThreadStatic]
-    private static ArrayBufferWriter<byte>? _spare;
+    private static ArrayBufferWriter<byte>? _reusableBuffer;
 
     [ThreadStatic]
     private static string? _lastNamespace;
@@ -92,22 +92,22 @@ public static class CellPayloads
     /// <summary>Encodes a definition.</summary>
     public static byte[] Encode(DefinitionValue value) => Write(value, static (ref writer, value) =>
     {
-        writer.WriteArrayHeader(value.Terms is not null ? FieldsWithTerms : value.Voters.Count == 0 ? 5 : 6);
+        writer.WriteArrayHeader(value.Options is not null ? FieldsWithOptions : value.Voters.Count == 0 ? 5 : 6);
         writer.Write(value.Namespace);
         writer.Write(value.Key);
         writer.Write((byte)value.Ack);
         value.Definition.Write(ref writer);
         value.Input.Write(ref writer);
-        if (value.Voters.Count == 0 && value.Terms is null) return;
+        if (value.Voters.Count == 0 && value.Options is null) return;
         writer.WriteArrayHeader(value.Voters.Count);
         foreach (var voter in value.Voters) writer.Write(voter.Value);
-        if (value.Terms is { } terms) JobTerms.Write(ref writer, terms);
+        if (value.Options is { } options) SubmissionOptions.Write(ref writer, options);
     });
 
-    /// <summary>Returns true if a definition cell has <see cref="DefinitionValue.Terms"/>, without decoding the cell.</summary>
-    internal static bool HasTerms(Cell definition) =>
+    /// <summary>Returns true if a definition cell has <see cref="DefinitionValue.Options"/>, without decoding the cell.</summary>
+    internal static bool HasOptions(Cell definition) =>
         new MessagePackReader(definition.Payload) is { End: false, NextMessagePackType: MessagePackType.Array } reader
-        && reader.ReadArrayHeader() >= FieldsWithTerms;
+        && reader.ReadArrayHeader() >= FieldsWithOptions;
 
     /// <summary>Encodes a plan.</summary>
     public static byte[] Encode(Blob plan) => Write(plan, static (ref writer, plan) => plan.Write(ref writer));
@@ -126,7 +126,7 @@ public static class CellPayloads
     public static Blob Plan(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
-        return Blob.ReadShared(ref reader);
+        return Blob.ReadWithoutCopy(ref reader);
     }
 
     /// <summary>Encodes a workflow's phase.</summary>
@@ -141,7 +141,7 @@ public static class CellPayloads
         // The worker's field is written only if necessary, because a node of the first release would drop a cell with a fifth field. Such a
         // node can be an owner after a partition.
         var needsWorker = value.IsSnooze || value.RunMs is not null
-            || (value.Worker.Length > 0 && value.Worker != OldTexts.WorkerIn(value.Failure));
+            || (value.Worker.Length > 0 && value.Worker != LegacyMessageParser.ParseLostWorker(value.Failure));
         writer.WriteArrayHeader(value.IsSnooze ? 7 : value.RunMs is not null ? 6 : needsWorker ? 5 : 4);
         writer.Write(value.Lost);
         writer.Write(value.Failure.Code);
@@ -156,12 +156,12 @@ public static class CellPayloads
     /// <summary>Encodes a tombstone. It takes at most 11 bytes, unless it stores the cancellation of a job key.</summary>
     public static byte[] Encode(TombstoneValue value) => Write((ref MessagePackWriter writer) =>
     {
-        writer.WriteArrayHeader(value.Mark is null ? 2 : 4);
+        writer.WriteArrayHeader(value.Cancellation is null ? 2 : 4);
         writer.Write(value.Created.Value);
         writer.Write((byte)value.Outcome);
-        if (value.Mark is not { } mark) return;
-        mark.Call.Write(ref writer);
-        writer.Write(mark.Namespace);
+        if (value.Cancellation is not { } cancellation) return;
+        cancellation.Call.Write(ref writer);
+        writer.Write(cancellation.Namespace);
     });
 
     /// <summary>Decodes a validated tombstone.</summary>
@@ -226,22 +226,22 @@ public static class CellPayloads
             case CellKind.Status: TaskStatusCodec.Read(ref reader, cell.Timestamp, cell.Node); break;
             case CellKind.AttemptEnd: ReadAttemptEnd(ref reader); break;
             case CellKind.Tombstone: if (!ReadTombstone(cell, ref reader).Outcome.IsTerminal()) return false; break;
-            case CellKind.Result: if (!IsResult(cell, ref reader)) return false; break;
+            case CellKind.Result: if (!IsValidResult(cell, ref reader)) return false; break;
             case CellKind.Inputs: RunPayloads.ReadInputs(ref reader); break;
             case CellKind.Duplicate: RunPayloads.ReadDuplicate(ref reader); break;
             case CellKind.OutputTail: OutputTail.Read(ref reader); break;
             case CellKind.Displaced: RunPayloads.ReadDisplaced(ref reader); break;
-            case CellKind.Chunk: return Blob.IsChunk(cell);
+            case CellKind.Chunk: return Blob.IsValidChunk(cell);
             case CellKind.MemberRemoved: SystemCells.ReadRemoval(cell.Key, ref reader); break;
             case CellKind.Submitter or CellKind.Canceller: Principal.Read(ref reader); break;
             case CellKind.LevelRaised: SystemCells.ReadLevel(cell.Key, ref reader); break;
-            case CellKind.Plan: Blob.ReadShared(ref reader); break;
+            case CellKind.Plan: Blob.ReadWithoutCopy(ref reader); break;
             case CellKind.Lineage: Lineage.Read(ref reader); break;
             case CellKind.Effect: EffectFact.Read(ref reader); break;
-            case CellKind.SagaVerdict: SagaVerdicts.Read(ref reader); break;
+            case CellKind.SagaVerdict: SagaVerdictCodec.Read(ref reader); break;
             case CellKind.Event: EventValue.Read(ref reader); break;
             case CellKind.PhaseEntered: PhaseEntry.Read(cell, ref reader); break;
-            case CellKind.Reopened or CellKind.AttemptPassed: Note.Read(ref reader); break;
+            case CellKind.Reopened or CellKind.AttemptPassed: NotePayload.Read(ref reader); break;
             case CellKind.Paused or CellKind.ClusterPaused: reader.ReadBoolean(); break;
             case CellKind.Intervention: Intervention.Read(ref reader); break;
             case CellKind.Schedule: StoredSchedule.Read(ref reader); break;
@@ -251,15 +251,15 @@ public static class CellPayloads
             case CellKind.LastRun: LastRun.Read(ref reader); break;
             case CellKind.TriggeredRun: reader.ReadId(); break;
             case CellKind.NamespaceLimits: NamespaceLimits.Read(ref reader); break;
-            case CellKind.PoolPaused: return PoolPauses.KeyOf(PoolPause.Form.Read(ref reader)) == cell.Key;
+            case CellKind.PoolPaused: return PoolPauseTable.KeyOf(PoolPause.Form.Read(ref reader)) == cell.Key;
             case CellKind.Votes: VoterTotals.Read(ref reader); break;
             case CellKind.SkippedCall: CallId.Read(ref reader); break;
             case CellKind.AwaitedParent: AwaitedParent.Read(ref reader); break;
             case CellKind.Term: return cell.Key.Subkey is { A: <= Term.RoundMax, C: 0 };
             case CellKind.JournalEntry: JournalEntry.Read(cell.Key.Subkey, ref reader); break;
-            case CellKind.FirmEntry: FirmEntry.Read(ref reader); break;
+            case CellKind.FirmEntry: CommittedEntry.Read(ref reader); break;
             case CellKind.Successor: SuccessorLink.Read(ref reader); break;
-            case CellKind.Stolen: Steals.Read(ref reader); break;
+            case CellKind.Stolen: StolenAttemptCell.Read(ref reader); break;
             case CellKind.Trace: return cell.Payload.Length <= SubmitCommand.TraceBytesMax;
             case CellKind.TaskCheckpoint: TaskCheckpoint.Read(ref reader); break;
             case CellKind.LogPage: LogPage.Read(ref reader); break;
@@ -280,7 +280,7 @@ public static class CellPayloads
     }
 
     // A status refers to its result by dot, so the result's subkey must contain the cell's own dot.
-    private static bool IsResult(Cell cell, ref MessagePackReader reader)
+    private static bool IsValidResult(Cell cell, ref MessagePackReader reader)
     {
         RunPayloads.ReadResult(ref reader);
         return cell.Key.Subkey is var key && key.A < WorkflowLimits.TasksMax && new Dot(key.B, key.C) == cell.Dot;
@@ -293,10 +293,10 @@ public static class CellPayloads
         var @namespace = ReadNamespace(ref reader);
         var key = reader.ReadString() ?? "";
         var ack = (AckLevel)reader.ReadByte();
-        return new DefinitionValue(@namespace, key, ack, Blob.ReadShared(ref reader), Blob.ReadShared(ref reader))
+        return new DefinitionValue(@namespace, key, ack, Blob.ReadWithoutCopy(ref reader), Blob.ReadWithoutCopy(ref reader))
         {
             Voters = fields > 5 ? ReadVoters(ref reader) : [],
-            Terms = fields >= FieldsWithTerms && reader.NextMessagePackType == MessagePackType.Array ? JobTerms.Read(ref reader) : null,
+            Options = fields >= FieldsWithOptions && reader.NextMessagePackType == MessagePackType.Array ? SubmissionOptions.Read(ref reader) : null,
         };
     }
 
@@ -324,8 +324,8 @@ public static class CellPayloads
         var fields = reader.ReadArrayHeader();
         Expect(fields >= 2);
         var value = new TombstoneValue(new HlcTimestamp(reader.ReadUInt64()), (WorkflowState)reader.ReadByte());
-        return fields >= 4 && CancelMark.IsIn(cell)
-            ? value with { Mark = new CancelMark(CallId.Read(ref reader), reader.ReadText()) }
+        return fields >= 4 && CancellationRecord.IsStoredIn(cell)
+            ? value with { Cancellation = new CancellationRecord(CallId.Read(ref reader), reader.ReadText()) }
             : value;
     }
 
@@ -337,7 +337,7 @@ public static class CellPayloads
         var failure = new TaskFailure(reader.ReadString() ?? "", reader.ReadString() ?? "", reader.ReadBoolean());
         return new AttemptEndValue(isLost, failure)
         {
-            Worker = fields > 4 ? reader.ReadText() : OldTexts.WorkerIn(failure),
+            Worker = fields > 4 ? reader.ReadText() : LegacyMessageParser.ParseLostWorker(failure),
             RunMs = fields > 5 && reader.NextMessagePackType == MessagePackType.Integer ? reader.ReadCount(1L << 48) : null,
             IsSnooze = fields > 6 && reader.TryReadNil() && reader.NextMessagePackType == MessagePackType.Boolean && reader.ReadBoolean(),
         };
@@ -358,14 +358,14 @@ public static class CellPayloads
     internal static byte[] Write<T>(T value, WriteValue<T> body)
     {
         // The reusable buffer is taken out while it is in use, because the callback may encode another payload.
-        var buffer = _spare ?? new ArrayBufferWriter<byte>(SpareBytes);
-        _spare = null;
+        var buffer = _reusableBuffer ?? new ArrayBufferWriter<byte>(BufferBytes);
+        _reusableBuffer = null;
         var writer = new MessagePackWriter(buffer);
         body(ref writer, value);
         writer.Flush();
         var payload = buffer.WrittenSpan.ToArray();
         buffer.ResetWrittenCount();
-        if (buffer.Capacity <= SpareBytesMax) _spare = buffer;
+        if (buffer.Capacity <= ReusedBufferBytesMax) _reusableBuffer = buffer;
         return payload;
     }
 }

@@ -40,7 +40,7 @@ internal enum EffectFactKind : byte
 }
 
 /// <summary>Tracks whether a claimed attempt has finished, for a task that is compensated even if it didn't succeed.</summary>
-internal enum ClaimEnd : byte
+internal enum ClaimEndState : byte
 {
     /// <summary>The end isn't tracked, because the compensation requires a success, or because release 0.4 wrote the claim.</summary>
     Untracked = 0,
@@ -65,14 +65,14 @@ internal sealed record AttemptFact(EffectFactKind Kind, WorkflowId Workflow, int
     public bool IsUndoneIfUnknown { get; init; }
 
     /// <summary>The outcomes of the other tasks that the attempt received.</summary>
-    public IReadOnlyList<GivenEnd> Given { get; init; } = [];
+    public IReadOnlyList<DependencyOutcome> InputOutcomes { get; init; } = [];
 
     /// <summary>
     /// The result of a successful attempt, as JSON. It is empty if the compensation doesn't read it, or if it didn't fit.
     /// </summary>
     public Blob Output { get; init; } = Blob.Of(default);
 
-    public ClaimEnd End { get; init; }
+    public ClaimEndState End { get; init; }
 
     public static AttemptFact Read(EffectFactKind kind, int fields, ref MessagePackReader reader)
     {
@@ -81,9 +81,9 @@ internal sealed record AttemptFact(EffectFactKind Kind, WorkflowId Workflow, int
         {
             SagaChild = reader.ReadId(),
             IsUndoneIfUnknown = reader.ReadBoolean(),
-            Given = reader.ReadList(GivenEnd.Read),
-            Output = Blob.ReadShared(ref reader),
-            End = fields > Fields ? (ClaimEnd)reader.ReadByte() : ClaimEnd.Untracked,
+            InputOutcomes = reader.ReadList(DependencyOutcome.Read),
+            Output = Blob.ReadWithoutCopy(ref reader),
+            End = fields > Fields ? (ClaimEndState)reader.ReadByte() : ClaimEndState.Untracked,
         };
     }
 
@@ -97,7 +97,7 @@ internal sealed record AttemptFact(EffectFactKind Kind, WorkflowId Workflow, int
         writer.Write(Token);
         writer.WriteId(SagaChild);
         writer.Write(IsUndoneIfUnknown);
-        writer.WriteList(Given, GivenEnd.Write);
+        writer.WriteList(InputOutcomes, DependencyOutcome.Write);
         Output.Write(ref writer);
         writer.Write((byte)End);
     });

@@ -20,18 +20,18 @@ internal sealed record EventValue(string Name, string Id, byte[] Payload, string
     public long AtUnixMs { get; init; }
 
     // The timestamp is part of the key, because a duplicate that is written later would otherwise overwrite the original.
-    public Subkey KeyAt(HlcTimestamp stamp) => new(StableHash.Of(Name), StableHash.Of(Id), stamp.Value);
+    public Subkey KeyAt(HlcTimestamp timestamp) => new(StableHash.Of(Name), StableHash.Of(Id), timestamp.Value);
 
     public static EventValue Read(ref MessagePackReader reader)
     {
         var fields = reader.ReadArrayHeader();
         CellPayloads.Expect(fields >= Fields);
-        var sent = new EventValue(reader.ReadText(), reader.ReadText(), reader.ReadBinary(SignalCommand.PayloadBytesMax), reader.ReadText());
-        return fields > Fields ? sent with { AtUnixMs = reader.ReadInt64() } : sent;
+        var signal = new EventValue(reader.ReadText(), reader.ReadText(), reader.ReadBinary(SignalCommand.PayloadBytesMax), reader.ReadText());
+        return fields > Fields ? signal with { AtUnixMs = reader.ReadInt64() } : signal;
     }
 
     /// <summary>Returns when a cell's signal arrived, without copying its payload.</summary>
-    public static long TimeOf(Cell cell)
+    public static long ArrivalTimeOf(Cell cell)
     {
         var reader = new MessagePackReader(cell.Payload);
         if (reader.ReadArrayHeader() == Fields) return cell.Timestamp.PhysicalMs;
@@ -40,7 +40,7 @@ internal sealed record EventValue(string Name, string Id, byte[] Payload, string
     }
 
     /// <summary>Returns the payload for a copy of the cell. The copy gets a new timestamp, but keeps the signal's arrival time.</summary>
-    public static byte[] CopyOf(Cell cell) => (CellPayloads.Read(cell, Read) with { AtUnixMs = TimeOf(cell) }).Encode();
+    public static byte[] CopyOf(Cell cell) => (CellPayloads.Read(cell, Read) with { AtUnixMs = ArrivalTimeOf(cell) }).Encode();
 
     public byte[] Encode() => CellPayloads.Write((ref writer) =>
     {

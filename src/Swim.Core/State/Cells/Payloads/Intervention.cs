@@ -42,7 +42,7 @@ internal sealed record Intervention(HistoryKind Kind, string By, string Reason, 
 /// Serializes the payload of a cell whose key holds all information that affects execution. The payload is only a short text for the
 /// workflow's history.
 /// </summary>
-internal static class Note
+internal static class NotePayload
 {
     public static byte[] Encode(string text) => CellPayloads.Write((ref writer) => writer.WriteTexts([text]));
 

@@ -14,10 +14,10 @@ namespace Swim.Core.Cells;
 /// <param name="Attempt">Starts at 1, and is higher if an earlier child was stopped by mistake.</param>
 /// <param name="Key">The idempotency key of that task, from which the child's keys are derived.</param>
 /// <param name="Path">The same key, computed without rounds.</param>
-/// <param name="Given">The outcomes of the parent's tasks that the child refers to.</param>
+/// <param name="InputOutcomes">The outcomes of the parent's tasks that the child refers to.</param>
 /// <param name="Source">The child whose results are the loop's elements, if the input has only their hashes. Otherwise, it is zero.</param>
 internal sealed record Lineage(
-    WorkflowId Root, WorkflowId Parent, int Task, int Round, int Attempt, ulong Key, ulong Path, IReadOnlyList<GivenEnd> Given,
+    WorkflowId Root, WorkflowId Parent, int Task, int Round, int Attempt, ulong Key, ulong Path, IReadOnlyList<DependencyOutcome> InputOutcomes,
     WorkflowId Source)
 {
     private const int Fields = 9;
@@ -38,7 +38,7 @@ internal sealed record Lineage(
 
     /// <summary>Returns the placement hash (the first half of the ID) of a child, which is always in its parent's bucket.</summary>
     public static ulong PlaceOf(WorkflowId parent, int task, int round) =>
-        Buckets.Beside(parent.Place, StableHash.Of(StableHash.Of(parent.Place, parent.Content), (ulong)task << 32 | (uint)round));
+        Buckets.InSameBucket(parent.Place, StableHash.Of(StableHash.Of(parent.Place, parent.Content), (ulong)task << 32 | (uint)round));
 
     public static Lineage Read(ref MessagePackReader reader)
     {
@@ -46,7 +46,7 @@ internal sealed record Lineage(
         CellPayloads.Expect(fields >= Fields);
         var lineage = new Lineage(
             reader.ReadId(), reader.ReadId(), reader.ReadIndex(), reader.ReadIndex(), reader.ReadIndex(), reader.ReadUInt64(),
-            reader.ReadUInt64(), reader.ReadList(GivenEnd.Read), reader.ReadId());
+            reader.ReadUInt64(), reader.ReadList(DependencyOutcome.Read), reader.ReadId());
         return fields < Fields + SagaFields
             ? lineage
             : lineage with { Saga = reader.ReadUInt64(), SagaChild = reader.ReadId(), Covers = reader.ReadUInt64() };
@@ -54,8 +54,8 @@ internal sealed record Lineage(
 
     public byte[] Encode() => CellPayloads.Write((ref writer) =>
     {
-        var isOfSaga = Saga != 0 || Covers != 0;
-        writer.WriteArrayHeader(isOfSaga ? Fields + SagaFields : Fields);
+        var hasSagaFields = Saga != 0 || Covers != 0;
+        writer.WriteArrayHeader(hasSagaFields ? Fields + SagaFields : Fields);
         writer.WriteId(Root);
         writer.WriteId(Parent);
         writer.Write(Task);
@@ -63,9 +63,9 @@ internal sealed record Lineage(
         writer.Write(Attempt);
         writer.Write(Key);
         writer.Write(Path);
-        writer.WriteList(Given, GivenEnd.Write);
+        writer.WriteList(InputOutcomes, DependencyOutcome.Write);
         writer.WriteId(Source);
-        if (!isOfSaga) return;
+        if (!hasSagaFields) return;
         writer.Write(Saga);
         writer.WriteId(SagaChild);
         writer.Write(Covers);
@@ -76,23 +76,23 @@ internal sealed record Lineage(
 /// The final state of a task that another task or child depends on, with the hash of its result. Unlike a dot, it is equal on both sides of
 /// a partition if the results are equal.
 /// </summary>
-internal readonly record struct GivenEnd(int Task, TaskState State, ulong Hash)
+internal readonly record struct DependencyOutcome(int Task, TaskState State, ulong Hash)
 {
     // An input without a dot has no result, and stores the task's state in place of the hash.
-    public static GivenEnd Of(TaskInput input) =>
+    public static DependencyOutcome Of(TaskInput input) =>
         input.Dot == default ? new(input.Task, (TaskState)(byte)input.Hash, 0) : new(input.Task, TaskState.Succeeded, input.Hash);
 
-    public static void Write(ref MessagePackWriter writer, GivenEnd end)
+    public static void Write(ref MessagePackWriter writer, DependencyOutcome outcome)
     {
         writer.WriteArrayHeader(3);
-        writer.Write(end.Task);
-        writer.Write((byte)end.State);
-        writer.Write(end.Hash);
+        writer.Write(outcome.Task);
+        writer.Write((byte)outcome.State);
+        writer.Write(outcome.Hash);
     }
 
-    public static GivenEnd Read(ref MessagePackReader reader)
+    public static DependencyOutcome Read(ref MessagePackReader reader)
     {
         reader.ExpectFields(3);
-        return new GivenEnd(reader.ReadIndex(), (TaskState)reader.ReadByte(), reader.ReadUInt64());
+        return new DependencyOutcome(reader.ReadIndex(), (TaskState)reader.ReadByte(), reader.ReadUInt64());
     }
 }

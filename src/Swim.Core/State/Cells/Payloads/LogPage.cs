@@ -23,13 +23,13 @@ internal sealed record LogPage(long First, ulong Source, long SourceNext, List<L
     /// <summary>The number of the entry that follows this page.</summary>
     public long Next => First + Entries.Count;
 
-    public static CellKey KeyOf(AttemptId attempt, int place) => new(
+    public static CellKey KeyOf(AttemptId attempt, int ringIndex) => new(
         attempt.Workflow, CellKind.LogPage,
-        new Subkey((ulong)attempt.Task, (ulong)attempt.Generation << 32 | (uint)attempt.Attempt, (ulong)place));
+        new Subkey((ulong)attempt.Task, (ulong)attempt.Generation << 32 | (uint)attempt.Attempt, (ulong)ringIndex));
 
     /// <summary>Returns the cells of an attempt's pages, in the order of their positions in the ring buffer.</summary>
     public static IEnumerable<Cell> CellsOf(WorkflowCells cells, AttemptId attempt) =>
-        Enumerable.Range(0, RingSize).Select(place => cells.Find(CellKind.LogPage, KeyOf(attempt, place).Subkey)).OfType<Cell>();
+        Enumerable.Range(0, RingSize).Select(ringIndex => cells.Find(CellKind.LogPage, KeyOf(attempt, ringIndex).Subkey)).OfType<Cell>();
 
     /// <summary>Decodes a validated cell.</summary>
     public static LogPage Of(Cell cell)

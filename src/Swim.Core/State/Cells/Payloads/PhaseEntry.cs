@@ -6,9 +6,9 @@ namespace Swim.Core.Cells;
 
 /// <summary>
 /// Records that a workflow has entered a phase, such as cancelling or rolling back, in one of its generations. The generation, phase and
-/// cause are stored in the cell's subkey. <paramref name="By"/> is the workflow that superseded this one, or zero.
+/// cause are stored in the cell's subkey. <paramref name="SupersededBy"/> is the workflow that superseded this one, or zero.
 /// </summary>
-internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause Cause, WorkflowId By = default)
+internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause Cause, WorkflowId SupersededBy = default)
 {
     /// <summary>The highest generation that can be decoded. A workflow at this generation isn't reopened again.</summary>
     public const int GenerationMax = int.MaxValue - 1;
@@ -16,7 +16,7 @@ internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause
     public HlcTimestamp Timestamp { get; private init; }
 
     /// <summary>For a child that was reopened, the parent's generation at that time.</summary>
-    public int Outer { get; init; }
+    public int ParentGeneration { get; init; }
 
     public Subkey Key => new((ulong)Generation, (ulong)Phase, (ulong)Cause);
 
@@ -24,7 +24,7 @@ internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause
     /// The entry with the greatest rank determines the workflow's phase. A rollback outranks every generation, so that a retry on the other
     /// side of a partition can't, for example, ship an order that was refunded.
     /// </summary>
-    public (int Round, Subkey Key) Rank => Phase == WorkflowPhase.RollingBack ? (1, Key with { A = 0 }) : (0, Key);
+    public (int Priority, Subkey Key) Rank => Phase == WorkflowPhase.RollingBack ? (1, Key with { A = 0 }) : (0, Key);
 
     public static PhaseEntry Read(Cell cell, ref MessagePackReader reader)
     {
@@ -32,7 +32,7 @@ internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause
         CellPayloads.Expect(reader.ReadArrayHeader() >= 2 && generation <= GenerationMax && (phase | cause) <= byte.MaxValue);
         return new PhaseEntry((int)generation, (WorkflowPhase)phase, (StopCause)cause, reader.ReadId())
         {
-            Outer = reader.ReadIndex(),
+            ParentGeneration = reader.ReadIndex(),
             Timestamp = cell.Timestamp,
         };
     }
@@ -40,8 +40,8 @@ internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause
     public byte[] Encode() => CellPayloads.Write((ref writer) =>
     {
         writer.WriteArrayHeader(2);
-        writer.WriteId(By);
-        writer.Write(Outer);
+        writer.WriteId(SupersededBy);
+        writer.Write(ParentGeneration);
     });
 }
 

@@ -23,7 +23,7 @@ public sealed record ResultValue(int Generation, int Attempt, NodeId Executor, u
     public ulong Hash => Output.Fingerprint;
 
     /// <summary>True if the values were too large, so the output only refers to the child workflow that holds them.</summary>
-    internal bool NamesChild { get; init; }
+    internal bool RefersToChild { get; init; }
 }
 
 /// <summary>Identifies one result of another task that an attempt received as input.</summary>
@@ -69,7 +69,7 @@ public static class RunPayloads
     {
         writer.WriteArrayHeader(5);
         writer.Write(value.Generation);
-        writer.Write(value.NamesChild ? NoAttempt : value.Attempt);
+        writer.Write(value.RefersToChild ? NoAttempt : value.Attempt);
         writer.Write(value.Executor.Value);
         writer.Write(value.Token);
         value.Output.Write(ref writer);
@@ -107,7 +107,7 @@ public static class RunPayloads
     });
 
     /// <summary>Decodes a validated result cell.</summary>
-    public static ResultValue Result(Cell cell) => cell.Decoded(static one => CellPayloads.Read(one, ReadResult));
+    public static ResultValue Result(Cell cell) => cell.GetDecoded(static resultCell => CellPayloads.Read(resultCell, ReadResult));
 
     /// <summary>Decodes a validated inputs cell.</summary>
     public static InputsValue Inputs(Cell cell)
@@ -139,9 +139,9 @@ public static class RunPayloads
         CellPayloads.Expect(reader.ReadArrayHeader() >= 5);
         var (generation, attempt) = (reader.ReadInt32(), reader.ReadInt32());
         CellPayloads.Expect(generation >= 0 && attempt >= 0);
-        return new ResultValue(generation, attempt, new NodeId(reader.ReadUInt64()), reader.ReadUInt64(), Blob.ReadShared(ref reader))
+        return new ResultValue(generation, attempt, new NodeId(reader.ReadUInt64()), reader.ReadUInt64(), Blob.ReadWithoutCopy(ref reader))
         {
-            NamesChild = attempt == NoAttempt,
+            RefersToChild = attempt == NoAttempt,
         };
     }
 
@@ -151,11 +151,11 @@ public static class RunPayloads
         CellPayloads.Expect(fields % 4 == 1);
         var executor = new NodeId(reader.ReadUInt64());
         var inputs = new List<TaskInput>();
-        for (var last = -1; fields > 1; fields -= 4)
+        for (var previousTask = -1; fields > 1; fields -= 4)
         {
             var input = new TaskInput(reader.ReadInt32(), new Dot(reader.ReadUInt64(), reader.ReadUInt64()), reader.ReadUInt64());
-            CellPayloads.Expect(input.Task > last);
-            last = input.Task;
+            CellPayloads.Expect(input.Task > previousTask);
+            previousTask = input.Task;
             inputs.Add(input);
         }
 

@@ -19,7 +19,7 @@ internal enum SagaVerdict : byte
 }
 
 /// <summary>Serializes a <see cref="SagaVerdict"/>.</summary>
-internal static class SagaVerdicts
+internal static class SagaVerdictCodec
 {
     public static SagaVerdict Read(ref MessagePackReader reader)
     {

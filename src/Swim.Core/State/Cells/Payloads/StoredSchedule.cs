@@ -14,10 +14,10 @@ internal sealed record StoredSchedule(
     Principal By)
 {
     /// <summary>The principal of a caller that saved the schedule through a node without TLS.</summary>
-    public static readonly Principal Nobody = new("", "");
+    public static readonly Principal Anonymous = new("", "");
 
     /// <summary>The headers and the failure handler of the schedule's runs, or null.</summary>
-    public JobTerms? Terms { get; init; }
+    public SubmissionOptions? Options { get; init; }
 
     /// <summary>Returns the stored schedule, or null if it has been deleted or its cells haven't arrived.</summary>
     public static StoredSchedule? Of(WorkflowCells? cells) =>
@@ -32,13 +32,13 @@ internal sealed record StoredSchedule(
             reader.ReadText(), reader.ReadText(), ScheduleTiming.Read(ref reader), reader.ReadCount(), Blob.Read(ref reader),
             Blob.Read(ref reader), reader.ReadTexts(), Principal.Read(ref reader))
         {
-            Terms = fields > 8 && reader.NextMessagePackType == MessagePackType.Array ? JobTerms.Read(ref reader) : null,
+            Options = fields > 8 && reader.NextMessagePackType == MessagePackType.Array ? SubmissionOptions.Read(ref reader) : null,
         };
     }
 
     internal void Write(ref MessagePackWriter writer)
     {
-        writer.WriteArrayHeader(Terms is null ? 8 : 9);
+        writer.WriteArrayHeader(Options is null ? 8 : 9);
         writer.Write(Name);
         writer.Write(Workflow);
         Timing.Write(ref writer);
@@ -47,6 +47,6 @@ internal sealed record StoredSchedule(
         Input.Write(ref writer);
         writer.WriteTexts(Tools);
         By.Write(ref writer);
-        if (Terms is not null) JobTerms.Write(ref writer, Terms);
+        if (Options is not null) SubmissionOptions.Write(ref writer, Options);
     }
 }

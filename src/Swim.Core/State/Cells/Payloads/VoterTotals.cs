@@ -4,7 +4,7 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>How many times one voter has voted for a candidate, and how many times it has withdrawn that vote.</summary>
-internal readonly record struct VoteTotal(NodeId Candidate, uint Given, uint TakenBack);
+internal readonly record struct VoteTotal(NodeId Candidate, uint Cast, uint Withdrawn);
 
 /// <summary>
 /// The immutable payload of the cell that holds one member's votes in the election of a central scheduler (<c>swim elect</c>). It is that
@@ -25,13 +25,13 @@ internal sealed record VoterTotals(IReadOnlyList<VoteTotal> Totals)
     public static VoterTotals Read(ref MessagePackReader reader)
     {
         var count = reader.ReadArrayHeader();
-        Malformed.Unless(count <= CandidatesMax, "a voter has totals for a few candidates");
+        Malformed.ThrowUnless(count <= CandidatesMax, "a voter has totals for a few candidates");
         var totals = new VoteTotal[count];
-        for (var at = 0; at < count; at++)
+        for (var index = 0; index < count; index++)
         {
-            totals[at] = reader.ReadFields(3, static (ref from) => new VoteTotal(new(from.ReadUInt64()), from.ReadUInt32(), from.ReadUInt32()));
-            var left = (long)totals[at].Given - totals[at].TakenBack;
-            Malformed.Unless(left == (at == count - 1 ? 1 : 0), "a voter has one vote");
+            totals[index] = reader.ReadFields(3, static (ref from) => new VoteTotal(new(from.ReadUInt64()), from.ReadUInt32(), from.ReadUInt32()));
+            var activeVotes = (long)totals[index].Cast - totals[index].Withdrawn;
+            Malformed.ThrowUnless(activeVotes == (index == count - 1 ? 1 : 0), "a voter has one vote");
         }
 
         return new VoterTotals(totals);
@@ -44,9 +44,9 @@ internal sealed record VoterTotals(IReadOnlyList<VoteTotal> Totals)
     public VoterTotals VoteFor(NodeId candidate)
     {
         // The modulo restarts the count at 0 instead of letting it overflow.
-        var before = Totals.FirstOrDefault(total => total.Candidate == candidate).Given % uint.MaxValue;
-        var others = Totals.Where(total => total.Candidate != candidate).Select(static total => total with { TakenBack = total.Given });
-        return new VoterTotals([.. others.TakeLast(CandidatesMax - 1), new VoteTotal(candidate, before + 1, before)]);
+        var previousCount = Totals.FirstOrDefault(total => total.Candidate == candidate).Cast % uint.MaxValue;
+        var others = Totals.Where(total => total.Candidate != candidate).Select(static total => total with { Withdrawn = total.Cast });
+        return new VoterTotals([.. others.TakeLast(CandidatesMax - 1), new VoteTotal(candidate, previousCount + 1, previousCount)]);
     }
 
     public void Write(ref MessagePackWriter writer)
@@ -56,8 +56,8 @@ internal sealed record VoterTotals(IReadOnlyList<VoteTotal> Totals)
         {
             writer.WriteArrayHeader(3);
             writer.Write(total.Candidate.Value);
-            writer.Write(total.Given);
-            writer.Write(total.TakenBack);
+            writer.Write(total.Cast);
+            writer.Write(total.Withdrawn);
         }
     }
 }

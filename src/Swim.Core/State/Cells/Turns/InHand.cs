@@ -27,17 +27,17 @@ public sealed class InHand
     public long Passed { get; internal set; }
 
     /// <summary>Makes the subject current until the result is disposed of.</summary>
-    internal Holding Take(Subject subject)
+    internal Scope BeginScope(Subject subject)
     {
-        var holding = new Holding(this, Subject);
+        var scope = new Scope(this, Subject);
 
         // A nested scope for the same ID must not erase the schedule's name.
         if (subject.Id != Subject.Id || subject.Schedule is not null) Subject = subject;
-        return holding;
+        return scope;
     }
 
-    internal readonly ref struct Holding(InHand hand, Subject before)
+    internal readonly ref struct Scope(InHand tracker, Subject previous)
     {
-        public void Dispose() => hand.Subject = before;
+        public void Dispose() => tracker.Subject = previous;
     }
 }

@@ -136,9 +136,9 @@ public sealed class DotContext
         var seen = SeenUpTo(writerId);
         if (to < from || to <= seen || to > SeqMax || (seen == 0 && _vector.Count >= WritersMax)) return false;
         Version++;
-        var isInflated = true;
+        var hasChanged = true;
         if (from <= seen + 1) _vector[writerId] = to;
-        else isInflated = to - from < (ulong)(CloudMax - _cloud.Count) && AddBeyondGap(writerId, from, to);
+        else hasChanged = to - from < (ulong)(CloudMax - _cloud.Count) && AddBeyondGap(writerId, from, to);
         if (_cloud.Count > 0) Compact(writerId);
         if (Assertions.Enabled)
         {
@@ -146,16 +146,16 @@ public sealed class DotContext
                 !_cloud.Contains(new Dot(writerId, SeenUpTo(writerId) + 1)),
                 "a write moves from the cloud to the vector when its gap closes");
         }
-        return isInflated;
+        return hasChanged;
     }
 
     /// <summary>Adds all writes that <paramref name="other"/> has seen. Returns true if the context changed.</summary>
     public bool Merge(DotContext other)
     {
-        var isInflated = false;
-        foreach (var (writerId, seq) in other._vector) isInflated |= AddRange(writerId, 1, seq);
-        foreach (var dot in other._cloud) isInflated |= AddRange(dot.Writer, dot.Seq, dot.Seq);
-        return isInflated;
+        var hasChanged = false;
+        foreach (var (writerId, seq) in other._vector) hasChanged |= AddRange(writerId, 1, seq);
+        foreach (var dot in other._cloud) hasChanged |= AddRange(dot.Writer, dot.Seq, dot.Seq);
+        return hasChanged;
     }
 
     /// <summary>Returns true if this context contains every write that <paramref name="other"/> contains.</summary>
@@ -168,13 +168,13 @@ public sealed class DotContext
     /// <summary>Returns an independent copy.</summary>
     public DotContext Clone()
     {
-        var copy = UpToGaps();
+        var copy = CloneWithoutCloud();
         copy._cloud.UnionWith(_cloud);
         return copy;
     }
 
     /// <summary>Returns a copy without the writes beyond gaps.</summary>
-    internal DotContext UpToGaps()
+    internal DotContext CloneWithoutCloud()
     {
         var copy = new DotContext();
         foreach (var (writerId, seq) in _vector) copy._vector.Add(writerId, seq);
@@ -201,40 +201,40 @@ public sealed class DotContext
     {
         var context = new DotContext();
         if (reader.ReadArrayHeader() != 2) throw new MessagePackSerializationException("A context has two parts.");
-        ulong? last = null;
-        var writers = ReadPairs(ref reader);
+        ulong? previousWriter = null;
+        var writers = ReadPairCount(ref reader);
         if (writers > WritersReadMax) throw new MessagePackSerializationException("A context has too many writers.");
-        for (; writers > 0; writers--) last = context.ReadSeenUpTo(ref reader, last);
-        var dots = ReadPairs(ref reader);
+        for (; writers > 0; writers--) previousWriter = context.ReadVectorEntry(ref reader, previousWriter);
+        var dots = ReadPairCount(ref reader);
         if (dots > CloudMax) throw new MessagePackSerializationException("A context has too many writes beyond gaps.");
-        for (var before = default(Dot); dots > 0; dots--) context._cloud.Add(before = context.ReadBeyondGap(ref reader, before));
+        for (var previous = default(Dot); dots > 0; dots--) context._cloud.Add(previous = context.ReadCloudDot(ref reader, previous));
         return context;
     }
 
     private bool AddBeyondGap(ulong writerId, ulong from, ulong to)
     {
-        var before = _cloud.Count;
+        var countBefore = _cloud.Count;
         for (var seq = from; seq <= to; seq++) _cloud.Add(new Dot(writerId, seq));
-        return _cloud.Count > before;
+        return _cloud.Count > countBefore;
     }
 
-    private ulong ReadSeenUpTo(ref MessagePackReader reader, ulong? last)
+    private ulong ReadVectorEntry(ref MessagePackReader reader, ulong? previousWriter)
     {
         var (writerId, seq) = (reader.ReadUInt64(), reader.ReadUInt64());
-        if (writerId <= last || seq is 0 or > SeqMax) throw new MessagePackSerializationException("The writers of a context must ascend, and their numbers must be in range.");
+        if (writerId <= previousWriter || seq is 0 or > SeqMax) throw new MessagePackSerializationException("The writers of a context must ascend, and their numbers must be in range.");
         _vector.Add(writerId, seq);
         return writerId;
     }
 
-    private Dot ReadBeyondGap(ref MessagePackReader reader, Dot last)
+    private Dot ReadCloudDot(ref MessagePackReader reader, Dot previous)
     {
         var dot = new Dot(reader.ReadUInt64(), reader.ReadUInt64());
-        return dot > last && dot.Seq <= SeqMax && dot.Seq > SeenUpTo(dot.Writer) + 1
+        return dot > previous && dot.Seq <= SeqMax && dot.Seq > SeenUpTo(dot.Writer) + 1
             ? dot
             : throw new MessagePackSerializationException("The writes beyond gaps must ascend and lie beyond a gap.");
     }
 
-    private static int ReadPairs(ref MessagePackReader reader)
+    private static int ReadPairCount(ref MessagePackReader reader)
     {
         var length = reader.ReadArrayHeader();
         if (length % 2 != 0) throw new MessagePackSerializationException("A part of a context must be a list of pairs.");

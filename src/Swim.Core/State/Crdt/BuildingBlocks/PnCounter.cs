@@ -13,8 +13,8 @@ namespace Swim.Core.Crdt;
 /// </remarks>
 public sealed class PnCounter
 {
-    private const int Fields = 3;
-    private readonly SortedDictionary<ulong, Totals> _totals = [];
+    private const int FieldsPerWriter = 3;
+    private readonly SortedDictionary<ulong, Totals> _totalsByWriter = [];
 
     /// <summary>
     /// The total added minus the total subtracted. The value is exact, because each writer's totals have 64 bits and the sum has 128.
@@ -24,7 +24,7 @@ public sealed class PnCounter
         get
         {
             Int128 value = 0;
-            foreach (var totals in _totals.Values) value += (Int128)totals.Added - totals.Taken;
+            foreach (var totals in _totalsByWriter.Values) value += (Int128)totals.Added - totals.Subtracted;
             return value;
         }
     }
@@ -37,34 +37,34 @@ public sealed class PnCounter
     {
         var delta = new PnCounter();
         if (amount == 0) return delta;
-        var totals = _totals.GetValueOrDefault(writerId);
+        var totals = _totalsByWriter.GetValueOrDefault(writerId);
         totals = amount > 0
             ? totals with { Added = checked(totals.Added + (ulong)amount) }
-            : totals with { Taken = checked(totals.Taken + (ulong)-(Int128)amount) };
-        delta._totals[writerId] = _totals[writerId] = totals;
+            : totals with { Subtracted = checked(totals.Subtracted + (ulong)-(Int128)amount) };
+        delta._totalsByWriter[writerId] = _totalsByWriter[writerId] = totals;
         return delta;
     }
 
     /// <summary>Merges another replica's state or delta. Returns true if this counter changed.</summary>
     public bool Merge(PnCounter other)
     {
-        var isInflated = false;
-        foreach (var (writerId, theirs) in other._totals)
+        var hasChanged = false;
+        foreach (var (writerId, remote) in other._totalsByWriter)
         {
-            var mine = _totals.GetValueOrDefault(writerId);
-            var joined = new Totals(Math.Max(mine.Added, theirs.Added), Math.Max(mine.Taken, theirs.Taken));
-            if (joined == mine) continue;
-            _totals[writerId] = joined;
-            isInflated = true;
+            var local = _totalsByWriter.GetValueOrDefault(writerId);
+            var merged = new Totals(Math.Max(local.Added, remote.Added), Math.Max(local.Subtracted, remote.Subtracted));
+            if (merged == local) continue;
+            _totalsByWriter[writerId] = merged;
+            hasChanged = true;
         }
 
-        return isInflated;
+        return hasChanged;
     }
 
     /// <summary>
     /// Returns true if every writer has the same totals in both counters, which is stricter than an equal <see cref="Value"/>.
     /// </summary>
-    public bool SameAs(PnCounter other) => _totals.SequenceEqual(other._totals);
+    public bool SameAs(PnCounter other) => _totalsByWriter.SequenceEqual(other._totalsByWriter);
 
     /// <summary>Returns an independent copy.</summary>
     public PnCounter Clone()
@@ -77,12 +77,12 @@ public sealed class PnCounter
     /// <summary>Writes the canonical form, <c>[writer, added, subtracted, …]</c>, sorted by writer.</summary>
     public void Write(ref MessagePackWriter writer)
     {
-        writer.WriteArrayHeader(_totals.Count * Fields);
-        foreach (var (writerId, totals) in _totals)
+        writer.WriteArrayHeader(_totalsByWriter.Count * FieldsPerWriter);
+        foreach (var (writerId, totals) in _totalsByWriter)
         {
             writer.Write(writerId);
             writer.Write(totals.Added);
-            writer.Write(totals.Taken);
+            writer.Write(totals.Subtracted);
         }
     }
 
@@ -93,18 +93,18 @@ public sealed class PnCounter
     {
         var counter = new PnCounter();
         var fields = reader.ReadArrayHeader();
-        if (fields % Fields != 0) throw new MessagePackSerializationException("A counter must be a list of writers with two totals each.");
-        ulong? last = null;
-        for (var left = fields / Fields; left > 0; left--)
+        if (fields % FieldsPerWriter != 0) throw new MessagePackSerializationException("A counter must be a list of writers with two totals each.");
+        ulong? previousWriter = null;
+        for (var remaining = fields / FieldsPerWriter; remaining > 0; remaining--)
         {
             var (writerId, totals) = (reader.ReadUInt64(), new Totals(reader.ReadUInt64(), reader.ReadUInt64()));
-            if (writerId <= last || totals == default) throw new MessagePackSerializationException("The writers of a counter must ascend, and each must have counted something.");
-            counter._totals.Add(writerId, totals);
-            last = writerId;
+            if (writerId <= previousWriter || totals == default) throw new MessagePackSerializationException("The writers of a counter must ascend, and each must have counted something.");
+            counter._totalsByWriter.Add(writerId, totals);
+            previousWriter = writerId;
         }
 
         return counter;
     }
 
-    private readonly record struct Totals(ulong Added, ulong Taken);
+    private readonly record struct Totals(ulong Added, ulong Subtracted);
 }

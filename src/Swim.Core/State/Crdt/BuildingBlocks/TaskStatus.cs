@@ -48,7 +48,7 @@ public sealed record TaskStatus(int Generation, TaskState State, int Attempt, Hl
         var order = Generation.CompareTo(other.Generation);
         if (order == 0) order = Rank.CompareTo(other.Rank);
         if (order != 0) return order;
-        return Rank > 0 ? CompareTerminal(other) : CompareOpen(other);
+        return Rank > 0 ? CompareTerminal(other) : CompareUnfinished(other);
     }
 
     /// <summary>Orders as <see cref="CompareTo"/>.</summary>
@@ -70,7 +70,7 @@ public sealed record TaskStatus(int Generation, TaskState State, int Attempt, Hl
         return order != 0 ? order : other.Attempt.CompareTo(Attempt);
     }
 
-    private int CompareOpen(TaskStatus other)
+    private int CompareUnfinished(TaskStatus other)
     {
         var order = Attempt.CompareTo(other.Attempt);
         if (order == 0) order = (int)State - (int)other.State;

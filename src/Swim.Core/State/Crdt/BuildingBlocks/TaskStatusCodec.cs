@@ -15,7 +15,7 @@ namespace Swim.Core.Crdt;
 /// </remarks>
 public static class TaskStatusCodec
 {
-    private const int FixedFields = 3;
+    private const int RequiredFields = 3;
 
     /// <summary>Writes the canonical payload of <paramref name="status"/>.</summary>
     public static void Write(ref MessagePackWriter writer, TaskStatus status)
@@ -25,7 +25,7 @@ public static class TaskStatusCodec
         writer.Write(status.Generation);
         writer.Write((byte)status.State);
         writer.Write(status.Attempt);
-        for (var field = FixedFields; field < fields; field++) WriteField(ref writer, field, status.Detail);
+        for (var field = RequiredFields; field < fields; field++) WriteField(ref writer, field, status.Detail);
     }
 
     /// <summary>
@@ -34,12 +34,12 @@ public static class TaskStatusCodec
     public static TaskStatus Read(ref MessagePackReader reader, HlcTimestamp stamp, NodeId node)
     {
         var fields = reader.ReadArrayHeader();
-        if (fields < FixedFields) throw new MessagePackSerializationException("A status must have 3 fields or more.");
+        if (fields < RequiredFields) throw new MessagePackSerializationException("A status must have 3 fields or more.");
         var generation = reader.ReadInt32();
         var state = ReadState(ref reader);
         var attempt = reader.ReadInt32();
         if (generation < 0 || attempt < 0) throw new MessagePackSerializationException("Generation and attempt must not be negative.");
-        var detail = fields == FixedFields ? TaskStatusDetail.Empty : ReadDetail(ref reader, fields);
+        var detail = fields == RequiredFields ? TaskStatusDetail.Empty : ReadDetail(ref reader, fields);
         // The token is stored in the field of the result's writer. No write has sequence number 0, so that value identifies a token.
         if (detail.Result is { Writer: not 0 and var token, Seq: 0 }) detail = detail with { Token = token, Result = default };
         return new TaskStatus(generation, state, attempt, stamp, node, detail);
@@ -64,7 +64,7 @@ public static class TaskStatusCodec
         { Result.Writer: not 0 } or { Token: not 0 } => 6,
         { ExecutorEpoch: not 0 } => 5,
         { Executor.Value: not 0 } => 4,
-        _ => FixedFields,
+        _ => RequiredFields,
     };
 
     private static void WriteField(ref MessagePackWriter writer, int field, TaskStatusDetail detail)

@@ -44,15 +44,15 @@ public sealed class VersionVector
     /// <summary>Merges another replica's state or delta. Returns true if this vector changed.</summary>
     public bool Merge(VersionVector other)
     {
-        var isInflated = false;
+        var hasChanged = false;
         foreach (var (writerId, seen) in other._seen)
         {
             if (seen <= this[writerId]) continue;
             _seen[writerId] = seen;
-            isInflated = true;
+            hasChanged = true;
         }
 
-        return isInflated;
+        return hasChanged;
     }
 
     /// <summary>Returns true if this vector has seen every event that <paramref name="other"/> has seen.</summary>
@@ -103,13 +103,13 @@ public sealed class VersionVector
         var vector = new VersionVector();
         var fields = reader.ReadArrayHeader();
         if (fields % 2 != 0) throw new MessagePackSerializationException("A version vector must be a list of pairs.");
-        ulong? last = null;
-        for (var left = fields / 2; left > 0; left--)
+        ulong? previousWriter = null;
+        for (var remaining = fields / 2; remaining > 0; remaining--)
         {
             var (writerId, seen) = (reader.ReadUInt64(), reader.ReadUInt64());
-            if (writerId <= last || seen == 0) throw new MessagePackSerializationException("The writers of a version vector must ascend, and each must have a write.");
+            if (writerId <= previousWriter || seen == 0) throw new MessagePackSerializationException("The writers of a version vector must ascend, and each must have a write.");
             vector._seen.Add(writerId, seen);
-            last = writerId;
+            previousWriter = writerId;
         }
 
         return vector;

@@ -12,7 +12,7 @@ internal static class CanonicalFlow
 {
     public static JsonNode? RuleOf(TaskFlow flow) => flow.AtLeast > 1
         ? new JsonObject { ["at_least"] = flow.AtLeast }
-        : CanonicalScheduling.Word(flow.Rule, StartRule.AllSucceeded);
+        : CanonicalScheduling.NameUnlessDefault(flow.Rule, StartRule.AllSucceeded);
 
     public static JsonNode? Of(Completion completion) => completion.Rule switch
     {
@@ -21,7 +21,7 @@ internal static class CanonicalFlow
         CompletionRule.Tolerate => new JsonObject { ["tolerate"] = (int)completion.Number },
         CompletionRule.ToleratePercent =>
             new JsonObject { ["tolerate"] = string.Create(CultureInfo.InvariantCulture, $"{completion.Number:0.#####}%") },
-        var word => EnumName.Lower(word),
+        var rule => EnumName.Lower(rule),
     };
 
     public static JsonNode? Of(TimeSpan? time) =>

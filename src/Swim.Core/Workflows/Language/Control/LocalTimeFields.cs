@@ -7,11 +7,11 @@ internal static class LocalTimeFields
 
     public static (string Name, string Value)[] Of(long unixMs, RunZone zone)
     {
-        var time = MomentText.Of(unixMs, zone.OffsetMinutes);
+        var time = Rfc3339Text.Format(unixMs, zone.OffsetMinutes);
         return [(Time, time), (Date, time.Split('T')[0]), (Zone, zone.Name)];
     }
 
     /// <summary>Returns true if a well-formed expression reads one of these fields, after a dot or in brackets.</summary>
     public static bool AreNamedIn(string expression) =>
-        NamedFields.In(expression, Variables.Run).Any(static field => field is Time or Date or Zone);
+        VariableFieldScanner.FindFields(expression, Variables.Run).Any(static field => field is Time or Date or Zone);
 }

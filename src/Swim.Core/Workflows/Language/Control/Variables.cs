@@ -12,7 +12,7 @@ namespace Swim.Core.Workflows.Control;
 internal static class Variables
 {
     // These characters start `ValueReference.Task` if the reference isn't to a task.
-    public const char Variable = '@', Secret = '!', Formula = '=';
+    public const char VariablePrefix = '@', SecretPrefix = '!', ExpressionPrefix = '=';
 
     public const string Input = "INPUT", Output = "OUTPUT", State = "STATE", Run = "RUN";
 
@@ -26,15 +26,15 @@ internal static class Variables
 
     public const string SecretMarker = "$SECRET[";
 
-    public static ValueReference OfExpression(string text) => new(Formula + text, []);
+    public static ValueReference OfExpression(string text) => new(ExpressionPrefix + text, []);
 
     /// <summary>Returns the variables that a reference reads. The list is empty if the reference is a malformed expression.</summary>
-    public static IReadOnlyList<ExpressionVariable> In(ValueReference reference) => reference.Task switch
+    public static IReadOnlyList<ExpressionVariable> ReadBy(ValueReference reference) => reference.Task switch
     {
         [] => [new(Input, null)],
-        [Formula, .. var text] => Expression.Parse(text, out _)?.Variables ?? [],
-        [Variable, .. var name] => [new(name, null)],
-        [Secret, ..] => [],
+        [ExpressionPrefix, .. var text] => Expression.Parse(text, out _)?.Variables ?? [],
+        [VariablePrefix, .. var name] => [new(name, null)],
+        [SecretPrefix, ..] => [],
         var task => [new(Output, task)],
     };
 
@@ -46,7 +46,7 @@ internal static class Variables
     {
         if (!int.TryParse(task.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var length) || length > text.Length - at)
             return false;
-        task = $"{Formula}{text.Slice(at, length)}";
+        task = $"{ExpressionPrefix}{text.Slice(at, length)}";
         at += length;
         return true;
     }
@@ -55,10 +55,10 @@ internal static class Variables
     public static string Write(string task, bool asWritten) => (task, asWritten) switch
     {
         ([], _) => ValueReference.InputMarker,
-        ([Formula, .. var text], false) => $"{ValueReference.OutputMarker}{Formula}{text.Length}]{text}",
-        ([Formula, .. var text], _) => "${{ " + text + " }}",
-        ([Variable, .. var name], true) => "$" + name,
-        ([Secret, .. var name], true) => $"{SecretMarker}{name}]",
+        ([ExpressionPrefix, .. var text], false) => $"{ValueReference.OutputMarker}{ExpressionPrefix}{text.Length}]{text}",
+        ([ExpressionPrefix, .. var text], _) => "${{ " + text + " }}",
+        ([VariablePrefix, .. var name], true) => "$" + name,
+        ([SecretPrefix, .. var name], true) => $"{SecretMarker}{name}]",
         _ => $"{ValueReference.OutputMarker}{task}]",
     };
 }

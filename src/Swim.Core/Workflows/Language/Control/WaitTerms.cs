@@ -23,33 +23,33 @@ public static class WaitTerms
     public static bool IsName(string name) => name.Length is > 0 and <= 256 && !name.Any(char.IsControl);
 
     /// <summary>Validates one argument. Returns an error message, or null if the argument is valid.</summary>
-    internal static string? FaultOf(string name, JsonNode? value)
+    internal static string? ValidateArgument(string name, JsonNode? value)
     {
         var text = ValueTemplate.TextOf(value);
         var advice = name switch
         {
             "event" => value?.GetValueKind() is JsonValueKind.String or JsonValueKind.Number && IsName(text) ? null : $"use {NameRule}",
             Approval => value?.GetValueKind() is JsonValueKind.True or JsonValueKind.False ? null : "write true or false",
-            "time" => MomentText.Read(text) is null
+            "time" => Rfc3339Text.Parse(text) is null
                 ? "write date, time and offset, such as 2027-01-01T08:00:00+01:00 or 2027-01-01 07:00Z"
                 : null,
-            _ => LengthOf(text) is null ? $"{DurationText.Forms}, up to {DurationText.Of(WorkflowLimits.WaitMax)}" : null,
+            _ => ParseDuration(text) is null ? $"{DurationText.Forms}, up to {DurationText.Of(WorkflowLimits.WaitMax)}" : null,
         };
         return advice is null ? null : $"'{name}' cannot be '{DocumentPath.Shorten(text)}': {advice}.";
     }
 
     /// <summary>Returns the wait's explicit <c>approval</c> setting, or null if the event's name decides.</summary>
-    internal static bool? ApprovalMarkOf(JsonObject arguments) =>
-        arguments[Approval] is { } mark ? mark.GetValueKind() == JsonValueKind.True : null;
+    internal static bool? ExplicitApprovalOf(JsonObject arguments) =>
+        arguments[Approval] is { } setting ? setting.GetValueKind() == JsonValueKind.True : null;
 
     /// <summary>Returns the Unix time at which a wait with valid arguments ends at the latest, or 0 if it has no deadline.</summary>
     internal static long DeadlineMs(JsonObject arguments, long nowMs)
     {
-        if (arguments["time"] is { } time) return Math.Max(1, MomentText.Read(ValueTemplate.TextOf(time))!.Value);
-        var length = LengthOf(ValueTemplate.TextOf(arguments["delay"] ?? arguments["timeout"]));
+        if (arguments["time"] is { } time) return Math.Max(1, Rfc3339Text.Parse(ValueTemplate.TextOf(time))!.Value);
+        var length = ParseDuration(ValueTemplate.TextOf(arguments["delay"] ?? arguments["timeout"]));
         return nowMs + (long?)length?.TotalMilliseconds ?? 0;
     }
 
-    internal static TimeSpan? LengthOf(string text) =>
+    internal static TimeSpan? ParseDuration(string text) =>
         DurationText.TryParse(text.Trim(), out var length) && length <= WorkflowLimits.WaitMax ? length : null;
 }

@@ -12,23 +12,23 @@ namespace Swim.Core.Workflows.Documents;
 /// </summary>
 internal sealed class CanonicalBuffer
 {
-    private const int SpareBytesMax = 32 * 1024;
+    private const int CachedBytesMax = 32 * 1024;
 
     [ThreadStatic]
-    private static CanonicalBuffer? _spare;
+    private static CanonicalBuffer? _cached;
 
     private readonly ArrayBufferWriter<byte> _bytes = new();
 
     // True if the current array or object is still empty, so that the next item needs no comma.
-    private bool _first = true;
+    private bool _isFirstItem = true;
 
     public int Length => _bytes.WrittenCount;
 
     /// <summary>Returns an empty buffer, which this thread may have used before.</summary>
     public static CanonicalBuffer Rent()
     {
-        var buffer = _spare ?? new CanonicalBuffer();
-        _spare = null;
+        var buffer = _cached ?? new CanonicalBuffer();
+        _cached = null;
         return buffer;
     }
 
@@ -39,28 +39,28 @@ internal sealed class CanonicalBuffer
     {
         var bytes = ToArray();
         _bytes.ResetWrittenCount();
-        _first = true;
-        if (_bytes.Capacity <= SpareBytesMax) _spare = this;
+        _isFirstItem = true;
+        if (_bytes.Capacity <= CachedBytesMax) _cached = this;
         return bytes;
     }
 
     public void Open(char bracket)
     {
         Put((byte)bracket);
-        _first = true;
+        _isFirstItem = true;
     }
 
     public void Close(char bracket)
     {
         Put((byte)bracket);
-        _first = false;
+        _isFirstItem = false;
     }
 
     /// <summary>Starts an element of an array.</summary>
     public void Item()
     {
-        if (!_first) Put((byte)',');
-        _first = false;
+        if (!_isFirstItem) Put((byte)',');
+        _isFirstItem = false;
     }
 
     /// <summary>Starts a member of an object.</summary>
@@ -78,7 +78,7 @@ internal sealed class CanonicalBuffer
     /// <summary>Sorts the members, and writes them as an object of strings.</summary>
     public void TextMap(Span<KeyValuePair<string, string>> members)
     {
-        members.Sort(static (one, other) => Utf8Order.Instance.Compare(one.Key, other.Key));
+        members.Sort(static (left, right) => Utf8Order.Instance.Compare(left.Key, right.Key));
         Open('{');
         foreach (var (name, value) in members)
         {
@@ -99,7 +99,7 @@ internal sealed class CanonicalBuffer
             case null or JsonValueKind.Null: Raw("null"); break;
             case JsonValueKind.True: Raw("true"); break;
             case JsonValueKind.False: Raw("false"); break;
-            case JsonValueKind.Number: Raw(JsonNumber.TextOf(WrittenOf(value.AsValue()))); break;
+            case JsonValueKind.Number: Raw(JsonNumber.TextOf(RawTextOf(value.AsValue()))); break;
             default: Text(value.AsValue().TryGetValue<string>(out var text) ? text : value.ToString()); break;
         }
     }
@@ -110,22 +110,22 @@ internal sealed class CanonicalBuffer
         var rest = text.AsSpan();
         while (!rest.IsEmpty)
         {
-            var plain = rest.IndexOfAny(Escaped);
-            Encoding.UTF8.GetBytes(plain < 0 ? rest : rest[..plain], _bytes);
-            if (plain < 0) break;
-            Escape(rest[plain]);
-            rest = rest[(plain + 1)..];
+            var escapeIndex = rest.IndexOfAny(CharactersToEscape);
+            Encoding.UTF8.GetBytes(escapeIndex < 0 ? rest : rest[..escapeIndex], _bytes);
+            if (escapeIndex < 0) break;
+            Escape(rest[escapeIndex]);
+            rest = rest[(escapeIndex + 1)..];
         }
         Put((byte)'"');
     }
 
-    private static readonly SearchValues<char> Escaped =
+    private static readonly SearchValues<char> CharactersToEscape =
         SearchValues.Create([.. Enumerable.Range(0, 0x20).Select(code => (char)code), '"', '\\']);
 
-    private static string WrittenOf(JsonValue number) =>
+    private static string RawTextOf(JsonValue number) =>
         number.TryGetValue(out JsonElement parsed) ? parsed.GetRawText() : number.ToJsonString();
 
-    private void Escape(char unit) => Raw(unit switch
+    private void Escape(char character) => Raw(character switch
     {
         '"' => "\\\"",
         '\\' => "\\\\",
@@ -134,12 +134,12 @@ internal sealed class CanonicalBuffer
         '\n' => "\\n",
         '\f' => "\\f",
         '\r' => "\\r",
-        _ => $"\\u{(int)unit:x4}",
+        _ => $"\\u{(int)character:x4}",
     });
 
-    private void Put(byte unit)
+    private void Put(byte value)
     {
-        _bytes.GetSpan(1)[0] = unit;
+        _bytes.GetSpan(1)[0] = value;
         _bytes.Advance(1);
     }
 }

@@ -51,7 +51,7 @@ public static class CanonicalJson
             case JsonObject members:
                 buffer.Open('{');
                 var sorted = members.ToArray();
-                Array.Sort(sorted, static (one, other) => Utf8Order.Instance.Compare(one.Key, other.Key));
+                Array.Sort(sorted, static (left, right) => Utf8Order.Instance.Compare(left.Key, right.Key));
                 foreach (var (name, member) in sorted)
                 {
                     buffer.Name(name);
@@ -110,7 +110,7 @@ public static class CanonicalJson
     {
         if (members.Count < 2) return members;
         var sorted = members.ToArray();
-        Array.Sort(sorted, static (one, other) => Utf8Order.Instance.Compare(one.Name, other.Name));
+        Array.Sort(sorted, static (left, right) => Utf8Order.Instance.Compare(left.Name, right.Name));
         return sorted;
     }
 }

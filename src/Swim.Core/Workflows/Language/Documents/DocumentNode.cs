@@ -39,7 +39,7 @@ public sealed record DocumentMember(string Name, int Line, int Column, DocumentN
 public sealed class DocumentNode
 {
     // With fewer members, a linear search is faster than a dictionary.
-    private const int IndexedFrom = 16;
+    private const int IndexThreshold = 16;
 
     private Dictionary<string, DocumentNode>? _byName;
 
@@ -96,8 +96,8 @@ public sealed class DocumentNode
     /// <summary>Returns the value of a member, or null if there is none. The cost doesn't grow with the number of members.</summary>
     public DocumentNode? Find(string name)
     {
-        if (Members.Count >= IndexedFrom)
-            return (_byName ??= Members.ToDictionary(static one => one.Name, static one => one.Value)).GetValueOrDefault(name);
+        if (Members.Count >= IndexThreshold)
+            return (_byName ??= Members.ToDictionary(static member => member.Name, static member => member.Value)).GetValueOrDefault(name);
         for (var at = 0; at < Members.Count; at++)
         {
             if (Members[at].Name == name) return Members[at].Value;

@@ -10,18 +10,18 @@ public static partial class DocumentPath
     private const int NameLengthMax = 64;
 
     /// <summary>Formats the path step for a member: <c>.name</c>, or <c>["odd name"]</c> if the name needs quotes.</summary>
-    public static string Member(string name) => Plain().IsMatch(name) ? "." + Shorten(name) : $"[\"{Shorten(name)}\"]";
+    public static string Member(string name) => PlainNamePattern().IsMatch(name) ? "." + Shorten(name) : $"[\"{Shorten(name)}\"]";
 
     /// <summary>Replaces control characters, and truncates the text if it is too long to display.</summary>
     public static string Shorten(string text)
     {
-        var cut = text.Length <= NameLengthMax ? text : text[..(char.IsHighSurrogate(text[NameLengthMax - 1]) ? NameLengthMax - 1 : NameLengthMax)] + "...";
-        return string.Create(cut.Length, cut, static (span, from) =>
+        var truncated = text.Length <= NameLengthMax ? text : text[..(char.IsHighSurrogate(text[NameLengthMax - 1]) ? NameLengthMax - 1 : NameLengthMax)] + "...";
+        return string.Create(truncated.Length, truncated, static (span, from) =>
         {
             for (var i = 0; i < span.Length; i++) span[i] = char.IsControl(from[i]) ? '?' : from[i];
         });
     }
 
     [GeneratedRegex("^[A-Za-z_][A-Za-z0-9_-]*$", RegexOptions.CultureInvariant)]
-    private static partial Regex Plain();
+    private static partial Regex PlainNamePattern();
 }

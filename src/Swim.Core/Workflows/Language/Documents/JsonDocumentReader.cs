@@ -15,17 +15,17 @@ public static class JsonDocumentReader
     {
         if (utf8.Length > DocumentLimits.JsonBytesMax) return new DocumentReading(TooLarge(utf8.Length));
         if (utf8.StartsWith("\uFEFF"u8)) utf8 = utf8[3..];
-        var walk = new JsonWalk(utf8);
-        if (!Utf8.IsValid(utf8)) return new DocumentReading(walk.ErrorAt(TextDecoding.FirstInvalid(utf8), "This is not UTF-8: save the document as UTF-8."));
+        var parser = new JsonTreeParser(utf8);
+        if (!Utf8.IsValid(utf8)) return new DocumentReading(parser.ErrorAt(TextDecoding.FirstInvalid(utf8), "This is not UTF-8: save the document as UTF-8."));
         try
         {
-            var root = walk.ReadDocument();
-            return root is null ? new DocumentReading(walk.Error!) : new DocumentReading(root);
+            var root = parser.ReadDocument();
+            return root is null ? new DocumentReading(parser.Error!) : new DocumentReading(root);
         }
-        catch (JsonException fault)
+        catch (JsonException exception)
         {
             // Utf8JsonReader reports invalid syntax only by throwing. This is the one place that turns the exception into a result.
-            return new DocumentReading(walk.SyntaxError(fault));
+            return new DocumentReading(parser.SyntaxError(exception));
         }
     }
 

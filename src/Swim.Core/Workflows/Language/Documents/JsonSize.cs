@@ -11,23 +11,23 @@ public static class JsonSize
     /// <summary>The memory that one value or name takes in a tree, in addition to its characters.</summary>
     public const int OfValue = 112;
 
-    private static readonly SearchValues<byte> Marks = SearchValues.Create("\",:[{"u8);
+    private static readonly SearchValues<byte> Delimiters = SearchValues.Create("\",:[{"u8);
 
     /// <summary>Returns the estimate in bytes. The text doesn't have to be valid JSON.</summary>
     public static long InMemory(ReadOnlySpan<byte> json)
     {
         var bytes = (2L * json.Length) + OfValue;
-        while (json.IndexOfAny(Marks) is >= 0 and var at)
+        while (json.IndexOfAny(Delimiters) is >= 0 and var at)
         {
             // Each comma, colon or opening bracket introduces one value or name. The contents of strings are skipped.
             if (json[at] != '"') bytes += OfValue;
-            json = json[at] == '"' ? AfterText(json[(at + 1)..]) : json[(at + 1)..];
+            json = json[at] == '"' ? SkipString(json[(at + 1)..]) : json[(at + 1)..];
         }
 
         return bytes;
     }
 
-    private static ReadOnlySpan<byte> AfterText(ReadOnlySpan<byte> json)
+    private static ReadOnlySpan<byte> SkipString(ReadOnlySpan<byte> json)
     {
         while (json.IndexOfAny((byte)'"', (byte)'\\') is >= 0 and var at)
         {

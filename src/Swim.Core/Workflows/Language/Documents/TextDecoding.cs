@@ -20,7 +20,7 @@ public static class TextDecoding
     public static string? Decode(ReadOnlySpan<byte> bytes, out string fault)
     {
         fault = "";
-        if (EncodingOf(bytes) is not { } wide)
+        if (EncodingOf(bytes) is not { } encoding)
         {
             if (bytes.StartsWith("\uFEFF"u8)) bytes = bytes[3..];
             if (Utf8.IsValid(bytes)) return Encoding.UTF8.GetString(bytes);
@@ -30,11 +30,11 @@ public static class TextDecoding
 
         try
         {
-            return wide.GetString(bytes).TrimStart('\uFEFF');
+            return encoding.GetString(bytes).TrimStart('\uFEFF');
         }
         catch (DecoderFallbackException)
         {
-            fault = $"looks like {wide.WebName.ToUpperInvariant()} but contains invalid characters: save it as UTF-8";
+            fault = $"looks like {encoding.WebName.ToUpperInvariant()} but contains invalid characters: save it as UTF-8";
             return null;
         }
     }
@@ -51,17 +51,17 @@ public static class TextDecoding
     public static (int Line, int Column) PlaceOf(ReadOnlySpan<byte> utf8, int offset)
     {
         var (line, column) = (1, 1);
-        Count(utf8, 0, offset, ref line, ref column);
+        AdvanceLocation(utf8, 0, offset, ref line, ref column);
         return (line, column);
     }
 
     /// <summary>Advances a line and column from the offset <paramref name="from"/> to the offset <paramref name="to"/>.</summary>
-    internal static void Count(ReadOnlySpan<byte> utf8, int from, int to, ref int line, ref int column)
+    internal static void AdvanceLocation(ReadOnlySpan<byte> utf8, int from, int to, ref int line, ref int column)
     {
         // Skip the leading printable ASCII quickly. In the rest, UTF-8 continuation bytes don't count as columns.
-        var plain = utf8[from..to].IndexOfAnyExceptInRange((byte)' ', (byte)'~') is >= 0 and var found ? found : to - from;
-        column += plain;
-        for (var at = from + plain; at < to; at++)
+        var asciiLength = utf8[from..to].IndexOfAnyExceptInRange((byte)' ', (byte)'~') is >= 0 and var found ? found : to - from;
+        column += asciiLength;
+        for (var at = from + asciiLength; at < to; at++)
         {
             var unit = utf8[at];
             if (unit is (byte)'\n' or (byte)'\r') (line, column) = (unit == '\n' && at > 0 && utf8[at - 1] == '\r' ? line : line + 1, 1);
@@ -93,16 +93,16 @@ public static class TextDecoding
 
     private static bool IsMostlyUtf8(ReadOnlySpan<byte> bytes)
     {
-        var (good, bad) = (0, 0);
+        var (validCount, invalidCount) = (0, 0);
         while (!bytes.IsEmpty)
         {
-            var isGood = Rune.DecodeFromUtf8(bytes, out _, out var used) == OperationStatus.Done;
-            if (!isGood) bad++;
-            else if (used > 1) good++;
+            var isValid = Rune.DecodeFromUtf8(bytes, out _, out var used) == OperationStatus.Done;
+            if (!isValid) invalidCount++;
+            else if (used > 1) validCount++;
             bytes = bytes[used..];
         }
 
-        return good > bad;
+        return validCount > invalidCount;
     }
 
     private static string WordAround(ReadOnlySpan<byte> bytes, int at)

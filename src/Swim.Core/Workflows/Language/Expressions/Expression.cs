@@ -19,25 +19,25 @@ internal sealed class Expression
     public IReadOnlyList<ExpressionVariable> Variables { get; }
 
     /// <summary>Parses an expression. On an error, returns null and a message that says what is wrong and where.</summary>
-    public static Expression? Parse(string text, out string fault)
+    public static Expression? Parse(string text, out string error)
     {
-        var expression = Read(text, out var why);
-        fault = why.ToString();
+        var expression = Read(text, out var wording);
+        error = wording.ToString();
         return expression;
     }
 
-    internal static Expression? Read(string text, out Wording fault)
+    internal static Expression? Read(string text, out Wording error)
     {
-        fault = "";
+        error = "";
         try
         {
-            var names = new Names();
+            var names = new NameResolver();
             var root = new Parser(new TokenReader(Lexer.Read(text)), names).ReadAll();
             return new Expression(root, [.. names.Variables]);
         }
-        catch (ExpressionException refusal)
+        catch (ExpressionException exception)
         {
-            fault = refusal.Fault;
+            error = exception.Error;
             return null;
         }
     }
@@ -48,13 +48,13 @@ internal sealed class Expression
     /// </summary>
     public static int EndOfEmbedded(ReadOnlySpan<char> text, int start)
     {
-        var (open, inComment) = (0, false);
+        var (braceDepth, inComment) = (0, false);
         for (var at = start; at < text.Length; at++)
         {
-            if (open == 0 && text[at..] is ['}', '}', ..]) return at;
+            if (braceDepth == 0 && text[at..] is ['}', '}', ..]) return at;
             if (inComment || text[at..] is ['/', '/', ..]) inComment = text[at] != '\n';
-            else if (text[at] == '{') open++;
-            else if (text[at] == '}' && open > 0) open--;
+            else if (text[at] == '{') braceDepth++;
+            else if (text[at] == '}' && braceDepth > 0) braceDepth--;
             else if (StringLiteral.Begins(text, at)) at = StringLiteral.End(text, at) - 1;
             if (at < 0) break;
         }
@@ -66,24 +66,24 @@ internal sealed class Expression
     /// needed. <c>onSpent</c> receives the number of steps that were used, even after an error.
     /// </summary>
     public DocumentNode? Evaluate(
-        Func<ExpressionVariable, DocumentNode> variable, out string fault, Action<long>? onSpent = null, Func<long, bool>? mayBuild = null)
+        Func<ExpressionVariable, DocumentNode> getVariable, out string error, Action<long>? onSpent = null, Func<long, bool>? canAllocate = null)
     {
-        var evaluation = new Evaluation(Variables, variable, mayBuild);
+        var evaluation = new EvaluationContext(Variables, getVariable, canAllocate);
         try
         {
-            var value = evaluation.Of(_root);
-            fault = "";
+            var value = evaluation.Evaluate(_root);
+            error = "";
 
             // If the result is a part of a variable, its existing tree can be returned.
             if (value.Source is { } unchanged) return unchanged;
             var writer = new NodeWriter(evaluation.Budget);
             var result = writer.Write(value);
-            fault = writer.Failure?.Sentence() ?? "";
+            error = writer.Error?.ToMessage() ?? "";
             return result;
         }
-        catch (ExpressionException limit)
+        catch (ExpressionException exception)
         {
-            fault = limit.Message;
+            error = exception.Message;
             return null;
         }
         finally

@@ -12,35 +12,35 @@ internal sealed class CompensationReader(ReadingContext context)
     /// <summary>The ID of the compensation's task.</summary>
     public const string TaskId = "undo";
 
-    private const int UsualAttempts = 10;
+    private const int DefaultAttempts = 10;
     private static readonly string[] Fields = ["tool", "arguments", "if_unknown", "output", .. TaskReader.Settings];
 
     /// <summary>Reads the compensation. Any other tasks that it refers to become dependencies of <paramref name="task"/>.</summary>
-    public WorkflowDefinition? Read(TaskDraft task, PlacedNode place, List<TaskWait> waits)
+    public WorkflowDefinition? Read(TaskDraft task, LocatedNode location, List<TaskDependency> dependencies)
     {
-        context.Need(LanguageLevel.OfFailures);
-        var named = new List<TaskWait>();
-        var body = context.Options.IsStored ? WorkflowReader.ReadWorkflow(context, place, named) : ReadWritten(place, named);
-        waits.AddRange(named.Where(wait => wait.Id != task.Id || wait.IsForState));
+        context.RequireLevel(LanguageLevel.OfFailures);
+        var referenced = new List<TaskDependency>();
+        var body = context.Options.IsStored ? WorkflowReader.ReadWorkflow(context, location, referenced) : ReadSubmitted(location, referenced);
+        dependencies.AddRange(referenced.Where(dependency => dependency.Id != task.Id || dependency.IsForState));
         return body;
     }
 
-    private WorkflowDefinition? ReadWritten(PlacedNode place, List<TaskWait> named)
+    private WorkflowDefinition? ReadSubmitted(LocatedNode location, List<TaskDependency> referenced)
     {
-        if (place.Kind != DocumentKind.Map)
+        if (location.Kind != DocumentKind.Map)
         {
-            context.Invalid(place, $"'compensate' is {place.Node.Describe()}: write {{ tool: \"billing:refund\", arguments: {{ ... }} }}.");
+            context.Invalid(location, $"'compensate' is {location.Node.Describe()}: write {{ tool: \"billing:refund\", arguments: {{ ... }} }}.");
             return null;
         }
 
-        var fields = ObjectFields.Of(context, place, "compensate", Fields)!;
-        if (fields.PlaceOf("tool").Node.Value == ControlTools.Fail)
-            context.Invalid(fields.PlaceOf("tool"), $"{ControlTools.Fail} undoes nothing: name the tool that does.");
-        fields.Refuse(["circuit_breaker"], "would hold a refund back: remove it. An undo ignores breakers.");
-        var ofBody = fields.Split(["if_unknown"]);
-        var defaults = new TaskDefaults(new RetryDraft(UsualAttempts, null, null), Scheduling.Default, null);
-        var reader = new BodyReader(context, defaults, ofBody, named);
-        return context.With(
+        var fields = ObjectFields.Of(context, location, "compensate", Fields)!;
+        if (fields.LocationOf("tool").Node.Value == ControlTools.Fail)
+            context.Invalid(fields.LocationOf("tool"), $"{ControlTools.Fail} undoes nothing: name the tool that does.");
+        fields.Reject(["circuit_breaker"], "would hold a refund back: remove it. An undo ignores breakers.");
+        var bodyFields = fields.Split(["if_unknown"]);
+        var defaults = new TaskDefaults(new RetryDraft(DefaultAttempts, null, null), Scheduling.Default, null);
+        var reader = new BodyReader(context, defaults, bodyFields, referenced);
+        return context.WithScope(
             Scope.Undo | Scope.Expressions,
             () => reader.Read(GroupKind.Undo, () => new TaskReader(context, defaults).ReadTool(TaskId, fields)));
     }

@@ -8,19 +8,19 @@ namespace Swim.Core.Workflows.Reading;
 /// Reads a task's control flow fields from a document: <c>depends_on</c>, <c>run_if</c>, <c>when</c> and <c>until</c>. Every task that
 /// those fields refer to is added to <c>dependencies</c>.
 /// </summary>
-internal sealed class FlowReader(ReadingContext context, ObjectFields fields, List<TaskWait> waits)
+internal sealed class FlowReader(ReadingContext context, ObjectFields fields, List<TaskDependency> dependencies)
 {
     public TaskFlow Read(TaskDraft task)
     {
         ReadDependsOn();
-        var flow = ReadLoop(AcrossStages(ReadRule(task.Flow) with { When = ReadCondition("when", waits) }), task.Id);
+        var flow = ReadUntil(AddCrossStageCondition(ReadRule(task.Flow) with { When = ReadCondition("when", dependencies) }), task.Id);
         if (flow == TaskFlow.Default && !ControlTools.Has(task.Need.Tool)) return TaskFlow.Default;
-        context.Need(TaskFlow.Level);
+        context.RequireLevel(TaskFlow.Level);
         return flow;
     }
 
     /// <summary>Returns a condition's expression, without the optional <c>${{ }}</c> around it.</summary>
-    public static string Bare(DocumentNode condition)
+    public static string UnwrapCondition(DocumentNode condition)
     {
         var text = condition.Kind == DocumentKind.Boolean ? condition.Describe() : condition.Value.Trim();
         return text is ['$', '{', '{', .. var inner, '}', '}'] && Expression.EndOfEmbedded(text, 3) == text.Length - 2
@@ -38,38 +38,38 @@ internal sealed class FlowReader(ReadingContext context, ObjectFields fields, Li
     }
 
     /// <summary>Adds a condition for dependencies in other stages. <c>StageDependencies</c> explains why it is needed.</summary>
-    private TaskFlow AcrossStages(TaskFlow flow)
+    private TaskFlow AddCrossStageCondition(TaskFlow flow)
     {
         if (context.Errors.Count > 0 || !fields.TryGet("depends_on", out var field)) return flow;
         if (context.Stages?.ConditionOf(flow.Rule, field) is not { } condition) return flow;
         // The user's condition must come last, because it may end with a comment.
         if (flow.When is { } written) condition = $"!{condition} ? false : {written}";
-        ReferenceScan.ReadExpression(context, field, condition, waits);
+        ReferenceScanner.ReadExpression(context, field, condition, dependencies);
         return flow with { When = condition };
     }
 
-    private TaskFlow ReadLoop(TaskFlow flow, string? id)
+    private TaskFlow ReadUntil(TaskFlow flow, string? id)
     {
         if (!fields.Has("until"))
         {
-            fields.Refuse(["every", "max_rounds"], "goes with 'until': add the condition that ends the loop.");
+            fields.Reject(["every", "max_rounds"], "goes with 'until': add the condition that ends the loop.");
             return flow;
         }
 
-        var named = new List<TaskWait>();
-        var until = ReadCondition("until", named);
+        var referenced = new List<TaskDependency>();
+        var until = ReadCondition("until", referenced);
 
         // An 'until' condition may read the task's own output, which isn't a dependency.
-        waits.AddRange(named.Where(wait => wait.Id != id || wait.IsForState));
+        dependencies.AddRange(referenced.Where(dependency => dependency.Id != id || dependency.IsForState));
         var rounds = (int?)fields.Integer("max_rounds", 1, WorkflowLimits.RoundsMax);
         return flow with { Until = until, Every = fields.Duration("every") ?? flow.Every, MaxRounds = rounds ?? flow.MaxRounds };
     }
 
-    private string? ReadCondition(string name, List<TaskWait> found)
+    private string? ReadCondition(string name, List<TaskDependency> found)
     {
         if (!fields.TryGet(name, out var field) || (field.Kind != DocumentKind.Boolean && fields.Text(name) is null)) return null;
-        var text = Bare(field.Node);
-        ReferenceScan.ReadExpression(context, field, text, found);
+        var text = UnwrapCondition(field.Node);
+        ReferenceScanner.ReadExpression(context, field, text, found);
         return text;
     }
 
@@ -81,10 +81,10 @@ internal sealed class FlowReader(ReadingContext context, ObjectFields fields, Li
             context.Invalid(field, $"'depends_on' must be a list of task ids, and this is {field.Node.Describe()}: put it in brackets.");
             return;
         }
-        for (var i = 0; i < field.Node.Items.Count && !context.IsFull; i++)
+        for (var i = 0; i < field.Node.Items.Count && !context.ShouldStop; i++)
         {
             var item = field.Item(i);
-            if (item.Kind == DocumentKind.Text) waits.Add(new TaskWait(item.Node.Value, item, IsReference: false));
+            if (item.Kind == DocumentKind.Text) dependencies.Add(new TaskDependency(item.Node.Value, item, IsReference: false));
             else context.Invalid(item, $"'depends_on' holds task ids, and this is {item.Node.Describe()}: put the id in quotes.");
         }
     }

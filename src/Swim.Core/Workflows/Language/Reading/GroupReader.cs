@@ -24,73 +24,73 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
     /// Returns the fields that belong to the loop, for a task that has both a loop and its own tool or action. The remaining fields apply
     /// to each element.
     /// </summary>
-    public static IEnumerable<string> OuterFields(ObjectFields task, string loop)
+    public static IEnumerable<string> FieldsOfLoop(ObjectFields task, string loop)
     {
-        List<string> outer = ["depends_on", "run_if", "rollback", .. Loops, .. Fields];
-        var named = Expression.Parse(FlowReader.Bare(task.PlaceOf("when").Node), out _)?.Variables ?? [];
+        List<string> loopFields = ["depends_on", "run_if", "rollback", .. Loops, .. Fields];
+        var variables = Expression.Parse(FlowReader.UnwrapCondition(task.LocationOf("when").Node), out _)?.Variables ?? [];
 
         // A 'when' that uses $ITEM or $INDEX applies to each element.
-        if (loop == "replicas" || !named.Any(static variable => variable.Name is Variables.Item or Variables.Index)) outer.Add("when");
+        if (loop == "replicas" || !variables.Any(static variable => variable.Name is Variables.Item or Variables.Index)) loopFields.Add("when");
 
         // 'output: json' is an option of shell:exec, and not the loop's output.
-        if (!task.PlaceOf("output").Node.Value.Equals("json", StringComparison.OrdinalIgnoreCase)) outer.Add("output");
-        return outer;
+        if (!task.LocationOf("output").Node.Value.Equals("json", StringComparison.OrdinalIgnoreCase)) loopFields.Add("output");
+        return loopFields;
     }
 
     /// <summary>Returns true if another child workflow may be nested here. Otherwise, reports an error and returns false.</summary>
-    public static bool MayNest(ReadingContext context, PlacedNode place)
+    public static bool MayNest(ReadingContext context, LocatedNode location)
     {
         if (context.Depth < WorkflowLimits.NestingMax) return true;
-        context.Report(DocumentErrorCode.ResourceExhausted, place,
+        context.Report(DocumentErrorCode.ResourceExhausted, location,
             $"Loops, groups and 'run' may nest {WorkflowLimits.NestingMax} deep: flatten them.");
         return false;
     }
 
-    /// <summary>Reads a loop or group. If the body has no list of tasks, <paramref name="only"/> reads its single task.</summary>
-    public TaskDraft Read(TaskDraft task, ObjectFields fields, List<TaskWait> waits, Func<TaskDraft>? only = null)
+    /// <summary>Reads a loop or group. If the body has no list of tasks, <paramref name="readSingleTask"/> reads its single task.</summary>
+    public TaskDraft Read(TaskDraft task, ObjectFields fields, List<TaskDependency> dependencies, Func<TaskDraft>? readSingleTask = null)
     {
         var loop = Array.Find(Loops, fields.Has);
-        task = task with { Arguments = new LoopReader(context, waits).Read(fields, loop) };
+        task = task with { Arguments = new LoopReader(context, dependencies).Read(fields, loop) };
         var kind = loop switch { null => GroupKind.Tasks, "replicas" => GroupKind.Replicas, _ => GroupKind.Each };
         if (loop is not null && fields.Choice<LoopRollback>("rollback") == LoopRollback.Each)
         {
-            var ofElement = fields.Split(["tasks", "output"]);
-            return task with { Flow = ReadBody(kind, fields, waits, () => ReadSaga(task.Id, ofElement, only)) };
+            var elementFields = fields.Split(["tasks", "output"]);
+            return task with { Flow = ReadBody(kind, fields, dependencies, () => ReadSaga(task.Id, elementFields, readSingleTask)) };
         }
 
-        var flow = ReadBody(kind, fields, waits, only);
-        if (loop is not null && !fields.Has("rollback") && flow.Body?.Compensates == true)
+        var flow = ReadBody(kind, fields, dependencies, readSingleTask);
+        if (loop is not null && !fields.Has("rollback") && flow.Body?.HasCompensation == true)
         {
-            context.Invalid(fields.PlaceOf(loop), "A loop that contains 'compensate' must say what rolls back. Add 'rollback: each' if "
+            context.Invalid(fields.LocationOf(loop), "A loop that contains 'compensate' must say what rolls back. Add 'rollback: each' if "
                 + "every element stands for itself, or 'rollback: together' if one failure undoes them all.");
         }
 
         return task with { Flow = flow };
     }
 
-    public TaskDraft? ReadStage(PlacedNode place)
+    public TaskDraft? ReadStage(LocatedNode location)
     {
-        if (ObjectFields.Of(context, place, "A stage", StageFields) is not { } fields) return null;
-        var waits = new List<TaskWait>();
-        var stage = TaskReader.Control(TaskReader.ReadId(context, fields), fields, ControlTools.Run, waits);
-        stage = stage with { Flow = ReadBody(GroupKind.Stage, fields, waits, null) };
-        return stage with { Flow = new FlowReader(context, fields, waits).Read(stage) };
+        if (ObjectFields.Of(context, location, "A stage", StageFields) is not { } fields) return null;
+        var dependencies = new List<TaskDependency>();
+        var stage = TaskReader.CreateControlDraft(TaskReader.ReadId(context, fields), fields, ControlTools.Run, dependencies);
+        stage = stage with { Flow = ReadBody(GroupKind.Stage, fields, dependencies, null) };
+        return stage with { Flow = new FlowReader(context, fields, dependencies).Read(stage) };
     }
 
     // With 'rollback: each', every element becomes one task that runs the loop's body as a separate child, so that it can roll back by
     // itself.
-    private TaskDraft ReadSaga(string? id, ObjectFields fields, Func<TaskDraft>? only)
+    private TaskDraft ReadSaga(string? id, ObjectFields fields, Func<TaskDraft>? readSingleTask)
     {
-        context.Need(LanguageLevel.OfFailures);
-        var waits = new List<TaskWait>();
-        return TaskReader.Control(id, fields, ControlTools.Run, waits) with { Flow = ReadBody(GroupKind.Saga, fields, waits, only) };
+        context.RequireLevel(LanguageLevel.OfFailures);
+        var dependencies = new List<TaskDependency>();
+        return TaskReader.CreateControlDraft(id, fields, ControlTools.Run, dependencies) with { Flow = ReadBody(GroupKind.Saga, fields, dependencies, readSingleTask) };
     }
 
-    private TaskFlow ReadBody(GroupKind kind, ObjectFields fields, List<TaskWait> waits, Func<TaskDraft>? only)
+    private TaskFlow ReadBody(GroupKind kind, ObjectFields fields, List<TaskDependency> dependencies, Func<TaskDraft>? readSingleTask)
     {
-        if (!MayNest(context, fields.Place)) return TaskFlow.Default;
+        if (!MayNest(context, fields.Location)) return TaskFlow.Default;
         context.Depth++;
-        var body = context.With(Scope.Expressions, () => new BodyReader(context, defaults, fields, waits).Read(kind, only));
+        var body = context.WithScope(Scope.Expressions, () => new BodyReader(context, defaults, fields, dependencies).Read(kind, readSingleTask));
         context.Depth--;
         return new TaskFlow { Body = body };
     }

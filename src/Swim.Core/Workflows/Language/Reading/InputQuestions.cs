@@ -11,29 +11,29 @@ namespace Swim.Core.Workflows.Reading;
 public sealed class InputQuestions
 {
     // For each path, the number of steps that exist in the input, and the type of the value that they lead to.
-    private readonly List<(IReadOnlyList<string> Path, int Steps, string Kind)> _asked = [];
+    private readonly List<(IReadOnlyList<string> Path, int Steps, string Kind)> _lookups = [];
     private bool _isIndirect;
 
-    internal int Count => _asked.Count;
+    internal int Count => _lookups.Count;
 
     /// <summary>Records that the reader has followed this path into the input.</summary>
-    internal void Note(RunInput input, IReadOnlyList<string> path)
+    internal void Record(RunInput input, IReadOnlyList<string> path)
     {
         var (steps, kind) = Follow(input.Value, path);
-        _asked.Add((path, steps, kind));
+        _lookups.Add((path, steps, kind));
     }
 
     /// <summary>Records that the reader has reached the input through a task's output. The definition can then never be reused.</summary>
-    internal void NoteIndirect() => _isIndirect = true;
+    internal void RecordIndirectUse() => _isIndirect = true;
 
     /// <summary>Returns true if the document would produce the same definition with this input.</summary>
     public bool AreAnsweredAlikeBy(RunInput input) =>
-        !_isIndirect && _asked.TrueForAll(one => Follow(input.Value, one.Path) == (one.Steps, one.Kind));
+        !_isIndirect && _lookups.TrueForAll(lookup => Follow(input.Value, lookup.Path) == (lookup.Steps, lookup.Kind));
 
     /// <summary>Performs the same check on a parsed document, which is null if there is no input.</summary>
     internal bool AreAnsweredAlikeBy(DocumentNode? input)
     {
-        foreach (var (path, steps, kind) in _asked)
+        foreach (var (path, steps, kind) in _lookups)
         {
             if (Follow(input, path) != (steps, kind)) return false;
         }

@@ -8,21 +8,21 @@ namespace Swim.Core.Workflows.Reading;
 /// </summary>
 internal static class MethodReader
 {
-    private static readonly string[] Allowed =
+    private static readonly string[] AllowedFields =
         ["id", "tool", "arguments", "depends_on", "timeout_ms", "priority", "fairness", "capabilities", "placement", "replay"];
 
     /// <summary>
     /// Returns true if a task with <c>run</c> or <c>replay</c> may have <c>compensate</c> here. Only the calls that a workflow method makes
     /// can use that.
     /// </summary>
-    public static bool MayUndoWorkflow(ReadingContext context) => context.Options.IsStored || context is { Options.IsStep: true, Depth: 0 };
+    public static bool MayCompensateWorkflow(ReadingContext context) => context.Options.IsStored || context is { Options.IsStep: true, Depth: 0 };
 
-    public static bool ReadMark(ReadingContext context, ObjectFields task)
+    public static bool ReadReplay(ReadingContext context, ObjectFields task)
     {
         if (task.Boolean("replay") != true) return false;
-        context.Need(LanguageLevel.OfMethods);
-        var refused = TaskReader.Fields.Except(MayUndoWorkflow(context) ? [.. Allowed, "compensate"] : Allowed);
-        task.Refuse(refused, "does not go with 'replay': set it for the steps of the method, or remove it.");
+        context.RequireLevel(LanguageLevel.OfMethods);
+        var rejected = TaskReader.Fields.Except(MayCompensateWorkflow(context) ? [.. AllowedFields, "compensate"] : AllowedFields);
+        task.Reject(rejected, "does not go with 'replay': set it for the steps of the method, or remove it.");
         return true;
     }
 
@@ -30,18 +30,18 @@ internal static class MethodReader
     /// If the body has a task with <c>replay</c>, validates the body and marks it as a workflow method. Such a run is always a saga,
     /// because any step may have a compensation.
     /// </summary>
-    public static WorkflowDefinition Complete(ReadingContext context, PlacedNode place, WorkflowDefinition body)
+    public static WorkflowDefinition Complete(ReadingContext context, LocatedNode location, WorkflowDefinition body)
     {
         if (context.Level < LanguageLevel.OfMethods || !body.AllTasks.Any(static task => task.IsReplayed)) return body;
         var isStep = context.Options.IsStored && body is { Group.Kind: GroupKind.Run, Tasks.Count: 1 };
-        if (FaultOf(body, isStep) is not { } fault) return body with { Kind = WorkflowKind.Method, IsInSaga = true };
-        context.Invalid(place, $"A task with 'replay' {fault}.");
+        if (Validate(body, isStep) is not { } error) return body with { Kind = WorkflowKind.Method, IsInSaga = true };
+        context.Invalid(location, $"A task with 'replay' {error}.");
         return body;
     }
 
-    private static string? FaultOf(WorkflowDefinition body, bool isStep)
+    private static string? Validate(WorkflowDefinition body, bool isStep)
     {
-        if ((body.Group is not null && !isStep) || !StandsAlone(body.Tasks))
+        if ((body.Group is not null && !isStep) || !IsOnlyTask(body.Tasks))
             return "must be the only task of a submitted document, apart from one delay before it";
         if (!body.Tasks[^1].Need.IsForHandler) return "needs the name of a workflow method as its tool, such as workflows:checkout";
         if (body.Consistency != WorkflowConsistency.Any || body.OnWinnerChange != WinnerChangePolicy.Accept)
@@ -51,7 +51,7 @@ internal static class MethodReader
         return body.Secrets.Count > 0 ? "cannot be given a secret, since its arguments are stored: read it in a handler" : null;
     }
 
-    private static bool StandsAlone(IReadOnlyList<TaskDefinition> tasks) => tasks switch
+    private static bool IsOnlyTask(IReadOnlyList<TaskDefinition> tasks) => tasks switch
     {
         [{ IsReplayed: true, Flow.Section: Section.Tasks }] => true,
         [{ Tool: ControlTools.Wait, Flow: { Until: null, When: null } } delay, { IsReplayed: true, Flow.Section: Section.Tasks, DependsOn: [0] }] =>

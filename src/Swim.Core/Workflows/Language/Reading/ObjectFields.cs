@@ -14,45 +14,45 @@ namespace Swim.Core.Workflows.Reading;
 /// </summary>
 internal sealed class ObjectFields
 {
-    private readonly Dictionary<string, PlacedNode> _fields = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, LocatedNode> _fields = new(StringComparer.Ordinal);
     private readonly ReadingContext _context;
 
-    private ObjectFields(ReadingContext context, PlacedNode place) => (_context, Place) = (context, place);
+    private ObjectFields(ReadingContext context, LocatedNode location) => (_context, Location) = (context, location);
 
     /// <summary>The object itself, with its location in the document.</summary>
-    public PlacedNode Place { get; }
+    public LocatedNode Location { get; }
 
     /// <summary>
-    /// Reads the fields of <paramref name="place"/>. If it isn't an object, reports an error and returns null. <paramref name="what"/>
+    /// Reads the fields of <paramref name="location"/>. If it isn't an object, reports an error and returns null. <paramref name="objectName"/>
     /// describes the object in messages.
     /// </summary>
-    public static ObjectFields? Of(ReadingContext context, PlacedNode place, string what, IReadOnlyList<string> known)
+    public static ObjectFields? Of(ReadingContext context, LocatedNode location, string objectName, IReadOnlyList<string> knownFields)
     {
-        if (place.Kind != DocumentKind.Map)
+        if (location.Kind != DocumentKind.Map)
         {
-            context.Invalid(place, $"{what} must be an object, and this is {place.Node.Describe()}: {HowToBeAnObject(place.Node)}.");
+            context.Invalid(location, $"{objectName} must be an object, and this is {location.Node.Describe()}: {ObjectSyntaxHint(location.Node)}.");
             return null;
         }
-        var fields = new ObjectFields(context, place);
-        foreach (var member in place.Node.Members.TakeWhile(_ => !context.IsFull)) fields.Add(member, what, known);
+        var fields = new ObjectFields(context, location);
+        foreach (var member in location.Node.Members.TakeWhile(_ => !context.ShouldStop)) fields.Add(member, objectName, knownFields);
         return fields;
     }
 
     /// <summary>Gets a field, unless it is missing or null.</summary>
-    public bool TryGet(string name, out PlacedNode field) => _fields.TryGetValue(name, out field) && field.Kind != DocumentKind.Null;
+    public bool TryGet(string name, out LocatedNode field) => _fields.TryGetValue(name, out field) && field.Kind != DocumentKind.Null;
 
     /// <summary>Gets a field like <see cref="TryGet"/>, but also if its value is null.</summary>
-    public bool TryGetEvenNull(string name, out PlacedNode field) => _fields.TryGetValue(name, out field);
+    public bool TryGetEvenNull(string name, out LocatedNode field) => _fields.TryGetValue(name, out field);
 
     public bool Has(string name) => TryGet(name, out _);
 
     /// <summary>Returns a field with its location, or the object itself if the field is missing.</summary>
-    public PlacedNode PlaceOf(string name) => TryGet(name, out var field) ? field : Place;
+    public LocatedNode LocationOf(string name) => TryGet(name, out var field) ? field : Location;
 
     /// <summary>Removes the given fields, and returns them as a separate set for the same object.</summary>
     public ObjectFields Split(IEnumerable<string> names)
     {
-        var split = new ObjectFields(_context, Place);
+        var split = new ObjectFields(_context, Location);
         foreach (var name in names)
         {
             if (_fields.Remove(name, out var field)) split._fields[name] = field;
@@ -62,21 +62,21 @@ internal sealed class ObjectFields
     }
 
     /// <summary>Copies the missing fields from the defaults.</summary>
-    public void Complete(ObjectFields? defaults)
+    public void ApplyDefaults(ObjectFields? defaults)
     {
-        foreach (var (name, field) in defaults?._fields.Where(one => !Has(one.Key)) ?? [])
+        foreach (var (name, field) in defaults?._fields.Where(entry => !Has(entry.Key)) ?? [])
         {
-            _context.Work.SpendOn(field.Node);
-            if (_context.HasWorkLeft(field)) _fields[name] = field;
+            _context.Budget.SpendOn(field.Node);
+            if (_context.CheckBudget(field)) _fields[name] = field;
         }
     }
 
     /// <summary>
-    /// Reports an error for each of the given fields that is present. The message is the field's name followed by <paramref name="why"/>.
+    /// Reports an error for each of the given fields that is present. The message is the field's name followed by <paramref name="reason"/>.
     /// </summary>
-    public void Refuse(IEnumerable<string> names, Wording why)
+    public void Reject(IEnumerable<string> names, Wording reason)
     {
-        foreach (var name in names.Where(Has)) _context.Invalid(_fields[name], $"'{name}' " + why);
+        foreach (var name in names.Where(Has)) _context.Invalid(_fields[name], $"'{name}' " + reason);
     }
 
     /// <summary>
@@ -94,15 +94,15 @@ internal sealed class ObjectFields
     public TimeSpan? Duration(string name)
     {
         if (!TryGet(name, out var field)) return null;
-        if (WaitTerms.FaultOf(name, field.Node.ToJsonNode()) is { } fault) _context.Invalid(field, fault);
-        return WaitTerms.LengthOf(field.Node.Value) is { } time ? TimeSpan.FromMilliseconds((long)time.TotalMilliseconds) : null;
+        if (WaitTerms.ValidateArgument(name, field.Node.ToJsonNode()) is { } error) _context.Invalid(field, error);
+        return WaitTerms.ParseDuration(field.Node.Value) is { } time ? TimeSpan.FromMilliseconds((long)time.TotalMilliseconds) : null;
     }
 
     /// <summary>Reads the <c>timeout</c> of a workflow or child workflow. Returns null if it is missing.</summary>
     public TimeSpan? Timeout()
     {
         var timeout = Duration("timeout");
-        if (timeout == TimeSpan.Zero) Refuse(["timeout"], "must be at least 1ms: remove it for no limit.");
+        if (timeout == TimeSpan.Zero) Reject(["timeout"], "must be at least 1ms: remove it for no limit.");
         return timeout;
     }
 
@@ -119,16 +119,16 @@ internal sealed class ObjectFields
     /// Reads an enum value, ignoring case, spaces, hyphens and underscores. Returns null if it is missing or invalid. <c>otherForms</c> is
     /// appended to the list of choices in the error message.
     /// </summary>
-    public T? Choice<T>(string name, string others = "")
+    public T? Choice<T>(string name, string otherForms = "")
         where T : struct, Enum
     {
         if (!TryGet(name, out var field)) return null;
-        var letters = string.Concat(field.Node.Value.Where(static unit => unit is not ('_' or '-' or ' ')));
+        var letters = string.Concat(field.Node.Value.Where(static character => character is not ('_' or '-' or ' ')));
         if (letters.All(char.IsAsciiLetter) && Enum.TryParse<T>(letters, ignoreCase: true, out var choice)) return choice;
         var found = field.Kind == DocumentKind.Text ? $"'{DocumentPath.Shorten(field.Node.Value)}'" : field.Node.Describe();
         var words = Enum.GetValues<T>().Select(EnumName.Lower);
-        var meant = ForeignWords.ValueAdvice(name, letters) ?? Wording.Near(field.Node.Value, words);
-        _context.Invalid(field, $"'{name}' cannot be {found}: write one of {string.Join(", ", words)}{others}." + meant);
+        var suggestion = FieldNameHints.ValueAdvice(name, letters) ?? Wording.Near(field.Node.Value, words);
+        _context.Invalid(field, $"'{name}' cannot be {found}: write one of {string.Join(", ", words)}{otherForms}." + suggestion);
         return null;
     }
 
@@ -141,8 +141,8 @@ internal sealed class ObjectFields
         if (!TryGet(name, out var field)) return null;
         var names = field.Kind == DocumentKind.List ? field.Node.Items : [field.Node];
         if (names.Count <= WorkerTool.CapabilitiesMax
-            && names.All(static one => one.Kind == DocumentKind.Text && WorkerTool.IsName(one.Value)))
-            return string.Join(' ', names.Select(static one => one.Value).Distinct().Order(StringComparer.Ordinal));
+            && names.All(static item => item.Kind == DocumentKind.Text && WorkerTool.IsName(item.Value)))
+            return string.Join(' ', names.Select(static item => item.Value).Distinct().Order(StringComparer.Ordinal));
         _context.Invalid(field, $"'{name}' must be a list of at most {WorkerTool.CapabilitiesMax} names, each of {WorkerTool.NameRule}.");
         return null;
     }
@@ -190,7 +190,7 @@ internal sealed class ObjectFields
     /// Converts a quoted number or Boolean to that type, and returns any other value unchanged. The canonical form never has such quotes,
     /// so this leniency needs no language level, and all releases read a stored document the same way.
     /// </summary>
-    public PlacedNode Unquoted(PlacedNode field)
+    public LocatedNode Unquoted(LocatedNode field)
     {
         var node = field.Node;
         if (node.Kind != DocumentKind.Text || _context.Options.IsStored) return field;
@@ -201,25 +201,25 @@ internal sealed class ObjectFields
             : field;
     }
 
-    private void Add(DocumentMember member, string what, IReadOnlyList<string> known)
+    private void Add(DocumentMember member, string objectName, IReadOnlyList<string> knownFields)
     {
-        var name = known.Contains(member.Name) ? member.Name : ToSnakeCase(member.Name);
+        var name = knownFields.Contains(member.Name) ? member.Name : ToSnakeCase(member.Name);
         // Names that start with $ exist only in the stored form.
-        if (_context.Options.IsStored && name.StartsWith('$')) _fields[name] = Place.Member(member);
-        if (!known.Contains(name) && _context.Options.IsStored) return;
-        if (!known.Contains(name))
+        if (_context.Options.IsStored && name.StartsWith('$')) _fields[name] = Location.Member(member);
+        if (!knownFields.Contains(name) && _context.Options.IsStored) return;
+        if (!knownFields.Contains(name))
             _context.Invalid(
-                Place.NameOf(member), $"{what} has no field '{DocumentPath.Shorten(member.Name)}'." + Hint(what, name, known));
-        else if (!_fields.TryAdd(name, Place.Member(member)))
-            _context.Invalid(Place.NameOf(member), $"'{DocumentPath.Shorten(member.Name)}' is another spelling of '{name}', which is also here: remove one.");
+                Location.NameOf(member), $"{objectName} has no field '{DocumentPath.Shorten(member.Name)}'." + Hint(objectName, name, knownFields));
+        else if (!_fields.TryAdd(name, Location.Member(member)))
+            _context.Invalid(Location.NameOf(member), $"'{DocumentPath.Shorten(member.Name)}' is another spelling of '{name}', which is also here: remove one.");
     }
 
-    private static Wording Hint(string what, string wrong, IReadOnlyList<string> known) =>
-        ForeignWords.Advice(what, wrong)
-        ?? (Wording.Near(wrong, known) is { IsEmpty: false } meant ? meant : $" Remove it; the fields are {string.Join(", ", known)}.");
+    private static Wording Hint(string objectName, string unknownName, IReadOnlyList<string> knownFields) =>
+        FieldNameHints.Advice(objectName, unknownName)
+        ?? (Wording.Near(unknownName, knownFields) is { IsEmpty: false } suggestion ? suggestion : $" Remove it; the fields are {string.Join(", ", knownFields)}.");
 
     // YAML reads "id:a" as a string, and does the same if the space after the colon isn't an ordinary space.
-    private static string HowToBeAnObject(DocumentNode node)
+    private static string ObjectSyntaxHint(DocumentNode node)
     {
         var colon = node.Kind == DocumentKind.Text ? node.Value.IndexOf(':', StringComparison.Ordinal) : -1;
         return colon > 0 && colon + 1 < node.Value.Length && !char.IsAsciiDigit(node.Value[colon + 1]) ? "a space must follow the colon" : "write it as fields";
@@ -229,10 +229,10 @@ internal sealed class ObjectFields
     {
         if (name.Length is 0 or > 64 || !char.IsAsciiLetterLower(name[0])) return name;
         var snake = new StringBuilder(name.Length + 4);
-        foreach (var unit in name)
+        foreach (var character in name)
         {
-            if (char.IsAsciiLetterUpper(unit)) snake.Append('_').Append(char.ToLower(unit, CultureInfo.InvariantCulture));
-            else snake.Append(unit);
+            if (char.IsAsciiLetterUpper(character)) snake.Append('_').Append(char.ToLower(character, CultureInfo.InvariantCulture));
+            else snake.Append(character);
         }
         return snake.ToString();
     }

@@ -10,7 +10,7 @@ internal sealed class ReadingContext(ReaderOptions options)
 {
     private readonly List<DocumentError> _errors = [];
 
-    private int _suggestions;
+    private int _suggestionCount;
 
     public ReaderOptions Options { get; } = options;
 
@@ -22,12 +22,12 @@ internal sealed class ReadingContext(ReaderOptions options)
     public Scope Scope { get; private set; }
 
     /// <summary>The limit on the work of reading, which is shared with included documents.</summary>
-    public ReadingWork Work { get; init; } = new();
+    public ReadingBudget Budget { get; init; } = new();
 
     /// <summary>The number of child workflows that enclose the part being read.</summary>
     public int Depth { get; set; }
 
-    public StageLinks? Stages { get; set; }
+    public StageDependencies? Stages { get; set; }
 
     public bool HasStages => Stages is not null;
 
@@ -38,16 +38,16 @@ internal sealed class ReadingContext(ReaderOptions options)
     public ReadingContext? Caller { get; init; }
 
     /// <summary>Returns true if this context or a caller is already reading that included file, which would be a cycle.</summary>
-    public bool IsInside(string file) => Caller is not null && (File == file || Caller.IsInside(file));
+    public bool IsReading(string file) => Caller is not null && (File == file || Caller.IsReading(file));
 
     /// <summary>The consistency of the submitted document, which its children share.</summary>
     public WorkflowConsistency Consistency { get; set; }
 
     /// <summary>Calls <c>read</c> with additional scope flags, and restores the scope afterward.</summary>
-    public T With<T>(Scope more, Func<T> read)
+    public T WithScope<T>(Scope additional, Func<T> read)
     {
         var outer = Scope;
-        Scope |= more;
+        Scope |= additional;
         var value = read();
         Scope = outer;
         return value;
@@ -59,7 +59,7 @@ internal sealed class ReadingContext(ReaderOptions options)
     public int Level { get; private set; }
 
     /// <summary>Records that the document uses a feature of the given language level.</summary>
-    public void Need(int level) => Level = Math.Max(Level, level);
+    public void RequireLevel(int level) => Level = Math.Max(Level, level);
 
     /// <summary>The value for <see cref="WorkflowDefinition.MembersLevel"/>, based on what has been read so far.</summary>
     public int MembersLevel { get; private set; }
@@ -67,64 +67,64 @@ internal sealed class ReadingContext(ReaderOptions options)
     /// <summary>
     /// Records that the document uses something that every level accepts, but that has a value only from the given level on.
     /// </summary>
-    public void NeedOfMembers(int level)
+    public void RequireMembersLevel(int level)
     {
         MembersLevel = Math.Max(MembersLevel, level);
-        Caller?.NeedOfMembers(level);
+        Caller?.RequireMembersLevel(level);
     }
 
     /// <summary>True if no further error would be kept, so that readers can stop early.</summary>
-    public bool IsFull => _errors.Count >= Options.ErrorsMax || (Work.IsSpent && _errors.Count > 0);
+    public bool ShouldStop => _errors.Count >= Options.ErrorsMax || (Budget.IsExhausted && _errors.Count > 0);
 
     /// <summary>
     /// Returns true if another search for a similar name is allowed. The number of searches is limited to the number of errors that are
     /// kept.
     /// </summary>
-    public bool MaySuggest() => ++_suggestions <= Options.ErrorsMax;
+    public bool MaySuggest() => ++_suggestionCount <= Options.ErrorsMax;
 
     /// <summary>Returns true if there is budget left. Otherwise, reports that the document is too expensive to read.</summary>
-    public bool HasWorkLeft(PlacedNode at)
+    public bool CheckBudget(LocatedNode location)
     {
-        if (!Work.IsSpent) return true;
-        Report(DocumentErrorCode.ResourceExhausted, at,
+        if (!Budget.IsExhausted) return true;
+        Report(DocumentErrorCode.ResourceExhausted, location,
             "The document repeats too much: long 'defaults' for very many tasks, or long texts full of '${{'. Shorten those, or split it.");
         return false;
     }
 
-    public void Invalid(PlacedNode at, Wording message) => Report(DocumentErrorCode.InvalidArgument, at, message);
+    public void Invalid(LocatedNode location, Wording message) => Report(DocumentErrorCode.InvalidArgument, location, message);
 
     /// <summary>Reports an error whose message already includes the question about its <paramref name="suggestion"/>.</summary>
-    public void Invalid(PlacedNode at, string message, string suggestion) =>
-        Report(new DocumentError(DocumentErrorCode.InvalidArgument, message, at.Line, at.Column, at.Path) { Suggestion = suggestion });
+    public void Invalid(LocatedNode location, string message, string suggestion) =>
+        Report(new DocumentError(DocumentErrorCode.InvalidArgument, message, location.Line, location.Column, location.Path) { Suggestion = suggestion });
 
     /// <summary>Reports a feature that this version doesn't implement. <paramref name="instead"/> says what to write instead.</summary>
-    public void Unimplemented(PlacedNode at, string what, string instead) =>
-        Report(DocumentErrorCode.Unimplemented, at, $"{what} is not supported by this version: {instead}.");
+    public void Unimplemented(LocatedNode location, string what, string instead) =>
+        Report(DocumentErrorCode.Unimplemented, location, $"{what} is not supported by this version: {instead}.");
 
-    public void Report(string code, PlacedNode at, Wording message) =>
-        Report(new DocumentError(code, message.ToString(), at.Line, at.Column, at.Path) { Suggestion = message.Meant });
+    public void Report(string code, LocatedNode location, Wording message) =>
+        Report(new DocumentError(code, message.ToString(), location.Line, location.Column, location.Path) { Suggestion = message.Meant });
 
     // Duplicates are dropped, because an error in the defaults is found again for each task.
     public void Report(DocumentError error)
     {
-        if (!IsFull && !_errors.Contains(error)) _errors.Add(error);
+        if (!ShouldStop && !_errors.Contains(error)) _errors.Add(error);
     }
 }
 
 /// <summary>A value in a document, with the JSON path, line and column to report if it has an error.</summary>
-internal readonly record struct PlacedNode(DocumentNode Node, string Path, int Line, int Column)
+internal readonly record struct LocatedNode(DocumentNode Node, string Path, int Line, int Column)
 {
-    public PlacedNode(DocumentNode node, string path)
+    public LocatedNode(DocumentNode node, string path)
         : this(node, path, node.Line, node.Column)
     {
     }
 
     public DocumentKind Kind => Node.Kind;
 
-    public PlacedNode Item(int index) => new(Node.Items[index], $"{Path}[{index}]");
+    public LocatedNode Item(int index) => new(Node.Items[index], $"{Path}[{index}]");
 
-    public PlacedNode Member(DocumentMember member) => new(member.Value, Path + DocumentPath.Member(member.Name));
+    public LocatedNode Member(DocumentMember member) => new(member.Value, Path + DocumentPath.Member(member.Name));
 
     /// <summary>Returns a member's value, but with the line and column of the member's name.</summary>
-    public PlacedNode NameOf(DocumentMember member) => new(member.Value, Path + DocumentPath.Member(member.Name), member.Line, member.Column);
+    public LocatedNode NameOf(DocumentMember member) => new(member.Value, Path + DocumentPath.Member(member.Name), member.Line, member.Column);
 }

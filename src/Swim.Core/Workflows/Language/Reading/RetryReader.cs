@@ -10,26 +10,26 @@ internal readonly record struct RetryDraft(int? MaxAttempts, TimeSpan? Backoff, 
     /// Builds the policy, with missing values from the workflow's defaults and then the language's. With a single attempt, the unused
     /// delays are reset, so that equivalent documents produce equal policies.
     /// </summary>
-    public RetryPolicy Over(RetryDraft defaults)
+    public RetryPolicy WithDefaults(RetryDraft defaults)
     {
         var attempts = MaxAttempts ?? defaults.MaxAttempts ?? 1;
         if (attempts == 1) return WorkflowDefaults.NoRetry;
         var backoff = Backoff ?? defaults.Backoff ?? WorkflowDefaults.Backoff;
-        var longest = MaxBackoff ?? (backoff > WorkflowDefaults.MaxBackoff ? backoff : WorkflowDefaults.MaxBackoff);
-        return new RetryPolicy(attempts, backoff, longest);
+        var maxBackoff = MaxBackoff ?? (backoff > WorkflowDefaults.MaxBackoff ? backoff : WorkflowDefaults.MaxBackoff);
+        return new RetryPolicy(attempts, backoff, maxBackoff);
     }
 }
 
 /// <summary>Reads a task's <c>retry</c> field and a workflow's <c>error_handling</c> field from a document.</summary>
 internal static class RetryReader
 {
-    private const int UsualJitterPercent = 50, CodesMax = 32, CodeLengthMax = 256;
+    private const int DefaultJitterPercent = 50, CodesMax = 32, CodeLengthMax = 256;
     private static readonly string[] RetryFields = ["max_attempts", "backoff_ms", "max_backoff_ms", "policy", "jitter", "non_retryable"];
     private static readonly string[] ErrorHandlingFields = ["max_retries", "backoff_ms", "circuit_breaker"];
 
     /// <summary>Returns the fields of a workflow's <c>error_handling</c>, or null if it has none.</summary>
     public static ObjectFields? ErrorHandlingOf(ReadingContext context, ObjectFields workflow) =>
-        workflow.TryGet("error_handling", out var place) ? ObjectFields.Of(context, place, "error_handling", ErrorHandlingFields) : null;
+        workflow.TryGet("error_handling", out var location) ? ObjectFields.Of(context, location, "error_handling", ErrorHandlingFields) : null;
 
     public static RetryDraft ReadErrorHandling(ObjectFields fields)
     {
@@ -37,16 +37,16 @@ internal static class RetryReader
         return new RetryDraft((int?)retries + 1, fields.Milliseconds("backoff_ms", 0, WorkflowLimits.BackoffMax), null);
     }
 
-    public static RetryPolicy ReadRetry(ReadingContext context, PlacedNode place, RetryDraft defaults)
+    public static RetryPolicy ReadRetry(ReadingContext context, LocatedNode location, RetryDraft defaults)
     {
-        if (ObjectFields.Of(context, place, "retry", RetryFields) is not { } fields) return WorkflowDefaults.NoRetry;
+        if (ObjectFields.Of(context, location, "retry", RetryFields) is not { } fields) return WorkflowDefaults.NoRetry;
         var attempts = fields.Integer("max_attempts", 1, WorkflowLimits.AttemptsMax);
         var backoff = fields.Milliseconds("backoff_ms", 0, WorkflowLimits.BackoffMax);
-        var longest = fields.Milliseconds("max_backoff_ms", 0, WorkflowLimits.BackoffMax);
-        if (longest < (backoff ?? defaults.Backoff ?? WorkflowDefaults.Backoff) && fields.TryGet("max_backoff_ms", out var at))
-            context.Invalid(at, "'max_backoff_ms' is less than 'backoff_ms', the first wait: raise it or lower the other.");
-        var plain = new RetryDraft((int?)attempts, backoff, longest).Over(defaults);
-        var policy = plain with
+        var maxBackoff = fields.Milliseconds("max_backoff_ms", 0, WorkflowLimits.BackoffMax);
+        if (maxBackoff < (backoff ?? defaults.Backoff ?? WorkflowDefaults.Backoff) && fields.TryGet("max_backoff_ms", out var field))
+            context.Invalid(field, "'max_backoff_ms' is less than 'backoff_ms', the first wait: raise it or lower the other.");
+        var basicPolicy = new RetryDraft((int?)attempts, backoff, maxBackoff).WithDefaults(defaults);
+        var policy = basicPolicy with
         {
             Growth = fields.Choice<BackoffGrowth>("policy") ?? default,
             JitterPercent = fields.TryGet("jitter", out var jitter) ? ReadJitter(context, fields.Unquoted(jitter)) : 0,
@@ -54,33 +54,33 @@ internal static class RetryReader
         };
 
         // The settings above need a higher language level only if they are used.
-        if (policy == plain || plain.MaxAttempts == 1) return plain;
-        context.Need(LanguageLevel.OfFailures);
+        if (policy == basicPolicy || basicPolicy.MaxAttempts == 1) return basicPolicy;
+        context.RequireLevel(LanguageLevel.OfFailures);
         return policy;
     }
 
     // Accepts true, a percentage such as 20%, or a fraction such as 0.2, and returns a percentage.
-    private static int ReadJitter(ReadingContext context, PlacedNode place)
+    private static int ReadJitter(ReadingContext context, LocatedNode location)
     {
-        if (place.Kind == DocumentKind.Boolean) return place.Node.IsTrue ? UsualJitterPercent : 0;
-        var text = place.Node.Value.Trim().Replace(',', '.');
+        if (location.Kind == DocumentKind.Boolean) return location.Node.IsTrue ? DefaultJitterPercent : 0;
+        var text = location.Node.Value.Trim().Replace(',', '.');
         var (digits, factor) = text.EndsWith('%') ? (text[..^1].TrimEnd(), 1) : (text, 100);
         if (decimal.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var share) && share <= 100m / factor)
             return (int)Math.Ceiling(share * factor);
-        context.Invalid(place, "'jitter' is the part of a wait that may be left out: write true, or 0% to 100%.");
+        context.Invalid(location, "'jitter' is the part of a wait that may be left out: write true, or 0% to 100%.");
         return 0;
     }
 
-    private static string ReadCodes(ReadingContext context, PlacedNode place)
+    private static string ReadCodes(ReadingContext context, LocatedNode location)
     {
-        var codes = place.Kind == DocumentKind.List ? place.Node.Items : [place.Node];
+        var codes = location.Kind == DocumentKind.List ? location.Node.Items : [location.Node];
         if (codes.Count <= CodesMax && codes.All(IsCode))
             return string.Join('\n', codes.Select(static code => code.Value.ToUpperInvariant()).Distinct().Order(StringComparer.Ordinal));
-        context.Invalid(place, $"'non_retryable' is a list of up to {CodesMax} error codes, as 'swim get' shows them: write "
+        context.Invalid(location, $"'non_retryable' is a list of up to {CodesMax} error codes, as 'swim get' shows them: write "
             + "[CARD_DECLINED, TIMEOUT].");
         return "";
     }
 
     private static bool IsCode(DocumentNode code) => code is { Kind: DocumentKind.Text, Value.Length: > 0 and <= CodeLengthMax }
-        && !code.Value.Any(static unit => char.IsControl(unit) || unit == ',');
+        && !code.Value.Any(static character => char.IsControl(character) || character == ',');
 }

@@ -10,62 +10,62 @@ namespace Swim.Core.Workflows.Reading;
 /// </summary>
 internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
 {
-    public TaskDraft Read(TaskDraft task, ObjectFields fields, List<TaskWait> waits)
+    public TaskDraft Read(TaskDraft task, ObjectFields fields, List<TaskDependency> dependencies)
     {
-        var (place, arguments) = (fields.PlaceOf("run"), new JsonObject());
+        var (location, arguments) = (fields.LocationOf("run"), new JsonObject());
         if (fields.TryGet("input", out var input))
-            arguments["input"] = context.With(Scope.Expressions, () => ReferenceScan.Read(context, input, waits));
+            arguments["input"] = context.WithScope(Scope.Expressions, () => ReferenceScanner.Read(context, input, dependencies));
         var timeout = fields.Timeout();
-        if (!GroupReader.MayNest(context, place) || ReadBody(place, fields.Has("input")) is not { } body) return task;
+        if (!GroupReader.MayNest(context, location) || ReadBody(location, fields.Has("input")) is not { } body) return task;
         if (body.Consistency > context.Consistency)
             context.Invalid(
-                place, "A child has its parent's consistency, and this one needs 'majority': set that in the outermost document.");
+                location, "A child has its parent's consistency, and this one needs 'majority': set that in the outermost document.");
         return task with { Arguments = arguments, Flow = new TaskFlow { Body = body with { Timeout = timeout ?? body.Timeout } } };
     }
 
-    private WorkflowDefinition? ReadBody(PlacedNode place, bool hasInput)
+    private WorkflowDefinition? ReadBody(LocatedNode location, bool hasInput)
     {
-        var isFile = place.Kind == DocumentKind.Text;
+        var isFile = location.Kind == DocumentKind.Text;
         var inner = new ReadingContext(context.Options with { Input = hasInput ? null : new RunInput(false, null) })
         {
             Caller = context,
-            Work = context.Work,
+            Budget = context.Budget,
             Depth = context.Depth + 1,
-            File = isFile ? IncludedPath.Of(context.File, place.Node.Value) : context.File,
+            File = isFile ? IncludedPath.Of(context.File, location.Node.Value) : context.File,
             Consistency = context.Consistency,
         };
-        var usual = Scheduling.Default with { Priority = defaults.Scheduling.Priority };
-        var root = isFile ? Load(place, inner) : place;
-        var body = root is null ? null : WorkflowReader.ReadWorkflow(inner, root.Value, null, GroupKind.Run, usual);
-        context.Need(inner.Level);
+        var inherited = Scheduling.Default with { Priority = defaults.Scheduling.Priority };
+        var root = isFile ? Load(location, inner) : location;
+        var body = root is null ? null : WorkflowReader.ReadWorkflow(inner, root.Value, null, GroupKind.Run, inherited);
+        context.RequireLevel(inner.Level);
 
         // An error in another file is reported at the 'run' field, with its own location in the message.
         foreach (var error in inner.Errors)
         {
-            var inFile = error with { Message = $"In {inner.File}, {error}", Line = place.Line, Column = place.Column, Path = place.Path };
+            var inFile = error with { Message = $"In {inner.File}, {error}", Line = location.Line, Column = location.Column, Path = location.Path };
             context.Report(isFile ? inFile : error);
         }
 
         return body;
     }
 
-    private PlacedNode? Load(PlacedNode place, ReadingContext inner)
+    private LocatedNode? Load(LocatedNode location, ReadingContext inner)
     {
-        if (inner.File.Length > 0 && context.IsInside(inner.File))
+        if (inner.File.Length > 0 && context.IsReading(inner.File))
         {
-            context.Invalid(place, $"This leads back to '{DocumentPath.Shorten(inner.File)}'. A document cannot run itself: use 'until'.");
+            context.Invalid(location, $"This leads back to '{DocumentPath.Shorten(inner.File)}'. A document cannot run itself: use 'until'.");
             return null;
         }
 
         if (context.Options.Documents(inner.File) is not { } reading)
         {
             context.Invalid(
-                place, $"'run' names another workflow document, and there is no '{DocumentPath.Shorten(inner.File)}': check the "
-                + $"path, or send it in 'documents'.{ForeignWords.Shell}");
+                location, $"'run' names another workflow document, and there is no '{DocumentPath.Shorten(inner.File)}': check the "
+                + $"path, or send it in 'documents'.{FieldNameHints.ShellHint}");
             return null;
         }
 
-        if (reading.TryGet(out var root, out var error)) return new PlacedNode(root, "$");
+        if (reading.TryGet(out var root, out var error)) return new LocatedNode(root, "$");
         inner.Report(error);
         return null;
     }

@@ -32,16 +32,16 @@ internal enum Scope
 }
 
 /// <summary>Determines which variables are available in a <c>Scope</c>.</summary>
-internal static class Scopes
+internal static class ScopeRules
 {
     /// <summary>The variables whose names are literal text outside their scope.</summary>
-    public static readonly string[] Scoped =
+    public static readonly string[] ScopedVariables =
         [Variables.Item, Variables.Index, Variables.Error, Variables.Results, Variables.Group, Variables.Undo];
 
-    private static readonly string[] Everywhere = [Variables.Input, Variables.Output, Variables.State, Variables.Run];
+    private static readonly string[] GlobalVariables = [Variables.Input, Variables.Output, Variables.State, Variables.Run];
 
     /// <summary>Returns an error message if the variable can't be used in this scope, or null if it can.</summary>
-    public static Wording? WhyNot(this Scope scope, string name) => name switch
+    public static Wording? ValidateVariable(this Scope scope, string name) => name switch
     {
         Variables.Item or Variables.Index => scope.HasFlag(Scope.Item) ? null
             : new($"${name} has a value only in the tasks of a 'foreach' or 'matrix': move it there."),
@@ -52,8 +52,8 @@ internal static class Scopes
         Variables.Undo => scope.HasFlag(Scope.Undo) ? null : new("$UNDO has a value only in 'compensate': move it there."),
         "SECRET" => "An expression cannot read a secret: write $SECRET[name] outside ${{ }}, in the arguments of a tool.",
         Variables.Headers => null,
-        _ when Everywhere.Contains(name) => null,
+        _ when GlobalVariables.Contains(name) => null,
         _ => $"There is no variable ${DocumentPath.Shorten(name)}."
-            + Wording.Near("$" + name, Everywhere.Concat(Scoped).Select(static known => "$" + known)),
+            + Wording.Near("$" + name, GlobalVariables.Concat(ScopedVariables).Select(static known => "$" + known)),
     };
 }

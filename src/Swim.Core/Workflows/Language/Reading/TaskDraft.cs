@@ -8,22 +8,22 @@ namespace Swim.Core.Workflows.Reading;
 /// into <c>TaskDefinition</c> objects.
 /// </summary>
 /// <param name="Id">The task's ID, or null if it is missing or malformed.</param>
-/// <param name="Place">The task's object in the document.</param>
-/// <param name="IdPlace">The task's <c>id</c> field, or its object if it has none.</param>
+/// <param name="Location">The task's object in the document.</param>
+/// <param name="IdLocation">The task's <c>id</c> field, or its object if it has none.</param>
 /// <param name="Need">The tool and capabilities. The tool is empty if it is missing.</param>
 /// <param name="Arguments">The arguments, whose references are unresolved.</param>
-/// <param name="Waits">The declared and referenced dependencies, each with its location. The list may contain duplicates.</param>
+/// <param name="Dependencies">The declared and referenced dependencies, each with its location. The list may contain duplicates.</param>
 /// <param name="Retry">The retry policy, with defaults applied.</param>
 /// <param name="Timeout">The timeout of an attempt, with defaults applied.</param>
 /// <param name="AtMostOnce">The <c>at_most_once</c> setting, with defaults applied.</param>
 /// <param name="StrictFencing">The <c>strict_fencing</c> setting, with defaults applied.</param>
 internal sealed record TaskDraft(
     string? Id,
-    PlacedNode Place,
-    PlacedNode IdPlace,
+    LocatedNode Location,
+    LocatedNode IdLocation,
     TaskNeed Need,
     JsonObject Arguments,
-    IReadOnlyList<TaskWait> Waits,
+    IReadOnlyList<TaskDependency> Dependencies,
     RetryPolicy Retry,
     TimeSpan Timeout,
     bool AtMostOnce,
@@ -43,13 +43,13 @@ internal sealed record TaskDraft(
 
 /// <summary>One dependency of a task as it appears in a document, before its ID is resolved.</summary>
 /// <param name="Id">The ID of the other task.</param>
-/// <param name="Place">The place in the document that names the other task.</param>
+/// <param name="Location">The place in the document that names the other task.</param>
 /// <param name="IsReference">True for a reference such as <c>$OUTPUT[...]</c>, and false for <c>depends_on</c>.</param>
 /// <param name="IsForState">True for a <c>$STATE[...]</c> reference.</param>
-internal readonly record struct TaskWait(string Id, PlacedNode Place, bool IsReference, bool IsForState = false)
+internal readonly record struct TaskDependency(string Id, LocatedNode Location, bool IsReference, bool IsForState = false)
 {
     /// <summary>
     /// A similar ID in the child workflow that contains the dependency. It is suggested if no enclosing workflow has the task either.
     /// </summary>
-    public string? Near { get; init; }
+    public string? SimilarId { get; init; }
 }

@@ -29,19 +29,19 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
         "input", "output", .. GroupReader.Loops, .. GroupReader.Fields, "compensate", "rollback", "replay",
     ];
 
-    private static readonly string[] Actions = ["tool", "tasks", "run", "wait_for"];
+    private static readonly string[] ActionFields = ["tool", "tasks", "run", "wait_for"];
 
     private readonly GroupReader _groups = new(context, defaults);
 
-    public TaskDraft? Read(PlacedNode place) =>
-        ObjectFields.Of(context, place, "A task", Fields) is { } fields ? Read(fields, ReadId(context, fields)) : null;
+    public TaskDraft? Read(LocatedNode location) =>
+        ObjectFields.Of(context, location, "A task", Fields) is { } fields ? Read(fields, ReadId(context, fields)) : null;
 
     public static string? ReadId(ReadingContext context, ObjectFields fields)
     {
-        if (!fields.Has("id")) context.Invalid(fields.Place, $"This task has no 'id': give it one of {TaskId.Rule}.");
+        if (!fields.Has("id")) context.Invalid(fields.Location, $"This task has no 'id': give it one of {TaskId.Rule}.");
         if (fields.Text("id") is not { } id) return null;
         if (TaskId.IsValid(id)) return id;
-        context.Invalid(fields.PlaceOf("id"), $"'{DocumentPath.Shorten(id)}' cannot be a task id: use {TaskId.Rule}.");
+        context.Invalid(fields.LocationOf("id"), $"'{DocumentPath.Shorten(id)}' cannot be a task id: use {TaskId.Rule}.");
         return null;
     }
 
@@ -50,112 +50,112 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
     /// </summary>
     public static void CheckDefaults(ReadingContext context, TaskDefaults defaults)
     {
-        if (defaults.Fields is not { Place: var place }) return;
-        var trial = new ReadingContext(context.Options) { Known = context.Known };
-        var fields = ObjectFields.Of(trial, place, "defaults", Settings)!;
-        var reader = new TaskReader(trial, defaults);
-        trial.With(Scope.Item | Scope.Error, () => reader.ReadSettings(Control(null, fields, "", []), "", fields, []));
+        if (defaults.Fields is not { Location: var location }) return;
+        var trialContext = new ReadingContext(context.Options) { Known = context.Known };
+        var fields = ObjectFields.Of(trialContext, location, "defaults", Settings)!;
+        var reader = new TaskReader(trialContext, defaults);
+        trialContext.WithScope(Scope.Item | Scope.Error, () => reader.ReadSettings(CreateControlDraft(null, fields, "", []), "", fields, []));
         // Errors for the object as a whole are about combinations of fields, which can be judged only for a real task.
-        foreach (var error in trial.Errors.Where(error => error.Path != place.Path))
+        foreach (var error in trialContext.Errors.Where(error => error.Path != location.Path))
             context.Report(error);
     }
 
     /// <summary>
-    /// Creates the draft of a control task without arguments. The draft keeps the list <paramref name="waits"/>, so later additions apply
+    /// Creates the draft of a control task without arguments. The draft keeps the list <paramref name="dependencies"/>, so later additions apply
     /// too.
     /// </summary>
-    public static TaskDraft Control(string? id, ObjectFields fields, string tool, List<TaskWait> waits) => new(
-        id, fields.Place, fields.PlaceOf("id"), new TaskNeed(tool), [], waits, WorkflowDefaults.NoRetry, WorkflowDefaults.Timeout,
+    public static TaskDraft CreateControlDraft(string? id, ObjectFields fields, string tool, List<TaskDependency> dependencies) => new(
+        id, fields.Location, fields.LocationOf("id"), new TaskNeed(tool), [], dependencies, WorkflowDefaults.NoRetry, WorkflowDefaults.Timeout,
         AtMostOnce: false, StrictFencing: false);
 
     /// <summary>Reads a task that may have only a tool and its settings, such as a compensation.</summary>
     public TaskDraft ReadTool(string id, ObjectFields fields)
     {
-        var waits = new List<TaskWait>();
-        return ReadTool(Control(id, fields, "", waits), fields, waits);
+        var dependencies = new List<TaskDependency>();
+        return ReadTool(CreateControlDraft(id, fields, "", dependencies), fields, dependencies);
     }
 
     private TaskDraft Read(ObjectFields fields, string? id)
     {
-        var waits = new List<TaskWait>();
-        var (action, loop) = (fields.OneOf(Actions), fields.OneOf(GroupReader.Loops));
-        var draft = Control(id, fields, ControlTools.Run, waits) with { IsReplayed = MethodReader.ReadMark(context, fields) };
-        if (loop is null) fields.Refuse(["rollback"], "goes with a loop. A workflow rolls back by itself if a task has 'compensate'.");
+        var dependencies = new List<TaskDependency>();
+        var (action, loop) = (fields.OneOf(ActionFields), fields.OneOf(GroupReader.Loops));
+        var draft = CreateControlDraft(id, fields, ControlTools.Run, dependencies) with { IsReplayed = MethodReader.ReadReplay(context, fields) };
+        if (loop is null) fields.Reject(["rollback"], "goes with a loop. A workflow rolls back by itself if a task has 'compensate'.");
         if (loop is not null && action != "tasks")
         {
             // The task has no 'tasks' list, so the task itself, without the loop's fields, is the loop's body.
             var inner = fields;
-            fields = inner.Split(GroupReader.OuterFields(inner, loop));
-            draft = _groups.Read(draft, fields, waits, () => Read(inner, id));
+            fields = inner.Split(GroupReader.FieldsOfLoop(inner, loop));
+            draft = _groups.Read(draft, fields, dependencies, () => Read(inner, id));
         }
-        else draft = ReadAction(draft, action, fields, waits);
+        else draft = ReadAction(draft, action, fields, dependencies);
 
-        return draft with { Flow = new FlowReader(context, fields, waits).Read(draft) };
+        return draft with { Flow = new FlowReader(context, fields, dependencies).Read(draft) };
     }
 
-    private TaskDraft ReadAction(TaskDraft draft, string? action, ObjectFields fields, List<TaskWait> waits)
+    private TaskDraft ReadAction(TaskDraft draft, string? action, ObjectFields fields, List<TaskDependency> dependencies)
     {
         var runsWorkflow = action == "run" || fields.Has("$body");
-        if (runsWorkflow && MethodReader.MayUndoWorkflow(context) && fields.TryGet("compensate", out var undo))
-            draft = draft with { Compensation = new CompensationReader(context).Read(draft, undo, waits) };
+        if (runsWorkflow && MethodReader.MayCompensateWorkflow(context) && fields.TryGet("compensate", out var compensation))
+            draft = draft with { Compensation = new CompensationReader(context).Read(draft, compensation, dependencies) };
         if (context.Options.IsStored && fields.Text("tool") is ControlTools.Run or ControlTools.Wait)
-            return ReadStored(draft, fields, waits);
-        RefuseMisplaced(action, fields);
+            return ReadStored(draft, fields, dependencies);
+        RejectMisplacedFields(action, fields);
         return action switch
         {
-            "tasks" => _groups.Read(draft, fields, waits),
-            "run" => new RunReader(context, defaults).Read(draft, fields, waits),
-            "wait_for" => draft with { Need = new TaskNeed(ControlTools.Wait), Arguments = WaitReader.Read(context, fields, waits) },
-            _ => ReadTool(draft, fields, waits),
+            "tasks" => _groups.Read(draft, fields, dependencies),
+            "run" => new RunReader(context, defaults).Read(draft, fields, dependencies),
+            "wait_for" => draft with { Need = new TaskNeed(ControlTools.Wait), Arguments = WaitReader.Read(context, fields, dependencies) },
+            _ => ReadTool(draft, fields, dependencies),
         };
     }
 
-    private void RefuseMisplaced(string? action, ObjectFields fields)
+    private void RejectMisplacedFields(string? action, ObjectFields fields)
     {
-        if (action != "run") fields.Refuse(["input"], new Wording("goes with 'run'.", "arguments"));
-        if (action is "run" or "wait_for") fields.Refuse(["output"], "goes with 'tasks', or with a loop: remove it.");
-        if (action is not (null or "tool") || fields.PlaceOf("tool").Node.Value == ControlTools.Fail)
+        if (action != "run") fields.Reject(["input"], new Wording("goes with 'run'.", "arguments"));
+        if (action is "run" or "wait_for") fields.Reject(["output"], "goes with 'tasks', or with a loop: remove it.");
+        if (action is not (null or "tool") || fields.LocationOf("tool").Node.Value == ControlTools.Fail)
         {
-            fields.Refuse(Settings, "is for tasks that run in a slot: move it to those, or to 'defaults'.");
-            if (action != "run" || !MethodReader.MayUndoWorkflow(context))
-                fields.Refuse(["compensate"], "undoes what a tool did: move it to the tasks that have the effects.");
+            fields.Reject(Settings, "is for tasks that run in a slot: move it to those, or to 'defaults'.");
+            if (action != "run" || !MethodReader.MayCompensateWorkflow(context))
+                fields.Reject(["compensate"], "undoes what a tool did: move it to the tasks that have the effects.");
         }
 
-        if (action is not (null or "tool")) fields.Refuse(["arguments"], "goes with 'tool'; 'run' takes 'input'.");
+        if (action is not (null or "tool")) fields.Reject(["arguments"], "goes with 'tool'; 'run' takes 'input'.");
         if (action == "tasks") return;
-        if (action == "wait_for") fields.Refuse(["timeout"], "of a wait stands inside: write wait_for: { event: name, timeout: 1d }.");
+        if (action == "wait_for") fields.Reject(["timeout"], "of a wait stands inside: write wait_for: { event: name, timeout: 1d }.");
         else if (action != "run" && fields.Has("until"))
-            fields.Refuse(["timeout"], "does not limit 'until': set 'max_rounds', or put the task in a group ('tasks') with this timeout.");
+            fields.Reject(["timeout"], "does not limit 'until': set 'max_rounds', or put the task in a group ('tasks') with this timeout.");
         else if (action != "run")
-            fields.Refuse(["timeout"], new Wording("limits a workflow or a group, not an attempt.", "timeout_ms"));
-        fields.Refuse(["max_concurrency"], new Wording("goes with 'foreach', 'matrix', 'replicas' or 'tasks'.", "concurrency"));
-        fields.Refuse(
+            fields.Reject(["timeout"], new Wording("limits a workflow or a group, not an attempt.", "timeout_ms"));
+        fields.Reject(["max_concurrency"], new Wording("goes with 'foreach', 'matrix', 'replicas' or 'tasks'.", "concurrency"));
+        fields.Reject(
             ["complete", "aggregate", "fallback"], "goes with 'foreach', 'matrix', 'replicas' or 'tasks': add one, or remove it.");
     }
 
     /// <summary>Reads a control task in its stored form, in which <c>run</c>, loops and waits have already been compiled.</summary>
-    private TaskDraft ReadStored(TaskDraft draft, ObjectFields fields, List<TaskWait> waits)
+    private TaskDraft ReadStored(TaskDraft draft, ObjectFields fields, List<TaskDependency> dependencies)
     {
-        var arguments = fields.TryGet("arguments", out var field) ? ReferenceScan.Read(context, field, waits) as JsonObject : null;
+        var arguments = fields.TryGet("arguments", out var field) ? ReferenceScanner.Read(context, field, dependencies) as JsonObject : null;
         draft = draft with { Need = new TaskNeed(fields.Text("tool")!), Arguments = arguments ?? [] };
         if (draft.Need.Tool == ControlTools.Wait) return draft;
-        return draft with { Flow = new TaskFlow { Body = WorkflowReader.ReadWorkflow(context, fields.PlaceOf("$body"), waits) } };
+        return draft with { Flow = new TaskFlow { Body = WorkflowReader.ReadWorkflow(context, fields.LocationOf("$body"), dependencies) } };
     }
 
-    private TaskDraft ReadTool(TaskDraft draft, ObjectFields fields, List<TaskWait> waits)
+    private TaskDraft ReadTool(TaskDraft draft, ObjectFields fields, List<TaskDependency> dependencies)
     {
-        var (tool, arguments) = new ToolReader(context).Read(fields, waits);
+        var (tool, arguments) = new ToolReader(context).Read(fields, dependencies);
         if (tool == ControlTools.Fail) return draft with { Need = new TaskNeed(tool), Arguments = arguments };
-        if (fields.TryGet("compensate", out var undo))
-            draft = draft with { Compensation = new CompensationReader(context).Read(draft, undo, waits) };
-        fields.Complete(defaults.Fields);
-        return ReadSettings(draft with { Arguments = arguments }, tool, fields, waits);
+        if (fields.TryGet("compensate", out var compensation))
+            draft = draft with { Compensation = new CompensationReader(context).Read(draft, compensation, dependencies) };
+        fields.ApplyDefaults(defaults.Fields);
+        return ReadSettings(draft with { Arguments = arguments }, tool, fields, dependencies);
     }
 
-    private TaskDraft ReadSettings(TaskDraft draft, string tool, ObjectFields fields, List<TaskWait> waits)
+    private TaskDraft ReadSettings(TaskDraft draft, string tool, ObjectFields fields, List<TaskDependency> dependencies)
     {
         var need = new TaskNeed(tool, fields.Capabilities("capabilities") ?? "");
-        if (need.Capabilities.Length > 0) context.Need(Scheduling.Level);
+        if (need.Capabilities.Length > 0) context.RequireLevel(Scheduling.Level);
         draft = draft with
         {
             Need = need,
@@ -164,13 +164,13 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
             AtMostOnce = fields.Boolean("at_most_once") ?? false,
             StrictFencing = fields.Boolean("strict_fencing") ?? false,
         };
-        return draft with { Scheduling = new SchedulingReader(context, waits).OfTask(fields, defaults.Scheduling, draft) };
+        return draft with { Scheduling = new SchedulingReader(context, dependencies).ReadForTask(fields, defaults.Scheduling, draft) };
     }
 
     private RetryPolicy ReadRetry(ObjectFields fields, TaskNeed need)
     {
         // For a worker's tool, 0 attempts means that the handler's own setting applies.
-        var usual = need.IsForWorker ? defaults.Retry with { MaxAttempts = defaults.Retry.MaxAttempts ?? 0 } : defaults.Retry;
-        return fields.TryGet("retry", out var field) ? RetryReader.ReadRetry(context, field, usual) : default(RetryDraft).Over(usual);
+        var inherited = need.IsForWorker ? defaults.Retry with { MaxAttempts = defaults.Retry.MaxAttempts ?? 0 } : defaults.Retry;
+        return fields.TryGet("retry", out var field) ? RetryReader.ReadRetry(context, field, inherited) : default(RetryDraft).WithDefaults(inherited);
     }
 }

@@ -11,13 +11,13 @@ namespace Swim.Core.Workflows.Reading;
 /// </summary>
 internal sealed class ToolReader(ReadingContext context)
 {
-    public (string Tool, JsonObject Arguments) Read(ObjectFields fields, List<TaskWait> waits)
+    public (string Tool, JsonObject Arguments) Read(ObjectFields fields, List<TaskDependency> dependencies)
     {
-        var scope = ControlTools.Has(fields.PlaceOf("tool").Node.Value) ? Scope.Expressions : Scope.Secrets;
-        var arguments = context.With(scope, () => ReadArguments(fields, waits));
+        var scope = ControlTools.Has(fields.LocationOf("tool").Node.Value) ? Scope.Expressions : Scope.Secrets;
+        var arguments = context.WithScope(scope, () => ReadArguments(fields, dependencies));
         var tool = ReadTool(fields, arguments);
         if (tool == ToolCatalog.Shell) ReadOutputFormat(fields, arguments);
-        else fields.Refuse(["output"], "goes with 'tasks' or a loop, and as 'output: json' with shell:exec: remove it.");
+        else fields.Reject(["output"], "goes with 'tasks' or a loop, and as 'output: json' with shell:exec: remove it.");
         return (tool, arguments);
     }
 
@@ -25,13 +25,13 @@ internal sealed class ToolReader(ReadingContext context)
     private void ReadOutputFormat(ObjectFields fields, JsonObject arguments)
     {
         if ((fields.Text("output") ?? arguments["output"]?.ToString()) is not { } format) return;
-        context.Need(TaskFlow.Level);
+        context.RequireLevel(TaskFlow.Level);
         arguments["output"] = "json";
         if (!format.Equals("json", StringComparison.OrdinalIgnoreCase))
-            context.Invalid(fields.PlaceOf("output"), new Wording($"'output' cannot be '{DocumentPath.Shorten(format)}'.", "json"));
+            context.Invalid(fields.LocationOf("output"), new Wording($"'output' cannot be '{DocumentPath.Shorten(format)}'.", "json"));
     }
 
-    private JsonObject ReadArguments(ObjectFields fields, List<TaskWait> waits)
+    private JsonObject ReadArguments(ObjectFields fields, List<TaskDependency> dependencies)
     {
         if (!fields.TryGet("arguments", out var field)) return [];
         if (field.Kind != DocumentKind.Map)
@@ -39,31 +39,31 @@ internal sealed class ToolReader(ReadingContext context)
             context.Invalid(field, $"'arguments' must be an object, and this is {field.Node.Describe()}: name each argument.");
             return [];
         }
-        return ReferenceScan.Read(context, field, waits) as JsonObject ?? [];
+        return ReferenceScanner.Read(context, field, dependencies) as JsonObject ?? [];
     }
 
     private string ReadTool(ObjectFields fields, JsonObject arguments)
     {
         if (!fields.TryGet("tool", out var field))
-            context.Invalid(fields.Place, $"This task has no 'tool': name one of {string.Join(", ", ToolCatalog.Names)}.");
+            context.Invalid(fields.Location, $"This task has no 'tool': name one of {string.Join(", ", ToolCatalog.Names)}.");
         if (fields.Text("tool") is not { } tool) return "";
         if (IsForWorker(tool)) AcceptForWorker(fields, field, tool, arguments);
-        else if (ToolCatalog.Find(tool) is not { } signature || signature.Level > context.Options.Level) RefuseTool(field, tool);
+        else if (ToolCatalog.Find(tool) is not { } signature || signature.Level > context.Options.Level) RejectTool(field, tool);
         else if (tool == ToolCatalog.Shell && !context.Options.AllowShell)
             context.Report(DocumentErrorCode.PermissionDenied, field,
                 "No reachable node runs shell:exec: start one with --allow-shell, or use another tool.");
         else CheckArguments(fields, signature, arguments);
-        context.Need(ToolCatalog.Find(tool)?.Level ?? 0);
+        context.RequireLevel(ToolCatalog.Find(tool)?.Level ?? 0);
         return tool;
     }
 
     // A misspelled built-in tool must not count as a worker's tool, or the task would wait forever for a worker.
     private bool IsForWorker(string tool) => WorkerTool.Is(tool) && context.Options.Level >= WorkerTool.Level
-        && (context.Options.IsStored || !ToolCatalog.IsMisspelt(tool) || context.Options.IsServed(tool));
+        && (context.Options.IsStored || !ToolCatalog.IsMisspelled(tool) || context.Options.IsServed(tool));
 
-    private void AcceptForWorker(ObjectFields fields, PlacedNode field, string tool, JsonObject arguments)
+    private void AcceptForWorker(ObjectFields fields, LocatedNode field, string tool, JsonObject arguments)
     {
-        context.Need(WorkerTool.Level);
+        context.RequireLevel(WorkerTool.Level);
         if (context.Options.UnknownTools.TryGetValue(tool, out var message))
             context.Invalid(field, message, context.Options.MeantTools.GetValueOrDefault(tool, ""));
         else CheckBySchema(fields, tool, arguments);
@@ -71,14 +71,14 @@ internal sealed class ToolReader(ReadingContext context)
 
     private void CheckBySchema(ObjectFields fields, string tool, JsonObject arguments)
     {
-        var place = fields.TryGet("arguments", out var given) ? given : fields.Place;
-        if (place.Kind != DocumentKind.Map) return;
+        var location = fields.TryGet("arguments", out var argumentsField) ? argumentsField : fields.Location;
+        if (location.Kind != DocumentKind.Map) return;
         var task = fields.TryGet("id", out var id) ? id.Node.Value : "";
-        foreach (var fault in context.Options.SchemaFaults(tool, arguments))
-            context.Invalid(fault.PlaceIn(place), $"Task '{DocumentPath.Shorten(task)}', {tool}: {fault.Message}", fault.Suggestion);
+        foreach (var error in context.Options.SchemaFaults(tool, arguments))
+            context.Invalid(error.LocationIn(location), $"Task '{DocumentPath.Shorten(task)}', {tool}: {error.Message}", error.Suggestion);
     }
 
-    private void RefuseTool(PlacedNode field, string tool)
+    private void RejectTool(LocatedNode field, string tool)
     {
         if (tool is ControlTools.Run or ControlTools.Wait)
             context.Invalid(field, $"{tool} is not written by hand: use 'run', 'foreach', 'tasks' or 'wait_for' in place of 'tool'.");
@@ -92,25 +92,25 @@ internal sealed class ToolReader(ReadingContext context)
 
     private void CheckArguments(ObjectFields fields, ToolSignature signature, JsonObject arguments)
     {
-        var given = fields.TryGet("arguments", out var field);
-        if (given && field.Kind != DocumentKind.Map) return;
+        var hasArguments = fields.TryGet("arguments", out var field);
+        if (hasArguments && field.Kind != DocumentKind.Map) return;
         signature.ConvertLiterals(arguments);
         if (!context.Options.IsStored) signature.Unquote(arguments);
-        var faults = signature.Check(arguments, allowReferences: true);
+        var errors = signature.Check(arguments, allowReferences: true);
         // Addresses are checked only at submission, because a stored document must stay readable.
-        if (!context.Options.IsStored) faults = faults.Concat(signature.CheckAddresses(arguments));
-        foreach (var fault in faults)
-            context.Invalid(given ? PlaceOf(field, fault) : fields.Place, fault.Message, fault.Suggestion);
+        if (!context.Options.IsStored) errors = errors.Concat(signature.CheckAddresses(arguments));
+        foreach (var error in errors)
+            context.Invalid(hasArguments ? LocationOf(field, error) : fields.Location, error.Message, error.Suggestion);
     }
 
-    private static PlacedNode PlaceOf(PlacedNode arguments, ArgumentFault fault)
+    private static LocatedNode LocationOf(LocatedNode arguments, ArgumentFault error)
     {
-        if (fault.Parameter is null) return arguments;
-        var member = arguments.Node.Members.First(member => member.Name == fault.Parameter);
-        var place = fault.Inner is null && member.Value.Kind != DocumentKind.List ? arguments.NameOf(member) : arguments.Member(member);
-        if (fault.Inner is null) return place;
-        return place.Kind == DocumentKind.List
-            ? place.Item(int.Parse(fault.Inner, System.Globalization.CultureInfo.InvariantCulture))
-            : place.Member(place.Node.Members.First(inner => inner.Name == fault.Inner));
+        if (error.Parameter is null) return arguments;
+        var member = arguments.Node.Members.First(member => member.Name == error.Parameter);
+        var location = error.Inner is null && member.Value.Kind != DocumentKind.List ? arguments.NameOf(member) : arguments.Member(member);
+        if (error.Inner is null) return location;
+        return location.Kind == DocumentKind.List
+            ? location.Item(int.Parse(error.Inner, System.Globalization.CultureInfo.InvariantCulture))
+            : location.Member(location.Node.Members.First(inner => inner.Name == error.Inner));
     }
 }

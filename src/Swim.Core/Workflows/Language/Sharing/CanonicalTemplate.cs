@@ -8,7 +8,7 @@ namespace Swim.Core.Workflows.Sharing;
 /// </summary>
 internal sealed class CanonicalTemplate(byte[] canonical)
 {
-    private readonly Range? _labelsAt = VaryingParts.In(canonical).LabelsAt;
+    private readonly Range? _labelsAt = VaryingParts.Find(canonical).LabelsRange;
 
     // The offset of the key's placeholder, or -1 unless it occurs exactly once.
     private readonly int _keyAt =

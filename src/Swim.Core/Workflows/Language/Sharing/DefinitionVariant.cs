@@ -16,10 +16,10 @@ internal readonly record struct DefinitionVariant(string[]? Labels, string? Key)
     public static DefinitionVariant? Extract(ReadOnlySpan<byte> canonical, IBufferWriter<byte> rest)
     {
         if (canonical.IndexOf("\"labels\""u8) < 0 && canonical.IndexOf("\"concurrency\""u8) < 0) return null;
-        var parts = VaryingParts.In(canonical);
+        var parts = VaryingParts.Find(canonical);
         var copied = 0;
         string[]? labels = null;
-        if (parts.LabelsAt is { } at)
+        if (parts.LabelsRange is { } at)
         {
             labels = ReadLabels(canonical[at]);
             if (labels is null) return null;
@@ -30,10 +30,10 @@ internal readonly record struct DefinitionVariant(string[]? Labels, string? Key)
 
         if (parts.Key is not null)
         {
-            if (parts.KeyAt.Start.Value < copied) return null;
-            rest.Write(canonical[copied..parts.KeyAt.Start]);
+            if (parts.KeyRange.Start.Value < copied) return null;
+            rest.Write(canonical[copied..parts.KeyRange.Start]);
             rest.Write(VaryingParts.KeyPlaceholderJson);
-            copied = parts.KeyAt.End.Value;
+            copied = parts.KeyRange.End.Value;
         }
 
         rest.Write(canonical[copied..]);
@@ -54,7 +54,7 @@ internal readonly record struct DefinitionVariant(string[]? Labels, string? Key)
     private static TaskDefinition[]? WithKey(IReadOnlyList<TaskDefinition> shared, string key)
     {
         var tasks = shared.ToArray();
-        var found = 0;
+        var matchCount = 0;
         foreach (ref var task in tasks.AsSpan())
         {
             for (var at = 0; at < task.Scheduling.Limits.Count; at++)
@@ -63,11 +63,11 @@ internal readonly record struct DefinitionVariant(string[]? Labels, string? Key)
                 var limits = task.Scheduling.Limits.ToArray();
                 limits[at] = limits[at] with { Key = key };
                 task = task with { Scheduling = task.Scheduling with { Limits = limits } };
-                found++;
+                matchCount++;
             }
         }
 
-        return found == 1 ? tasks : null;
+        return matchCount == 1 ? tasks : null;
     }
 
     // Returns null if the labels are invalid, or aren't in the form that nodes write.
@@ -98,7 +98,7 @@ internal readonly record struct DefinitionVariant(string[]? Labels, string? Key)
             var name = buffer[..reader.CopyString(buffer)];
             if (!reader.Read() || reader.TokenType != JsonTokenType.String) return null;
             var value = buffer.Slice(name.Length, reader.CopyString(buffer[name.Length..]));
-            return RunLabels.IsLabel(name, value) ? string.Concat(name, "=", value) : null;
+            return RunLabels.IsValidLabel(name, value) ? string.Concat(name, "=", value) : null;
         }
         catch (InvalidOperationException)
         {

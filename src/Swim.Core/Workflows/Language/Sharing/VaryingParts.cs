@@ -17,16 +17,16 @@ internal struct VaryingParts
     public static ReadOnlySpan<byte> KeyPlaceholderJson => "\"swim-key-placeholder\""u8;
 
     /// <summary>Gets the byte range of the <c>labels</c> object, or null if there is none.</summary>
-    public Range? LabelsAt { get; private set; }
+    public Range? LabelsRange { get; private set; }
 
     /// <summary>Gets the concurrency key, or null if there is none that every reader would accept unchanged.</summary>
     public string? Key { get; private set; }
 
     /// <summary>Gets the byte range of the key, including its quotes.</summary>
-    public Range KeyAt { get; private set; }
+    public Range KeyRange { get; private set; }
 
     /// <summary>Searches a document. Nothing is found if the document is malformed.</summary>
-    public static VaryingParts In(ReadOnlySpan<byte> json)
+    public static VaryingParts Find(ReadOnlySpan<byte> json)
     {
         var parts = default(VaryingParts);
         try
@@ -35,7 +35,7 @@ internal struct VaryingParts
             reader.Read();
             parts.ReadWorkflow(ref reader);
         }
-        catch (Exception fault) when (fault is JsonException or InvalidOperationException)
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
             return default;
         }
@@ -56,19 +56,19 @@ internal struct VaryingParts
     private static bool NextItem(ref Utf8JsonReader reader) => reader.Read() && reader.TokenType != JsonTokenType.EndArray;
 
     // Advances to the value if the reader is at a property with this name.
-    private static bool Enter(ref Utf8JsonReader reader, ReadOnlySpan<byte> name) => reader.ValueTextEquals(name) && reader.Read();
+    private static bool TryEnter(ref Utf8JsonReader reader, ReadOnlySpan<byte> name) => reader.ValueTextEquals(name) && reader.Read();
 
     private void ReadWorkflow(ref Utf8JsonReader reader)
     {
         while (NextMember(ref reader))
         {
-            if (Enter(ref reader, "labels"u8))
+            if (TryEnter(ref reader, "labels"u8))
             {
                 var start = (int)reader.TokenStartIndex;
                 reader.Skip();
-                if (reader.TokenType == JsonTokenType.EndObject) LabelsAt = start..(int)reader.BytesConsumed;
+                if (reader.TokenType == JsonTokenType.EndObject) LabelsRange = start..(int)reader.BytesConsumed;
             }
-            else if (Enter(ref reader, "tasks"u8) && reader.TokenType == JsonTokenType.StartArray)
+            else if (TryEnter(ref reader, "tasks"u8) && reader.TokenType == JsonTokenType.StartArray)
             {
                 while (NextItem(ref reader)) ReadTask(ref reader);
             }
@@ -86,7 +86,7 @@ internal struct VaryingParts
 
         while (NextMember(ref reader))
         {
-            if (!Enter(ref reader, "concurrency"u8)) reader.Skip();
+            if (!TryEnter(ref reader, "concurrency"u8)) reader.Skip();
             else if (reader.TokenType != JsonTokenType.StartArray) ReadLimit(ref reader);
             else
             {
@@ -105,7 +105,7 @@ internal struct VaryingParts
 
         while (NextMember(ref reader))
         {
-            if (Enter(ref reader, "key"u8)) ReadKey(ref reader, mayBeNumeric: true);
+            if (TryEnter(ref reader, "key"u8)) ReadKey(ref reader, mayBeNumeric: true);
             else reader.Skip();
         }
     }
@@ -117,6 +117,6 @@ internal struct VaryingParts
         var key = reader.GetString();
         if (!IsLiteral(key) || !(mayBeNumeric || key.AsSpan().ContainsAnyExceptInRange('0', '9'))) return;
         Key = key;
-        KeyAt = (int)reader.TokenStartIndex..(int)reader.BytesConsumed;
+        KeyRange = (int)reader.TokenStartIndex..(int)reader.BytesConsumed;
     }
 }

@@ -45,7 +45,7 @@ public enum ArgumentType
 /// Checks a built-in tool's arguments against their <see cref="ArgumentType"/>, and performs the lenient conversions between strings,
 /// numbers and Booleans.
 /// </summary>
-internal static class ArgumentTypes
+internal static class ArgumentTypeChecker
 {
     private static readonly long MillisecondsMax = (long)WorkflowLimits.TimeoutMax.TotalMilliseconds;
 
@@ -70,16 +70,16 @@ internal static class ArgumentTypes
     public static ArgumentFault? Check(ToolParameter parameter, JsonNode? value, bool allowReferences, JsonNode? written = null)
     {
         if (allowReferences && IsReference(value)) return null;
-        JsonNode? Shown(JsonNode? found) => allowReferences && IsText(found) ? ValueTemplate.ToShown(found!.GetValue<string>()) : found;
+        JsonNode? ForDisplay(JsonNode? found) => allowReferences && IsText(found) ? ValueTemplate.ToShown(found!.GetValue<string>()) : found;
         if (!Fits(parameter.Type, value))
-            return new ArgumentFault(parameter.Name, null, Message(parameter.Name, parameter.Type, Shown(value), written));
-        if (ElementOf(parameter.Type) is not { } type) return null;
+            return new ArgumentFault(parameter.Name, null, Message(parameter.Name, parameter.Type, ForDisplay(value), written));
+        if (ElementTypeOf(parameter.Type) is not { } type) return null;
         foreach (var (name, element) in ElementsOf(value))
         {
             if (Fits(type, element) || (allowReferences && IsReference(element))) continue;
-            var place = value is JsonArray ? $"{parameter.Name}[{name}]" : parameter.Name + DocumentPath.Member(name);
+            var path = value is JsonArray ? $"{parameter.Name}[{name}]" : parameter.Name + DocumentPath.Member(name);
             var source = ElementsOf(written).FirstOrDefault(other => other.Name == name).Value ?? written;
-            return new ArgumentFault(parameter.Name, name, Message(place, type, Shown(element), source));
+            return new ArgumentFault(parameter.Name, name, Message(path, type, ForDisplay(element), source));
         }
         return null;
     }
@@ -88,11 +88,11 @@ internal static class ArgumentTypes
     /// Checks the scheme of a URL whose start is literal text in the document. Returns an error message, or null if the scheme is valid or
     /// is known only at run time.
     /// </summary>
-    public static string? AddressFault(JsonNode? value)
+    public static string? ValidateAddress(JsonNode? value)
     {
         if (!IsText(value) || ValueTemplate.Parse(value!.GetValue<string>(), out _) is not { Parts: [var (text, reference), ..] parts } || reference is not null) return null;
         text = text.TrimStart();
-        if (Begins(text, "http:") || Begins(text, "https:") || (parts.Count > 1 && (Begins("http:", text) || Begins("https:", text)))) return null;
+        if (StartsWith(text, "http:") || StartsWith(text, "https:") || (parts.Count > 1 && (StartsWith("http:", text) || StartsWith("https:", text)))) return null;
         return text.Contains("://", StringComparison.Ordinal) ? "must be an http or https address, and this is of another kind: correct it." : $"must begin with http:// or https://: write http://{DocumentPath.Shorten(text)}.";
     }
 
@@ -111,7 +111,7 @@ internal static class ArgumentTypes
 
     /// <summary>Converts "true" and "false" to Booleans in place, wherever the parameter expects a Boolean.</summary>
     public static void ToBooleans(JsonObject arguments, ToolParameter parameter) => Replace(arguments, parameter, static (type, value) =>
-        type is ArgumentType.Boolean && IsText(value) && bool.TryParse(value!.GetValue<string>(), out var truth) ? truth : null);
+        type is ArgumentType.Boolean && IsText(value) && bool.TryParse(value!.GetValue<string>(), out var boolean) ? boolean : null);
 
     public static bool TryMilliseconds(JsonNode? value, out long milliseconds)
     {
@@ -138,7 +138,7 @@ internal static class ArgumentTypes
         _ => true,
     };
 
-    private static ArgumentType? ElementOf(ArgumentType type) => type switch
+    private static ArgumentType? ElementTypeOf(ArgumentType type) => type switch
     {
         ArgumentType.NumberList => ArgumentType.Number,
         ArgumentType.TextList or ArgumentType.TextMap => ArgumentType.Text,
@@ -153,34 +153,34 @@ internal static class ArgumentTypes
     };
 
     // Replaces the argument, or each of its elements, with the result of the function. A null result leaves the value unchanged.
-    private static void Replace(JsonObject arguments, ToolParameter parameter, Func<ArgumentType, JsonNode?, JsonNode?> other)
+    private static void Replace(JsonObject arguments, ToolParameter parameter, Func<ArgumentType, JsonNode?, JsonNode?> convert)
     {
         if (!arguments.TryGetPropertyValue(parameter.Name, out var value)) return;
-        if (ElementOf(parameter.Type) is not { } type)
+        if (ElementTypeOf(parameter.Type) is not { } type)
         {
-            if (other(parameter.Type, value) is { } replaced) arguments[parameter.Name] = replaced;
+            if (convert(parameter.Type, value) is { } replaced) arguments[parameter.Name] = replaced;
             return;
         }
         foreach (var (name, element) in ElementsOf(value).ToList())
         {
-            if (other(type, element) is not { } replaced) continue;
+            if (convert(type, element) is not { } replaced) continue;
             if (value is JsonArray items) items[int.Parse(name, CultureInfo.InvariantCulture)] = replaced;
             else value![name] = replaced;
         }
     }
 
-    private static string Message(string place, ArgumentType type, JsonNode? value, JsonNode? written)
+    private static string Message(string path, ArgumentType type, JsonNode? value, JsonNode? written)
     {
         var found = ValueShape.KindOf(value);
         if (value is JsonArray { Count: 0 }) found = "an empty list";
         // Don't quote a value with a secret, because it still has only an internal marker in the secret's place.
-        var hasSecret = ValueTemplate.ReferencesIn(written).Any(static reference => reference.Task is [Variables.Secret, ..]);
+        var hasSecret = ValueTemplate.ReferencesIn(written).Any(static reference => reference.Task is [Variables.SecretPrefix, ..]);
         if (!hasSecret && value is JsonValue && found is "a string" or "a number")
             found += $", {DocumentPath.Shorten(value.ToJsonString())}";
-        var says = written is not null && IsText(written) && ValueTemplate.IsIn(written.GetValue<string>())
+        var verb = written is not null && IsText(written) && ValueTemplate.IsIn(written.GetValue<string>())
             ? $"{DocumentPath.Shorten(ValueTemplate.ToShown(written.GetValue<string>()))} gives"
             : "this is";
-        return $"'{place}' must be {Describe(type)}, and {says} {found}: correct it.";
+        return $"'{path}' must be {Describe(type)}, and {verb} {found}: correct it.";
     }
 
     // Text around a reference always produces a string, so only a whole reference can stand for another type.
@@ -189,5 +189,5 @@ internal static class ArgumentTypes
 
     private static bool IsText(JsonNode? value) => value?.GetValueKind() == JsonValueKind.String;
 
-    private static bool Begins(string text, string with) => text.StartsWith(with, StringComparison.OrdinalIgnoreCase);
+    private static bool StartsWith(string text, string with) => text.StartsWith(with, StringComparison.OrdinalIgnoreCase);
 }

@@ -26,8 +26,8 @@ public static class BuiltinTools
     {
         if (!Has(tool) || ToolCatalog.Find(tool) is not { } signature)
             return ToolOutcome.Failed(ToolFailureCode.ToolUnavailable, $"There is no builtin tool '{DocumentPath.Shorten(tool)}'.");
-        if (signature.Prepare(arguments) is { } fault)
-            return ToolOutcome.Failed(ToolFailureCode.InvalidArgument, fault.Message);
+        if (signature.Prepare(arguments) is { } error)
+            return ToolOutcome.Failed(ToolFailureCode.InvalidArgument, error.Message);
         return tool switch
         {
             ToolCatalog.Echo or ToolCatalog.Trial => ToolOutcome.Succeeded(arguments["value"]?.DeepClone()),
@@ -40,7 +40,7 @@ public static class BuiltinTools
 
     private static TimeSpan DelayOf(JsonObject arguments)
     {
-        ArgumentTypes.TryMilliseconds(arguments["ms"], out var milliseconds);
+        ArgumentTypeChecker.TryMilliseconds(arguments["ms"], out var milliseconds);
         return TimeSpan.FromMilliseconds(milliseconds);
     }
 
@@ -54,7 +54,7 @@ public static class BuiltinTools
         var total = JsonNumber.Zero;
         foreach (var value in values)
         {
-            ArgumentTypes.TryNumber(value, out var number);
+            ArgumentTypeChecker.TryNumber(value, out var number);
             if (!JsonNumber.TryAdd(total, number, out total))
                 return ToolOutcome.Failed(Overflow, $"The sum has more than {JsonNumber.DigitsMax} digits or reaches 1e{JsonNumber.MagnitudeMax}: sum smaller numbers.");
         }
@@ -73,6 +73,6 @@ public static class BuiltinTools
             : ToolOutcome.Succeeded(JsonValue.Create(string.Join(separator, texts)));
     }
 
-    private static string TextOf(JsonObject arguments, string name, string otherwise) =>
-        arguments.TryGetPropertyValue(name, out var value) && value is not null ? value.GetValue<string>() : otherwise;
+    private static string TextOf(JsonObject arguments, string name, string defaultValue) =>
+        arguments.TryGetPropertyValue(name, out var value) && value is not null ? value.GetValue<string>() : defaultValue;
 }

@@ -11,6 +11,6 @@ public sealed record SchemaFault(IReadOnlyList<object> Steps, string Message)
     public string Suggestion { get; init; } = "";
 
     /// <summary>Returns the error's location in the document, given the location of the task's arguments.</summary>
-    internal PlacedNode PlaceIn(PlacedNode arguments) => Steps.Aggregate(arguments, static (place, step) =>
-        step is int index ? place.Item(index) : place.NameOf(place.Node.Members.First(member => step.Equals(member.Name))));
+    internal LocatedNode LocationIn(LocatedNode arguments) => Steps.Aggregate(arguments, static (location, step) =>
+        step is int index ? location.Item(index) : location.NameOf(location.Node.Members.First(member => step.Equals(member.Name))));
 }

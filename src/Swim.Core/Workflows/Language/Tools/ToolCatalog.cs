@@ -98,7 +98,7 @@ public static class ToolCatalog
         CapabilityFor(need.Tool) is { } ofTool ? [ofTool, .. need.CapabilityList()] : need.CapabilityList();
 
     /// <summary>Returns true if the name would be that of a built-in tool, apart from a typo in the part before the colon.</summary>
-    internal static bool IsMisspelt(string tool) =>
+    internal static bool IsMisspelled(string tool) =>
         WorkerTool.PoolOf(tool) is var pool && NearestName.Of(pool, WorkerTool.Reserved) is { } meant
         && Find(meant + tool[pool.Length..]) is not null;
 

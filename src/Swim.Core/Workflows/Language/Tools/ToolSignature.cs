@@ -47,7 +47,7 @@ public sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Par
     /// </summary>
     public IEnumerable<ArgumentFault> CheckAddresses(JsonObject arguments) => Parameters
         .Where(static parameter => parameter.Type == ArgumentType.Address)
-        .Select(parameter => (parameter.Name, Fault: ArgumentTypes.AddressFault(arguments[parameter.Name])))
+        .Select(parameter => (parameter.Name, Fault: ArgumentTypeChecker.ValidateAddress(arguments[parameter.Name])))
         .Where(static found => found.Fault is not null)
         .Select(found => new ArgumentFault(found.Name, null, $"{Tool}: '{found.Name}' {found.Fault}"));
 
@@ -56,7 +56,7 @@ public sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Par
     /// </summary>
     public void ConvertLiterals(JsonObject arguments)
     {
-        foreach (var parameter in Parameters) ArgumentTypes.ToText(arguments, parameter, static value => value.ToJsonString());
+        foreach (var parameter in Parameters) ArgumentTypeChecker.ToText(arguments, parameter, static value => value.ToJsonString());
     }
 
     /// <summary>
@@ -68,8 +68,8 @@ public sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Par
     {
         foreach (var parameter in Parameters)
         {
-            ArgumentTypes.ToText(arguments, parameter, ValueTemplate.TextOf);
-            ArgumentTypes.ToNumbers(arguments, parameter);
+            ArgumentTypeChecker.ToText(arguments, parameter, ValueTemplate.TextOf);
+            ArgumentTypeChecker.ToNumbers(arguments, parameter);
         }
         return Check(arguments, allowReferences: false, written).FirstOrDefault();
     }
@@ -79,8 +79,8 @@ public sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Par
     {
         foreach (var parameter in Parameters)
         {
-            ArgumentTypes.ToNumbers(arguments, parameter);
-            ArgumentTypes.ToBooleans(arguments, parameter);
+            ArgumentTypeChecker.ToNumbers(arguments, parameter);
+            ArgumentTypeChecker.ToBooleans(arguments, parameter);
         }
     }
 
@@ -89,21 +89,21 @@ public sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Par
         foreach (var (name, value) in arguments)
         {
             var parameter = Parameters.FirstOrDefault(parameter => parameter.Name == name);
-            if (parameter is null) yield return Unknown(name);
-            else if (ArgumentTypes.Check(parameter, value, allowReferences, written?[name]) is { } fault) yield return fault with { Message = $"{Tool}: {fault.Message}" };
+            if (parameter is null) yield return UnknownArgumentError(name);
+            else if (ArgumentTypeChecker.Check(parameter, value, allowReferences, written?[name]) is { } error) yield return error with { Message = $"{Tool}: {error.Message}" };
         }
         foreach (var parameter in Parameters)
         {
             if (parameter.IsRequired && !arguments.ContainsKey(parameter.Name))
-                yield return new ArgumentFault(null, null, $"{Tool} needs the argument '{parameter.Name}', {ArgumentTypes.Describe(parameter.Type)}: add it.");
+                yield return new ArgumentFault(null, null, $"{Tool} needs the argument '{parameter.Name}', {ArgumentTypeChecker.Describe(parameter.Type)}: add it.");
         }
     }
 
-    private ArgumentFault Unknown(string name)
+    private ArgumentFault UnknownArgumentError(string name)
     {
         var names = Parameters.Select(parameter => parameter.Name);
-        var why = $"{Tool} has no argument '{DocumentPath.Shorten(name)}'; it takes {string.Join(", ", names)}."
+        var message = $"{Tool} has no argument '{DocumentPath.Shorten(name)}'; it takes {string.Join(", ", names)}."
             + Wording.Near(name, names);
-        return new ArgumentFault(name, null, why.ToString()) { Suggestion = why.Meant };
+        return new ArgumentFault(name, null, message.ToString()) { Suggestion = message.Meant };
     }
 }

@@ -17,17 +17,17 @@ internal readonly record struct TreeActivity(DueActivity Due, WorkflowCells Sour
     public static TreeActivity Of(WorkflowCells cells, long nowMs)
     {
         if (!DerivedRun.Of(cells).IsOpen) return new(default, cells);
-        var (found, isPaused) = (new TreeActivity(DueActivity.Waiting, cells), cells.IsPaused);
-        found = found.With(cells, nowMs, isPaused);
-        if (found.Due.Activity == RunActivity.Queued && Holds.Of(cells) != HoldReason.None) return new(DueActivity.Waiting, cells);
-        if (!DerivedRun.Of(cells).Summary!.HasUndos || cells.Run!.Effects is not { } book) return found;
-        foreach (var undo in book.Sagas.Where(book.IsDue).SelectMany(static saga => saga.Started))
+        var (best, isPaused) = (new TreeActivity(DueActivity.Waiting, cells), cells.IsPaused);
+        best = best.CombineWith(cells, nowMs, isPaused);
+        if (best.Due.Activity == RunActivity.Queued && HoldReasons.Of(cells) != HoldReason.None) return new(DueActivity.Waiting, cells);
+        if (!DerivedRun.Of(cells).Summary!.HasUndos || cells.Run!.Effects is not { } effects) return best;
+        foreach (var undo in effects.Sagas.Where(effects.IsDue).SelectMany(static saga => saga.StartedUndos))
         {
-            if (found.Due == DueActivity.Running) break;
-            found = found.With(cells.Undo(undo), nowMs, isPaused);
+            if (best.Due == DueActivity.Running) break;
+            best = best.CombineWith(cells.FindUndo(undo), nowMs, isPaused);
         }
 
-        return found;
+        return best;
     }
 
     /// <summary>The failed attempt whose retry delay the workflow is waiting for. Null for any other activity.</summary>
@@ -44,19 +44,19 @@ internal readonly record struct TreeActivity(DueActivity Due, WorkflowCells Sour
     }
 
     // Returns the highest-ranking activity among this one, the given workflow and its descendants.
-    private TreeActivity With(WorkflowCells? cells, long nowMs, bool isPaused)
+    private TreeActivity CombineWith(WorkflowCells? cells, long nowMs, bool isPaused)
     {
-        if (cells is null || DerivedRun.Of(cells).Activity is not { } own) return this;
-        var due = own.At(nowMs, isPaused);
-        var found = due.Outranks(Due) ? new TreeActivity(due, cells) : this;
-        for (var at = 0; at < own.Children.Count && found.Due != DueActivity.Running; at++)
-            found = found.With(cells.Child(own.Children[at]), nowMs, isPaused);
+        if (cells is null || DerivedRun.Of(cells).Activity is not { } summary) return this;
+        var due = summary.At(nowMs, isPaused);
+        var best = due.Outranks(Due) ? new TreeActivity(due, cells) : this;
+        for (var at = 0; at < summary.Children.Count && best.Due != DueActivity.Running; at++)
+            best = best.CombineWith(cells.Child(summary.Children[at]), nowMs, isPaused);
         foreach (var step in cells.OpenStepChildren())
         {
-            if (found.Due == DueActivity.Running) break;
-            found = found.With(step, nowMs, isPaused);
+            if (best.Due == DueActivity.Running) break;
+            best = best.CombineWith(step, nowMs, isPaused);
         }
 
-        return found;
+        return best;
     }
 }

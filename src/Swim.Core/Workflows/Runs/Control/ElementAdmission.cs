@@ -10,27 +10,27 @@ namespace Swim.Core.Runs.Control;
 /// </summary>
 internal sealed class ElementAdmission
 {
-    private readonly int _width;
-    private readonly int _most;
-    private readonly Step[] _steps;
-    private readonly Counts[] _counts;
+    private readonly int _tasksPerElement;
+    private readonly int _maxConcurrency;
+    private readonly TaskStage[] _taskStages;
+    private readonly StageCounts[] _counts;
 
     // Each unfinished element is in exactly one of these sets, under its `PriorityOf`. A lower value has the higher priority.
     private readonly SortedSet<(int Rank, ulong ResumedAt, int Element)> _admitted = [];
-    private readonly SortedSet<(int Rank, ulong ResumedAt, int Element)> _held = [];
+    private readonly SortedSet<(int Rank, ulong ResumedAt, int Element)> _waiting = [];
 
     // For each resumed task, the timestamp at which it was resumed. The array is null until a task is resumed.
     private ulong?[]? _resumedAt;
 
-    public ElementAdmission(int elements, int width, int most)
+    public ElementAdmission(int elementCount, int tasksPerElement, int maxConcurrency)
     {
-        (_width, _most) = (width, most);
-        _steps = new Step[elements * width];
-        _counts = new Counts[elements];
-        for (var element = 0; element < elements; element++) (element < most ? _admitted : _held).Add(KeyOf(element));
+        (_tasksPerElement, _maxConcurrency) = (tasksPerElement, maxConcurrency);
+        _taskStages = new TaskStage[elementCount * tasksPerElement];
+        _counts = new StageCounts[elementCount];
+        for (var element = 0; element < elementCount; element++) (element < maxConcurrency ? _admitted : _waiting).Add(PriorityOf(element));
     }
 
-    private enum Step : byte
+    private enum TaskStage : byte
     {
         Pending,
         Reopened,
@@ -40,62 +40,62 @@ internal sealed class ElementAdmission
         Skipped,
     }
 
-    public bool Admits(int element) => _admitted.Contains(KeyOf(element));
+    public bool Admits(int element) => _admitted.Contains(PriorityOf(element));
 
     /// <summary>Returns true if a retry has resumed the task with its child, but the task's element isn't admitted yet.</summary>
-    public bool HoldsChildOf(int task) => _steps[task] == Step.Resumed && !Admits(task / _width);
+    public bool BlocksChildOf(int task) => _taskStages[task] == TaskStage.Resumed && !Admits(task / _tasksPerElement);
 
     /// <summary>Records a task's state. Returns the element that is newly admitted as a result, or null.</summary>
     public int? Set(int task, TaskState state, int generation, ulong? resumedAt)
     {
-        var (element, step) = (task / _width, resumedAt is null ? StepOf(state, generation) : Step.Resumed);
-        if (_steps[task] == step && _resumedAt?[task] == resumedAt) return null;
-        var wasAdmitted = _admitted.Remove(KeyOf(element));
-        _held.Remove(KeyOf(element));
-        _counts[element].Add(_steps[task], -1);
-        _counts[element].Add(step, 1);
-        _steps[task] = step;
-        if (resumedAt is not null) _resumedAt ??= new ulong?[_steps.Length];
+        var (element, stage) = (task / _tasksPerElement, resumedAt is null ? StageOf(state, generation) : TaskStage.Resumed);
+        if (_taskStages[task] == stage && _resumedAt?[task] == resumedAt) return null;
+        var wasAdmitted = _admitted.Remove(PriorityOf(element));
+        _waiting.Remove(PriorityOf(element));
+        _counts[element].Add(_taskStages[task], -1);
+        _counts[element].Add(stage, 1);
+        _taskStages[task] = stage;
+        if (resumedAt is not null) _resumedAt ??= new ulong?[_taskStages.Length];
         _resumedAt?[task] = resumedAt;
-        if (_counts[element].Ended < _width) _held.Add(KeyOf(element));
+        if (_counts[element].Ended < _tasksPerElement) _waiting.Add(PriorityOf(element));
         var next = AdmitNext();
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                _admitted.Count <= _most && (_held.Count == 0 || _admitted.Count == _most),
+                _admitted.Count <= _maxConcurrency && (_waiting.Count == 0 || _admitted.Count == _maxConcurrency),
                 "a loop stays within its concurrency limit, and elements wait only at that limit");
         }
         return wasAdmitted && next == element ? null : next;
     }
 
-    private static Step StepOf(TaskState state, int generation) => state switch
+    private static TaskStage StageOf(TaskState state, int generation) => state switch
     {
-        TaskState.Pending => generation > 0 ? Step.Reopened : Step.Pending,
-        TaskState.Skipped or TaskState.Cancelled => Step.Skipped,
-        TaskState.Succeeded or TaskState.Failed => Step.Done,
-        _ => Step.Active,
+        TaskState.Pending => generation > 0 ? TaskStage.Reopened : TaskStage.Pending,
+        TaskState.Skipped or TaskState.Cancelled => TaskStage.Skipped,
+        TaskState.Succeeded or TaskState.Failed => TaskStage.Done,
+        _ => TaskStage.Active,
     };
 
     // Only one element has changed, so at most one element needs to be admitted.
     private int? AdmitNext()
     {
-        if (_held.Count == 0) return null;
-        var next = _held.Min;
-        if (_admitted.Count == _most)
+        if (_waiting.Count == 0) return null;
+        var next = _waiting.Min;
+        if (_admitted.Count == _maxConcurrency)
         {
-            var last = _admitted.Max;
-            if (last.CompareTo(next) < 0) return null;
-            _admitted.Remove(last);
-            _held.Add(last);
+            var lowest = _admitted.Max;
+            if (lowest.CompareTo(next) < 0) return null;
+            _admitted.Remove(lowest);
+            _waiting.Add(lowest);
         }
 
-        _held.Remove(next);
+        _waiting.Remove(next);
         _admitted.Add(next);
         return next.Element;
     }
 
     // An element that is between two tasks ranks below those with an active task, because a merge can create any number of such elements.
-    private (int Rank, ulong ResumedAt, int Element) KeyOf(int element) => _counts[element] switch
+    private (int Rank, ulong ResumedAt, int Element) PriorityOf(int element) => _counts[element] switch
     {
         { Active: > 0 } => (0, 0, element),
         { Resumed: > 0 } => (1, FirstResumedAt(element), element),
@@ -103,17 +103,17 @@ internal sealed class ElementAdmission
         _ => (3, 0, element),
     };
 
-    private ulong FirstResumedAt(int element) => new ArraySegment<ulong?>(_resumedAt!, element * _width, _width).Min()!.Value;
+    private ulong FirstResumedAt(int element) => new ArraySegment<ulong?>(_resumedAt!, element * _tasksPerElement, _tasksPerElement).Min()!.Value;
 
-    private record struct Counts(int Reopened, int Resumed, int Active, int Done, int Ended)
+    private record struct StageCounts(int Reopened, int Resumed, int Active, int Done, int Ended)
     {
-        public void Add(Step step, int count)
+        public void Add(TaskStage stage, int count)
         {
-            if (step == Step.Reopened) Reopened += count;
-            if (step == Step.Resumed) Resumed += count;
-            if (step == Step.Active) Active += count;
-            if (step == Step.Done) Done += count;
-            if (step is Step.Done or Step.Skipped) Ended += count;
+            if (stage == TaskStage.Reopened) Reopened += count;
+            if (stage == TaskStage.Resumed) Resumed += count;
+            if (stage == TaskStage.Active) Active += count;
+            if (stage == TaskStage.Done) Done += count;
+            if (stage is TaskStage.Done or TaskStage.Skipped) Ended += count;
         }
     }
 }

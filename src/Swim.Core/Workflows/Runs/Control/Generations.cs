@@ -15,30 +15,30 @@ internal static class Generations
     /// that provides the idempotency key and the first generation whose success counts. If two sides of a partition retry differently, the
     /// lower subkey wins, which is the retry that keeps the key.
     /// </summary>
-    public static Subkey KeyOf(int task, int generation, int key, int since) =>
-        new((ulong)task, (ulong)generation, (ulong)key << 32 | (uint)since);
+    public static Subkey KeyOf(int task, int generation, int keyGeneration, int firstCounted) =>
+        new((ulong)task, (ulong)generation, (ulong)keyGeneration << 32 | (uint)firstCounted);
 
     /// <summary>
     /// Returns the generation from which the idempotency key is derived. The lookup repeats, because the other side of a partition may have
     /// given that generation an even older key.
     /// </summary>
-    public static int OfKey(WorkflowCells cells, int task, int generation)
+    public static int KeyGenerationOf(WorkflowCells cells, int task, int generation)
     {
-        while (RetryOf(cells, task, generation)?.C >> 32 is { } key && key < (ulong)generation)
-            generation = (int)key;
+        while (FindRetryKey(cells, task, generation)?.C >> 32 is { } keyGeneration && keyGeneration < (ulong)generation)
+            generation = (int)keyGeneration;
         return generation;
     }
 
     /// <summary>
     /// Returns true if only a manual retry can have created the generation, but the retry's cell hasn't arrived from its writer yet.
     /// </summary>
-    public static bool LacksKey(WorkflowCells cells, TaskDefinition task, int generation) =>
-        generation > 0 && task is { Flow.Until: null, IsReplayed: false } && !MayBeRerun(cells, task) && RetryOf(cells, task.Index, generation) is null;
+    public static bool IsRetryCellMissing(WorkflowCells cells, TaskDefinition task, int generation) =>
+        generation > 0 && task is { Flow.Until: null, IsReplayed: false } && !MayBeRerun(cells, task) && FindRetryKey(cells, task.Index, generation) is null;
 
     /// <summary>Returns the first generation whose success completes the task, however late that success arrives.</summary>
-    public static int Since(WorkflowCells cells, TaskDefinition task, int generation)
+    public static int FirstCountedGeneration(WorkflowCells cells, TaskDefinition task, int generation)
     {
-        if (RetryOf(cells, task.Index, generation) is { } retry) return (int)(uint)retry.C;
+        if (FindRetryKey(cells, task.Index, generation) is { } retry) return (int)(uint)retry.C;
         if (task.Flow.Until is null || MayBeRerun(cells, task)) return generation;
         var last = cells.OfTask(CellKind.Reopened, task.Index).LastOrDefault(cell => cell.Key.Subkey.B < (ulong)generation);
         return (int)(uint)(last?.Key.Subkey.C ?? 0);
@@ -58,20 +58,20 @@ internal static class Generations
 
     /// <summary>Returns the round of <c>until</c>, starting at 1. A manual retry repeats its round instead of starting a new one.</summary>
     public static int RoundOf(WorkflowCells cells, int task, int generation) => generation + 1 - (!cells.HasRetries ? 0
-        : cells.OfTask(CellKind.Reopened, task).Select(static cell => cell.Key.Subkey.B).Distinct().Count(one => one <= (ulong)generation));
+        : cells.OfTask(CellKind.Reopened, task).Select(static cell => cell.Key.Subkey.B).Distinct().Count(retried => retried <= (ulong)generation));
 
     /// <summary>
     /// Returns true if the task can get a new generation automatically, through another round or the planner's correction of a control
     /// task. That includes a worker's task, because its handler may return a child workflow.
     /// </summary>
-    public static bool MayRiseUnasked(TaskDefinition task) => task.Flow.Until is not null || task.IsControl || task.Need.IsForWorker;
+    public static bool MayAdvanceAutomatically(TaskDefinition task) => task.Flow.Until is not null || task.IsControl || task.Need.IsForWorker;
 
     // Returns true if `on_winner_change` may have replaced the task's success on purpose.
     private static bool MayBeRerun(WorkflowCells cells, TaskDefinition task) =>
         cells.Definition!.OnWinnerChange != WinnerChangePolicy.Accept && (task.Flow.Body is not null || task.RecordsInputs);
 
-    private static Subkey? RetryOf(WorkflowCells cells, int task, int generation) => cells.HasRetries
-        && cells.From(CellKind.Reopened, KeyOf(task, generation, 0, 0)).FirstOrDefault()?.Key.Subkey is { } key
+    private static Subkey? FindRetryKey(WorkflowCells cells, int task, int generation) => cells.HasRetries
+        && cells.CellsFrom(CellKind.Reopened, KeyOf(task, generation, 0, 0)).FirstOrDefault()?.Key.Subkey is { } key
         && key.B == (ulong)generation
             ? key
             : null;

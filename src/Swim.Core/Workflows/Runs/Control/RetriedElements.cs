@@ -22,13 +22,13 @@ internal static class RetriedElements
     /// <summary>
     /// Returns the nearest ancestor task whose loop hasn't admitted it yet. Returns null if no loop prevents this task from starting.
     /// </summary>
-    public static (RunState Loop, int Task)? HolderOf(WorkflowCells cells, int task)
+    public static (RunState Loop, int Task)? FindBlockingLoop(WorkflowCells cells, int task)
     {
         if (!cells.HasRetries || cells.StatusOf(task) is { State: not TaskState.Pending }) return null;
         // A child's timeout counts from the retry, and could expire during the wait. So a child with a timeout continues immediately.
         while (cells is { Definition.Timeout: null, Lineage: { } lineage, Parent: { Run: { } run } parent })
         {
-            if (run.Rules.Elements.HoldsChildOf(lineage.Task)) return (run, lineage.Task);
+            if (run.Rules.Elements.BlocksChildOf(lineage.Task)) return (run, lineage.Task);
             cells = parent;
         }
 

@@ -17,18 +17,18 @@ internal static class TaskKeys
     {
         // A compensation's key depends only on the key of its effect. Otherwise two sides that both roll back would refund twice.
         { Covers: not 0 } undo => StableHash.Of("undo", undo.Key),
-        { } lineage => StableHash.Of(lineage.Key, NameOf(cells, task), (ulong)Generations.OfKey(cells, task, generation)),
-        _ => new AttemptId(cells.Id, task, Generations.OfKey(cells, task, generation), 0, 0).IdempotencyKey,
+        { } lineage => StableHash.Of(lineage.Key, NameHashOf(cells, task), (ulong)Generations.KeyGenerationOf(cells, task, generation)),
+        _ => new AttemptId(cells.Id, task, Generations.KeyGenerationOf(cells, task, generation), 0, 0).IdempotencyKey,
     };
 
     /// <summary>Returns a hash that identifies a task within its tree, and that is the same in all rounds.</summary>
-    public static ulong PathOf(WorkflowCells cells, int task) => StableHash.Of(cells.Lineage?.Path ?? 0, NameOf(cells, task));
+    public static ulong PathHashOf(WorkflowCells cells, int task) => StableHash.Of(cells.Lineage?.Path ?? 0, NameHashOf(cells, task));
 
-    private static ulong NameOf(WorkflowCells cells, int task)
+    private static ulong NameHashOf(WorkflowCells cells, int task)
     {
         var scope = new ValueScope(cells, task);
         var element = cells.Definition!.Group?.Kind == GroupKind.Each
-            ? (cells.Run!.Memory.ElementKeys ??= [.. ElementKeys(scope)]).ElementAtOrDefault(scope.Element)
+            ? (cells.Run!.Cache.ElementKeys ??= [.. ElementKeys(scope)]).ElementAtOrDefault(scope.Element)
             : (ulong)scope.Element;
         return StableHash.Of(cells.Definition.WrittenIdOf(task), element);
     }
@@ -37,13 +37,13 @@ internal static class TaskKeys
     // the input already holds their hashes.
     private static IEnumerable<ulong> ElementKeys(ValueScope scope)
     {
-        var seen = new Dictionary<ulong, ulong>();
-        foreach (var item in Values.Of(scope.Cells.Input ?? default).Items)
+        var countByHash = new Dictionary<ulong, ulong>();
+        foreach (var item in ValueNodes.Of(scope.Cells.Input ?? default).Items)
         {
-            var hash = scope.Cells.Lineage!.Source != default && ulong.TryParse(item.Value, CultureInfo.InvariantCulture, out var named)
-                ? named
-                : FlowValues.HashOf(item);
-            yield return StableHash.Of(hash, seen[hash] = seen.GetValueOrDefault(hash) + 1);
+            var hash = scope.Cells.Lineage!.Source != default && ulong.TryParse(item.Value, CultureInfo.InvariantCulture, out var storedHash)
+                ? storedHash
+                : FlowValueResolver.HashOf(item);
+            yield return StableHash.Of(hash, countByHash[hash] = countByHash.GetValueOrDefault(hash) + 1);
         }
     }
 }

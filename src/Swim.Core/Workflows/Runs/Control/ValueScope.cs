@@ -12,22 +12,22 @@ internal sealed record ValueScope(WorkflowCells Cells, int? Task)
     /// <summary>
     /// The task outcomes that were recorded when the attempt or child workflow started. They take precedence over the current outcomes.
     /// </summary>
-    public IReadOnlyList<GivenEnd> Given { get; init; } = [];
+    public IReadOnlyList<DependencyOutcome> Given { get; init; } = [];
 
     public int Generation { get; init; }
 
     public int Attempt { get; init; } = 1;
 
     /// <summary>The task's own output, which its <c>until</c> condition can read.</summary>
-    public DocumentNode? Own { get; init; }
+    public DocumentNode? OwnOutput { get; init; }
 
-    public int Element => Cells.Definition!.Template is null ? 0 : (Task ?? 0) / Cells.Definition.Width;
+    public int Element => Cells.Definition!.Template is null ? 0 : (Task ?? 0) / Cells.Definition.TasksPerElement;
 
     /// <summary>
     /// The scope of the task that runs this child workflow. Null for a top-level workflow, or if the parent isn't on this node.
     /// </summary>
     public ValueScope? Outer => Cells is { Parent: { } parent, Lineage: { } lineage }
-        ? new ValueScope(parent, lineage.Task) { Given = lineage.Given, Generation = lineage.Round }
+        ? new ValueScope(parent, lineage.Task) { Given = lineage.InputOutcomes, Generation = lineage.Round }
         : null;
 
     /// <summary>The round of the nearest <c>until</c>, starting at 1.</summary>

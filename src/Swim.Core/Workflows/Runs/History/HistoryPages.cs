@@ -9,7 +9,7 @@ namespace Swim.Core.Runs.History;
 /// <summary>
 /// Refers to one entry of a workflow's history by its cell. A cell can yield two entries, the start of an attempt and its outcome.
 /// </summary>
-internal readonly record struct HistoryMark(HlcTimestamp Timestamp, CellKey Cell, bool IsStart);
+internal readonly record struct HistoryEntryRef(HlcTimestamp Timestamp, CellKey Cell, bool IsStart);
 
 /// <summary>
 /// Serves <c>HistoryCommand</c>, which returns the history of a workflow and its children page by page. The history isn't stored. It is
@@ -26,19 +26,19 @@ internal static class HistoryPages
         var isEmpty = page.Entries.Count == 0 && command.After == default;
         if (!isEmpty || command.Task.Length == 0) return page;
         var search = new TaskSearch(cells, command.Task);
-        return search.Only is null ? search.Refusal() : page;
+        return search.Match is null ? search.ToRejection() : page;
     }
 
     private static HistoryShown PageOf(WorkflowCells cells, HistoryCommand command)
     {
         var (entries, characters) = (new List<HistoryEntry>(), 0);
-        foreach (var mark in MarksOf(cells).SkipWhile(mark => mark.Timestamp <= command.After))
+        foreach (var entryRef in SortedEntriesOf(cells).SkipWhile(entryRef => entryRef.Timestamp <= command.After))
         {
             var isFull = entries.Count >= command.Limit || characters > CharactersMax;
 
             // The next page starts after a timestamp, so entries with equal timestamps must stay on one page.
-            if (isFull && mark.Timestamp != entries.LastOrDefault()?.Timestamp) return new HistoryShown(entries, HasMore: true);
-            if (EntryOf(cells, mark) is not { } entry || !Matches(entry, command.Task)) continue;
+            if (isFull && entryRef.Timestamp != entries.LastOrDefault()?.Timestamp) return new HistoryShown(entries, HasMore: true);
+            if (EntryOf(cells, entryRef) is not { } entry || !Matches(entry, command.Task)) continue;
             entries.Add(entry);
             characters += entry.Text.Length + entry.Task.Length;
         }
@@ -48,24 +48,24 @@ internal static class HistoryPages
         return new HistoryShown(entries, HasMore: false);
     }
 
-    private static HistoryEntry? EntryOf(WorkflowCells top, HistoryMark mark) =>
-        top.Relative(mark.Cell.Workflow) is { } cells && cells.Find(mark.Cell.Kind, mark.Cell.Subkey) is { } cell
-            ? new CellStory(cells, cell).Tell(mark.IsStart)
+    private static HistoryEntry? EntryOf(WorkflowCells workflow, HistoryEntryRef entryRef) =>
+        workflow.FindRelative(entryRef.Cell.Workflow) is { } cells && cells.Find(entryRef.Cell.Kind, entryRef.Cell.Subkey) is { } cell
+            ? new CellHistory(cells, cell).ToEntry(entryRef.IsStart)
             : null;
 
     private static bool Matches(HistoryEntry entry, string task) =>
         task.Length == 0 || $"/{entry.Task}/".Contains($"/{task}/", StringComparison.Ordinal);
 
-    private static HistoryMark[] MarksOf(WorkflowCells top)
+    private static HistoryEntryRef[] SortedEntriesOf(WorkflowCells workflow)
     {
         // This includes the children of earlier rounds, and children that were superseded.
-        var tree = top.Home!.Workflows.Where(cells => IsWithin(cells, top) && cells.Definition is not null).ToList();
-        var (memory, version) = (top.Run!.Memory, tree.Max(static cells => cells.Version));
-        if (memory.History.Version == version) return memory.History.Marks;
-        var marks = tree.SelectMany(static cells => cells.All.SelectMany(cell => new CellStory(cells, cell).Marks()));
-        return (memory.History = (version, [.. marks.OrderBy(static mark => mark.Timestamp)])).Marks;
+        var tree = workflow.OwningBucket!.Workflows.Where(cells => IsWithin(cells, workflow) && cells.Definition is not null).ToList();
+        var (cache, version) = (workflow.Run!.Cache, tree.Max(static cells => cells.Version));
+        if (cache.History.Version == version) return cache.History.Marks;
+        var entryRefs = tree.SelectMany(static cells => cells.All.SelectMany(cell => new CellHistory(cells, cell).EntryRefs()));
+        return (cache.History = (version, [.. entryRefs.OrderBy(static entryRef => entryRef.Timestamp)])).Marks;
     }
 
-    private static bool IsWithin(WorkflowCells? cells, WorkflowCells top) =>
-        cells == top || (cells?.Lineage?.Root == (top.Lineage?.Root ?? top.Id) && IsWithin(cells.Parent, top));
+    private static bool IsWithin(WorkflowCells? cells, WorkflowCells workflow) =>
+        cells == workflow || (cells?.Lineage?.Root == (workflow.Lineage?.Root ?? workflow.Id) && IsWithin(cells.Parent, workflow));
 }

@@ -12,24 +12,24 @@ namespace Swim.Core.Runs.Journals;
 /// </summary>
 internal sealed class EntryChain
 {
-    private readonly WorkflowCells _root;
+    private readonly WorkflowCells _run;
 
     // The entries that have arrived completely, together with all of their predecessors. The other entries are in `_unlinked`.
     private readonly Dictionary<Subkey, JournalEntry> _linked = [];
-    private readonly SortedSet<Subkey> _loose = [];
-    private readonly List<JournalEntry> _firm = [];
+    private readonly SortedSet<Subkey> _unlinked = [];
+    private readonly List<JournalEntry> _committed = [];
 
     // The commit markers whose entries haven't been assigned to the committed branch or to a lost one yet.
-    private readonly SortedSet<Subkey> _unplacedMarks = [];
+    private readonly SortedSet<Subkey> _unresolvedMarkers = [];
     private readonly SortedDictionary<Subkey, JournalEntry> _lost = [];
-    private FirmEntry? _highestMark;
-    private bool _hasNews;
+    private CommittedEntry? _highestMarker;
+    private bool _hasNewCells;
 
-    public EntryChain(WorkflowCells root)
+    public EntryChain(WorkflowCells run)
     {
-        _root = root;
+        _run = run;
         CellKind[] kinds = [CellKind.Term, CellKind.JournalEntry, CellKind.FirmEntry];
-        foreach (var cell in kinds.SelectMany(root.OfKind)) OnCell(cell.Key);
+        foreach (var cell in kinds.SelectMany(run.OfKind)) OnCell(cell.Key);
     }
 
     /// <summary>The highest term in any of the run's cells.</summary>
@@ -39,7 +39,7 @@ internal sealed class EntryChain
     public JournalEntry? Head { get; private set; }
 
     /// <summary>The winning branch, up to its last committed entry. Entry number n is at index n - 1.</summary>
-    public IReadOnlyList<JournalEntry> Firm => _firm;
+    public IReadOnlyList<JournalEntry> Committed => _committed;
 
     /// <summary>
     /// The entries that were committed on other branches. There are none unless consensus was violated, for example by lost disks.
@@ -55,90 +55,90 @@ internal sealed class EntryChain
     public bool IsBehind { get; private set; }
 
     /// <summary>True if an entry that was committed in any term hasn't arrived. A forced cancellation may have skipped it.</summary>
-    public bool LacksFirmEntry => _unplacedMarks.Count > 0;
+    public bool IsMissingCommittedEntry => _unresolvedMarkers.Count > 0;
 
-    public long HeldBytes => HeldMemory.OfJournal + ((long)(_linked.Count + _loose.Count) * HeldMemory.OfJournalEntry);
+    public long HeldBytes => MemoryAccount.PerJournal + ((long)(_linked.Count + _unlinked.Count) * MemoryAccount.PerJournalEntry);
 
     public JournalEntry? Find(Subkey key) => _linked.GetValueOrDefault(key);
 
     public void OnCell(in CellKey key)
     {
         if (key.Kind == CellKind.Term) Term = Term.Max(Term, Term.Of(key.Subkey));
-        if (key.Kind == CellKind.JournalEntry && !_linked.ContainsKey(key.Subkey)) _loose.Add(key.Subkey);
-        if (key.Kind == CellKind.FirmEntry) OnMark(key.Subkey);
-        _hasNews |= key.Kind is CellKind.JournalEntry or CellKind.FirmEntry or CellKind.Chunk;
+        if (key.Kind == CellKind.JournalEntry && !_linked.ContainsKey(key.Subkey)) _unlinked.Add(key.Subkey);
+        if (key.Kind == CellKind.FirmEntry) OnCommitMarker(key.Subkey);
+        _hasNewCells |= key.Kind is CellKind.JournalEntry or CellKind.FirmEntry or CellKind.Chunk;
     }
 
     /// <summary>Links the entries that have arrived since the last call, and updates the committed branch.</summary>
     public EntryChain Refresh()
     {
-        if (!_hasNews) return this;
-        _hasNews = false;
-        foreach (var key in _loose.ToList())
+        if (!_hasNewCells) return this;
+        _hasNewCells = false;
+        foreach (var key in _unlinked.ToList())
         {
-            if (TryLink(key)) _loose.Remove(key);
+            if (TryLink(key)) _unlinked.Remove(key);
         }
 
-        if (_highestMark is { } mark) FollowMarks(Find(mark.EntryKey));
+        if (_highestMarker is { } marker) AdvanceCommitted(Find(marker.EntryKey));
         return this;
     }
 
-    public bool IsFirm(JournalEntry entry) => entry.Number <= _firm.Count && _firm[entry.Number - 1] == entry;
+    public bool IsCommitted(JournalEntry entry) => entry.Number <= _committed.Count && _committed[entry.Number - 1] == entry;
 
-    private FirmEntry MarkAt(Subkey key) => FirmEntry.Of(_root.Find(CellKind.FirmEntry, key)!);
+    private CommittedEntry MarkerAt(Subkey key) => CommittedEntry.Of(_run.Find(CellKind.FirmEntry, key)!);
 
-    private void OnMark(Subkey key)
+    private void OnCommitMarker(Subkey key)
     {
-        var mark = MarkAt(key);
-        _unplacedMarks.Add(key);
-        Term = Term.Max(Term, mark.Rank.Term);
-        if (_highestMark is not { } highest || (mark.Rank, mark.Id).CompareTo((highest.Rank, highest.Id)) > 0) _highestMark = mark;
+        var marker = MarkerAt(key);
+        _unresolvedMarkers.Add(key);
+        Term = Term.Max(Term, marker.Rank.Term);
+        if (_highestMarker is not { } highest || (marker.Rank, marker.Id).CompareTo((highest.Rank, highest.Id)) > 0) _highestMarker = marker;
     }
 
     // Makes `last` the end of the committed branch, and records the entries that other markers have committed as lost.
-    private void FollowMarks(JournalEntry? last)
+    private void AdvanceCommitted(JournalEntry? last)
     {
         IsBehind = last is null;
         if (last is null) return;
-        var added = Branch(last).Reverse().ToList();
-        var shared = last.Number - added.Count;
-        if (shared < _firm.Count || added.Exists(entry => _lost.ContainsKey(entry.Key))) SwitchBranch(shared);
-        _firm.AddRange(added);
+        var added = WalkToCommitted(last).Reverse().ToList();
+        var sharedCount = last.Number - added.Count;
+        if (sharedCount < _committed.Count || added.Exists(entry => _lost.ContainsKey(entry.Key))) SwitchBranch(sharedCount);
+        _committed.AddRange(added);
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                _firm.Count == last.Number && _firm[^1] == last,
+                _committed.Count == last.Number && _committed[^1] == last,
                 "the committed branch has no gap and ends at the highest commit marker");
         }
-        foreach (var key in _unplacedMarks.ToList())
+        foreach (var key in _unresolvedMarkers.ToList())
         {
-            if (Find(MarkAt(key).EntryKey) is not { } marked) continue;
-            _unplacedMarks.Remove(key);
-            foreach (var entry in Branch(marked).TakeWhile(entry => _lost.TryAdd(entry.Key, entry))) HasForked |= HasActed(entry);
+            if (Find(MarkerAt(key).EntryKey) is not { } marked) continue;
+            _unresolvedMarkers.Remove(key);
+            foreach (var entry in WalkToCommitted(marked).TakeWhile(entry => _lost.TryAdd(entry.Key, entry))) HasForked |= IsIrrevocable(entry);
         }
     }
 
-    private void SwitchBranch(int shared)
+    private void SwitchBranch(int sharedCount)
     {
-        _firm.RemoveRange(shared, _firm.Count - shared);
-        _unplacedMarks.UnionWith(_root.OfKind(CellKind.FirmEntry).Select(static cell => cell.Key.Subkey));
+        _committed.RemoveRange(sharedCount, _committed.Count - sharedCount);
+        _unresolvedMarkers.UnionWith(_run.OfKind(CellKind.FirmEntry).Select(static cell => cell.Key.Subkey));
         _lost.Clear();
         HasForked = false;
     }
 
     // Walks back from an entry until it reaches the committed branch.
-    private IEnumerable<JournalEntry> Branch(JournalEntry? entry)
+    private IEnumerable<JournalEntry> WalkToCommitted(JournalEntry? entry)
     {
-        for (; entry is not null && !IsFirm(entry); entry = Find(entry.PreviousKey)) yield return entry;
+        for (; entry is not null && !IsCommitted(entry); entry = Find(entry.PreviousKey)) yield return entry;
     }
 
-    private bool HasActed(JournalEntry entry) =>
-        entry.IsDecision && StoredDecision.Of(_root, entry).Decision.Commands.Any(static one => one.IsIrrevocable);
+    private bool IsIrrevocable(JournalEntry entry) =>
+        entry.IsDecision && StoredDecision.Of(_run, entry).Decision.Commands.Any(static command => command.IsIrrevocable);
 
     private bool TryLink(Subkey key)
     {
-        var (entry, body) = JournalEntry.Of(_root.Find(CellKind.JournalEntry, key)!);
-        if ((entry.Number > 1 && Find(entry.PreviousKey) is null) || !_root.IsWhole(body)) return false;
+        var (entry, body) = JournalEntry.Of(_run.Find(CellKind.JournalEntry, key)!);
+        if ((entry.Number > 1 && Find(entry.PreviousKey) is null) || !_run.HasAllChunks(body)) return false;
         _linked[key] = entry;
         Term = Term.Max(Term, entry.Rank.Term);
         if (Head is null || (entry.Rank, entry.Id).CompareTo((Head.Rank, Head.Id)) > 0) Head = entry;

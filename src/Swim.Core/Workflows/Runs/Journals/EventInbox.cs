@@ -8,26 +8,26 @@ namespace Swim.Core.Runs.Journals;
 /// oldest first, and each event ID is received at most once. The run's <c>Journal</c> keeps the inbox current. Event names and IDs are
 /// represented by their hashes.
 /// </summary>
-internal sealed class EventInbox(WorkflowCells root)
+internal sealed class EventInbox(WorkflowCells run)
 {
     // For each received event, the number of the wait that received it, or 0 if an operator discarded it.
-    private readonly Dictionary<(ulong Name, ulong Id), int> _received = [];
-    private readonly Dictionary<(ulong Name, ulong Id), ulong> _stamps = [];
-    private readonly SortedDictionary<ulong, SortedSet<(ulong Stamp, ulong Id)>> _byName = [];
-    private readonly Dictionary<ulong, Step> _waits = [];
+    private readonly Dictionary<(ulong Name, ulong Id), int> _receiverByEvent = [];
+    private readonly Dictionary<(ulong Name, ulong Id), ulong> _unreceivedTimestamps = [];
+    private readonly SortedDictionary<ulong, SortedSet<(ulong Timestamp, ulong Id)>> _unreceivedByName = [];
+    private readonly Dictionary<ulong, Step> _waitsByName = [];
 
     // The names that have a wait and an event from before the wait's deadline, each with the timestamp of its oldest event.
-    private readonly Dictionary<ulong, ulong> _met = [];
-    private readonly SortedSet<(ulong Stamp, ulong Name)> _metInOrder = [];
+    private readonly Dictionary<ulong, ulong> _matched = [];
+    private readonly SortedSet<(ulong Timestamp, ulong Name)> _matchedInOrder = [];
 
     // The names that have a wait other than a poll (a wait with a zero timeout), and whose oldest event arrived at or after its deadline.
-    private readonly Dictionary<ulong, (long DeadlineMs, ulong Stamp)> _late = [];
-    private readonly SortedSet<(long DeadlineMs, ulong Stamp, ulong Name)> _lateInOrder = [];
+    private readonly Dictionary<ulong, (long DeadlineMs, ulong Timestamp)> _late = [];
+    private readonly SortedSet<(long DeadlineMs, ulong Timestamp, ulong Name)> _lateInOrder = [];
 
     /// <summary>How far the run's time, in which deadlines are expressed, is ahead of the wall-clock times of events.</summary>
     public long AheadMs { get; set; }
 
-    public int UnreceivedCount => _stamps.Count;
+    public int UnreceivedCount => _unreceivedTimestamps.Count;
 
     /// <summary>The approximate memory that the unreceived events use.</summary>
     public long UnreceivedBytes { get; private set; }
@@ -37,16 +37,16 @@ internal sealed class EventInbox(WorkflowCells root)
 
     /// <summary>The unreceived events. The deliverable ones come first, because one of them may be what blocks the run.</summary>
     public IEnumerable<Cell> Unreceived => Deliverable.Select(static next => next.Event)
-        .UnionBy(_byName.SelectMany(named => named.Value.Select(sent => CellOf(named.Key, sent))), static cell => cell.Key);
+        .UnionBy(_unreceivedByName.SelectMany(named => named.Value.Select(sent => CellOf(named.Key, sent))), static cell => cell.Key);
 
     /// <summary>The events that an operator or a wait has discarded. They also count as received.</summary>
     public List<(string Name, string Id)> Discarded => field ??= [];
 
     /// <summary>The waits that can receive an event now, each with that event, oldest first.</summary>
     public IEnumerable<(Step Wait, Cell Event)> Deliverable =>
-        _metInOrder.Where(met => IsDeliverable(met.Name)).Select(met => (_waits[met.Name], CellOf(met.Name, _byName[met.Name].Min)));
+        _matchedInOrder.Where(matched => IsDeliverable(matched.Name)).Select(matched => (_waitsByName[matched.Name], CellOf(matched.Name, _unreceivedByName[matched.Name].Min)));
 
-    public bool HasDeliverable => _met.Count > 0 && (_late.Count == 0 || _metInOrder.Any(met => IsDeliverable(met.Name)));
+    public bool HasDeliverable => _matched.Count > 0 && (_late.Count == 0 || _matchedInOrder.Any(matched => IsDeliverable(matched.Name)));
 
     public bool HasEventFor(Step wait) => wait.AwaitsEvent && IsDeliverable(StableHash.Of(wait.Name));
 
@@ -56,32 +56,32 @@ internal sealed class EventInbox(WorkflowCells root)
     /// Returns the number of the wait that received the event, 0 if an operator discarded it, and null if it hasn't been received.
     /// </summary>
     public int? ReceiverOf(string name, string id) =>
-        _received.TryGetValue((StableHash.Of(name), StableHash.Of(id)), out var step) ? step : null;
+        _receiverByEvent.TryGetValue((StableHash.Of(name), StableHash.Of(id)), out var step) ? step : null;
 
-    public bool IsPending(string name, string id) => _stamps.ContainsKey((StableHash.Of(name), StableHash.Of(id)));
+    public bool IsPending(string name, string id) => _unreceivedTimestamps.ContainsKey((StableHash.Of(name), StableHash.Of(id)));
 
-    public int CountUnreceived(string name) => _byName.GetValueOrDefault(StableHash.Of(name))?.Count ?? 0;
+    public int CountUnreceived(string name) => _unreceivedByName.GetValueOrDefault(StableHash.Of(name))?.Count ?? 0;
 
-    public Step? WaitFor(string name) => _waits.GetValueOrDefault(StableHash.Of(name));
+    public Step? WaitFor(string name) => _waitsByName.GetValueOrDefault(StableHash.Of(name));
 
     /// <summary>Adds a stored event, unless it was already received. If an ID was stored several times, the earliest copy counts.</summary>
     public void Add(Subkey key)
     {
-        var (name, id, stamp) = key;
-        if (_received.ContainsKey((name, id)) || (_stamps.TryGetValue((name, id), out var known) && known <= stamp)) return;
+        var (name, id, timestamp) = key;
+        if (_receiverByEvent.ContainsKey((name, id)) || (_unreceivedTimestamps.TryGetValue((name, id), out var knownTimestamp) && knownTimestamp <= timestamp)) return;
         Remove(name, id);
-        _stamps[(name, id)] = stamp;
-        UnreceivedBytes += BytesOf(name, (stamp, id));
+        _unreceivedTimestamps[(name, id)] = timestamp;
+        UnreceivedBytes += BytesOf(name, (timestamp, id));
         UnreceivedHash ^= StableHash.Of(name, id);
-        if (!_byName.TryGetValue(name, out var events)) _byName[name] = events = [];
-        events.Add((stamp, id));
-        Match(name);
+        if (!_unreceivedByName.TryGetValue(name, out var events)) _unreceivedByName[name] = events = [];
+        events.Add((timestamp, id));
+        UpdateMatch(name);
     }
 
     public void Receive(string name, string id, int step)
     {
         var sent = (Name: StableHash.Of(name), Id: StableHash.Of(id));
-        _received.TryAdd(sent, step);
+        _receiverByEvent.TryAdd(sent, step);
         Remove(sent.Name, sent.Id);
     }
 
@@ -91,66 +91,66 @@ internal sealed class EventInbox(WorkflowCells root)
         Discarded.Add((name, id));
     }
 
-    public void Open(Step wait)
+    public void AddWait(Step wait)
     {
         var name = StableHash.Of(wait.Name);
-        _waits[name] = wait;
-        Match(name);
+        _waitsByName[name] = wait;
+        UpdateMatch(name);
     }
 
-    public void Close(Step wait)
+    public void RemoveWait(Step wait)
     {
         var name = StableHash.Of(wait.Name);
-        _waits.Remove(name);
-        Match(name);
+        _waitsByName.Remove(name);
+        UpdateMatch(name);
     }
 
-    private Cell CellOf(ulong name, (ulong Stamp, ulong Id) sent) => root.Find(CellKind.Event, new Subkey(name, sent.Id, sent.Stamp))!;
+    private Cell CellOf(ulong name, (ulong Timestamp, ulong Id) sent) => run.Find(CellKind.Event, new Subkey(name, sent.Id, sent.Timestamp))!;
 
-    private long BytesOf(ulong name, (ulong Stamp, ulong Id) sent) => HeldMemory.OfJournalEvent + CellOf(name, sent).Payload.Length;
+    private long BytesOf(ulong name, (ulong Timestamp, ulong Id) sent) => MemoryAccount.PerJournalEvent + CellOf(name, sent).Payload.Length;
 
     private void Remove(ulong name, ulong id)
     {
-        if (!_stamps.Remove((name, id), out var stamp)) return;
-        UnreceivedBytes -= BytesOf(name, (stamp, id));
+        if (!_unreceivedTimestamps.Remove((name, id), out var timestamp)) return;
+        UnreceivedBytes -= BytesOf(name, (timestamp, id));
         UnreceivedHash ^= StableHash.Of(name, id);
-        _byName[name].Remove((stamp, id));
-        if (_byName[name].Count == 0) _byName.Remove(name);
-        Match(name);
+        _unreceivedByName[name].Remove((timestamp, id));
+        if (_unreceivedByName[name].Count == 0) _unreceivedByName.Remove(name);
+        UpdateMatch(name);
     }
 
     // After a clock was set back, a newer event can have an earlier wall-clock time. It must not overtake an older event that has missed
     // the same deadline.
     private bool IsDeliverable(ulong name)
     {
-        if (!_met.TryGetValue(name, out var stamp)) return false;
-        if (_late.Count == 0 || _waits[name] is not { IsPoll: false, DeadlineMs: var deadlineMs }) return true;
-        return _lateInOrder.GetViewBetween((deadlineMs, 0, 0), (deadlineMs, stamp, 0)).Min == default;
+        if (!_matched.TryGetValue(name, out var timestamp)) return false;
+        if (_late.Count == 0 || _waitsByName[name] is not { IsPoll: false, DeadlineMs: var deadlineMs }) return true;
+        return _lateInOrder.GetViewBetween((deadlineMs, 0, 0), (deadlineMs, timestamp, 0)).Min == default;
     }
 
     // Reevaluates whether the oldest event with this name can complete the wait for that name.
-    private void Match(ulong name)
+    private void UpdateMatch(ulong name)
     {
-        if (_met.Remove(name, out var stamp)) _metInOrder.Remove((stamp, name));
-        if (_late.Remove(name, out var late)) _lateInOrder.Remove((late.DeadlineMs, late.Stamp, name));
+        if (_matched.Remove(name, out var timestamp)) _matchedInOrder.Remove((timestamp, name));
+        if (_late.Remove(name, out var late)) _lateInOrder.Remove((late.DeadlineMs, late.Timestamp, name));
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                _met.Count == _metInOrder.Count && _late.Count == _lateInOrder.Count,
+                _matched.Count == _matchedInOrder.Count && _late.Count == _lateInOrder.Count,
                 "the ordered indexes of signals match their dictionaries");
         }
-        if (!_waits.TryGetValue(name, out var wait) || !_byName.TryGetValue(name, out var events)) return;
-        var isLate = wait.DeadlineMs != 0 && EventValue.TimeOf(CellOf(name, events.Min)) >= wait.DeadlineMs - AheadMs;
+        if (!_waitsByName.TryGetValue(name, out var wait) || !_unreceivedByName.TryGetValue(name, out var events)) return;
+        var isLate = wait.DeadlineMs != 0 && EventValue.ArrivalTimeOf(CellOf(name, events.Min)) >= wait.DeadlineMs - AheadMs;
         if (isLate && !wait.IsPoll)
         {
-            _late[name] = (wait.DeadlineMs, events.Min.Stamp);
-            _lateInOrder.Add((wait.DeadlineMs, events.Min.Stamp, name));
+            _late[name] = (wait.DeadlineMs, events.Min.Timestamp);
+            _lateInOrder.Add((wait.DeadlineMs, events.Min.Timestamp, name));
             return;
         }
 
         if (Assertions.Enabled)
-            Assertions.Check(!_received.ContainsKey((name, events.Min.Id)), "a signal that was received is never offered again");
-        _met[name] = events.Min.Stamp;
-        _metInOrder.Add((events.Min.Stamp, name));
+            Assertions.Check(!_receiverByEvent.ContainsKey((name, events.Min.Id)), "a signal that was received is never offered again");
+        _matched[name] = events.Min.Timestamp;
+        _matchedInOrder.Add((events.Min.Timestamp, name));
     }
 }

@@ -20,15 +20,15 @@ internal static class Forks
     extension(WorkflowCells cells)
     {
         /// <summary>True for a run whose journal has forked, and for the top-level workflow of such a run.</summary>
-        public bool HasFork => cells is { HasFirmEntry: true, Method: { } method }
+        public bool HasFork => cells is { HasCommittedEntry: true, Method: { } method }
             && (method.HasForked || (cells.MayHave(CellKind.ChildForked) && cells.OfKind(CellKind.ChildForked).Any()));
 
         /// <summary>True from a fork in the workflow's tree until a forced cancellation resolves it.</summary>
         public bool IsHaltedByFork => cells.MethodRoot is { } root && (root.HasFork || (cells != root && cells.HasFork))
-            && root.Find(CellKind.ForcedCancel, KeyOfForce(root)) is null;
+            && root.Find(CellKind.ForcedCancel, ForcedCancelKeyOf(root)) is null;
     }
 
-    public static TaskFailure BlockOf(WorkflowCells run) => new(
+    public static TaskFailure BlockReasonOf(WorkflowCells run) => new(
         Code,
         $"The run has had two histories, so no further step or undo starts. Compare them with 'swim merges {run.RootId}', "
         + $"and end it with 'swim cancel --force {run.RootId}'. To keep effects, add --keep-effects, or use 'swim waive' first.",
@@ -38,27 +38,27 @@ internal static class Forks
     /// Returns the subkey of the cell that records a forced cancellation. It includes whether a fork was known, so that a cancellation
     /// doesn't resolve a fork that is discovered later.
     /// </summary>
-    public static Subkey KeyOfForce(WorkflowCells run) => new((ulong)run.Generation, run.HasFork ? 1UL : 0);
+    public static Subkey ForcedCancelKeyOf(WorkflowCells run) => new((ulong)run.Generation, run.HasFork ? 1UL : 0);
 
     /// <summary>Returns the key of the cell in the top-level workflow which records that this child has forked.</summary>
-    public static CellKey MarkOf(WorkflowCells child) => new(child.RootId, CellKind.ChildForked, new Subkey(child.Id.Place, child.Id.Content));
+    public static CellKey MarkerKeyOf(WorkflowCells child) => new(child.RootId, CellKind.ChildForked, new Subkey(child.Id.Place, child.Id.Content));
 
     /// <summary>Returns true for a forked child whose fork isn't recorded in its top-level workflow yet.</summary>
     public static bool IsUnreported(WorkflowCells child) =>
-        child is { HasFork: true, Root: { } root } && root.Find(CellKind.ChildForked, MarkOf(child).Subkey) is null;
+        child is { HasFork: true, Root: { } root } && root.Find(CellKind.ChildForked, MarkerKeyOf(child).Subkey) is null;
 
     /// <summary>Adds the first calls of each branch to the run's merge report, if the run has forked.</summary>
     public static MergeReport AddTo(MergeReport report, WorkflowCells run)
     {
         if (!run.HasFork) return report;
         var chain = run.Method!.Chain;
-        var kept = chain.Lost.FirstOrDefault() is { } first ? chain.Firm.Skip(first.Number - 1) : [];
-        var marks = run.OfKind(CellKind.ChildForked);
-        var children = marks.Take(ForkReport.ShownMax + 1).Select(static cell => new WorkflowId(cell.Key.Subkey.A, cell.Key.Subkey.B));
-        var latestMs = marks.Concat(run.OfKind(CellKind.FirmEntry)).Max(static cell => cell.Timestamp.PhysicalMs);
+        var winningBranch = chain.Lost.FirstOrDefault() is { } first ? chain.Committed.Skip(first.Number - 1) : [];
+        var markers = run.OfKind(CellKind.ChildForked);
+        var children = markers.Take(ForkReport.ShownMax + 1).Select(static cell => new WorkflowId(cell.Key.Subkey.A, cell.Key.Subkey.B));
+        var latestMs = markers.Concat(run.OfKind(CellKind.FirmEntry)).Max(static cell => cell.Timestamp.PhysicalMs);
         return report with
         {
-            Fork = new ForkReport(StepsOf(run, kept), StepsOf(run, chain.Lost), [.. children]).Cut(ForkReport.ShownMax),
+            Fork = new ForkReport(StepsOf(run, winningBranch), StepsOf(run, chain.Lost), [.. children]).Truncate(ForkReport.ShownMax),
             LatestUnixMs = Math.Max(report.LatestUnixMs, latestMs),
         };
     }
@@ -71,7 +71,7 @@ internal static class Forks
         where entry.IsDecision
         from command in StoredDecision.Of(run, entry).Decision.Commands
         where command.IsIrrevocable
-        select command.OpensStep ? CallOf(run, entry, command) : new BranchStep(0, Clip(MethodWords.Of(command)), "", null);
+        select command.OpensStep ? CallOf(run, entry, command) : new BranchStep(0, Clip(MethodRunText.Describe(command)), "", null);
 
     private static BranchStep CallOf(WorkflowCells run, JournalEntry entry, DecisionCommand call) =>
         new(call.Step, Clip(call.Name), Clip(call.Source), entry.ChildOf(run.Id, run.Method!.Task.Index, call.Step));

@@ -13,23 +13,23 @@ namespace Swim.Core.Runs.Journals;
 /// </summary>
 internal sealed class Journal
 {
-    private readonly WorkflowCells _root;
+    private readonly WorkflowCells _run;
     private readonly int _task;
     private readonly List<JournalEntry> _decisions = [];
-    private readonly Dictionary<ulong, int> _positions = [];
+    private readonly Dictionary<ulong, int> _positionByDecision = [];
     private readonly List<Step> _steps = [];
-    private readonly SortedSet<int> _open = [];
+    private readonly SortedSet<int> _openSteps = [];
     private readonly SortedSet<(long DeadlineMs, int Step)> _timers = [];
-    private readonly Dictionary<ulong, int> _equalCalls = [];
+    private readonly Dictionary<ulong, int> _callCountByHash = [];
     private long _stepBytes;
 
-    public Journal(WorkflowCells root, int task)
+    public Journal(WorkflowCells run, int task)
     {
-        _root = root;
+        _run = run;
         _task = task;
-        Key = TaskKeys.Of(root, task, generation: 0);
-        Inbox = new EventInbox(root);
-        foreach (var cell in root.OfKind(CellKind.Event)) Inbox.Add(cell.Key.Subkey);
+        Key = TaskKeys.Of(run, task, generation: 0);
+        Inbox = new EventInbox(run);
+        foreach (var cell in run.OfKind(CellKind.Event)) Inbox.Add(cell.Key.Subkey);
     }
 
     /// <summary>The idempotency key of the run.</summary>
@@ -53,13 +53,13 @@ internal sealed class Journal
     public int Generation { get; private set; }
 
     /// <summary>The number of the last entry that started a call or sent a reply, or 0. A manual retry continues from that entry.</summary>
-    public int LastCallIn { get; private set; }
+    public int LastCallEntry { get; private set; }
 
-    /// <summary>The number of the last entry that sent a reply, or 0. Unlike <see cref="LastCallIn"/>, it can be the final entry.</summary>
-    public int LastReplyIn { get; private set; }
+    /// <summary>The number of the last entry that sent a reply, or 0. Unlike <see cref="LastCallEntry"/>, it can be the final entry.</summary>
+    public int LastReplyEntry { get; private set; }
 
     /// <summary>The number of the entry in which the method received a cancellation, or null.</summary>
-    public int? CancelledIn { get; private set; }
+    public int? CancelEntry { get; private set; }
 
     /// <summary>The total size of all decisions, in bytes.</summary>
     public long Bytes { get; private set; }
@@ -67,7 +67,7 @@ internal sealed class Journal
     /// <summary>The run's time at its last decision, in Unix milliseconds.</summary>
     public long TimeMs { get; private set; }
 
-    /// <inheritdoc cref="Decision.Needs"/>
+    /// <inheritdoc cref="Decision.MinVersion"/>
     public int Needs { get; private set; }
 
     /// <summary>
@@ -77,9 +77,9 @@ internal sealed class Journal
 
     public IReadOnlyList<Step> Steps => _steps;
 
-    public int OpenCount => _open.Count;
+    public int OpenCount => _openSteps.Count;
 
-    public IEnumerable<Step> OpenSteps => _open.Select(number => _steps[number - 1]);
+    public IEnumerable<Step> OpenSteps => _openSteps.Select(number => _steps[number - 1]);
 
     /// <summary>The open waits that have a deadline, earliest first.</summary>
     public IEnumerable<Step> Timers => _timers.Select(timer => _steps[timer.Step - 1]);
@@ -92,10 +92,10 @@ internal sealed class Journal
     public ReadOnlyMemory<byte> Status { get; private set; }
 
     /// <summary>True once the method has received a cancellation.</summary>
-    public bool IsCancelled => CancelledIn is not null;
+    public bool IsCancelled => CancelEntry is not null;
 
     /// <summary>The command with which the method finished, or null.</summary>
-    public DecisionCommand? End { get; private set; }
+    public DecisionCommand? FinalCommand { get; private set; }
 
     /// <summary>The ID of the run that the method continues as, or null. It is derived from the final decision alone.</summary>
     public WorkflowId? Successor { get; private set; }
@@ -103,20 +103,20 @@ internal sealed class Journal
     /// <summary>
     /// The planner's pending work for the calls. Null on other owners, and whenever another node may have planned the run in between.
     /// </summary>
-    public CallWork? Work { get; set; }
+    public CallTracker? Calls { get; set; }
 
-    public long HeldBytes => _stepBytes + Status.Length + (End?.Json.Length ?? 0) + ((long)_root.EventCount * HeldMemory.OfJournalEvent);
+    public long HeldBytes => _stepBytes + Status.Length + (FinalCommand?.Json.Length ?? 0) + ((long)_run.EventCount * MemoryAccount.PerJournalEvent);
 
     public Step? FindStep(int number) => number > 0 && number <= _steps.Count ? _steps[number - 1] : null;
 
     /// <summary>Returns the position, starting at 1, of the decision with this ID. Returns null if it isn't in <c>Decisions</c>.</summary>
-    public int? PositionOf(ulong decision) => _positions.TryGetValue(decision, out var position) ? position : null;
+    public int? PositionOf(ulong decision) => _positionByDecision.TryGetValue(decision, out var position) ? position : null;
 
     /// <summary>Returns the method's reply to the request that a wait received, or null.</summary>
     public RequestReply? ReplyOf(int step)
     {
-        if (FindStep(step) is not { RepliedIn: > 0 } wait) return null;
-        var commands = StoredDecision.Of(_root, _root.Method!.Chain.Firm[wait.RepliedIn - 1]).Decision.Commands;
+        if (FindStep(step) is not { ReplyEntry: > 0 } wait) return null;
+        var commands = StoredDecision.Of(_run, _run.Method!.Chain.Committed[wait.ReplyEntry - 1]).Decision.Commands;
         return commands.FirstOrDefault(command => command.Kind == CommandKind.Reply && command.Step == step) is { } reply
             ? new RequestReply(reply.Json, reply.Code, reply.Message)
             : null;
@@ -134,67 +134,67 @@ internal sealed class Journal
     public Journal Refresh(EntryChain chain)
     {
         IsBehind = chain.IsBehind;
-        if (chain.Firm is not [.., var last] || last == Tail) return this;
+        if (chain.Committed is not [.., var last] || last == Tail) return this;
         var entries = new Stack<(JournalEntry Entry, bool IsVoid)>();
 
         // Walk backward, because a retry makes void the decisions between its rewind point and itself.
         var keptUpTo = int.MaxValue;
         for (var number = last.Number; number > (Tail?.Number ?? 0); number--)
         {
-            entries.Push((chain.Firm[number - 1], number > keptUpTo));
-            keptUpTo = Math.Min(keptUpTo, chain.Firm[number - 1].RewindsTo ?? int.MaxValue);
+            entries.Push((chain.Committed[number - 1], number > keptUpTo));
+            keptUpTo = Math.Min(keptUpTo, chain.Committed[number - 1].RewindsTo ?? int.MaxValue);
         }
 
-        if (Tail is not null && (keptUpTo < Tail.Number || !chain.IsFirm(Tail))) return new Journal(_root, _task).Refresh(chain);
+        if (Tail is not null && (keptUpTo < Tail.Number || !chain.IsCommitted(Tail))) return new Journal(_run, _task).Refresh(chain);
         foreach (var (entry, isVoid) in entries)
         {
             if (Assertions.Enabled)
             {
                 Assertions.Check(
-                    chain.IsFirm(entry) && entry.Number == (Tail?.Number ?? 0) + 1,
+                    chain.IsCommitted(entry) && entry.Number == (Tail?.Number ?? 0) + 1,
                     "only committed entries are applied, in order and without gaps");
             }
             Tail = entry;
             if (entry.IsDecision) Rounds++;
-            if (entry.IsDecision && !isVoid && End is null) Apply(entry);
-            if (entry.RewindsTo is not null) Apply(StoredRetry.Of(_root, entry));
+            if (entry.IsDecision && !isVoid && FinalCommand is null) ApplyDecision(entry);
+            if (entry.RewindsTo is not null) ApplyRetry(StoredRetry.Of(_run, entry));
         }
 
         return this;
     }
 
-    private void Apply(StoredRetry retry)
+    private void ApplyRetry(StoredRetry retry)
     {
         // A manual retry may reopen calls, whereas discarding a signal leaves them unchanged.
-        if (retry.Discarded.Count == 0) Work = null;
+        if (retry.Discarded.Count == 0) Calls = null;
         Rounds += 2;
         Generation = Math.Max(Generation, retry.Generation);
         foreach (var (number, generation) in retry.Steps) FindStep(number)?.ReopenedAfter = generation;
         foreach (var (name, id) in retry.Discarded) Inbox.Discard(name, id);
     }
 
-    private void Apply(JournalEntry entry)
+    private void ApplyDecision(JournalEntry entry)
     {
-        var decision = StoredDecision.Of(_root, entry).Decision;
+        var decision = StoredDecision.Of(_run, entry).Decision;
         _decisions.Add(entry);
-        _positions[entry.Id] = _decisions.Count;
-        Bytes += entry.Bytes;
-        Needs = Math.Max(Needs, decision.Needs);
+        _positionByDecision[entry.Id] = _decisions.Count;
+        Bytes += entry.BodyBytes;
+        Needs = Math.Max(Needs, decision.MinVersion);
         TimeMs = Math.Max(TimeMs, decision.TimeMs);
-        Inbox.AheadMs = Math.Max(AheadMs, TimeMs - _root.Find(CellKind.JournalEntry, entry.Key)!.Timestamp.PhysicalMs);
+        Inbox.AheadMs = Math.Max(AheadMs, TimeMs - _run.Find(CellKind.JournalEntry, entry.Key)!.Timestamp.PhysicalMs);
 
         // Cancellations are applied first, because the method ignores the input of a step that it cancelled earlier in this decision.
-        foreach (var cancel in decision.Commands.Where(static command => command.Kind == CommandKind.Cancel)) Stop(cancel.Step);
-        foreach (var input in decision.Inputs) Apply(entry, input);
-        for (var at = 0; at < decision.Commands.Count && End is null; at++) Apply(entry, decision.Commands[at], at);
-        if (End is null && decision.Commands.Any(static command => command.IsIrrevocable)) LastCallIn = entry.Number;
-        if (_root.Lineage is null && decision.Commands is [.., { Kind: CommandKind.Continue }, { Kind: CommandKind.Return }])
-            Successor = entry.SuccessorOf(_root.Id);
+        foreach (var cancel in decision.Commands.Where(static command => command.Kind == CommandKind.Cancel)) StopStep(cancel.Step);
+        foreach (var input in decision.Inputs) ApplyInput(entry, input);
+        for (var at = 0; at < decision.Commands.Count && FinalCommand is null; at++) ApplyCommand(entry, decision.Commands[at], at);
+        if (FinalCommand is null && decision.Commands.Any(static command => command.IsIrrevocable)) LastCallEntry = entry.Number;
+        if (_run.Lineage is null && decision.Commands is [.., { Kind: CommandKind.Continue }, { Kind: CommandKind.Return }])
+            Successor = entry.SuccessorOf(_run.Id);
     }
 
-    private void Apply(JournalEntry entry, DecisionInput input)
+    private void ApplyInput(JournalEntry entry, DecisionInput input)
     {
-        if (input.Kind == InputKind.Cancelled) CancelledIn ??= entry.Number;
+        if (input.Kind == InputKind.Cancelled) CancelEntry ??= entry.Number;
         if (FindStep(input.Step) is not { } step) return;
 
         // A method discards an event by cancelling the wait in the decision that delivers it.
@@ -203,68 +203,68 @@ internal sealed class Journal
         step.HasEvent |= input.Kind == InputKind.Event;
         if (step.State != StepState.Open) return;
         if (input.Kind == InputKind.Succeeded) step.Result = (entry, Blob.FingerprintOf(input.Json.Span));
-        Close(step, input.Kind == InputKind.Failed ? StepState.Failed : StepState.Succeeded);
+        CloseStep(step, input.Kind == InputKind.Failed ? StepState.Failed : StepState.Succeeded);
     }
 
-    private void Apply(JournalEntry entry, DecisionCommand command, int index)
+    private void ApplyCommand(JournalEntry entry, DecisionCommand command, int index)
     {
-        if (command.OpensStep && command.Step == _steps.Count + 1) Open(StepOf(entry, command, index));
-        if (command.Kind == CommandKind.Cancel) Stop(command.Step);
+        if (command.OpensStep && command.Step == _steps.Count + 1) OpenStep(CreateStep(entry, command, index));
+        if (command.Kind == CommandKind.Cancel) StopStep(command.Step);
         if (command.Kind == CommandKind.Status) Status = command.Json;
 
         // The first reply counts. Changed code may reply again, because a replay doesn't compare replies.
-        if (command.Kind == CommandKind.Reply && FindStep(command.Step) is { RepliedIn: 0 } wait)
+        if (command.Kind == CommandKind.Reply && FindStep(command.Step) is { ReplyEntry: 0 } wait)
         {
-            wait.RepliedIn = LastReplyIn = entry.Number;
+            wait.ReplyEntry = LastReplyEntry = entry.Number;
             wait.HasErrorReply = command.Code.Length > 0;
         }
 
         if (!command.EndsRun) return;
-        End = command;
-        while (_open.Count > 0) Stop(_open.Min);
+        FinalCommand = command;
+        while (_openSteps.Count > 0) StopStep(_openSteps.Min);
         if (Assertions.Enabled)
             Assertions.Check(_timers.Count == 0 && !Inbox.HasDeliverable, "a finished method has no timer left and receives no signal");
     }
 
     // A call's idempotency key is derived from its name, its arguments and the number of equal calls before it, and not from the step's
     // number. It is therefore the same on every branch, and after a restore.
-    private Step StepOf(JournalEntry entry, DecisionCommand command, int index)
+    private Step CreateStep(JournalEntry entry, DecisionCommand command, int index)
     {
         if (command.Kind == CommandKind.Wait) return new Step(command, entry, index);
-        var call = ArgumentHash.Of(command.Json.Span, StableHash.Of(command.Name, Key));
-        var earlier = _equalCalls.GetValueOrDefault(call);
-        _equalCalls[call] = earlier + 1;
+        var callHash = ArgumentHash.Of(command.Json.Span, StableHash.Of(command.Name, Key));
+        var earlierCount = _callCountByHash.GetValueOrDefault(callHash);
+        _callCountByHash[callHash] = earlierCount + 1;
         return new Step(command, entry, index)
         {
-            Child = entry.ChildOf(_root.Id, _task, command.Step),
-            Key = StableHash.Of(call, (ulong)earlier),
+            Child = entry.ChildOf(_run.Id, _task, command.Step),
+            Key = StableHash.Of(callHash, (ulong)earlierCount),
             Generation = Generation,
         };
     }
 
-    private void Open(Step step)
+    private void OpenStep(Step step)
     {
         _steps.Add(step);
-        _open.Add(step.Number);
-        _stepBytes += HeldMemory.OfStep + (sizeof(char) * (step.Name.Length + step.Source.Length));
+        _openSteps.Add(step.Number);
+        _stepBytes += MemoryAccount.PerStep + (sizeof(char) * (step.Name.Length + step.Source.Length));
         if (step.DeadlineMs != 0) _timers.Add((step.DeadlineMs, step.Number));
-        if (step.AwaitsEvent) Inbox.Open(step);
-        Work?.Touch(step);
+        if (step.AwaitsEvent) Inbox.AddWait(step);
+        Calls?.Touch(step);
     }
 
-    private void Stop(int number)
+    private void StopStep(int number)
     {
-        if (FindStep(number) is { State: StepState.Open } step) Close(step, StepState.Stopped);
+        if (FindStep(number) is { State: StepState.Open } step) CloseStep(step, StepState.Stopped);
     }
 
-    private void Close(Step step, StepState state)
+    private void CloseStep(Step step, StepState state)
     {
-        if (Assertions.Enabled) Assertions.Check(step.State == StepState.Open && _open.Contains(step.Number), "a step is closed only once");
+        if (Assertions.Enabled) Assertions.Check(step.State == StepState.Open && _openSteps.Contains(step.Number), "a step is closed only once");
         step.State = state;
         step.ClosedIn = Tail!.Number;
-        _open.Remove(step.Number);
+        _openSteps.Remove(step.Number);
         _timers.Remove((step.DeadlineMs, step.Number));
-        if (step.AwaitsEvent) Inbox.Close(step);
-        Work?.Touch(step);
+        if (step.AwaitsEvent) Inbox.RemoveWait(step);
+        Calls?.Touch(step);
     }
 }

@@ -14,24 +14,24 @@ namespace Swim.Core.Runs.Journals;
 /// </summary>
 internal static class JournalViews
 {
-    public static readonly Refused NoMethod =
+    public static readonly Refused NotAMethod =
         new(RefusalReason.FailedPrecondition, "NOT_A_METHOD", "This workflow is not the run of a workflow method, and so has no journal.");
 
-    private static readonly Refused Behind =
+    private static readonly Refused JournalIncomplete =
         new(RefusalReason.Unavailable, "INCOMPLETE", "This node has not received the whole journal yet. Try again.");
 
     public static Reply PageOf(WorkflowCells root, ReadJournalCommand read)
     {
-        if (root.Method?.Journal is not { } journal) return NoMethod;
-        if (read.Until == 0 && journal.IsBehind) return Behind;
-        if ((read.Until == 0 ? journal.Decisions.Count : journal.PositionOf(read.Until)) is not { } end) return Behind;
+        if (root.Method?.Journal is not { } journal) return NotAMethod;
+        if (read.Until == 0 && journal.IsBehind) return JournalIncomplete;
+        if ((read.Until == 0 ? journal.Decisions.Count : journal.PositionOf(read.Until)) is not { } end) return JournalIncomplete;
         var first = journal.PositionOf(read.After) is { } known && known <= end ? known : 0;
         var decisions = new List<Decision>();
         for (var bytes = 0; first + decisions.Count < end && bytes < JournalLimits.PageBytes;)
         {
             var entry = journal.Decisions[first + decisions.Count];
             decisions.Add(StoredDecision.Of(root, entry).Decision);
-            bytes += entry.Bytes;
+            bytes += entry.BodyBytes;
         }
 
         return new JournalPage(decisions, FromStart: first == 0 && read.After != 0, HasMore: first + decisions.Count < end);
@@ -39,8 +39,8 @@ internal static class JournalViews
 
     public static Reply StepsOf(WorkflowCells run, ListStepsCommand list)
     {
-        if (run.Method?.Journal is not { } journal) return NoMethod;
-        if (journal.IsBehind) return Behind;
+        if (run.Method?.Journal is not { } journal) return NotAMethod;
+        if (journal.IsBehind) return JournalIncomplete;
         var reader = new StepRowReader(run, list.WithWholeValues);
         var rows = new List<StepRow>();
         var failedCount = journal.Steps.Count(static step => step.IsShownAsFailed);
@@ -59,8 +59,8 @@ internal static class JournalViews
 
     public static Reply StatusOf(WorkflowCells root, RunStatusCommand _)
     {
-        if (root.Method is not { Journal: var journal, Block: var block }) return NoMethod;
-        if (journal.IsBehind) return Behind;
+        if (root.Method is not { Journal: var journal, BlockReason: var block }) return NotAMethod;
+        if (journal.IsBehind) return JournalIncomplete;
         var events = journal.Inbox.Unreceived.Take(RunStatus.ListedMax).Select(static cell => CellPayloads.Read(cell, EventValue.Read));
         return new RunStatus(
             journal.Status,
@@ -84,30 +84,30 @@ internal static class JournalViews
     /// <remarks><c>Step</c> belongs to <c>Run</c>. <c>Through</c> is the step of <paramref name="root"/> that led to that run.</remarks>
     public static IEnumerable<(WorkflowCells Run, Step Step, Step Through, Effect Effect)> StrayEffectsOf(WorkflowCells root)
     {
-        if (root is not { Definition.Kind: WorkflowKind.Method, Run.Outcome: WorkflowState.Succeeded, Effects: { } book }) return [];
+        if (root is not { Definition.Kind: WorkflowKind.Method, Run.Outcome: WorkflowState.Succeeded, Effects: { } effects }) return [];
         var inChildren =
-            from saga in book.Sagas
-            where saga is { Debts.Owed: > 0, Verdict: SagaVerdict.Kept } && !book.IsDue(saga)
-            from child in saga.Children.Select(root.Relative)
-            let through = child?.Method is null ? null : child.AndAncestors().FirstOrDefault(one => one.Parent == root)?.OwnStep
+            from saga in effects.Sagas
+            where saga is { Counts.Pending: > 0, Decision: SagaVerdict.Kept } && !effects.IsDue(saga)
+            from child in saga.Children.Select(root.FindRelative)
+            let through = child?.Method is null ? null : child.SelfAndAncestors().FirstOrDefault(ancestor => ancestor.Parent == root)?.ParentStep
             where through is not null
-            from stray in OwnStrayEffectsOf(child, book)
+            from stray in DirectStrayEffectsOf(child, effects)
             select (child, stray.Step, through, stray.Effect);
-        return OwnStrayEffectsOf(root, book).Select(stray => (root, stray.Step, stray.Step, stray.Effect)).Concat(inChildren);
+        return DirectStrayEffectsOf(root, effects).Select(stray => (root, stray.Step, stray.Step, stray.Effect)).Concat(inChildren);
     }
 
-    private static IEnumerable<(Step Step, Effect Effect)> OwnStrayEffectsOf(WorkflowCells root, EffectBook book)
+    private static IEnumerable<(Step Step, Effect Effect)> DirectStrayEffectsOf(WorkflowCells root, EffectTracker effects)
     {
-        if (book.Find(root.SagaId) is not { Debts.Owed: > 0 } saga) yield break;
-        var givenUp = root.Method!.Journal.Steps.Where(static step => step is { Child: not null, State: StepState.Stopped or StepState.Failed })
+        if (effects.Find(root.SagaId) is not { Counts.Pending: > 0 } saga) yield break;
+        var abandonedSteps = root.Method!.Journal.Steps.Where(static step => step is { Child: not null, State: StepState.Stopped or StepState.Failed })
             .ToDictionary(static step => step.Child!.Value);
-        if (givenUp.Count == 0) yield break;
-        foreach (var effect in saga.Effects.Where(static effect => effect is { IsDone: true, Standing: EffectStanding.Owed }))
+        if (abandonedSteps.Count == 0) yield break;
+        foreach (var effect in saga.Effects.Where(static effect => effect is { HasSucceeded: true, Status: EffectStanding.Owed }))
         {
             // The effect of a step itself is found without the step's child workflow, which may arrive after the run's summary was built.
             var id = effect.Source!.Workflow;
-            while (root.Home!.Find(id)?.Lineage?.Parent != root.Id && root.Relative(id)?.Parent is { } parent) id = parent.Id;
-            if (givenUp.TryGetValue(id, out var step)) yield return (step, effect);
+            while (root.OwningBucket!.Find(id)?.Lineage?.Parent != root.Id && root.FindRelative(id)?.Parent is { } parent) id = parent.Id;
+            if (abandonedSteps.TryGetValue(id, out var step)) yield return (step, effect);
         }
     }
 }

@@ -18,7 +18,7 @@ internal static class MethodTree
     {
         /// <summary>The method's state. Null unless this workflow is the run of a workflow method.</summary>
         public MethodRun? Method =>
-            DerivedRun.Of(cells).IsRestingJob || cells.Definition?.Kind != WorkflowKind.Method ? null : cells.Run!.Method;
+            DerivedRun.Of(cells).IsIdleJob || cells.Definition?.Kind != WorkflowKind.Method ? null : cells.Run!.Method;
 
         /// <summary>The top-level workflow if that is the run of a workflow method, and otherwise null.</summary>
         public WorkflowCells? MethodRoot =>
@@ -34,40 +34,40 @@ internal static class MethodTree
         /// The workflow that stores this workflow's events: the nearest called workflow from here upward, or else the top-level workflow.
         /// </summary>
         public WorkflowCells? Mailbox =>
-            cells.MethodRoot is null ? cells.Root : cells.AndAncestors().FirstOrDefault(static one => one.IsCalledWorkflow) ?? cells.Root;
+            cells.MethodRoot is null ? cells.Root : cells.SelfAndAncestors().FirstOrDefault(static workflow => workflow.IsCalledWorkflow) ?? cells.Root;
 
         /// <summary>The nearest run of a workflow method from here upward, or null.</summary>
         public WorkflowCells? NearestRun =>
-            cells.MethodRoot is null ? null : cells.AndAncestors().FirstOrDefault(static one => one.Method is not null);
+            cells.MethodRoot is null ? null : cells.SelfAndAncestors().FirstOrDefault(static workflow => workflow.Method is not null);
 
         /// <summary>True for a run with a forced cancellation, which finishes it without running its code.</summary>
-        public bool IsForced => cells.OfTask(CellKind.ForcedCancel, cells.Generation).Any();
+        public bool IsForceCancelled => cells.OfTask(CellKind.ForcedCancel, cells.Generation).Any();
 
         /// <summary>True for the child of a call that a manual retry has yet to reopen.</summary>
-        public bool AwaitsReopening => cells.OwnStep is { State: StepState.Open } step && cells.Generation == step.ReopenedAfter;
+        public bool AwaitsReopening => cells.ParentStep is { State: StepState.Open } step && cells.Generation == step.ReopenedAfter;
 
         /// <summary>Returns the saga of a called method, or the sagas of a called flow and its loop elements.</summary>
         public IEnumerable<ulong> OwnSagas() =>
-            cells.Method is null ? cells.Tree().Where(static one => one.IsElement).Select(static one => one.SagaId) : [cells.SagaId];
+            cells.Method is null ? cells.Tree().Where(static workflow => workflow.IsSagaElement).Select(static workflow => workflow.SagaId) : [cells.SagaId];
 
-        public IEnumerable<WorkflowCells> AndAncestors()
+        public IEnumerable<WorkflowCells> SelfAndAncestors()
         {
-            for (var one = cells; one is not null; one = one.Parent) yield return one;
+            for (var workflow = cells; workflow is not null; workflow = workflow.Parent) yield return workflow;
         }
 
         /// <summary>The step that this child runs. Null while no committed decision on this node refers to the child.</summary>
-        public Step? OwnStep =>
+        public Step? ParentStep =>
             cells.IsStep && cells.Parent!.Method!.Journal.FindStep(cells.Lineage!.Round) is { } step && step.Child == cells.Id ? step : null;
 
         /// <summary>True for a run that can never start, because another run with the same key has a committed entry.</summary>
-        public bool HasLostKey => cells.Rivals.Any(static rival => rival.HasFirmEntry) && !cells.HasFirmEntry;
+        public bool HasLostKey => cells.Rivals.Any(static rival => rival.HasCommittedEntry) && !cells.HasCommittedEntry;
 
         /// <summary>
         /// Returns the effective value of a limit for this workflow. After a cancellation, a method's run may exceed its limits by half, so
         /// that it can clean up.
         /// </summary>
         public long WithReserve(long limit) =>
-            cells.MethodRoot is not null && cells.AndAncestors().Any(static one => one is { Method: not null, Phase: not WorkflowPhase.Active })
+            cells.MethodRoot is not null && cells.SelfAndAncestors().Any(static workflow => workflow is { Method: not null, Phase: not WorkflowPhase.Active })
                 ? limit + (limit / 2)
                 : limit;
 
@@ -85,7 +85,7 @@ internal static class MethodTree
         /// </summary>
         public ReadOnlyMemory<byte>? ReceivedResultUnless(ulong hash)
         {
-            if (cells.OwnStep is not { Result: { } result } step || result.Hash == hash) return null;
+            if (cells.ParentStep is not { Result: { } result } step || result.Hash == hash) return null;
             return StoredDecision.Of(cells.Parent!, result.Entry).Decision.Inputs.FirstOrDefault(input => input.Step == step.Number)?.Json;
         }
     }

@@ -15,10 +15,10 @@ internal static class RunChains
     extension(WorkflowCells run)
     {
         /// <summary>Gets the ID of the chain's first run. That is the workflow's own ID unless it is a successor.</summary>
-        public WorkflowId FirstRunId => (run.IsSuccessor ? run.Submission!.Terms?.FirstRun : null) ?? run.Id;
+        public WorkflowId FirstRunId => (run.IsSuccessor ? run.Submission!.Options?.FirstRun : null) ?? run.Id;
 
         /// <summary>Gets the run's position in its chain, starting at 1.</summary>
-        public long RunNumber => (run.IsSuccessor ? run.Submission!.Terms?.RunNumber : null) ?? 1;
+        public long RunNumber => (run.IsSuccessor ? run.Submission!.Options?.RunNumber : null) ?? 1;
 
         /// <summary>Gets the link to the next run, or null until the handover to that run is complete.</summary>
         public SuccessorLink? NextRun => run.Link(SuccessorLink.Next);
@@ -33,8 +33,8 @@ internal static class RunChains
         /// Gets the newest run if this is the first run of a chain, and the newest may still exist. The first run holds the key, so
         /// deleting it before the newest run would allow a second chain to start.
         /// </summary>
-        public WorkflowId? OutlivingRun => !run.IsSuccessor && run.NewestRun is { Id: var newest } && run.Home is { } bucket
-            && bucket.Forgotten.Find(newest) is null && (bucket.Find(newest) is not null || bucket.MustLoad(newest.Place))
+        public WorkflowId? OutlivingRun => !run.IsSuccessor && run.NewestRun is { Id: var newest } && run.OwningBucket is { } bucket
+            && bucket.Tombstones.Find(newest) is null && (bucket.Find(newest) is not null || bucket.MustLoad(newest.Place))
                 ? newest
                 : null;
 
@@ -42,20 +42,20 @@ internal static class RunChains
         /// Gets whether this is a first run whose newest run seems to be deleted, although this node may only be missing some writes. A
         /// link can arrive before its run, and a run's tombstone can arrive before the link to a later run.
         /// </summary>
-        public bool MayLackNewestRun => !run.IsSuccessor && run.NewestRun is { Id: var newest } && run.Home is { } bucket
-            && (bucket.Forgotten.Find(newest) is { Dot: var deletion }
+        public bool MayLackNewestRun => !run.IsSuccessor && run.NewestRun is { Id: var newest } && run.OwningBucket is { } bucket
+            && (bucket.Tombstones.Find(newest) is { Dot: var deletion }
                 ? deletion.Seq > bucket.Context.SeenUpTo(deletion.Writer)
-                : run.OfKind(CellKind.Successor).Any(link => link.Timestamp >= bucket.Forgotten.Floor));
+                : run.OfKind(CellKind.Successor).Any(link => link.Timestamp >= bucket.Tombstones.LowWaterMark));
 
         /// <summary>Gets the chain as a view shows it, or null if the run has neither a predecessor nor a successor.</summary>
         public RunChain? ChainView => run.IsSuccessor || run.NextRun is not null
             ? new RunChain(
-                run.RunNumber, run.FirstRunId, run.IsSuccessor ? run.Submission!.Terms?.After : null, run.NextRun?.Id,
+                run.RunNumber, run.FirstRunId, run.IsSuccessor ? run.Submission!.Options?.After : null, run.NextRun?.Id,
                 run.NewestRun?.Id ?? run.Id)
             : null;
 
         /// <summary>Gets the latest later run of the chain that is open and has been released to start, or null.</summary>
-        private SuccessorLink? OpenSuccessor => run.NextRun is null ? null : run.OthersOfKey()
+        private SuccessorLink? OpenSuccessor => run.NextRun is null ? null : run.OthersWithKey()
             .Where(other => other.FirstRunId == run.FirstRunId && other.RunNumber > run.RunNumber && !other.AwaitsParent)
             .Select(static other => new SuccessorLink(other.Id, other.RunNumber)).LastOrDefault();
 

@@ -74,7 +74,7 @@ internal sealed class Step(DecisionCommand command, JournalEntry openedBy, int c
     public bool HasEvent { get; set; }
 
     /// <summary>The number of the journal entry that contains the reply to the wait's event, or 0.</summary>
-    public int RepliedIn { get; set; }
+    public int ReplyEntry { get; set; }
 
     /// <summary>True if that reply is an error.</summary>
     public bool HasErrorReply { get; set; }

@@ -17,33 +17,33 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
     private const int ValueBytesMax = 1_024;
     private const int MessageBytesMax = 512;
 
-    private readonly Dictionary<ulong, Decision> _decisions = [];
+    private readonly Dictionary<ulong, Decision> _decisionCache = [];
     private long _readBytes;
-    private long _shownBytes;
+    private long _returnedBytes;
 
     /// <summary>True once the page has reached a size limit.</summary>
-    public bool IsFull => _readBytes >= ReadBytesMax || _shownBytes >= JournalLimits.PageBytes;
+    public bool IsFull => _readBytes >= ReadBytesMax || _returnedBytes >= JournalLimits.PageBytes;
 
     public StepRow Read(Step step)
     {
         var row = step.Child is { } id
             ? OfCall(step, run.Child(id))
             : new StepRow(step.View, step.AwaitsEvent ? StepRowKind.Event : StepRowKind.Delay, StepRowState.Waiting) { DueMs = step.DeadlineMs };
-        if (step.State != StepState.Open) row = WithEnd(row, step, run.Method!.Chain.Firm[step.ClosedIn - 1]);
-        if (step.RepliedIn > 0) row = WithReply(row, step, run.Method!.Chain.Firm[step.RepliedIn - 1]);
+        if (step.State != StepState.Open) row = WithOutcome(row, step, run.Method!.Chain.Committed[step.ClosedIn - 1]);
+        if (step.ReplyEntry > 0) row = WithReply(row, step, run.Method!.Chain.Committed[step.ReplyEntry - 1]);
         row = row with
         {
             StartedMs = TimeOf(step.OpenedBy),
             Message = withWholeValues ? row.Message : CellPayloads.Clip(row.Message, MessageBytesMax),
         };
-        _shownBytes += row.Size;
+        _returnedBytes += row.Size;
         return row;
     }
 
     private StepRow OfCall(Step step, WorkflowCells? child)
     {
         var call = DecisionOf(step.OpenedBy).Commands.ElementAtOrDefault(step.CommandIndex);
-        var row = new StepRow(step.View, StepRowKind.Task, StepRowState.Queued) { Arguments = Show(StepArgumentJson.Of(call?.Json ?? default)) };
+        var row = new StepRow(step.View, StepRowKind.Task, StepRowState.Queued) { Arguments = ToShownValue(StepArgumentJson.Of(call?.Json ?? default)) };
         if (child is null) return row;
         _readBytes += child.Submission!.Definition.Length;
         var isOpen = step.State == StepState.Open;
@@ -78,13 +78,13 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
     {
         var summary = DerivedRun.Of(child).Summary!;
         if (!summary.Outcome.IsTerminal())
-            return child.Method?.Block is { } block ? WithFailure(row, StepRowState.Blocked, block) : row with { State = StepRowState.Running };
+            return child.Method?.BlockReason is { } block ? WithFailure(row, StepRowState.Blocked, block) : row with { State = StepRowState.Running };
         row = row with { State = StepRowState.Ended, FinishedMs = summary.FinishedMs, Result = ResultOf(child) };
-        return summary.Failure?.Shown is { } failure ? row with { Code = failure.Code, Message = failure.Message } : row;
+        return summary.Failure?.Details is { } failure ? row with { Code = failure.Code, Message = failure.Message } : row;
     }
 
     // The outcome is taken from the journal, which has what the method saw. A merge may have changed the child's outcome since.
-    private StepRow WithEnd(StepRow row, Step step, JournalEntry entry)
+    private StepRow WithOutcome(StepRow row, Step step, JournalEntry entry)
     {
         if (row.FinishedMs == 0) row = row with { FinishedMs = TimeOf(entry) };
         if (step.State == StepState.Stopped) return row with { State = StepRowState.Cancelled };
@@ -92,7 +92,7 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
         {
             { Kind: InputKind.Failed } failed => row with { State = StepRowState.Failed, Code = failed.Code, Message = failed.Message },
             { Kind: InputKind.Due } when step.AwaitsEvent => row with { State = StepRowState.TimedOut },
-            var input => row with { State = StepRowState.Succeeded, Result = Show(input?.Json ?? default) },
+            var input => row with { State = StepRowState.Succeeded, Result = ToShownValue(input?.Json ?? default) },
         };
     }
 
@@ -100,33 +100,33 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
     private StepRow WithReply(StepRow row, Step wait, JournalEntry entry)
     {
         var decision = DecisionOf(entry);
-        if (decision.Commands.FirstOrDefault(one => one.Kind == CommandKind.Reply && one.Step == wait.Number) is not { } reply) return row;
-        var payload = row.Result ?? Show(decision.Inputs.FirstOrDefault(input => input.Step == wait.Number)?.Json ?? default);
+        if (decision.Commands.FirstOrDefault(command => command.Kind == CommandKind.Reply && command.Step == wait.Number) is not { } reply) return row;
+        var payload = row.Result ?? ToShownValue(decision.Inputs.FirstOrDefault(input => input.Step == wait.Number)?.Json ?? default);
         return wait.HasErrorReply
             ? row with { Result = payload, State = StepRowState.Failed, Code = reply.Code, Message = reply.Message }
-            : row with { Result = payload, Reply = Show(reply.Json) };
+            : row with { Result = payload, Reply = ToShownValue(reply.Json) };
     }
 
     private static StepRow WithFailure(StepRow row, StepRowState state, TaskFailure failure) =>
         row with { State = state, Code = failure.Code, Message = failure.Message };
 
-    private ShownValue? ResultOf(WorkflowCells child)
+    private StepValueView? ResultOf(WorkflowCells child)
     {
         var result = child.ResultOf(0) ?? default;
         _readBytes += result.Length;
-        return Show(result);
+        return ToShownValue(result);
     }
 
     // Returns a value for display. A large value is represented only by its length and a summary, unless whole values were requested.
-    private ShownValue? Show(ReadOnlyMemory<byte> json) =>
+    private StepValueView? ToShownValue(ReadOnlyMemory<byte> json) =>
         json.IsEmpty ? null : new(withWholeValues || json.Length <= ValueBytesMax ? json : default, json.Length, InputSummary.Of(json.Span));
 
     private long TimeOf(JournalEntry entry) => run.Find(CellKind.JournalEntry, entry.Key)!.Timestamp.PhysicalMs;
 
     private Decision DecisionOf(JournalEntry entry)
     {
-        if (_decisions.TryGetValue(entry.Id, out var known)) return known;
-        _readBytes += entry.Bytes;
-        return _decisions[entry.Id] = StoredDecision.Of(run, entry).Decision;
+        if (_decisionCache.TryGetValue(entry.Id, out var cached)) return cached;
+        _readBytes += entry.BodyBytes;
+        return _decisionCache[entry.Id] = StoredDecision.Of(run, entry).Decision;
     }
 }

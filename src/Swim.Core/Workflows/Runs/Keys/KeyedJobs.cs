@@ -17,16 +17,16 @@ internal static class KeyedJobs
     /// Returns the key's open workflows in the order of their calls. A workflow with a plain key comes first. This also removes finished
     /// workflows from the key index.
     /// </summary>
-    public static List<WorkflowCells> OpenOf(Bucket? bucket, string @namespace, ulong keyPlace)
+    public static List<WorkflowCells> OpenWorkflowsOf(Bucket? bucket, string @namespace, ulong keyPlace)
     {
         if (bucket is null) return [];
         var jobs = bucket.WorkflowsAt(keyPlace)
             .FindAll(static cells => cells is { Lineage: null, HasReusableKey: false, Submission.Key.Length: > 0, IsOpen: true });
         var plainCount = jobs.Count;
-        foreach (var id in bucket.Keys?.Of(keyPlace) ?? [])
+        foreach (var id in bucket.ReusableKeys?.Of(keyPlace) ?? [])
         {
             if (bucket.Find(id) is not { } cells || DerivedRun.Of(cells).Summary is not { } summary) continue;
-            if (summary.Outcome.IsTerminal()) bucket.Keys!.Remove(keyPlace, id);
+            if (summary.Outcome.IsTerminal()) bucket.ReusableKeys!.Remove(keyPlace, id);
             else jobs.Add(cells);
         }
 
@@ -42,12 +42,12 @@ internal static class KeyedJobs
     }
 
     /// <summary>Returns the time of a timestamp in microseconds, the unit of <see cref="CallId"/>.</summary>
-    public static long UnixUsOf(HlcTimestamp stamp) => stamp.PhysicalMs * CallId.UsPerMs;
+    public static long UnixUsOf(HlcTimestamp timestamp) => timestamp.PhysicalMs * CallId.UsPerMs;
 
-    private static int Compare(WorkflowCells one, WorkflowCells other) =>
-        (one.Call, one.RunNumber, one.Id).CompareTo((other.Call, other.RunNumber, other.Id));
+    private static int Compare(WorkflowCells left, WorkflowCells right) =>
+        (left.Call, left.RunNumber, left.Id).CompareTo((right.Call, right.RunNumber, right.Id));
 
-    private static CallId CallAt(HlcTimestamp stamp) => new(UnixUsOf(stamp), 0);
+    private static CallId CallAt(HlcTimestamp timestamp) => new(UnixUsOf(timestamp), 0);
 
     extension(WorkflowCells cells)
     {
@@ -55,7 +55,7 @@ internal static class KeyedJobs
         /// The ID of the call that stored the workflow. It is zero for a plain key that was submitted directly, instead of through an
         /// outbox.
         /// </summary>
-        public CallId Call => cells.Submission!.Terms?.Call ?? default;
+        public CallId Call => cells.Submission!.Options?.Call ?? default;
 
         /// <summary>
         /// The latest call that the workflow represents: its own, or one that was skipped because this workflow had the key.
@@ -65,7 +65,7 @@ internal static class KeyedJobs
         /// <summary>
         /// Like <c>LatestCall</c>, except that a job in a chain of self-enqueued jobs counts from the call that started the chain.
         /// </summary>
-        public CallId LatestRequest => CallId.Max(cells.Submission!.Terms?.Requested ?? default, cells.SkippedCall);
+        public CallId LatestRequest => CallId.Max(cells.Submission!.Options?.OriginalCall ?? default, cells.SkippedCall);
 
         /// <summary>
         /// The call ID that a new job inherits if this workflow enqueues it under the same key. One cancellation then stops all later jobs
@@ -78,12 +78,12 @@ internal static class KeyedJobs
                 // Once a retried job is stopped, its latest phase has the time of the stop instead of the time of the retry.
                 if (cells is { Generation: > 0, Phase: not WorkflowPhase.Active })
                     return CallId.Max(cells.LatestRequest, CallAt(cells.Created));
-                var start = CallId.Max(cells.LatestRequest, CallAt(cells.AskedWithoutCall));
+                var start = CallId.Max(cells.LatestRequest, CallAt(cells.RequestedWithoutCallAt));
 
                 // A timestamp is coarser than a call ID. A cancellation that doesn't affect this job must not affect the next job of its
                 // chain either.
-                var mark = CancelMark.Find(cells.Home!, cells.KeyPlace);
-                return mark is not null && !cells.IsCancelledBy(mark) ? CallId.Max(start, mark.Call) : start;
+                var cancellation = CancellationRecord.Find(cells.OwningBucket!, cells.KeyPlace);
+                return cancellation is not null && !cells.IsCancelledBy(cancellation) ? CallId.Max(start, cancellation.Call) : start;
             }
         }
 
@@ -94,8 +94,8 @@ internal static class KeyedJobs
         /// The time at which the workflow was last requested without a call ID, by a direct submission with a plain key or by a manual
         /// retry. It is zero otherwise.
         /// </summary>
-        public HlcTimestamp AskedWithoutCall =>
-            cells.Generation > 0 ? cells.Entered!.Timestamp : cells.Call == default ? cells.Created : HlcTimestamp.Zero;
+        public HlcTimestamp RequestedWithoutCallAt =>
+            cells.Generation > 0 ? cells.EnteredPhase!.Timestamp : cells.Call == default ? cells.Created : HlcTimestamp.Zero;
 
         /// <summary>True once the workflow has started its work. A successor counts as started, because its chain of runs has.</summary>
         public bool HasStarted => cells.IsSuccessor || cells.Run?.Start.HasStarted == true;
@@ -109,17 +109,17 @@ internal static class KeyedJobs
             && cells.OfKind(CellKind.Status).Any(static cell => cell.Status is { State: TaskState.RetryWait, Attempt: > 0 });
 
         /// <summary>The workflow with the same key that must finish before this one starts, or null.</summary>
-        public WorkflowCells? Predecessor => cells.HasReusableKey && cells.Home?.Keys?.HasOnly(cells) != true && !cells.HasStarted
-            ? cells.OthersOfKey().Find(static other => other.HasStarted)
+        public WorkflowCells? Predecessor => cells.HasReusableKey && cells.OwningBucket?.ReusableKeys?.HasOnly(cells) != true && !cells.HasStarted
+            ? cells.OthersWithKey().Find(static other => other.HasStarted)
             : null;
 
         /// <summary>Returns the other open workflows with the same key.</summary>
-        public List<WorkflowCells> OthersOfKey() => cells.Home?.Keys?.Has(cells.KeyPlace) == true || cells.HasReusableKey
-            ? OpenOf(cells.Home, cells.Submission!.Namespace, cells.KeyPlace).FindAll(other => other != cells)
+        public List<WorkflowCells> OthersWithKey() => cells.OwningBucket?.ReusableKeys?.Contains(cells.KeyPlace) == true || cells.HasReusableKey
+            ? OpenWorkflowsOf(cells.OwningBucket, cells.Submission!.Namespace, cells.KeyPlace).FindAll(other => other != cells)
             : [];
 
         /// <summary>Returns true if the workflow was requested before this cancellation of its key.</summary>
-        public bool IsCancelledBy(CancelMark mark) => cells.Submission!.Namespace == mark.Namespace && cells.LatestRequest < mark.Call
-            && cells.AskedWithoutCall < mark.Timestamp && UnixUsOf(cells.AskedWithoutCall) <= mark.Call.UnixUs;
+        public bool IsCancelledBy(CancellationRecord cancellation) => cells.Submission!.Namespace == cancellation.Namespace && cells.LatestRequest < cancellation.Call
+            && cells.RequestedWithoutCallAt < cancellation.Timestamp && UnixUsOf(cells.RequestedWithoutCallAt) <= cancellation.Call.UnixUs;
     }
 }

@@ -17,34 +17,34 @@ internal readonly record struct EffectId(ulong Saga, ulong Key) : IComparable<Ef
 /// </summary>
 internal sealed class Effect
 {
-    private readonly List<UndoFact> _undos;
+    private readonly List<UndoFact> _undoFacts;
 
     public Effect(EffectId id, IEnumerable<Cell> cells)
     {
         Id = id;
         var facts = cells.OrderBy(static cell => (cell.Timestamp, cell.Key.Subkey.C))
             .Select(static cell => (Cell: cell, Fact: CellPayloads.Read(cell, EffectFact.Read))).ToList();
-        var attempts = facts.FindAll(static one => one.Fact is AttemptFact);
-        var success = attempts.Find(static one => one.Fact.Kind == EffectFactKind.Succeeded);
-        Attempts = attempts.ConvertAll(static one => (AttemptFact)one.Fact);
+        var attempts = facts.FindAll(static entry => entry.Fact is AttemptFact);
+        var success = attempts.Find(static entry => entry.Fact.Kind == EffectFactKind.Succeeded);
+        Attempts = attempts.ConvertAll(static entry => (AttemptFact)entry.Fact);
         Source = (AttemptFact?)success.Fact ?? (Attempts is [.., var last] ? last : null);
         FirstClaim = attempts.Count == 0 ? 0 : attempts[0].Cell.Timestamp.Value;
         FirstSuccess = success.Fact is null ? ulong.MaxValue : success.Cell.Timestamp.Value;
         LatestMs = facts[^1].Cell.Timestamp.PhysicalMs;
 
         // Without a success, the hash covers all known claims. Setting bit 1 keeps it distinct from 0 and from `CoversSuccess`.
-        Covers = IsDone
+        Covers = HasSucceeded
             ? UndoFact.CoversSuccess
             : Attempts.Aggregate(0UL, static (sum, claim) => sum + StableHash.Of(claim.Token, claim.Workflow.Content)) | 2;
-        _undos = [.. facts.Select(static one => one.Fact).OfType<UndoFact>()];
-        var dropped = Of(EffectFactKind.UndoDropped).Select(static undo => undo.Number).DefaultIfEmpty().Max();
-        Number = Math.Min(dropped, int.MaxValue - 1) + 1;
-        Standing = Judge();
+        _undoFacts = [.. facts.Select(static entry => entry.Fact).OfType<UndoFact>()];
+        var lastDropped = CurrentFactsOf(EffectFactKind.UndoDropped).Select(static undo => undo.Number).DefaultIfEmpty().Max();
+        UndoNumber = Math.Min(lastDropped, int.MaxValue - 1) + 1;
+        Status = DetermineStatus();
     }
 
     public EffectId Id { get; }
 
-    public int FactCount => Attempts.Count + _undos.Count;
+    public int FactCount => Attempts.Count + _undoFacts.Count;
 
     /// <summary>The facts about the effect's claims and successes, oldest first.</summary>
     public IReadOnlyList<AttemptFact> Attempts { get; }
@@ -60,7 +60,7 @@ internal sealed class Effect
 
     public long LatestMs { get; }
 
-    public bool IsDone => FirstSuccess != ulong.MaxValue;
+    public bool HasSucceeded => FirstSuccess != ulong.MaxValue;
 
     /// <summary>
     /// Identifies the attempts that an undo must cover to count. It changes with each new claim of an effect without a success, because
@@ -71,48 +71,48 @@ internal sealed class Effect
     /// <summary>
     /// The number of the current undo, starting at 1. It increases when an undo is dropped, for example by a manual retry.
     /// </summary>
-    public int Number { get; }
+    public int UndoNumber { get; }
 
     /// <summary>The effect's status, assuming that its saga has to roll back.</summary>
-    public EffectStanding Standing { get; }
+    public EffectStanding Status { get; }
 
     /// <summary>True if an undo has succeeded since the effect's latest attempt started or finished.</summary>
-    public bool HasUndoSucceeded => Of(EffectFactKind.Undone).Any();
+    public bool HasUndoSucceeded => CurrentFactsOf(EffectFactKind.Undone).Any();
 
     /// <summary>True while the undos of earlier effects must wait for this effect.</summary>
-    public bool HoldsBack => Standing == EffectStanding.Owed
-        || (Standing == EffectStanding.Failed && IsDone && !ValueFailures.Has(Failure!.Code));
+    public bool BlocksEarlierUndos => Status == EffectStanding.Owed
+        || (Status == EffectStanding.Failed && HasSucceeded && !ValueFailures.Contains(Failure!.Code));
 
     /// <summary>The failure of the current undo, or null if that hasn't failed.</summary>
-    public UndoFact? Failure => Of(EffectFactKind.UndoFailed).LastOrDefault(undo => undo.Number >= Number);
+    public UndoFact? Failure => CurrentFactsOf(EffectFactKind.UndoFailed).LastOrDefault(undo => undo.Number >= UndoNumber);
 
     /// <summary>The child workflows that were started as the current undo. Each side of a partition may have started one.</summary>
-    public IEnumerable<WorkflowId> Started =>
-        Of(EffectFactKind.UndoStarted).Where(undo => undo.Number == Number).Select(static undo => undo.Child);
+    public IEnumerable<WorkflowId> CurrentUndos =>
+        CurrentFactsOf(EffectFactKind.UndoStarted).Where(undo => undo.Number == UndoNumber).Select(static undo => undo.Child);
 
     /// <summary>All undo workflows that were ever started for the effect, oldest first.</summary>
-    public IEnumerable<WorkflowId> Children =>
-        _undos.Where(static undo => undo.Kind == EffectFactKind.UndoStarted).Select(static undo => undo.Child);
+    public IEnumerable<WorkflowId> AllUndos =>
+        _undoFacts.Where(static undo => undo.Kind == EffectFactKind.UndoStarted).Select(static undo => undo.Child);
 
     /// <summary>Returns true if this fact is already recorded, ignoring its error code and message.</summary>
-    public bool HasNoted(UndoFact fact) =>
-        _undos.Exists(undo => (undo.Kind, undo.Covers, undo.Number, undo.Child) == (fact.Kind, fact.Covers, fact.Number, fact.Child));
+    public bool HasFact(UndoFact fact) =>
+        _undoFacts.Exists(undo => (undo.Kind, undo.Covers, undo.Number, undo.Child) == (fact.Kind, fact.Covers, fact.Number, fact.Child));
 
-    private IEnumerable<UndoFact> Of(EffectFactKind kind) => _undos.Where(undo => undo.Kind == kind && undo.Covers == Covers);
+    private IEnumerable<UndoFact> CurrentFactsOf(EffectFactKind kind) => _undoFacts.Where(undo => undo.Kind == kind && undo.Covers == Covers);
 
     // An attempt that was abandoned or lost may still charge after the undo has found nothing.
     private bool MayStillHappen()
     {
-        var ended = Attempts.Where(static fact => fact.End == ClaimEnd.Ended).Select(static fact => (fact.Workflow, fact.Token)).ToHashSet();
-        return Attempts.Any(fact => fact.End == ClaimEnd.Awaited && !ended.Contains((fact.Workflow, fact.Token)));
+        var ended = Attempts.Where(static fact => fact.End == ClaimEndState.Ended).Select(static fact => (fact.Workflow, fact.Token)).ToHashSet();
+        return Attempts.Any(fact => fact.End == ClaimEndState.Awaited && !ended.Contains((fact.Workflow, fact.Token)));
     }
 
-    private EffectStanding Judge()
+    private EffectStanding DetermineStatus()
     {
-        if (HasUndoSucceeded && (IsDone || !MayStillHappen())) return EffectStanding.Undone;
-        if (Of(EffectFactKind.Waived).Any()) return EffectStanding.Waived;
+        if (HasUndoSucceeded && (HasSucceeded || !MayStillHappen())) return EffectStanding.Undone;
+        if (CurrentFactsOf(EffectFactKind.Waived).Any()) return EffectStanding.Waived;
         if (HasUndoSucceeded) return EffectStanding.Unknown;
-        var isWanted = IsDone || Source?.IsUndoneIfUnknown == true;
-        return !isWanted ? EffectStanding.Unknown : Failure is null ? EffectStanding.Owed : EffectStanding.Failed;
+        var needsUndo = HasSucceeded || Source?.IsUndoneIfUnknown == true;
+        return !needsUndo ? EffectStanding.Unknown : Failure is null ? EffectStanding.Owed : EffectStanding.Failed;
     }
 }

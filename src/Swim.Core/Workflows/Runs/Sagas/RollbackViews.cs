@@ -19,9 +19,9 @@ internal static class RollbackViews
     /// </summary>
     public static RollbackView? CountsOf(WorkflowCells root, RunState run)
     {
-        if (run.Effects?.Debts is not { } debts) return null;
-        if (run.Method is not null) debts = debts with { Owed = debts.Owed + JournalViews.StrayEffectsOf(root).Count() };
-        return debts == default ? null : new RollbackView(debts.Undone, debts.Owed, debts.Failed, debts.Unknown);
+        if (run.Effects?.Counts is not { } counts) return null;
+        if (run.Method is not null) counts = counts with { Pending = counts.Pending + JournalViews.StrayEffectsOf(root).Count() };
+        return counts == default ? null : new RollbackView(counts.Undone, counts.Pending, counts.Failed, counts.Unknown);
     }
 
     /// <summary>
@@ -30,33 +30,33 @@ internal static class RollbackViews
     /// </summary>
     public static RollbackView WithEffects(RollbackView counts, WorkflowCells root, RunState run)
     {
-        var book = run.Effects!;
+        var tracker = run.Effects!;
         var strays = JournalViews.StrayEffectsOf(root).Select(OfStray);
         var effects = run.Outcome.IsTerminal()
-            ? book.DueEffects.OrderBy(static effect => effect.Standing).ThenByDescending(static effect => effect.FirstClaim)
-            : book.Failed.Where(id => book.IsDue(book.Find(id.Saga)!)).Select(id => book.Find(id)!);
+            ? tracker.DueEffects.OrderBy(static effect => effect.Status).ThenByDescending(static effect => effect.FirstClaim)
+            : tracker.Failed.Where(id => tracker.IsDue(tracker.Find(id.Saga)!)).Select(id => tracker.Find(id)!);
         return counts with { Effects = [.. strays.Concat(effects.Select(effect => Of(root, effect))).Take(RollbackView.EffectsMax)] };
     }
 
     private static EffectView OfStray((WorkflowCells Run, Step Step, Step Through, Effect Effect) stray)
     {
         var (run, step, _, effect) = stray;
-        var message = $"{step.Name}{MethodWords.Where(step)} succeeded after the method had given it up. "
+        var message = $"{step.Name}{MethodRunText.SourceSuffixOf(step)} succeeded after the method had given it up. "
             + "Settle it by hand, and use 'swim waive'.";
-        return new(MethodWords.PathOf(run, step.Number), effect.Id.Key, effect.Standing, default, RollbackView.StrayCode, message);
+        return new(MethodRunText.PathOf(run, step.Number), effect.Id.Key, effect.Status, default, RollbackView.StrayCode, message);
     }
 
     private static EffectView Of(WorkflowCells root, Effect effect)
     {
         var source = effect.Source!;
-        var (code, message) = effect.Standing switch
+        var (code, message) = effect.Status switch
         {
             EffectStanding.Failed => (effect.Failure!.Code, effect.Failure.Message),
-            EffectStanding.Unknown when root.Relative(source.Workflow)?.StatusOf(source.Task)?.Detail.Failure is { } failure =>
+            EffectStanding.Unknown when root.FindRelative(source.Workflow)?.StatusOf(source.Task)?.Detail.Failure is { } failure =>
                 (failure.Code, CellPayloads.Clip(failure.Message, MessageBytesMax)),
             _ => ("", ""),
         };
-        var undo = root.Undo(effect.Children.LastOrDefault())?.Id ?? default;
-        return new EffectView(root.PathOf(effect), effect.Id.Key, effect.Standing, undo, code, message);
+        var undo = root.FindUndo(effect.AllUndos.LastOrDefault())?.Id ?? default;
+        return new EffectView(root.PathOf(effect), effect.Id.Key, effect.Status, undo, code, message);
     }
 }

@@ -18,36 +18,36 @@ internal static class SagaTree
         public bool IsUndo => cells.Definition?.Group?.Kind == GroupKind.Undo;
 
         /// <summary>True for an iteration of a loop with <c>rollback: each</c>, and for a workflow that a method has called.</summary>
-        public bool IsElement => cells.Definition?.Group?.Kind == GroupKind.Saga || cells.IsCalledWorkflow;
+        public bool IsSagaElement => cells.Definition?.Group?.Kind == GroupKind.Saga || cells.IsCalledWorkflow;
 
         /// <summary>The saga in which the workflow rolls back. For an undo, this is the saga of its effect.</summary>
         public ulong SagaId => cells.Lineage?.Saga ?? Saga.Whole;
 
         /// <summary>The ID of the element that forms that saga, or zero for the saga of the top-level workflow.</summary>
-        public WorkflowId SagaChild => cells.IsElement ? cells.Id : cells.Lineage?.SagaChild ?? default;
+        public WorkflowId SagaChild => cells.IsSagaElement ? cells.Id : cells.Lineage?.SagaChild ?? default;
 
         /// <summary>The compensation state of the top-level workflow. Null if that workflow is missing, or has no compensations.</summary>
-        public EffectBook? Effects => cells.Root?.Run!.Effects;
+        public EffectTracker? Effects => cells.Root?.Run!.Effects;
 
         /// <summary>
         /// True if the workflow is in the current <c>Tree()</c> of its top-level workflow, and neither it nor an ancestor was superseded.
         /// </summary>
-        public bool IsFollowed => cells.Lineage is not { } lineage || (cells.Cause != StopCause.Superseded
-            && cells.Parent is { } parent && (parent.ChildIdOf(lineage.Task) == cells.Id || cells.OwnStep is not null) && parent.IsFollowed);
+        public bool IsInCurrentTree => cells.Lineage is not { } lineage || (cells.Cause != StopCause.Superseded
+            && cells.Parent is { } parent && (parent.ChildIdOf(lineage.Task) == cells.Id || cells.ParentStep is not null) && parent.IsInCurrentTree);
 
         /// <summary>Returns the path of the task that had the effect, or an empty string while that task's workflow is missing.</summary>
         public string PathOf(Effect effect) => effect.Source is { Task: var task } source
-            && cells.Relative(source.Workflow) is { } home && task < home.Definition!.Tasks.Count
-                ? home.PathOf(task)
+            && cells.FindRelative(source.Workflow) is { } effectCells && task < effectCells.Definition!.Tasks.Count
+                ? effectCells.PathOf(task)
                 : "";
 
         /// <summary>Returns the undo with this ID. Returns null if it is missing, or isn't an undo in this tree.</summary>
-        public WorkflowCells? Undo(WorkflowId id) =>
-            cells.Relative(id) is { IsUndo: true, Parent: not null } undo && undo.RootId == cells.RootId ? undo : null;
+        public WorkflowCells? FindUndo(WorkflowId id) =>
+            cells.FindRelative(id) is { IsUndo: true, Parent: not null } undo && undo.RootId == cells.RootId ? undo : null;
 
         /// <summary>Returns the most recently started undo of a task, or null.</summary>
-        public WorkflowCells? UndoOf(int task) => cells.Effects?.Find((cells.IsStep ? cells.Parent! : cells).SagaId)?.Effects
+        public WorkflowCells? LatestUndoOf(int task) => cells.Effects?.Find((cells.IsStep ? cells.Parent! : cells).SagaId)?.Effects
             .Where(effect => effect.Attempts.Any(attempt => attempt.Workflow == cells.Id && attempt.Task == task))
-            .SelectMany(static effect => effect.Children).Select(cells.Undo).OfType<WorkflowCells>().MaxBy(static undo => undo.Created);
+            .SelectMany(static effect => effect.AllUndos).Select(cells.FindUndo).OfType<WorkflowCells>().MaxBy(static undo => undo.Created);
     }
 }

@@ -18,5 +18,5 @@ internal static class ValueFailures
         ToolFailureCode.InvalidArgument, MemoryShares.NotEnough, ToolFailureCode.ResultTooLarge, "INVALID_RESULT",
     ];
 
-    public static bool Has(string code) => Codes.Contains(code);
+    public static bool Contains(string code) => Codes.Contains(code);
 }

@@ -4,7 +4,7 @@ namespace Swim.Core.Workflows.Expressions.Functions;
 internal static class FunctionTable
 {
     public static IReadOnlyList<Function> All { get; } =
-        [.. Conversions.All, .. TextFunctions.All, .. ListFunctions.All, .. MathFunctions.All, .. TimeFunctions.All];
+        [.. ConversionFunctions.All, .. TextFunctions.All, .. ListFunctions.All, .. MathFunctions.All, .. TimeFunctions.All];
 
     public static Function? Find(string name) => All.FirstOrDefault(function => function.Name == name);
 }

@@ -11,37 +11,37 @@ internal static class Operators
 {
     public static Value Unary(string symbol, Value operand) => (symbol, operand) switch
     {
-        ("!", BoolValue truth) => !truth.IsTrue,
-        ("!", _) => Failure.Needs("'!'", Kinds.Bool, operand),
-        (_, IntValue number) => IntValue.Checked(-(Int128)number.Whole),
+        ("!", BoolValue boolean) => !boolean.IsTrue,
+        ("!", _) => ErrorValue.WrongType("'!'", ValueKinds.Bool, operand),
+        (_, IntValue number) => IntValue.Checked(-(Int128)number.Integer),
         (_, DoubleValue number) => -number.Real,
         (_, DurationValue duration) => new DurationValue(-duration.Nanos),
-        _ => Failure.Needs("'-'", Kinds.Number, operand),
+        _ => ErrorValue.WrongType("'-'", ValueKinds.Number, operand),
     };
 
     // The helpers return null if the operator isn't defined for the operands' types.
-    public static Value Binary(string symbol, Value left, Value right, Budget budget) => symbol switch
+    public static Value Binary(string symbol, Value left, Value right, StepBudget budget) => symbol switch
     {
         "==" => ValueOrder.AreEqual(left, right, budget),
         "!=" => !ValueOrder.AreEqual(left, right, budget),
         "in" => Contains(right, left, budget),
         ['<' or '>', ..] => Order(symbol, left, right, budget),
         _ => Calculate(symbol[0], left, right, budget),
-    } ?? Mismatch(symbol, left, right);
+    } ?? TypeMismatchError(symbol, left, right);
 
     public static Value Index(Value target, Value key) => (target, key) switch
     {
-        (MapValue map, _) when key.Is(Kinds.Key | Kinds.Double) => map.Find(key) ?? map.Missing(key),
-        (MapValue, _) => Failure.Needs("A key", Kinds.Key, key),
+        (MapValue map, _) when key.Is(ValueKinds.Key | ValueKinds.Double) => map.Find(key) ?? map.MissingKeyError(key),
+        (MapValue, _) => ErrorValue.WrongType("A key", ValueKinds.Key, key),
         (ListValue list, NumberValue { Real: var index }) when double.IsInteger(index) =>
-            index >= 0 && index < list.Count ? list.Pick((int)index) : Outside(list, key),
-        _ => NoParts(target, key),
+            index >= 0 && index < list.Count ? list.GetCached((int)index) : IndexOutOfRangeError(list, key),
+        _ => NotIndexableError(target, key),
     };
 
-    private static Failure Outside(ListValue list, Value index) =>
+    private static ErrorValue IndexOutOfRangeError(ListValue list, Value index) =>
         new(() => $"There is no index {ScalarText.Of(index)} in a list of {list.Count}") { IsMissing = true };
 
-    private static Failure NoParts(Value target, Value key) =>
+    private static ErrorValue NotIndexableError(Value target, Value key) =>
         new(() => $"'{DocumentPath.Shorten(ScalarText.Of(key))}' cannot be looked up in {target.Describe()}")
         {
             IsMissing = target is NullValue,
@@ -49,20 +49,20 @@ internal static class Operators
                 : target is TextValue ? " If it holds JSON, read it with json()." : "",
         };
 
-    private static Failure Mismatch(string symbol, Value left, Value right) =>
+    private static ErrorValue TypeMismatchError(string symbol, Value left, Value right) =>
         new(() => $"'{symbol}' does not take {left.Describe()} and {right.Describe()}")
         {
             Hint = () => left is TextValue != right is TextValue ? " Convert one with text() or number()." : "",
         };
 
-    private static Value? Contains(Value whole, Value part, Budget budget) => whole switch
+    private static Value? Contains(Value container, Value element, StepBudget budget) => container switch
     {
-        ListValue list => list.Items().Any(item => ValueOrder.AreEqual(item, part, budget)),
-        MapValue map => map.Find(part) is not null,
+        ListValue list => list.Items().Any(item => ValueOrder.AreEqual(item, element, budget)),
+        MapValue map => map.Find(element) is not null,
         _ => (Value?)null,
     };
 
-    private static Value? Order(string symbol, Value left, Value right, Budget budget)
+    private static Value? Order(string symbol, Value left, Value right, StepBudget budget)
     {
         if (!ValueOrder.CanOrder(left, right)) return null;
         if (ValueOrder.IsNaN(left) || ValueOrder.IsNaN(right)) return false;
@@ -70,9 +70,9 @@ internal static class Operators
         return order == 0 ? symbol[^1] == '=' : symbol[0] == (order < 0 ? '<' : '>');
     }
 
-    private static Value? Calculate(char symbol, Value left, Value right, Budget budget) => (left, symbol, right) switch
+    private static Value? Calculate(char symbol, Value left, Value right, StepBudget budget) => (left, symbol, right) switch
     {
-        (IntValue a, _, IntValue b) => CalculateInts(symbol, a.Whole, b.Whole),
+        (IntValue a, _, IntValue b) => CalculateInts(symbol, a.Integer, b.Integer),
         (NumberValue a, '+', NumberValue b) => a.Real + b.Real,
         (NumberValue a, '-', NumberValue b) => a.Real - b.Real,
         (NumberValue a, '*', NumberValue b) => a.Real * b.Real,
@@ -93,14 +93,14 @@ internal static class Operators
         '+' => IntValue.Checked(left + right),
         '-' => IntValue.Checked(left - right),
         '*' => IntValue.Checked(left * right),
-        _ when right == 0 => new Failure("Division by zero"),
+        _ when right == 0 => new ErrorValue("Division by zero"),
         '/' => IntValue.Checked(left / right),
         _ => IntValue.Checked(left % right),
     };
 
-    private static Value Concatenate(string left, string right, Budget budget)
+    private static Value Concatenate(string left, string right, StepBudget budget)
     {
-        budget.BuildText((long)left.Length + right.Length);
+        budget.ChargeNewText((long)left.Length + right.Length);
         return left + right;
     }
 }

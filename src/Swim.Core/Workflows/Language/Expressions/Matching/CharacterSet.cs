@@ -10,17 +10,17 @@ internal sealed class CharacterSet((int First, int Last)[] ranges, bool negated,
 {
     private const int RangesPerStep = 8;
 
-    public bool Contains(int code, Budget budget)
+    public bool Contains(int code, StepBudget budget)
     {
         budget.Spend(ranges.Length / RangesPerStep);
-        return negated != (Lists(code) || (ignoresCase && IsLetter(code) && Lists(code ^ ('a' - 'A'))));
+        return negated != (IsInRanges(code) || (ignoresCase && IsLetter(code) && IsInRanges(code ^ ('a' - 'A'))));
     }
 
-    public static bool IsOfWord(int code) => IsLetter(code) || code is '_' or (>= '0' and <= '9');
+    public static bool IsWordCharacter(int code) => IsLetter(code) || code is '_' or (>= '0' and <= '9');
 
     private static bool IsLetter(int code) => code is (>= 'a' and <= 'z') or (>= 'A' and <= 'Z');
 
-    private bool Lists(int code)
+    private bool IsInRanges(int code)
     {
         foreach (var (first, last) in ranges)
         {

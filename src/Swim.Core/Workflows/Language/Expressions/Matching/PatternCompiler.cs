@@ -6,15 +6,15 @@ namespace Swim.Core.Workflows.Expressions.Matching;
 /// Compiles a regular expression in RE2 syntax, which CEL requires, to the automaton that <c>PatternMatcher</c> runs. Syntax errors are
 /// recorded in the <c>PatternReader</c>.
 /// </summary>
-internal sealed class PatternCompiler(PatternReader reader, Budget budget)
+internal sealed class PatternCompiler(PatternReader reader, StepBudget budget)
 {
     private const int StateSteps = 4;
 
-    private (bool IgnoresCase, bool ByLine, bool DotTakesAll) _flags;
+    private (bool IgnoresCase, bool IsMultiline, bool DotMatchesNewline) _flags;
 
     public PatternState[] Compile()
     {
-        var states = ReadChoice(0);
+        var states = ReadAlternation(0);
         if (!reader.Rest.IsEmpty) reader.Fail("a ')' that closes nothing");
         return [.. states];
     }
@@ -22,7 +22,7 @@ internal sealed class PatternCompiler(PatternReader reader, Budget budget)
     /// <summary>
     /// Compiles alternatives. Each branch but the last starts with a fork to the next branch, and ends with a jump to the common end.
     /// </summary>
-    private List<PatternState> ReadChoice(int depth)
+    private List<PatternState> ReadAlternation(int depth)
     {
         var (states, exits) = (new List<PatternState>(), new List<int>());
         var branch = ReadSequence(depth);
@@ -42,8 +42,8 @@ internal sealed class PatternCompiler(PatternReader reader, Budget budget)
         while (reader.Rest is [not ('|' or ')'), ..])
         {
             if (reader.ReadCount() is not null) reader.Fail("a repetition of nothing");
-            var part = reader.TryTake("(") ? ReadGroup(depth + 1) : [ReadSingle()];
-            if (reader.ReadCount() is var (least, most)) Repeat(states, part, least, most);
+            var part = reader.TryTake("(") ? ReadGroup(depth + 1) : [ReadAtom()];
+            if (reader.ReadCount() is var (min, max)) Repeat(states, part, min, max);
             else Append(states, part);
         }
         return states;
@@ -52,27 +52,27 @@ internal sealed class PatternCompiler(PatternReader reader, Budget budget)
     /// <summary>
     /// Appends the required copies of a part, and then either optional copies up to <c>max</c>, or a loop if there is no maximum.
     /// </summary>
-    private void Repeat(List<PatternState> states, List<PatternState> part, int least, int? most)
+    private void Repeat(List<PatternState> states, List<PatternState> part, int min, int? max)
     {
         // Lazy repetitions are accepted and treated as greedy, because that doesn't change whether there is a match.
         reader.TryTake("?");
-        if (most < least) reader.Fail("a count that ends before it starts");
-        var copies = most ?? Math.Max(1, least);
-        for (var i = 0; i < copies && reader.Fault is null; i++)
+        if (max < min) reader.Fail("a count that ends before it starts");
+        var copies = max ?? Math.Max(1, min);
+        for (var i = 0; i < copies && reader.Error is null; i++)
         {
-            if (i >= least) Append(states, [PatternState.Fork(1, (copies - i) * (part.Count + 1))]);
+            if (i >= min) Append(states, [PatternState.Fork(1, (copies - i) * (part.Count + 1))]);
             Append(states, part);
         }
-        if (most is null) Append(states, [PatternState.Fork(1, -part.Count)]);
+        if (max is null) Append(states, [PatternState.Fork(1, -part.Count)]);
     }
 
     private List<PatternState> ReadGroup(int depth)
     {
         if (depth > ExpressionLimits.LevelsMax) reader.Fail($"more than {ExpressionLimits.LevelsMax} levels");
-        var outer = _flags;
+        var outerFlags = _flags;
         if (reader.TryTake("?P<") || reader.TryTake("?<"))
         {
-            while (reader.Rest is [var unit, ..] && CharacterSet.IsOfWord(unit)) reader.Skip(1);
+            while (reader.Rest is [var character, ..] && CharacterSet.IsWordCharacter(character)) reader.Skip(1);
             if (!reader.TryTake(">")) reader.Fail("a lookbehind or a bad name of a group");
         }
         else if (reader.TryTake("?"))
@@ -82,9 +82,9 @@ internal sealed class PatternCompiler(PatternReader reader, Budget budget)
             if (reader.TryTake(")")) return [];
             if (!reader.TryTake(":")) reader.Fail("a lookahead or an unknown flag");
         }
-        var states = ReadChoice(depth);
+        var states = ReadAlternation(depth);
         if (!reader.TryTake(")")) reader.Fail("a '(' that is not closed");
-        _flags = outer;
+        _flags = outerFlags;
         return states;
     }
 
@@ -93,27 +93,27 @@ internal sealed class PatternCompiler(PatternReader reader, Budget budget)
         while (true)
         {
             if (reader.TryTake("i")) _flags.IgnoresCase = on;
-            else if (reader.TryTake("m")) _flags.ByLine = on;
-            else if (reader.TryTake("s")) _flags.DotTakesAll = on;
+            else if (reader.TryTake("m")) _flags.IsMultiline = on;
+            else if (reader.TryTake("s")) _flags.DotMatchesNewline = on;
             else return;
         }
     }
 
-    private PatternState ReadSingle()
+    private PatternState ReadAtom()
     {
-        if (ReadAnchor() is { } anchor) return new PatternState(Checks: anchor);
+        if (ReadAnchor() is { } anchor) return new PatternState(Anchor: anchor);
         if (!reader.TryTake(".")) return new PatternState(reader.ReadSet(_flags.IgnoresCase));
-        return new PatternState(new CharacterSet(_flags.DotTakesAll ? [] : [('\n', '\n')], negated: true, ignoresCase: false));
+        return new PatternState(new CharacterSet(_flags.DotMatchesNewline ? [] : [('\n', '\n')], negated: true, ignoresCase: false));
     }
 
     private Func<int, int, bool>? ReadAnchor()
     {
-        if (_flags.ByLine && reader.TryTake("^")) return (before, _) => before is -1 or '\n';
-        if (_flags.ByLine && reader.TryTake("$")) return (_, after) => after is -1 or '\n';
+        if (_flags.IsMultiline && reader.TryTake("^")) return (before, _) => before is -1 or '\n';
+        if (_flags.IsMultiline && reader.TryTake("$")) return (_, after) => after is -1 or '\n';
         if (reader.TryTake("^") || reader.TryTake(@"\A")) return (before, _) => before == -1;
         if (reader.TryTake("$") || reader.TryTake(@"\z")) return (_, after) => after == -1;
-        if (reader.TryTake(@"\b")) return (before, after) => CharacterSet.IsOfWord(before) != CharacterSet.IsOfWord(after);
-        if (reader.TryTake(@"\B")) return (before, after) => CharacterSet.IsOfWord(before) == CharacterSet.IsOfWord(after);
+        if (reader.TryTake(@"\b")) return (before, after) => CharacterSet.IsWordCharacter(before) != CharacterSet.IsWordCharacter(after);
+        if (reader.TryTake(@"\B")) return (before, after) => CharacterSet.IsWordCharacter(before) == CharacterSet.IsWordCharacter(after);
         return null;
     }
 

@@ -9,16 +9,16 @@ namespace Swim.Core.Workflows.Expressions.Matching;
 /// </summary>
 internal sealed class PatternReader(string pattern)
 {
-    private int _at;
+    private int _position;
 
     /// <summary>The first error, or null. It completes a sentence that starts with "The pattern has".</summary>
-    public string? Fault { get; private set; }
+    public string? Error { get; private set; }
 
-    public ReadOnlySpan<char> Rest => Fault is null ? pattern.AsSpan(_at) : [];
+    public ReadOnlySpan<char> Rest => Error is null ? pattern.AsSpan(_position) : [];
 
-    public void Fail(string fault) => Fault ??= fault;
+    public void Fail(string error) => Error ??= error;
 
-    public void Skip(int count) => _at += count;
+    public void Skip(int count) => _position += count;
 
     public bool TryTake(string text)
     {
@@ -31,17 +31,17 @@ internal sealed class PatternReader(string pattern)
     /// Reads a quantifier, or returns null if none follows. <c>Max</c> is null if there is no upper bound. Braces that contain no count are
     /// literal characters.
     /// </summary>
-    public (int Least, int? Most)? ReadCount()
+    public (int Min, int? Max)? ReadCount()
     {
         if (TryTake("*")) return (0, null);
         if (TryTake("+")) return (1, null);
         if (TryTake("?")) return (0, 1);
         if (Rest is not ['{', >= '0' and <= '9', ..]) return null;
-        var start = _at++;
-        var least = ReadNumber() ?? 0;
-        var most = TryTake(",") ? ReadNumber() : least;
-        if (TryTake("}")) return (least, most);
-        _at = start;
+        var start = _position++;
+        var min = ReadNumber() ?? 0;
+        var max = TryTake(",") ? ReadNumber() : min;
+        if (TryTake("}")) return (min, max);
+        _position = start;
         return null;
     }
 
@@ -55,21 +55,21 @@ internal sealed class PatternReader(string pattern)
             if (Rest.StartsWith("[:")) Fail("a POSIX class, which is left out");
             ranges.AddRange(ReadRanges(inClass: true));
         }
-        while (Fault is null && !TryTake("]"));
+        while (Error is null && !TryTake("]"));
         return new CharacterSet([.. ranges], negated, ignoresCase);
     }
 
     private int? ReadNumber()
     {
         int? number = null;
-        for (; Rest is [>= '0' and <= '9', ..]; _at++)
+        for (; Rest is [>= '0' and <= '9', ..]; _position++)
             number = Math.Min((number ?? 0) * 10 + Rest[0] - '0', ExpressionLimits.PatternSizeMax + 1);
         return number;
     }
 
     private (int, int)[] ReadRanges(bool inClass)
     {
-        if (Rest is ['\\', var letter, ..] && Named(letter) is { } named)
+        if (Rest is ['\\', var letter, ..] && ShorthandClass(letter) is { } named)
         {
             Skip(2);
             return named;
@@ -80,16 +80,16 @@ internal sealed class PatternReader(string pattern)
         return [(first, last)];
     }
 
-    private static (int First, int Last)[]? Named(char letter) => letter switch
+    private static (int First, int Last)[]? ShorthandClass(char letter) => letter switch
     {
         'd' => [('0', '9')],
         's' => [('\t', '\n'), ('\f', '\r'), (' ', ' ')],
         'w' => [('0', '9'), ('A', 'Z'), ('_', '_'), ('a', 'z')],
-        'D' or 'S' or 'W' => Gaps(Named(char.ToLowerInvariant(letter))!),
+        'D' or 'S' or 'W' => Complement(ShorthandClass(char.ToLowerInvariant(letter))!),
         _ => null,
     };
 
-    private static (int, int)[] Gaps((int First, int Last)[] ranges) =>
+    private static (int, int)[] Complement((int First, int Last)[] ranges) =>
         [.. ranges.Select((range, i) => (i == 0 ? 0 : ranges[i - 1].Last + 1, range.First - 1)), (ranges[^1].Last + 1, int.MaxValue)];
 
     private int ReadCharacter()

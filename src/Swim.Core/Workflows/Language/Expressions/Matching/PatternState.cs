@@ -5,9 +5,9 @@ namespace Swim.Core.Workflows.Expressions.Matching;
 /// <c>Anchor</c> against the characters before and after the position (-1 outside the text), or forks. The two targets are relative
 /// offsets, so a part of an automaton can be copied unchanged.
 /// </summary>
-internal readonly record struct PatternState(CharacterSet? Takes = null, Func<int, int, bool>? Checks = null, int One = 1, int Other = 1)
+internal readonly record struct PatternState(CharacterSet? Characters = null, Func<int, int, bool>? Anchor = null, int FirstOffset = 1, int SecondOffset = 1)
 {
-    public static PatternState Fork(int one, int other) => new(One: one, Other: other);
+    public static PatternState Fork(int first, int second) => new(FirstOffset: first, SecondOffset: second);
 
     public static PatternState Jump(int distance) => Fork(distance, distance);
 }

@@ -18,24 +18,24 @@ internal static class Lexer
         if (bytes > ExpressionLimits.BytesMax)
             throw new ExpressionException($"The expression has {bytes} bytes; the limit is {ExpressionLimits.BytesMax}.");
         var tokens = new List<Token>();
-        for (var (at, levels) = (SkipBlanks(text, 0), 0); at < text.Length;)
+        for (var (at, depth) = (SkipWhiteSpaceAndComments(text, 0), 0); at < text.Length;)
         {
-            var (kind, end) = Measure(text, at);
+            var (kind, end) = ScanToken(text, at);
             var token = new Token(kind, text[at..end], at);
-            levels += token.Text switch { "(" or "[" or "{" => 1, ")" or "]" or "}" => -1, _ => 0 };
-            if (levels > ExpressionLimits.LevelsMax)
-                throw token.Fault($"The expression is nested deeper than {ExpressionLimits.LevelsMax} levels");
+            depth += token.Text switch { "(" or "[" or "{" => 1, ")" or "]" or "}" => -1, _ => 0 };
+            if (depth > ExpressionLimits.LevelsMax)
+                throw token.Error($"The expression is nested deeper than {ExpressionLimits.LevelsMax} levels");
             tokens.Add(token);
-            at = SkipBlanks(text, end);
+            at = SkipWhiteSpaceAndComments(text, end);
         }
         return [.. tokens, new Token(TokenKind.End, "", text.Length)];
     }
 
-    private static (TokenKind, int End) Measure(string text, int at)
+    private static (TokenKind, int End) ScanToken(string text, int at)
     {
         if (StringLiteral.Begins(text, at)) return (TokenKind.String, EndOfString(text, at));
         if (text.AsSpan(at) is [>= '0' and <= '9', ..] or ['.', >= '0' and <= '9', ..]) return (TokenKind.Number, EndOfNumber(text, at));
-        if (IsOfWord(text[at])) return (TokenKind.Word, Skip(text, at, IsOfWord));
+        if (IsWordCharacter(text[at])) return (TokenKind.Word, Skip(text, at, IsWordCharacter));
         if (text.AsSpan(at) is ['$', var letter, ..] && char.IsAsciiLetter(letter)) return (TokenKind.Variable, EndOfVariable(text, at));
         var symbol = Array.Find(LongSymbols, symbol => text.AsSpan(at).StartsWith(symbol));
         return (TokenKind.Symbol, at + (symbol?.Length ?? (char.IsSurrogatePair(text, at) ? 2 : 1)));
@@ -51,12 +51,12 @@ internal static class Lexer
         at = Skip(text, at, char.IsAsciiDigit);
         if (text.AsSpan(at) is ['.', >= '0' and <= '9', ..]) at = Skip(text, at + 1, char.IsAsciiDigit);
         if (text.AsSpan(at) is ['e' or 'E', '+' or '-', ..]) at += 2;
-        return Skip(text, at, IsOfWord);
+        return Skip(text, at, IsWordCharacter);
     }
 
     private static int EndOfVariable(string text, int at)
     {
-        var end = Skip(text, at + 1, IsOfWord);
+        var end = Skip(text, at + 1, IsWordCharacter);
         var name = text[at..end];
         if (name.Any(char.IsAsciiLetterLower))
             throw ExpressionException.At(at, "A variable is written in capitals", Wording.Asking(name.ToUpperInvariant()));
@@ -67,21 +67,21 @@ internal static class Lexer
         return close + 1;
     }
 
-    private static int SkipBlanks(string text, int at)
+    private static int SkipWhiteSpaceAndComments(string text, int at)
     {
         while (true)
         {
-            at = Skip(text, at, unit => unit is ' ' or '\t' or '\n' or '\r' or '\f');
+            at = Skip(text, at, character => character is ' ' or '\t' or '\n' or '\r' or '\f');
             if (text.AsSpan(at) is not ['/', '/', ..]) return at;
-            at = Skip(text, at, unit => unit != '\n');
+            at = Skip(text, at, character => character != '\n');
         }
     }
 
-    private static int Skip(string text, int at, Func<char, bool> belongs)
+    private static int Skip(string text, int at, Func<char, bool> predicate)
     {
-        while (at < text.Length && belongs(text[at])) at++;
+        while (at < text.Length && predicate(text[at])) at++;
         return at;
     }
 
-    private static bool IsOfWord(char unit) => char.IsAsciiLetterOrDigit(unit) || unit == '_';
+    private static bool IsWordCharacter(char character) => char.IsAsciiLetterOrDigit(character) || character == '_';
 }

@@ -7,33 +7,33 @@ namespace Swim.Core.Workflows.Expressions.Syntax;
 /// the list's element or the map's key. With two (<c>HasKey</c>), the first is the index or key, and the second is the element. The
 /// variables are stored from <c>Slot</c> on, and <c>Body</c> is evaluated for each element that meets <c>Condition</c>.
 /// </summary>
-internal sealed record LoopLink(int At, LoopForm Form, int Slot, bool HasKey, Term? Condition, Term Body) : Link(At)
+internal sealed record LoopLink(int At, LoopMacro Macro, int Slot, bool HasKey, Term? Condition, Term Body) : ChainLink(At)
 {
-    public override Value Apply(Value value, Evaluation evaluation)
+    public override Value Apply(Value value, EvaluationContext evaluation)
     {
-        if (!value.Is(Kinds.List | Kinds.Map)) return Failure.Needs(Form.Shown, Kinds.List | Kinds.Map, value);
-        evaluation.Budget.BuildElements(1);
+        if (!value.Is(ValueKinds.List | ValueKinds.Map)) return ErrorValue.WrongType(Macro.DisplayName, ValueKinds.List | ValueKinds.Map, value);
+        evaluation.Budget.ChargeElements(1);
         var results = Results(value, evaluation);
-        return Form.Kind switch
+        return Macro.Kind switch
         {
             LoopKind.All => Decide(results, decisive: false),
             LoopKind.Exists => Decide(results, decisive: true),
-            LoopKind.ExistsOne => IsOneTrue(results),
+            LoopKind.ExistsOne => IsExactlyOneTrue(results),
             LoopKind.ToMap => ToMap(results, evaluation),
             _ => ListValue.Collect(results, evaluation.Budget),
         };
     }
 
-    private IEnumerable<Value> Results(Value source, Evaluation evaluation)
+    private IEnumerable<Value> Results(Value source, EvaluationContext evaluation)
     {
         var count = source is MapValue map ? map.Count : ((ListValue)source).Count;
         for (var i = 0; i < count; i++)
         {
             evaluation.Budget.Spend(1);
             Bind(source, i, evaluation.Locals);
-            var wanted = Condition is null ? BoolValue.True : evaluation.Of(Condition);
-            if (wanted is not BoolValue truth) yield return NoBool(wanted);
-            else if (truth.IsTrue) yield return evaluation.Of(Body);
+            var condition = Condition is null ? BoolValue.True : evaluation.Evaluate(Condition);
+            if (condition is not BoolValue boolean) yield return NotBoolError(condition);
+            else if (boolean.IsTrue) yield return evaluation.Evaluate(Body);
         }
     }
 
@@ -50,35 +50,35 @@ internal sealed record LoopLink(int At, LoopForm Form, int Slot, bool HasKey, Te
         Value? failure = null;
         foreach (var result in results)
         {
-            if (result is not BoolValue truth) failure ??= NoBool(result);
-            else if (truth.IsTrue == decisive) return decisive;
+            if (result is not BoolValue boolean) failure ??= NotBoolError(result);
+            else if (boolean.IsTrue == decisive) return decisive;
         }
         return failure ?? !decisive;
     }
 
-    private Value IsOneTrue(IEnumerable<Value> results)
+    private Value IsExactlyOneTrue(IEnumerable<Value> results)
     {
         var count = 0;
         foreach (var result in results)
         {
-            if (result is not BoolValue truth) return NoBool(result);
-            if (truth.IsTrue) count++;
+            if (result is not BoolValue boolean) return NotBoolError(result);
+            if (boolean.IsTrue) count++;
         }
         return new BoolValue(count == 1);
     }
 
     // The keys arrive in sorted order. The results are lazy, so the loop variable still holds each result's key.
-    private Value ToMap(IEnumerable<Value> results, Evaluation evaluation)
+    private Value ToMap(IEnumerable<Value> results, EvaluationContext evaluation)
     {
         var entries = new List<(Value, Value)>();
         foreach (var result in results)
         {
-            if (result is Failure) return result;
-            evaluation.Budget.BuildElements(2);
+            if (result is ErrorValue) return result;
+            evaluation.Budget.ChargeElements(2);
             entries.Add((evaluation.Locals[Slot], result));
         }
         return new MapValue([.. entries], evaluation.Budget);
     }
 
-    private Failure NoBool(Value found) => Failure.Needs(Form.Shown, Kinds.Bool, found);
+    private ErrorValue NotBoolError(Value found) => ErrorValue.WrongType(Macro.DisplayName, ValueKinds.Bool, found);
 }

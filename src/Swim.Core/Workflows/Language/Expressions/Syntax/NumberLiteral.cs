@@ -16,13 +16,13 @@ internal static class NumberLiteral
         if (isHex || text.All(char.IsAsciiDigit))
         {
             var style = isHex ? NumberStyles.AllowHexSpecifier : NumberStyles.None;
-            var isRead = ulong.TryParse(text.AsSpan(isHex ? 2 : 0), style, CultureInfo.InvariantCulture, out var whole);
-            return isRead && IntValue.Checked(sign * (Int128)whole) is IntValue number
+            var isParsed = ulong.TryParse(text.AsSpan(isHex ? 2 : 0), style, CultureInfo.InvariantCulture, out var magnitude);
+            return isParsed && IntValue.Checked(sign * (Int128)magnitude) is IntValue number
                 ? number
-                : throw token.Fault($"{token.Shown} is not an int of 64 bits");
+                : throw token.Error($"{token.DisplayText} is not an int of 64 bits");
         }
         return double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var real) && double.IsFinite(real)
             ? sign * real
-            : throw token.Fault($"{token.Shown} is not a number");
+            : throw token.Error($"{token.DisplayText} is not a number");
     }
 }

@@ -32,7 +32,7 @@ internal static class StringLiteral
         {
             var (code, length) = ReadEscape(rest[(at + 1)..]);
             if (!Rune.IsValid(code))
-                throw token.Fault($"The string {token.Shown} has an unknown escape", @" Write \\ for a backslash, or r'...'.");
+                throw token.Error($"The string {token.DisplayText} has an unknown escape", @" Write \\ for a backslash, or r'...'.");
             result.Append(rest[..at]).Append(char.ConvertFromUtf32(code));
             rest = rest[(at + 1 + length)..];
         }

@@ -16,7 +16,7 @@ internal enum TokenKind
 /// <summary>One token of an expression, with its text as written and the index at which it starts.</summary>
 internal readonly record struct Token(TokenKind Kind, string Text, int At)
 {
-    public string Shown => Kind == TokenKind.End ? "the end" : $"'{DocumentPath.Shorten(Text)}'";
+    public string DisplayText => Kind == TokenKind.End ? "the end" : $"'{DocumentPath.Shorten(Text)}'";
 
-    public ExpressionException Fault(string cause, Wording? hint = null) => ExpressionException.At(At, cause, hint);
+    public ExpressionException Error(string cause, Wording? hint = null) => ExpressionException.At(At, cause, hint);
 }

@@ -3,22 +3,22 @@ namespace Swim.Core.Workflows.Expressions.Syntax;
 /// <summary>A cursor over the tokens of an expression, for the parser. Reading past the end keeps returning the end token.</summary>
 internal sealed class TokenReader(List<Token> tokens)
 {
-    private int _at;
+    private int _position;
 
     public Token Next => Peek(0);
 
-    public Token Peek(int ahead) => tokens[Math.Clamp(_at + ahead, 0, tokens.Count - 1)];
+    public Token Peek(int ahead) => tokens[Math.Clamp(_position + ahead, 0, tokens.Count - 1)];
 
     public Token Take()
     {
-        _at++;
+        _position++;
         return Peek(-1);
     }
 
     public bool TryTake(string symbol)
     {
         if (Next.Text != symbol) return false;
-        _at++;
+        _position++;
         return true;
     }
 
@@ -27,8 +27,8 @@ internal sealed class TokenReader(List<Token> tokens)
         if (!TryTake(symbol)) throw Unexpected($"'{symbol}'");
     }
 
-    public Token ExpectWord(string wanted) => Next.Kind == TokenKind.Word ? Take() : throw Unexpected(wanted);
+    public Token ExpectWord(string expected) => Next.Kind == TokenKind.Word ? Take() : throw Unexpected(expected);
 
-    public ExpressionException Unexpected(string wanted) =>
-        Next.Fault($"Expected {wanted}{(_at > 0 ? " after " + Peek(-1).Shown : "")}, but found {Next.Shown}", Hints.For(Next.Text));
+    public ExpressionException Unexpected(string expected) =>
+        Next.Error($"Expected {expected}{(_position > 0 ? " after " + Peek(-1).DisplayText : "")}, but found {Next.DisplayText}", SyntaxHints.For(Next.Text));
 }

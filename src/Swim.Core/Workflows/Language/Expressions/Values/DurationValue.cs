@@ -15,12 +15,12 @@ internal sealed class DurationValue(long nanos) : Value
 
     private static readonly SearchValues<char> Digits = SearchValues.Create("0123456789.");
 
-    public override Kinds Kind => Kinds.Duration;
+    public override ValueKinds Kind => ValueKinds.Duration;
 
     public long Nanos => nanos;
 
     public static Value Checked(Int128 nanos) =>
-        Int128.Abs(nanos) <= long.MaxValue ? new DurationValue((long)nanos) : new Failure("A duration is at most 292 years");
+        Int128.Abs(nanos) <= long.MaxValue ? new DurationValue((long)nanos) : new ErrorValue("A duration is at most 292 years");
 
     public static Value Parse(string text)
     {
@@ -29,7 +29,7 @@ internal sealed class DurationValue(long nanos) : Value
         Int128 sum = 0;
         do
         {
-            if (text.Length > LengthMax || ReadPart(ref rest) is not { } part) return Failure.IsNot(text, "a duration like '1h30m'");
+            if (text.Length > LengthMax || ReadPart(ref rest) is not { } part) return ErrorValue.IsNot(text, "a duration like '1h30m'");
             sum += part;
         }
         while (!rest.IsEmpty);

@@ -8,18 +8,18 @@ namespace Swim.Core.Workflows.Expressions.Values;
 /// </summary>
 internal sealed class ListValue : Value
 {
-    private const int KeptMax = 8;
+    private const int CachedMax = 8;
 
     private readonly IReadOnlyList<Value>? _computed;
-    private readonly Budget _budget;
-    private Value?[]? _kept;
+    private readonly StepBudget _budget;
+    private Value?[]? _cached;
 
     /// <summary>Creates a computed list. The caller must already have charged the budget for the elements.</summary>
-    public ListValue(IReadOnlyList<Value> items, Budget budget) => (_computed, _budget) = (items, budget);
+    public ListValue(IReadOnlyList<Value> items, StepBudget budget) => (_computed, _budget) = (items, budget);
 
-    public ListValue(DocumentNode node, Budget budget) => (Source, _budget) = (node, budget);
+    public ListValue(DocumentNode node, StepBudget budget) => (Source, _budget) = (node, budget);
 
-    public override Kinds Kind => Kinds.List;
+    public override ValueKinds Kind => ValueKinds.List;
 
     public int Count => _computed?.Count ?? Source!.Items.Count;
 
@@ -35,14 +35,14 @@ internal sealed class ListValue : Value
     /// <summary>
     /// Builds a list, and charges for each element as it is produced. If an element is an error, that error is returned instead.
     /// </summary>
-    public static Value Collect(IEnumerable<Value> items, Budget budget)
+    public static Value Collect(IEnumerable<Value> items, StepBudget budget)
     {
-        budget.BuildElements(2);
+        budget.ChargeElements(2);
         var list = new List<Value>();
         foreach (var item in items)
         {
-            if (item is Failure) return item;
-            budget.BuildElements(1);
+            if (item is ErrorValue) return item;
+            budget.ChargeElements(1);
             list.Add(item);
         }
         return new ListValue(list, budget);
@@ -52,8 +52,8 @@ internal sealed class ListValue : Value
     /// Returns an element like the indexer, but caches the first few elements, so that <c>x[0]</c> in a loop is converted only once.
     /// Caching all elements might exhaust the memory.
     /// </summary>
-    public Value Pick(int index) =>
-        _computed is null && index < KeptMax ? (_kept ??= new Value?[KeptMax])[index] ??= this[index] : this[index];
+    public Value GetCached(int index) =>
+        _computed is null && index < CachedMax ? (_cached ??= new Value?[CachedMax])[index] ??= this[index] : this[index];
 
     public IEnumerable<Value> Items()
     {

@@ -11,33 +11,33 @@ internal sealed class MapValue : Value
     // Most maps are asked for only a few fields. After this many lookups, the map is probably used as a table and is worth sorting.
     private const int ScansMax = 16;
 
-    private readonly Budget _budget;
+    private readonly StepBudget _budget;
     private (Value Key, Value Value)[]? _entries;
     private int _scans;
 
-    public MapValue(DocumentNode node, Budget budget) => (Source, _budget) = (node, budget);
+    public MapValue(DocumentNode node, StepBudget budget) => (Source, _budget) = (node, budget);
 
     /// <summary>Creates a computed map. The caller must already have sorted the entries and charged the budget for them.</summary>
-    public MapValue((Value Key, Value Value)[] entries, Budget budget) => (_entries, _budget) = (entries, budget);
+    public MapValue((Value Key, Value Value)[] entries, StepBudget budget) => (_entries, _budget) = (entries, budget);
 
-    public override Kinds Kind => Kinds.Map;
+    public override ValueKinds Kind => ValueKinds.Map;
 
     public int Count => _entries?.Length ?? Source!.Members.Count;
 
     public (Value Key, Value Value)[] Entries => _entries ??= ReadEntries();
 
     /// <summary>Sorts the entries in place, and creates a map. Returns an error if a key occurs twice.</summary>
-    public static Value Create((Value Key, Value Value)[] entries, Budget budget)
+    public static Value Create((Value Key, Value Value)[] entries, StepBudget budget)
     {
         Sort(entries, budget);
         for (var i = 1; i < entries.Length; i++)
         {
-            if (ValueOrder.Compare(entries[i - 1].Key, entries[i].Key, budget) == 0) return Twice(entries[i].Key);
+            if (ValueOrder.Compare(entries[i - 1].Key, entries[i].Key, budget) == 0) return DuplicateKeyError(entries[i].Key);
         }
         return new MapValue(entries, budget);
     }
 
-    public static Failure Twice(Value key) => new(() => $"The key '{DocumentPath.Shorten(ScalarText.Of(key))}' stands twice in a map");
+    public static ErrorValue DuplicateKeyError(Value key) => new(() => $"The key '{DocumentPath.Shorten(ScalarText.Of(key))}' stands twice in a map");
 
     /// <summary>Returns the value for a key, or null if the map doesn't contain it.</summary>
     public Value? Find(Value key)
@@ -54,7 +54,7 @@ internal sealed class MapValue : Value
         return null;
     }
 
-    public Failure Missing(Value key) => new(() => $"There is no field '{DocumentPath.Shorten(ScalarText.Of(key))}'")
+    public ErrorValue MissingKeyError(Value key) => new(() => $"There is no field '{DocumentPath.Shorten(ScalarText.Of(key))}'")
     {
         IsMissing = true,
         Hint = () => NearestName.Suggest(ScalarText.Of(key), Names().Order(Utf8Order.Instance)),
@@ -66,7 +66,7 @@ internal sealed class MapValue : Value
     private Value? Scan(string name)
     {
         // This charges for a linear search even though a large node has an index, because all versions must charge the same.
-        _budget.ReadText(Source!.Members.Count * (2L + name.Length / 8));
+        _budget.ChargeTextScan(Source!.Members.Count * (2L + name.Length / 8));
         return Source.Find(name) is { } found ? Of(found, _budget) : null;
     }
 
@@ -74,12 +74,12 @@ internal sealed class MapValue : Value
     private (Value, Value)[] ReadEntries()
     {
         var members = Source!.Members;
-        _budget.BuildElements(1L + members.Count);
-        _budget.ReadText(members.Sum(member => 8L + member.Name.Length / 4) * (1 + int.Log2(members.Count)));
+        _budget.ChargeElements(1L + members.Count);
+        _budget.ChargeTextScan(members.Sum(member => 8L + member.Name.Length / 4) * (1 + int.Log2(members.Count)));
         var sorted = members.OrderBy(member => member.Name, Utf8Order.Instance);
         return [.. sorted.Select(member => ((Value)member.Name, Of(member.Value, _budget)))];
     }
 
-    private static void Sort((Value Key, Value Value)[] entries, Budget budget) =>
+    private static void Sort((Value Key, Value Value)[] entries, StepBudget budget) =>
         MergeSort.Sort(entries, (a, b) => ValueOrder.Compare(a.Key, b.Key, budget));
 }

@@ -8,26 +8,26 @@ namespace Swim.Core.Workflows.Expressions.Values;
 /// charged each time, because it will be serialized each time. If <paramref name="forText"/> is true, the charge includes the cost of
 /// converting the result to JSON text.
 /// </summary>
-internal sealed class NodeWriter(Budget budget, bool forText = false)
+internal sealed class NodeWriter(StepBudget budget, bool forText = false)
 {
     private const int TextSteps = 8;
 
     /// <summary>The reason why <see cref="Write"/> returned null.</summary>
-    public Failure? Failure { get; private set; }
+    public ErrorValue? Error { get; private set; }
 
     public DocumentNode? Write(Value value, int depth = 0)
     {
-        if (value is Failure failure) return Fail(failure);
-        if (value.Source is { } source) return Measure(source, depth);
-        budget.BuildElements(1);
+        if (value is ErrorValue error) return Fail(error);
+        if (value.Source is { } source) return ChargeForTree(source, depth);
+        budget.ChargeElements(1);
         return value switch
         {
             ListValue list => WriteList(list, depth),
             MapValue map => WriteMap(map, depth),
             NullValue => DocumentNode.Null(0, 0),
-            BoolValue truth => DocumentNode.Boolean(truth.IsTrue, 0, 0),
+            BoolValue boolean => DocumentNode.Boolean(boolean.IsTrue, 0, 0),
             NumberValue number => WriteNumber(number),
-            _ => Measure(DocumentNode.Text(ScalarText.Of(value, budget), 0, 0), depth),
+            _ => ChargeForTree(DocumentNode.Text(ScalarText.Of(value, budget), 0, 0), depth),
         };
     }
 
@@ -35,13 +35,13 @@ internal sealed class NodeWriter(Budget budget, bool forText = false)
     {
         var text = ScalarText.Of(number, budget);
         return double.IsFinite(number.Real) && JsonNumber.Holds(text)
-            ? Measure(DocumentNode.Number(text, 0, 0), 0)
-            : Fail(Failure.IsNot(text, "a number that a result can hold"));
+            ? ChargeForTree(DocumentNode.Number(text, 0, 0), 0)
+            : Fail(ErrorValue.IsNot(text, "a number that a result can hold"));
     }
 
     private DocumentNode? WriteList(ListValue list, int depth)
     {
-        budget.Descend(depth);
+        budget.ChargeNesting(depth);
         budget.Spend(list.Count);
         var items = new DocumentNode[list.Count];
         for (var i = 0; i < items.Length; i++)
@@ -54,13 +54,13 @@ internal sealed class NodeWriter(Budget budget, bool forText = false)
 
     private DocumentNode? WriteMap(MapValue map, int depth)
     {
-        budget.Descend(depth);
+        budget.ChargeNesting(depth);
         var members = new List<DocumentMember>();
         foreach (var (key, value) in map.Entries)
         {
             var name = ScalarText.Of(key, budget);
-            PayForName(name, map.Count);
-            if (key is not TextValue && map.Find(name) is not null) return Fail(MapValue.Twice(key));
+            ChargeForName(name, map.Count);
+            if (key is not TextValue && map.Find(name) is not null) return Fail(MapValue.DuplicateKeyError(key));
             if (Write(value, depth + 1) is not { } node) return null;
             members.Add(new DocumentMember(name, 0, 0, node));
         }
@@ -68,35 +68,35 @@ internal sealed class NodeWriter(Budget budget, bool forText = false)
     }
 
     /// <summary>Charges for an existing tree, which is reused without being copied, and returns it.</summary>
-    private DocumentNode Measure(DocumentNode node, int depth)
+    private DocumentNode ChargeForTree(DocumentNode node, int depth)
     {
-        budget.BuildText(node.Written.Length);
-        if (forText) PayForEscapes(node.Written);
-        if (forText && node.Kind == DocumentKind.Number) NumberText.PayForExact(node.Written, budget);
+        budget.ChargeNewText(node.Written.Length);
+        if (forText) ChargeForEscapes(node.Written);
+        if (forText && node.Kind == DocumentKind.Number) NumberText.ChargeExactParse(node.Written, budget);
         if (node.Kind is not (DocumentKind.List or DocumentKind.Map)) return node;
-        budget.Descend(depth);
-        for (var i = 0; i < node.Items.Count; i++) Measure(node.Items[i], depth + 1);
+        budget.ChargeNesting(depth);
+        for (var i = 0; i < node.Items.Count; i++) ChargeForTree(node.Items[i], depth + 1);
         for (var i = 0; i < node.Members.Count; i++)
         {
-            PayForName(node.Members[i].Name, node.Members.Count);
-            Measure(node.Members[i].Value, depth + 1);
+            ChargeForName(node.Members[i].Name, node.Members.Count);
+            ChargeForTree(node.Members[i].Value, depth + 1);
         }
         return node;
     }
 
-    private void PayForName(string name, int among)
+    private void ChargeForName(string name, int memberCount)
     {
-        budget.BuildText(name.Length);
+        budget.ChargeNewText(name.Length);
         if (!forText) return;
-        budget.Spend(int.Log2(among));
-        PayForEscapes(name);
+        budget.Spend(int.Log2(memberCount));
+        ChargeForEscapes(name);
     }
 
-    private void PayForEscapes(string text) => budget.Spend(TextSteps * (1L + text.Count(unit => unit is < ' ' or '"' or '\\')));
+    private void ChargeForEscapes(string text) => budget.Spend(TextSteps * (1L + text.Count(character => character is < ' ' or '"' or '\\')));
 
-    private DocumentNode? Fail(Failure failure)
+    private DocumentNode? Fail(ErrorValue error)
     {
-        Failure = failure;
+        Error = error;
         return null;
     }
 }

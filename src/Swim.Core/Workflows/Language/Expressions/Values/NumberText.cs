@@ -13,23 +13,23 @@ internal static class NumberText
     /// Converts a JSON number to an int if its value is an integer that fits, and otherwise to a double. The spelling must not matter,
     /// because <c>3.0</c> is stored as <c>3</c>, and must behave the same before and after it is stored.
     /// </summary>
-    public static Value Read(DocumentNode node, Budget budget)
+    public static Value Read(DocumentNode node, StepBudget budget)
     {
-        if (TryReadInt(node.Written, out var whole)) return new IntValue(whole) { Source = node };
+        if (TryReadInt(node.Written, out var integer)) return new IntValue(integer) { Source = node };
         budget.Spend(4 + node.Written.Length / 2);
         var real = double.Parse(node.Written, NumberStyles.Float, CultureInfo.InvariantCulture);
         if (!double.IsInteger(real)) return new DoubleValue(real) { Source = node };
-        PayForExact(node.Written, budget);
-        return JsonNumber.TryParse(node.Written, out var exact) && exact.TryGetInt64(out whole)
-            ? new IntValue(whole) { Source = node }
+        ChargeExactParse(node.Written, budget);
+        return JsonNumber.TryParse(node.Written, out var exact) && exact.TryGetInt64(out integer)
+            ? new IntValue(integer) { Source = node }
             : new DoubleValue(real) { Source = node };
     }
 
-    public static bool TryReadInt(string text, out long whole) =>
-        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out whole);
+    public static bool TryReadInt(string text, out long integer) =>
+        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out integer);
 
     /// <summary>Charges for parsing a number with full precision, which is quadratic in its length.</summary>
-    public static void PayForExact(string written, Budget budget) =>
+    public static void ChargeExactParse(string written, StepBudget budget) =>
         budget.Spend(TryReadInt(written, out _) ? 1 : ExactSteps + (long)written.Length * written.Length / 32);
 
     /// <summary>Formats a double with the fewest digits that round-trip.</summary>

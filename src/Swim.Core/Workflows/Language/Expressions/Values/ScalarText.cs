@@ -8,13 +8,13 @@ namespace Swim.Core.Workflows.Expressions.Values;
 internal static class ScalarText
 {
     private const int PlainDoubleSteps = 12;
-    private const int LayoutSteps = 50;
+    private const int FormatSteps = 50;
 
-    public static string Of(Value value, Budget budget)
+    public static string Of(Value value, StepBudget budget)
     {
-        if (value is DoubleValue { Source: { } node }) NumberText.PayForExact(node.Written, budget);
+        if (value is DoubleValue { Source: { } node }) NumberText.ChargeExactParse(node.Written, budget);
         else if (value is DoubleValue real && Math.Abs(real.Real) is 0 or (> 1e-4 and < 1e15)) budget.Spend(PlainDoubleSteps);
-        else budget.Spend(value.Is(Kinds.Double | Kinds.Time) ? LayoutSteps : 1);
+        else budget.Spend(value.Is(ValueKinds.Double | ValueKinds.Time) ? FormatSteps : 1);
         return Of(value);
     }
 
@@ -22,9 +22,9 @@ internal static class ScalarText
     public static string Of(Value value) => value switch
     {
         TextValue text => text.Text,
-        IntValue number => number.Whole.ToString(CultureInfo.InvariantCulture),
+        IntValue number => number.Integer.ToString(CultureInfo.InvariantCulture),
         DoubleValue number => number.Source?.Value ?? NumberText.Of(number.Real),
-        BoolValue truth => truth.IsTrue ? "true" : "false",
+        BoolValue boolean => boolean.IsTrue ? "true" : "false",
         TimestampValue time => time.ToString(),
         DurationValue duration => duration.ToString(),
         NullValue => "null",

@@ -14,7 +14,7 @@ internal sealed class TimestampValue(Int128 nanos) : Value
 
     private static readonly CultureInfo Culture = CultureInfo.InvariantCulture;
 
-    public override Kinds Kind => Kinds.Timestamp;
+    public override ValueKinds Kind => ValueKinds.Timestamp;
 
     public Int128 Nanos => nanos;
 
@@ -26,12 +26,12 @@ internal sealed class TimestampValue(Int128 nanos) : Value
 
     public static Value Checked(Int128 nanos) => nanos >= 0 && nanos < (Int128)Day * (DateOnly.MaxValue.DayNumber + 1)
         ? new TimestampValue(nanos)
-        : new Failure("A timestamp must be in the years 1 to 9999");
+        : new ErrorValue("A timestamp must be in the years 1 to 9999");
 
     public static Value FromUnix(long seconds) => Checked(((Int128)seconds + UnixEpochSeconds) * DurationValue.Second);
 
     public static Value Parse(string text) =>
-        Read(text) is { } nanos ? Checked(nanos) : Failure.IsNot(text, "a timestamp like '2030-01-31T12:00:00Z'");
+        Read(text) is { } nanos ? Checked(nanos) : ErrorValue.IsNot(text, "a timestamp like '2030-01-31T12:00:00Z'");
 
     /// <summary>
     /// Parses an offset such as <c>+02:00</c>, <c>-02:00</c> or <c>02:00</c>, and returns it in nanoseconds east of UTC. Returns null for

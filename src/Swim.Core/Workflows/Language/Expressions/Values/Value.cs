@@ -5,7 +5,7 @@ namespace Swim.Core.Workflows.Expressions.Values;
 /// <summary>The base type of the run-time values in a CEL expression. <see cref="ValueOrder"/> compares them.</summary>
 internal abstract class Value
 {
-    public abstract Kinds Kind { get; }
+    public abstract ValueKinds Kind { get; }
 
     /// <summary>The document node that the value was read from, or null if the value was computed.</summary>
     public DocumentNode? Source { get; init; }
@@ -18,12 +18,12 @@ internal abstract class Value
 
     public static implicit operator Value(string value) => new TextValue(value);
 
-    public bool Is(Kinds kinds) => (Kind & kinds) != 0;
+    public bool Is(ValueKinds kinds) => (Kind & kinds) != 0;
 
     public string Describe() => Kind.Describe();
 
     /// <summary>Wraps a document node. The contents of a list or map are converted only when they are accessed.</summary>
-    public static Value Of(DocumentNode node, Budget budget) => node.Kind switch
+    public static Value Of(DocumentNode node, StepBudget budget) => node.Kind switch
     {
         DocumentKind.Boolean => new BoolValue(node.IsTrue) { Source = node },
         DocumentKind.Number => NumberText.Read(node, budget),
@@ -36,7 +36,7 @@ internal abstract class Value
 
 internal sealed class NullValue : Value
 {
-    public override Kinds Kind => Kinds.Null;
+    public override ValueKinds Kind => ValueKinds.Null;
 }
 
 internal sealed class BoolValue(bool isTrue) : Value
@@ -44,7 +44,7 @@ internal sealed class BoolValue(bool isTrue) : Value
     public static readonly BoolValue True = new(true);
     public static readonly BoolValue False = new(false);
 
-    public override Kinds Kind => Kinds.Bool;
+    public override ValueKinds Kind => ValueKinds.Bool;
 
     public bool IsTrue => isTrue;
 }
@@ -55,29 +55,29 @@ internal abstract class NumberValue : Value
     public abstract double Real { get; }
 }
 
-internal sealed class IntValue(long whole) : NumberValue
+internal sealed class IntValue(long integer) : NumberValue
 {
-    public override Kinds Kind => Kinds.Int;
+    public override ValueKinds Kind => ValueKinds.Int;
 
-    public long Whole => whole;
+    public long Integer => integer;
 
-    public override double Real => whole;
+    public override double Real => integer;
 
     /// <summary>Returns an int, or an error if the number doesn't fit in 64 bits.</summary>
-    public static Value Checked(Int128 whole) =>
-        whole >= long.MinValue && whole <= long.MaxValue ? new IntValue((long)whole) : new Failure("The number is too large for an int");
+    public static Value Checked(Int128 integer) =>
+        integer >= long.MinValue && integer <= long.MaxValue ? new IntValue((long)integer) : new ErrorValue("The number is too large for an int");
 }
 
 internal sealed class DoubleValue(double real) : NumberValue
 {
-    public override Kinds Kind => Kinds.Double;
+    public override ValueKinds Kind => ValueKinds.Double;
 
     public override double Real => real;
 }
 
 internal sealed class TextValue(string text) : Value
 {
-    public override Kinds Kind => Kinds.Text;
+    public override ValueKinds Kind => ValueKinds.Text;
 
     public string Text => text;
 }

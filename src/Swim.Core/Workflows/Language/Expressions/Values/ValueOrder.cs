@@ -9,25 +9,25 @@ namespace Swim.Core.Workflows.Expressions.Values;
 internal static class ValueOrder
 {
     /// <summary>Returns true if the operator <c>&lt;</c> is defined for the two values.</summary>
-    public static bool CanOrder(Value left, Value right) => left.Is(Kinds.Ordered) && Rank(left) == Rank(right);
+    public static bool CanOrder(Value left, Value right) => left.Is(ValueKinds.Ordered) && Rank(left) == Rank(right);
 
     public static bool IsNaN(Value value) => value is DoubleValue { Real: double.NaN };
 
-    public static bool AreEqual(Value left, Value right, Budget budget) => Compare(left, right, budget) == 0;
+    public static bool AreEqual(Value left, Value right, StepBudget budget) => Compare(left, right, budget) == 0;
 
     /// <summary>
     /// Compares values of any types, first by type and then by value. NaN is less than every number, and isn't equal to itself.
     /// </summary>
-    public static int Compare(Value left, Value right, Budget budget, int depth = 0)
+    public static int Compare(Value left, Value right, StepBudget budget, int depth = 0)
     {
-        budget.ReadText(left is TextValue one && right is TextValue other ? Math.Min(one.Text.Length, other.Text.Length) / 4 : 0);
+        budget.ChargeTextScan(left is TextValue leftText && right is TextValue rightText ? Math.Min(leftText.Text.Length, rightText.Text.Length) / 4 : 0);
         return (left, right) switch
         {
-            (IntValue a, IntValue b) => a.Whole.CompareTo(b.Whole),
+            (IntValue a, IntValue b) => a.Integer.CompareTo(b.Integer),
             (TextValue a, TextValue b) => Utf8Order.Instance.Compare(a.Text, b.Text),
             (DoubleValue a, DoubleValue b) => IsNaN(a) ? -1 : a.Real.CompareTo(b.Real),
-            (IntValue a, DoubleValue b) => CompareMixed(a.Whole, b.Real),
-            (DoubleValue a, IntValue b) => -CompareMixed(b.Whole, a.Real),
+            (IntValue a, DoubleValue b) => CompareMixed(a.Integer, b.Real),
+            (DoubleValue a, IntValue b) => -CompareMixed(b.Integer, a.Real),
             (BoolValue a, BoolValue b) => a.IsTrue.CompareTo(b.IsTrue),
             (TimestampValue a, TimestampValue b) => a.Nanos.CompareTo(b.Nanos),
             (DurationValue a, DurationValue b) => a.Nanos.CompareTo(b.Nanos),
@@ -37,23 +37,23 @@ internal static class ValueOrder
         };
     }
 
-    private static int Rank(Value value) => (int)(value is NumberValue ? Kinds.Int : value.Kind);
+    private static int Rank(Value value) => (int)(value is NumberValue ? ValueKinds.Int : value.Kind);
 
     // Beyond 2^53, several ints round to the same double, so values that look equal are compared again as integers.
-    private static int CompareMixed(long whole, double real) =>
-        whole == real ? ((Int128)whole).CompareTo((Int128)real) : ((double)whole).CompareTo(real);
+    private static int CompareMixed(long integer, double real) =>
+        integer == real ? ((Int128)integer).CompareTo((Int128)real) : ((double)integer).CompareTo(real);
 
-    private static int CompareLists(ListValue left, ListValue right, Budget budget, int depth)
+    private static int CompareLists(ListValue left, ListValue right, StepBudget budget, int depth)
     {
-        budget.Descend(depth);
+        budget.ChargeNesting(depth);
         var order = left.Count.CompareTo(right.Count);
         for (var i = 0; order == 0 && i < left.Count; i++) order = Compare(left[i], right[i], budget, depth + 1);
         return order;
     }
 
-    private static int CompareMaps(MapValue left, MapValue right, Budget budget, int depth)
+    private static int CompareMaps(MapValue left, MapValue right, StepBudget budget, int depth)
     {
-        budget.Descend(depth);
+        budget.ChargeNesting(depth);
         var order = left.Count.CompareTo(right.Count);
         for (var i = 0; order == 0 && i < left.Count; i++)
         {

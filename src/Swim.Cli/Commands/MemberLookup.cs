@@ -1,0 +1,22 @@
+using Swim.Core.Workflows.Documents;
+using Swim.V1;
+
+namespace Swim.Cli.Commands;
+
+/// <summary>Finds the cluster member that the user identified by its name or by a prefix of its node ID.</summary>
+internal static class MemberLookup
+{
+    /// <summary>Returns the matching member, whatever its state. A name takes precedence over an ID prefix.</summary>
+    /// <exception cref="BadInputException">No member matches, or more than one does.</exception>
+    public static Member Find(string nameOrId, IReadOnlyCollection<Member> members)
+    {
+        var nameMatches = members.Where(member => member.Name == nameOrId).ToList();
+        var matches = nameMatches.Count > 0 ? nameMatches : members.Where(member => member.NodeId.StartsWith(nameOrId, StringComparison.OrdinalIgnoreCase)).ToList();
+        return matches switch
+        {
+            [var match] => match,
+            [] => throw new BadInputException($"There is no member '{nameOrId}'. 'swim members' shows them.{NearestName.Suggest(nameOrId, members.Select(static member => member.Name))}"),
+            _ => throw new BadInputException($"'{nameOrId}' matches {string.Join(", ", matches.Select(static member => $"{member.Name} ({member.NodeId})"))}. Give the ID of one."),
+        };
+    }
+}

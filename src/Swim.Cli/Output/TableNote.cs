@@ -1,0 +1,15 @@
+namespace Swim.Cli.Output;
+
+/// <summary>Writes a note below a table of members that applies to some of those members.</summary>
+internal static class TableNote
+{
+    /// <summary>The note for a flapping member, which has repeatedly been declared dead.</summary>
+    public const string Flapping = "flapping, no new tasks until 5 minutes after it was last dead";
+
+    /// <summary>Writes the names followed by <paramref name="note"/>, or nothing if there are no names.</summary>
+    public static void Write(TextWriter writer, IEnumerable<string> names, string note)
+    {
+        var joinedNames = string.Join(", ", names.Select(static name => Printable.Line(name)));
+        if (joinedNames.Length > 0) writer.WriteLine($"{joinedNames}: {note}");
+    }
+}

@@ -1,0 +1,32 @@
+using Swim.V1;
+using Kind = Swim.V1.DecisionCommand.Types.Kind;
+
+namespace Swim.Client.Workflows.Journals;
+
+/// <summary>
+/// Downloads the whole journal of a workflow method's run, page by page, for the <c>swim journal</c> command and for replay tests.
+/// </summary>
+internal static class JournalDownloader
+{
+    /// <exception cref="SwimException">The node rejected <c>GetJournal</c> (see workers.proto), or no server responded.</exception>
+    public static async Task<JournalFile> ReadAsync(SwimClient client, string @namespace, string workflowId, CancellationToken cancel)
+    {
+        var journal = new JournalFile { SwimJournal = JournalText.FirstFormat };
+        var request = new GetJournalRequest { Namespace = @namespace, WorkflowId = workflowId };
+        while (true)
+        {
+            var pending = client.Caller.CallAsync(
+                (to, call) => new Workers.WorkersClient(to).GetJournalAsync(request, call), TimeSpan.Zero, cancel);
+            var response = await NodeCompatibility.AwaitAsync(pending, "workflow methods").ConfigureAwait(false);
+            journal.Run ??= response.Run;
+            if (response.Page.FromStart) journal.Decisions.Clear();
+            journal.Decisions.AddRange(response.Page.Decisions);
+
+            // The file gets the newest format only if it needs it, so that older packages can read the others.
+            if (response.Page.Decisions.SelectMany(static item => item.Commands).Any(static item => item.Kind is Kind.Reply or Kind.Continue))
+                journal.SwimJournal = JournalText.NewestFormat;
+            if (!response.Page.More) return journal;
+            request.After = response.Page.Decisions[^1].Id;
+        }
+    }
+}

@@ -1,0 +1,145 @@
+using System.Diagnostics;
+
+namespace Swim.Client.Workflows.Replay;
+
+/// <summary>
+/// Explains why a run of a workflow method is blocked, with an error code, the source location and advice. A blocked run doesn't fail. It
+/// keeps its state and is retried, so it continues when corrected code is deployed. Each factory method covers one cause.
+/// </summary>
+internal sealed record BlockReason(string Code, string Message, Exception? Cause = null)
+{
+    public const string UnreadableCode = "UNREADABLE_VALUE";
+
+    private const string MismatchCode = "REPLAY_MISMATCH";
+    private const string EscapedCode = "NOT_DETERMINISTIC";
+    private const string StuckCode = "WORKFLOW_STUCK";
+    private const string InvalidStepCode = "INVALID_STEP";
+    private const string DeployAdvice = "The run goes on when corrected code is deployed.";
+    private const string AwaitAdvice = "Await only what the WorkflowContext returns: use its DelayAsync for Task.Delay, "
+        + "move I/O and Task.Run into a handler, and remove ConfigureAwait(false), CancelAfter and CancelAsync.";
+
+    private const int QuoteLengthMax = 600;
+
+    /// <summary>Gets whether another path through the code, with other results of <c>Since</c>, might match the journal.</summary>
+    public bool MayBeWrongPath => Code is not (StuckCode or EscapedCode);
+
+    public bool IsStuck => Code == StuckCode;
+
+    public static BlockReason Thrown(Exception exception, SourceLine lastSeen) => new(
+        "WORKFLOW_EXCEPTION",
+        $"{exception.GetType().Name} {DescribeLocation(new StackTrace(exception, true), lastSeen)}: {Quote(exception)} Deploy a fix to continue the run. "
+        + "If steps ran after the exception (in a finally block or another branch), the fix must make the missed steps after those. "
+        + "If a signal caused it, 'swim discard' can remove that signal. To fail a run on purpose, throw TaskFailedException.",
+        exception);
+
+    public static BlockReason ForeignThread(SourceLine lastSeen) => new(
+        EscapedCode,
+        $"The method went on outside of its own thread, after {lastSeen}, or a library that it calls started background work. {AwaitAdvice} "
+        + "Before passing the task of a semaphore or channel to WhenAny, WhenAll or WaitAsync, wrap it in your own async method. "
+        + $"Remove RunContinuationsAsynchronously, and replace ReadAllAsync with WaitToReadAsync and TryRead. {DeployAdvice}");
+
+    public static BlockReason SystemTimer(SourceLine lastSeen) => new(
+        EscapedCode,
+        $"A system timer that the method started after {lastSeen} is due, but cannot be replayed. Remove the Task.Delay, CancelAfter, "
+        + "timeout or timer, and deploy. To keep the time limit for new runs, use the WorkflowContext's DelayAsync, guarded by Since.");
+
+    public static BlockReason BusyPool(SourceLine lastSeen) => new(
+        StuckCode,
+        $"The method queued work after {lastSeen}, but the thread pool is too busy to start it. The run is retried automatically. "
+        + "Move that work into a handler.");
+
+    public static BlockReason NoOpenStep(SourceLine lastSeen) => new(
+        EscapedCode,
+        $"The method waits after {lastSeen}, but has no open step that could wake it. If it awaits a TaskCompletionSource, semaphore or "
+        + $"channel, the code that should signal it has ended: check the log for its exception. {AwaitAdvice} {DeployAdvice}");
+
+    public static BlockReason AsyncVoid(SourceLine lastSeen) => new(
+        EscapedCode, $"An 'async void' method or lambda began {DescribeLocation(new StackTrace(true), lastSeen)}. Return a Task, and await it. {DeployAdvice}");
+
+    public static BlockReason BlockingWait(SourceLine lastSeen) => new(
+        StuckCode, $"The method blocks its thread {DescribeLocation(new StackTrace(true), lastSeen)}. Use await in place of Wait() or Result. {DeployAdvice}");
+
+    public static BlockReason TooSlow(TimeSpan timeout, SourceLine lastSeen) => new(
+        StuckCode,
+        $"The method has run for {timeout.TotalSeconds} s without waiting for a step, after {lastSeen}. "
+        + $"End its loop, or move long work into a handler. {DeployAdvice}");
+
+    public static BlockReason TooDeep(SourceLine location) =>
+        new(StuckCode, $"The method has nearly used up its stack at {location}. End its recursion, or write it as a loop. {DeployAdvice}");
+
+    public static BlockReason OthersStuck(int count, BlockReason first) =>
+        new(StuckCode, $"This worker does not run the method while {count} other runs of it hold a thread each. {first.Message}");
+
+    public static BlockReason InvalidCall(Exception exception, SourceLine location) =>
+        new(InvalidStepCode, $"The call at {location} cannot be made. {Quote(exception)} {DeployAdvice}", exception);
+
+    public static BlockReason InvalidSuccessor(Exception exception, SourceLine location) =>
+        new(InvalidStepCode, $"ContinueAs at {location} cannot start the next run. {Quote(exception)} {DeployAdvice}", exception);
+
+    public static BlockReason SecondWait(Step first, SourceLine location) => new(
+        InvalidStepCode,
+        $"The wait for '{first.Name}' at {location} began while the one at {first.Source} is open. Cancel the first wait with a token, "
+        + $"or give each wait its own name with SwimEvent.For. A handler from On also waits while WaitUntilAsync does. {DeployAdvice}");
+
+    public static BlockReason SecondHandler(SignalHandler first, SignalHandler second) => new(
+        InvalidStepCode,
+        $"The handler for '{first.Name}' at {second.Source} is the second, after the one at {first.Source}. Call On once for each name, "
+        + $"outside of any loop. {DeployAdvice}");
+
+    public static BlockReason WaitInHandler(Step wait, SourceLine location) => new(
+        InvalidStepCode,
+        $"WaitUntilAsync at {location} was called from the handler for '{wait.Name}'. Handlers run one at a time, so no other handler could "
+        + $"make the condition true. Record the signal in the method's state, and wait in the method itself. {DeployAdvice}");
+
+    public static BlockReason ReturnInHandler(Step wait) => new(
+        InvalidStepCode,
+        $"The method returned while the handler for '{wait.Name}' at {wait.Source} was running. Await WaitUntilAsync before returning. "
+        + $"Instead of racing it with Task.WhenAny, give it a timeout or put the other task into its condition. {DeployAdvice}");
+
+    public static BlockReason Unreadable(string what, Exception exception) =>
+        new(UnreadableCode, $"{what} cannot be read: {Quote(exception)} Use a type that takes the stored value. {DeployAdvice}", exception);
+
+    public static BlockReason UnreadableSignal(RunKey run, Step wait, string eventId, Exception exception) => new(
+        UnreadableCode,
+        $"The result of {wait} cannot be read. To continue without this signal, run `swim discard {run.WorkflowId}"
+        + $"{ShellText.NamespaceOption(run.Namespace)} {ShellText.Arguments(wait.Name, eventId)}`. "
+        + $"To receive it, deploy a type that accepts its payload. {Quote(exception)}",
+        exception);
+
+    public static BlockReason TooLarge(string what, string remedy) => new("WORKFLOW_TOO_LARGE", $"{what}. {remedy}. {DeployAdvice}");
+
+    public static BlockReason Mismatch(string what, string method, long next) => new(
+        MismatchCode,
+        $"The code does not repeat what this run has done: {what}. If you have added, removed or moved steps, set Version = {next} in "
+        + $"[SwimWorkflow] of {method}, put the new steps under 'if (wf.Since({next}))' and any former ones under 'else', and deploy. "
+        + "Runs that have already taken the new path go on too. If only arguments have changed, set AcceptChanged in the call's options. "
+        + "If you fixed an exception, don't keep the bug under 'else': skip the missed steps there, and make them after the stored ones. "
+        + "If the code has not changed, take times and IDs from the WorkflowContext, and all else that varies from a step.");
+
+    public static BlockReason ChangedDelay(Step delay) => new(
+        "DELAY_CHANGED",
+        $"The run has had another deadline for {delay}. If you have added or removed a delay, guard that with Since, or the run would "
+        + "wait for the wrong one. If only the duration has changed, set AcceptChangedDelays.");
+
+    public static BlockReason AmbiguousTime(SourceLine location) => new(
+        InvalidStepCode,
+        $"The time at {location} is -1 ms, which may be Timeout.InfiniteTimeSpan or a deadline that has just passed. "
+        + $"Pass TimeSpan.MaxValue for no end, or the deadline itself. {DeployAdvice}");
+
+    public static BlockReason TooOld(string method, int version, int needs) => new(
+        "WORKER_TOO_OLD",
+        $"This run has taken the change behind Since({needs}), but {method} has Version = {version} here. "
+        + $"Deploy version {needs} or later, or end the run with 'swim cancel --force'.");
+
+    public static BlockReason InvalidSince(int requested, string method, int version, SourceLine location) => new(
+        InvalidStepCode,
+        requested > version
+            ? $"Since({requested}) at {location} is above the version of {method}, which is {version}. "
+                + $"Set Version = {requested} in its [SwimWorkflow]. {DeployAdvice}"
+            : $"Since({requested}) at {location} would be true for every run, since versions begin with 1. "
+                + $"Write Since({version + 1L}), and set Version = {version + 1L} in [SwimWorkflow] of {method}. {DeployAdvice}");
+
+    private static string DescribeLocation(StackTrace stack, SourceLine lastSeen) => SourceLine.Of(stack) is { } line ? $"at {line}" : $"after {lastSeen}";
+
+    private static string Quote(Exception exception) => RunLimits.Truncate(exception.Message, QuoteLengthMax);
+}

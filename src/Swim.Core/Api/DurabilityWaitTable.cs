@@ -1,0 +1,124 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Push;
+
+namespace Swim.Core.Api;
+
+/// <summary>
+/// A command whose reply waits until its writes reach the durability <paramref name="Level"/>, or until its deadline. <c>Existing</c> is
+/// true if the command found a workflow or signal that was already stored.
+/// </summary>
+internal sealed record DurabilityWait(CommandOrigin Caller, WorkflowId Id, LastWrite[] Writes, AckLevel Level, bool Existing, long Deadline)
+{
+    /// <summary>The reply for a command other than a submission. <c>ReplyAt</c> adds the durability level that was reached.</summary>
+    public Reply? PreparedReply { get; init; }
+
+    /// <summary>True if the awaited write is a tombstone.</summary>
+    public bool IsDeletion { get; init; }
+
+    /// <summary>The number of workflows that this node had quarantined when the wait began.</summary>
+    public long QuarantinedBefore { get; set; }
+
+    public Reply ReplyAt(AckLevel level) => PreparedReply switch
+    {
+        Operated done => done with { Acked = level },
+        ScheduleShown shown => shown with { Acked = level },
+        Submitted triggered => triggered,
+        _ => new Submitted(Id, level, Existing),
+    };
+}
+
+/// <summary>
+/// Delays the replies to submissions and other changes until their writes have reached enough owners. Each command gets one reply: at the
+/// requested durability level, or with the level reached so far if it times out or only owners that are down are missing. Waits are indexed
+/// by workflow, because a burst has tens of thousands and each acknowledgment affects only a few.
+/// </summary>
+internal sealed class DurabilityWaitTable(TurnContext turn, CellStore store, ReplicationAcks acks)
+{
+    private readonly WaitsByWorkflow<DurabilityWait> _waits = new();
+
+    public int Count => _waits.Count;
+
+    public bool Has(WorkflowId workflow) => _waits.Of(workflow) is not null;
+
+    /// <summary>Creates a wait for the workflow's writes so far. The level defaults to that of its submission.</summary>
+    public DurabilityWait CreateWait(CommandOrigin caller, WorkflowCells cells, AckLevel? level = null) => new(
+        caller, cells.Id, [.. cells.LastWrites], (level ?? cells.Submission!.Ack).OrDefault(), false,
+        turn.Now.After(turn.Settings.AckTimeout));
+
+    /// <summary>Creates a wait that lasts until the tombstone with this ID is on two disks.</summary>
+    public DurabilityWait CreateTombstoneWait(CommandOrigin caller, WorkflowId id)
+    {
+        var bucket = store.Find(Buckets.BucketOf(id.Place))!;
+        var tombstone = bucket.Tombstones.Find(id)!;
+        var write = new LastWrite(tombstone.Dot.Writer, tombstone.Dot.Seq, tombstone.Node, bucket.Version);
+        return new DurabilityWait(caller, id, [write], AckLevel.K, false, turn.Now.After(turn.Settings.AckTimeout)) { IsDeletion = true };
+    }
+
+    /// <summary>Replies as soon as the writes are durable enough. Always returns null, so that the caller sends no reply.</summary>
+    public Reply? Add(DurabilityWait wait)
+    {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                wait.Level != AckLevel.None && wait.Writes.Length > 0,
+                "a durability wait has a level and at least one write to wait for");
+        }
+        wait.QuarantinedBefore = store.QuarantinedCount;
+        if (!TryReply(wait)) _waits.Add(wait.Id, wait);
+        return null;
+    }
+
+    /// <summary>Replies to the workflow's waits that are satisfied or have timed out.</summary>
+    public void Reevaluate(WorkflowId workflow)
+    {
+        if (_waits.Of(workflow) is not { } waits) return;
+        waits.RemoveAll(TryReply);
+        if (waits.Count == 0) _waits.Remove(workflow);
+    }
+
+    public List<WorkflowId> InBucket(int bucket) => _waits.InBucket(bucket);
+
+    public void OnTick()
+    {
+        foreach (var workflow in _waits.All()) Reevaluate(workflow);
+    }
+
+    /// <summary>
+    /// Replies to all waits in a bucket that this node drops. A bucket is dropped only after every home owner has a copy.
+    /// </summary>
+    public void OnDrop(int bucket)
+    {
+        foreach (var workflow in _waits.InBucket(bucket))
+        {
+            foreach (var wait in _waits.Of(workflow)!) SendReply(wait, wait.ReplyAt(AckLevel.All));
+            _waits.Remove(workflow);
+        }
+    }
+
+    private bool TryReply(DurabilityWait wait)
+    {
+        var bucket = Buckets.BucketOf(wait.Id.Place);
+        // A workflow is garbage-collected only after every owner has stored it.
+        var isCollected = !wait.IsDeletion && store.Find(bucket)?.Tombstones.Find(wait.Id) is not null;
+        var level = isCollected ? AckLevel.All : acks.LevelOf(bucket, wait.Writes);
+        if (level < wait.Level && turn.Now.Ticks < wait.Deadline && !acks.LacksOnlyDownOwners(bucket, wait.Writes)) return false;
+        var isStillStored = level == AckLevel.All || wait.IsDeletion || store.Find(wait.Id) is not null;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                level >= wait.Level || turn.Now.Ticks >= wait.Deadline || turn.Placement.LiveMembers != turn.Placement.Map.Members.Length,
+                "a write is acknowledged with too few copies only after a timeout or while a member is down");
+        }
+        SendReply(wait, isStillStored ? wait.ReplyAt(level) : OwnerRejections.NotOwner);
+        return true;
+    }
+
+    private void SendReply(DurabilityWait wait, Reply reply) => wait.Caller.SendReply(turn, MayBeQuarantined(wait) ? OwnerRejections.NotOwner : reply);
+
+    // Replicas also become equal when this node quarantines the workflow, and then no owner has the write. That must not count as
+    // replication.
+    private bool MayBeQuarantined(DurabilityWait wait) => store.QuarantinedCount != wait.QuarantinedBefore && store.HasQuarantined(wait.Id);
+}

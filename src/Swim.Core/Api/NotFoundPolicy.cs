@@ -1,0 +1,55 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Repair;
+
+namespace Swim.Core.Api;
+
+/// <summary>
+/// Decides when enough owners have replied "not found" for <c>CommandRelay</c> to report that something doesn't exist. Normally that takes
+/// a majority of the bucket's home owners (the owners that the ring assigns). Lookups of keys and schedules can do without some owners that
+/// are down, so that a cluster of two can answer during a deployment. See docs/internals/state.md.
+/// </summary>
+internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repairedPeers)
+{
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// Evaluates the replies so far, after an owner has sent <paramref name="notFound"/>. Returns the final reply, or null if more owners
+    /// must be asked.
+    /// </summary>
+    public Refused? Evaluate(RelayedCommand relay, Refused notFound)
+    {
+        var placement = turn.Placement;
+        var homeOwners = placement.Map.HomeOwners(relay.Command.Bucket).ToArray();
+        var missing = Array.FindAll(homeOwners, home => !relay.NotFoundBy.Contains(home));
+        if (2 * missing.Length < homeOwners.Length) return notFound;
+        var haveAllAnswered = placement.ActingOwners(relay.Command.Bucket).All(relay.NotFoundBy.Contains) && missing.All(placement.IsDown);
+        if (!haveAllAnswered || missing.Length == 0 || turn.IsDiskFull) return null;
+
+        var hasOwnerAnswered = missing.Length < homeOwners.Length;
+        if (notFound.Code == "TASK_NOT_FOUND") return notFound;
+        // A caller with a workflow ID knows that the workflow was stored, so no owner can be skipped. The command fails immediately only if
+        // the missing owners shut down cleanly after a repair. Otherwise it waits for them.
+        if (relay is { IsFromClient: true, Command: not (FindCommand or ScheduleCommand) })
+            return hasOwnerAnswered && missing.All(repairedPeers.IsStoppedAndRepaired) ? OwnerDownRejection(missing[0]) : null;
+        if (relay.IsFromClient && turn.Settings.StrictLookups) return OwnerDownRejection(missing[0]);
+        return missing.Where(owner => !CanSkip(owner, hasOwnerAnswered)).ToList() is [var needed, ..] ? OwnerDownRejection(needed) : notFound;
+    }
+
+    // Returns true if the owner is down for a known reason, and this node has repaired since its own startup, so that little can be missed.
+    private bool CanSkip(NodeId owner, bool hasOwnerAnswered)
+    {
+        var placement = turn.Placement;
+        if (owner == placement.Partner) return hasOwnerAnswered && repairedPeers.HasRepairedWith(owner);
+        var wasStopped = placement.WasStopped(owner, placement.EpochOf(owner));
+        return repairedPeers.HasAny && (placement.IsReplaced(owner) || (hasOwnerAnswered && wasStopped));
+    }
+
+    private Refused OwnerDownRejection(NodeId owner)
+    {
+        var message = $"No running node has it, but member {turn.Placement.NameOf(owner)} is down and may have it. "
+            + $"Start that member, or remove it with '{repairedPeers.RemovalCommandFor(owner)}' if it is gone for good.";
+        return new Refused(RefusalReason.Unavailable, "NO_REPLICA_REACHABLE", message) { RetryAfter = RetryAfter };
+    }
+}

@@ -1,0 +1,128 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Push;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
+
+namespace Swim.Core.Api;
+
+/// <summary>
+/// Serves signals and requests. A request is a signal whose sender waits for the workflow method's reply. A signal for a workflow method is
+/// stored only by the run's planner, and is acknowledged only after a quorum has confirmed it. A method that returns null sends its reply
+/// later.
+/// </summary>
+internal sealed class SignalServer(
+    TurnContext turn, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, QuorumChanges quorum, ReplicationAcks acks,
+    ParkedCommandTable parked, RunRedirector redirector)
+{
+    private static readonly Refused NotAMethod = new(
+        RefusalReason.FailedPrecondition, "NOT_A_METHOD", "Only a workflow method can reply. Send this signal without waiting.");
+
+    private static readonly Refused Unanswered = new(
+        RefusalReason.FailedPrecondition, "NO_REPLY",
+        "The workflow method received this request, and finished without replying. The request may have taken effect.");
+
+    private static readonly Refused Discarded = new(
+        RefusalReason.FailedPrecondition, "NO_REPLY", "This request was discarded, so the workflow method never handles it.");
+
+    public Reply? Serve(CommandOrigin caller, SignalCommand signal) => Serve(caller, signal, isTermConfirmed: false);
+
+    private Reply? Serve(CommandOrigin caller, SignalCommand signal, bool isTermConfirmed)
+    {
+        if (finder.Find(signal) is not { } cells) return finder.RejectUnknown(signal);
+        var run = QuorumChanges.OpenRunOf(cells);
+        if ((OwnerRejections.CheckCanChange(turn, cells) ?? Validate(cells.Mailbox!, signal) ?? quorum.Validate(run)) is { } rejection) return rejection;
+
+        // A deposed planner whose clock is behind could give this signal an earlier timestamp than one that the new planner has
+        // acknowledged. So the term is confirmed first.
+        if (run is not null && (!quorum.KnowsWhetherFinished(run) || (!isTermConfirmed && quorum.MayBeDeposed(run)))) return ConfirmAndServe(run);
+        return ServeUnlessFinished(caller, cells.Mailbox!, signal, () =>
+        {
+            if (run is null || !MayLoseKey(run)) return Store(caller, cells, run, signal);
+            quorum.ClaimKey(run);
+            return ConfirmAndServe(run);
+        });
+
+        Reply? ConfirmAndServe(WorkflowCells openRun) => quorum.Confirm(caller, openRun, () => Serve(caller, signal, isTermConfirmed: true));
+    }
+
+    // Until a run has a committed entry, a duplicate can take its key, which would strand the signals that the run has acknowledged. With
+    // `Replace`, that is intended.
+    private static bool MayLoseKey(WorkflowCells run) => run is { Lineage: null, HasCommittedEntry: false, IsSuccessor: false }
+        && run.Submission!.Options?.Policy != KeyPolicy.Replace && RunBriefs.UserKeyOf(run.Submission).Length > 0;
+
+    private static Refused? Validate(WorkflowCells mailbox, SignalCommand signal)
+    {
+        if (mailbox is { HasLostKey: true, SupersededBy: { } holder })
+        {
+            var message = $"This run never started, because workflow {holder} has the same key. Send the signal to that workflow.";
+            return new Refused(RefusalReason.FailedPrecondition, "WORKFLOW_ENDED", message) { Holder = holder };
+        }
+
+        return signal.IsRequest && mailbox.Method is null ? NotAMethod : null;
+    }
+
+    // The sender may have addressed a key or an earlier run, so the message says which run has finished, and how.
+    private static Refused FinishedRejection(WorkflowCells run) =>
+        SignalStore.MethodEnded with { Message = $"{SignalStore.MethodEnded.Message} Run {run.Id} is {EnumName.Of(run.Run!.Outcome)}." };
+
+    // A journal holds only committed decisions, so every caller gets the same reply.
+    private static RequestReply? ReplyTo(WorkflowCells run, SignalCommand request)
+    {
+        var journal = run.Method!.Journal;
+        return journal.Inbox.ReceiverOf(request.Name, request.EventId) is { } wait ? journal.ReplyOf(wait) : null;
+    }
+
+    private Reply? Store(CommandOrigin caller, WorkflowCells cells, WorkflowCells? run, SignalCommand signal)
+    {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                turn.Placement.Acts(cells.Bucket) && (run is null || quorum.KnowsWhetherFinished(run)),
+                "only an owner stores a signal, and for a method only in an open term");
+        }
+        var mailbox = cells.Mailbox!;
+        var signalEvent = new EventValue(signal.Name, signal.EventId, signal.Payload.ToArray(), signal.By?.Name ?? "");
+        var isKnown = SignalStore.IsKnown(mailbox, signalEvent) || mailbox.Method?.Journal.Inbox.HasReceived(signalEvent.Name, signalEvent.Id) == true;
+        if (!isKnown && SignalStore.TryStore(writes, mailbox, signalEvent) is { } rejection) return rejection;
+        var wait = waits.CreateWait(caller, cells.Root!) with { Existing = isKnown };
+
+        // The method may finish while the signal is being confirmed, so the reply is chosen afterward.
+        return quorum.AwaitCommit(caller, run, () => ServeUnlessFinished(caller, mailbox, signal, Respond), (mailbox, signalEvent));
+
+        Reply? Respond()
+        {
+            if (!signal.IsRequest) return waits.Add(wait);
+            var stored = new Submitted(wait.Id, acks.LevelOf(cells.Bucket, wait.Writes), isKnown);
+            return parked.Park(caller, mailbox, signal.Wait, Poll, stored);
+
+            Reply? Poll(WorkflowCells changed) =>
+                ReplyTo(changed, signal) is { } reply ? stored with { Reply = reply } : FindNoReplyReason(changed, signal);
+        }
+    }
+
+    // A signal that a finished method didn't receive is rejected, even if it is stored.
+    private Reply? ServeUnlessFinished(CommandOrigin caller, WorkflowCells mailbox, SignalCommand signal, Func<Reply?> serve)
+    {
+        if (mailbox.Method is not { HasFinished: true } method || method.Journal.Inbox.HasReceived(signal.Name, signal.EventId))
+            return serve();
+        if (method.IsFinalDecisionMissing) return OwnerRejections.NotYet;
+        return method.Journal.Successor is null ? FinishedRejection(mailbox) : redirector.Redirect(caller, mailbox, signal);
+    }
+
+    // Returns the reason why the request will never get a reply from this run, or null while the method may still reply.
+    private Refused? FindNoReplyReason(WorkflowCells run, SignalCommand request)
+    {
+        var (method, journal) = (run.Method!, run.Method!.Journal);
+        var receiver = journal.Inbox.ReceiverOf(request.Name, request.EventId);
+        if (receiver is { } wait && journal.FindStep(wait)?.State is null or StepState.Stopped) return Discarded;
+        if (!method.HasFinished) return null;
+        if (method.IsFinalDecisionMissing) return OwnerRejections.NotYet;
+        if (receiver is not null) return Unanswered;
+        return journal.Successor is null ? FinishedRejection(run) : redirector.RedirectOf(run, request);
+    }
+}

@@ -1,0 +1,94 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Api;
+
+/// <summary>
+/// Validates signals and stores them as <c>Event</c> cells of the receiving workflow. It also validates and records the discarding of a
+/// signal. <c>SignalServer</c> decides when a signal may be stored and acknowledged.
+/// </summary>
+internal static class SignalStore
+{
+    // Each handover to a successor run copies the whole backlog. The limit applies to each name, so that one name can't lock out the
+    // others.
+    private const int BacklogOfSuccessorMax = 10_000;
+
+    private static readonly Refused BacklogFull = new(
+        RefusalReason.ResourceExhausted, "QUEUE_FULL",
+        "Too many signals are waiting for this workflow method. Send them more slowly, or use 'swim get' to see what it is doing.")
+    {
+        RetryAfter = TimeSpan.FromSeconds(1),
+    };
+
+    public static readonly Refused MethodEnded = new(
+        RefusalReason.FailedPrecondition, "WORKFLOW_ENDED", "The workflow method has finished without receiving this signal.");
+
+    public static bool IsKnown(WorkflowCells mailbox, EventValue signalEvent)
+    {
+        var first = signalEvent.KeyAt(default);
+        return mailbox.CellsFrom(CellKind.Event, first).FirstOrDefault()?.Key.Subkey.B == first.B;
+    }
+
+    /// <summary>Stores a new signal and returns null, or returns the reason to reject it.</summary>
+    public static Refused? TryStore(RunWriter writes, WorkflowCells mailbox, EventValue signalEvent)
+    {
+        if ((CheckNameIsAwaited(mailbox.Definition!, signalEvent.Name) ?? CheckAcceptsSignals(mailbox)) is { } rejection) return rejection;
+        if (writes.Memory.ValidateAddition(mailbox, signalEvent.Payload.Length) is { } full) return full;
+        if (IsBacklogFull(writes, mailbox, signalEvent.Name)) return BacklogFull;
+        if (Assertions.Enabled) Assertions.Check(!IsKnown(mailbox, signalEvent), "a repeated signal is not stored again");
+        var timestamp = writes.NextTimestamp();
+        if (writes.TimeOf(timestamp) is var atMs && atMs != timestamp.PhysicalMs) signalEvent = signalEvent with { AtUnixMs = atMs };
+        writes.Write(timestamp, new CellKey(mailbox.Id, CellKind.Event, signalEvent.KeyAt(timestamp)), signalEvent.Encode());
+        return null;
+    }
+
+    public static Refused? ValidateDiscard(WorkflowCells run, DiscardSignalCommand command)
+    {
+        var inbox = run.Method!.Journal.Inbox;
+        if (inbox.HasReceived(command.Name, command.EventId))
+            return new(RefusalReason.FailedPrecondition, "SIGNAL_RECEIVED", "The workflow method has already received this signal.");
+        if (inbox.IsPending(command.Name, command.EventId)) return run.Method!.HasFinished ? MethodEnded : null;
+        return new(
+            RefusalReason.FailedPrecondition, "UNKNOWN_EVENT", $"The run has no signal with this name and ID. See 'swim get {run.Id}'.");
+    }
+
+    /// <summary>Adds an entry to the history that says who discarded the signal.</summary>
+    public static void RecordDiscard(RunWriter writes, WorkflowCells run, DiscardSignalCommand command) => writes.Write(
+        new CellKey(run.Id, CellKind.Intervention, new Subkey(StableHash.Of(command.EventId, StableHash.Of(command.Name)))),
+        new Intervention(HistoryKind.Event, command.By?.Name ?? "", $"{command.Name}: discard of {command.EventId}", 0).Encode());
+
+    // Receiving a signal copies it into the journal. A backlog that filled the run's share of memory would block the run permanently.
+    // A name without a backlog is still accepted, because the method may be waiting for it.
+    private static bool IsBacklogFull(RunWriter writes, WorkflowCells run, string name) =>
+        run.Method?.Journal.Inbox is { } inbox && inbox.CountUnreceived(name) is > 0 and var count
+        && (writes.Memory.ExceedsHalfShare(run.Bucket, inbox.UnreceivedBytes) || (run.IsSuccessor && count >= BacklogOfSuccessorMax));
+
+    private static Refused? CheckAcceptsSignals(WorkflowCells mailbox) => mailbox switch
+    {
+        // A merge may reopen a child after its parent has finished.
+        { IsOpen: false } when !mailbox.Tree().Any(static cells => cells.IsOpen) =>
+            new(RefusalReason.FailedPrecondition, "WORKFLOW_ENDED",
+                $"The workflow has ended ({EnumName.Of(mailbox.Run!.Outcome)}): nothing waits."),
+        { EventCount: >= EventValue.CountMax } =>
+            new(RefusalReason.FailedPrecondition, "TOO_MANY_EVENTS", $"The workflow has {EventValue.CountMax} events, which is the limit."),
+        _ => null,
+    };
+
+    // Otherwise a misspelled name would be accepted, and nothing would happen.
+    private static Refused? CheckNameIsAwaited(WorkflowDefinition definition, string name)
+    {
+        var names = definition.EventNames;
+        if (names is null || names.Contains(name)) return null;
+        var known = names.Count == 0 ? "It has no 'wait_for' with an event." : $"It waits for {string.Join(", ", names.Take(10))}.";
+        return new Refused(RefusalReason.FailedPrecondition, "UNKNOWN_EVENT",
+            $"No task of the workflow waits for '{name}'. {known}{NearestName.Suggest(name, names)}");
+    }
+}

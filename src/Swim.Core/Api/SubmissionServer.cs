@@ -1,0 +1,138 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Writers;
+using Swim.Core.Workflows.Documents;
+
+namespace Swim.Core.Api;
+
+/// <summary>
+/// Serves <c>SubmitCommand</c> on an owner of the workflow's bucket. It stores a new workflow within the limits of this node and of the
+/// namespace, and recognizes a repeated submission.
+/// </summary>
+/// <remarks>
+/// <c>CommandServer</c> passes a submission to <c>SubmissionServer.Serve</c>, which takes these steps:
+/// <list type="number">
+/// <item>If the job key is reusable, <c>JobKeyServer.Resolve</c> completes the submission, and <c>JobKeyServer.TryHandle</c> may reject it,
+/// or skip it in favor of an open workflow.</item>
+/// <item><c>SubmissionServer.Validate</c> checks ownership, the idempotency key, the language level, the parent of a continuation, the
+/// backlog and memory.</item>
+/// <item>If the workflow has already been deleted, its tombstone proves that it was stored, and the reply is sent immediately.</item>
+/// <item>If the namespace has limits, <c>SubmissionServer.RequestAdmission</c> asks the node that enforces them.
+/// <c>SubmissionServer.ServeAdmitted</c> then starts again at step 1, because the state may have changed.</item>
+/// <item><c>RunWriter.WriteDefinition</c> stores the workflow, <c>JobKeyServer.OnStored</c> applies the key's rule, and
+/// <c>PlanningWorklist.PlanNow</c> plans the workflow in the same turn.</item>
+/// <item><c>DurabilityWaitTable.Add</c> sends the reply once enough owners have the workflow.</item>
+/// </list>
+/// <para>Invariants:</para>
+/// <list type="bullet">
+/// <item>A repeated submission has the same ID, and writes nothing if the workflow is already complete here.</item>
+/// <item>An idempotency key that belongs to a workflow with another ID is rejected.</item>
+/// <item>The reply states the durability level that was reached. That is below the requested level only after a timeout, or if the missing
+/// owners are down.</item>
+/// </list>
+/// </remarks>
+internal sealed class SubmissionServer(
+    TurnContext turn, CellStore store, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, CommandRelay relay)
+{
+    /// <summary>Identifies the buckets in which this node accepts no new work.</summary>
+    public required WriterCap WriterCap { get; init; }
+
+    public required BacklogTracker Backlog { get; init; }
+
+    public required PlannerRole PlannerRole { get; init; }
+
+    public required PlanningWorklist Plans { get; init; }
+
+    public required ArchiveLoadGate ArchiveGate { get; init; }
+
+    public required JobKeyServer JobKeys { get; init; }
+
+    /// <summary>Returns the reply, or null if the reply is sent later.</summary>
+    public Reply? Serve(CommandOrigin caller, SubmitCommand received, bool isAdmitted = false)
+    {
+        var isReusable = received.Options?.IsReusable == true;
+        var submit = isReusable ? JobKeys.Resolve(received) : received;
+        // A retried call skips the key's rule, because it finds the workflow that its first try stored.
+        if (isReusable && HolderOf(submit) is null && JobKeys.TryHandle(caller, submit, out var keyRejection)) return keyRejection;
+        var hasPlainKey = submit.Key.Length > 0 && !isReusable;
+        if (Validate(submit) is { } rejection) return rejection;
+        if (finder.FindTombstone(submit.Id) is not null) return new Submitted(submit.Id, AckLevel.K, hasPlainKey);
+        var isStored = store.Find(submit.Id)?.IsComplete == true;
+        if (!isStored && !isAdmitted && store.System.Limits.ContainsKey(submit.Namespace))
+        {
+            RequestAdmission(caller, submit, received);
+            return null;
+        }
+
+        if (!isStored)
+        {
+            if (Assertions.Enabled)
+            {
+                Assertions.Check(
+                    turn.Placement.Acts(submit.Bucket) && !turn.IsDiskFull,
+                    "only an acting owner with disk space stores a submission");
+            }
+            writes.WriteDefinition(submit.Options is null ? submit : submit with { Options = JobKeys.OptionsToStore(submit) });
+            JobKeys.OnStored(submit);
+            Plans.PlanNow(submit.Id);
+        }
+
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                store.Find(submit.Id)?.MayHave(CellKind.Definition) == true,
+                "a submission is acknowledged only after its definition is stored");
+        }
+        return waits.Add(waits.CreateWait(caller, store.Find(submit.Id)!, submit.Ack) with { Existing = isStored && hasPlainKey });
+    }
+
+    // Don't reword this message, because `LegacyMessageParser` parses it for older nodes.
+    private static Refused KeyTaken(WorkflowId holder) => new(
+        RefusalReason.AlreadyExists, "KEY_TAKEN",
+        $"Workflow {holder} already uses this idempotency key with a different document or input. Choose another key.")
+    {
+        Holder = holder,
+    };
+
+    private void RequestAdmission(CommandOrigin caller, SubmitCommand submit, SubmitCommand received)
+    {
+        var admit = new AdmitCommand(submit.Namespace, submit.Id, store.ParseDefinition(submit.Definition)?.Tasks.Count ?? 0);
+        relay.SendInternal(admit, reply => caller.SendReply(turn, reply as Refused ?? ServeAdmitted(caller, received)));
+    }
+
+    private Reply? ServeAdmitted(CommandOrigin caller, SubmitCommand submit)
+    {
+        if (ArchiveGate.MustWait(submit)) return ArchiveGate.LoadAndServe(caller, submit, () => ServeAdmitted(caller, submit));
+        return PlannerRole.HasCompleteReplica(submit.Bucket) ? Serve(caller, submit, isAdmitted: true) : OwnerRejections.NotYet;
+    }
+
+    private Refused? Validate(SubmitCommand submit)
+    {
+        if (!turn.Placement.Acts(submit.Bucket)) return OwnerRejections.NotOwner;
+        if (submit.Key.Length > 0 && HolderOf(submit) is { } holder && holder != submit.Id) return KeyTaken(holder);
+        if (store.Find(submit.Id)?.IsComplete == true) return null;
+        if (WriterCap.RejectsNewWork(submit.Bucket)) return WriterCap.Rejection;
+        if (LevelRequirements.CheckCanStore(turn, store, submit) is { } rejection) return rejection;
+        if (finder.FindTombstone(submit.Id) is not null) return null;
+        if (submit.Options?.After is { } parent && ValidateParent(submit, parent) is { } noParent) return noParent;
+        if (EphemeralVoters.Validate(turn, submit.Definition.Span) is { } noVoters) return noVoters;
+        return Backlog.Rejection ?? writes.Memory.ValidateNewWorkflow(submit.Bucket, submit.Input.Length + JsonSize.InMemory(submit.Definition.Span));
+    }
+
+    private Refused? ValidateParent(SubmitCommand submit, WorkflowId parent)
+    {
+        var get = new GetCommand(submit.Namespace, parent, TimeSpan.Zero);
+        if (finder.Find(get) is not null || finder.FindTombstone(parent) is not null) return null;
+        var notFound = finder.RejectUnknown(get);
+        return notFound.Reason != RefusalReason.NotFound ? notFound : new Refused(
+            RefusalReason.NotFound, "PARENT_NOT_FOUND",
+            $"There is no workflow {parent} in this namespace to continue. Check the ID, and that both have the same namespace.");
+    }
+
+    private WorkflowId? HolderOf(SubmitCommand submit) =>
+        store.Find(submit.Bucket)?.HolderOf(submit.Id.Place, submit.Namespace, submit.Key);
+}

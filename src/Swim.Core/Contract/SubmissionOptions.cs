@@ -1,0 +1,163 @@
+using MessagePack;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Contract;
+
+/// <summary>The rule of a job key, which says what a submission does if an unfinished (open) workflow has the same key.</summary>
+internal enum KeyPolicy : byte
+{
+    /// <summary>
+    /// The key identifies one workflow, even after that workflow has finished. A key with this rule is called plain, and a key with any
+    /// other rule is called reusable.
+    /// </summary>
+    Once = 0,
+
+    /// <summary>The submission is skipped while an unfinished workflow has the key.</summary>
+    SkipWhileOpen = 1,
+
+    /// <summary>The submission is skipped while a workflow that hasn't started has the key.</summary>
+    SkipUntilStarted = 2,
+
+    /// <summary>The new workflow supersedes a workflow with the key that hasn't started or is waiting to retry.</summary>
+    Replace = 3,
+}
+
+/// <summary>
+/// The options that are stored with a top-level workflow in addition to its document and input: key rule, headers, parent and failure
+/// handler. They are separate from the document so that all jobs of a handler can share one document. See docs/internals/jobs.md.
+/// </summary>
+internal sealed record SubmissionOptions
+{
+    /// <summary>The language level (feature version) that introduced these options.</summary>
+    public const int Level = LanguageLevel.OfLongOperation;
+
+    /// <summary>The size limit for the names and values of all headers together, in UTF-8 bytes.</summary>
+    public const int HeaderBytesMax = 4 << 10;
+
+    /// <summary>The size limit for <see cref="Headers"/>. It allows for JSON that escapes every character.</summary>
+    public const int HeaderJsonBytesMax = (6 * HeaderBytesMax) + 512;
+
+    // The encoding is an array that has grown at its end. These constants are its original length and its two later full lengths.
+    private const int Fields = 6;
+    private const int FieldsWithJobControl = 10;
+    private const int FieldsWithChain = 12;
+    private const int ToolBytesMax = 1_024;
+
+    public KeyPolicy Policy { get; init; }
+
+    /// <summary>The API call that submitted the workflow. With a plain key, it is set only if the call came from an outbox.</summary>
+    public CallId Call { get; init; }
+
+    /// <summary>
+    /// If this job was enqueued by a job with the same key, the call that started that chain of jobs. It is zero otherwise. Only the
+    /// planner sets it.
+    /// </summary>
+    public CallId ChainStart { get; init; }
+
+    /// <summary>
+    /// The call with which a cancellation by key is compared. The cancellation stops the job only if it is later than this call.
+    /// </summary>
+    public CallId OriginalCall => ChainStart == default ? Call : ChainStart;
+
+    /// <summary>
+    /// The headers as a JSON object of strings in UTF-8, which the core passes on without parsing. It is empty if there are no headers.
+    /// </summary>
+    public ReadOnlyMemory<byte> Headers { get; init; }
+
+    /// <summary>For a continuation, the parent workflow that must finish first. It is null otherwise.</summary>
+    public WorkflowId? After { get; init; }
+
+    /// <summary>True if the continuation also starts after <see cref="After"/> has failed.</summary>
+    public bool EvenIfFailed { get; init; }
+
+    /// <summary>True if the continuation also starts after <see cref="After"/> is cancelled.</summary>
+    public bool EvenIfCancelled { get; init; }
+
+    /// <summary>How long a series of replacements may postpone the job, or 0 for no limit.</summary>
+    public long MaxDelayMs { get; init; }
+
+    /// <summary>The wall time at which <see cref="MaxDelayMs"/> ends the job's delay, or 0. Only the planner sets it.</summary>
+    public long DueByMs { get; init; }
+
+    /// <summary>The tool to call if the workflow fails, or an empty string.</summary>
+    public string FailureHandler { get; init; } = "";
+
+    /// <summary>
+    /// If this run is a successor (a workflow method continued as a new run), the first run of its chain. It is null otherwise. Only the
+    /// planner sets it.
+    /// </summary>
+    public WorkflowId? FirstRun { get; init; }
+
+    /// <summary>The successor's position in its chain, in which the first run has number 1. It is 0 for any other workflow.</summary>
+    public long RunNumber { get; init; }
+
+    public bool IsReusable => Policy != KeyPolicy.Once;
+
+    /// <summary>
+    /// True if the owner must support <c>Level</c>. An older node may ignore the options if they contain only the call ID of a plain key.
+    /// </summary>
+    public bool NeedsLevel => IsReusable || !Headers.IsEmpty || After is not null || FailureHandler.Length > 0;
+
+    /// <summary>True if an option is set that needs the language level <c>LanguageLevel.OfJobControl</c>.</summary>
+    public bool NeedsJobControl => EvenIfCancelled || MaxDelayMs > 0 || FirstRun is not null;
+
+    public static SubmissionOptions Read(ref MessagePackReader reader)
+    {
+        var fields = reader.ReadArrayHeader();
+        Malformed.ThrowUnless(fields >= Fields, "the terms of a job have their fields");
+        var options = new SubmissionOptions
+        {
+            Policy = reader.ReadOneOf(KeyPolicy.Once, KeyPolicy.Replace),
+            Call = CallId.Read(ref reader),
+            Headers = reader.ReadBinary(HeaderJsonBytesMax),
+            After = reader.ReadId().OrNull(),
+            EvenIfFailed = reader.ReadBoolean(),
+            FailureHandler = reader.ReadText(ToolBytesMax),
+            ChainStart = fields > Fields ? CallId.Read(ref reader) : default,
+            EvenIfCancelled = fields > Fields + 1 && reader.ReadBoolean(),
+            MaxDelayMs = fields > Fields + 2 ? reader.ReadCount() : 0,
+            DueByMs = fields > Fields + 3 ? reader.ReadCount() : 0,
+            FirstRun = fields > FieldsWithJobControl ? reader.ReadId().OrNull() : null,
+            RunNumber = fields > FieldsWithJobControl + 1 ? reader.ReadCount(long.MaxValue / 2) : 0,
+        };
+
+        // Skip the fields that newer versions append.
+        for (var extraField = FieldsWithChain; extraField < fields; extraField++) Malformed.Skip(ref reader);
+        return options;
+    }
+
+    public static void Write(ref MessagePackWriter writer, SubmissionOptions options)
+    {
+        var fields = options.NeedsJobControl ? FieldsWithJobControl : Fields + (options.ChainStart == default ? 0 : 1);
+        writer.WriteArrayHeader(options.FirstRun is null ? fields : FieldsWithChain);
+        writer.Write((byte)options.Policy);
+        options.Call.Write(ref writer);
+        writer.Write(options.Headers.Span);
+        writer.WriteId(options.After ?? default);
+        writer.Write(options.EvenIfFailed);
+        writer.Write(options.FailureHandler);
+        if (fields > Fields) options.ChainStart.Write(ref writer);
+        if (!options.NeedsJobControl) return;
+        writer.Write(options.EvenIfCancelled);
+        writer.Write(options.MaxDelayMs);
+        writer.Write(options.DueByMs);
+        if (options.FirstRun is not { } first) return;
+        writer.WriteId(first);
+        writer.Write(options.RunNumber);
+    }
+
+    /// <summary>
+    /// Returns the workflow's ID, given the ID that it would have without these options. Each call with a reusable key gets its own
+    /// placement hash (the first half of the ID) within the key's bucket. A continuation is placed in its parent's bucket, so that one
+    /// planner sees both.
+    /// </summary>
+    public WorkflowId AdjustId(WorkflowId plainId) => this switch
+    {
+        { After: { } parent } =>
+            plainId with { Place = Buckets.InSameBucket(parent.Place, StableHash.Of(parent.Place, parent.Content, plainId.Place)) },
+        { IsReusable: true } =>
+            plainId with { Place = Buckets.InSameBucket(plainId.Place, StableHash.Of((ulong)Call.UnixUs, Call.Random, plainId.Place)) },
+        _ => plainId,
+    };
+}

@@ -1,0 +1,200 @@
+using Swim.Core.Api;
+using Swim.Core.Backups;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Schedules;
+using Swim.Core.Sealing.Search;
+
+namespace Swim.Core.Kernel;
+
+/// <summary>
+/// Creates and wires the components that forward and serve API commands, and routes the state core's inputs to them. <c>ReplicaInputs</c>
+/// calls it for each command, message and timer tick, and <c>CommandTable</c> uses its properties to dispatch a command to its handler.
+/// </summary>
+internal sealed class CommandComponents
+{
+    private readonly TurnContext _turn;
+    private readonly CellStore _store;
+    private readonly RunTable _runs;
+    private readonly DurabilityWaitTable _durabilityWaits;
+    private readonly ParkedCommandTable _parked;
+    private readonly HistoryLister _lister;
+    private readonly ListHandler _lists;
+
+    public CommandComponents(ReplicaComponents components)
+    {
+        var (turn, store, writes, replicator) = (components.Turn, components.Store, components.Writes, components.Replicator);
+        (_turn, _store, _runs) = (turn, store, components.Runs);
+        Relay = new CommandRelay(turn, store, new NotFoundPolicy(turn, replicator.RepairedPeers));
+        _durabilityWaits = new DurabilityWaitTable(turn, store, replicator.Acks);
+        Quarantine = new CrashQuarantine(turn, store, writes);
+        Finder = new WorkflowFinder(turn, store);
+        Gets = new GetServer(turn, store, replicator.Acks, Finder);
+        Explainer = new Explainer(turn, store, writes.Memory, components.Planner, components.PlannerRole, components.Agreement);
+        MethodMonitor = new MethodHealthMonitor(turn, store, components.Runs, components.Agreement);
+        var quorum = new QuorumChanges(turn, writes, components.PlannerRole, components.Agreement);
+        var keyHistory = new KeyHistory(turn, store, writes);
+        _parked = new ParkedCommandTable(turn, store);
+        var redirector = new RunRedirector(turn, store, _parked);
+        Changes = new WorkflowChangeServer(turn, writes, Finder, _durabilityWaits, components.DuePlans, components.PlannerRole, quorum, keyHistory, redirector);
+        Signals = new SignalServer(turn, writes, Finder, _durabilityWaits, quorum, replicator.Acks, _parked, redirector);
+        JobKeys = new JobKeyServer(
+            turn, store, writes, components.Planner.JobKeys, components.PlannerRole, _durabilityWaits, replicator.WriterCap, keyHistory, replicator.Readiness.Clock);
+        NamespaceLimiter = new NamespaceLimiter(turn, store);
+        System = new SystemHandler(turn, store, writes, replicator.Acks, replicator.RepairedPeers);
+        Schedules = new ScheduleClock(turn, store, writes, components.PlannerRole, components.Planner.Waiting.Offers, Relay.SendInternal);
+        ScheduleServer = new ScheduleServer(turn, store, writes, Schedules, _durabilityWaits, Relay, components.PlannerRole);
+        Backups = new BackupServer(turn, store, replicator);
+        var archiveGate = new ArchiveLoadGate(turn, replicator.ArchiveLoader, keyHistory);
+        Submissions = new SubmissionServer(turn, store, writes, Finder, _durabilityWaits, Relay)
+        {
+            WriterCap = replicator.WriterCap,
+            Backlog = components.Planner.Waiting.Backlog,
+            PlannerRole = components.PlannerRole,
+            Plans = components.DuePlans,
+            ArchiveGate = archiveGate,
+            JobKeys = JobKeys,
+        };
+        var offers = components.Planner.Waiting.Offers;
+        var memoryLister = new WorkflowLister(turn, store, replicator.Acks, offers, components.Agreement);
+        var overviews = new OverviewCache(turn, offers, components.Agreement);
+        Scanner = new RunScanner(turn, store, components.Runs);
+        _lister = new HistoryLister(turn, store, memoryLister, overviews, Scanner, replicator.Jobs, replicator.ArchiveLoader);
+        _lists = new ListHandler(turn, store, replicator.Readiness, replicator.InitialSync, List);
+        Server = new CommandServer(
+            turn, store, replicator.Readiness, replicator.InitialSync, Quarantine, archiveGate,
+            (caller, command) => CommandTable.Serve(this, caller, command));
+    }
+
+    public CommandRelay Relay { get; }
+
+    public CommandServer Server { get; }
+
+    public CrashQuarantine Quarantine { get; }
+
+    public WorkflowFinder Finder { get; }
+
+    public RunScanner Scanner { get; }
+
+    public SubmissionServer Submissions { get; }
+
+    public GetServer Gets { get; }
+
+    public Explainer Explainer { get; }
+
+    public MethodHealthMonitor MethodMonitor { get; }
+
+    public WorkflowChangeServer Changes { get; }
+
+    public SignalServer Signals { get; }
+
+    public JobKeyServer JobKeys { get; }
+
+    public NamespaceLimiter NamespaceLimiter { get; }
+
+    public SystemHandler System { get; }
+
+    public ScheduleClock Schedules { get; }
+
+    public ScheduleServer ScheduleServer { get; }
+
+    public BackupServer Backups { get; }
+
+    /// <summary>Handles a command from this node's own API.</summary>
+    public void OnCommand(long commandId, Command command)
+    {
+        if (command is PageCommand page) _lists.OnCommand(commandId, page);
+        else Relay.OnCommand(commandId, (BucketCommand)command);
+    }
+
+    /// <summary>Handles a message about commands, and ignores any other.</summary>
+    public void OnMessage(NodeId from, PeerMessage message)
+    {
+        switch (message)
+        {
+            case Forward { Command: BucketCommand command } forward:
+                Server.OnForward(new CommandOrigin(from, forward.Request), command);
+                break;
+            case Forward { Command: PageCommand command } forward:
+                _lists.OnForward(new CommandOrigin(from, forward.Request), command);
+                break;
+            case ForwardAnswer { Reply: PageReply page } answer:
+                _lists.OnAnswer(from, answer.Request, page);
+                break;
+            case ForwardAnswer answer:
+                Relay.OnAnswer(from, answer);
+                break;
+            case ListUnderWay progress:
+                _lists.OnInProgress(from, progress.Request);
+                break;
+            case UsageReport report:
+                NamespaceLimiter.OnReport(from, report);
+                break;
+            case WritesAsk request:
+                Backups.CompletenessChecker.OnWritesRequest(from, request);
+                break;
+            case WritesTell response:
+                Backups.CompletenessChecker.OnWritesResponse(from, response);
+                break;
+        }
+    }
+
+    /// <summary>Returns true while a command is waiting for the workflow.</summary>
+    public bool IsAwaited(WorkflowId workflow) => Gets.Has(workflow) || _durabilityWaits.Has(workflow) || _parked.Has(workflow);
+
+    /// <summary>Replies to the commands that were waiting for these workflows to change or replicate.</summary>
+    public void Reevaluate(IEnumerable<WorkflowId> changed)
+    {
+        foreach (var workflow in changed)
+        {
+            Gets.Reevaluate(workflow);
+            _durabilityWaits.Reevaluate(workflow);
+            _parked.Reevaluate(workflow);
+            if (!Gets.Has(workflow) && !_parked.Has(workflow) && _store.Find(workflow)?.Observer is DerivedRun run) _runs.TrimIfSmall(run);
+        }
+    }
+
+    public void OnAcked(int bucket)
+    {
+        if (Gets.Count > 0 || _durabilityWaits.Count > 0)
+        {
+            var awaited = Gets.InBucket(bucket);
+            awaited.AddRange(_durabilityWaits.InBucket(bucket));
+            awaited.SortDistinct();
+            Reevaluate(awaited);
+        }
+
+        System.Reevaluate();
+    }
+
+    public void OnDropped(int bucket)
+    {
+        Gets.OnDrop(bucket);
+        _durabilityWaits.OnDrop(bucket);
+    }
+
+    /// <summary>Runs the periodic work of all components. While the disk is full, no write is acknowledged.</summary>
+    public void OnTick()
+    {
+        if (!_turn.IsDiskFull) _durabilityWaits.OnTick();
+        Gets.OnTick();
+        _parked.OnTick();
+        NamespaceLimiter.OnTick();
+        Quarantine.OnTick();
+        Relay.OnTick();
+        if (!_turn.IsDiskFull) System.Reevaluate();
+        _lists.OnTick();
+        Backups.OnTick();
+        MethodMonitor.OnTick();
+    }
+
+    private PageReply? List(PageCommand command, BucketSet served, BucketSet missing, Action<PageReply?> onCompleted) => command switch
+    {
+        ListSchedulesCommand schedules => ScheduleServer.List(schedules, served, missing),
+        OverviewCommand overview => _lister.Count(overview, served, missing, onCompleted),
+        _ => _lister.List((ListCommand)command, served, missing, onCompleted),
+    };
+}

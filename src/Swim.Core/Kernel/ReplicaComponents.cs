@@ -1,0 +1,122 @@
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Consensus;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
+using Swim.Core.Runs;
+using Swim.Core.Schedules;
+using Swim.Core.Sealing;
+
+namespace Swim.Core.Kernel;
+
+/// <summary>
+/// The composition root of the state core. It creates and wires all components, and passes the events of replication on to the components
+/// that plan workflows and serve commands.
+/// </summary>
+internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
+{
+    public ReplicaComponents(ReplicaSettings settings, Prng prng)
+    {
+        Turn = new TurnContext(settings, prng);
+        Store = new CellStore(new HybridLogicalClock(), new StoreResources(settings.Level, settings.MemoryBytes, settings.Sealing?.Index));
+        Writes = new RunWriter(Turn, Store);
+        Replicator = new Replicator(Turn, Store, Writes, listener: this, archiveUser: this);
+        PlannerRole = new PlannerRole(Turn, Store, Replicator.Readiness, Replicator.InitialSync, Replicator.Refusals, Replicator.Takeover);
+        Agreement = new JournalAgreement(Turn, Store, Writes, Replicator, PlannerRole.HasCompleteReplica, PlannerRole.LeadsBucket);
+        Planner = new Planner(Turn, Store, Writes, Replicator.Clock, Replicator.Acks, Replicator.ArchiveLoader, Agreement.Proposer);
+        DuePlans = new PlanningWorklist(Store, Planner, PlannerRole, Runs, new OpenWorkflowScanner(Turn, Store, Planner, PlannerRole, Runs));
+        Inbox = new PlannerInbox(Turn, Planner, PlannerRole, DuePlans);
+        DisplacedEnds = new DisplacedOutcomeRecorder(Turn, Store, Writes, MayWrite);
+        MemberRemover = new ReplacedMemberRemover(Turn, Store, Writes);
+        Commands = new CommandComponents(this);
+        History = new HistoryMaintenance(Turn, Store, Replicator, Writes.Memory, new ArchivingPolicy(Turn, Runs, Replicator.Acks, DuePlans));
+        Inputs = new ReplicaInputs(this);
+        Store.Resources.QuarantinedRoots.UnionWith(settings.Offenders);
+        Store.WorkflowOpened = OnOpened;
+        Store.Merging = DisplacedEnds.BeforeMerge;
+    }
+
+    public TurnContext Turn { get; }
+
+    public CellStore Store { get; }
+
+    public RunWriter Writes { get; }
+
+    public RunTable Runs { get; } = new();
+
+    public Replicator Replicator { get; }
+
+    public PlannerRole PlannerRole { get; }
+
+    public JournalAgreement Agreement { get; }
+
+    public Planner Planner { get; }
+
+    public PlanningWorklist DuePlans { get; }
+
+    public PlannerInbox Inbox { get; }
+
+    public DisplacedOutcomeRecorder DisplacedEnds { get; }
+
+    public ReplacedMemberRemover MemberRemover { get; }
+
+    public CommandComponents Commands { get; }
+
+    public HistoryMaintenance History { get; }
+
+    public ReplicaInputs Inputs { get; }
+
+    /// <summary>
+    /// Returns a test for the workflows that must stay in memory, because an attempt, a pending write or a waiting command needs them.
+    /// </summary>
+    public Predicate<WorkflowId> FindInUse()
+    {
+        var inUse = Planner.Claims.Workflows.Concat(DisplacedEnds.Workflows).ToHashSet();
+        return id => inUse.Contains(id) || Commands.IsAwaited(id);
+    }
+
+    public void Deliver(NodeId from, PeerMessage message) => Inputs.Route(from, message);
+
+    public void OnAcked(int bucket)
+    {
+        Planner.Majority.OnAcked(bucket);
+        Agreement.OnAcked(bucket);
+        Commands.OnAcked(bucket);
+    }
+
+    public void OnReady() => Commands.Server.OnReady();
+
+    public void OnBucketDropped(int bucket) => Commands.OnDropped(bucket);
+
+    public void OnRepairCompleted(NodeId peer, ulong ring) => Agreement.OnRepairCompleted(peer, ring);
+
+    public void OnPlannerRoleChanged()
+    {
+        Agreement.Proposer.OnPlannerRoleChanged();
+        DuePlans.AddAll();
+        Reevaluate();
+    }
+
+    public void OnBucketsSynced(IEnumerable<int> buckets)
+    {
+        foreach (var bucket in buckets) DuePlans.AddBucket(bucket);
+        Reevaluate();
+    }
+
+    private void Reevaluate()
+    {
+        DisplacedEnds.ExpediteRetry();
+        Commands.Schedules.Reevaluate();
+    }
+
+    private bool MayWrite(WorkflowId workflow) => PlannerRole.MayCommit(workflow) && !Replicator.WriterCap.RejectsNewWork(Buckets.BucketOf(workflow.Place));
+
+    private void OnOpened(WorkflowCells cells)
+    {
+        if (ScheduleClock.IsSchedule(cells.Id)) Commands.Schedules.OnChanged(cells.Id);
+        else Runs.Add(cells);
+    }
+}

@@ -1,0 +1,51 @@
+using Swim.Core.Contract;
+
+namespace Swim.Core.Membership;
+
+/// <summary>
+/// Holds this node's own member record, and creates the record that refutes what other nodes report about it. Only a member itself raises
+/// its incarnation (SWIM section 4.2).
+/// </summary>
+internal sealed class LocalMember
+{
+    private MemberRecord _record;
+
+    public LocalMember(MembershipSetup setup)
+    {
+        _record = new MemberRecord(setup.Id, setup.Epoch, 0, MemberState.Alive, setup.Meta);
+        Bytes = _record.Bytes;
+    }
+
+    /// <summary>The record that this node announces.</summary>
+    public MemberRecord Record
+    {
+        get => _record;
+        set
+        {
+            _record = value;
+            Bytes = value.Bytes;
+        }
+    }
+
+    /// <summary>The encoded record.</summary>
+    public byte[] Bytes { get; private set; }
+
+    /// <summary>
+    /// Returns a local record that overrides <paramref name="reported"/>. Normally it has a higher incarnation. It has a new epoch if the peers
+    /// know a higher epoch, as after a data directory was restored from a copy. The same applies if they believe that this node has left,
+    /// because that is final within an epoch.
+    /// </summary>
+    public MemberRecord Refute(Standing reported, Outbox outbox)
+    {
+        if (reported.Epoch == _record.Epoch && reported.State != MemberState.Left)
+        {
+            outbox.Notify(new AccusationRefuted(reported.State, reported.Incarnation + 1));
+            return _record with { Incarnation = reported.Incarnation + 1 };
+        }
+
+        var epoch = reported.Epoch + 1;
+        outbox.Add(new PersistEpoch(epoch));
+        outbox.Notify(new EpochAdopted(epoch));
+        return _record with { Epoch = epoch, Incarnation = 0 };
+    }
+}

@@ -1,0 +1,77 @@
+using Swim.Core.Ownership;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Replication.Repair;
+
+/// <summary>
+/// Remembers the members with which this node has completed a repair since it started. After such a repair, this node has everything that
+/// the member stored for it. That decides, for example, whether one node of two may answer lookups alone, and whether a member can be
+/// removed safely.
+/// </summary>
+internal sealed class RepairedPeerTracker(TurnContext turn)
+{
+    private static readonly TimeSpan PartnerTimeout = TimeSpan.FromSeconds(30);
+
+    // The peer's epoch and the ring's fingerprint at the last repair. Both are zero if the peer has been down since.
+    private readonly SortedDictionary<NodeId, (ulong Epoch, ulong Ring)> _lastRepairByPeer = [];
+    private readonly SortedSet<NodeId> _repairedSinceRemoval = [];
+    private long? _partnerDeadlineTicks;
+
+    /// <summary>True once this node has repaired with any member, even a member that has gone since.</summary>
+    public bool HasAny { get; private set; }
+
+    /// <summary>The members that have returned after being down, and haven't been repaired with since.</summary>
+    public IEnumerable<NodeId> Unrepaired => _lastRepairByPeer.Where(static repair => repair.Value == default).Select(static repair => repair.Key);
+
+    /// <summary>
+    /// True shortly after this node has started in a two-member cluster, until it has repaired with its partner. If the partner stopped
+    /// during this time, this node couldn't answer alone.
+    /// </summary>
+    public bool AwaitsPartner =>
+        !HasAny && turn.Now.Ticks < _partnerDeadlineTicks && turn.Placement.Partner is { } partner && !turn.Placement.IsDown(partner);
+
+    public bool HasRepairedWith(NodeId peer) => _lastRepairByPeer.ContainsKey(peer);
+
+    /// <summary>
+    /// Returns true if this node has repaired with the peer since a dead member was last removed. Data that only the peer and the removed
+    /// member stored has a single copy until then.
+    /// </summary>
+    public bool HasRepairedSinceRemoval(NodeId peer) => _repairedSinceRemoval.Contains(peer);
+
+    /// <summary>Returns true if the peer has shut down gracefully, and isn't known to have worked alone since the last repair.</summary>
+    public bool IsStoppedAndRepaired(NodeId peer) =>
+        _lastRepairByPeer.TryGetValue(peer, out var repair) && repair == (turn.Placement.EpochOf(peer), turn.Placement.Map.Fingerprint)
+        && turn.Placement.WasStopped(peer, repair.Epoch);
+
+    /// <summary>
+    /// Returns true if a member that is down can be removed without <c>--force</c>. That requires a live majority, or a partner that has
+    /// shut down gracefully and whose data is here.
+    /// </summary>
+    public bool MayRemove(NodeId member) =>
+        turn.Placement.LiveMembers * 2 > turn.Placement.Map.Members.Length
+        || (member == turn.Placement.Partner && turn.Placement.Map.Replicas > 1 && IsStoppedAndRepaired(member));
+
+    /// <summary>Returns the command line that an operator can use to remove the member.</summary>
+    public string RemovalCommandFor(NodeId member) => MayRemove(member) ? $"swim remove {member}" : $"swim remove --force {member}";
+
+    public void OnRepairCompleted(NodeId peer, ulong ring)
+    {
+        _lastRepairByPeer[peer] = (turn.Placement.EpochOf(peer), ring);
+        _repairedSinceRemoval.Add(peer);
+        HasAny = true;
+    }
+
+    /// <summary>
+    /// Handles a change of the members. The peers that have <paramref name="returned"/> may bring new work, so earlier repairs with them
+    /// are outdated.
+    /// </summary>
+    public void OnPlacement(Placement? previous, IEnumerable<NodeId> returned)
+    {
+        var hasRemoval = previous?.OtherHolders.Any(member => previous.IsDown(member) && turn.Placement.HasLeft(member)) == true;
+        if (hasRemoval) _repairedSinceRemoval.Clear();
+        _repairedSinceRemoval.RemoveWhere(peer => turn.Placement.Find(peer) is null);
+        _partnerDeadlineTicks ??= turn.Placement.LivePeers.Any() ? turn.Now.After(PartnerTimeout) : long.MinValue;
+        foreach (var peer in returned.Where(HasRepairedWith)) _lastRepairByPeer[peer] = default;
+        foreach (var peer in _lastRepairByPeer.Keys.Where(peer => turn.Placement.Find(peer) is null).ToList()) _lastRepairByPeer.Remove(peer);
+    }
+}

@@ -1,0 +1,47 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Replication.Packs;
+
+/// <summary>
+/// Defers incoming frames and messages that concern archived workflows, until those workflows have been loaded into memory. Nothing in a
+/// deferred frame is acknowledged.
+/// </summary>
+internal sealed class ArchiveArrivalGate(TurnContext turn, CellStore store, ArchiveLoader loader, IArchiveUser user)
+{
+    /// <summary>
+    /// Returns the cells that can be merged now, or null if they must wait. In that case, the message from <paramref name="createRedelivery"/> is
+    /// delivered later, unless too many messages are waiting. If <paramref name="trustsContext"/> is true, a cell whose write is already in the
+    /// bucket's context is dropped without loading its archive entry.
+    /// </summary>
+    public IReadOnlyList<Cell>? FilterOrDefer(NodeId from, int bucketNumber, IReadOnlyList<Cell> cells, bool trustsContext, Func<PeerMessage> createRedelivery)
+    {
+        if (store.Find(bucketNumber) is not { HasArchivedEntries: true } bucket) return cells;
+        if (!AffectedPlaces.Of(cells).Any(bucket.MustLoad)) return cells;
+        var unseen = cells.Where(cell => !trustsContext || !bucket.Context.Contains(cell.Dot) || !bucket.MustLoad(cell.Key.Workflow.Place))
+            .ToList();
+        if (!AffectedPlaces.Of(unseen).Any(bucket.MustLoad)) return unseen;
+        Defer(from, createRedelivery(), AffectedPlaces.Of(unseen), cells.Sum(DeltaFrame.BytesOf));
+        return null;
+    }
+
+    /// <summary>
+    /// Returns true if the message concerns archived workflows. It is then delivered again later, or dropped. Dropping is safe, because the
+    /// sender repeats the message until it gets a response.
+    /// </summary>
+    public bool TryDefer(NodeId from, PeerMessage message, IEnumerable<WorkflowId> workflows)
+    {
+        var places = workflows.Select(static id => id.Place);
+        if (!places.Any(loader.MustLoad)) return false;
+        Defer(from, message, places, 0);
+        return true;
+    }
+
+    // If there is no room to wait, the message is dropped without counting as seen, so its sender or a repair brings it again.
+    private void Defer(NodeId from, PeerMessage message, IEnumerable<ulong> places, long bytes) => loader.TryLoad(places, bytes, wasLoaded =>
+    {
+        if (wasLoaded && !turn.IsDiskFull) user.Deliver(from, message);
+    });
+}

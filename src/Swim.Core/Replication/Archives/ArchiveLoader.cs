@@ -1,0 +1,197 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Replication.Packs;
+
+/// <summary>
+/// Loads archived workflows from history files into memory on demand, and evicts them again shortly afterward. The unit of loading is an
+/// archive entry, which holds a workflow tree. An input that concerns an archived workflow waits here, and is then handled as if the
+/// workflow had never left memory. See docs/internals/history.md.
+/// </summary>
+internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJobRunner jobs, IArchiveUser user)
+{
+    // Concurrent reads are limited, because each result takes memory until its turn.
+    private const int RunningMax = 4;
+
+    private readonly Queue<Waiter> _waiting = [];
+    private readonly Queue<(Func<ReadArchiveEntries?> Choose, Action<ArchiveReadResult?> Then)> _background = [];
+    private readonly Queue<(LoadedEntry Pack, long UntilTicks)> _loaded = [];
+    private long _waitingBytes;
+    private long _loadedBytes;
+    private int _running;
+    private int _waitingForMemory;
+    private bool _isBackgroundRunning;
+    private bool _isReportingNoMemory;
+
+    public ArchiveMemoryGate MemoryGate { get; } = new(turn, store, jobs);
+
+    /// <summary>The number of archive entries that were loaded since startup.</summary>
+    public long LoadedCount { get; private set; }
+
+    public SealingOptions Options => field ??= turn.Settings.Sealing ?? new SealingOptions();
+
+    /// <inheritdoc cref="IArchiveUser.FindInUse"/>
+    public Predicate<WorkflowId> FindInUse() => user.FindInUse();
+
+    /// <summary>
+    /// Returns true if an archive entry must be loaded to know which workflows have this placement hash (the first half of an ID).
+    /// </summary>
+    public bool MustLoad(ulong place) => store.Find(Buckets.BucketOf(place))?.MustLoad(place) == true;
+
+    /// <summary>
+    /// Starts to load the archive entries for these placement hashes, on behalf of an input of the given size. Returns false if too many
+    /// inputs are already waiting. Otherwise <paramref name="onDone"/> is called later, with true if all entries were readable. The callback
+    /// must check <see cref="MustLoad"/> again.
+    /// </summary>
+    public bool TryLoad(IEnumerable<ulong> places, long bytes, Action<bool> onDone) =>
+        TryLoad(places.Distinct().SelectMany(place => store.Find(Buckets.BucketOf(place))?.Archive?.EntriesAt(place) ?? []), bytes, onDone);
+
+    /// <summary>
+    /// Does the same for the given archive entries. Entries that are already loaded are read too, because they may be evicted in the
+    /// meantime.
+    /// </summary>
+    public bool TryLoad(IEnumerable<ArchiveAddress> addresses, long bytes, Action<bool> onDone)
+    {
+        if (_isReportingNoMemory) return false;
+        if (_waiting.Count + _running + _waitingForMemory >= Options.WaitingMax || _waitingBytes >= store.Resources.Shares.OfBuffer) return false;
+        _waiting.Enqueue(new Waiter([.. addresses.Distinct()], bytes, onDone));
+        _waitingBytes += bytes;
+        StartWaiting();
+        return true;
+    }
+
+    /// <summary>
+    /// Queues a read for repair or maintenance. Only one such read runs at a time. <paramref name="chooseJob"/> creates the job when its turn
+    /// comes, and can return null to skip it. Otherwise <paramref name="onDone"/> receives the result, or null if the disk has failed.
+    /// </summary>
+    public void LoadInBackground(Func<ReadArchiveEntries?> chooseJob, Action<ArchiveReadResult?> onDone)
+    {
+        _background.Enqueue((chooseJob, onDone));
+        StartBackground();
+    }
+
+    /// <summary>Evicts the archive entries whose time has expired, and the oldest entries while too many are loaded.</summary>
+    public void OnTick()
+    {
+        while (store.History.LoadedEntries.TryDequeue(out var newlyLoaded)) KeepLoaded(newlyLoaded);
+        EvictDue();
+        MemoryGate.RunNext();
+    }
+
+    private void EvictDue()
+    {
+        if (_loaded.Count == 0) return;
+        Predicate<WorkflowId>? isInUse = null;
+        for (var remaining = _loaded.Count; remaining > 0 && ShouldEvict(_loaded.Peek().UntilTicks); remaining--)
+        {
+            var entry = _loaded.Dequeue().Pack;
+            TrackBytes(entry, -entry.MemoryBytes);
+            if (store.Find(entry.Address.Bucket) is not { } bucket || !bucket.IsLoaded(entry)) continue;
+            isInUse ??= FindInUse();
+            if (entry.Outline.Places.SelectMany(bucket.WorkflowsAt).Any(workflow => isInUse(workflow.Id))) KeepLoaded(entry);
+            else bucket.Unload(entry);
+        }
+    }
+
+    private bool ShouldEvict(long untilTicks) =>
+        untilTicks <= turn.Now.Ticks || _loadedBytes > (store.Resources.IsMemoryFull ? 1 : 2) * store.Resources.Shares.OfBuffer;
+
+    private void KeepLoaded(LoadedEntry entry)
+    {
+        _loaded.Enqueue((entry, turn.Now.After(Options.LoadedLifetime)));
+        TrackBytes(entry, entry.MemoryBytes);
+    }
+
+    // A large entry doesn't count toward the cache limit. It has already waited for its memory, and evicting it early would mean reading it
+    // again for each repair page.
+    private void TrackBytes(LoadedEntry entry, long bytes)
+    {
+        if (entry.MemoryBytes > store.Resources.Shares.OfBuffer) store.History.TransientBytes += bytes;
+        else _loadedBytes += bytes;
+    }
+
+    private void StartWaiting()
+    {
+        while (_running < RunningMax && _waiting.TryDequeue(out var waiter))
+        {
+            _running++;
+            var job = new ReadArchiveEntries(IsNeeded(waiter) ? waiter.Addresses : [], long.MaxValue);
+            MemoryGate.RunWithAllowance(job, RunningMax, read =>
+            {
+                _running--;
+                if (read is { IsOutOfMemory: true }) WaitForMemory(waiter, job, read.HeldBytes);
+                else Complete(waiter, job, read);
+                StartWaiting();
+            });
+        }
+    }
+
+    private void WaitForMemory(Waiter waiter, ReadArchiveEntries job, long bytes)
+    {
+        _waitingForMemory++;
+        MemoryGate.RunWhenMemoryIsFree(job, bytes, OnRead, () => IsNeeded(waiter));
+
+        void OnRead(ArchiveReadResult? read)
+        {
+            _waitingForMemory--;
+            Complete(waiter, job, read);
+        }
+    }
+
+    // Another read may have loaded the same entries in the meantime.
+    private bool IsNeeded(Waiter waiter) => waiter.Addresses.Exists(address => store.Find(address.Bucket)?.IsLoaded(address) != true);
+
+    // If there was no memory, the callback will call `TryLoad` again. The flag makes that call fail, as if too many inputs were waiting.
+    private void Complete(Waiter waiter, ReadArchiveEntries job, ArchiveReadResult? read)
+    {
+        _waitingBytes -= waiter.Bytes;
+        ApplyResult(job, read);
+        _isReportingNoMemory = read is { IsOutOfMemory: true };
+        waiter.Then(read?.Unreadable.Exists(static address => address.IsAlive) == false);
+        _isReportingNoMemory = false;
+    }
+
+    private void StartBackground()
+    {
+        while (!_isBackgroundRunning && _background.TryDequeue(out var next))
+        {
+            if (next.Choose() is not { } job) continue;
+            _isBackgroundRunning = true;
+            var onDone = next.Then;
+            MemoryGate.RunWithAllowance(job, concurrentJobs: 1, read =>
+            {
+                if (read is { IsOutOfMemory: true }) MemoryGate.RunWhenMemoryIsFree(job, read.HeldBytes, OnRead);
+                else OnRead(read);
+                _isBackgroundRunning = false;
+                StartBackground();
+            });
+
+            void OnRead(ArchiveReadResult? read)
+            {
+                ApplyResult(job, read);
+                onDone(read);
+            }
+        }
+    }
+
+    // An entry may have been changed, deleted or loaded while it was being read, so each entry is checked before it is used.
+    private void ApplyResult(ReadArchiveEntries job, ArchiveReadResult? read)
+    {
+        foreach (var address in (read?.Unreadable ?? job.Addresses).Where(static address => address.IsAlive))
+        {
+            store.History.SuspectedBuckets.Add(address.Bucket);
+            if (read is not null) jobs.OnDamaged(address.File);
+        }
+
+        foreach (var entry in read?.Packs ?? [])
+        {
+            if (!entry.Address.IsAlive) continue;
+            if (store.Find(entry.Address.Bucket) is not { Archive: not null } bucket || bucket.IsLoaded(entry.Address)) continue;
+            bucket.Load(entry);
+            LoadedCount++;
+        }
+    }
+
+    private sealed record Waiter(List<ArchiveAddress> Addresses, long Bytes, Action<bool> Then);
+}

@@ -1,0 +1,52 @@
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Replication;
+
+/// <summary>
+/// Tracks the memory that this planner has overdrawn. While an owner is full, the planner still lets some workflows continue, so that they
+/// can finish and free memory. This class records those workflows and how much they have grown since. The memory is returned when they are
+/// archived or deleted. See docs/internals/state.md.
+/// </summary>
+internal sealed class OverdraftTracker(CellStore store)
+{
+    // The size of each workflow tree (a top-level workflow and its descendants) when it was first allowed to continue.
+    private readonly Dictionary<WorkflowId, long> _initialBytesByRoot = [];
+    private WorkflowId? _latestRoot;
+    private long _bytesOfEarlierTrees;
+
+    /// <summary>The total growth. Only the latest tree is measured on each call, and the others are updated by <c>Recount</c>.</summary>
+    public long Bytes => _bytesOfEarlierTrees + GrowthOf(_latestRoot);
+
+    public bool Contains(WorkflowCells cells) => _initialBytesByRoot.ContainsKey(cells.RootId);
+
+    /// <summary>Records that the tree of this workflow is allowed to continue now.</summary>
+    public void Add(WorkflowCells cells)
+    {
+        _initialBytesByRoot.TryAdd(cells.RootId, cells.TreeBytes);
+        _bytesOfEarlierTrees = Math.Max(0, Bytes - GrowthOf(cells.RootId));
+        _latestRoot = cells.RootId;
+    }
+
+    /// <summary>Recomputes the total, without the trees that are no longer in memory.</summary>
+    public void Recount()
+    {
+        foreach (var root in _initialBytesByRoot.Keys)
+        {
+            if (store.Find(root) is null) _initialBytesByRoot.Remove(root);
+        }
+
+        _bytesOfEarlierTrees = _initialBytesByRoot.Keys.Where(root => root != _latestRoot).Sum(root => GrowthOf(root));
+    }
+
+    /// <summary>Resets the tracker. It is called when no owner is full anymore.</summary>
+    public void Clear()
+    {
+        _initialBytesByRoot.Clear();
+        _bytesOfEarlierTrees = 0;
+    }
+
+    private long GrowthOf(WorkflowId? root) => root is { } id && _initialBytesByRoot.TryGetValue(id, out var initialBytes) && store.Find(id) is { } cells
+        ? Math.Max(0, cells.TreeBytes - initialBytes)
+        : 0;
+}

@@ -1,0 +1,39 @@
+using Swim.Core.Contract;
+using Swim.Core.Execution.Workers;
+using Swim.Core.Ownership;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Execution;
+
+/// <summary>
+/// The context in which <c>SchedulerCore</c> handles one input: the current time, the view of the cluster, and the outbox for its actions.
+/// </summary>
+internal readonly record struct ExecutorContext(Now Now, Placement Placement, Outbox Outbox)
+{
+    /// <summary>The slot groups whose credits are granted at the end of the turn, or null if credits are granted immediately.</summary>
+    public List<SlotGroup>? DeferredGrants { get; init; }
+
+    /// <summary>Sends a message. Does nothing if the recipient is <c>NodeId.None</c>.</summary>
+    public void Send(NodeId to, PeerMessage message)
+    {
+        if (to != NodeId.None) Outbox.Add(new SendToPeer(to, message));
+    }
+
+    /// <summary>Sends the credit grants of a slot group, without the fields that a planner's version can't read.</summary>
+    public void SendGrants(IEnumerable<(NodeId Planner, CreditGrant SendGrants)> grants, long group = 0)
+    {
+        foreach (var (planner, grant) in grants)
+        {
+            var compatible = Placement.LevelOf(planner) >= Scheduling.Level ? grant : grant with { Load = default, Keys = [] };
+            Send(planner, compatible with { ExecutorEpoch = Placement.Epoch, Group = group });
+        }
+    }
+
+    /// <summary>
+    /// Returns the first acting owner of the attempt's workflow whose version supports workers and logs, or <c>NodeId.None</c>.
+    /// </summary>
+    public NodeId PlannerOf(AttemptId attempt) => Placement.PlannerOf(Buckets.BucketOf(attempt.Workflow.Place), WorkerTool.Level);
+}

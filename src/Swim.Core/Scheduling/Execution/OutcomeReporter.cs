@@ -1,0 +1,119 @@
+using Swim.Core.Contract;
+using Swim.Core.Ownership;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Execution;
+
+/// <summary>
+/// The executor's queue of attempt outcomes. It resends each outcome, with backoff, until an owner has it on disk. It then remembers the
+/// attempt for a while, so that a delayed dispatch doesn't start it again.
+/// </summary>
+internal sealed class OutcomeReporter
+{
+    // About five minutes of retries.
+    private const int AdoptedTriesMax = 60;
+
+    private static readonly TimeSpan ResendFirst = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ResendMax = TimeSpan.FromSeconds(5);
+
+    private readonly Dictionary<AttemptId, PendingOutcome> _pending = [];
+    private readonly HashSet<AttemptId> _fromWorkers = [];
+    private readonly HashSet<AttemptId> _done = [];
+    private readonly Queue<AttemptId> _doneOrder = new();
+
+    /// <summary>The number of unacknowledged outcomes.</summary>
+    public int Count => _pending.Count;
+
+    public bool Has(AttemptId attempt) => _pending.ContainsKey(attempt);
+
+    /// <summary>Returns true for an attempt that must not start again.</summary>
+    public bool IsDone(AttemptId attempt) => _done.Contains(attempt);
+
+    /// <summary>Reports the outcome of a built-in tool, first to the planner that dispatched it.</summary>
+    public void Add(ExecutorContext context, AttemptEnded end, NodeId planner)
+    {
+        while (_pending.Count - _fromWorkers.Count >= SchedulerCore.UnackedMax) Withdraw(_pending.Keys.First(id => !_fromWorkers.Contains(id)));
+        Report(context, _pending[end.Attempt] = new PendingOutcome(end, planner));
+    }
+
+    /// <summary>
+    /// Reports a worker's outcome. The planner is None for an attempt that was adopted from a reconnecting worker. These outcomes don't
+    /// count toward the limit, because a worker gets new tasks only from planners that can acknowledge them.
+    /// </summary>
+    public void AddFromWorker(ExecutorContext context, AttemptEnded end, NodeId planner)
+    {
+        _fromWorkers.Add(end.Attempt);
+        Report(context, _pending[end.Attempt] = new PendingOutcome(end, planner));
+    }
+
+    /// <summary>Resends the outcome. Returns false if none is pending.</summary>
+    public bool TryResend(ExecutorContext context, AttemptId attempt)
+    {
+        if (_pending.TryGetValue(attempt, out var pending)) Report(context, pending);
+        return pending is not null;
+    }
+
+    /// <summary>Stops resending the outcome. Returns false if none was pending.</summary>
+    public bool Withdraw(AttemptId attempt)
+    {
+        _fromWorkers.Remove(attempt);
+        return _pending.Remove(attempt);
+    }
+
+    public void OnAck(AttemptEndedAck ack)
+    {
+        // This is a repeated acknowledgment of the attempt's first outcome. The handler's late outcome is still unacknowledged.
+        if (ack.AwaitsHandler && _pending.GetValueOrDefault(ack.Attempt)?.End.IsLate == true) return;
+        if (Withdraw(ack.Attempt)) MarkDone(ack.Attempt);
+    }
+
+    public void OnTick(ExecutorContext context)
+    {
+        foreach (var pending in _pending.Values.Where(pending => pending.DueTicks <= context.Now.Ticks).ToList())
+        {
+            // An adopted attempt may belong to a workflow that no longer exists, so its retries are limited.
+            if (pending.Planner == NodeId.None && pending.Tries >= AdoptedTriesMax) Withdraw(pending.End.Attempt);
+            else Report(context, pending);
+        }
+    }
+
+    /// <summary>Keeps a delayed dispatch from starting the attempt.</summary>
+    public void MarkDone(AttemptId attempt)
+    {
+        if (!_done.Add(attempt)) return;
+        _doneOrder.Enqueue(attempt);
+        if (_doneOrder.Count > SchedulerCore.RememberedMax) _done.Remove(_doneOrder.Dequeue());
+    }
+
+    private static void Report(ExecutorContext context, PendingOutcome pending)
+    {
+        var owner = NextOwner(context.Placement, pending);
+        var canDecode = pending.End.IsPlain || context.Placement.LevelOf(owner) >= WorkerTool.Level;
+        if (!canDecode && pending.End.Notes is { } notes) context.Send(context.PlannerOf(notes.Attempt), notes);
+        // An owner of an older release would mistake a late outcome for the task's result.
+        if (!pending.End.IsLate || context.Placement.LevelOf(owner) >= LanguageLevel.OfLongOperation)
+            context.Send(owner, canDecode ? pending.End : new AttemptEnded(pending.End.Attempt, pending.End.Outcome));
+        pending.DueTicks = context.Now.After(ResendFirst * Math.Min(1 << Math.Min(pending.Tries, 10), ResendMax / ResendFirst));
+        pending.Tries++;
+    }
+
+    // The outcome goes to the dispatching planner first, and then to each acting owner in turn, because any of them may commit it.
+    private static NodeId NextOwner(Placement placement, PendingOutcome pending)
+    {
+        var owners = placement.ActingOwners(Buckets.BucketOf(pending.End.Attempt.Workflow.Place));
+        return (pending.Tries == 0 && !placement.IsDown(pending.Planner)) || owners.Length == 0
+            ? pending.Planner
+            : owners[Math.Max(0, pending.Tries - 1) % owners.Length];
+    }
+
+    private sealed class PendingOutcome(AttemptEnded end, NodeId planner)
+    {
+        public AttemptEnded End => end;
+        public NodeId Planner => planner;
+        public int Tries { get; set; }
+        public long DueTicks { get; set; }
+    }
+}

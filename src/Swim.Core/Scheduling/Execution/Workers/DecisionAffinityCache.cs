@@ -1,0 +1,25 @@
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Execution.Workers;
+
+/// <summary>
+/// Remembers which worker made the last decision of each recent workflow method run. That worker may still have the run in memory, so
+/// sending it the next decision saves a replay. When the cache is full, it drops the older half.
+/// </summary>
+internal sealed class DecisionAffinityCache
+{
+    private const int GenerationSizeMax = 16_384;
+
+    private Dictionary<WorkflowId, string> _newer = [];
+    private Dictionary<WorkflowId, string> _older = [];
+
+    public string? Find(WorkflowId run) => _newer.GetValueOrDefault(run) ?? _older.GetValueOrDefault(run);
+
+    public void Record(WorkflowId run, string worker)
+    {
+        _newer[run] = worker;
+        if (_newer.Count < GenerationSizeMax) return;
+        _older = _newer;
+        _newer = [];
+    }
+}

@@ -1,0 +1,254 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning;
+using Swim.Core.Planning.Health;
+using Swim.Core.Planning.Majority;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Execution.Workers;
+
+/// <summary>
+/// Tracks the attempts of this node's workers, from their assignment until an owner has stored their outcome. It enforces their time
+/// limits, forwards their progress and logs, and adopts the attempts that a worker brings from another node.
+/// </summary>
+internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTable notes)
+{
+    private static readonly TaskFailure Cancelled = new(ToolFailureCode.Cancelled, "Stopped on request.", true);
+
+    private readonly Dictionary<AttemptId, WorkerAttempt> _attempts = [];
+
+    /// <summary>The number of attempts. An attempt counts until its outcome is stored.</summary>
+    public int Count => _attempts.Count;
+
+    public WorkerAttemptReporter Reports { get; } = new();
+
+    public bool IsRunning(AttemptId id) => FindRunning(id) is not null;
+
+    /// <summary>Assigns a dispatched attempt to a worker.</summary>
+    public void Assign(ExecutorContext context, NodeId planner, Dispatch dispatch, WorkerSlots slots)
+    {
+        if (Assertions.Enabled) Assertions.Check(slots.Idle > 0, "an attempt is assigned only to a worker with an idle slot");
+        var timeout = dispatch.Timeout > TimeSpan.Zero ? dispatch.Timeout : slots.Handlers[dispatch.Tool].Timeout;
+        if (timeout == TimeSpan.Zero) timeout = WorkflowDefaults.Timeout;
+        var attempt =
+            new WorkerAttempt(new AttemptToken(dispatch.Attempt, dispatch.Tool, context.Now.WallMs, timeout), slots, planner, context.Now);
+        attempt.Extend(context.Now, timeout);
+        attempt.LeaseUntilUnixMs = dispatch.LeaseUntilUnixMs;
+        Attach(attempt, slots);
+        slots.Group.Ledger.Preemptibles.Add(dispatch);
+        context.Outbox.Add(new AssignToWorker(slots.Worker.Connection, attempt.Token, dispatch, timeout)
+        {
+            IsLastAttempt = dispatch.ForWorker!.IsLastAttempt(attempt.Handler.Attempts),
+        });
+    }
+
+    /// <summary>
+    /// Takes over the attempts that a connecting worker brings with it. Their planners decide whether each is still wanted.
+    /// </summary>
+    public void Adopt(ExecutorContext context, Worker worker, IEnumerable<string> tokens)
+    {
+        foreach (var text in tokens.Distinct())
+        {
+            if (!TryAdopt(context, worker, text)) context.Outbox.Add(new ReleaseWorker(worker.Connection, text));
+        }
+
+        WorkerAttemptReporter.Send(context, worker.Attempts.Values);
+    }
+
+    /// <summary>Handles a worker's message about an attempt. Messages about attempts that the worker doesn't hold have no effect.</summary>
+    public void OnInput(ExecutorContext context, Worker worker, AttemptInput input)
+    {
+        var attempt = worker.Attempts.GetValueOrDefault(input.Token);
+        if (attempt is null && input is ResultInput) context.Outbox.Add(new ReleaseWorker(worker.Connection, input.Token));
+        if (attempt is { ExpectsLateResult: true } && input is ResultInput late)
+        {
+            attempt.LateResult = late;
+            ReportLate(context, attempt);
+        }
+
+        if (attempt is not { HasEnded: false }) return;
+        if (input is ProgressInput or CheckpointInput) attempt.OnAlive(context.Now);
+        switch (input)
+        {
+            case ProgressInput reported: OnProgress(context, attempt, reported.Progress); break;
+            case CheckpointInput reported: notes.GetOrAdd(context, attempt.Id).Checkpoint(reported.Json); break;
+            case LogInput reported: notes.GetOrAdd(context, attempt.Id).Log(context.Now, reported.Level, reported.Text); break;
+            case ExtendInput reported: attempt.Extend(context.Now, reported.Time); break;
+            case BreachInput reported: Stop(context, attempt, AttemptOutcomeKind.Failed, reported.Failure); break;
+            case ResultInput reported: OnResult(context, attempt, reported); break;
+        }
+    }
+
+    /// <summary>Tells the worker to stop an attempt. Returns false if no worker is running it.</summary>
+    public bool TryStop(ExecutorContext context, AttemptId id, TaskFailure? reason = null)
+    {
+        if (FindRunning(id) is not { } attempt) return false;
+        Stop(context, attempt, AttemptOutcomeKind.Stopped, reason ?? Cancelled);
+        return true;
+    }
+
+    /// <summary>Excludes a period, such as a debugger's pause, from the time limits of all attempts.</summary>
+    public void ExtendLimitsBy(TimeSpan time)
+    {
+        foreach (var attempt in _attempts.Values) attempt.ExtendLimitsBy(time);
+    }
+
+    public void OnKeyNotice(ExecutorContext context, AttemptHasKey notice) => FindRunning(notice.Attempt)?.OnKeyNotice(context.Now, notice.AcceptsLateSuccess);
+
+    public void OnLeases(ExecutorContext context, LeaseExtended extended)
+    {
+        foreach (var id in extended.Attempts)
+        {
+            if (FindRunning(id) is not { StopOutcome: null } attempt || attempt.LeaseUntilUnixMs >= extended.UntilUnixMs) continue;
+            attempt.LeaseUntilUnixMs = extended.UntilUnixMs;
+            context.Outbox.Add(new RenewAtWorker(attempt.Worker.Connection, attempt.Token, extended.UntilUnixMs));
+        }
+    }
+
+    /// <summary>
+    /// Handles an owner's acknowledgment of an outcome. Only now may the worker discard the attempt, because this node could have crashed
+    /// with the result.
+    /// </summary>
+    public void OnAck(ExecutorContext context, AttemptEndedAck ack)
+    {
+        if (_attempts.GetValueOrDefault(ack.Attempt) is not { HasEnded: true } attempt) return;
+        // A supervised worker that hangs is killed once it has no attempts.
+        attempt.IsLateResultWanted |= ack.AwaitsHandler && !(attempt.Worker.IsHung && attempt.LateResult is null);
+        ReportLate(context, attempt);
+        if (CanRelease(context, attempt)) Release(context, attempt);
+    }
+
+    /// <summary>Abandons all attempts of a worker that is gone, and reports the running ones as lost or stopped.</summary>
+    public void AbandonAll(ExecutorContext context, Worker worker)
+    {
+        // This text must not change, because the worker's ID is parsed from it (see OldTexts).
+        var lost = new TaskFailure(LossPolicy.WorkerLost, $"The worker {worker.Id} was lost.", true);
+        foreach (var attempt in worker.Attempts.Values.ToList())
+        {
+            if (!attempt.HasEnded) Finish(context, attempt, attempt.StopOutcome ?? (AttemptOutcomeKind.Stopped, lost), null);
+            Detach(attempt);
+        }
+    }
+
+    /// <summary>Releases the attempts that are complete, enforces time limits, and sends heartbeats.</summary>
+    public void OnTick(ExecutorContext context, bool isHeartbeatDue)
+    {
+        foreach (var attempt in _attempts.Values.ToList())
+        {
+            if (CanRelease(context, attempt)) Release(context, attempt);
+            // A silent worker may have moved to another node, and will report there.
+            if (!attempt.HasEnded && attempt.Worker.IsResponsive) EnforceLimits(context, attempt);
+        }
+
+        if (isHeartbeatDue) WorkerAttemptReporter.Send(context, _attempts.Values);
+    }
+
+    private static void Stop(ExecutorContext context, WorkerAttempt attempt, AttemptOutcomeKind kind, TaskFailure failure)
+    {
+        if (attempt.StopOutcome is not null) return;
+        attempt.Stop(context.Now, kind, failure);
+        context.Outbox.Add(new CancelAtWorker(attempt.Worker.Connection, attempt.Token, failure.Code));
+    }
+
+    private WorkerAttempt? FindRunning(AttemptId id) => _attempts.GetValueOrDefault(id) is { HasEnded: false } attempt ? attempt : null;
+
+    private bool CanRelease(ExecutorContext context, WorkerAttempt attempt) =>
+        attempt.HasEnded && !outcomes.Has(attempt.Id) && !attempt.WaitsForHandler(context.Now);
+
+    private void Release(ExecutorContext context, WorkerAttempt attempt)
+    {
+        Detach(attempt);
+        context.Outbox.Add(new ReleaseWorker(attempt.Worker.Connection, attempt.Token));
+    }
+
+    // A late outcome names no planner, so it is dropped eventually if no owner accepts it, as after a downgrade.
+    private void ReportLate(ExecutorContext context, WorkerAttempt attempt)
+    {
+        if (attempt is not { IsLateResultWanted: true, LateResult: { } result }) return;
+        (attempt.ExpectsLateResult, attempt.LateResult) = (false, null);
+        var outcome = new AttemptOutcome(result.Kind, result.Output, result.Failure, attempt.StartedUnixMs, context.Now.WallMs);
+        outcomes.AddFromWorker(context, new AttemptEnded(attempt.Id, outcome) { IsFromWorker = true, IsLate = true }, NodeId.None);
+    }
+
+    private void EnforceLimits(ExecutorContext context, WorkerAttempt attempt)
+    {
+        attempt.Worker.IsHung |= attempt.Worker.IsSupervised && attempt.IsOverdue(context.Now);
+        if (attempt.IsOverdue(context.Now) && attempt.KeepsKey(context.Now)) return;
+        if (attempt.IsOverdue(context.Now)) Finish(context, attempt, attempt.StopOutcome!.Value, null);
+        else if (attempt.TimeoutAt(context.Now) is { } timeout) Stop(context, attempt, AttemptOutcomeKind.Failed, timeout);
+        else if (attempt.LeaseUntilUnixMs > 0 && context.Now.WallMs >= attempt.LeaseUntilUnixMs) TryStop(context, attempt.Id);
+    }
+
+    private bool TryAdopt(ExecutorContext context, Worker worker, string text)
+    {
+        if (AttemptToken.Decode(text) is not { } token) return false;
+        if (worker.Slots.Find(slots => slots.Handlers.ContainsKey(token.Tool)) is not { } slots) return false;
+        var attempt = _attempts.GetValueOrDefault(token.Attempt);
+        if (attempt is not null && (attempt.Worker.Id != worker.Id || attempt.Token != text)) return false;
+        if (attempt is null) outcomes.Withdraw(token.Attempt);
+        else Detach(attempt);
+        attempt ??= new WorkerAttempt(token, slots, NodeId.None, context.Now);
+        attempt.OnReconnected(context.Now);
+        Attach(attempt, slots);
+        if (attempt.StopOutcome is { } stopOutcome) context.Outbox.Add(new CancelAtWorker(worker.Connection, text, stopOutcome.Failure.Code));
+        if (!attempt.HasEnded) EnforceLimits(context, attempt);
+        return true;
+    }
+
+    private void OnProgress(ExecutorContext context, WorkerAttempt attempt, TaskProgress progress)
+    {
+        attempt.Progress = new TaskProgress(
+            Math.Clamp(progress.Millionths, 0, TaskProgress.Whole), CellPayloads.Clip(progress.Message, TaskProgress.MessageBytesMax));
+        Reports.OnProgress(context, attempt);
+    }
+
+    // A success counts even after a stop request, because its effect has happened. Only a stop for a breached limit is final. A success
+    // that arrives after the grace period, while the attempt is kept only for its key, is too late, as it would be without a key.
+    private void OnResult(ExecutorContext context, WorkerAttempt attempt, ResultInput result)
+    {
+        var reported = (result.Kind, result.Failure);
+        var successCounts = result.Kind == AttemptOutcomeKind.Succeeded && attempt.StopOutcome is not { Failure.Retryable: false }
+            && (attempt.AcceptsLateSuccess || !(attempt.IsOverdue(context.Now) && attempt.KeepsKey(context.Now)));
+        Finish(context, attempt, successCounts ? reported : attempt.StopOutcome ?? reported, result);
+    }
+
+    private void Finish(ExecutorContext context, WorkerAttempt attempt, (AttemptOutcomeKind Kind, TaskFailure Failure) ending, ResultInput? result)
+    {
+        if (Assertions.Enabled) Assertions.Check(!attempt.HasEnded, "an attempt finishes and frees its slot only once");
+        attempt.HasEnded = true;
+        attempt.LateResult = result?.Kind == AttemptOutcomeKind.Succeeded && ending.Kind != AttemptOutcomeKind.Succeeded ? result : null;
+        attempt.ExpectsLateResult = result is null || attempt.LateResult is not null;
+        attempt.Slots.Group.Ledger.Preemptibles.Remove(attempt.Id);
+        var output = ending.Kind == AttemptOutcomeKind.Succeeded ? result!.Output : default;
+        var outcome = new AttemptOutcome(ending.Kind, output, ending.Failure, attempt.StartedUnixMs, context.Now.WallMs);
+        var end = new AttemptEnded(attempt.Id, outcome)
+        {
+            Notes = notes.Take(attempt.Id)?.Unacknowledged,
+            IsFromWorker = result is not null,
+            HandlerAttempts = attempt.Handler.Attempts,
+            LostWorker = ending is (AttemptOutcomeKind.Stopped, { Code: LossPolicy.WorkerLost }) ? attempt.Worker.Id : "",
+        };
+        outcomes.AddFromWorker(context, end, attempt.Planner);
+        attempt.Slots.Breaker?.OnEnded(context.Now, attempt.BreakerEra, AttemptHealths.Of(outcome));
+        attempt.Slots.Group.ApplyBreakerState(context, attempt.Slots);
+        attempt.Slots.Group.Update(attempt.Slots, -1);
+        attempt.Slots.Group.Grant(context);
+    }
+
+    private void Attach(WorkerAttempt attempt, WorkerSlots slots)
+    {
+        (attempt.Slots, attempt.BreakerEra) = (slots, slots.Breaker?.Era ?? 0);
+        _attempts[attempt.Id] = slots.Worker.Attempts[attempt.Token] = attempt;
+        if (!attempt.HasEnded) slots.Group.Update(slots, 1);
+    }
+
+    private void Detach(WorkerAttempt attempt)
+    {
+        _attempts.Remove(attempt.Id);
+        attempt.Worker.Attempts.Remove(attempt.Token);
+        attempt.Slots.Group.Ledger.Preemptibles.Remove(attempt.Id);
+        if (!attempt.HasEnded) attempt.Slots.Group.Update(attempt.Slots, -1);
+    }
+}

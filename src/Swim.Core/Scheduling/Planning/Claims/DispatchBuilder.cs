@@ -1,0 +1,68 @@
+using System.Text;
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning.Sagas;
+using Swim.Core.Planning.WorkStealing;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs.Control;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Planning.Claims;
+
+/// <summary>
+/// Builds the <c>Dispatch</c> message that tells an executor to start a claimed attempt. The message has everything that the executor
+/// needs, because the executor may not store the workflow.
+/// </summary>
+internal static class DispatchBuilder
+{
+    /// <summary>Builds the dispatch of a claimed attempt. The caller sets its credit count.</summary>
+    public static Dispatch Build(TurnContext turn, WorkflowCells cells, AttemptId attempt, SlotSource slot, CallArguments arguments)
+    {
+        if (Assertions.Enabled) Assertions.Check(arguments.Failure is null, "an attempt is dispatched only with resolved arguments");
+        var task = cells.Definition!.Tasks[attempt.Task];
+        var key = EffectWriter.KeyOf(cells, attempt);
+        var isPreemptible = LossPolicy.MayBePreempted(cells, task, attempt.Generation) && turn.Placement.LevelOf(slot.Executor) >= Scheduling.Level;
+        var json = ToolTrace.Concerns(task.Tool) ? ToolTrace.Inject(task.Tool, arguments.Json.ToArray(), TraceOf(cells)) : arguments.Json;
+        return new Dispatch(attempt, turn.Placement.Epoch, slot.Epoch, 0, task.Tool, json, task.Timeout)
+        {
+            TaskName = task.Id,
+            HasPrivateHttp = task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost
+                && cells.Submitter?.Grants.MayUse(Grants.PrivateHttp) == true && turn.Placement.LevelOf(slot.Executor) >= Principal.Level,
+            Call = key == attempt.IdempotencyKey && arguments.SecretMark == ""
+                ? null
+                : new(key, arguments.SecretMark, cells.Submission!.Namespace),
+            Preemptible = isPreemptible ? task.Scheduling.Priority : null,
+            ForWorker = task.Need.IsForWorker ? WorkerOptionsOf(cells, task, attempt, slot) : null,
+        };
+    }
+
+    private static WorkerTerms WorkerOptionsOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt, SlotSource slot)
+    {
+        var checkpoint = CheckpointOf(cells, task, attempt);
+        var trace = TraceOf(cells);
+        return new WorkerTerms(slot.Group, task.Need.Capabilities, cells.Submission!.Namespace, trace, checkpoint?.Json ?? default)
+        {
+            Headers = cells.Headers,
+            CountedAttempt = cells.CountFailures(task.Index, attempt.Generation) + 1,
+            MaxAttempts = task.Retry.MaxAttempts,
+        };
+    }
+
+    /// <summary>Returns the submitter's trace context, or an empty string if there is none.</summary>
+    public static string TraceOf(WorkflowCells cells) =>
+        cells.Root?.Find(CellKind.Trace, default) is { } cell ? Encoding.UTF8.GetString(cell.Payload.Span) : "";
+
+    // A manual retry that keeps the idempotency key resumes from the failed attempt's checkpoint.
+    public static TaskCheckpoint? CheckpointOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt)
+    {
+        if (!cells.MayHave(CellKind.TaskCheckpoint)) return null;
+        var firstGeneration = Math.Max(Generations.KeyGenerationOf(cells, task.Index, attempt.Generation), Generations.FirstCountedGeneration(cells, task, attempt.Generation));
+        // This iterates over cells instead of generations, because the range can span billions of generations.
+        return cells.OfTask(CellKind.TaskCheckpoint, task.Index).Select(static cell => (int)cell.Key.Subkey.B).Reverse()
+            .Where(generation => generation == attempt.Generation || (generation >= firstGeneration && generation < attempt.Generation))
+            .Select(generation => TaskCheckpoint.Of(cells, attempt with { Generation = generation }))
+            .FirstOrDefault(checkpoint => checkpoint is not null);
+    }
+}

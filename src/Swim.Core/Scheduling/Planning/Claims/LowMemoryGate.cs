@@ -1,0 +1,130 @@
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Claims;
+
+/// <summary>
+/// Lets only one workflow at a time start tasks while an owner's memory is nearly full. That workflow, called the leader, is the oldest one
+/// with a ready task. When it has finished and been archived, its memory is free for the others. If all workflows waited, no memory would
+/// ever be freed. Design: docs/internals/state.md.
+/// </summary>
+internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemoryMonitor memory, ClaimTracker claims, DeadlineQueue timers)
+{
+    // Several tasks are woken, because some may have no slot or worker. A task that isn't woken is retried by its own timer.
+    private const int WakeCount = 8;
+
+    // Waking a job can itself fill the memory. The job is then blocked, drops its derived state, and frees the memory again. To break this
+    // loop, waiters are woken only occasionally after this many rounds without a start.
+    private const int RepeatsMax = 8;
+
+    // A leader that has had no attempt for this long is waiting for something else, and must not block the others.
+    private static readonly TimeSpan LeaderIdleTimeout = TimeSpan.FromMilliseconds(250);
+
+    // Within this time, the owners find that the previous leader can be archived, and report that they are archiving.
+    private static readonly TimeSpan ArchivingDelay = TimeSpan.FromSeconds(3);
+
+    private readonly SortedSet<Waiter> _waiting = [];
+
+    // Failed attempts use memory and free none, so all failing tools share one attempt per LeaderIdleTimeout. Their tasks wait here, so
+    // that other tasks can overtake them.
+    private readonly SortedSet<Waiter> _skipped = [];
+    private readonly HashSet<string> _failingTools = [];
+    private long _pausedUntilTicks = long.MinValue;
+    private (TaskRef Task, int Attempt, string Tool)? _lastStart;
+    private WorkflowId? _leader;
+    private long _activeTicks;
+    private (Waiter Place, long Ticks) _lastWoken;
+    private int _repeats;
+
+    /// <summary>Returns true if a task of the workflow that calls this tool must wait for memory.</summary>
+    public bool MustWait(WorkflowCells cells, string tool) => memory.IsFull(cells.Bucket) && (IsPaused(tool) || !MayContinue(cells));
+
+    /// <summary>Queues a blocked task. It is planned again when it is the oldest, or when memory is available.</summary>
+    public void Enqueue(WorkflowCells cells, TaskDefinition task) => _waiting.Add(new(CreatedOf(cells), cells.Id, task.Index, task.Tool));
+
+    /// <summary>Records that a task is starting. If memory is full, its workflow becomes the leader.</summary>
+    public void OnStart(NextAttempt next)
+    {
+        var (cells, task, _, attempt) = next;
+        _repeats = 0;
+        if (!memory.IsFull(cells.Bucket) || MustWait(cells, task.Tool)) return;
+        (_leader, _activeTicks, _lastStart) = (cells.RootId, turn.Now.Ticks, (new(cells.Id, task.Index), attempt, task.Tool));
+        _failingTools.Remove(task.Tool);
+        memory.Overdraft.Add(cells);
+    }
+
+    /// <summary>Wakes the oldest tasks that may continue.</summary>
+    public void Wake()
+    {
+        if (_waiting.Count + _skipped.Count == 0) _failingTools.Clear();
+        else if (_leader is { } leader && claims.Workflows.Any(id => store.Find(id)?.RootId == leader)) _activeTicks = turn.Now.Ticks;
+        else DemoteLeaderIfFailed();
+        for (var woken = 0; woken < WakeCount && FindOldestWaiter() is { } first; woken++)
+        {
+            if (store.Find(first.Workflow) is { } cells && MustWait(cells, first.Tool)) return;
+            if (woken == 0 && !TryBeginRound(first)) return;
+            _waiting.Remove(first);
+            _skipped.Remove(first);
+            timers.Add(new TaskRef(first.Workflow, first.Task), TimeSpan.Zero);
+        }
+    }
+
+    private void DemoteLeaderIfFailed()
+    {
+        if (_lastStart is not var (task, attempt, tool)) return;
+        if (store.Find(task.Workflow)?.StatusOf(task.Task) is not { State: TaskState.RetryWait } last || last.Attempt != attempt) return;
+        _failingTools.Add(tool);
+        (_lastStart, _pausedUntilTicks) = (null, turn.Now.After(LeaderIdleTimeout - turn.Now.Since(_activeTicks)));
+    }
+
+    private bool IsPaused(string tool) => turn.Now.Ticks < _pausedUntilTicks && _failingTools.Contains(tool);
+
+    private Waiter? FindOldestWaiter()
+    {
+        for (; _waiting.Count > 0 && IsPaused(_waiting.Min.Tool); _waiting.Remove(_waiting.Min)) _skipped.Add(_waiting.Min);
+        if (_skipped.Count == 0 || IsPaused(_skipped.Min.Tool)) return _waiting.Count > 0 ? _waiting.Min : null;
+        return _waiting.Count > 0 && _waiting.Min.CompareTo(_skipped.Min) < 0 ? _waiting.Min : _skipped.Min;
+    }
+
+    private bool TryBeginRound(Waiter first)
+    {
+        var isRepeat = first.CompareTo(_lastWoken.Place) <= 0;
+        if (isRepeat && _repeats == RepeatsMax && turn.Now.Since(_lastWoken.Ticks) < LeaderIdleTimeout) return false;
+        if (isRepeat) _repeats = Math.Min(_repeats + 1, RepeatsMax);
+        _lastWoken = (first, turn.Now.Ticks);
+        return true;
+    }
+
+    private static HlcTimestamp CreatedOf(WorkflowCells cells) => (cells.Root ?? cells).Created;
+
+    private static bool HasStarted(WorkflowCells cells) => cells.Lineage is not null || cells.OfKind(CellKind.Status).Any();
+
+    private bool MayContinue(WorkflowCells cells)
+    {
+        if (!memory.IsFreedByFinishing(cells.Bucket)) return false;
+        if (IsLeaderActive()) return _leader == cells.RootId;
+        if (FindOldestWaiter() is { } first && first.Created < CreatedOf(cells) && CouldLead(first)) return false;
+        return MayLead(cells);
+    }
+
+    private bool IsLeaderActive() => _lastStart is not null
+        && _leader is { } leader && turn.Now.Since(_activeTicks) < LeaderIdleTimeout && store.Find(leader) is { IsOpen: true };
+
+    private bool CouldLead(Waiter waiter) => store.Find(waiter.Workflow) is { } first && memory.IsFreedByFinishing(first.Bucket) && MayLead(first);
+
+    // A new leader must wait until the memory that earlier leaders added has been archived. If that doesn't happen, they may be waiting for
+    // another workflow, which is then allowed to continue.
+    private bool MayLead(WorkflowCells cells) => _leader == cells.RootId || memory.Overdraft.Bytes < store.Resources.Shares.GrowthStep
+        || (turn.Now.Since(_activeTicks) >= ArchivingDelay && !memory.IsArchivingForSpace(cells.Bucket)
+            && (HasStarted(cells) || memory.ValidateGrowth(cells.Bucket, 0) is null));
+
+    private readonly record struct Waiter(HlcTimestamp Created, WorkflowId Workflow, int Task, string Tool) : IComparable<Waiter>
+    {
+        public int CompareTo(Waiter other) => (Created, Workflow, Task).CompareTo((other.Created, other.Workflow, other.Task));
+    }
+}

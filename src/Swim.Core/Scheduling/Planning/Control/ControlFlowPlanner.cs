@@ -1,0 +1,206 @@
+using Swim.Core.Cells;
+using Swim.Core.Planning.Sagas;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Runs.Sagas;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Planning.Control;
+
+/// <summary>
+/// The part of the planner that handles control flow: <c>when</c> conditions, control tasks (child workflows and waits), and stopping a
+/// workflow at its timeout or when its completion rule is met. <c>Planner</c> calls <c>Prepare</c> before it plans a workflow's tasks, and
+/// <c>Conclude</c> afterward. Design: docs/internals/execution.md.
+/// </summary>
+internal sealed class ControlFlowPlanner
+{
+    private readonly TurnContext _turn;
+    private readonly CellStore _store;
+    private readonly RunWriter _writes;
+    private readonly ControlTaskWriter _controls;
+    private readonly WaitTaskRunner _waits;
+    private readonly ChildStarter _starter;
+    private readonly ChildSupervisor _children;
+
+    public ControlFlowPlanner(TurnContext turn, CellStore store, RunWriter writes, ReplanQueue replans, TaskOutcomeWriter outcomes)
+    {
+        _turn = turn;
+        _store = store;
+        _writes = writes;
+        Replans = replans;
+        Until = new UntilLoop(turn, writes, outcomes);
+        _controls = new ControlTaskWriter(turn, store, writes, replans, Until, outcomes);
+        _waits = new WaitTaskRunner(turn, _store, writes, replans, _controls, outcomes);
+        _starter = new ChildStarter(store, writes, replans, _controls);
+        ReturnedWorkflows = new ReturnedWorkflowStarter(turn, store, writes, _starter, outcomes);
+        _children = new ChildSupervisor(turn, store, writes, replans, _controls, outcomes, _starter);
+        Rollbacks = new RollbackPlanner(turn, store, writes, replans);
+    }
+
+    public ReplanQueue Replans { get; }
+
+    public UntilLoop Until { get; }
+
+    public ReturnedWorkflowStarter ReturnedWorkflows { get; }
+
+    public RollbackPlanner Rollbacks { get; }
+
+    /// <summary>
+    /// Handles events, pauses, timeouts and completion rules before a workflow's tasks are planned. Returns false if the tasks can't be
+    /// planned yet.
+    /// </summary>
+    public bool Prepare(WorkflowCells cells, RunState run)
+    {
+        if (cells.EventCount > 0) _waits.Deliver(cells);
+        if (run.HasCache && !cells.IsPaused) Resume(cells, run.Cache.Paused);
+        if (cells.IsSagaElement) Rollbacks.ApplyRollbackPhase(cells);
+        if (cells.Lineage is { } lineage && !(cells.IsUndo ? Rollbacks.MayPlan(cells) : _children.MayPlan(cells, lineage)))
+        {
+            if (cells.IsOpen) Replans.AddDelayed(cells.Id);
+            return false;
+        }
+
+        if (cells.Phase != WorkflowPhase.Active || run.Rules.HasMainEnded) Replans.Remove(cells.Id);
+        else if (run.Definition.Group?.Completion.EndsEarly == true && new ChildEvaluator(cells).IsRuleMet)
+            _writes.WriteStop(cells, StopCause.NotNeeded);
+        else if (RollbackPlanner.MustStopForRollback(cells, run)) _writes.WriteStop(cells, StopCause.Failed);
+        else if (run.Definition.Timeout is { } timeout && !_store.System.Pause.IsPaused && !cells.AwaitsParent) CheckTimeout(cells, timeout);
+        return true;
+    }
+
+    /// <summary>
+    /// Completes the planning of a workflow. If it is a finished child, returns its parent, which must be planned in the same log record.
+    /// </summary>
+    public WorkflowCells? Conclude(WorkflowCells cells, RunState run)
+    {
+        if (cells.IsPaused) UnpauseIfFinished(cells.Root!);
+        if (run.IsTouched) Replans.AddNow(cells.Id);
+        else DerivedRun.Of(cells).MarkReviewed();
+        if (cells is not { Lineage: { } lineage, Parent: { } parent, IsOpen: false }) return null;
+        if (cells.IsUndo || cells.IsSagaElement) Rollbacks.OnFinished(cells);
+        if (cells.IsUndo) return null;
+        if (parent.Run!.HasCache) parent.Run!.Cache.Children.Remove((lineage.Task, cells.Id));
+        parent.Method?.OnChildEnded(lineage.Round);
+        parent.Run!.Touch(lineage.Task);
+        return parent;
+    }
+
+    /// <summary>
+    /// Updates a task that is following a child workflow or a wait. Returns true for such a task, which needs no further planning.
+    /// </summary>
+    public bool TryReconcile(WorkflowCells cells, RunState run, TaskDefinition task)
+    {
+        if (task.Flow.Until is not null || (cells.HasRetries && cells.ChildIdOf(task.Index) is null)) Until.CarrySuccessForward(cells, task);
+        if (run.HasCache && run.Cache.Children.Count > 0) _children.Wake(run, task.Index);
+        if (run.HasCache) ReleaseHeld(cells, run, task.Index);
+        var status = cells.StatusOf(task.Index);
+        if (cells.TargetOf(task.Index, status) is not { } followed) return false;
+        _store.Budget.Spend(TurnBudget.EvaluationCost);
+        Replans.Remove(cells.Id, task.Index);
+        if (followed is WaitTarget wait) _waits.Reconcile(cells, task, status!, wait);
+        else _children.Reconcile(cells, task, status!, (ChildTarget)followed);
+        return true;
+    }
+
+    /// <summary>
+    /// Returns true if the task is inside a retried loop element that must wait for the loop's concurrency limit. The loop wakes the task
+    /// when the element is admitted.
+    /// </summary>
+    public static bool TryWaitForLoopCapacity(WorkflowCells cells, TaskDefinition task)
+    {
+        if (RetriedElements.FindBlockingLoop(cells, task.Index) is not var (loop, holder)) return false;
+        var held = loop.Cache.BlockedByTask ??= [];
+        if (!held.TryGetValue(holder, out var workflows)) held[holder] = workflows = [];
+        workflows.Add(cells.Id);
+        return true;
+    }
+
+    /// <summary>
+    /// Returns true if the task's <c>when</c> condition is true. Otherwise, records that the task is skipped, or that the condition
+    /// couldn't be evaluated.
+    /// </summary>
+    public bool EvaluateCondition(WorkflowCells cells, TaskDefinition task, int generation)
+    {
+        if (task.Flow.When is not { } when) return true;
+        _store.Budget.Spend(TurnBudget.EvaluationCost);
+        var (values, scope) = (new FlowValueResolver(), new ValueScope(cells, task.Index) { Generation = generation });
+        if (values.EvaluateCondition("when", when, scope) && values.Failure is null) return true;
+        if (values.Failure is { } failure) _controls.FailToStart(scope, failure);
+        else _writes.Write(new CellKey(cells.Id, CellKind.ConditionFalse, cells.Run!.ConditionKey(task)), CellPayloads.Empty);
+        return false;
+    }
+
+    /// <summary>Starts a control task: a child workflow, a wait, or a task that fails with a given code and message.</summary>
+    public void Begin(WorkflowCells cells, TaskDefinition task, int generation)
+    {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                cells.Run!.IsReady(task) && !cells.IsPaused,
+                "a control task starts only when it is ready and its workflow is not paused");
+        }
+        _store.Budget.Spend(TurnBudget.EvaluationCost);
+        var scope = new ValueScope(cells, task.Index) { Generation = generation };
+        if (task.Tool == ControlTools.Run) _starter.Begin(scope, task, generation);
+        else if (task.Tool == ControlTools.Wait) _waits.Begin(scope);
+        else _controls.FailToStart(scope, FailureOf(scope));
+    }
+
+    private static TaskFailure FailureOf(ValueScope scope)
+    {
+        const int CodeBytesMax = 64;
+        var values = new FlowValueResolver();
+        if (values.ResolveArguments(scope) is not { } arguments) return values.Failure!;
+        var code = $"{arguments["code"]}" is [_, ..] customCode ? CellPayloads.Clip(customCode, CodeBytesMax) : "TASK_FAILED";
+        return new TaskFailure(code, $"{arguments["message"]}", Retryable: false);
+    }
+
+    private void CheckTimeout(WorkflowCells cells, TimeSpan timeout)
+    {
+        var remainingMs = (long)timeout.TotalMilliseconds - AgeMs(cells);
+        if (remainingMs > 0) Replans.AddAfter(remainingMs, cells.Id);
+        else _writes.WriteStop(cells, StopCause.Timeout);
+    }
+
+    // A timestamp in the future gives no usable age. The time since this planner first saw that timestamp is a safe lower bound.
+    private long AgeMs(WorkflowCells cells)
+    {
+        var (started, run) = (cells.EnteredPhase?.Timestamp ?? cells.Created, cells.Run!);
+        if (cells.Find(CellKind.Released, default) is { } released && released.Timestamp > started) started = released.Timestamp;
+        var ageMs = _turn.Now.WallMs - started.PhysicalMs;
+        if (_writes.TimeOf(started) < started.PhysicalMs && run.Cache.FutureStart.Stamp != started.Value)
+            run.Cache.FutureStart = (started.Value, _turn.Now.Ticks);
+        if (!run.HasCache || run.Cache.FutureStart.Stamp != started.Value) return ageMs;
+        return Math.Max(ageMs, (long)_turn.Now.Since(run.Cache.FutureStart.Ticks).TotalMilliseconds);
+    }
+
+    private void ReleaseHeld(WorkflowCells loop, RunState run, int task)
+    {
+        if (run.Cache.BlockedByTask is not { } held || run.Rules.Elements.BlocksChildOf(task)) return;
+        if (held.Remove(task, out var workflows)) Resume(loop, workflows);
+    }
+
+    private void Resume(WorkflowCells holder, SortedSet<WorkflowId> held)
+    {
+        foreach (var id in held)
+        {
+            holder.FindRelative(id)?.Run!.TouchAll();
+            Replans.AddNow(id);
+        }
+
+        held.Clear();
+    }
+
+    // A merge can reopen a child of a finished workflow. That workflow isn't shown as paused, so no user would resume it.
+    private void UnpauseIfFinished(WorkflowCells root)
+    {
+        if (root.IsOpen) return;
+        if (root.Run is not { HasCache: true } run || !run.Cache.Paused.Any(id => root.FindRelative(id)?.IsOpen == true)) return;
+        _writes.Write(new CellKey(root.Id, CellKind.Paused, default), CellPayloads.Write(static (ref writer) => writer.Write(false)));
+        Replans.AddNow(root.Id);
+    }
+}

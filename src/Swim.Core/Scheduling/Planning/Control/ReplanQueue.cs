@@ -1,0 +1,50 @@
+using Swim.Core.Cells;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+
+namespace Swim.Core.Planning.Control;
+
+/// <summary>
+/// Schedules a workflow or task to be planned again although none of its cells has changed, for example at a timeout or when the turn's
+/// budget ran out. The entries are timers in the planner's <c>DeadlineQueue</c>.
+/// </summary>
+internal sealed class ReplanQueue(DeadlineQueue deadlines, TimeSpan sleepMax)
+{
+    // A timer is keyed by workflow and task index. These negative indexes stand for timers of the workflow as a whole.
+    private const int ReplanIndex = -1;
+    private const int TimeoutIndex = -2;
+
+    /// <summary>The index of the timer for a rollback that is waiting for cells to arrive.</summary>
+    public const int RollbackIndex = -3;
+
+    /// <summary>The index of the timer for a continuation whose parent isn't available.</summary>
+    public const int ParentIndex = -4;
+
+    /// <summary>The index of the timer for a workflow method's next deadline.</summary>
+    public const int MethodTimerIndex = -5;
+
+    /// <summary>The delay before the planner checks again for cells that are still being replicated.</summary>
+    public static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
+
+    public static bool IsWholeWorkflow(TaskRef due) => due.Task < 0;
+
+    public static bool IsTimeout(TaskRef due) => due.Task == TimeoutIndex;
+
+    /// <summary>Plans the workflow in this turn if the budget allows, and otherwise in the next turn.</summary>
+    public void AddNow(WorkflowId workflow) => deadlines.Add(new TaskRef(workflow, ReplanIndex), TimeSpan.Zero);
+
+    public void AddNow(WorkflowCells cells, int task)
+    {
+        cells.Run!.Touch(task);
+        AddNow(cells.Id);
+    }
+
+    /// <summary>Plans the workflow or task after a short delay, by which time missing cells may have arrived.</summary>
+    public void AddDelayed(WorkflowId workflow, int task = ReplanIndex) => deadlines.Add(new TaskRef(workflow, task), RetryDelay);
+
+    public void AddAfter(long delayMs, WorkflowId workflow, int task = TimeoutIndex, bool isCritical = false) =>
+        deadlines.Add(new TaskRef(workflow, task), TimeSpan.FromMilliseconds(Math.Min(delayMs, sleepMax.TotalMilliseconds)), isCritical);
+
+    public void Remove(WorkflowId workflow, int task = TimeoutIndex) => deadlines.Remove(new TaskRef(workflow, task));
+}

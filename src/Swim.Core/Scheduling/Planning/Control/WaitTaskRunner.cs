@@ -1,0 +1,108 @@
+using Swim.Core.Cells;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Planning.Control;
+
+/// <summary>
+/// Runs <see cref="ControlTools.Wait"/> tasks, which wait for a delay or an event (signal). A wait uses no slot: it costs only its status,
+/// a timer, and an in-memory listener under the event's name.
+/// </summary>
+internal sealed class WaitTaskRunner(TurnContext turn, CellStore store, RunWriter writes, ReplanQueue replans, ControlTaskWriter controls, TaskOutcomeWriter outcomes)
+{
+    public void Begin(ValueScope scope)
+    {
+        var values = new FlowValueResolver();
+        var arguments = values.ResolveArguments(scope) ?? [];
+        foreach (var error in arguments.Select(static argument => WaitTerms.ValidateArgument(argument.Key, argument.Value)).OfType<string>())
+            values.Fail(ToolFailureCode.InvalidArgument, error);
+        var after = EventMatcher.LastUsedTimestamp(scope.Cells, scope.Task!.Value, scope.Generation);
+        if (values.Failure is { } failure) controls.FailToStart(scope, failure);
+        else controls.Begin(scope, new WaitTarget(after, Math.Min(WaitTerms.DeadlineMs(arguments, turn.Now.WallMs), DueByMsOf(scope))));
+    }
+
+    /// <summary>
+    /// Finishes a wait if its event or deadline has come. This is also called for a finished wait, because an earlier event may arrive from
+    /// the other side of a partition.
+    /// </summary>
+    public void Reconcile(WorkflowCells cells, TaskDefinition task, TaskStatus status, WaitTarget wait)
+    {
+        var isOpen = !status.State.IsTerminal();
+        if (isOpen && cells.Run!.MustStop(task)) outcomes.Cancel(cells, task.Index, status, null);
+        else if (status.State == TaskState.Cancelled) return;
+        else if (!task.Arguments.ContainsKey("event")) AwaitDeadline(cells, task, status, wait, new ControlOutcome([.. "null"u8]));
+        else if (EventMatcher.NameOf(cells, task, status) is { } name) Listen(cells, task, status, wait, name);
+        else if (isOpen) replans.AddDelayed(cells.Id, task.Index);
+    }
+
+    /// <summary>Replans the waits in a workflow's tree that are listening for its new events.</summary>
+    public void Deliver(WorkflowCells root)
+    {
+        var memory = root.Run!.Cache;
+
+        // NewEvents is null if the listeners may be incomplete, as after a takeover. All waits are then checked.
+        var due = memory.NewEvents?.SelectMany(name => memory.Listeners.GetValueOrDefault(name) ?? []) ?? root.Tree().SelectMany(WaitsOf);
+        foreach (var (workflow, task) in due)
+        {
+            if (root.FindRelative(workflow) is { } cells) replans.AddNow(cells, task);
+        }
+
+        memory.NewEvents = [];
+    }
+
+    // A debounced job with a maximum delay has a deadline that also ends its initial delay.
+    private static long DueByMsOf(ValueScope scope) =>
+        scope.Cells.Submission!.Options is { DueByMs: > 0 and var dueByMs } && scope.Cells.Definition!.Tasks[scope.Task!.Value].IsInitialDelay
+            ? dueByMs
+            : long.MaxValue;
+
+    private static IEnumerable<(WorkflowId Workflow, int Task)> WaitsOf(WorkflowCells cells) =>
+        cells.Definition!.Tasks.Where(static task => task.Tool == ControlTools.Wait).Select(task => (cells.Id, task.Index));
+
+    private void Listen(WorkflowCells cells, TaskDefinition task, TaskStatus status, WaitTarget wait, string name)
+    {
+        var root = cells.Mailbox!;
+        var listeners = root.Run!.Cache.Listeners;
+        (listeners.GetValueOrDefault(StableHash.Of(name)) ?? (listeners[StableHash.Of(name)] = [])).Add((cells.Id, task.Index));
+        if (EventMatcher.FirstFor(root, name, wait) is not var (timestamp, payload))
+        {
+            var timeout = ControlOutcome.Failed(FlowCodes.Timeout, $"No event '{name}' came within 'timeout' of 'wait_for'.");
+            AwaitDeadline(cells, task, status, wait, timeout);
+            return;
+        }
+
+        var use = EventMatcher.UsageKeyOf(cells, task.Index, status.Generation, timestamp);
+        if (root.Find(CellKind.EventUsed, use) is null) writes.Write(new CellKey(root.Id, CellKind.EventUsed, use), CellPayloads.Empty);
+        controls.TrySettle(cells, task, status, OutcomeOf(task, name, payload));
+    }
+
+    // A payload with `approved: false` fails the wait. With 'until', the document itself decides what a rejection means.
+    private static ControlOutcome OutcomeOf(TaskDefinition task, string name, byte[] payload) =>
+        task.Flow.Until is null && ValueNodes.Of(payload).Members.Any(IsRejection)
+            ? ControlOutcome.Failed(FlowCodes.Rejected, $"'{name}' was rejected: {System.Text.Encoding.UTF8.GetString(payload)}")
+            : new ControlOutcome(payload);
+
+    // .NET serializers write 'Approved', so case is ignored. If a payload has several spellings, one negative value is enough.
+    private static bool IsRejection(DocumentMember member) =>
+        member.Name.Equals("approved", StringComparison.OrdinalIgnoreCase) && IsNegative(member.Value);
+
+    // Forms and shell scripts send strings instead of Booleans.
+    private static bool IsNegative(DocumentNode value) =>
+        value.Kind == DocumentKind.Boolean ? !value.IsTrue : value.Value.Trim().ToUpperInvariant() is "FALSE" or "NO" or "0";
+
+    private void AwaitDeadline(WorkflowCells cells, TaskDefinition task, TaskStatus status, WaitTarget wait, ControlOutcome outcome)
+    {
+        if (status.State.IsTerminal() || wait.DeadlineMs == 0 || store.System.Pause.IsPaused) return;
+        var isCritical = cells.Definition!.Tasks[^1].Scheduling.Priority == Priority.Critical;
+        if (wait.DeadlineMs > turn.Now.WallMs) replans.AddAfter(wait.DeadlineMs - turn.Now.WallMs, cells.Id, task.Index, isCritical);
+        else controls.TrySettle(cells, task, status, outcome);
+    }
+}

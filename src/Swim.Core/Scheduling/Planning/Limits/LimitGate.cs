@@ -1,0 +1,333 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning.Health;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Limits;
+
+/// <summary>
+/// The planner's side of concurrency and rate limits. It keeps a ready task out of the ready queue until the task has passed, in this
+/// order, its workflow's <c>max_concurrency</c>, a permit for each concurrency key and rate limit, and its trial if it is suspected of
+/// crashing its process. It is only in memory, and a new planner rebuilds it from the cells.
+/// </summary>
+/// <remarks>
+/// Each limit has one owner in the cluster, which grants its permits as leases. A permit goes through these steps:
+/// <list type="number">
+/// <item><c>TryPass</c> creates a <c>PermitRequest</c> for the attempt. The request first waits for its workflow's <c>max_concurrency</c>,
+/// which is counted locally because a workflow has only one planner.</item>
+/// <item><c>TakeChanged</c> admits the first few requests for each limit, and <c>PermitTable.Request</c> sends <c>PermitStep.Want</c> to
+/// the limit's owner.</item>
+/// <item>The owner queues the request (<c>LimitOwner.OnRequests</c>), and grants it when the limit has capacity
+/// (<c>LimitOwner.Flush</c>).</item>
+/// <item><c>OnGranted</c> repeats from step 2 for the task's next limit. After the last limit, the task is planned again, and
+/// <c>TryPass</c> lets it wait for a slot.</item>
+/// <item>When the attempt is claimed, <c>OnClaimed</c> sends <c>PermitStep.Hold</c>. A new planner does the same for each running attempt
+/// that it finds.</item>
+/// <item><c>PermitTable.Renew</c> repeats each request every second, which renews its lease. If a permit's validity ends before the claim,
+/// the task returns to step 2 (<c>ReleaseExpiredPermits</c>).</item>
+/// <item>When the attempt finishes, <c>Release</c> sends <c>PermitStep.Release</c>. The permit of a rate limit instead counts for one
+/// period after the start.</item>
+/// </list>
+/// <para>Invariants:</para>
+/// <list type="bullet">
+/// <item>An owner grants a waiting request only while there are fewer holders than the limit allows. A claimed attempt always counts, even
+/// above the limit.</item>
+/// <item>All tasks acquire their permits one at a time and in the same order, and before a slot, so they can't deadlock.</item>
+/// <item>An attempt starts only in the first half of its permit's lease, which leaves the owner time to learn of the start.</item>
+/// <item>A new owner grants nothing for one lease, and learns the current holders meanwhile (<c>LimitOwnerLease</c>).</item>
+/// <item>Nothing is stored, so during a partition each side enforces the limit separately.</item>
+/// </list>
+/// </remarks>
+internal sealed class LimitGate(TurnContext turn, CellStore store)
+{
+    // To bound the traffic, a limit's owner only hears of RequestingMax waiting tasks of each kind. No more permits are requested while
+    // AwaitingSlotMax tasks of a slot class are waiting only for a slot.
+    private const int RequestingMax = 32;
+    private const int FairnessClasses = 64;
+    private const int AwaitingSlotMax = 1_024;
+
+    private readonly Dictionary<TaskRef, PermitRequest> _requests = [];
+    private readonly KeyedSemaphore<PermitRequest, WorkflowId> _workflowConcurrency = new(turn.Settings.Aging);
+    private readonly KeyedSemaphore<PermitRequest, (LimitKey, OnLimit, SlotClass, ulong)> _requesting = new(turn.Settings.Aging);
+    private readonly KeyedSemaphore<PermitRequest, SlotClass> _awaitingSlot = new(turn.Settings.Aging);
+
+    // A request's memory is accounted for only if its task has limits of its own. So only the first tasks of a throttled backlog get a
+    // request.
+    private readonly KeyedSemaphore<ThrottledTask, (string Namespace, TaskNeed Need)> _throttled = new(turn.Settings.Aging);
+
+    private readonly PermitTable _permits = new(turn);
+    private readonly TrialGate _trials = new(turn);
+    private readonly Queue<TaskRef> _changedTasks = [];
+    private int _requestsThisTurn;
+
+    /// <summary>
+    /// While this is true, no further task requests a permit, because the scan after a takeover may still find an older task with the same
+    /// key.
+    /// </summary>
+    public bool PostponesRequests { get; set; }
+
+    /// <summary>True if this turn has reached its limit of requests, so more tasks may be waiting to request a permit.</summary>
+    public bool IsBehind => _requestsThisTurn == AwaitingSlotMax;
+
+    /// <summary>The tasks that are waiting for limits or holding them.</summary>
+    public IEnumerable<TaskRef> Tasks => _requests.Keys.Concat(_trials.Tasks);
+
+    /// <summary>The unstarted attempts that are subject to an operator's rate limit.</summary>
+    public IEnumerable<PermitRequest> ThrottledRequests => _requests.Values.Where(static candidate => !candidate.HasStarted && candidate.Options.Throttles.Length > 0);
+
+    /// <summary>The number of tasks that are waiting for limits or holding them.</summary>
+    public int Count => _requests.Count + _trials.Tasks.Count;
+
+    /// <summary>Returns true if the attempt may wait for a slot. Otherwise, <see cref="TakeChanged"/> returns its task once it may.</summary>
+    public bool TryPass(WorkflowCells cells, ResolvedTaskOptions options, int generation, int attempt)
+    {
+        if (TryPassLimits(cells, options, generation, attempt)) return _trials.TryPass(cells, options, generation, attempt);
+        _trials.Release(options.Ref);
+        return false;
+    }
+
+    /// <summary>Counts a claimed attempt against its limits, whether this planner or an earlier one claimed it.</summary>
+    public void OnClaimed(WorkflowCells cells, TaskDefinition task, int generation, int attempt)
+    {
+        _trials.OnClaimed(cells, task);
+        _throttled.Leave(new(new TaskRef(cells.Id, task.Index)));
+        var existing = Find(new TaskRef(cells.Id, task.Index), generation, attempt);
+        if (existing?.HasStarted ?? !IsLimited(cells, task)) return;
+        var request = existing ?? Open(cells, new ResolvedTaskOptions(cells, task, turn.Now), generation, attempt);
+        (request.HasStarted, request.HasPassedMaxConcurrency) = (true, true);
+        if (MaxConcurrencyOf(cells) is var (owner, max)) _workflowConcurrency.ForceAdmit(request, owner, max);
+        _requesting.Leave(request);
+        _awaitingSlot.Leave(request);
+        // A rate limit was already charged by the planner that started the attempt.
+        for (var index = request.Permits.Count; index < request.Options.Limits.Count; index++)
+        {
+            if (!request.Options.Limits[index].IsRate) _permits.Request(request, request.Options.Limits[index]);
+        }
+
+        foreach (var permit in request.Permits) _permits.Hold(permit);
+    }
+
+    /// <summary>Records the outcome of a task's attempt. It is sent with the release, so that adaptive limits can learn from it.</summary>
+    public void OnEnded(TaskRef task, AttemptHealth health) => _requests.GetValueOrDefault(task)?.Health = health;
+
+    /// <summary>
+    /// Releases the limits of an attempt that has finished, but whose outcome can't be stored until another value is available. A retried
+    /// task may need the same limits to produce that value.
+    /// </summary>
+    public void ReleaseLimitsEarly(AttemptId attempt)
+    {
+        var task = new TaskRef(attempt.Workflow, attempt.Task);
+        if (Find(task, attempt.Generation, attempt.Attempt) is not { HasStarted: true } request) return;
+
+        _workflowConcurrency.Leave(request);
+        ReleasePermits(request, from: 0, notifyOwner: true);
+    }
+
+    /// <summary>Releases everything that a task holds or waits for, because it is neither running nor ready.</summary>
+    public void Release(TaskRef task)
+    {
+        Close(task, isHandedOver: false);
+        _trials.Release(task);
+        _throttled.Leave(new(task));
+    }
+
+    /// <summary>
+    /// Removes a task whose workflow has finished or has another planner. The permits of a running attempt are left for that planner to
+    /// renew.
+    /// </summary>
+    public void Drop(TaskRef task)
+    {
+        if (_requests.ContainsKey(task)) Close(task, IsHandedOver(task));
+        if (_trials.Tasks.Contains(task)) _trials.Release(task, IsHandedOver(task));
+        _throttled.Leave(new(task));
+    }
+
+    /// <summary>Returns the reason if a limit requires the task to be cancelled, or null.</summary>
+    public TaskFailure? CancellationOf(TaskRef task) => _requests.GetValueOrDefault(task)?.Cancellation;
+
+    /// <summary>Describes what the task is waiting for, for users. Returns null if no limit blocks it.</summary>
+    public string? DescribeWait(TaskRef task)
+    {
+        if (_trials.DescribeWait(task) is { } trial) return trial;
+        if (_throttled.BlockersOf(new(task)) is not null) return "the rate limit under which its pool or handler was resumed.";
+        if (_requests.GetValueOrDefault(task) is not { HasStarted: false } request) return null;
+        if (_workflowConcurrency.BlockersOf(request) is { } others)
+            return $"the workflow's max_concurrency. {LimitText.HeldBy(others.Select(static candidate => candidate.Options.Task.Id), others.Count)}";
+        if (_awaitingSlot.BlockersOf(request) is { } queued) return $"a slot, behind {queued.Count} tasks with limits.";
+        return request.AwaitedLimit is { } limit ? $"{limit.Describe()}. {_permits.WaitReasonOf(request.KeyOf(limit))}" : null;
+    }
+
+    public void OnAnswers(NodeId owner, PermitAnswers answers)
+    {
+        foreach (var answer in answers.Answers)
+        {
+            if (answer.Id.Key.Namespace == TrialGate.Namespace) _trials.OnAnswer(owner, answer);
+            else if (_permits.OnAnswer(owner, answer) is { } permit) OnAnswer(permit, answer);
+        }
+    }
+
+    /// <summary>
+    /// Advances the waiting requests, and returns the next task to plan again, or null. That task has passed its limits, lost a permit or
+    /// been cancelled.
+    /// </summary>
+    public TaskRef? TakeChanged()
+    {
+        while (_workflowConcurrency.TakeAdmitted() is { } admitted) RequestNextPermit(admitted);
+        while (!PostponesRequests && _requestsThisTurn < AwaitingSlotMax && _requesting.TakeAdmitted() is { } requesting)
+        {
+            _requestsThisTurn++;
+            if (requesting.Permits.Count == 0) _awaitingSlot.Enter(requesting, SlotClassOf(requesting), AwaitingSlotMax, requesting.Options.Precedence);
+            else _permits.Request(requesting, requesting.AwaitedLimit!);
+        }
+
+        while (_awaitingSlot.TakeAdmitted() is { } next) _permits.Request(next, next.AwaitedLimit!);
+        return _changedTasks.TryDequeue(out var task) ? task : _trials.TakeChanged() ?? _throttled.TakeAdmitted()?.Task;
+    }
+
+    /// <summary>Ages the waiting tasks, and renews the permits.</summary>
+    public void OnTick()
+    {
+        _workflowConcurrency.Age(turn.Now.WallMs);
+        _throttled.Age(turn.Now.WallMs);
+        _trials.OnTick();
+        foreach (var permit in _permits.Renew().Where(permit => ReleaseExpiredPermits(permit.Request))) _changedTasks.Enqueue(permit.Request.Options.Ref);
+    }
+
+    /// <summary>Sends this turn's permit requests and releases.</summary>
+    public void Flush()
+    {
+        _requestsThisTurn = 0;
+        _permits.Flush();
+        _trials.Flush();
+    }
+
+    private static bool IsLimited(WorkflowCells cells, TaskDefinition task) =>
+        task.Scheduling.Limits.Count > 0 || MaxConcurrencyOf(cells) is not null;
+
+    // The nearest max_concurrency up the tree applies. A loop enforces its own max_concurrency by admitting elements, so it isn't counted
+    // here.
+    private static (WorkflowId Owner, int Max)? MaxConcurrencyOf(WorkflowCells? cells) => cells?.Definition switch
+    {
+        null or { Template.MaxConcurrency: > 0 } => null,
+        { MaxConcurrency: > 0 and var max } => (cells.Id, max),
+        _ => MaxConcurrencyOf(cells.Parent),
+    };
+
+    private static SlotClass SlotClassOf(PermitRequest request)
+    {
+        var (options, locality) = (request.Options, request.Options.Task.Scheduling.Placement.Locality);
+        return new SlotClass(options.Task.Need, options.Precedence.Priority, locality == Locality.Any ? null : options.Affinity);
+    }
+
+    private bool TryPassLimits(WorkflowCells cells, ResolvedTaskOptions options, int generation, int attempt)
+    {
+        if (_requests.GetValueOrDefault(options.Ref) is { HasStarted: false } old && !old.Options.Throttles.SequenceEqual(options.Throttles))
+            Close(options.Ref, isHandedOver: false);
+        if (!IsLimited(cells, options.Task))
+        {
+            if (!TryEnterThrottle(cells, options)) return false;
+            if (options.Throttles.Length == 0) return true;
+        }
+
+        if (Find(options.Ref, generation, attempt) is { } existing)
+            return existing.HasStarted || (!ReleaseExpiredPermits(existing) && existing is { HasPassedMaxConcurrency: true, AwaitedLimit: null });
+        var request = Open(cells, options, generation, attempt);
+        if (MaxConcurrencyOf(cells) is var (owner, max)) _workflowConcurrency.Enter(request, owner, max, options.Precedence);
+        else RequestNextPermit(request);
+        return false;
+    }
+
+    private bool TryEnterThrottle(WorkflowCells cells, ResolvedTaskOptions options)
+    {
+        var task = new ThrottledTask(options.Ref);
+        if (options.Throttles.Length == 0) _throttled.Leave(task);
+        else if (!_throttled.IsAdmitted(task))
+            _throttled.Enter(task, (cells.Submission!.Namespace, options.Task.Need), AwaitingSlotMax, options.Precedence);
+        return options.Throttles.Length == 0 || _throttled.IsAdmitted(task);
+    }
+
+    private bool IsHandedOver(TaskRef task) => store.Find(task.Workflow)?.Run?[task.Task].IsTerminal() != true;
+
+    private PermitRequest? Find(TaskRef task, int generation, int attempt) =>
+        _requests.TryGetValue(task, out var candidate) && (candidate.Attempt.Generation, candidate.Attempt.Attempt) == (generation, attempt) ? candidate : null;
+
+    private PermitRequest Open(WorkflowCells cells, ResolvedTaskOptions options, int generation, int attempt)
+    {
+        Close(options.Ref, isHandedOver: false);
+        return _requests[options.Ref] = new PermitRequest(cells, options, generation, attempt);
+    }
+
+    private void Close(TaskRef task, bool isHandedOver)
+    {
+        if (!_requests.Remove(task, out var request)) return;
+        _workflowConcurrency.Leave(request);
+        ReleasePermits(request, from: 0, notifyOwner: !isHandedOver || !request.HasStarted);
+    }
+
+    private void ReleasePermits(PermitRequest request, int from, bool notifyOwner)
+    {
+        _requesting.Leave(request);
+        _awaitingSlot.Leave(request);
+        foreach (var permit in request.Permits.Skip(from)) _permits.Release(permit, notifyOwner);
+        request.Permits.RemoveRange(from, request.Permits.Count - from);
+    }
+
+    // A permit that wasn't renewed may belong to another task by now. The permits after it are released too, to keep the order of
+    // acquisition.
+    private bool ReleaseExpiredPermits(PermitRequest request)
+    {
+        var firstExpired = request.Permits.FindIndex(permit => permit.IsGranted && permit.ValidUntilTicks <= turn.Now.Ticks);
+        if (firstExpired < 0 || request.HasStarted) return false;
+        ReleasePermits(request, firstExpired, notifyOwner: true);
+        RequestNextPermit(request);
+        return true;
+    }
+
+    private void RequestNextPermit(PermitRequest request)
+    {
+        request.HasPassedMaxConcurrency = true;
+        var fairness = request.Options.Precedence.Key % FairnessClasses;
+        if (request.AwaitedLimit is { } next)
+            _requesting.Enter(request, (request.KeyOf(next), next.OnLimit, SlotClassOf(request), fairness), RequestingMax, request.Options.Precedence);
+        else _changedTasks.Enqueue(request.Options.Ref);
+    }
+
+    private void OnAnswer(Permit permit, PermitAnswer answer)
+    {
+        var request = permit.Request;
+        var isPending = !permit.IsGranted && !request.HasStarted;
+        if (answer.Verdict == PermitVerdict.Revoked || (answer.Verdict == PermitVerdict.Refused && isPending))
+        {
+            request.Cancellation = LimitText.Cancellation(permit.Limit, answer);
+            _changedTasks.Enqueue(request.Options.Ref);
+        }
+        else if (isPending && answer.Verdict == PermitVerdict.Granted) OnGranted(permit, request);
+        else if (isPending) _awaitingSlot.Leave(request);
+    }
+
+    private void OnGranted(Permit permit, PermitRequest request)
+    {
+        permit.IsGranted = true;
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                request.Permits.TrueForAll(static requested => requested.IsGranted),
+                "a task acquires its permits one at a time");
+        }
+        _requesting.Leave(request);
+        // A task that waits for another limit must not count as waiting for a slot. It would block tasks that may be ahead of it in that
+        // limit's queue.
+        if (request.AwaitedLimit is null) _awaitingSlot.ForceAdmit(request, SlotClassOf(request), AwaitingSlotMax);
+        else _awaitingSlot.Leave(request);
+        RequestNextPermit(request);
+    }
+
+    // Tasks of one class compete for the same slots with the same priority.
+    private readonly record struct SlotClass(TaskNeed Need, Priority Priority, ulong? BoundTo);
+
+    private sealed record ThrottledTask(TaskRef Task);
+}

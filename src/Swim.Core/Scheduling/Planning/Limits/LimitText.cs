@@ -1,0 +1,21 @@
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Limits;
+
+/// <summary>
+/// Builds the text that users see about concurrency and rate limits: which tasks hold a limit, and why a limit cancelled a task.
+/// </summary>
+internal static class LimitText
+{
+    private const int NamedMax = 4;
+
+    public static string NameOf(PermitAsk request) => $"{request.Task} of workflow {request.Id.Attempt.Workflow}";
+
+    public static string HeldBy(IEnumerable<string> holders, int count) =>
+        $"Held by {string.Join(", ", holders.Take(NamedMax))}{(count > NamedMax ? $" and {count - NamedMax} more" : "")}.";
+
+    public static TaskFailure Cancellation(Limit limit, PermitAnswer reply) => reply.Verdict == PermitVerdict.Revoked
+        ? new TaskFailure("SUPERSEDED", $"A newer task needs {limit.Describe()}. {reply.Why}", false)
+        : new TaskFailure("LIMIT_REACHED", $"Cancelled at {limit.Describe()}. {reply.Why}", false);
+}

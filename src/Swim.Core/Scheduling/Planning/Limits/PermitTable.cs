@@ -1,0 +1,135 @@
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning.Limits;
+
+/// <summary>
+/// Holds the permits that a planner has requested, and sends its messages to the limits' owners. Each request is repeated every second.
+/// That renews its lease, repairs lost messages, and tells a new owner about it. <c>LimitGate</c> describes the protocol.
+/// </summary>
+internal sealed class PermitTable(TurnContext turn)
+{
+    private const int TicketBits = 40;
+
+    // With more permits than this, those of unstarted attempts are repeated only every third period.
+    private const int FrequentRenewalsMax = 1_000;
+    private const int SlowRenewalFactor = 3;
+    private static readonly TimeSpan RenewPeriod = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<ulong, Permit> _permitsByTicket = [];
+
+    // The starts that still count against a rate limit. They are repeated only to an owner that hasn't confirmed them.
+    private readonly Dictionary<ulong, RateStart> _rateStarts = [];
+    private readonly Dictionary<LimitKey, (string Why, long Ticks)> _waitReasons = [];
+    private readonly List<PermitAsk> _unsent = [];
+    private readonly List<PermitAsk> _released = [];
+    private readonly PriorityQueue<ulong, long> _renewals = new();
+    private ulong _lastTicket;
+    private long _nextRepeatTicks;
+
+    public void Request(PermitRequest request, Limit limit)
+    {
+        // The epoch in the upper bits makes tickets increase across restarts, so an owner can recognize an outdated request.
+        var ticket = (turn.Placement.Epoch << TicketBits) + ++_lastTicket;
+        request.Permits.Add(_permitsByTicket[ticket] = new Permit(request, limit, request.CreateMessage(limit, ticket)));
+        _renewals.Enqueue(ticket, turn.Now.After(RenewPeriod));
+        if (!request.HasStarted) _unsent.Add(_permitsByTicket[ticket].Ask);
+    }
+
+    /// <summary>Tells the owner that the permit's attempt has started.</summary>
+    public void Hold(Permit permit)
+    {
+        if (Assertions.Enabled)
+            Assertions.Check(permit.Request.HasStarted, "a permit is reported as held only after its attempt is claimed");
+        _unsent.Add(permit.Ask = permit.Ask with { Step = PermitStep.Hold, Left = permit.Limit.Period });
+        if (!permit.Limit.IsRate) return;
+        _permitsByTicket.Remove(permit.Ask.Id.Ticket);
+        _rateStarts[permit.Ask.Id.Ticket] = new RateStart(permit.Ask, turn.Now.Ticks);
+    }
+
+    /// <summary>
+    /// Stops renewing a permit. If <paramref name="notifyOwner"/> is false, the owner keeps the lease, so that the next planner can renew it.
+    /// </summary>
+    public void Release(Permit permit, bool notifyOwner)
+    {
+        if (!_permitsByTicket.Remove(permit.Ask.Id.Ticket) || !notifyOwner) return;
+        _released.Add(new PermitAsk(permit.Ask.Id, PermitStep.Release) { End = permit.Limit.IsAdaptive ? permit.Request.Health : default });
+        _unsent.Add(_released[^1]);
+    }
+
+    /// <summary>Records an owner's reply. Returns the permit that it refers to, or null if that permit has been released.</summary>
+    public Permit? OnAnswer(NodeId owner, PermitAnswer reply)
+    {
+        if (_rateStarts.TryGetValue(reply.Id.Ticket, out var start) && reply.AskedTicks >= start.Ticks) start.ConfirmedBy = InstanceOf(owner);
+        if (!_permitsByTicket.TryGetValue(reply.Id.Ticket, out var permit) || permit.Ask.Id != reply.Id) return null;
+        if (reply.Verdict == PermitVerdict.Waiting) _waitReasons[reply.Id.Key] = (reply.Why, turn.Now.Ticks);
+        // The attempt must start within half a lease, which leaves the other half for the owner to learn of the start.
+        if (reply.Verdict == PermitVerdict.Granted)
+            permit.ValidUntilTicks = Math.Max(permit.ValidUntilTicks, reply.AskedTicks + (turn.Settings.Lease.Ticks / 2));
+        return permit;
+    }
+
+    /// <summary>Returns the owner's latest description of what blocks a limit.</summary>
+    public string WaitReasonOf(LimitKey key) => _waitReasons.TryGetValue(key, out var reported)
+        ? reported.Why
+        : $"Its owner {turn.Placement.NameOf(key.OwnerIn(turn.Placement))} has not answered yet.";
+
+    /// <summary>Queues the repeats that are due, and returns the permits whose requests were repeated.</summary>
+    public List<Permit> Renew()
+    {
+        if (turn.Now.Ticks >= _nextRepeatTicks) RepeatReleasesAndStarts();
+        var renewed = new List<Permit>();
+        while (_renewals.TryPeek(out _, out var ticks) && ticks <= turn.Now.Ticks)
+        {
+            if (_permitsByTicket.TryGetValue(_renewals.Dequeue(), out var permit)) renewed.Add(permit);
+        }
+
+        renewed.ForEach(Repeat);
+        return renewed;
+    }
+
+    /// <summary>Sends the queued messages, batched by owner.</summary>
+    public void Flush()
+    {
+        if (_unsent.Count == 0) return;
+        foreach (var asks in _unsent.GroupBy(ask => ask.Id.Key.OwnerIn(turn.Placement)).Where(static asks => asks.Key != NodeId.None))
+        {
+            foreach (var part in asks.Chunk(PermitAsks.CountMax)) turn.Send(asks.Key, new PermitAsks(turn.Now.Ticks, part));
+        }
+
+        _unsent.Clear();
+    }
+
+    private void Repeat(Permit permit)
+    {
+        var isUnstarted = permit.Ask.Step == PermitStep.Want;
+        _unsent.Add(permit.Ask);
+        _renewals.Enqueue(permit.Ask.Id.Ticket, turn.Now.After(isUnstarted && _permitsByTicket.Count > FrequentRenewalsMax ? SlowRenewalFactor * RenewPeriod : RenewPeriod));
+    }
+
+    // A release is sent twice. If both messages are lost, the lease expires by itself.
+    private void RepeatReleasesAndStarts()
+    {
+        _nextRepeatTicks = turn.Now.After(RenewPeriod);
+        _unsent.AddRange(_released);
+        _released.Clear();
+        foreach (var start in _rateStarts.Values) Repeat(start);
+        foreach (var (key, _) in _waitReasons.Where(reported => turn.Now.Since(reported.Value.Ticks) > turn.Settings.Lease)) _waitReasons.Remove(key);
+    }
+
+    private void Repeat(RateStart start)
+    {
+        var (key, _, ticket) = start.Ask.Id;
+        var remaining = key.Period - turn.Now.Since(start.Ticks);
+        if (remaining <= TimeSpan.Zero) _rateStarts.Remove(ticket);
+        else if (start.ConfirmedBy != InstanceOf(key.OwnerIn(turn.Placement))) _unsent.Add(start.Ask with { Left = remaining });
+    }
+
+    private (NodeId, ulong) InstanceOf(NodeId node) => (node, turn.Placement.EpochOf(node));
+
+    private sealed record RateStart(PermitAsk Ask, long Ticks)
+    {
+        public (NodeId, ulong) ConfirmedBy { get; set; }
+    }
+}

@@ -1,0 +1,71 @@
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Planning;
+
+/// <summary>
+/// Defines the error codes for attempts that were lost or interrupted, and the planner's rules for them: when a task may be preempted
+/// again, when it fails as POISONED, and how long its next attempt waits.
+/// </summary>
+internal static class LossPolicy
+{
+    /// <summary>The code of an attempt whose executor shut down gracefully.</summary>
+    public const string Stopped = "STOPPED";
+
+    /// <summary>The code of an attempt that was lost so soon after its claim that it can't have started.</summary>
+    public const string NotStarted = "UNBEGUN";
+
+    /// <summary>The code of an attempt whose worker's lease has expired.</summary>
+    public const string WorkerLost = "WORKER_LOST";
+
+    /// <summary>The code of an attempt that gave up its slot to a task with a higher priority.</summary>
+    public const string Preempted = "PREEMPTED";
+
+    /// <summary>The code of a task that is considered the cause of the crashes that lost its attempts.</summary>
+    public const string Poisoned = "POISONED";
+
+    /// <summary>The maximum number of times that a task is preempted.</summary>
+    public const int PreemptionsMax = 3;
+
+    /// <summary>
+    /// A task that has been lost on this many different nodes or workers is POISONED, if the last loss happened during its trial.
+    /// </summary>
+    public const int DistinctLocationsMax = 3;
+
+    // The total also has a limit, because a worker may have the same ID after each crash, and a cluster may have only one or two nodes.
+    private const int LossesMax = 10;
+
+    /// <summary>The failure of an attempt that was interrupted by a graceful shutdown.</summary>
+    public static readonly TaskFailure Stop = new(Stopped, "The executor stopped.", true);
+
+    /// <summary>The failure of a preempted attempt.</summary>
+    public static readonly TaskFailure Preemption = new(Preempted, "Stopped for a task of a higher priority.", true);
+
+    /// <summary>Returns true if the task's next attempt may be preempted.</summary>
+    public static bool MayBePreempted(WorkflowCells cells, TaskDefinition task, int generation) =>
+        task.Scheduling.IsPreemptible
+        && cells.EndsOf(task.Index, generation).Count(static end => end.End is { Lost: true, Failure.Code: Preempted }) < PreemptionsMax;
+
+    /// <summary>Returns the message with which the task must fail as POISONED, or null if it may be retried.</summary>
+    public static string? FindPoisonReason(WorkflowCells cells, TaskDefinition task, int generation)
+    {
+        if (LossRecord.Of(cells, task.Index, generation) is not { HasFailedTrial: true, LossLocations: var locations }) return null;
+        var distinctCount = locations.Distinct().Count();
+        if (distinctCount < DistinctLocationsMax && locations.Count < LossesMax) return null;
+        if (task.Need.IsForWorker) return $"The task lost its worker {locations.Count} times.";
+        return distinctCount >= DistinctLocationsMax
+            ? $"The task lost its executor on {distinctCount} different nodes."
+            : $"The task lost its executor {locations.Count} times.";
+    }
+
+    /// <summary>
+    /// Returns the delay before the next attempt. Without a delay, a worker that stops every attempt immediately would keep the planner
+    /// busy.
+    /// </summary>
+    public static TimeSpan RetryDelayOf(WorkflowCells cells, TaskDefinition task, int generation)
+    {
+        var excessLosses = task.Need.IsForWorker ? cells.EndsOf(task.Index, generation).Count(static end => end.End.Lost) - DistinctLocationsMax : 0;
+        return excessLosses > 0 ? WorkflowDefaults.NoRetry.WaitAfter(excessLosses, 0) : TimeSpan.Zero;
+    }
+}

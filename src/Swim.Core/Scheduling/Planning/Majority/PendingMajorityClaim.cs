@@ -1,0 +1,41 @@
+using Swim.Core.Contract;
+using Swim.Core.Planning.WorkStealing;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Planning.Majority;
+
+/// <summary>The progress of a claim that needs the votes of a majority.</summary>
+internal enum MajorityPhase
+{
+    /// <summary>The vote failed or isn't possible now, and is retried later.</summary>
+    Waiting,
+
+    /// <summary>The requests have been sent to the voters.</summary>
+    Voting,
+
+    /// <summary>A majority has granted the lease, so the claim must be written and dispatched right away.</summary>
+    Won,
+}
+
+/// <summary>
+/// A claim that a planner wants to make for a task with <c>consistency: majority</c>, while it collects the votes. A credit for the chosen
+/// slot is reserved during the vote. See <c>MajorityClaimCoordinator</c>.
+/// </summary>
+internal sealed class PendingMajorityClaim(int generation, int number, long sinceUnixMs)
+{
+    public int Generation => generation;
+    public int Number => number;
+
+    // When the planner first tried to claim this attempt.
+    public long SinceUnixMs => sinceUnixMs;
+
+    public MajorityPhase Phase { get; set; }
+    public MajorityBallot? Ballot { get; set; }
+    public SlotSource Slot { get; set; }
+
+    /// <summary>The task's preferred node at the time that the slot was chosen, or null if it has none.</summary>
+    public NodeId? Home { get; set; }
+    public long RetryTicks { get; set; }
+
+    public AttemptId Attempt => Ballot!.Attempt;
+}

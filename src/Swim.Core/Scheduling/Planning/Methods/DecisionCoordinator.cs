@@ -1,0 +1,159 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Consensus;
+using Swim.Core.Contract;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Planning.Claims;
+using Swim.Core.Planning.WorkStealing;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Journals;
+
+namespace Swim.Core.Planning.Methods;
+
+/// <summary>
+/// Builds the request for each attempt of a workflow method, and appends the method's response to its journal. Such an exchange is a
+/// decision: the method receives what has happened since its last decision, and returns what to start next. <c>MethodPlanner</c> describes
+/// the protocol.
+/// </summary>
+internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, RunWriter writes, Proposer proposer, SlotOfferTable offers)
+{
+    // The approximate memory of a call's child workflow, apart from its values.
+    private const int BytesOfChild = MemoryAccount.PerWorkflow + MemoryAccount.PerRun + MemoryAccount.PerTask + MemoryAccount.PerStep + 1_500;
+
+    private readonly MethodStatusWriter _statuses = new(turn, writes);
+    private readonly StepDefinitionCache _definitions = new();
+
+    /// <summary>The arguments in every dispatch. The method receives its real arguments with its first input.</summary>
+    public static byte[] NoArguments => [.. "{}"u8];
+
+    /// <summary>Adds the decision request to the dispatch of an attempt that has just been claimed in an open term.</summary>
+    public Dispatch AttachRequest(WorkflowCells root, Dispatch dispatch)
+    {
+        var method = root.Method!;
+        var inputs = new DecisionInputCollector(root, method.Journal, turn.Now.WallMs);
+        if (Assertions.Enabled)
+            Assertions.Check(method.Journal.FinalCommand is null, "a method that has finished is not asked for another decision");
+        var previousId = method.Journal.Decisions is [.., var last] ? last.Id : 0;
+        var deliveredInputs = inputs.Take(dispatch.Attempt, dispatch.Arguments);
+        var request = new DecisionRequest(IdOf(dispatch.Attempt.Token), previousId, inputs.TimeMs, deliveredInputs) { MinVersion = method.Journal.Needs };
+        method.RequestedDecision = new PendingDecision(dispatch.Attempt, proposer.FindOpenTerm(root)?.Term ?? default, request);
+        method.WorkersAtLastTry = offers.Directory;
+        var bytes = request.Inputs.Sum(static input => input.Json.Length);
+        root.Run!.LastArgumentBytes = bytes;
+        store.Budget.Spend(bytes);
+        return dispatch with { Arguments = NoArguments, ForWorker = dispatch.ForWorker! with { Decide = request } };
+    }
+
+    /// <summary>
+    /// Appends the method's response, but only if this planner made the request and still holds the same term. Otherwise, the decision is
+    /// requested again.
+    /// </summary>
+    public void Commit(WorkflowCells root, AttemptEnded ended)
+    {
+        var method = root.Method!;
+        var attempt = ended.Attempt;
+        root.Run!.Touch(attempt.Task);
+        var answer = DecisionAnswer.Decode(ended.Outcome.Output);
+        if (method.RequestedDecision is { } asked && asked.Attempt == attempt && !MissesEvent(method.Journal, asked.Request, answer)
+            && !TryOvertakeWithCancel(method, attempt, answer) && proposer.FindOpenTerm(root) is { PendingTailSerial: null } leadership
+            && leadership.Term == asked.Term)
+        {
+            method.RequestedDecision = null;
+            var failure = TryAppend(leadership, asked.Request, answer, ended.Outcome.Output.Length);
+            if (failure is not null) _statuses.Block(root, attempt.Generation, attempt.Attempt, failure);
+            else method.DecidedGeneration = attempt.Generation;
+        }
+        else if (method.DecidedGeneration != attempt.Generation && ClaimTracker.StatusOf(root, attempt) is { } status)
+        {
+            _statuses.RetryNow(root, status);
+        }
+    }
+
+    /// <summary>
+    /// Appends a final decision without running the method, for a run that was stopped before its first decision or by force.
+    /// </summary>
+    public void CancelWithoutCode(Leadership leadership)
+    {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                leadership.Root.IsForceCancelled || (leadership.Root.Phase != WorkflowPhase.Active && leadership.Root.Method!.Journal.Decisions.Count == 0),
+                "only a forced cancellation skips the cleanup code of a method that has started");
+        }
+        var decision = new Decision(IdOf(writes.NextTimestamp().Value), turn.Now.WallMs, [], [new DecisionCommand(CommandKind.Cancelled)]);
+        proposer.Append(leadership, decision.Id, Blob.Of(new StoredDecision(decision, []).Encode()));
+    }
+
+    /// <summary>
+    /// Appends the entry for a manual retry, which voids the decisions since the last call. If entries found in this term forbid the retry,
+    /// the run keeps its outcome.
+    /// </summary>
+    public void Rewind(Leadership leadership)
+    {
+        var root = leadership.Root;
+        var journal = root.Method!.Journal;
+        var rewinds = journal.FinalCommand is not null && MethodRetry.ValidateRewind(root) is null;
+        var children = rewinds ? MethodRetry.ChildrenToReopen(root) : [];
+        var retry = new StoredRetry(root.Generation, [.. children.Select(static child => (child.Lineage!.Round, child.Generation))]);
+        var keptEntry = rewinds ? journal.LastCallEntry : leadership.Tail?.Number ?? 0;
+        proposer.Append(leadership, IdOf(writes.NextTimestamp().Value), writes.WriteChunks(root.Id, retry.Encode()), keptEntry);
+    }
+
+    // Returns true if the method finished because a poll found nothing, but an event has been stored since.
+    private static bool MissesEvent(Journal journal, DecisionRequest request, DecisionAnswer? answer) =>
+        answer?.Commands is [.., { EndsRun: true }] && request.Inputs.Any(input =>
+            input.Kind == InputKind.Due && journal.FindStep(input.Step) is { } wait && journal.Inbox.HasEventFor(wait));
+
+    // Returns true if the method wants to continue as a new run, but was cancelled first. It is then asked again with only the
+    // cancellation, so that it can clean up.
+    private static bool TryOvertakeWithCancel(MethodRun method, AttemptId attempt, DecisionAnswer? answer)
+    {
+        if (answer?.ContinuesAsNew != true || !method.IsCancelPending || method.Journal.Decisions.Count == 0) return false;
+        if (method.CancelFirstGeneration == attempt.Generation) return false;
+        method.CancelFirstGeneration = attempt.Generation;
+        return true;
+    }
+
+    private ulong IdOf(ulong token) => Math.Max(1, StableHash.Of(token, turn.Self.Value));
+
+    private TaskFailure? TryAppend(Leadership leadership, DecisionRequest request, DecisionAnswer? answer, int bytes)
+    {
+        var root = leadership.Root;
+        if (bytes > JournalLimits.DecisionBytesMax)
+            return new(DecisionValidator.TooLarge, $"One decision exceeds {JournalLimits.DecisionBytesMax} bytes: start fewer calls at once.", false);
+        if (answer is null)
+            return new(DecisionValidator.Invalid, $"{root.Method!.Task.Tool} has answered as a handler does: register it as a workflow method.", false);
+
+        // A stop that is stored before the final decision ends the whole chain, even if the method ignores it.
+        if (root.Phase != WorkflowPhase.Active && answer.ContinuesAsNew)
+            answer = answer with { Commands = [.. answer.Commands.SkipLast(2), new DecisionCommand(CommandKind.Cancelled)] };
+        var validator = new DecisionValidator(store, _definitions, root, request, answer);
+        if (validator.Validate() is { } failure) return failure;
+        var body = validator.Stored.Encode();
+        if ((CheckCapacity(root, validator.Stored, body.Length) ?? CheckCapacityToContinue(root, answer)) is { } memoryFailure) return memoryFailure;
+        if (answer.Commands is [.., { EndsRun: true }]) leadership.FinalEntryId = request.Id;
+        proposer.Append(leadership, request.Id, writes.WriteChunks(root.Id, body));
+        return null;
+    }
+
+    // A method that continues without ever waiting creates runs in a tight loop, so it has to obey the limits for new work.
+    private TaskFailure? CheckCapacityToContinue(WorkflowCells root, DecisionAnswer answer) =>
+        answer.ContinuesAsNew && root.Method!.Journal.Decisions.Count == 0 && writes.Memory.ValidateNewWorkflow(root.Bucket, 0) is { } rejection
+            ? new(MemoryShares.NotEnough, rejection.Message, Retryable: false)
+            : null;
+
+    // The final decision is always accepted if it fits in a blob, so that a run that has reached a limit can still finish.
+    private TaskFailure? CheckCapacity(WorkflowCells root, StoredDecision stored, int bytes)
+    {
+        var commands = stored.Decision.Commands;
+        if (bytes <= Blob.BytesMax && commands is [.., { EndsRun: true }]) return null;
+        if (bytes > Blob.BytesMax || root.Method!.Journal.Bytes + bytes > root.WithReserve(JournalLimits.BytesMax))
+            return new(DecisionValidator.TooLarge, $"The journal would exceed {JournalLimits.BytesMax >> 20} MiB. {DecisionValidator.TooLargeRemedy}", false);
+        var needed = bytes + commands.Where(static command => command.Kind == CommandKind.Call)
+            .Sum(command => (long)BytesOfChild + command.Json.Length + stored.Documents[command.Document].Length);
+
+        return writes.Memory.FindWorkflowLimitFailure(root, needed) ?? writes.Memory.FindStorageFailure(root, needed);
+    }
+}

@@ -1,0 +1,120 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Planning.Control;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Planning.Methods;
+
+/// <summary>
+/// Validates the commands that a workflow method returns in one decision, before they are appended to its journal. It also builds the
+/// definitions of the child workflows that the decision's calls will start. <c>DecisionCoordinator</c> creates one instance for each
+/// decision.
+/// </summary>
+internal sealed class DecisionValidator(
+    CellStore store, StepDefinitionCache definitions, WorkflowCells root, DecisionRequest request, DecisionAnswer answer)
+{
+    public const string Invalid = "INVALID_DECISION";
+    public const string TooLarge = "JOURNAL_TOO_LARGE";
+    public const string TooLargeRemedy = "Use ContinueAs to continue in a new run.";
+
+    private readonly Journal _journal = root.Method!.Journal;
+    private readonly HashSet<int> _closedSteps = [.. request.Inputs.Select(static input => input.Step)];
+    private readonly Dictionary<string, int> _newWaitsByName = [];
+    private readonly byte[][] _childDefinitions = [.. answer.Documents.Select(static _ => Array.Empty<byte>())];
+    private int _openedSteps;
+
+    /// <summary>The decision to store. Read it only after <see cref="Validate"/> has returned null.</summary>
+    public StoredDecision Stored => new(
+        new Decision(request.Id, request.TimeMs, request.Inputs, answer.Commands) { Version = answer.Version, MinVersion = answer.MinVersion },
+        _childDefinitions);
+
+    /// <summary>Returns the failure for the first invalid command, or null if the decision is valid.</summary>
+    public TaskFailure? Validate()
+    {
+        for (var index = 0; index < answer.Commands.Count; index++)
+        {
+            var command = answer.Commands[index];
+            var location = command.Source.Length > 0 ? $" at {command.Source}" : "";
+            if (command.OpensStep && command.Step > root.WithReserve(JournalLimits.StepsMax))
+                return new(TooLarge, $"The run would exceed {JournalLimits.StepsMax} calls and waits{location}. {TooLargeRemedy}", false);
+            if (command.Kind == CommandKind.Continue && root.Lineage is not null)
+                return new("INVALID_STEP", $"ContinueAs{location} is in a child workflow. Return, and let the parent call it again.", false);
+            if (ValidateCommand(command, commandsAfter: answer.Commands.Count - 1 - index) is { } error)
+                return new(Invalid, $"The {EnumName.Lower(command.Kind)}{location} {error}.", false);
+        }
+
+        return null;
+    }
+
+    // Returns the rest of a sentence that says what is wrong with the command, or null if it is valid.
+    private string? ValidateCommand(DecisionCommand command, int commandsAfter)
+    {
+        if (command.OpensStep && command.Step != _journal.Steps.Count + ++_openedSteps) return $"must be step {_journal.Steps.Count + _openedSteps}";
+        if (command.EndsRun && commandsAfter > 0) return "must be the last command";
+        if (command.Kind == CommandKind.Cancel) _closedSteps.Add(command.Step);
+        var bytesMax = command.Kind switch
+        {
+            CommandKind.Status => JournalLimits.StatusBytesMax,
+            CommandKind.Reply => JournalLimits.ReplyBytesMax,
+            _ => WorkflowLimits.ResultBytesMax,
+        };
+        return command.Kind switch
+        {
+            _ when command.Json.Length > bytesMax => $"has {command.Json.Length} bytes, and {bytesMax} are allowed: pass large data by reference",
+            CommandKind.Call => ValidateCall(command.Document),
+            CommandKind.Wait => ValidateWait(command),
+            CommandKind.Return when command.Json.IsEmpty => "has no value",
+            CommandKind.Reply or CommandKind.Continue when store.System.Level.Value < JournalLimits.LevelOfChains =>
+                $"needs language level {JournalLimits.LevelOfChains}, of which this node has not heard yet",
+            CommandKind.Reply when command.Json.IsEmpty == (command.Code.Length == 0) => "must have either a value or an error code",
+            CommandKind.Reply when !HasEvent(command.Step) => $"names step {command.Step}, which has received no signal",
+            CommandKind.Continue when commandsAfter != 1 || !answer.ContinuesAsNew => "must directly precede the return",
+            CommandKind.Continue => ValidateSuccessor(command.Document),
+            CommandKind.Cancelled when root.Phase == WorkflowPhase.Active && !_journal.IsCancelled
+                && request.Inputs.All(static input => input.Kind != InputKind.Cancelled) =>
+                "end is only for a run that was cancelled: throw TaskFailedException instead",
+            _ => null,
+        };
+    }
+
+    private bool HasEvent(int step) =>
+        _journal.FindStep(step)?.HasEvent == true || request.Inputs.Any(input => input.Kind == InputKind.Event && input.Step == step);
+
+    private string? ValidateSuccessor(int document)
+    {
+        if (document >= _childDefinitions.Length) return "has no document";
+        if (_childDefinitions[document].Length > 0) return "must not share its document with a call";
+        var body = store.ParseDefinition(answer.Documents[document]);
+        store.Budget.Spend(TurnBudget.EvaluationCost);
+        if (body is not { Kind: WorkflowKind.Method, Tasks: [{ Compensation: null }] }) return "must run one workflow method";
+        if (ReturnedWorkflowStarter.Validate(root, root, root.Method!.Task, body) is { } reason) return reason;
+        _childDefinitions[document] = StepDefinitionCache.OfSuccessor(root, body);
+        return store.ParseDefinition(_childDefinitions[document]) is null ? "has a document that cannot be run" : null;
+    }
+
+    private string? ValidateWait(DecisionCommand wait)
+    {
+        if (wait.Name.Length == 0) return null;
+        var earlier = _newWaitsByName.TryGetValue(wait.Name, out var step) ? step : _journal.Inbox.WaitFor(wait.Name)?.Number;
+        _newWaitsByName[wait.Name] = wait.Step;
+        return earlier is { } open && !_closedSteps.Contains(open) ? $"is a second one for '{wait.Name}': keep the first, or cancel it" : null;
+    }
+
+    private string? ValidateCall(int document)
+    {
+        if (document >= _childDefinitions.Length) return "has no document";
+        if (_childDefinitions[document].Length > 0) return null;
+        var task = root.Method!.Task;
+        var body = store.ParseDefinition(answer.Documents[document]);
+        store.Budget.Spend(TurnBudget.EvaluationCost);
+        if (ReturnedWorkflowStarter.Validate(root.Root!, root, task, body) is { } reason) return reason;
+        if (body is not { Tasks: [{ Flow: { When: null, Until: null } } and ({ IsControl: false } or { Flow.Body.Group.Kind: GroupKind.Run })] })
+            return "must run one tool or workflow";
+        _childDefinitions[document] = definitions.OfCall(root, answer.Documents[document], body);
+        return store.ParseDefinition(_childDefinitions[document]) is null ? "has a document that cannot be run as a step" : null;
+    }
+}

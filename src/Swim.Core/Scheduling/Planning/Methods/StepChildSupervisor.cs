@@ -1,0 +1,133 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Journals;
+using Swim.Core.Planning.Control;
+using Swim.Core.Planning.Sagas;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Runs.Sagas;
+
+namespace Swim.Core.Planning.Methods;
+
+/// <summary>
+/// Keeps the child workflows of a workflow method consistent with its committed decisions. Each call that the method makes is a step, which
+/// runs as a child. This class starts the children of open steps, stops those of closed steps, and records which have finished, so that the
+/// method receives their outcomes.
+/// </summary>
+internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, RunWriter writes, ReplanQueue replans)
+{
+    private readonly EffectWriter _effects = new(turn, writes);
+    private readonly TaskReopener _reopener = new(turn, writes);
+
+    /// <summary>Stops a child whose step is closed. Returns false while the journal entry that started the child hasn't arrived.</summary>
+    public static bool MayPlan(RunWriter writes, WorkflowCells child, WorkflowCells root)
+    {
+        var isForced = root.IsForceCancelled || child.Root!.IsForceCancelled;
+        if (IsAheadOfJournal(child, root.Method!.Journal) && !(isForced && child.Root!.HasFork)) return false;
+        var isWanted = child.ParentStep?.State == StepState.Open && !(isForced && child.Root!.HasFork);
+        if (!isWanted && child.Phase == WorkflowPhase.Active) writes.WriteStop(child, StopCause.Cancelled);
+        if (!isWanted && isForced && child is { Method: not null, IsForceCancelled: false }) writes.WriteForcedCancel(child);
+        return true;
+    }
+
+    /// <summary>
+    /// Starts the missing children, and records which children have finished or must stop, as far as the turn's budget allows.
+    /// </summary>
+    public CallTracker Reconcile(WorkflowCells root, Journal journal)
+    {
+        var work = journal.Calls ??= new CallTracker(journal.Steps.Where(step => MayNeedWork(root, step)));
+        StoredDecision? decision = null;
+        // Calls are visited in ascending order, so every stopped child is known before a call that has to wait for it.
+        while ((work.Touched.Count > 0 || work.TryRelease()) && !store.Budget.IsExhausted)
+        {
+            var step = journal.FindStep(work.Touched.Min)!;
+            work.Touched.Remove(step.Number);
+            store.Budget.Spend(TurnBudget.ItemCost);
+            if (!MayNeedWork(root, step)) continue;
+            if (root.Child(step.Child!.Value) is { } child) ReconcileChild(root, work, step, child);
+            else if (step.State == StepState.Open && work.FindBlocker(step) is not null) work.Blocked[step.Number] = step;
+            else if (step.State == StepState.Open)
+            {
+                if (decision?.Decision.Id != step.OpenedBy.Id) decision = StoredDecision.Of(root, step.OpenedBy);
+                Start(root, step, decision);
+            }
+        }
+
+        return work;
+    }
+
+    private static bool IsAheadOfJournal(WorkflowCells child, Journal journal) =>
+        (journal.FindStep(child.Lineage!.Round) is null && journal.FinalCommand is null)
+        || Math.Max(child.Lineage.Attempt - 1, child.EnteredPhase?.ParentGeneration ?? 0) > journal.Generation;
+
+    private static bool MayNeedWork(WorkflowCells root, Step step) =>
+        step.State is StepState.Open or StepState.Stopped || (step.Child is { } id && root.OwningBucket!.Find(id)?.Lineage?.BeginsSaga == true);
+
+    private void ReconcileChild(WorkflowCells root, CallTracker work, Step step, WorkflowCells child)
+    {
+        if (step.ReopenedAfter is not null && child is { AwaitsReopening: true, IsOpen: false }) Reopen(child);
+        var summary = DerivedRun.Of(child).Summary!;
+        var hasFinished = summary.Outcome.IsTerminal();
+        if (child.IsCalledWorkflow && step.State != StepState.Open)
+        {
+            ReevaluateSaga(child, child.SagaId);
+            _effects.RecordCall(child);
+        }
+
+        // A called workflow is a saga of its own. Its caller receives the outcome only after its compensations have finished.
+        if (hasFinished && child is { IsCalledWorkflow: true, Effects: { } effects }
+            && child.OwnSagas().LastOrDefault(effects.IsCompensating) is > 0 and var saga)
+        {
+            work.Compensating[step.Number] = saga;
+            if (step.State == StepState.Stopped) work.AwaitedStops.Add((step.ClosedIn, step.Number));
+            ReevaluateSaga(child, saga);
+        }
+        else if (step.State == StepState.Open)
+        {
+            if (hasFinished) work.OnChildFinished(step, summary.FinishedMs);
+        }
+        else if (!hasFinished)
+        {
+            work.Stopping.Add(step.Number);
+            if (step.State == StepState.Stopped && (child.IsCalledWorkflow || step.WaitsForStop))
+                work.AwaitedStops.Add((step.ClosedIn, step.Number));
+            replans.AddNow(child.Id);
+        }
+    }
+
+    // The generation increases even if nothing can run again. The method then receives the same outcome as before.
+    private void Reopen(WorkflowCells child)
+    {
+        var choice = MethodRetry.SelectionFor(child);
+        if (choice.Select() is null) _reopener.Reopen([.. choice.Tasks]);
+        else if (child.Generation < PhaseEntry.GenerationMax) _reopener.Activate(child);
+        store.Budget.Spend(TurnBudget.EvaluationCost);
+        foreach (var task in choice.Tasks) replans.AddNow(task.Cells.Id);
+    }
+
+    private void ReevaluateSaga(WorkflowCells child, ulong saga)
+    {
+        if (child.Effects is { } effects && effects.Find(saga) is not null && effects.Changes.Sagas.Add(saga)) replans.AddNow(child.RootId);
+    }
+
+    private void Start(WorkflowCells root, Step step, StoredDecision stored)
+    {
+        if (stored.Decision.Commands.ElementAtOrDefault(step.CommandIndex) is not { } command || command.Document >= stored.Documents.Count) return;
+        var id = step.Child!.Value;
+        var document = stored.Documents[command.Document];
+        var lineage = LineageOf(root, step, isWorkflow: store.ParseDefinition(document) is { Tasks: [{ RunsWorkflow: true }] });
+        store.Budget.Spend(TurnBudget.EvaluationCost);
+        writes.WriteChild(id, root.Submission!, document, command.Json.ToArray(), lineage.Encode());
+        replans.AddNow(id);
+    }
+
+    private static Lineage LineageOf(WorkflowCells root, Step step, bool isWorkflow)
+    {
+        var lineage = new Lineage(root.RootId, root.Id, root.Method!.Task.Index, step.Number, step.Generation + 1, step.Key, step.Key, [], default);
+        return isWorkflow
+            ? lineage with { Saga = Math.Max(1, step.Key) }
+            : lineage with { Saga = root.SagaId, SagaChild = root.SagaChild };
+    }
+}

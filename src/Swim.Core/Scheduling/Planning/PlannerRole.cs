@@ -1,0 +1,49 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Collection;
+using Swim.Core.Replication.Repair;
+using Swim.Core.Runs;
+
+namespace Swim.Core.Planning;
+
+/// <summary>
+/// Determines whether this node may currently plan a workflow or commit its results. That depends on the member list, and on whether this
+/// node's replica has caught up with the other owners.
+/// </summary>
+internal sealed class PlannerRole(
+    TurnContext turn, CellStore store, Readiness readiness, InitialSync initialSync, RefusalTracker refusals, PlannerTakeover takeover)
+{
+    /// <summary>Returns true if this node is the workflow's planner, and nothing prevents it from planning now.</summary>
+    public bool Plans(WorkflowId workflow)
+    {
+        var bucket = Buckets.BucketOf(workflow.Place);
+        if (!turn.MayPlanInBucket(bucket, store.System.Level.Value) || !HasCompleteReplica(bucket)) return false;
+        if (takeover.IsInProgress(bucket) || refusals.IsProbablyDeleted(workflow)) return false;
+        if (readiness.AwaitsMissingPeer) return false;
+        if (store.System.Pause.IsPaused && !IsStoppingOrFinished(store.Find(workflow))) return false;
+
+        // In a cluster with several language levels, the planner is the first acting owner that can read the workflow.
+        return store.System.Level.Value == 0 || store.Find(workflow) is not { } cells || turn.Plans(cells);
+    }
+
+    /// <summary>
+    /// Returns true if this node is the bucket's planner and has the previous planner's writes, even if the cluster is paused.
+    /// </summary>
+    public bool LeadsBucket(int bucket) => turn.Placement.Plans(bucket) && HasCompleteReplica(bucket) && !takeover.IsInProgress(bucket);
+
+    /// <summary>
+    /// Returns true if this node may commit the outcomes of the workflow's attempts. An executor whose ring differs reaches a suitable
+    /// owner when it resends the outcome.
+    /// </summary>
+    public bool MayCommit(WorkflowId workflow) => turn.Placement.Acts(Buckets.BucketOf(workflow.Place)) && HasCompleteReplica(Buckets.BucketOf(workflow.Place));
+
+    /// <summary>Returns true if this node has finished copying the bucket from the other owners.</summary>
+    public bool HasCompleteReplica(int bucket) => readiness.IsReady && !initialSync.IsInProgress(bucket);
+
+    // A paused cluster still carries out cancellations, and reevaluates finished workflows so that they can be archived. It starts no tasks
+    // for either.
+    private static bool IsStoppingOrFinished(WorkflowCells? cells) =>
+        cells?.Root is { Submission: not null, Id.Content: not ScheduleCommand.Content } root && (root.Phase != WorkflowPhase.Active || !root.IsOpen);
+}

@@ -1,0 +1,71 @@
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+
+namespace Swim.Core.Planning;
+
+/// <summary>
+/// Collects the workflows that this node must plan before the current turn (batch of inputs) ends, and passes them to the <c>Planner</c>.
+/// Workflows are added when their cells change, and by <c>OpenWorkflowScanner</c> when this node takes over buckets.
+/// </summary>
+internal sealed class PlanningWorklist(CellStore store, Planner planner, PlannerRole role, RunTable table, OpenWorkflowScanner scanner)
+{
+    private readonly PagedSet<WorkflowId> _due = new();
+
+    /// <summary>True until all open workflows have been replanned after a change in the buckets that this node plans.</summary>
+    public bool IsBehind => scanner.IsInProgress;
+
+    public void Add(WorkflowId workflow) => _due.Put(workflow);
+
+    /// <summary>Adds a workflow whose cells have changed, unless another node plans it.</summary>
+    public void AddChanged(WorkflowId workflow)
+    {
+        if (role.Plans(workflow)) _due.Put(workflow);
+    }
+
+    public void Add(IEnumerable<WorkflowId> workflows)
+    {
+        foreach (var workflow in workflows) _due.Put(workflow);
+    }
+
+    public void AddBucket(int bucket) => scanner.Add(bucket);
+
+    /// <summary>Adds all open workflows, and all workflows with tracked claims, which may have finished under another planner.</summary>
+    public void AddAll()
+    {
+        scanner.AddAll();
+        Add(planner.Claims.Workflows);
+    }
+
+    /// <summary>Plans all due workflows. Planning a workflow changes only that workflow and others with the same key.</summary>
+    public void Plan()
+    {
+        var step = scanner.IsStepDue ? scanner.TakeStep() : null;
+        if (step is not null) Add(step);
+        while (_due.Count > 0)
+        {
+            var next = _due.Min;
+            _due.Remove(next);
+            store.CloseRecordIfLarge();
+            PlanNow(next);
+            TrimIfMemoryIsLow();
+        }
+
+        if (step is null) return;
+        foreach (var cells in step.Select(store.Find).OfType<WorkflowCells>()) table.TrimIfSmall(DerivedRun.Of(cells));
+        planner.Waiting.LimitGate.PostponesRequests = scanner.IsFindingWork;
+        if (scanner.IsInProgress) planner.Waiting.WakeNextTurn();
+    }
+
+    /// <summary>Plans a workflow immediately, for a command whose reply depends on the result.</summary>
+    public void PlanNow(WorkflowId workflow)
+    {
+        if (role.Plans(workflow)) planner.Plan(workflow);
+    }
+
+    /// <summary>Drops the derived state of finished workflows early if memory is low.</summary>
+    public void TrimIfMemoryIsLow()
+    {
+        if (store.Resources.IsMemoryFull) table.TrimFinished();
+    }
+}

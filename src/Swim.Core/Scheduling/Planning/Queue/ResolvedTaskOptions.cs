@@ -1,0 +1,100 @@
+using System.Text.Json.Nodes;
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Runs.Keys;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Tools;
+
+namespace Swim.Core.Planning.Queue;
+
+/// <summary>
+/// The <see cref="Scheduling"/> options of a ready task, with the references in their keys replaced by values. The ready queue, the limits
+/// and the circuit breakers use it. If a key can't be resolved, <c>Failure</c> says why.
+/// </summary>
+internal sealed class ResolvedTaskOptions
+{
+    // Longer keys are truncated, and get a hash to keep them distinct.
+    private const int KeyBytesMax = 256;
+    private readonly WorkflowCells _cells;
+
+    public ResolvedTaskOptions(WorkflowCells cells, TaskDefinition task, Now now, params Limit[] throttles)
+    {
+        (_cells, Task, Throttles) = (cells, task, throttles);
+        var (fairness, placement) = (task.Scheduling.Fairness, task.Scheduling.Placement);
+        var sinceMs = now.WallMs - (long)cells.QueueTimeOf(task, now).TotalMilliseconds;
+        // An overdue debounced job inherits its place in the queue. Otherwise, each replacement would go to the end of a backlog.
+        if (cells.HasReusableKey && cells.Submission!.Options is { DueByMs: > 0 and var dueByMs } && !cells.HasStarted)
+            sinceMs = Math.Min(sinceMs, dueByMs);
+        Precedence = new Precedence(task.Scheduling.Priority, sinceMs, HashOf(fairness.Key) ?? 0, fairness.Weight);
+        Affinity = placement.HasHome ? HashOf(placement.Affinity) ?? (cells.Lineage?.Root ?? cells.Id).Place : null;
+        Limits = NeedsNoResolution(task.Scheduling.Limits) ? task.Scheduling.Limits : [.. ResolveAndSort(task.Scheduling.Limits)];
+        // Throttles come last. Otherwise, tasks that wait for a narrower limit would hold all permits of their pool.
+        if (throttles.Length > 0) Limits = [.. Limits.Where(limit => !throttles.Any(throttle => throttle.Key == limit.Key)), .. throttles];
+        if (task.Scheduling.Breaker is { } rule) Breaker = new(cells.Submission!.Namespace, rule with { Category = CategoryOf(rule) });
+    }
+
+    public TaskDefinition Task { get; }
+
+    public TaskRef Ref => new(_cells.Id, Task.Index);
+
+    public Precedence Precedence { get; }
+
+    /// <inheritdoc cref="SlotPreference.Version"/>
+    public int Version => Task.IsReplayed ? _cells.Method!.Journal.Needs : 0;
+
+    /// <summary>The position on the ring that selects the task's home node, or null if the task has no affinity.</summary>
+    public ulong? Affinity { get; }
+
+    /// <summary>The limits in the order in which they are acquired. All tasks use the same order, so they can't deadlock.</summary>
+    public IReadOnlyList<Limit> Limits { get; }
+
+    /// <summary>The rate limits that an operator has set. Unlike the task's own limits, they can change while the task waits.</summary>
+    public Limit[] Throttles { get; }
+
+    /// <summary>The task's circuit breaker, or null if it has none.</summary>
+    public BreakerName? Breaker { get; }
+
+    /// <summary>The reason why a key couldn't be resolved, or null if all were.</summary>
+    public TaskFailure? Failure { get; private set; }
+
+    private static bool NeedsNoResolution(IReadOnlyList<Limit> limits) =>
+        limits is [] || (limits is [{ Key: var key }] && !ValueTemplate.IsIn(key) && Shorten(key) == key);
+
+    // If two limits resolve to the same key and period, the stricter one applies.
+    private IEnumerable<Limit> ResolveAndSort(IReadOnlyList<Limit> limits)
+    {
+        var resolved = limits.Select(limit => limit with { Key = Resolve(limit.Key) });
+        return resolved.OrderBy(static limit => limit.Period).ThenBy(static limit => limit.Key, StringComparer.Ordinal)
+            .ThenBy(static limit => limit.Max).DistinctBy(static limit => (limit.Key, limit.Period));
+    }
+
+    // The default category is the host of an HTTP request, or else the tool's prefix, such as its pool.
+    private string CategoryOf(BreakerRule rule)
+    {
+        if (rule.Category.Length > 0) return Resolve(rule.Category);
+        var url = Task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost ? ValueTemplate.TextOf(Task.Arguments["url"]) : "";
+        // A host that is computed at run time isn't resolved, because it may be a secret.
+        return url.Split('/', '?', '#') is [_, "", [_, ..] authority, ..] && !authority.Contains('$', StringComparison.Ordinal)
+            ? Shorten(authority[(authority.LastIndexOf('@') + 1)..].ToLowerInvariant())
+            : Task.Tool[..Math.Max(0, Task.Tool.IndexOf(':', StringComparison.Ordinal))];
+    }
+
+    private ulong? HashOf(string key) => key.Length == 0 ? null : StableHash.Of(Resolve(key), StableHash.Of(_cells.Submission!.Namespace));
+
+    private string Resolve(string key)
+    {
+        if (!ValueTemplate.IsIn(key)) return Shorten(key);
+        var values = new FlowValueResolver();
+        var value = values.Resolve(JsonValue.Create(key), new ValueScope(_cells, Task.Index));
+        Failure ??= values.Failure;
+        return Shorten(ValueTemplate.TextOf(value));
+    }
+
+    private static string Shorten(string key) =>
+        CellPayloads.Clip(key, KeyBytesMax) is var prefix && prefix == key ? key : $"{prefix}#{StableHash.Of(key):x16}";
+}
+
+/// <summary>Identifies a circuit breaker. The category in its rule has been resolved.</summary>
+internal sealed record BreakerName(string Namespace, BreakerRule Rule);

@@ -1,0 +1,210 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Planning.Health;
+using Swim.Core.Planning.Limits;
+using Swim.Core.Planning.Queue;
+using Swim.Core.Planning.WorkStealing;
+using Swim.Core.Pools;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+
+namespace Swim.Core.Planning;
+
+/// <summary>
+/// Holds the components in which a ready task waits before it is claimed: timers, pauses, circuit breakers, limits, the ready queue and the
+/// search for a free slot. It routes messages and ticks to them, and removes a task from all of them at once. <c>ClaimGranter</c> decides
+/// where each task waits.
+/// </summary>
+internal sealed class ReadyTaskPipeline
+{
+    /// <summary>The kind of the timer that starts a turn when no input arrives.</summary>
+    public const int TimerKind = 2;
+
+    private const int CatchUpSteps = 2;
+
+    private static readonly TimeSpan ShortDelay = TimeSpan.FromMilliseconds(10);
+
+    // A later deadline needs no timer yet, because the periodic tick comes first.
+    private static readonly TimeSpan TimerLookahead = TimeSpan.FromMilliseconds(200);
+
+    private readonly TurnContext _turn;
+    private readonly ClusterPause _pause;
+    private readonly BacklogAdvertiser _advertiser;
+    private readonly PreemptionRequester _preemptions;
+    private IReadOnlyList<PoolPause> _seenPauses = [];
+    private long _seenOffersVersion;
+    private long _timerTicks = long.MinValue;
+    private bool _isInBurst;
+    private int _timersAfterStep;
+
+    public ReadyTaskPipeline(TurnContext turn, CellStore store)
+    {
+        _turn = turn;
+        _pause = store.System.Pause;
+        Timers = new DeadlineQueue(turn);
+        Paused = new PausedTaskQueue(turn.Settings.Aging);
+        Breakers = new CircuitBreakerTable(turn, Timers);
+        Backlog = new BacklogTracker(turn, store);
+        LimitGate = new LimitGate(turn, store);
+        LimitOwner = new LimitOwner(turn);
+        Queue = new ReadyQueue(turn, store, Offers);
+        _advertiser = new BacklogAdvertiser(turn, store, Offers, Queue.Tasks);
+        _preemptions = new PreemptionRequester(turn, Queue.Tasks, _advertiser);
+        Credits = new WorkStealingScheduler(turn, Offers, _advertiser);
+        Unserved = new UnservedTaskMonitor(turn, Queue.Tasks, Offers);
+    }
+
+    public BacklogTracker Backlog { get; }
+
+    /// <summary>The timers of tasks and workflows, such as retry delays and timeouts.</summary>
+    public DeadlineQueue Timers { get; }
+
+    public PausedTaskQueue Paused { get; }
+
+    public CircuitBreakerTable Breakers { get; }
+
+    public LimitGate LimitGate { get; }
+
+    public LimitOwner LimitOwner { get; }
+
+    public ReadyQueue Queue { get; }
+
+    public SlotOfferTable Offers { get; } = new();
+
+    public WorkStealingScheduler Credits { get; }
+
+    public UnservedTaskMonitor Unserved { get; }
+
+    /// <summary>Applies changes of members, workers and pauses. Call it before planning.</summary>
+    public void Refresh()
+    {
+        _advertiser.Refresh();
+        if (Backlog.TakeDepartedTasks() is { } tasks) Drop(tasks);
+        ApplyPauseChanges();
+    }
+
+    /// <summary>Removes the tasks of a deleted workflow.</summary>
+    public void RemoveWorkflow(WorkflowId workflow) => Drop(Backlog.RemoveWorkflow(workflow));
+
+    private void Drop(IEnumerable<TaskRef> tasks)
+    {
+        foreach (var task in tasks)
+        {
+            Queue.Leave(task);
+            LimitGate.Drop(task);
+            Paused.Leave(task);
+            Breakers.Leave(task);
+        }
+    }
+
+    /// <summary>Handles a message about slots or limits, and ignores any other.</summary>
+    public void OnMessage(NodeId from, PeerMessage message)
+    {
+        switch (message)
+        {
+            case CreditGrant grant:
+                Credits.OnGrant(from, grant);
+                break;
+            case PermitAsks asks:
+                LimitOwner.OnRequests(from, asks);
+                break;
+            case PermitAnswers answers:
+                LimitGate.OnAnswers(from, answers);
+                break;
+            case WorkerCatalog catalog:
+                Offers.OnCatalog(from, catalog);
+                _turn.Send(from, new WorkerCatalogAck(_turn.Placement.Epoch, catalog.Epoch, catalog.Version));
+                break;
+        }
+    }
+
+    /// <summary>Takes a task or workflow whose deadline has passed or whose limits have changed. Returns null if there is none.</summary>
+    public TaskRef? TakeDue(bool isUrgentOnly) => Timers.TakeDue(isUrgentOnly) ?? LimitGate.TakeChanged() ?? Paused.TakeReleased();
+
+    /// <summary>
+    /// Returns how many timers this turn may handle. During a burst of timers the steps are short, because each job needs several turns to
+    /// finish.
+    /// </summary>
+    public int BeginTimerStep()
+    {
+        _isInBurst = _isInBurst && Timers.NextTicks <= _turn.Now.Ticks;
+        if (!_isInBurst) return _turn.Settings.WorkflowsPerStep;
+        if (!_turn.IsTimerTurn) return 0;
+
+        // A step also takes as many timers as were added since the last step. Otherwise, a steady stream of short delays would fall further
+        // and further behind.
+        var added = Math.Clamp(Timers.Count - _timersAfterStep, 0, CatchUpSteps * _turn.Settings.WorkflowsPerStep);
+        return Math.Max(1, _turn.Settings.WorkflowsPerStep / 4) + added;
+    }
+
+    /// <summary>Records that this turn has used up its timer budget, which starts or continues a burst.</summary>
+    public void EndTimerStep()
+    {
+        if (_turn.IsTimerTurn || !_isInBurst) _timersAfterStep = Timers.Count;
+        _isInBurst = true;
+    }
+
+    /// <summary>Takes the first queued task for which there is a credit. Returns null if there is none.</summary>
+    public DequeuedTask? TryDequeue() => Queue.TakeNext(Credits);
+
+    /// <summary>Removes the task from all queues, and releases its limits.</summary>
+    public void Leave(TaskRef task)
+    {
+        Timers.Remove(task);
+        Queue.Leave(task);
+        LimitGate.Release(task);
+        Paused.Leave(task);
+        Breakers.Leave(task);
+    }
+
+    public void OnTick()
+    {
+        Queue.Tasks.Age(_turn.Now.WallMs);
+        Paused.Age(_turn.Now.WallMs);
+        Backlog.NamespaceUsage.OnTick();
+        Breakers.OnTick();
+        LimitGate.OnTick();
+        LimitOwner.OnTick();
+        Credits.OnTick();
+        _preemptions.OnTick();
+        Unserved.OnTick();
+    }
+
+    /// <summary>Sends the turn's messages about slots and limits, and sets the next timer.</summary>
+    public void EndTurn()
+    {
+        Backlog.EndTurn();
+        if (Backlog.IsBehind || LimitGate.IsBehind) WakeNextTurn();
+        _advertiser.Flush();
+        _preemptions.Flush();
+        LimitGate.Flush();
+        LimitOwner.Flush();
+        if (_advertiser.NeedsTimer) WakeSoon();
+        if (Timers.NextTicks < _turn.Now.After(TimerLookahead)) WakeAt(Timers.NextTicks);
+    }
+
+    public void WakeSoon() => WakeAt(_turn.Now.After(ShortDelay));
+
+    /// <summary>Continues a long pass as soon as the pending inputs have been handled.</summary>
+    public void WakeNextTurn() => WakeAt(_turn.Now.Ticks);
+
+    // A new pause or throttle needs no wake-up, because every task is checked again before it is claimed.
+    private void ApplyPauseChanges()
+    {
+        var pauses = _pause.Pools.Active;
+        if (pauses == _seenPauses && (pauses.Count == 0 || Offers.Version == _seenOffersVersion)) return;
+        var hasChanged = !pauses.Select(EffectOf).SequenceEqual(_seenPauses.Select(EffectOf));
+        (_seenPauses, _seenOffersVersion) = (pauses, Offers.Version);
+        // A throttled task that has all of its permits may have lost its last worker, so it is planned again.
+        foreach (var request in LimitGate.ThrottledRequests.Where(candidate => hasChanged || candidate.AwaitedLimit is null)) Paused.Hold(request.Options, null);
+        Paused.Release(pauses);
+
+        static (string, string, string) EffectOf(PoolPause pause) => (pause.Namespace, pause.Name, pause.Rate);
+    }
+
+    private void WakeAt(long ticks)
+    {
+        ticks = Math.Max(ticks, _turn.Now.Ticks + Now.TicksPerMs);
+        if (_turn.Now.Ticks >= _timerTicks || ticks < _timerTicks) _turn.Outbox.SetTimer(new NodeTimer(TimerKind, 0, 0), _timerTicks = ticks);
+    }
+}

@@ -1,0 +1,78 @@
+using Swim.Core.Cells;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Runs.Sagas;
+
+namespace Swim.Core.Planning.Sagas;
+
+/// <summary>
+/// Decides whether each nested saga of a top-level workflow is kept or rolled back. A nested saga, or element, is an element of a loop with
+/// <c>rollback: each</c> or a workflow that a method has called. Both sides of a partition may have started a child for it, and the child
+/// that the top-level workflow follows decides. An instance caches what it reads, so use it for one planning pass only.
+/// </summary>
+internal sealed class SagaVerdictResolver(TurnContext turn, RunWriter writes, WorkflowCells root)
+{
+    private readonly EffectTracker _effects = root.Run!.Effects!;
+    private Dictionary<ulong, WorkflowCells>? _followed;
+    private bool _isTreeComplete = true;
+
+    /// <summary>Returns the followed child among those in which the element had effects, or null if none of them is followed.</summary>
+    public WorkflowCells? DecidingChildOf(Saga saga) => ChildrenOf(saga).FirstOrDefault(static child => child.IsInCurrentTree);
+
+    public IEnumerable<WorkflowCells> ChildrenOf(Saga saga) => saga.Children.Select(root.FindRelative).OfType<WorkflowCells>()
+        .Where(child => child.IsSagaElement && child.SagaId == saga.Id && child.RootId == root.Id);
+
+    /// <summary>Stores the saga's verdict if it has changed. Returns false while the cells that it depends on haven't arrived.</summary>
+    public bool TryUpdate(Saga saga)
+    {
+        if (saga.Id == Saga.Whole || saga.Children.Count == 0 || _effects.RollbackCauseOf(saga.Id) != StopCause.None) return true;
+        var computed = Compute(saga);
+        if ((computed ?? SagaVerdict.Open) is var verdict && verdict != saga.Decision)
+            writes.Write(new CellKey(root.Id, CellKind.SagaVerdict, new Subkey(saga.Id)), SagaVerdictCodec.Encode(verdict));
+        return computed is not null;
+    }
+
+    private static SagaVerdict VerdictOf(WorkflowCells child) => child.Run!.Outcome switch
+    {
+        // The outcome that a workflow method has received is final, even if a merge later changes the child.
+        _ when child.ParentStep?.State == StepState.Succeeded => SagaVerdict.Kept,
+        _ when child.ParentStep?.State == StepState.Failed => SagaVerdict.Due,
+        // An element that a completion rule has stopped halfway has no failure, but isn't a success either.
+        WorkflowState.Succeeded when child.Run!.Rules.Elements.All.NotNeeded == 0 => SagaVerdict.Kept,
+        var outcome => outcome.IsTerminal() ? SagaVerdict.Due : SagaVerdict.Open,
+    };
+
+    private SagaVerdict? Compute(Saga saga)
+    {
+        if (DecidingChildOf(saga) is { } deciding) return MayBeReopened(deciding) ? null : VerdictOf(deciding);
+        var hasSucceeded = saga.Decision == SagaVerdict.Kept || ChildrenOf(saga).Any(static child => VerdictOf(child) == SagaVerdict.Kept);
+        if (!root.Run!.Rules.HasMainEnded) return hasSucceeded ? SagaVerdict.Kept : SagaVerdict.Open;
+        if (FollowedElements().TryGetValue(saga.Id, out var other)) return other.IsOpen ? null : VerdictOf(other);
+        return hasSucceeded ? SagaVerdict.Kept : _isTreeComplete || HasWaitedEnough() ? SagaVerdict.Due : null;
+    }
+
+    // The retry of a workflow method reaches its children one level at a time. No compensation may start before the retry gets there.
+    private bool MayBeReopened(WorkflowCells child) => root is { Generation: > 0, Method: not null } && VerdictOf(child) == SagaVerdict.Due
+        && child.SelfAndAncestors().Any(static ancestor => ancestor.Method?.IsRetryPending == true || ancestor.AwaitsReopening);
+
+    private bool HasWaitedEnough() => _effects.Changes.WaitingSinceMs is > 0 and var since && turn.Now.WallMs - since >= FlowCodes.LostAfterMs;
+
+    private Dictionary<ulong, WorkflowCells> FollowedElements()
+    {
+        if (_followed is not null) return _followed;
+        _followed = [];
+        foreach (var cells in root.Tree())
+        {
+            var tasks = cells.Definition!.Tasks;
+            root.OwningBucket!.Budget.Spend((long)tasks.Count * TurnBudget.ItemCost);
+            if (cells is { IsSagaElement: true, IsInCurrentTree: true }) _followed[cells.SagaId] = cells;
+            _isTreeComplete &= (cells == root || !cells.IsOpen)
+                && tasks.All(task => cells.ChildIdOf(task.Index) is null || cells.ChildOf(task.Index) is not null);
+        }
+
+        return _followed;
+    }
+}

@@ -1,0 +1,89 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Ownership;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Collection;
+using Swim.Core.Replication.Packs;
+
+namespace Swim.Core.Sealing;
+
+/// <summary>
+/// Brings expired workflows and tombstones from history files to the garbage collector, which examines only what is in memory. It searches
+/// each file's summary rows for archive entries that may have expired, and loads those entries a few at a time. The collector then decides
+/// as it does for any other workflow.
+/// </summary>
+internal sealed class ArchiveExpirer(TurnContext turn, CellStore store, GarbageCollector collector, HistoryJobRunner jobs, ArchiveLoader loads)
+{
+    private const int EntriesPerBatch = 1_024;
+
+    private readonly Queue<HistoryFile> _filesToSearch = [];
+    private readonly Queue<ArchiveAddress> _expiredEntries = [];
+    private LocalBuckets? _localBuckets;
+    private long _nextRoundTicks;
+    private bool _isBusy;
+
+    /// <summary>Starts the next step of the current round, unless a job or the collector is still busy with the previous step.</summary>
+    public void OnTick()
+    {
+        if (_isBusy || collector.HasExpeditedBuckets || store.System.Pause.IsPaused) return;
+        if (_expiredEntries.Count > 0) LoadExpired();
+        else if (_filesToSearch.Count > 0) SearchNextFile();
+        else if (turn.Now.Ticks >= _nextRoundTicks) BeginRound();
+    }
+
+    private void BeginRound()
+    {
+        // Nothing can expire until the horizon is known, which requires a repair with every member. After startup, that takes only seconds.
+        if (store.History.All.Count == 0 || collector.Horizon.Value == default) return;
+        _nextRoundTicks = turn.Now.After(collector.RoundTime);
+        foreach (var file in store.History.All) _filesToSearch.Enqueue(file);
+    }
+
+    private void SearchNextFile()
+    {
+        var thresholds = new ExpiryThresholds(collector.Horizon.SlowestMs, collector.Horizon.Value.PhysicalMs, turn.Settings.Forgetting);
+        while (_filesToSearch.TryDequeue(out var file))
+        {
+            if (file is not { LiveCount: > 0, Table: { } table } || !thresholds.MayHaveExpired(table)) continue;
+            var (_, planned, owned) = GetLocalBuckets();
+            _isBusy = true;
+            jobs.Start(new FindExpiredJob(file.Snapshot(), thresholds, planned, owned), expired =>
+            {
+                _isBusy = false;
+                foreach (var address in expired ?? []) _expiredEntries.Enqueue(address);
+            });
+            return;
+        }
+    }
+
+    private void LoadExpired()
+    {
+        _isBusy = true;
+        var job = new ReadArchiveEntries([.. _expiredEntries.Take(EntriesPerBatch)], 4L * loads.Options.StepBytes);
+        loads.LoadInBackground(() => job, read =>
+        {
+            _isBusy = false;
+            for (var remaining = read?.Count ?? job.Addresses.Count; remaining > 0; remaining--) collector.Expedite(_expiredEntries.Dequeue().Bucket);
+        });
+    }
+
+    private LocalBuckets GetLocalBuckets()
+    {
+        if (_localBuckets?.Placement == turn.Placement) return _localBuckets;
+
+        var planned = BucketsWhere(bucket => turn.Placement.PlannerOf(bucket, turn.Settings.Level) == turn.Self);
+        var owned = BucketsWhere(bucket => turn.Placement.Map.IsHomeOwner(bucket, turn.Self));
+        return _localBuckets = new LocalBuckets(turn.Placement, planned, owned);
+    }
+
+    private static BucketSet BucketsWhere(Func<int, bool> predicate)
+    {
+        var set = new BucketSet();
+        foreach (var bucket in Enumerable.Range(0, Buckets.Count).Where(predicate)) set.Add(bucket);
+        return set;
+    }
+
+    /// <summary>The buckets that this node plans and owns, cached for one <c>Placement</c>.</summary>
+    private sealed record LocalBuckets(Placement Placement, BucketSet Planned, BucketSet Owned);
+}

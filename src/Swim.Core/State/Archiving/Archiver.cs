@@ -1,0 +1,264 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Packs;
+
+namespace Swim.Core.Sealing;
+
+/// <summary>
+/// Moves finished workflows and tombstones from memory into history files. Workflows that belong together form an <c>ArchiveGroup</c>,
+/// which becomes one entry of a file. See docs/internals/history.md.
+/// </summary>
+/// <remarks>
+/// Each round writes one file. A round is an iterator that does a little work in each turn, so it never blocks the state loop. Its steps
+/// are:
+/// <list type="number">
+/// <item>Choose the groups to archive.</item>
+/// <item>Encode the groups that haven't changed since.</item>
+/// <item>Wait while another thread writes the file.</item>
+/// <item>Index the groups that still haven't changed, and evict them from memory.</item>
+/// </list>
+/// </remarks>
+internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolicy policy, HistoryJobRunner jobs, ArchiveLoader loads)
+{
+    public static readonly NodeTimer Timer = new(4, 0, 0);
+
+    // The cost of inspecting one workflow, in the bytes by which a step's work is measured.
+    private const int InspectionCost = 32;
+
+    // A workflow takes about this many times more memory than its archive entry has bytes.
+    private const int MemoryPerEncodedByte = 4;
+
+    // The memory of a small job. A tombstone counts as this much in a batch, because encoding it needs as much memory.
+    private const int GroupBytesMin = 1_500;
+
+    // A round with fewer entries finishes too quickly to affect other work.
+    private const int LargeRoundEntries = 4_096;
+
+    private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan IdleTimeMin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IdleTimePerInspection = TimeSpan.FromMicroseconds(20);
+    private static readonly TimeSpan IdleTimePerEntry = TimeSpan.FromMicroseconds(200);
+
+    private readonly SealingOptions _options = loads.Options;
+    private IEnumerator<Step>? _round;
+    private Predicate<WorkflowId> _isInUse = static _ => true;
+
+    // The next round starts once this time has come, or once the memory usage has reached this size.
+    private (long UntilTicks, long UntilBytes) _idle;
+    private long _spentBytes;
+    private int _nextBucket;
+
+    // True if the last round found too little to archive, or couldn't write its file.
+    private bool _wasUnproductive;
+    private bool _hasFailed;
+
+    private enum Step
+    {
+        Continue,
+        WaitForDisk,
+    }
+
+    private long UsedBytes => store.Resources.Memory.Bytes;
+
+    private MemoryShares Shares => store.Resources.Shares;
+
+    private long BatchBytes => _options.BatchBytesOf(Shares);
+
+    private bool IsMemoryLow => store.Resources.Pressure >= MemoryPressure.High;
+
+    private bool AvoidsFiles => store.History.All.Count == 0 && _options.AvoidsFiles(Shares);
+
+    // The smallest amount of finished workflows that is worth a file. It decreases as the node's memory fills.
+    private long BatchBytesMin
+    {
+        get
+        {
+            var next = _options.NextBytesOf(Shares, store.History.All.Count);
+            if (AvoidsFiles || !IsMemoryLow) return store.History.All.Count == 0 ? _options.BeginBytesOf(Shares) : next;
+            return store.Resources.Pressure < MemoryPressure.Full ? next / 4 : Math.Min(next / 4, Shares.ArchiveBatchMin);
+        }
+    }
+
+    // A restart needs memory for everything that was archived since the last checkpoint, and a checkpoint with a large index takes a while.
+    private bool WaitsForCheckpoint => store.History.IsCheckpointInProgress && store.History.FreedBytes >= Shares.ReplayMax;
+
+    // How long a workflow stays in memory after it has finished.
+    private TimeSpan QuietPeriod => store.Resources.Pressure >= MemoryPressure.Moderate ? _options.Quiet / 10 : _options.Quiet;
+
+    /// <summary>
+    /// Starts a round if one may be worthwhile, and publishes the archiver's status. Called periodically, and when memory fills.
+    /// </summary>
+    public void OnTick()
+    {
+        if (turn.Settings.Sealing is null) return;
+        var isIdleOver = turn.Now.Ticks >= _idle.UntilTicks || UsedBytes >= _idle.UntilBytes;
+        var waits = WaitsForCheckpoint;
+        if (_round is null && isIdleOver && !waits && UsedBytes >= BatchBytesMin)
+        {
+            _round = RunRound().GetEnumerator();
+            ScheduleNextStep();
+        }
+
+        store.History.IsArchivingBehind = (_round is not null || waits) && UsedBytes >= 2 * BatchBytes;
+        store.History.IsArchivingIdle = _wasUnproductive || UsedBytes < BatchBytesMin;
+        store.History.CanArchive = !AvoidsFiles && !_hasFailed;
+    }
+
+    /// <summary>Runs the next step of the current round.</summary>
+    public void OnTimer()
+    {
+        (_spentBytes, _isInUse) = (0, loads.FindInUse());
+        if (!_round!.MoveNext()) _round = null;
+        else if (_round.Current == Step.Continue) ScheduleNextStep();
+        OnTick();
+    }
+
+    private void ScheduleNextStep() => turn.Outbox.SetTimer(Timer, turn.Now.After(StepPause));
+
+    private bool SpendStepBudget(long bytes) => (_spentBytes += bytes) >= _options.StepBytes;
+
+    private void IdleFor(TimeSpan time, bool wasUnproductive)
+    {
+        _idle = (turn.Now.After(time), UsedBytes + (BatchBytes / 2));
+        _wasUnproductive = wasUnproductive;
+    }
+
+    private IEnumerable<Step> RunRound()
+    {
+        var usedBytesBefore = UsedBytes;
+        var chosen = new List<GroupSnapshot>();
+        foreach (var step in ChooseGroups(chosen)) yield return step;
+        var (content, encoded) = (new HistoryFileContent(), new List<EncodedGroup>());
+        foreach (var step in EncodeGroups(chosen, content, encoded)) yield return step;
+        if (encoded.Count == 0) yield break;
+        var number = store.History.AllocateNumber();
+        HistoryTable? table = null;
+        jobs.Start(new WriteFileJob(number, content), written =>
+        {
+            table = written;
+            ScheduleNextStep();
+        });
+
+        // The iterator would otherwise keep the content alive until the round ends.
+        content = null;
+        yield return Step.WaitForDisk;
+        _hasFailed = table is null;
+        if (table is null)
+        {
+            IdleFor(10 * IdleTimeMin, wasUnproductive: true);
+            yield break;
+        }
+
+        store.History.IsIndexing = true;
+        while (store.History.IsScanInProgress) yield return Step.Continue;
+        foreach (var step in IndexGroups(encoded, store.History.Add(new HistoryFile(number, table) { IsBeingIndexed = true }))) yield return step;
+        store.History.IsIndexing = false;
+        if (encoded.Count >= LargeRoundEntries && store.Resources.Pressure < MemoryPressure.Moderate) DelayNextRound(encoded.Count, usedBytesBefore);
+    }
+
+    // Several files in a row would occupy half of the state thread for a long time. So the next round waits until new work has nearly
+    // replaced what this round archived.
+    private void DelayNextRound(int entryCount, long usedBytesBefore) =>
+        _idle = (turn.Now.After(entryCount * IdleTimePerEntry), Math.Min(usedBytesBefore - (BatchBytes / 16), Shares.ThresholdOf(MemoryPressure.Moderate)));
+
+    // Adds the groups for the next file to the list. Leaves the list empty if too few workflows have finished.
+    private IEnumerable<Step> ChooseGroups(List<GroupSnapshot> chosen)
+    {
+        var (bytes, batchBytes, inspected, minBytes, firstBucket) = (0L, 0L, 0L, BatchBytesMin, _nextBucket);
+        var finishedBytes = 0L;
+        var (keyRecords, keyRecordBytes) = (new List<GroupSnapshot>(), 0L);
+        for (var offset = 0; offset < Buckets.Count && bytes < Math.Max(minBytes, BatchBytes); offset++)
+        {
+            if (store.Find((firstBucket + offset) % Buckets.Count) is not { } bucket) continue;
+            foreach (var archiveGroup in policy.ArchivableGroupsOf(bucket, QuietPeriod, _isInUse).Values)
+            {
+                var isKeyRecord = archiveGroup is { Workflows: [], Tombstones: [var only] } && CancellationRecord.IsStoredIn(only);
+                if (batchBytes < BatchBytes) (isKeyRecord ? keyRecords : chosen).Add(archiveGroup.Snapshot);
+                if (isKeyRecord) keyRecordBytes += archiveGroup.MemoryBytes;
+                batchBytes += Math.Max(archiveGroup.CopyBytes, GroupBytesMin);
+                bytes += archiveGroup.MemoryBytes;
+            }
+
+            if (IsMemoryLow) finishedBytes += ArchivableGroupsOf(bucket).Values.Sum(static archiveGroup => archiveGroup.MemoryBytes);
+            var count = bucket.WorkflowCount + bucket.Tombstones.Count + 1;
+            inspected += count;
+            if (SpendStepBudget((long)count * InspectionCost)) yield return Step.Continue;
+        }
+
+        // Reusing a job key overwrites its `KeyRecord`, which causes the record's whole file to be rewritten. So key records get their own
+        // files.
+        if (keyRecords.Count > 0 && (2 * keyRecordBytes >= bytes || chosen.Count == 0))
+        {
+            chosen.Clear();
+            chosen.AddRange(keyRecords);
+        }
+
+        if (bytes >= minBytes && chosen.Count > 0)
+        {
+            _wasUnproductive = false;
+            _nextBucket = (chosen[^1].Bucket.Number + 1) % Buckets.Count;
+            yield break;
+        }
+
+        chosen.Clear();
+        // Workflows that have only just finished will free memory in a moment. If there are enough of them, the node is busy, not full.
+        IdleFor(IdleTimeMin + (inspected * IdleTimePerInspection), wasUnproductive: finishedBytes == 0 || finishedBytes < minBytes);
+    }
+
+    private IEnumerable<Step> EncodeGroups(List<GroupSnapshot> chosen, HistoryFileContent content, List<EncodedGroup> encoded)
+    {
+        foreach (var bucketGroups in chosen.GroupBy(static snapshot => snapshot.Bucket))
+        {
+            if (SpendStepBudget(EncodeBucket(bucketGroups, content, encoded))) yield return Step.Continue;
+        }
+    }
+
+    // Returns the size of the encoded entries.
+    private long EncodeBucket(IGrouping<Bucket, GroupSnapshot> chosen, HistoryFileContent content, List<EncodedGroup> encoded)
+    {
+        var (groups, size) = (ArchivableGroupsOf(chosen.Key), 0L);
+        foreach (var snapshot in chosen.Where(snapshot => IsUnchanged(snapshot, groups)))
+        {
+            var (outline, bytes) = content.Add(groups[snapshot.LowestPlace]);
+            encoded.Add(new EncodedGroup(snapshot, encoded.Count, outline));
+            size += bytes;
+        }
+
+        return size;
+    }
+
+    private IEnumerable<Step> IndexGroups(List<EncodedGroup> encoded, HistoryFile file)
+    {
+        foreach (var bucketGroups in encoded.GroupBy(static item => item.Snapshot.Bucket))
+        {
+            var freed = IndexBucket(bucketGroups, file);
+            store.History.FreedBytes += freed;
+            if (SpendStepBudget(freed / MemoryPerEncodedByte)) yield return Step.Continue;
+        }
+
+        file.IsBeingIndexed = false;
+        IdleFor(TimeSpan.Zero, wasUnproductive: false);
+    }
+
+    // Returns the memory that is freed, either now or once a backup or checkpoint unpins it.
+    private long IndexBucket(IGrouping<Bucket, EncodedGroup> encoded, HistoryFile file)
+    {
+        var (bucket, groups, usedBytesBefore) = (encoded.Key, ArchivableGroupsOf(encoded.Key), UsedBytes - store.History.TransientBytes);
+        foreach (var item in encoded.Where(item => IsUnchanged(item.Snapshot, groups)))
+            bucket.MoveToArchive(new ArchiveAddress(bucket.Number, file, item.Ordinal), item.Outline, item.Snapshot.Version);
+        return usedBytesBefore - (UsedBytes - store.History.TransientBytes);
+    }
+
+    // Returns the groups that can be archived, however recently they finished. There are none if the bucket has been dropped in the
+    // meantime.
+    private Dictionary<ulong, ArchiveGroup> ArchivableGroupsOf(Bucket bucket) =>
+        store.Find(bucket.Number) == bucket ? policy.ArchivableGroupsOf(bucket, TimeSpan.Zero, _isInUse) : [];
+
+    private static bool IsUnchanged(GroupSnapshot snapshot, Dictionary<ulong, ArchiveGroup> groups) =>
+        groups.GetValueOrDefault(snapshot.LowestPlace)?.Snapshot == snapshot;
+
+    private readonly record struct EncodedGroup(GroupSnapshot Snapshot, int Ordinal, ArchiveOutline Outline);
+}

@@ -1,0 +1,79 @@
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Crdt;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Replication.Collection;
+using Swim.Core.Replication.Push;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Schedules;
+
+namespace Swim.Core.Sealing;
+
+/// <summary>
+/// Decides which workflows and tombstones can move from memory to a history file. A workflow can be archived once it has finished, isn't in
+/// use, and has no work left for its planner. See docs/internals/history.md.
+/// </summary>
+internal sealed class ArchivingPolicy(TurnContext turn, RunTable runs, ReplicationAcks acks, PlanningWorklist duePlans)
+{
+    /// <summary>
+    /// Returns a bucket's archivable groups that finished at least <paramref name="quietPeriod"/> ago, keyed by their lowest placement hash. If
+    /// the planner on this node must first reevaluate a workflow, the bucket is queued for planning.
+    /// </summary>
+    public Dictionary<ulong, ArchiveGroup> ArchivableGroupsOf(Bucket bucket, TimeSpan quietPeriod, Predicate<WorkflowId> isInUse)
+    {
+        var finishedByMs = turn.Now.WallMs - (long)quietPeriod.TotalMilliseconds;
+        var needsPlanning = false;
+        var groups = ArchiveGroup.Of(bucket, CanArchive, CanArchiveTombstone);
+        if (needsPlanning) duePlans.AddBucket(bucket.Number);
+        return groups;
+
+        bool CanArchive(WorkflowCells cells)
+        {
+            if (!IsArchivable(cells, bucket, FinishedInFuture(cells) ? long.MaxValue : finishedByMs) || isInUse(cells.Id) || !IsGapFree(cells, bucket)) return false;
+            if (EarlierUseChildren.IsFromEarlierUse(turn, cells)) return false;
+            if (!runs.MayHaveWork(DerivedRun.Of(cells)) || (!DerivedRun.Of(cells).NeedsReview && !WinnerChangeHandler.IsDue(cells))) return true;
+            // Only the planner can do the remaining work, and it does so as soon as it has the cells. So another owner can archive the
+            // workflow from then on.
+            var planner = turn.Placement.PlannerOf(cells.Bucket, cells.Level);
+            needsPlanning |= planner == turn.Self;
+            return planner != turn.Self && acks.IsReplicatedTo(planner, cells.Bucket, cells.Version);
+        }
+
+        bool CanArchiveTombstone(Cell tombstone) => tombstone.Timestamp.PhysicalMs <= finishedByMs && !isInUse(tombstone.Key.Workflow)
+            && IsGapFree(tombstone.Dot, bucket) && !CancellationRecord.StaysInMemory(tombstone) && !ScheduleClock.IsSchedule(tombstone.Key.Workflow);
+    }
+
+    /// <summary>
+    /// Returns true if the workflow finished by the given time, and nothing in its own cells requires it to stay in memory.
+    /// </summary>
+    public static bool IsArchivable(WorkflowCells cells, Bucket bucket, long finishedByMs) => HasFinished(cells, finishedByMs) && HasAncestors(cells, bucket);
+
+    // Timestamps that a wrong clock has left in the future must not keep the memory full until that time.
+    private bool FinishedInFuture(WorkflowCells cells) => !ScheduleClock.IsSchedule(cells.Id) && !cells.IsQuarantined
+        && DerivedRun.Of(cells).Summary?.FinishedMs > turn.Now.WallMs + HybridLogicalClock.HoldAheadMs;
+
+    // A workflow with a failed compensation stays in memory, because it is never deleted and every overview counts it. Workflows with stray
+    // effects or forks stay too, because a search for errors skips the successful workflows in history files.
+    private static bool HasFinished(WorkflowCells cells, long finishedByMs) => !ScheduleClock.IsSchedule(cells.Id) && !cells.IsQuarantined
+        && DerivedRun.Of(cells).Summary is { } run && run.Outcome.IsTerminal() && run.FinishedMs <= finishedByMs
+        && run.Facts?.Rollback is not { Failed: > 0 } && !run.HasStrayEffects && !run.IsHaltedByFork;
+
+    // If a child were archived without its parent, the parent could arrive later and wouldn't find the child.
+    private static bool HasAncestors(WorkflowCells cells, Bucket bucket) =>
+        cells.Lineage is not { } lineage || (bucket.Find(lineage.Parent) is not null && bucket.Find(lineage.Root) is not null);
+
+    // Only writes with no gap before them are archived, so that each writer's highest archived write tells whether another node has them
+    // all. While the bucket is being copied, the sender's causal context also counts, because every owner will eventually have seen the
+    // same writes.
+    private static bool IsGapFree(WorkflowCells cells, Bucket bucket) => cells.IsSeenBy(bucket.Context)
+        || (bucket.CopyProgress is { } copying && !copying.MayBeIncomplete(cells.Id) && cells.IsSeenBy(copying.RemoteContext) && HasAllChildren(cells, bucket));
+
+    private static bool IsGapFree(Dot write, Bucket bucket) =>
+        write.Seq <= bucket.Context.SeenUpTo(write.Writer) || write.Seq <= bucket.CopyProgress?.RemoteContext.SeenUpTo(write.Writer);
+
+    // A child on a later page of the copy would have to wait for its tree to be loaded, and one page can have children of many trees.
+    private static bool HasAllChildren(WorkflowCells cells, Bucket bucket) => cells.ChildIds().All(child => bucket.Find(child) is not null);
+}

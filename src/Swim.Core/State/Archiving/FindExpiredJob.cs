@@ -1,0 +1,53 @@
+using Swim.Core.Cells.Packs;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Sealing.Rows;
+
+namespace Swim.Core.Sealing;
+
+/// <summary>
+/// Applies the garbage collector's time limits to the summary rows of a history file, to find workflows and tombstones that may have
+/// expired. The files don't store expiry times, because the retention setting can change. <paramref name="HorizonMs"/> is the time up to
+/// which this node has received every member's writes, and nothing later can be deleted.
+/// </summary>
+internal sealed record ExpiryThresholds(long NowMs, long HorizonMs, ForgettingOptions Options)
+{
+    private long RetentionMs => (long)Options.Retention.TotalMilliseconds;
+
+    public bool MayHaveExpired(HistoryTable table) => Enum.GetValues<SectionKind>().Any(kind => MayHaveExpired(kind, table.Sections[(int)kind]));
+
+    public bool MayHaveExpired(SectionKind kind, RowSection section) => kind == SectionKind.Tombstones
+        ? section.EarliestLastWriteMs < HorizonMs
+        : section.EarliestLastWriteMs < Math.Min(NowMs - RetentionMs, HorizonMs) || section.EarliestExpiryMs < NowMs;
+
+    public bool IsExpired(HistoryRow row)
+    {
+        if (row.LastWriteMs >= HorizonMs) return false;
+        if (row.Section == SectionKind.Tombstones) return true;
+
+        // A child is deleted with its parent, so only top-level workflows expire.
+        return !row.Kind.IsChild && NowMs - row.ListPosition.Created.PhysicalMs > 2 * Options.Grace.TotalMilliseconds
+            && NowMs - row.LastWriteMs > row.EffectiveRetentionMs(Options);
+    }
+}
+
+/// <summary>
+/// Finds a history file's archive entries that may have expired, in file order. It considers workflows in the buckets that this node plans
+/// (<paramref name="Planned"/>), and tombstones in the buckets that it owns (<paramref name="Owned"/>).
+/// </summary>
+internal sealed record FindExpiredJob(FileSnapshot Snapshot, ExpiryThresholds Thresholds, BucketSet Planned, BucketSet Owned) : HistoryJob<List<ArchiveAddress>>
+{
+    public override HistoryLane Lane => HistoryLane.Upkeep;
+
+    protected override List<ArchiveAddress> Execute(HistoryDisk disk)
+    {
+        var expired =
+            from kind in Enum.GetValues<SectionKind>()
+            let reader = new RowReader(disk, Snapshot, kind)
+            where Thresholds.MayHaveExpired(kind, reader.Section)
+            from row in reader.ReadRows(kind == SectionKind.Tombstones ? Owned : Planned)
+            where Thresholds.IsExpired(row)
+            select new ArchiveAddress(row.Bucket, Snapshot.File, row.EntryOrdinal);
+        return [.. expired.Distinct().OrderBy(static address => address.Ordinal)];
+    }
+}

@@ -1,0 +1,73 @@
+using Swim.Core.Api;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Sealing.Rows;
+
+namespace Swim.Core.Sealing.Search;
+
+/// <summary>
+/// A background job that adds a namespace's archived workflows to the dashboard's overview, by reading the summary rows of history files.
+/// The core must not touch the tally until the job has finished.
+/// </summary>
+internal sealed record CountArchivedJob(string Namespace, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files, OverviewTally Tally)
+    : HistoryJob<ArchivedCountResult>
+{
+    public override HistoryLane Lane => HistoryLane.Searches;
+
+    protected override ArchivedCountResult Execute(HistoryDisk disk)
+    {
+        var rows = 0L;
+        foreach (var file in Files.Where(file => file.File.Table!.Buckets.Overlaps(ServedBuckets)))
+        {
+            if (rows > SearchArchivedJob.RowsMax) return new ArchivedCountResult(null);
+            rows += Count(disk, file);
+        }
+
+        return new ArchivedCountResult(rows);
+    }
+
+    // An unreadable file is skipped, because an incomplete overview is more useful than none.
+    private int Count(HistoryDisk disk, FileSnapshot file)
+    {
+        try
+        {
+            return Count(new RowReader(disk, file, SectionKind.Unsuccessful), includesOld: true)
+                + Count(new RowReader(disk, file, SectionKind.Succeeded), includesOld: false);
+        }
+        catch (UnreadableHistoryException)
+        {
+            return 0;
+        }
+    }
+
+    // Failures count for as long as they are retained, and successes only while they are recent.
+    private int Count(RowReader reader, bool includesOld)
+    {
+        if (reader.IsEmpty) return 0;
+        var namespaces = reader.Kinds.Select(static kind => kind.Namespace).ToHashSet();
+        foreach (var other in namespaces.Where(name => name != Namespace)) Tally.AddNamespace(other);
+        if (!namespaces.Contains(Namespace) || (!includesOld && !Tally.IsRecent(reader.Section.LastFinishedMs))) return 0;
+        foreach (var row in reader.ReadRows(ServedBuckets).Where(row => row.Kind.Namespace == Namespace && !row.Kind.IsChild))
+        {
+            var summary = new RunSummary(Namespace, row.Kind.Name, row.Kind.State, row.Kind.State, 0, 0, 0, row.FinishedMs)
+            {
+                DelayEndMs = DelayEndOf(row),
+            };
+            var failure = includesOld ? row.ReadDetails().Failure : null;
+            Tally.Add(row.ListPosition.Created.PhysicalMs, summary, failure, ConcernFinder.OfState(row.Kind.State));
+        }
+
+        return reader.RowsRead;
+    }
+
+    // Most workflows finish in the same time slot of the overview in which they were submitted, so their details needn't be decoded.
+    private long DelayEndOf(in HistoryRow row)
+    {
+        var createdMs = row.ListPosition.Created.PhysicalMs;
+        return Tally.WasOpen(createdMs, row.FinishedMs) ? createdMs + row.ReadDetails().DelayMs : 0;
+    }
+}
+
+/// <summary>The number of rows that were read, or null if the job gave up because there were too many.</summary>
+internal sealed record ArchivedCountResult(long? Rows);

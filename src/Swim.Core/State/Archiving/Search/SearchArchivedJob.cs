@@ -1,0 +1,99 @@
+using Swim.Core.Api;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Sealing.Rows;
+
+namespace Swim.Core.Sealing.Search;
+
+/// <summary>
+/// A background job that finds one page of archived workflows for a list, plus one more workflow to show whether further pages exist. It
+/// reads the sections of the history files newest first, and skips those whose times, buckets, kinds or labels rule out a match.
+/// </summary>
+internal sealed record SearchArchivedJob(ListCommand List, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files) : HistoryJob<ArchiveSearchResult>
+{
+    /// <summary>A job gives up after this many rows, which take about as long to read as a list's timeout.</summary>
+    public const int RowsMax = 6_000_000;
+
+    public override HistoryLane Lane => HistoryLane.Searches;
+
+    /// <summary>
+    /// Returns the kinds of sections that can contain a match. There are none if the list asks only for unfinished workflows.
+    /// </summary>
+    public static SectionKind[] SectionsFor(ListCommand list)
+    {
+        var concerns = list.Focus?.Concerns ?? Concerns.None;
+        if (list.Search?.OnlyPaused == true || list.Activities != 0 || list.Due.IsSet || (concerns & ~Concerns.Failed) != 0) return [];
+        var needsFailure = concerns != Concerns.None || list.Search?.Error.Length > 0 || list.Focus?.Matches(null) == false;
+        var states = Enum.GetValues<WorkflowState>().Where(state => state.IsTerminal() && list.Matches(state));
+        return
+        [
+            .. states.Where(state => state != WorkflowState.Succeeded || !needsFailure)
+                .Select(static state => state == WorkflowState.Succeeded ? SectionKind.Succeeded : SectionKind.Unsuccessful).Distinct(),
+        ];
+    }
+
+    protected override ArchiveSearchResult Execute(HistoryDisk disk)
+    {
+        var untilMs = List.Search?.UntilUnixMs ?? 0;
+        var newest = untilMs > 0 && untilMs <= List.After.Created.PhysicalMs ? HlcTimestamp.From(untilMs, 0) : List.After.Created;
+        var readers = Files.Where(file => file.File.Table!.Buckets.Overlaps(ServedBuckets))
+            .SelectMany(_ => SectionsFor(List), (file, kind) => new RowReader(disk, file, kind))
+            .Where(reader => !reader.IsEmpty && reader.Section.Oldest <= newest && reader.Section.LastFinishedMs >= List.Finished.SinceUnixMs)
+            .OrderByDescending(static reader => reader.Section.NewestByBlock[0]);
+        var (matches, damagedFiles, rows) = (new SortedList<ListPlace, WorkflowSummary>(), new List<HistoryFile>(), 0L);
+        foreach (var reader in readers.TakeWhile(reader => !IsPastPage(new ListPlace(reader.Section.NewestByBlock[0], default), matches)))
+        {
+            if (rows > RowsMax) return new ArchiveSearchResult(null, damagedFiles);
+            if (!TrySearch(reader, newest, matches)) damagedFiles.Add(reader.File);
+            rows += reader.RowsRead;
+        }
+
+        return new ArchiveSearchResult([.. matches.Values], damagedFiles);
+    }
+
+    private bool TrySearch(RowReader reader, HlcTimestamp newest, SortedList<ListPlace, WorkflowSummary> matches)
+    {
+        try
+        {
+            if (!reader.Kinds.Any(kind => List.Matches(kind)) || !reader.MayHaveLabels(List.Search?.Labels ?? [])) return true;
+            foreach (var row in reader.ReadRows(ServedBuckets, newest).TakeWhile(row => !IsPastPage(row.ListPosition, matches))) AddIfMatch(row, matches);
+            return true;
+        }
+        catch (UnreadableHistoryException)
+        {
+            return false;
+        }
+    }
+
+    // Returns true if a position is older than the requested time range, or comes after a page that is already full.
+    private bool IsPastPage(ListPlace position, SortedList<ListPlace, WorkflowSummary> matches) =>
+        position.Created.PhysicalMs < List.Search?.SinceUnixMs || (matches.Count > List.Limit && position > matches.GetKeyAtIndex(List.Limit));
+
+    private void AddIfMatch(in HistoryRow row, SortedList<ListPlace, WorkflowSummary> matches)
+    {
+        if (row.ListPosition <= List.After || !List.Matches(row.Kind) || !List.Matches(row.ListPosition) || !List.Finished.Matches(row.FinishedMs)) return;
+        var (details, concerns) = (row.ReadDetails(), ConcernFinder.OfState(row.Kind.State));
+        if (!MatchesDetails(details, concerns) || !List.MatchesKey(row.ListPosition.Id, details.Brief?.Key ?? "")) return;
+        var added = new AddedTaskCount(details.AddedTaskCount, details.AddedTaskCount);
+        matches[row.ListPosition] = new WorkflowSummary(
+            row.ListPosition, row.Kind.Name, row.Kind.State, details.Tasks, details.FinishedTasks, details.FailedTasks, row.FinishedMs)
+        {
+            Facts = details.Facts,
+            Merges = List.MergedSinceUnixMs >= 0 ? details.Merges : null,
+            Details = List.WithDetails ? new RunDetails(concerns, details.Failure, [], 0, details.HasUndos) { Added = added } : null,
+            Brief = List.WithDetails ? details.Brief : RunBrief.Of(RunActivity.None, 0, details.Brief?.Key ?? "", ""),
+        };
+        if (matches.Count > List.Limit + 1) matches.RemoveAt(List.Limit + 1);
+    }
+
+    private bool MatchesDetails(RowDetails details, Concerns concerns) =>
+        (List.MergedSinceUnixMs < 0 || details.Merges?.LatestUnixMs >= List.MergedSinceUnixMs)
+        && (List.Focus is not { } focus || (focus.Matches(details.Failure) && (concerns & focus.Concerns) == focus.Concerns))
+        && (List.Search is not { } search || (search.Matches(details.Facts)
+            && (search.Error.Length == 0 || details.Errors.Any(error => search.MatchesError(error.Code, error.Message)))));
+}
+
+/// <summary>The matching workflows in list order, or null if the search gave up, and the files that couldn't be read.</summary>
+internal sealed record ArchiveSearchResult(IReadOnlyList<WorkflowSummary>? Workflows, IReadOnlyList<HistoryFile> DamagedFiles);

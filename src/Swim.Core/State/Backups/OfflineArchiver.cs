@@ -1,0 +1,75 @@
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
+using Swim.Core.Planning;
+using Swim.Core.Runs;
+using Swim.Core.Sealing;
+using Swim.Core.Storage;
+
+namespace Swim.Core.Backups;
+
+/// <summary>
+/// Archives finished workflows to history files synchronously, for the offline restore and restamping tools. It follows the same rules as a
+/// running node's <c>Archiver</c>, and keeps memory bounded while a large history is processed.
+/// </summary>
+internal sealed class OfflineArchiver(CellStore store, IDisk disk, long batchBytes)
+{
+    private readonly SortedSet<int> _changedBuckets = [];
+
+    // The memory that was still in use after the last file was written.
+    private long _baselineBytes;
+
+    /// <summary>Notes that cells were merged into the bucket, and writes a history file if enough has accumulated.</summary>
+    public void OnMerged(Bucket bucket)
+    {
+        while (store.History.LoadedEntries.TryDequeue(out var entry))
+        {
+            if (bucket.IsLoaded(entry)) bucket.Unload(entry);
+        }
+
+        _changedBuckets.Add(bucket.Number);
+        if (store.Resources.Memory.Bytes - _baselineBytes >= batchBytes) ArchiveNow();
+    }
+
+    /// <summary>Writes a history file with all finished workflows of the changed buckets.</summary>
+    public void ArchiveNow()
+    {
+        WriteHistoryFile();
+        _changedBuckets.Clear();
+        _baselineBytes = store.Resources.Memory.Bytes;
+    }
+
+    public static IEnumerable<ArchiveGroup> FinishedIn(Bucket bucket) => ArchiveGroup.Of(bucket, cells => CanArchive(cells, bucket),
+        static cell => !CancellationRecord.StaysInMemory(cell) && !ScheduleVersions.IsSchedule(cell.Key.Workflow)).Values;
+
+    private void WriteHistoryFile()
+    {
+        var (content, entries) = (new HistoryFileContent(), new List<(Bucket Bucket, ArchiveOutline Outline)>());
+        foreach (var bucket in _changedBuckets.Select(number => store.Find(number)!))
+        {
+            foreach (var archiveGroup in FinishedIn(bucket))
+            {
+                store.Budget.Reset();
+                entries.Add((bucket, content.Add(archiveGroup).Outline));
+                foreach (var cells in archiveGroup.Workflows) DerivedRun.Of(cells).Trim();
+            }
+
+            foreach (var cells in bucket.Workflows) DerivedRun.Of(cells).Trim();
+        }
+
+        if (entries.Count == 0) return;
+        var number = store.History.AllocateNumber();
+        var written = new WriteFileJob(number, content).Run(new HistoryDisk(disk, 0));
+        var file = store.History.Add(new HistoryFile(number, (HistoryTable?)written.Result ?? throw new DiskException(written.Failure!)));
+        foreach (var (ordinal, (bucket, outline)) in entries.Index()) bucket.MoveToArchive(new ArchiveAddress(bucket.Number, file, ordinal), outline, 0);
+    }
+
+    // The derived state is dropped at once, because one bucket can contain most of a node's jobs.
+    private static bool CanArchive(WorkflowCells cells, Bucket bucket)
+    {
+        bucket.Budget.Reset();
+        var run = DerivedRun.Of(cells);
+        var canArchive = ArchivingPolicy.IsArchivable(cells, bucket, long.MaxValue) && !run.NeedsReview && !WinnerChangeHandler.IsDue(cells);
+        run.Trim();
+        return canArchive;
+    }
+}

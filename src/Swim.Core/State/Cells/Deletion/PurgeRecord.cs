@@ -1,0 +1,22 @@
+using Swim.Core.Clocks;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Cells;
+
+/// <summary>
+/// Describes one atomic cleanup of a bucket's replica, as it is applied in memory and written to the log. It can raise the low-water mark,
+/// drop tombstones, quarantine workflows, and retire writer IDs.
+/// </summary>
+/// <param name="Bucket">The bucket's number.</param>
+/// <param name="LowWaterMark">
+/// The new low-water mark, below which unknown workflows are rejected. It has no effect if the current mark is higher.
+/// </param>
+/// <param name="DroppedTombstones">The workflows whose tombstones are dropped.</param>
+/// <param name="Quarantined">The workflows that are quarantined, for example because every other home owner rejects them.</param>
+internal sealed record PurgeRecord(int Bucket, HlcTimestamp LowWaterMark, IReadOnlyList<WorkflowId> DroppedTombstones, IReadOnlyList<WorkflowId> Quarantined)
+{
+    /// <summary>
+    /// The writer IDs to remove from the causal context, each with the last sequence number that was seen. The default is none.
+    /// </summary>
+    public IReadOnlyList<(ulong Writer, ulong Seq)> RetiredWriters { get; init; } = [];
+}

@@ -1,0 +1,49 @@
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Cells;
+
+/// <content>
+/// The part of <c>WorkflowCells</c> that exposes the submission's options (<see cref="SubmissionOptions"/>): its job key, continuation, failure
+/// handler and headers. Frequently needed flags are cached when the definition cell arrives. See docs/internals/jobs.md.
+/// </content>
+public sealed partial class WorkflowCells
+{
+    /// <summary>
+    /// The placement hash of the workflow's job key. It equals the first half of the workflow's own ID, unless the key is reusable or the
+    /// workflow is a successor.
+    /// </summary>
+    internal ulong KeyPlace => _extras?.ReusableKey ?? Id.Place;
+
+    /// <summary>True if several workflows can use this workflow's key over time. That includes every successor.</summary>
+    internal bool HasReusableKey => _extras?.ReusableKey is not null;
+
+    /// <summary>True if an earlier run of a workflow method has continued as this run.</summary>
+    internal bool IsSuccessor => _extras?.IsSuccessor == true;
+
+    internal bool HasFailureHandler => _extras?.HasFailureHandler == true;
+
+    /// <summary>True if this workflow is a continuation that is still waiting for its parent.</summary>
+    internal bool AwaitsParent => _extras is { IsContinuation: true, IsReleased: false };
+
+    /// <summary>The workflow that this continuation waits for or has waited for, or null if this workflow isn't a continuation.</summary>
+    internal AwaitedParent? AwaitedParent => _extras?.IsContinuation != true || Submission?.Options?.After is not { } parent ? null
+        : Find(CellKind.AwaitedParent, default) is { } cell ? CellPayloads.Read(cell, AwaitedParent.Read)
+        : new AwaitedParent(parent, ParentState.Open);
+
+    /// <summary>The headers of the top-level workflow, encoded as in <see cref="SubmissionOptions.Headers"/>.</summary>
+    internal ReadOnlyMemory<byte> Headers => Root?.Submission?.Options?.Headers ?? default;
+
+    // Most submissions have no options, and an owner that only stores a submission shouldn't have to decode it.
+    private void CacheOptions(Cell definition)
+    {
+        if (!CellPayloads.HasOptions(definition) || CellPayloads.Definition(definition) is not { Options: { } options } submission) return;
+        _extras ??= new();
+        _extras.IsContinuation |= options.After is not null;
+        _extras.HasFailureHandler |= options.FailureHandler.Length > 0;
+        _extras.IsSuccessor |= options.FirstRun is not null;
+        if (_extras.ReusableKey is not null) return;
+        _extras.ReusableKey = options.IsReusable ? WorkflowId.PlaceOf(submission.Namespace, submission.Key) : options.FirstRun?.Place;
+        if (HasReusableKey) ChargeMemory(MemoryAccount.PerKeyEntry);
+    }
+}

@@ -1,0 +1,28 @@
+namespace Swim.Core.Workflows;
+
+/// <summary>
+/// The reserved names and positions that clients and nodes agree on for the document and input of a job or a workflow method.
+/// </summary>
+internal static class JobConventions
+{
+    /// <summary>The index of the wait task that precedes a delayed job.</summary>
+    public const int WaitIndex = 0;
+
+    /// <summary>The ID of the task that runs a job's handler.</summary>
+    public const string TaskId = "swim-job";
+
+    /// <summary>The input member that holds a delayed job's delay or due time.</summary>
+    public const string DueMember = "swim-due";
+
+    /// <summary>The input member that holds a job's only argument, if that argument can't be split into members.</summary>
+    public const string ValueMember = "swim-value";
+
+    /// <summary>The input member whose string is displayed in lists instead of the arguments.</summary>
+    public const string CallMember = "swim-call";
+
+    /// <summary>The argument that makes a cancellation or a manual retry discard the outcomes of the task's earlier attempts.</summary>
+    public const string CancellationWinsArgument = "swim-cancellation-wins";
+
+    /// <summary>The prefix of a checkpoint that the API may return. Other checkpoints can contain secrets.</summary>
+    public static ReadOnlySpan<byte> PublicCheckpointPrefix => """{"swim-public":"""u8;
+}

@@ -1,0 +1,64 @@
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Crdt;
+using Swim.Core.Primitives;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Runs.Control;
+
+/// <summary>
+/// Finds the event (signal) that completes a <c>wait_for</c> task. Events are stored as cells of the top-level workflow, or of a workflow
+/// that a method has called. An event's subkey consists of the hash of its name, the hash of its ID, and its timestamp.
+/// </summary>
+internal static class EventMatcher
+{
+    /// <summary>
+    /// Returns the name of the event that a started wait expects. Returns null if the task only waits for a time, or if the name can't be
+    /// resolved on this node yet.
+    /// </summary>
+    public static string? NameOf(WorkflowCells cells, TaskDefinition task, TaskStatus status)
+    {
+        if (task.Arguments["event"] is not { } nameTemplate) return null;
+        var recordedInputs = StaleInputs.RecordedInputsOf(cells, task)?.Inputs.Select(DependencyOutcome.Of).ToList() ?? [];
+        var name = new FlowValueResolver().Resolve(nameTemplate, new ValueScope(cells, task.Index) { Given = recordedInputs, Generation = status.Generation });
+        return name is null ? null : ValueTemplate.TextOf(name);
+    }
+
+    /// <summary>
+    /// Returns the earliest event that can complete a wait, or null. If an event ID was stored several times, its earliest timestamp
+    /// counts, together with the payload that has the lowest hash.
+    /// </summary>
+    public static (HlcTimestamp Timestamp, byte[] Payload)? FirstFor(WorkflowCells root, string name, WaitTarget wait)
+    {
+        var named = root.CellsFrom(CellKind.Event, new Subkey(StableHash.Of(name))).ToList();
+        root.OwningBucket!.Budget.Spend((long)named.Count * TurnBudget.ItemCost);
+        var copies = named.GroupBy(static cell => cell.Key.Subkey.B)
+            .Where(sameId => IsEligible(sameId.First(), wait)).MinBy(static sameId => sameId.First().Timestamp);
+        var payloads = copies?.Select(static cell => CellPayloads.Read(cell, EventValue.Read).Payload);
+        return payloads is null ? null : (copies!.First().Timestamp, payloads.MinBy(static payload => StableHash.Of(payload))!);
+    }
+
+    /// <summary>Returns the timestamp of the last event that completed this wait in another round, or 0 if there is none.</summary>
+    public static ulong LastUsedTimestamp(WorkflowCells cells, int task, int generation)
+    {
+        var currentUse = UsageKeyOf(cells, task, generation, default);
+        var used = cells.Mailbox!.CellsFrom(CellKind.EventUsed, new Subkey(currentUse.A)).FirstOrDefault(cell => cell.Key.Subkey.C != currentUse.C);
+        return used is null ? 0 : ~used.Key.Subkey.B;
+    }
+
+    /// <summary>
+    /// Returns the subkey of the cell that records that a wait has used an event. The timestamp is inverted, so that the latest use sorts
+    /// first.
+    /// </summary>
+    public static Subkey UsageKeyOf(WorkflowCells cells, int task, int generation, HlcTimestamp timestamp) =>
+        new(TaskKeys.PathHashOf(cells, task), ~timestamp.Value, RoundHashOf(cells, generation));
+
+    // Identifies the round by the generations of all ancestors. The idempotency key can't serve, because a manual retry keeps that key but
+    // needs a new event.
+    private static ulong RoundHashOf(WorkflowCells? cells, int generation) =>
+        StableHash.Of(cells?.Lineage is { } lineage ? RoundHashOf(cells.Parent, lineage.Round) : 0, (ulong)generation);
+
+    private static bool IsEligible(Cell sent, WaitTarget wait) =>
+        sent.Timestamp.Value > wait.EventsAfter && (wait.DeadlineMs == 0 || EventValue.ArrivalTimeOf(sent) < wait.DeadlineMs);
+}

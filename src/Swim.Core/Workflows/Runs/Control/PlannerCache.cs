@@ -1,0 +1,58 @@
+using Swim.Core.Primitives;
+
+namespace Swim.Core.Runs.Control;
+
+/// <summary>
+/// The in-memory indexes that the planner keeps for one run, to avoid repeated work. Nothing here is stored or replicated, and all of it
+/// can be rebuilt from the run's cells.
+/// </summary>
+internal sealed class PlannerCache
+{
+    /// <summary>
+    /// For a loop, the hash that identifies each element. The idempotency keys of the element's tasks are derived from it.
+    /// </summary>
+    public ulong[]? ElementKeys { get; set; }
+
+    /// <summary>The unfinished child workflows, ordered by the task that started them.</summary>
+    public SortedSet<(int Task, WorkflowId Id)> Children => field ??= [];
+
+    /// <summary>For a top-level workflow, the workflows in its tree whose tasks are blocked by its pause.</summary>
+    public SortedSet<WorkflowId> Paused => field ??= [];
+
+    /// <summary>
+    /// For a loop, the descendant workflows of each task that wait until the loop admits that task's element. Null until one has to wait.
+    /// </summary>
+    public Dictionary<int, SortedSet<WorkflowId>>? BlockedByTask { get; set; }
+
+    /// <summary>The sorted entries of the workflow's history, with the latest version in its tree at the time of sorting.</summary>
+    public (long Version, History.HistoryEntryRef[] Marks) History { get; set; }
+
+    /// <summary>
+    /// For a child workflow, its version and the timestamp of its parent task's status when the planner last compared the two.
+    /// </summary>
+    public (long Version, ulong Status) LastCompared { get; set; }
+
+    /// <summary>For a workflow that stores events, the waits in its tree, by the hash of the event's name.</summary>
+    public Dictionary<ulong, SortedSet<(WorkflowId Workflow, int Task)>> Listeners => field ??= [];
+
+    /// <summary>
+    /// The name hashes of the events that haven't been delivered to <c>Listeners</c> yet. Null if <c>Listeners</c> may be missing finished
+    /// waits, in which case the whole tree is searched.
+    /// </summary>
+    public SortedSet<ulong>? NewEvents { get; set; }
+
+    /// <summary>
+    /// For a top-level workflow, the number of tasks in its tree. Unless it is exact, it may include the tasks of earlier rounds.
+    /// </summary>
+    public (int Count, bool IsExact)? TreeTaskCount { get; set; }
+
+    /// <summary>
+    /// If the workflow's timeout counts from a timestamp in the future, that timestamp and the time at which this node first saw it.
+    /// </summary>
+    public (ulong Stamp, long Ticks) FutureStart { get; set; }
+
+    /// <summary>Discards the values that are outdated if another node has planned the run in the meantime.</summary>
+    public void Invalidate() => (NewEvents, TreeTaskCount) = (null, null);
+
+    public void OnEvent(ulong nameHash) => NewEvents?.Add(nameHash);
+}

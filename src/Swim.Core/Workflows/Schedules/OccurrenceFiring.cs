@@ -1,0 +1,206 @@
+using Swim.Core.Api;
+using Swim.Core.Cells;
+using Swim.Core.Clocks;
+using Swim.Core.Contract;
+using Swim.Core.Crdt;
+using Swim.Core.Planning;
+using Swim.Core.Primitives;
+using Swim.Core.Replication;
+using Swim.Core.Workflows;
+
+namespace Swim.Core.Schedules;
+
+/// <summary>Sends a command to the owners of its bucket, as a client would, and passes the reply to the callback.</summary>
+internal delegate void CommandSender(BucketCommand command, Action<Reply> onReply);
+
+/// <summary>
+/// Handles one due occurrence of a schedule. It checks whether an earlier run is still open and applies the overlap policy, then submits
+/// the run, and only then records the occurrence in the schedule's progress. Any owner can safely repeat each step, because the run's
+/// idempotency key contains the occurrence's time. <paramref name="onDone"/> is called once, with the reason why the occurrence has to wait,
+/// or with null.
+/// </summary>
+internal sealed class OccurrenceFiring(
+    TurnContext turn, CellStore store, RunWriter writes, CommandSender send, ScheduleState schedule, DueOccurrence due, Action<string?> onDone)
+{
+    private readonly OverlapPolicy _overlap = schedule.Stored.Timing.Overlap;
+    private readonly string _namespace = schedule.Cells.Submission!.Namespace;
+    private readonly string _occurrenceText = Rfc3339Text.Format(due.OccurrenceMs);
+
+    // The timestamp of the progress cell when this firing started.
+    private readonly HlcTimestamp? _progressTimestamp = ProgressTimestampOf(schedule.Cells);
+
+    // The earlier runs that remain to be checked for an overlap.
+    private readonly Queue<WorkflowId> _runsToCheck = [];
+    private readonly List<WorkflowId> _triggered = [.. TriggeredRuns.Of(schedule.Cells)];
+    private Dot[] _version = VersionOf(schedule.Cells);
+    private WorkflowId _lastRun = schedule.Progress.Run;
+    private WorkflowId? _firstCancelled;
+    private HashSet<WorkflowId>? _followedHolders;
+
+    /// <summary>Returns false for a tool that needs a worker and has none.</summary>
+    public required Predicate<string> IsServed { get; init; }
+
+    /// <summary>
+    /// Returns false while this node may not write to the schedule's bucket. That can change while the firing waits for a reply.
+    /// </summary>
+    public required Func<bool> MayWrite { get; init; }
+
+    // False if the schedule was paused, replaced or otherwise changed while the firing waited for a reply.
+    private bool IsCurrent =>
+        MayWrite() && store.Find(schedule.Cells.Id) is { } cells && cells == schedule.Cells && VersionOf(cells).SequenceEqual(_version);
+
+    public void Begin()
+    {
+        if (_overlap != OverlapPolicy.Allow)
+        {
+            // A backfill may have run this same occurrence, which doesn't overlap with itself.
+            var ownPlace = WorkflowId.PlaceOf(_namespace, Timetables.RunKeyOf(schedule.Stored.Name, _occurrenceText));
+            foreach (var run in schedule.PossiblyUnrecordedRuns(due).Where(CanReachMajority).Prepend(_lastRun))
+            {
+                if (run != default && run.Place != ownPlace) _runsToCheck.Enqueue(run);
+            }
+
+            foreach (var run in _triggered.Where(CanReachMajority)) _runsToCheck.Enqueue(run);
+        }
+
+        CheckNextRun();
+    }
+
+    // Every manual trigger writes the `LastRun` cell. If that counted as a change, frequent triggers could restart the occurrence
+    // indefinitely.
+    private static Dot[] VersionOf(WorkflowCells cells) =>
+        [.. cells.All.Where(static cell => cell.Key.Kind != CellKind.LastRun).Select(static cell => cell.Dot)];
+
+    private static HlcTimestamp? ProgressTimestampOf(WorkflowCells cells) => cells.Find(CellKind.ScheduleProgress, default)?.Timestamp;
+
+    // Only a majority of a run's owners, or one node in a cluster of two, can report that the run doesn't exist.
+    private bool CanReachMajority(WorkflowId run)
+    {
+        var homes = turn.Placement.Map.HomeOwners(Buckets.BucketOf(run.Place)).ToArray();
+        return 2 * homes.Count(turn.Placement.IsDown) < homes.Length || turn.Placement.Partner is not null;
+    }
+
+    private void CheckNextRun()
+    {
+        if (_runsToCheck.TryDequeue(out var run)) CheckRun(run);
+        else if (_firstCancelled is { } cancelled) WaitFor(cancelled);
+        else Submit();
+    }
+
+    private void CheckRun(WorkflowId run) =>
+        send(new GetCommand(_namespace, run, TimeSpan.Zero) { Page = (0, 0) }, reply => OnRunRead(run, reply));
+
+    // If the last recorded run can't be read, the occurrence waits. Unrecorded and manually triggered runs are rare, so the occurrence
+    // doesn't wait for their owners.
+    private void OnRunRead(WorkflowId run, Reply reply)
+    {
+        if (!IsCurrent) onDone(null);
+        else if (IsUnreadable(reply)) IgnoreRun(run, reply);
+        else if (reply is Refused { Reason: not RefusalReason.NotFound } rejection && (run.Place == _lastRun.Place || turn.IsDiskFull))
+            onDone($"The last run cannot be seen. {rejection.Message}");
+        else if (reply is Shown { View: var view } shown && !view.State.IsTerminal()) OnRunOpen(run, shown);
+        else if (reply is Shown { View.SupersededBy: { } holder } && (holder < run || TryFollowHolder(run, holder))) CheckRun(holder);
+        else IgnoreRun(run, reply);
+    }
+
+    // A run normally loses its key only to a lower ID, but a workflow method that has started keeps it against one. Each such holder is
+    // followed only once, so that the search terminates.
+    private bool TryFollowHolder(WorkflowId run, WorkflowId holder) => holder.Place == run.Place && (_followedHolders ??= []).Add(holder);
+
+    // Only finished workflows are in history files, so an unreadable run can't overlap.
+    private static bool IsUnreadable(Reply reply) => reply is Refused { Code: "HISTORY_UNREADABLE" };
+
+    private bool IsTriggered(WorkflowId run) => _triggered.Exists(triggered => triggered.Place == run.Place);
+
+    // A triggered run that has finished is removed from the list, so that later occurrences don't check it again.
+    private void IgnoreRun(WorkflowId run, Reply reply)
+    {
+        var isGone = reply is Refused { Reason: RefusalReason.NotFound } && !TriggeredRuns.MayBeInFlight(turn, schedule.Cells, run);
+        TriggeredRuns.Remove(writes, schedule.Cells, triggered => reply is Shown ? triggered.Place == run.Place : isGone && triggered == run);
+        _version = VersionOf(schedule.Cells);
+        CheckNextRun();
+    }
+
+    // A run of an earlier version of the schedule may wait for a handler that was removed with that version. Such a run isn't cancelled,
+    // but must not block the schedule forever. If the current version has no workers either, they may all be restarting, so the run still
+    // counts.
+    private void OnRunOpen(WorkflowId run, Shown shown)
+    {
+        var mustQueue = due.MustQueue || (!IsTriggered(run) && schedule.IsCatchingUp(due, shown.View.CreatedUnixMs));
+        var mustCancel = _overlap == OverlapPolicy.CancelRunning && !mustQueue && shown.View.State != WorkflowState.RollingBack;
+        if (mustCancel || !IsOfEarlierVersion(run) || !schedule.Stored.Tools.All(IsServed.Invoke)) OnOverlap(run, mustQueue);
+        else new StrandedRunCheck(send, _namespace, IsServed, OnChecked).Check(run);
+
+        void OnChecked(bool isStranded)
+        {
+            if (!IsCurrent) onDone(null);
+            else if (turn.IsDiskFull) onDone(DiskFullRejections.StateUnknown.Message);
+            else if (isStranded) IgnoreRun(run, shown);
+            else OnOverlap(run, mustQueue);
+        }
+    }
+
+    private bool IsOfEarlierVersion(WorkflowId run) => schedule.BuildSubmission(_occurrenceText) is { } submission && submission.Id.Content != run.Content;
+
+    private void OnOverlap(WorkflowId open, bool mustQueue)
+    {
+        if (!IsTriggered(open)) _lastRun = open;
+        if (mustQueue || _overlap == OverlapPolicy.Queue) WaitFor(open);
+        else if (_overlap == OverlapPolicy.Skip) Skip(open);
+        else send(new CancelCommand(_namespace, open), _ => OnCancelled(open));
+    }
+
+    private void Skip(WorkflowId open)
+    {
+        turn.Outbox.Notify(new TickOverlapped(_namespace, schedule.Stored.Name, turn.Now.WallMs, open));
+        Finish(null);
+    }
+
+    // All open runs are cancelled before any is awaited. Otherwise frequent triggers could block the occurrence forever.
+    private void OnCancelled(WorkflowId run)
+    {
+        _firstCancelled ??= run;
+        CheckNextRun();
+    }
+
+    private void WaitFor(WorkflowId open)
+    {
+        if (_overlap == OverlapPolicy.Queue && !due.IsBackfill && !schedule.Progress.IsQueueing)
+            Write(schedule.Progress with { IsQueueing = true });
+        onDone($"Waits for the end of {open}.");
+    }
+
+    private void Submit()
+    {
+        if (schedule.BuildSubmission(_occurrenceText) is not { } submit) onDone("Its document has not arrived on this node yet.");
+        else send(submit, OnSubmitted);
+    }
+
+    // The key is already taken if an earlier version of the schedule ran this occurrence.
+    private void OnSubmitted(Reply reply)
+    {
+        if (reply is Refused { Reason: not RefusalReason.AlreadyExists } rejection && !IsKeyOfUnreadableRun(rejection))
+            onDone($"{rejection.Code}: {rejection.Message}");
+        else Finish((reply as Submitted)?.Id ?? (reply as Refused)?.Holder ?? _lastRun);
+    }
+
+    // This rejection is final only if no other owner has the run. If another owner may reply later, the occurrence waits.
+    private static bool IsKeyOfUnreadableRun(Refused rejection) => rejection.Reason == RefusalReason.FailedPrecondition && IsUnreadable(rejection);
+
+    // The run is recorded even after a pause or a new version of the schedule. But it must not overwrite progress that another owner, or a
+    // new schedule with the same name, has written in the meantime.
+    private void Finish(WorkflowId? run)
+    {
+        if (MayWrite() && store.Find(schedule.Cells.Id) is { Submission: not null } cells && ProgressTimestampOf(cells) == _progressTimestamp)
+            Write(schedule.ProgressAfter(due, run) with { Run = run ?? _lastRun });
+        onDone(null);
+    }
+
+    private void Write(ScheduleProgress progress)
+    {
+        // The progress cell's timestamp serves as the time of its run. This write changes that timestamp, so the time is saved first.
+        if (progress.Run == schedule.Progress.Run)
+            LastRunCell.Write(writes, schedule.Cells, LastRunCell.Read(schedule.Cells, progress.Run));
+        ProgressCells.Write(turn, writes, schedule.Cells, progress, due.IsBackfill);
+    }
+}

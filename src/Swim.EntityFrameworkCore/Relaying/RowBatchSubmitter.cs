@@ -1,0 +1,164 @@
+using Google.Protobuf;
+using Microsoft.Extensions.Logging;
+using Swim.Client;
+using Swim.Client.Keys;
+using Swim.EntityFrameworkCore.Ownership;
+using AckLevel = Swim.V1.AckLevel;
+
+namespace Swim.EntityFrameworkCore.Relaying;
+
+/// <summary>The result of sending one outbox row to the cluster.</summary>
+/// <param name="Acked">The durability level that the row's job or cancellation has reached, or null if it isn't stored.</param>
+/// <param name="ReasonKept">The error to record in the row if the row can't be deleted.</param>
+internal sealed record RowResult(AckLevel? Acked, string ReasonKept)
+{
+    /// <summary>The time until the row will be accepted, if it was rejected because its writer's clock is ahead.</summary>
+    public TimeSpan? RetryAfter { get; init; }
+}
+
+/// <summary>
+/// Sends one batch of outbox rows to the cluster, as submissions and cancellations. Rows with the same key are sent in the order of their
+/// call IDs, which record when the application made each call.
+/// </summary>
+internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, CancellationToken cancel)
+{
+    private static readonly RowResult Damaged = new(null, "Its request is damaged.");
+
+    private readonly BlockedKeys _blocked = new();
+
+    // Set when no node responds. The remaining rows then aren't sent, because each would fail in the same way after its own retries.
+    private volatile SwimException? _connectionFailure;
+    private bool _hasLookupFailed;
+
+    public async Task<Dictionary<SwimOutboxRow, RowResult>> SendAsync(List<SwimOutboxRow> rows)
+    {
+        var results = rows.ToDictionary(static row => row, static _ => Damaged);
+        var calls = rows.Select(TryReadCall).OfType<RowCall>().ToList();
+        var requests = calls.ConvertAll(static call => call.Submission.Request);
+        var rounds = KeyOrder.RoundsOf(requests, NeedsOrder, static request => request.CallId);
+
+        // Cancellations are also sent first, so that earlier jobs in the same batch don't start. Sending a cancellation twice is harmless.
+        await CancelAllAsync([.. rounds.Skip(1).SelectMany(static round => round).Select(index => calls[index]).Where(IsCancel)])
+            .ConfigureAwait(false);
+        foreach (var positions in rounds)
+        {
+            var round = positions.Select(index => calls[index]).ToLookup(IsCancel);
+            await SubmitAsync([.. round[false]]).ConfigureAwait(false);
+            await CancelAllAsync([.. round[true]]).ConfigureAwait(false);
+        }
+
+        foreach (var call in calls) results[call.Row] = call.Result ?? ResultOf(_connectionFailure!);
+        return results;
+    }
+
+    private static bool IsCancel(RowCall call) => CancelRows.IsCancel(call.Submission.Request);
+
+    private static bool NeedsOrder(V1.SubmitWorkflowRequest request) => NodeCompatibility.HasKeyRule(request) || CancelRows.IsCancel(request);
+
+    // Returns null if the row's request can't be parsed.
+    private static RowCall? TryReadCall(SwimOutboxRow row)
+    {
+        try
+        {
+            var request = V1.SubmitWorkflowRequest.Parser.ParseFrom(row.Request);
+            // Version 0.4 wrote no call ID. Without one, a row that is relayed after a later cancellation would escape that cancellation.
+            if (request.CallId.Length == 0 && CancelRows.IsCancellableByKey(request, row.Id)) request.CallId = CallIds.Of(row.CreatedUnixMs, row.Id);
+            return new RowCall(row, new Submission(request)
+            {
+                Name = row.Name,
+                Aliases = RowTag.AliasesWithoutTag(row.Aliases).Split(' ', StringSplitOptions.RemoveEmptyEntries),
+                HasBusinessKey = row.HasBusinessKey,
+                Trace = new TraceHeaders(row.TraceParent, row.TraceState),
+            });
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return null;
+        }
+    }
+
+    private static RowResult ResultOf(SwimException failure) =>
+        new(null, $"{failure.Code}: {failure.Message}") { RetryAfter = failure.Code == CallIds.Ahead ? failure.RetryAfter : null };
+
+    private RowResult RecordFailure(SwimException failure)
+    {
+        if (failure.Code is CallFailure.Unreachable or CallFailure.Timeout) _connectionFailure = failure;
+        return ResultOf(failure);
+    }
+
+    private async Task SubmitAsync(List<RowCall> calls)
+    {
+        if (_connectionFailure is not null) return;
+        foreach (var call in calls)
+        {
+            if (_blocked.FailureOf(call.Submission.Request) is { } earlier) call.Result = ResultOf(earlier);
+        }
+
+        calls.RemoveAll(static call => call.Result is not null);
+        var batch = client.NewBatch();
+        foreach (var call in calls) batch.Add(call.Submission);
+        foreach (var (call, result) in calls.Zip(await batch.SubmitAsync(cancel).ConfigureAwait(false)))
+        {
+            call.Result = result.IsStored
+                ? new RowResult(result.Workflow.Acked, $"Workflow {result.Workflow.Id} is not on two disks of the cluster yet.")
+                : RecordFailure(result.Error);
+            _blocked.RecordResult(call.Submission.Request, result.Error);
+            if (!result.IsStored) continue;
+            if (result.Workflow.Warnings.Contains(CallIds.OvertakenWarning)) OutboxLog.Overtaken(log, call.Row.Name, result.Workflow.Id);
+            if (result.Workflow.IsExisting) await WarnIfCancelledAsync(call, result.Workflow).ConfigureAwait(false);
+        }
+    }
+
+    // The application never sees the response for a row, so only the log can report that a cancelled job still has the row's key.
+    private async Task WarnIfCancelledAsync(RowCall call, WorkflowHandle existing)
+    {
+        var request = call.Submission.Request;
+        var isFirstTry = call.Row is { Failures: 0, Error: null };
+        if (!isFirstTry || NodeCompatibility.HasKeyRule(request) || !CancelRows.IsCancellableByKey(request, call.Row.Id) || _hasLookupFailed) return;
+        try
+        {
+            var run = await call.Submission.GetOverviewAsync(client, existing.Id, cancel).ConfigureAwait(false);
+            if (run?.State == V1.WorkflowState.Cancelled)
+                OutboxLog.KeyOfCancelledJob(log, call.Row.Name, request.IdempotencyKey, existing.Id);
+        }
+        catch (SwimException)
+        {
+            // The row is stored, and a warning isn't worth holding up the rest of the batch.
+            _hasLookupFailed = true;
+        }
+    }
+
+    private Task CancelAllAsync(List<RowCall> calls)
+    {
+        var parallelism = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = client.Environment.SubmitLimits.Concurrency,
+            CancellationToken = cancel,
+        };
+        return calls.Count == 0 ? Task.CompletedTask : Parallel.ForEachAsync(calls, parallelism, (call, _) => CancelAsync(call));
+    }
+
+    private async ValueTask CancelAsync(RowCall call)
+    {
+        if (_connectionFailure is not null) return;
+        try
+        {
+            var response = await client.SendCancelAsync(CancelRows.Read(call.Submission.Request), cancel).ConfigureAwait(false);
+            call.Result = new RowResult(response.Acked, "The cancel is not on two disks of the cluster yet.");
+        }
+        catch (SwimException failure)
+        {
+            call.Result = RecordFailure(failure);
+        }
+    }
+
+    private sealed class RowCall(SwimOutboxRow row, Submission submission)
+    {
+        public SwimOutboxRow Row => row;
+
+        public Submission Submission => submission;
+
+        /// <summary>The result, or null until the call has been made.</summary>
+        public RowResult? Result { get; set; }
+    }
+}

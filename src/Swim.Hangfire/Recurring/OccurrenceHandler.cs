@@ -1,0 +1,54 @@
+using System.Text.Json;
+using Hangfire.Client;
+using Hangfire.Common;
+using Hangfire.States;
+using Swim.Client;
+using Swim.Hangfire.Jobs;
+using Swim.Hangfire.Migration;
+using Swim.Hangfire.Startup;
+using Swim.Hangfire.Storage;
+
+namespace Swim.Hangfire.Recurring;
+
+/// <summary>
+/// Handles an occurrence of a recurring job's schedule. It creates the job through Hangfire, so that the application's client and state
+/// filters run.
+/// </summary>
+internal sealed class OccurrenceHandler(SwimStorage storage, StartupGate startup, MigrationPlan plan)
+{
+    /// <summary>Returns the ID of the job, or null if there is none.</summary>
+    public string? Run(JsonElement arguments, TaskContext task)
+    {
+        startup.WaitUntilStarted(task.CancellationToken);
+        var run = storage.Cluster.Verify(task);
+        var recurring = StoredJson.ReadArguments<RecurringPayload>(arguments);
+        var occurrence = Occurrence.Of(recurring.Id, run) ?? throw SecureClient.UntrustedJobError();
+        if (occurrence.Cause == OccurrenceCause.TriggerJob) return occurrence.JobId;
+        if (occurrence.Cause == OccurrenceCause.Schedule && storage.Old.OwnsOccurrence(recurring.Id, occurrence.Time)) return null;
+
+        using var connection = new SwimConnection(storage);
+        // Occurrences pile up while no process serves a queue, and the recurring job may have been changed or removed meanwhile.
+        if (storage.Recurring.Store.Find(recurring.Id) is { } current)
+        {
+            var isSkipped = occurrence.IsSkipped(recurring, current, DateTime.UtcNow);
+            return isSkipped ? null : CreateJob(storage, connection, current.Payload, occurrence);
+        }
+
+        // A recurring job that has moved back to Hangfire still exists.
+        return plan.LeavesHangfireInCharge ? CreateJob(storage, connection, recurring, occurrence) : null;
+    }
+
+    /// <summary>Creates the job of an occurrence, and returns its ID unless a client filter has cancelled it.</summary>
+    public static string? CreateJob(SwimStorage storage, SwimConnection connection, RecurringPayload recurring, Occurrence occurrence)
+    {
+        connection.NextId = occurrence.JobId;
+        var state = new EnqueuedState(recurring.Queue) { Reason = "Triggered by recurring job scheduler" };
+        var parameters = new Dictionary<string, object>
+        {
+            ["RecurringJobId"] = recurring.Id,
+            ["Time"] = JobHelper.ToTimestamp(occurrence.Time),
+        };
+        var context = new CreateContext(storage, connection, storage.Allowed.Load(recurring.Call), state, parameters);
+        return storage.Pipeline.Factory.Create(context)?.Id;
+    }
+}

@@ -1,0 +1,83 @@
+using Microsoft.AspNetCore.Http;
+using Swim.Node.Calls;
+using Swim.Node.Http;
+using Swim.V1;
+using Task = System.Threading.Tasks.Task;
+
+namespace Swim.Node.Api;
+
+/// <summary>
+/// The handlers that serve API methods over HTTP. They differ in how they turn the body and the headers into the request message.
+/// <see cref="ApiMethods"/> assigns a handler to each route.
+/// </summary>
+internal static class HttpHandlers
+{
+    /// <summary>Returns the handler for a route that doesn't specify one.</summary>
+    public static Func<HttpExchange, Task> DefaultFor(HttpOperation operation) =>
+        operation.TakesDocument ? WithDocumentAsync : operation.Method == HttpMethods.Get ? IgnoringBodyAsync : RejectingBodyAsync;
+
+    public static Task RejectingBodyAsync(HttpExchange exchange)
+    {
+        exchange.ReadFields();
+        RequestBody.ThrowIfPresent(exchange.Http.Request);
+        return exchange.RespondAsync();
+    }
+
+    public static async Task SubmitAsync(HttpExchange exchange)
+    {
+        var (http, fields) = (exchange.Http, exchange.ReadFields());
+        if (IdempotencyKey.Of(http.Request.Headers) is { } key) fields.Set("idempotency_key", key);
+        await RequestBody.ReadAsync(http.Request, fields).ConfigureAwait(false);
+        var response = (SubmitWorkflowResponse)await exchange.CallAsync().ConfigureAwait(false);
+        var namespaceName = ((SubmitWorkflowRequest)exchange.Request).Namespace;
+        var query = namespaceName.Length == 0 ? "" : "?namespace=" + Uri.EscapeDataString(namespaceName);
+        http.Response.StatusCode = response.Existing ? StatusCodes.Status200OK : StatusCodes.Status201Created;
+        http.Response.Headers.Location = $"{HttpRoute.BaseOf(http.Request, "/v1/workflows")}/v1/workflows/{response.WorkflowId}{query}";
+        await ProtoJson.WriteAsync(http, response).ConfigureAwait(false);
+    }
+
+    public static async Task BatchAsync(HttpExchange exchange)
+    {
+        var (http, batch) = (exchange.Http, (SubmitWorkflowsRequest)exchange.Request);
+        if (http.Request.Query.Count > 0) throw ApiErrors.Invalid("This path accepts no query. Put the fields into each entry's request.");
+        await RequestBody.ReadMessageAsync(http.Request, batch).ConfigureAwait(false);
+        if (NamespaceRouting.NamespaceOf(http) is { } namespaceName) ApplyNamespace(namespaceName, batch);
+        await exchange.RespondAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Applies the namespace that the HTTP request selected, such as by its host name, to every entry of a batch.</summary>
+    private static void ApplyNamespace(string namespaceName, SubmitWorkflowsRequest batch)
+    {
+        foreach (var request in batch.Entries.Select(static entry => entry.Request).OfType<SubmitWorkflowRequest>())
+        {
+            if (request.Namespace.Length > 0 && request.Namespace != namespaceName)
+                throw ApiErrors.Invalid("namespace is given twice, with different values.");
+            request.Namespace = namespaceName;
+        }
+    }
+
+    public static async Task SignalAsync(HttpExchange exchange)
+    {
+        await RequestBody.ReadJsonAsync(exchange.Http.Request, exchange.ReadFields(), "payload_json").ConfigureAwait(false);
+        await exchange.RespondAsync().ConfigureAwait(false);
+    }
+
+    public static async Task WatchAsync(HttpExchange exchange)
+    {
+        exchange.ReadFields(exchange.Http.Request.Headers[HttpWatchHandler.LastEventId] is [{ Length: > 0 } id] ? id : null);
+        var node = await exchange.WaitForNodeAsync().ConfigureAwait(false);
+        await HttpWatchHandler.WriteAsync(exchange.Http, node, (WatchWorkflowRequest)exchange.Request).ConfigureAwait(false);
+    }
+
+    private static Task IgnoringBodyAsync(HttpExchange exchange)
+    {
+        exchange.ReadFields();
+        return exchange.RespondAsync();
+    }
+
+    private static async Task WithDocumentAsync(HttpExchange exchange)
+    {
+        await RequestBody.ReadAsync(exchange.Http.Request, exchange.ReadFields()).ConfigureAwait(false);
+        await exchange.RespondAsync().ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,172 @@
+using System.Diagnostics;
+using Swim.Core.Membership;
+using Swim.Node.Observability;
+
+namespace Swim.Node.Hosting;
+
+/// <summary>
+/// Removes this node from its cluster gracefully, for <c>swim leave</c> or for the shutdown of an ephemeral node. The process continues
+/// after the call that started it has returned. This class is thread-safe.
+/// </summary>
+/// <remarks>
+/// The steps are:
+/// <list type="number">
+/// <item>Announce that this node is leaving, so that it owns no buckets and gets no new tasks.</item>
+/// <item>Wait until another member knows that, the new owners have all its data, and no tasks are running.</item>
+/// <item>Tell the members that this node has left.</item>
+/// <item>Stop the node.</item>
+/// </list>
+/// </remarks>
+internal sealed class LeaveCoordinator(
+    StateLoop state, MembershipLoop membership, EphemeralLog log, TimeProvider clock, Func<Task> stopNode, CancellationToken stopping)
+{
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(100);
+
+    // The caller that requested the leave polls, and may be between two calls. The node waits for its next call, and then for the response
+    // to be sent.
+    private static readonly TimeSpan CallerWaitTime = TimeSpan.FromSeconds(5), ResponseTime = TimeSpan.FromMilliseconds(300);
+    private readonly TaskCompletionSource _callerNotified = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock _lock = new();
+    private bool _isPolling;
+    private bool _isLeaveRequested;
+    private bool _isShuttingDown;
+
+    /// <summary>True once the node has handed over all its data and has told the members that it has left.</summary>
+    public bool HasLeft { get; private set; }
+
+    /// <summary>Starts or cancels leaving. It is too late to cancel once <see cref="HasLeft"/> is true.</summary>
+    public void SetLeaving(bool leave)
+    {
+        lock (_lock)
+        {
+            if (HasLeft || _isShuttingDown) return;
+            _isLeaveRequested = leave;
+            state.SetDraining(leave, membership.AnnounceLeaving);
+            if (!leave || _isPolling) return;
+            _isPolling = true;
+        }
+
+        _ = membership.Faults.TryAsync("Leaving the cluster", LeaveAndStopAsync);
+    }
+
+    /// <summary>Records that a caller is being told that the node has left, so the node can stop.</summary>
+    public void OnCallerNotified() => _callerNotified.TrySetResult();
+
+    /// <summary>
+    /// Leaves the cluster during the shutdown of an ephemeral node. After <paramref name="time"/>, the node leaves even if it still has
+    /// data, so that it doesn't remain as a dead member. The last member logs how many jobs are lost. The caller must stop the node
+    /// afterward.
+    /// </summary>
+    public async Task LeaveOnShutdownAsync(TimeSpan time, CancellationToken cancel)
+    {
+        if (membership.Members.Members.Values.Count(static member => member.State != MemberState.Left) <= 1)
+        {
+            if (!HasLeft) await LogLostJobsAsync().ConfigureAwait(false);
+            return;
+        }
+
+        lock (_lock)
+        {
+            _isShuttingDown = true;
+            _isLeaveRequested = true;
+        }
+
+        // A node that hasn't joined has no data to hand over.
+        if (membership.IsReady && !HasLeft) await HandOverAsync(time, cancel).ConfigureAwait(false);
+        if (!HasLeft) membership.Leave();
+        if (!HasLeft && !membership.Members.Members.Values.Any(KeepsData)) await LogLostJobsAsync().ConfigureAwait(false);
+        await Task.Delay(ResponseTime, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns true if a member's data will survive: it has a persistent disk, or it is up and isn't leaving.</summary>
+    private static bool KeepsData(MemberRecord member) => member.State != MemberState.Left
+        && (!member.Meta.IsEphemeral || (member.State != MemberState.Dead && !member.Meta.IsLeaving));
+
+    // A stalled state loop never responds, so the wait has a timeout.
+    private async Task LogLostJobsAsync()
+    {
+        if (!membership.IsReady) return;
+        var snapshot = state.GetSnapshotAsync();
+        await ((Task)snapshot).WaitAsync(CallerWaitTime, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (snapshot is { IsCompletedSuccessfully: true, Result.WorkflowsRunning: > 0 and var open }) log.JobsLost(open);
+    }
+
+    // This waits even if all other members are leaving or dead, because the platform may be starting their replacements.
+    private async Task HandOverAsync(TimeSpan time, CancellationToken cancel)
+    {
+        log.Leaves((long)Math.Max(0, time.TotalSeconds));
+        state.SetDraining(true, membership.AnnounceLeaving);
+        var startedAt = Stopwatch.GetTimestamp();
+        try
+        {
+            while (!await TryLeaveAsync().WaitAsync(Remaining(), cancel).ConfigureAwait(false) && Remaining() > TimeSpan.Zero)
+                await Task.Delay(PollPeriod, cancel).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is TimeoutException or OperationCanceledException)
+        {
+            // The time is up.
+        }
+
+        if (!HasLeft) log.LeavesEarly(await DescribeRemainingWorkAsync().ConfigureAwait(false));
+
+        TimeSpan Remaining() => new(Math.Max(0, (time - Stopwatch.GetElapsedTime(startedAt)).Ticks));
+    }
+
+    // A stalled state loop never responds, and must not keep the node from leaving, so the wait has a timeout.
+    private async Task<string> DescribeRemainingWorkAsync()
+    {
+        var snapshot = state.GetSnapshotAsync();
+        var missing = state.GetPendingHandoffAsync();
+        await Task.WhenAny(missing, Task.Delay(ResponseTime, CancellationToken.None)).ConfigureAwait(false);
+        if (!missing.IsCompletedSuccessfully) return "it is too busy to say what is left";
+        var members = membership.Members.Members;
+        var names = (await missing.ConfigureAwait(false)).Keys.Select(id => members.GetValueOrDefault(id)?.Meta.Name ?? id.ToString());
+        var current = await snapshot.ConfigureAwait(false);
+        return $"{current.HandoffBuckets} buckets wait for {string.Join(", ", names.DefaultIfEmpty("an owner"))}, and {current.TasksRunning} tasks still run";
+    }
+
+    private async Task LeaveAndStopAsync()
+    {
+        try
+        {
+            while (!await TryLeaveAsync().ConfigureAwait(false)) await Task.Delay(PollPeriod, stopping).ConfigureAwait(false);
+            if (HasLeft) await Task.WhenAny(_callerNotified.Task, Task.Delay(CallerWaitTime, clock, stopping)).ConfigureAwait(false);
+            await Task.Delay(ResponseTime, clock, stopping).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            // The node is stopping for another reason. After a restart, it is a normal member again.
+            return;
+        }
+        catch
+        {
+            // Let the next request to leave start over.
+            lock (_lock) _isPolling = false;
+            throw;
+        }
+
+        if (HasLeft) await stopNode().ConfigureAwait(false);
+    }
+
+    // Returns true if there is nothing more to wait for, because the node has left or leaving was cancelled.
+    private async Task<bool> TryLeaveAsync()
+    {
+        var snapshot = await state.GetSnapshotAsync().WaitAsync(stopping).ConfigureAwait(false);
+        // If no other member knew that this node is leaving, the cluster would consider it dead, and keep it on the ring forever.
+        var isAnnounced = await membership.IsAnnouncementKnownAsync().WaitAsync(stopping).ConfigureAwait(false);
+        lock (_lock)
+        {
+            if (!_isLeaveRequested)
+            {
+                _isPolling = false;
+                return true;
+            }
+
+            if (!snapshot.IsHandoffComplete || !isAnnounced) return false;
+            HasLeft = true;
+        }
+
+        membership.Leave();
+        return true;
+    }
+}

@@ -1,0 +1,65 @@
+using System.Security.Cryptography;
+using Swim.Client;
+using Swim.Client.Security;
+using Swim.Core.Storage;
+using Swim.Node.Configuration;
+using Swim.Node.Disk;
+using Swim.Node.Encryption;
+using Swim.Node.Hosting;
+
+namespace Swim.Node.Security.Joining;
+
+/// <summary>
+/// Obtains the cluster keys for a node with TLS before the node starts. It uses the existing keys, fetches a key from a member with a join
+/// token, or generates one for a new cluster.
+/// </summary>
+internal static class Enrollment
+{
+    public const string RemovedMessage = "This node was removed from its cluster, and with --tls on it is not let in again. "
+        + "To add the machine anew, start it with an empty data directory.";
+
+    private static readonly NodeOptions Defaults = new();
+
+    /// <summary>Returns the options with the effective TLS mode, the keys file, and the settings that were learned by joining.</summary>
+    /// <exception cref="IOException">The node can't start. The message says why.</exception>
+    public static async Task<NodeOptions> CompleteAsync(NodeOptions options, CancellationToken cancel)
+    {
+        var files = new SecurityFiles(options.DataDirectory);
+        options = options with { Tls = TlsOptionRules.ModeOf(options) };
+        if (options.HasTls) await EnsureKeysAsync(options, files, cancel).ConfigureAwait(false);
+        if (options.KeysFile is null && File.Exists(files.Keys)) KeysFile.RepairMode(files.Keys);
+        options = options with { Join = null, KeysFile = options.KeysFile ?? (File.Exists(files.Keys) ? files.Keys : null) };
+        return ClusterContact.Read(files.Joined) is { } joined ? ApplyJoinedContact(options, joined) : options;
+    }
+
+    private static async Task EnsureKeysAsync(NodeOptions options, SecurityFiles files, CancellationToken cancel)
+    {
+        using var disk = LinuxDisk.OpenDirectory(options.DataDirectory);
+        if (options.Tls == TlsMode.On && QuarantinedLog.IsMarkedRemoved(disk)) throw new IOException(RemovedMessage);
+        if (ClusterKeys.Exist(options)) return;
+        if (options.Join is null && NodeIdentity.KnowsOthers(disk)) throw new IOException(TlsOptionRules.MissingKeysMessage);
+        var key = options.Join is null ? RandomNumberGenerator.GetBytes(EncryptionKey.SecretBytes)
+            : await JoinAsync(options, files, cancel).ConfigureAwait(false);
+        // The keys file is written last, because its existence means that the node has joined.
+        KeysFile.Write(files.Keys, KeyRing.Of(new EncryptionKey(key)));
+    }
+
+    private static async Task<byte[]> JoinAsync(NodeOptions options, SecurityFiles files, CancellationToken cancel)
+    {
+        var (key, contact) =
+            await new JoinClient(ClusterToken.Clean(options.Join!)).FetchAsync(options.Seeds, cancel).ConfigureAwait(false);
+        if (options.Cluster != Defaults.Cluster && options.Cluster != contact.Cluster)
+            throw new IOException($"--join leads to the cluster '{contact.Cluster}', not to '{options.Cluster}': leave out --cluster.");
+        PrivateFile.Replace(files.Joined, contact.ToJson());
+        return key;
+    }
+
+    // Explicitly configured options take precedence over the saved values.
+    private static NodeOptions ApplyJoinedContact(NodeOptions options, ClusterContact joined) => options with
+    {
+        Cluster = options.Cluster == Defaults.Cluster ? joined.Cluster : options.Cluster,
+        Bind = options.IsBindSpecified ? options.Bind : joined.Bind,
+        Seeds = options.Seeds.Count > 0 || !ServerAddress.TryParseList(joined.Addresses, out var seeds, out _)
+            ? options.Seeds : [.. seeds.Select(static seed => new HostPort(seed.Host, seed.Port))],
+    };
+}

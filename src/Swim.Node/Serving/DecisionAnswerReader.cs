@@ -1,0 +1,159 @@
+using System.Text;
+using Grpc.Core;
+using Swim.Core.Cells;
+using Swim.Core.Contract.Journals;
+using Swim.Core.Primitives;
+using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
+using Swim.Core.Workflows.Documents;
+using Swim.Core.Workflows.Tools;
+using Swim.Node.Calls;
+using Kind = Swim.V1.DecisionCommand.Types.Kind;
+
+namespace Swim.Node.Serving;
+
+/// <summary>
+/// Validates one decision that a worker sends for a workflow method, and encodes it for storage. A decision is the list of commands, such
+/// as calls and waits, that the method issued before it waited again. The planner later checks the decision against the run's journal.
+/// </summary>
+internal sealed class DecisionAnswerReader(WorkflowCompiler compiler, StepDocumentCompiler documents)
+{
+    public const string Invalid = "INVALID_DECISION";
+    public const string TooLarge = "DECISION_TOO_LARGE";
+
+    private const string ByReference = "store large values elsewhere, and pass references";
+    private const int ErrorBytesMax = 2_048;
+
+    /// <summary>Returns the encoded decision, or the failure that blocks the run if the decision is invalid.</summary>
+    public async Task<(byte[] Output, TaskFailure? Failure)> ReadAsync(V1.DecisionAnswer answer, CancellationToken cancel)
+    {
+        V1.DecisionCommand? current = null;
+        try
+        {
+            if (answer.Version < 0 || answer.Needs < 0 || answer.Needs > Math.Max(1, answer.Version))
+                throw ApiErrors.Invalid($"Its needs ({answer.Needs}) must be from 0 to its version ({answer.Version}).");
+            // The documents and values are parsed one at a time, so memory is reserved only for the longest of each.
+            string[] longest = [LongestOf(answer.Documents), LongestOf(answer.Commands.Select(static command => command.Json))];
+            using var reservation = await compiler.ReserveIfLargeAsync(longest, cancel).ConfigureAwait(false);
+            var commands = new List<DecisionCommand>();
+            var minBytes = 0L;
+            foreach (var command in answer.Commands)
+            {
+                cancel.ThrowIfCancellationRequested();
+                current = command;
+                if (command.Kind == V1.DecisionCommand.Types.Kind.WaitForStop)
+                {
+                    if (commands is not [.., { Kind: CommandKind.Call } call] || call.Step != command.Step)
+                        throw ApiErrors.Invalid("KIND_WAIT_FOR_STOP must directly follow the call with the same step.");
+                    commands[^1] = call with { WaitsForStop = true };
+                    continue;
+                }
+
+                commands.Add(await ReadAsync(command, cancel).ConfigureAwait(false));
+                minBytes += MinBytesOf(commands[^1]);
+                CheckTotal(minBytes + documents.Bytes);
+            }
+
+            var output = new DecisionAnswer(documents.Canonical, commands) { Version = answer.Version, MinVersion = answer.Needs }.Encode();
+            CheckTotal(output.Length);
+            return (output, null);
+        }
+        catch (RpcException rejection)
+        {
+            return ([], FailureOf(current, rejection));
+        }
+    }
+
+    private async ValueTask<DecisionCommand> ReadAsync(V1.DecisionCommand message, CancellationToken cancel)
+    {
+        if (message.Step < 0) throw ApiErrors.Invalid($"Its step is {message.Step}, but steps are numbered from 1.");
+        var command = new DecisionCommand((CommandKind)(byte)message.Kind, message.Step) { Source = Clip(message.Source) };
+        return message.Kind switch
+        {
+            Kind.Call or Kind.Continue => await ReadCallAsync(message, command, cancel).ConfigureAwait(false),
+            Kind.Wait => ReadWait(message, command),
+            Kind.Status => command with { Json = Write(ValueOf(message), JournalLimits.StatusBytesMax) },
+            Kind.Return => command with { Json = Write(ValueOf(message), WorkflowLimits.ResultBytesMax) },
+            Kind.Reply when message.Code.Length == 0 => command with { Json = Write(ValueOf(message), JournalLimits.ReplyBytesMax) },
+            Kind.Fail or Kind.Reply => command with
+            {
+                Code = ToolOutcome.Failed(message.Code.Length == 0 ? "TASK_FAILED" : message.Code, "").Failure!.Code,
+                Message = CellPayloads.Clip(message.Message, JournalLimits.MessageBytesMax),
+            },
+            Kind.Cancel or Kind.Cancelled => command,
+            _ => throw ApiErrors.Invalid($"This node does not know the kind {(int)message.Kind}: upgrade the nodes before the workers."),
+        };
+    }
+
+    private async ValueTask<DecisionCommand> ReadCallAsync(V1.DecisionCommand message, DecisionCommand command, CancellationToken cancel)
+    {
+        // A name is never truncated, because a replay identifies the call by its name.
+        if (Encoding.UTF8.GetByteCount(message.Name) is 0 or > JournalLimits.TextBytesMax)
+            throw ApiErrors.Invalid($"Its name must have 1 to {JournalLimits.TextBytesMax} bytes.");
+        var input = ValueOf(message);
+        var json = Write(input, WorkflowLimits.ArgumentsBytesMax);
+        var document = await documents.AddAsync(message.Document, input, cancel).ConfigureAwait(false);
+        return command with { Name = message.Name, Json = json, Document = document };
+    }
+
+    private static DecisionCommand ReadWait(V1.DecisionCommand message, DecisionCommand command)
+    {
+        if (message.Name.Length > 0 && !WaitTerms.IsName(message.Name))
+            throw ApiErrors.Invalid($"The name of an event must have {WaitTerms.NameRule}.");
+        if (message.DeadlineUnixMs is < 0 or > DecisionCommand.DeadlineMsMax)
+            throw ApiErrors.Invalid($"Its deadline {message.DeadlineUnixMs} must lie in the years 1970 to 9999, or be 0 for none.");
+        return command with
+        {
+            Name = message.Name,
+            DeadlineMs = message.DeadlineUnixMs,
+            IsApproval = message.HasApproval ? message.Approval : null,
+            IsPoll = message.Poll && message.Name.Length > 0,
+        };
+    }
+
+    private static RunInput ValueOf(V1.DecisionCommand message) => WorkflowCompiler.ReadInput(message.Json.Length == 0 ? "null" : message.Json, "json");
+
+    private static byte[] Write(RunInput value, int bytesMax)
+    {
+        var json = CanonicalJson.Write(value.Value);
+        return json.Length <= bytesMax ? json : throw Exceeds($"It has {json.Length} bytes, and {bytesMax} are allowed: {ByReference}.");
+    }
+
+    private static int MinBytesOf(DecisionCommand command)
+    {
+        const int BytesOfEmpty = 10;
+        return BytesOfEmpty + command.Json.Length + command.Name.Length + command.Message.Length + command.Source.Length;
+    }
+
+    private static void CheckTotal(long bytes)
+    {
+        const int BytesMax = JournalLimits.DecisionBytesMax;
+        if (bytes > BytesMax)
+            throw Exceeds($"With it, one decision has over {BytesMax} bytes: await some calls before starting more, or {ByReference}.");
+    }
+
+    private static RpcException Exceeds(string detail) => ApiErrors.Of(StatusCode.ResourceExhausted, TooLarge, detail);
+
+    private static TaskFailure FailureOf(V1.DecisionCommand? command, RpcException rejection)
+    {
+        var what = command?.Kind switch
+        {
+            null => "The decision",
+            Kind.Call => $"The call of '{DocumentPath.Shorten(command.Name)}'",
+            Kind.Wait => "The wait",
+            Kind.Status => "The status",
+            Kind.Return => "The result",
+            Kind.Reply => "The reply",
+            Kind.Continue => $"The continuation as '{DocumentPath.Shorten(command.Name)}'",
+            _ => "A command",
+        };
+        var where = command is { Source.Length: > 0 } ? $" at {Clip(command.Source)}" : "";
+        var detail = CellPayloads.Clip(rejection.Status.Detail.Replace('\n', ' '), ErrorBytesMax);
+        var code = rejection.StatusCode == StatusCode.ResourceExhausted ? TooLarge : Invalid;
+        return new TaskFailure(code, $"{what}{where} was refused. {detail} The run continues once a corrected worker connects.", false);
+    }
+
+    private static string LongestOf(IEnumerable<string> texts) => texts.MaxBy(static text => text.Length) ?? "";
+
+    private static string Clip(string text) => CellPayloads.Clip(text, JournalLimits.TextBytesMax);
+}

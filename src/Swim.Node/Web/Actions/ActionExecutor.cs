@@ -1,0 +1,95 @@
+using System.Globalization;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using Swim.Client;
+using Swim.Node.Calls;
+using Swim.Node.Http;
+using Swim.Node.Web.Screens;
+
+namespace Swim.Node.Web.Actions;
+
+/// <summary>Performs the action that a dashboard dialog has posted, such as a retry or a cancellation, on each of its targets.</summary>
+internal static class ActionExecutor
+{
+    private const int RateLimitRetriesMax = 10;
+
+    private static readonly ParallelOptions Parallelism = new() { MaxDegreeOfParallelism = 16 };
+
+    /// <summary>
+    /// Returns the address to redirect to if everything succeeded. Otherwise, returns a page that shows the failures and warnings.
+    /// </summary>
+    public static async Task<(PageAddress? Next, Page? Page)> RunAsync(Visit visit, PostedForm form)
+    {
+        var targets = form.Targets;
+        if (PageAction.Find(form["action"]) is not { } action || targets.Count is 0 or > DialogBuilder.TargetsMax)
+        {
+            throw new HttpRefusal(
+                StatusCodes.Status400BadRequest, "INVALID_ARGUMENT", $"The form needs an action and 1 to {DialogBuilder.TargetsMax} targets.");
+        }
+
+        var outcomes = new Outcome[targets.Count];
+        var positions = Enumerable.Range(0, targets.Count);
+        var groups = action == PageAction.Retry ? BulkOrder.RetryGroups(positions, index => targets[index].Id) : positions.Chunk(1);
+        await Parallel.ForEachAsync(groups, Parallelism, async (group, _) =>
+        {
+            foreach (var index in group) outcomes[index] = await TryAsync(action, visit, targets[index], form).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        if (outcomes.All(static outcome => outcome is { Problem: null, Warnings: [] }))
+            return (RedirectAddress(visit.Address.WithoutDialog, action, targets.Count), null);
+        var dialog = action.TakesRate && outcomes is [{ Problem: { Status: StatusCodes.Status400BadRequest } invalid }]
+            ? ReopenWithError(visit, action, form, invalid)
+            : BuildResultDialog(action, targets, outcomes);
+        if (action.IsForPool) await visit.LoadPausedPoolsAsync().ConfigureAwait(false);
+        return (null, new Page(await Screen.LoadAsync(visit).ConfigureAwait(false), visit) { Dialog = dialog });
+    }
+
+    private static Dialog ReopenWithError(Visit visit, PageAction action, PostedForm form, Problem problem) =>
+        DialogBuilder.ForPool(visit, action, form.Targets[0].Id) with
+        {
+            Notes = [problem.Error.Message],
+            TypedRate = form["rate"],
+            Status = problem.Status,
+        };
+
+    private static Dialog BuildResultDialog(PageAction action, IReadOnlyList<ActionTarget> targets, Outcome[] outcomes)
+    {
+        var problems = outcomes.Select(static outcome => outcome.Problem);
+        var failed = targets.Zip(problems).Where(static pair => pair.Second is not null).OrderBy(pair => IsSkipped(pair.Second!)).ToList();
+        return new Dialog(action, [.. failed.Select(static pair => new DialogLine(pair.First, "", null, pair.Second!.Error.Message))])
+        {
+            SucceededCount = targets.Count - failed.Count,
+            SkippedCount = failed.Count(pair => IsSkipped(pair.Second!)),
+            Notes = [.. outcomes.SelectMany(static outcome => outcome.Warnings).Distinct()],
+            Status = failed.Count == targets.Count ? failed[0].Second!.Status : null,
+        };
+
+        bool IsSkipped(Problem problem) =>
+            problem.Error.Code == SwimErrorCodes.Outdated || (problem.Error.Code == "NOT_WAITING" && targets.Count > 1);
+    }
+
+    private static PageAddress RedirectAddress(PageAddress address, PageAction action, int count) =>
+        (action == PageAction.Delete && address["run"].Length > 0 ? address.Home : address)
+        .With("done", action.Name).With("count", count.ToString(CultureInfo.InvariantCulture));
+
+    private static async Task<Outcome> TryAsync(PageAction action, Visit visit, ActionTarget target, PostedForm form, int retries = 0)
+    {
+        try
+        {
+            var call = action.CallAsync(visit, target, form);
+            await call.ConfigureAwait(false);
+            return new Outcome(null, call is Task<V1.PoolChangeResponse> change ? (await change.ConfigureAwait(false)).Warnings : []);
+        }
+        catch (RpcException failure) when (retries < RateLimitRetriesMax && ApiErrors.CodeOf(failure) == "RATE_LIMITED")
+        {
+            // Through 'swim ui', each target counts toward the token's rate limit, which is replenished every second.
+            await Task.Delay(TimeSpan.FromSeconds(1), visit.Visitor.Stopping).ConfigureAwait(false);
+            return await TryAsync(action, visit, target, form, retries + 1).ConfigureAwait(false);
+        }
+        catch (RpcException failure)
+        {
+            return new Outcome(Problem.Of(failure), []);
+        }
+    }
+
+    private sealed record Outcome(Problem? Problem, IReadOnlyList<string> Warnings);
+}

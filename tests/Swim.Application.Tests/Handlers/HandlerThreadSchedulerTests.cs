@@ -1,0 +1,37 @@
+using Swim.Client.Handlers;
+
+namespace Swim.Application.Tests.Handlers;
+
+public sealed class HandlerThreadSchedulerTests
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    [Fact]
+    public async Task No_handler_waits_for_another()
+    {
+        var threads = new HandlerThreadScheduler(TimeSpan.FromMilliseconds(1));
+        for (var count = 1; count <= 20; count++)
+        {
+            using var all = new Barrier(count);
+            var met = await Task.WhenAll(Enumerable.Range(0, count).Select(_ => threads.RunAsync(() => all.SignalAndWait(Patience))));
+            Assert.All(met, Assert.True);
+        }
+    }
+
+    [Fact]
+    public async Task A_thread_is_used_again_without_the_values_of_its_last_handler()
+    {
+        var threads = new HandlerThreadScheduler(TimeSpan.FromSeconds(1));
+        var ambient = new AsyncLocal<string> { Value = "caller" };
+        var used = new HashSet<Thread>();
+
+        while (used.Add(await threads.RunAsync(Handle))) Assert.InRange(used.Count, 1, 1_000);
+
+        Thread Handle()
+        {
+            Assert.Equal(("caller", TaskScheduler.Default), (ambient.Value, TaskScheduler.Current));
+            ambient.Value = "handler";
+            return Thread.CurrentThread;
+        }
+    }
+}
