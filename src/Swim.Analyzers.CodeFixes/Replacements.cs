@@ -21,7 +21,8 @@ internal static class Replacements
             ("DateTime.Now" or "DateTime.UtcNow", _) => $"{wf}.Now.UtcDateTime",
             ("DateTime.Today", _) => $"{wf}.Now.UtcDateTime.Date",
             ("DateTimeOffset.Now" or "DateTimeOffset.UtcNow", _) => $"{wf}.Now",
-            ("TimeProvider.GetUtcNow" or "TimeProvider.GetLocalNow", IInvocationOperation { Parent: not IExpressionStatementOperation }) => $"{wf}.Now",
+            ("TimeProvider.GetUtcNow" or "TimeProvider.GetLocalNow", IInvocationOperation { Parent: not IExpressionStatementOperation }) =>
+                $"{wf}.Now",
             ("Guid.NewGuid", IInvocationOperation) => $"{wf}.NewGuid()",
             ("Guid.NewGuid", _) => $"{wf}.NewGuid",
             ("Task.Delay", IInvocationOperation) when IsInfinite(use.Argument(0)) => null,

@@ -39,7 +39,8 @@ public sealed class WorkflowCodeFixes : CodeFixProvider
         foreach (var diagnostic in context.Diagnostics)
         {
             var action = CodeAction.Create(
-                Titles[diagnostic.Id], _ => Task.FromResult(context.Document.WithSyntaxRoot(Replace(root, node, replacement))), diagnostic.Id);
+                Titles[diagnostic.Id], _ => Task.FromResult(context.Document.WithSyntaxRoot(Replace(root, node, replacement))),
+                diagnostic.Id);
             context.RegisterCodeFix(action, diagnostic);
         }
     }
@@ -49,7 +50,8 @@ public sealed class WorkflowCodeFixes : CodeFixProvider
     {
         var cancel = context.CancellationToken;
         if (await document.GetSyntaxRootAsync(cancel).ConfigureAwait(false) is not { } original) return null;
-        var mistakes = diagnostics.Select(diagnostic => original.FindNode(diagnostic.Location.SourceSpan, getInnermostNodeForTie: true)).ToList();
+        var mistakes = diagnostics.Select(diagnostic => original.FindNode(diagnostic.Location.SourceSpan, getInnermostNodeForTie: true))
+            .ToList();
         document = document.WithSyntaxRoot(original.TrackNodes(mistakes));
         foreach (var mistake in mistakes.OrderBy(static violation => violation.Span.Length))
         {
@@ -73,6 +75,8 @@ public sealed class WorkflowCodeFixes : CodeFixProvider
                 SyntaxFactory.Argument(replacement).WithNameColon(SyntaxFactory.NameColon(name)),
             _ => null,
         };
-        return named is null ? root.ReplaceNode(old, replacement.WithTriviaFrom(old)) : root.ReplaceNode(old.Parent!, named.WithTriviaFrom(old));
+        return named is null
+            ? root.ReplaceNode(old, replacement.WithTriviaFrom(old))
+            : root.ReplaceNode(old.Parent!, named.WithTriviaFrom(old));
     }
 }

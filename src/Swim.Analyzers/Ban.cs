@@ -20,7 +20,8 @@ internal sealed class Ban(DiagnosticDescriptor rule, string type, string members
 
     public string Remedy => remedy;
 
-    public bool AppliesTo(ISymbol member, IOperation use) => _patterns.Any(pattern => Matches(member.Name, pattern)) && when?.Invoke(use) != false;
+    public bool AppliesTo(ISymbol member, IOperation use) =>
+        _patterns.Any(pattern => Matches(member.Name, pattern)) && when?.Invoke(use) != false;
 
     private static bool Matches(string name, string pattern)
     {

@@ -39,7 +39,8 @@ internal static class BannedMembers
 
         new(Rules.Random, "System.Random", ".ctor", Seed, static use => use.Arguments().IsEmpty && use.Type.FullName() == "System.Random"),
         new(Rules.Random, "System.Random", "Shared", Seed),
-        new(Rules.Random, "System.Random", "Next* GetItems Shuffle", Seed, static use => use.Receiver().Member() is IFieldSymbol { IsStatic: true }),
+        new(Rules.Random, "System.Random", "Next* GetItems Shuffle", Seed,
+            static use => use.Receiver().Member() is IFieldSymbol { IsStatic: true }),
         new(Rules.Random, "System.Linq.Enumerable", "Shuffle", Seed),
         new(Rules.Random, "System.Security.Cryptography.RandomNumberGenerator", "Get* Fill Shuffle", UseHandler),
 
@@ -74,12 +75,14 @@ internal static class BannedMembers
         new(Rules.ConfigureAwait, Task, "ConfigureAwait", "Add ConfigureAwaitOptions.ContinueOnCapturedContext", LacksCapturedContext),
         new(Rules.ConfigureAwait, "System.Threading.Tasks.ValueTask", "ConfigureAwait", Remove, PassesFalse),
         new(Rules.ConfigureAwait, "System.Threading.Tasks.TaskAsyncEnumerableExtensions", "ConfigureAwait", Remove, PassesFalse),
-        new(Rules.ConfigureAwait, "System.Runtime.CompilerServices.ConfiguredCancelableAsyncEnumerable", "ConfigureAwait", Remove, PassesFalse),
+        new(Rules.ConfigureAwait, "System.Runtime.CompilerServices.ConfiguredCancelableAsyncEnumerable", "ConfigureAwait", Remove,
+            PassesFalse),
 
         new(Rules.Blocking, Task, "Wait", Await, MayWait),
         new(Rules.Blocking, Task, "WaitAll WaitAny", "Await Task.WhenAll or Task.WhenAny"),
         new(Rules.Blocking, Task, "Result", Await, static use => IsNewStep(use.Receiver())),
-        new(Rules.Blocking, "System.Runtime.CompilerServices.TaskAwaiter", "GetResult", Await, static use => IsNewStep(use.Receiver().Receiver())),
+        new(Rules.Blocking, "System.Runtime.CompilerServices.TaskAwaiter", "GetResult", Await,
+            static use => IsNewStep(use.Receiver().Receiver())),
         new(Rules.Blocking, Semaphore, "Wait", "Await WaitAsync() without arguments", MayWait),
 
         InputOutput("System.Console", "Read*"),
@@ -87,7 +90,8 @@ internal static class BannedMembers
         InputOutput("System.Diagnostics.Process", "Start"),
         InputOutput("System.IO.File", "*"),
         InputOutput("System.IO.Directory", "Create* Delete Enumerate* Exists GetDirectories GetFile* Move"),
-        InputOutput("System.IO.FileSystemInfo", "AppendText CopyTo Create* Delete Enumerate* Exists GetDirectories GetFile* Length MoveTo Open*"),
+        InputOutput(
+            "System.IO.FileSystemInfo", "AppendText CopyTo Create* Delete Enumerate* Exists GetDirectories GetFile* Length MoveTo Open*"),
         InputOutput("System.IO.Path", "Exists GetTempFileName"),
         InputOutput("System.IO.FileStream", ".ctor"),
         InputOutput("System.IO.StreamReader", ".ctor", TakesPath),
@@ -113,7 +117,8 @@ internal static class BannedMembers
     }.ToLookup(static ban => ban.Type);
 
     public static Ban? Find(ISymbol member, IOperation use) =>
-        member.ContainingType.SelfAndBases().SelectMany(static type => BansByType[type.FullName()]).FirstOrDefault(ban => ban.AppliesTo(member, use));
+        member.ContainingType.SelfAndBases().SelectMany(static type => BansByType[type.FullName()])
+            .FirstOrDefault(ban => ban.AppliesTo(member, use));
 
     public static bool PassesFalse(IOperation use) => use.Arguments().Any(static argument => argument.Value.ConstantValue.Value is false);
 

@@ -22,7 +22,8 @@ internal static class CallbackChecks
 
         if (name == CallbackIndex.WaitUntil && use is IInvocationOperation && IsInHandler())
             return Report(Rules.WaitInHandler, $"'{name}'", "Set a variable in the handler, and wait in the workflow method");
-        if (use is IInvocationOperation && (name == "SetStatus" || use.Type.FullName() == BannedMembers.Task) && EnclosingConditionWaits().Any())
+        if (use is IInvocationOperation && (name == "SetStatus" || use.Type.FullName() == BannedMembers.Task)
+            && EnclosingConditionWaits().Any())
             return Report(Rules.ConditionWithEffect, $"'{name}'", "Call it before the wait or in a signal handler");
         if (name == "Now" && EnclosingConditionWaits().Any(HasNoDeadline))
             return Report(Rules.TimeInCondition, "This condition", "Pass a timeout or a deadline to WaitUntilAsync");
@@ -61,6 +62,7 @@ internal static class CallbackChecks
         return body.Parent is ILoopOperation loop && loop.Body == body
             && body.ChildOperations.Last() is not (IReturnOperation or IBranchOperation { BranchKind: BranchKind.Break })
             && !body.Descendants().Any(operation =>
-                operation is IBranchOperation { BranchKind: BranchKind.Continue } && operation.Syntax.SpanStart < statement.Syntax.SpanStart);
+                operation is IBranchOperation { BranchKind: BranchKind.Continue }
+                    && operation.Syntax.SpanStart < statement.Syntax.SpanStart);
     }
 }

@@ -14,7 +14,8 @@ internal static class ContextName
     public static string? At(IOperation use)
     {
         var model = use.SemanticModel!;
-        var visible = model.LookupSymbols(use.Syntax.SpanStart).Where(IsContext).OrderBy(static symbol => symbol.Name, StringComparer.Ordinal).ToList();
+        var visible = model.LookupSymbols(use.Syntax.SpanStart).Where(IsContext).OrderBy(
+            static symbol => symbol.Name, StringComparer.Ordinal).ToList();
         var found = Candidates(model.GetEnclosingSymbol(use.Syntax.SpanStart), visible, use.Syntax).FirstOrDefault();
         if (found is null) return null;
         return SyntaxFacts.GetKeywordKind(found.Name) == SyntaxKind.None ? found.Name : "@" + found.Name;
@@ -32,7 +33,8 @@ internal static class ContextName
         }
 
         // Members come first, because the compiler warns about a primary constructor parameter that is both stored and captured.
-        var typeMembers = visible.Where(symbol => type.SelfAndBases().Any(declaringType => declaringType.Is(symbol.ContainingType))).ToList();
+        var typeMembers = visible.Where(symbol => type.SelfAndBases().Any(declaringType => declaringType.Is(symbol.ContainingType)))
+            .ToList();
         foreach (var member in typeMembers.Where(symbol => hasThis && symbol is not IParameterSymbol)) yield return member;
         foreach (var parameter in typeMembers.OfType<IParameterSymbol>()) yield return parameter;
     }

@@ -57,7 +57,8 @@ internal static class MissingAttributes
         if (method.IsAbstract || method.IsVirtual || method.IsOverride || HasAttribute(method, attribute)) return true;
         if (method.IsStatic) return false;
         return call.Instance is not IParameterReferenceOperation { Type: INamedTypeSymbol type }
-            || type.AllInterfaces.SelectMany(contract => contract.GetMembers(method.Name)).Any(candidate => HasAttribute(candidate, attribute));
+            || type.AllInterfaces.SelectMany(contract => contract.GetMembers(method.Name))
+                .Any(candidate => HasAttribute(candidate, attribute));
     }
 
     private static bool HasAttribute(ISymbol method, string attribute) =>

@@ -30,5 +30,6 @@ internal static class PoolCompletions
 
     private static bool HasAsyncOption(IOperation? source) =>
         ((source as ILocalReferenceOperation)?.Local ?? source.Member()) is { Kind: not SymbolKind.Method } variable
-        && variable.DeclaringSyntaxReferences.Any(static reference => reference.GetSyntax().DescendantTokens().Any(token => token.Text == AsyncOption));
+        && variable.DeclaringSyntaxReferences
+            .Any(static reference => reference.GetSyntax().DescendantTokens().Any(token => token.Text == AsyncOption));
 }

@@ -24,7 +24,8 @@ internal sealed class Race(BlockSyntax block, StatementSyntax start, SyntaxNode 
         if (wait.SemanticModel!.GetOperation(call).Member()?.ShortName() != "Task.WhenAny") return null;
         if (call.FirstAncestorOrSelf<StatementSyntax>() is not { } start || start.Parent != block) return null;
         if (start is not (IfStatementSyntax or ExpressionStatementSyntax or LocalDeclarationStatementSyntax)) return null;
-        return new(block, start, waitArgument, [.. call.ArgumentList.Arguments.Select(static argument => argument.Expression).Where(argument => argument != waitArgument)]);
+        return new(block, start, waitArgument,
+            [.. call.ArgumentList.Arguments.Select(static argument => argument.Expression).Where(argument => argument != waitArgument)]);
     }
 
     /// <summary>
@@ -43,7 +44,8 @@ internal sealed class Race(BlockSyntax block, StatementSyntax start, SyntaxNode 
     {
         null => [],
         BlockSyntax inner => inner.Statements.SelectMany(Follow),
-        IfStatementSyntax ifStatement when ValueAfterLosing(ifStatement.Condition) is { } isTrue => Follow(isTrue ? ifStatement.Statement : ifStatement.Else?.Statement),
+        IfStatementSyntax ifStatement when ValueAfterLosing(ifStatement.Condition) is { } isTrue =>
+            Follow(isTrue ? ifStatement.Statement : ifStatement.Else?.Statement),
         _ => [statement],
     };
 

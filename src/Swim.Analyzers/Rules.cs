@@ -88,6 +88,7 @@ internal static class Rules
         WaitInHandler, ConditionWithEffect, TimeInCondition, RepeatedHandler, NoWorkflowMethod,
     ];
 
-    private static DiagnosticDescriptor Create(string id, string title, string consequence, DiagnosticSeverity severity = DiagnosticSeverity.Error) =>
+    private static DiagnosticDescriptor Create(
+        string id, string title, string consequence, DiagnosticSeverity severity = DiagnosticSeverity.Error) =>
         new(id, title, "{0} " + consequence + ". {1}.", "Swim.Workflows", severity, isEnabledByDefault: true);
 }

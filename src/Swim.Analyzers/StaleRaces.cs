@@ -18,7 +18,8 @@ internal static class StaleRaces
         var steps = origins.FindAll(origin => IsStep(origin, scope));
         var otherAwaits = FindOtherAwaits(race, steps);
         var outstanding = steps.Concat(origins.Where(IsTaskFromElsewhere))
-            .Where(task => !steps.Exists(step => Replaces(step, task, race)) && otherAwaits.Exists(otherAwait => IsBetween(task, otherAwait, race)))
+            .Where(task =>
+                !steps.Exists(step => Replaces(step, task, race)) && otherAwaits.Exists(otherAwait => IsBetween(task, otherAwait, race)))
             .ToList();
 
         // A call or a relative delay that starts with the race can't have finished before it.
@@ -33,7 +34,8 @@ internal static class StaleRaces
     // A helper method is treated as the steps that its own body mentions.
     private static IEnumerable<string> NamesIn(IOperation step) => step.Member()!.ContainingType.FullName() == WorkflowScope.ContextType
         ? [step.Member()!.Name]
-        : step.Member()!.DeclaringSyntaxReferences.SelectMany(static reference => reference.GetSyntax().DescendantTokens(), (_, token) => token.Text);
+        : step.Member()!.DeclaringSyntaxReferences.SelectMany(
+            static reference => reference.GetSyntax().DescendantTokens(), (_, token) => token.Text);
 
     /// <summary>
     /// Returns true for a step that can represent an earlier event: a signal that has already arrived, or a deadline that has passed.
@@ -87,7 +89,9 @@ internal static class StaleRaces
     {
         var startPosition = StartOf(task);
         var survivesIterations = task.Consumer() is ICoalesceAssignmentOperation;
-        return (startPosition < otherAwait.Syntax.SpanStart && otherAwait.Syntax.SpanStart < race.Syntax.SpanStart) || race.Ancestors().Any(loop =>
-            loop is ILoopOperation && (survivesIterations || startPosition < loop.Syntax.SpanStart) && loop.Syntax.Contains(otherAwait.Syntax));
+        return (startPosition < otherAwait.Syntax.SpanStart && otherAwait.Syntax.SpanStart < race.Syntax.SpanStart)
+            || race.Ancestors().Any(loop =>
+            loop is ILoopOperation && (survivesIterations || startPosition < loop.Syntax.SpanStart)
+                && loop.Syntax.Contains(otherAwait.Syntax));
     }
 }

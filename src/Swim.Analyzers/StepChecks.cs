@@ -56,7 +56,8 @@ internal static class StepChecks
         {
             // The code handles cancellation explicitly.
             if (outer is IConditionalOperation conditional
-                && conditional.Condition.DescendantsAndSelf().Any(static operation => operation.Member()?.Name == "IsCancellationRequested"))
+                && conditional.Condition.DescendantsAndSelf()
+                    .Any(static operation => operation.Member()?.Name == "IsCancellationRequested"))
             {
                 return false;
             }

@@ -28,7 +28,8 @@ public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
             start.RegisterOperationAction(
                 use => CheckUse(use, scope),
                 OperationKind.Invocation, OperationKind.ObjectCreation, OperationKind.PropertyReference, OperationKind.MethodReference);
-            start.RegisterOperationAction(inner => CheckFunction(inner, scope), OperationKind.AnonymousFunction, OperationKind.LocalFunction);
+            start.RegisterOperationAction(
+                inner => CheckFunction(inner, scope), OperationKind.AnonymousFunction, OperationKind.LocalFunction);
             start.RegisterOperationAction(MissingAttributes.Check, OperationKind.AnonymousFunction);
             start.RegisterSymbolAction(method => CheckMethod(method, scope), SymbolKind.Method);
         });
@@ -54,7 +55,8 @@ public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
         }
         else if (scope.IsCallOfContext(use))
         {
-            foreach (var diagnostic in StepChecks.Check((IInvocationOperation)use, context.ContainingSymbol)) context.ReportDiagnostic(diagnostic);
+            foreach (var diagnostic in StepChecks.Check((IInvocationOperation)use, context.ContainingSymbol))
+                context.ReportDiagnostic(diagnostic);
         }
         else if (use is IInvocationOperation call && PoolCompletions.RemedyFor(call) is { } advice)
         {
@@ -70,7 +72,8 @@ public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
     {
         if (context.Operation.EnclosingFunction() is not { IsAsync: true, ReturnsVoid: true } function || !scope.Contains(function)) return;
         context.ReportDiagnostic(context.Operation.Syntax is AnonymousFunctionExpressionSyntax lambda
-            ? Diagnostic.Create(Rules.AsyncVoid, lambda.AsyncKeyword.GetLocation(), "This lambda", "Use a loop, or a Func<Task> that you await")
+            ? Diagnostic.Create(
+                Rules.AsyncVoid, lambda.AsyncKeyword.GetLocation(), "This lambda", "Use a loop, or a Func<Task> that you await")
             : AsyncVoid(function));
     }
 

@@ -49,7 +49,8 @@ internal sealed class WorkflowScope
         Contains(operation.EnclosingFunction() ?? member) && !operation.Ancestors().Any(outer => IsUnevaluatedIn(outer, operation));
 
     private static bool HasAttribute(ISymbol? member, string name) => member is IMethodSymbol method
-        && DeclarationsOf(method).SelectMany(static symbol => symbol.GetAttributes()).Any(symbol => symbol.AttributeClass.FullName() == name);
+        && DeclarationsOf(method).SelectMany(static symbol => symbol.GetAttributes())
+            .Any(symbol => symbol.AttributeClass.FullName() == name);
 
     private static IEnumerable<ISymbol> DeclarationsOf(IMethodSymbol method)
     {
@@ -79,7 +80,8 @@ internal sealed class WorkflowScope
     /// </summary>
     private bool ServesOnlyWorkflows(INamedTypeSymbol type) =>
         type.InstanceConstructors.All(constructor => constructor.IsImplicitlyDeclared || TakesContext(constructor))
-        && !type.SelfAndBases().SelectMany(static symbol => symbol.GetMembers()).Any(static symbol => !symbol.IsStatic && HasAttribute(symbol, HandlerAttribute));
+        && !type.SelfAndBases().SelectMany(static symbol => symbol.GetMembers())
+            .Any(static symbol => !symbol.IsStatic && HasAttribute(symbol, HandlerAttribute));
 
     // Returns true if the workflow doesn't execute the operation. A step's lambda only names its handler, although its arguments are
     // evaluated. Other expression trees may run anywhere.

@@ -120,7 +120,8 @@ public static class CommandLine
     private static ParseResult Parse(RootCommand root, IReadOnlyList<string> args)
     {
         var parsed = root.Parse(args, Parser);
-        var normalized = args.TakeWhile(static argument => argument != "--").Select(argument => NormalizeSwitch(argument, parsed.CommandResult)).ToList();
+        var normalized = args.TakeWhile(static argument => argument != "--")
+            .Select(argument => NormalizeSwitch(argument, parsed.CommandResult)).ToList();
         normalized.AddRange(args.Skip(normalized.Count));
         return normalized.SequenceEqual(args) ? parsed : root.Parse(normalized, Parser);
     }

@@ -18,7 +18,8 @@ namespace Swim.Cli;
 public sealed record CommandRun(SwimClient Client, SwimClientOptions Options, Terminal Terminal, bool IsJson, string ServerArguments)
 {
     /// <summary>Waits for a call to complete, and shows a waiting indicator if the call is slow.</summary>
-    public Task<T> WaitForReplyAsync<T>(Task<T> call) => WaitIndicator.ShowAsync(Terminal, $"Waiting for an answer from {string.Join(", ", Options.Servers)}", call);
+    public Task<T> WaitForReplyAsync<T>(Task<T> call) =>
+        WaitIndicator.ShowAsync(Terminal, $"Waiting for an answer from {string.Join(", ", Options.Servers)}", call);
 
     /// <summary>Prints the message as JSON, or formats it with <paramref name="writeText"/> if the output format is text.</summary>
     public void Print<T>(T message, Action<TextWriter, T> writeText)
@@ -41,17 +42,20 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
     /// Runs <paramref name="body"/> with a client. A long-running command, such as one that follows a workflow, has no timeout unless the
     /// user passes <c>--timeout</c>.
     /// </summary>
-    public Task<int> RunAsync(ParseResult parsed, bool isLongRunning, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
+    public Task<int> RunAsync(
+        ParseResult parsed, bool isLongRunning, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
         RunAsync(parsed, isLongRunning ? System.Threading.Timeout.InfiniteTimeSpan : DefaultTimeout, body, interrupted);
 
     /// <summary>Runs <paramref name="body"/> with a client, and with the given timeout unless the user passes <c>--timeout</c>.</summary>
-    public Task<int> RunAsync(ParseResult parsed, TimeSpan defaultTimeout, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
+    public Task<int> RunAsync(
+        ParseResult parsed, TimeSpan defaultTimeout, Func<CommandRun, CancellationToken, Task<int>> body, CancellationToken interrupted) =>
         RunAsync(parsed, deadline => CreateOptionsAsync(parsed, null, deadline), defaultTimeout, body, interrupted);
 
     /// <summary>
     /// Creates the client options for the given servers or, if they are null, for the servers that the command line selects.
     /// </summary>
-    internal Task<SwimClientOptions> CreateOptionsAsync(ParseResult parsed, IReadOnlyList<ServerAddress>? servers, CancellationToken cancel) =>
+    internal Task<SwimClientOptions> CreateOptionsAsync(
+        ParseResult parsed, IReadOnlyList<ServerAddress>? servers, CancellationToken cancel) =>
         new ClientSetup(parsed, connection, terminal).CreateOptionsAsync(servers, cancel);
 
     /// <summary>Runs a command that creates its own client options.</summary>
@@ -82,7 +86,8 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
         });
 
     /// <summary>Runs a command that doesn't contact a node. The body's argument is true if the output must be JSON.</summary>
-    public Task<int> RunLocallyAsync(ParseResult parsed, Func<bool, int> body) => RunAndReportErrorsAsync(parsed, isJson => Task.FromResult(body(isJson)));
+    public Task<int> RunLocallyAsync(ParseResult parsed, Func<bool, int> body) =>
+        RunAndReportErrorsAsync(parsed, isJson => Task.FromResult(body(isJson)));
 
     private async Task<int> RunAndReportErrorsAsync(ParseResult parsed, Func<bool, Task<int>> body)
     {
@@ -94,7 +99,9 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
         }
         catch (BadInputException exception)
         {
-            return ReportError(isJson ? JsonText.Error("INVALID_ARGUMENT", exception.Message) : $"swim: {Printable.Line(exception.Message)}", ExitCode.BadInput);
+            return ReportError(isJson
+                ? JsonText.Error("INVALID_ARGUMENT", exception.Message)
+                : $"swim: {Printable.Line(exception.Message)}", ExitCode.BadInput);
         }
         catch (AmbiguousIdException exception)
         {
@@ -102,11 +109,15 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
         }
         catch (SwimException failure)
         {
-            return ReportError(isJson ? JsonText.Of(failure) : $"swim: {Printable.Line($"{failure.Code}: {failure.Message}")}", ExitCode.Of(failure));
+            return ReportError(isJson
+                ? JsonText.Of(failure)
+                : $"swim: {Printable.Line($"{failure.Code}: {failure.Message}")}", ExitCode.Of(failure));
         }
         catch (Exception exception) when (OutputErrors.IsOutputError(exception))
         {
-            return ReportError(isJson ? JsonText.Error("OUTPUT_FAILED", OutputErrors.Describe(exception)) : $"swim: {OutputErrors.Describe(exception)}", ExitCode.Failed);
+            return ReportError(isJson
+                ? JsonText.Error("OUTPUT_FAILED", OutputErrors.Describe(exception))
+                : $"swim: {OutputErrors.Describe(exception)}", ExitCode.Failed);
         }
     }
 

@@ -81,7 +81,8 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
         if (parsed.GetValue(_timeout) is not { } text) return null;
         return Duration.TryParse(text, out var timeout)
             ? timeout
-            : throw new BadInputException($"--timeout '{text}' is not a duration: write a number with ms, s, m, h or d, such as 1m30s, more than zero and at most 7 days.");
+            : throw new BadInputException(
+                $"--timeout '{text}' is not a duration: write a number with ms, s, m, h or d, such as 1m30s, more than zero and at most 7 days.");
     }
 
     /// <summary>
@@ -89,7 +90,9 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
     /// weren't selected on the command line.
     /// </summary>
     public string ServerArguments(ParseResult parsed) =>
-        parsed.GetValue(_server) is { } servers ? $" -s {servers}" : parsed.GetValue(_context) is { } context ? $" --context {context}" : "";
+        parsed.GetValue(_server) is { } servers
+            ? $" -s {servers}"
+            : parsed.GetValue(_context) is { } context ? $" --context {context}" : "";
 
     /// <summary>
     /// Returns true if the addresses come directly from <c>--server</c> or <c>SWIM_SERVER</c>, rather than from a context.
@@ -108,7 +111,9 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
     public IReadOnlyList<ServerAddress> Servers(ParseResult parsed)
     {
         if (parsed.GetValue(_server) is { } addresses)
-            return parsed.GetValue(_context) is null ? ParseServers("--server", addresses) : throw new BadInputException("--server and --context cannot be combined: give one.");
+            return parsed.GetValue(_context) is null
+                ? ParseServers("--server", addresses)
+                : throw new BadInputException("--server and --context cannot be combined: give one.");
         if (parsed.GetValue(_context) is null && Variable(ServerVariable) is { } text) return ParseServers(ServerVariable, text);
         return ContextName(parsed) is { } name ? Contexts()[name] : new SwimClientOptions().Servers;
     }
@@ -143,7 +148,8 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
     public static IReadOnlyList<ServerAddress> ParseServers(string source, string text)
     {
         if (ServerAddress.TryParseList(SettingText.Clean(text), out var servers, out var invalidAddress)) return servers;
-        if (string.IsNullOrWhiteSpace(text)) throw new BadInputException($"{source} is empty: write HOST or HOST:PORT, and commas between several.");
+        if (string.IsNullOrWhiteSpace(text))
+            throw new BadInputException($"{source} is empty: write HOST or HOST:PORT, and commas between several.");
         throw new BadInputException(invalidAddress.StartsWith("https:", StringComparison.OrdinalIgnoreCase)
             ? $"{source}: '{invalidAddress}' asks for TLS, which comes with a token: write HOST:PORT, and use 'swim login'."
             : $"{source}: '{invalidAddress}' is not an address: write HOST or HOST:PORT, and commas between several.");

@@ -24,7 +24,9 @@ public static class EnvironmentVariables
         foreach (DictionaryEntry variable in variables)
         {
             if (SettingText.Clean($"{variable.Key}={variable.Value}".TrimStart(ByteOrderMarks)).Split('=', 2) is [var name, var value]
-                && name.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) is [.., var last] && last.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase)) swimVariables.TryAdd(last, value);
+                && name.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) is [.., var last]
+                && last.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase))
+                swimVariables.TryAdd(last, value);
         }
 
         return name => variables[name] as string ?? swimVariables.GetValueOrDefault(name);

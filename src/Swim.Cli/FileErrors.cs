@@ -6,7 +6,8 @@ namespace Swim.Cli;
 internal static class FileErrors
 {
     /// <summary>Returns true for the exceptions that opening, reading or writing a file can throw.</summary>
-    public static bool IsFileError(Exception exception) => exception is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException;
+    public static bool IsFileError(Exception exception) =>
+        exception is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException;
 
     /// <summary>Returns a lowercase phrase that is meant to follow the path and a colon.</summary>
     public static string Describe(string path, Exception exception) => exception switch

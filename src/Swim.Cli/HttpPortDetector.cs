@@ -37,7 +37,8 @@ internal static class HttpPortDetector
             var members = await http.GetStringAsync(new Uri(server.Uri, "/v1/cluster/members"), cancel).ConfigureAwait(false);
             return Parser.Parse<GetMembersResponse>(members).Members.FirstOrDefault(static member => member.Self);
         }
-        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException or InvalidProtocolBufferException or JsonException)
+        catch (Exception exception)
+            when (exception is HttpRequestException or OperationCanceledException or InvalidProtocolBufferException or JsonException)
         {
             return null;
         }

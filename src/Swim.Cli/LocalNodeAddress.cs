@@ -45,5 +45,7 @@ internal static class LocalNodeAddress
 
     /// <summary>Returns the address to connect to. A node that is bound to all interfaces is reached through loopback.</summary>
     private static ServerAddress AddressOf(NodeOptions options, int grpcPort) => new(
-        !IPAddress.TryParse(options.Bind, out var bind) || bind.Equals(IPAddress.Any) ? $"{IPAddress.Loopback}" : bind.Equals(IPAddress.IPv6Any) ? $"{IPAddress.IPv6Loopback}" : $"{bind}", grpcPort);
+        !IPAddress.TryParse(options.Bind, out var bind) || bind.Equals(IPAddress.Any)
+            ? $"{IPAddress.Loopback}"
+            : bind.Equals(IPAddress.IPv6Any) ? $"{IPAddress.IPv6Loopback}" : $"{bind}", grpcPort);
 }

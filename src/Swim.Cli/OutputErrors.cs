@@ -13,5 +13,7 @@ internal static class OutputErrors
 
     /// <summary>Returns the error message, without the <c>swim:</c> prefix.</summary>
     public static string Describe(Exception exception) =>
-        HostPlatform.Current.IsDiskFull(exception) ? "The output cannot be written: the disk is full." : "The output cannot be written. Check where it goes.";
+        HostPlatform.Current.IsDiskFull(exception)
+            ? "The output cannot be written: the disk is full."
+            : "The output cannot be written. Check where it goes.";
 }

@@ -13,7 +13,8 @@ void Stop(PosixSignalContext signal)
 }
 
 // Some terminals report a size of zero.
-static ScreenSize GetWindowSize() => new(Console.WindowWidth > 0 ? Console.WindowWidth : 80, Console.WindowHeight > 0 ? Console.WindowHeight : 24);
+static ScreenSize GetWindowSize() =>
+    new(Console.WindowWidth > 0 ? Console.WindowWidth : 80, Console.WindowHeight > 0 ? Console.WindowHeight : 24);
 
 using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
 using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
@@ -40,6 +41,7 @@ catch (Exception exception) when (OutputErrors.IsOutputError(exception))
 catch (Exception exception)
 #pragma warning restore CA1031
 {
-    await Console.Error.WriteLineAsync(Printable.Line($"swim: internal error, please report it: {exception.GetType().Name}: {exception.Message}"));
+    await Console.Error.WriteLineAsync(
+        Printable.Line($"swim: internal error, please report it: {exception.GetType().Name}: {exception.Message}"));
     return ExitCode.Failed;
 }

@@ -30,7 +30,8 @@ internal static class DatabaseName
             // A provider may use its own syntax. All its databases then get the same name.
         }
 
-        var location = KeywordSynonyms.Select(names => Array.Find(names, connection.ContainsKey)).OfType<string>().Select(name => connection[name]);
+        var location = KeywordSynonyms.Select(names => Array.Find(names, connection.ContainsKey)).OfType<string>()
+            .Select(name => connection[name]);
         return string.Join('/', location.Append(db.Model.FindEntityType(typeof(SwimOutboxRow))?.GetSchemaQualifiedTableName()));
     }
 }

@@ -44,9 +44,12 @@ internal sealed class OutboxApplication : IHostedService, IDisposable
     /// </summary>
     public static OutboxWriter? WriterFor(DbContext db)
     {
-        var candidates = Running.Where(entry => entry.Value.Exists(type => type.IsInstanceOfType(db))).Select(static entry => entry.Key).ToList();
+        var candidates = Running.Where(entry => entry.Value.Exists(type => type.IsInstanceOfType(db))).Select(static entry => entry.Key)
+            .ToList();
         var database = DatabaseName.Of(db);
-        return candidates.FindAll(application => application.Relays.Contains(database)) is [var owner] ? owner.Writer : candidates.FirstOrDefault()?.Writer.ForUnrelatedContext();
+        return candidates.FindAll(application => application.Relays.Contains(database)) is [var owner]
+            ? owner.Writer
+            : candidates.FirstOrDefault()?.Writer.ForUnrelatedContext();
     }
 
     // This is a hosted service only to be created early. A host creates all its services before it starts any, so even the first service
@@ -58,5 +61,6 @@ internal sealed class OutboxApplication : IHostedService, IDisposable
     public void Dispose() => Running.Remove(this);
 
     // Rows of a context without a relay get no tag, because another program relays them, and its cluster isn't known here.
-    private RowTag? TagFor(DbContext db) => KnowsItsCluster && _contextTypes.Exists(type => type.IsInstanceOfType(db)) ? Cluster.View.Tag : null;
+    private RowTag? TagFor(DbContext db) =>
+        KnowsItsCluster && _contextTypes.Exists(type => type.IsInstanceOfType(db)) ? Cluster.View.Tag : null;
 }

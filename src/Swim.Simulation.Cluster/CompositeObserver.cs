@@ -129,7 +129,8 @@ internal sealed class CompositeObserver : IObserver
     public void OnTaskStarted(int node, StartTask task) => _observers.ForEach(observer => observer.OnTaskStarted(node, task));
 
     /// <inheritdoc/>
-    public void OnTaskEnded(int node, StartTask task, AttemptOutcome outcome) => _observers.ForEach(observer => observer.OnTaskEnded(node, task, outcome));
+    public void OnTaskEnded(int node, StartTask task, AttemptOutcome outcome) =>
+        _observers.ForEach(observer => observer.OnTaskEnded(node, task, outcome));
 
     /// <inheritdoc/>
     public void OnSent(int from, int to, PeerMessage message) => _observers.ForEach(observer => observer.OnSent(from, to, message));

@@ -45,7 +45,8 @@ internal sealed class TimeSkipper
     /// Returns the time until the first delay, timeout or circuit breaker pause that ends later than <c>after</c> from now, or null if
     /// there is none.
     /// </summary>
-    public TimeSpan? UntilTimer(TimeSpan after) => _cluster.UpNodes.Min(node => node.Replica!.NextDeadline.UntilTimer(node.Process!.Now, after));
+    public TimeSpan? UntilTimer(TimeSpan after) =>
+        _cluster.UpNodes.Min(node => node.Replica!.NextDeadline.UntilTimer(node.Process!.Now, after));
 
     /// <summary>Returns true if the workflow has a task that is ready, running, or due for a retry within the given time.</summary>
     public bool IsAtWork(WorkflowId workflow, TimeSpan time) =>

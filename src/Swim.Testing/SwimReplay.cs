@@ -88,7 +88,8 @@ public sealed class SwimReplay
         var (runs, problems) = await CheckAsync(open.ReadAsync(cancel), replaysFinished: false).ConfigureAwait(false);
         if (open.IsIncomplete)
         {
-            problems.Add(new(null, NotChecked, "A part of the cluster could not be asked for its runs. Check again when its nodes are up."));
+            problems.Add(
+                new(null, NotChecked, "A part of the cluster could not be asked for its runs. Check again when its nodes are up."));
         }
         else if (runs < MinRuns)
         {

@@ -51,8 +51,10 @@ public static class SwimTestRegistration
         // An application that is only a client gets an empty set of handlers.
         _ = new SwimBuilder(services);
         foreach (var service in services.Where(IsReplaced).ToList()) services.Remove(service);
-        services.RemoveAll<INodeLink>().RemoveAll<EmbeddedNode>().RemoveAll<IApplicationNode>().RemoveAll<ILocalNodes>().RemoveAll<TestNodes>();
-        services.AddSingleton(provider => new TestNodes(options, provider)).AddHostedService(static provider => provider.GetRequiredService<TestNodes>());
+        services.RemoveAll<INodeLink>().RemoveAll<EmbeddedNode>().RemoveAll<IApplicationNode>().RemoveAll<ILocalNodes>()
+            .RemoveAll<TestNodes>();
+        services.AddSingleton(provider => new TestNodes(options, provider))
+            .AddHostedService(static provider => provider.GetRequiredService<TestNodes>());
         services.AddSingleton<IApplicationNode>(static provider => provider.GetRequiredService<TestNodes>());
         services.AddSingleton<ILocalNodes>(static provider => provider.GetRequiredService<TestNodes>());
         services.TryAddSingleton(static provider => new SwimTestCluster(provider));

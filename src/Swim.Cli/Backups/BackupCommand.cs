@@ -39,7 +39,8 @@ internal static class BackupCommand
 
     private static async Task WriteToOutputAsync(CommandRun run, bool skipUnreadable, CancellationToken deadline)
     {
-        if (run.Terminal.OutScreen is not null) throw new BadInputException("A backup is not text. Name a file, or redirect standard output.");
+        if (run.Terminal.OutScreen is not null)
+            throw new BadInputException("A backup is not text. Name a file, or redirect standard output.");
         await using var output = run.Terminal.OutBytes();
         // The console stream silently discards writes to a closed pipe, so the closure has to be detected separately.
         var closed = run.Terminal.OutClosed();
@@ -58,7 +59,8 @@ internal static class BackupCommand
 
     private static async Task<BackupResult> WriteToFileAsync(CommandRun run, string path, bool skipUnreadable, CancellationToken deadline)
     {
-        if (path.Length == 0 || Directory.Exists(path)) throw new BadInputException($"'{path}' is not a file. Name one, such as shop.swimb.");
+        if (path.Length == 0 || Directory.Exists(path))
+            throw new BadInputException($"'{path}' is not a file. Name one, such as shop.swimb.");
         // Renaming the finished file would replace the device.
         if (Path.GetDirectoryName(Path.GetFullPath(path)) is "/dev" or "/dev/fd")
             throw new BadInputException($"{path} is a device. Give - to write to standard output.");
@@ -79,7 +81,8 @@ internal static class BackupCommand
         }
         catch (Exception exception) when (exception is DiskException || FileErrors.IsFileError(exception))
         {
-            throw new BadInputException($"{path} cannot be written: {(exception is DiskException ? exception.Message : FileErrors.Describe(path, exception))}.");
+            throw new BadInputException(
+                $"{path} cannot be written: {(exception is DiskException ? exception.Message : FileErrors.Describe(path, exception))}.");
         }
         finally
         {
@@ -87,7 +90,8 @@ internal static class BackupCommand
         }
     }
 
-    private static async Task<(long Workflows, long Skipped)> DownloadAsync(CommandRun run, Stream output, bool skipUnreadable, CancellationToken deadline)
+    private static async Task<(long Workflows, long Skipped)> DownloadAsync(
+        CommandRun run, Stream output, bool skipUnreadable, CancellationToken deadline)
     {
         using var bar = new ProgressBar(run.Terminal, "Backing up");
         return skipUnreadable
@@ -106,7 +110,8 @@ internal static class BackupCommand
         }
         catch (BackupException exception)
         {
-            throw new SwimException(StatusCode.DataLoss, "BACKUP_UNREADABLE", $"The backup was not kept. {exception.Message}", retryable: false);
+            throw new SwimException(
+                StatusCode.DataLoss, "BACKUP_UNREADABLE", $"The backup was not kept. {exception.Message}", retryable: false);
         }
     }
 

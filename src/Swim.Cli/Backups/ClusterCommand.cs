@@ -8,7 +8,8 @@ internal static class ClusterCommand
 {
     public static Command Create(CommandRunner runner)
     {
-        var resume = new Command("resume", "Lets a restored cluster start tasks, fire schedules and delete old workflows. It cannot be undone.");
+        var resume = new Command(
+            "resume", "Lets a restored cluster start tasks, fire schedules and delete old workflows. It cannot be undone.");
         resume.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
             run.Print(await run.WaitForReplyAsync(run.Client.ResumeClusterAsync(deadline)).ConfigureAwait(false), Write);

@@ -53,7 +53,8 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         var shouldApply = confirmationCode is not null || parsed.GetValue(_yes);
         if (!shouldApply) previews.Save(workflows);
         var outcome = new BulkOutcome();
-        if (shouldApply) await ApplyAsync(run.Client, workflows, action, parsed.GetValue(_reason) ?? "", outcome, cancel).ConfigureAwait(false);
+        if (shouldApply)
+            await ApplyAsync(run.Client, workflows, action, parsed.GetValue(_reason) ?? "", outcome, cancel).ConfigureAwait(false);
         if (run.IsJson) WriteJson(run.Terminal.Out, workflows, code, shouldApply, outcome);
         else if (shouldApply) WriteResult(run.Terminal.Out, action, workflows.Count, outcome);
         else await run.Terminal.Out.WriteLineAsync($"Nothing was done. To {action} these {workflows.Count}, add --confirm {code}")
@@ -69,7 +70,8 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         var response = await run.WaitForReplyAsync(WorkflowPages.ReadAsync(run.Client, request, CountMax, cancel)).ConfigureAwait(false);
         if (response.NextPageToken.Length > 0)
             throw new BadInputException($"More than {CountMax} workflows match: narrow it with --since and --until.");
-        if (response.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {ListText.DescribeUnreachable(response)}").ConfigureAwait(false);
+        if (response.Incomplete)
+            await run.Terminal.Error.WriteLineAsync($"swim: {ListText.DescribeUnreachable(response)}").ConfigureAwait(false);
         return [.. response.Workflows.Where(workflow => IsApplicable(action, workflow))];
     }
 
@@ -109,7 +111,8 @@ internal sealed class BulkCommand(WorkflowFilter filter)
             {
                 try
                 {
-                    await CallAsync(client, action, new() { Namespace = workflow.Namespace, WorkflowId = workflow.WorkflowId, Reason = reason }, token)
+                    await CallAsync(
+                        client, action, new() { Namespace = workflow.Namespace, WorkflowId = workflow.WorkflowId, Reason = reason }, token)
                         .ConfigureAwait(false);
                 }
                 catch (SwimException failure)
@@ -128,14 +131,16 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         {
             "retry" => client.RetryAsync(
                 new() { Namespace = request.Namespace, WorkflowId = request.WorkflowId, Reason = request.Reason, Bulk = true }, token),
-            "run-now" => RunNowAsync(client, new() { Namespace = request.Namespace, WorkflowId = request.WorkflowId, Reason = request.Reason }, token),
+            "run-now" => RunNowAsync(
+                client, new() { Namespace = request.Namespace, WorkflowId = request.WorkflowId, Reason = request.Reason }, token),
             "cancel" => client.CancelAsync(request.WorkflowId, request.Namespace, token),
             "pause" => client.PauseAsync(request, token),
             "resume" => client.ResumeAsync(request, token),
             _ => client.DeleteAsync(new() { Namespace = request.Namespace, WorkflowId = request.WorkflowId }, token),
         };
 
-    private static async System.Threading.Tasks.Task RunNowAsync(SwimClient client, RescheduleWorkflowRequest request, CancellationToken token)
+    private static async System.Threading.Tasks.Task RunNowAsync(
+        SwimClient client, RescheduleWorkflowRequest request, CancellationToken token)
     {
         if ((await client.RescheduleAsync(request, token).ConfigureAwait(false)).Moved) return;
         throw new SwimException(StatusCode.FailedPrecondition, NotWaiting, "It no longer waits for a delay or a retry.", retryable: false);

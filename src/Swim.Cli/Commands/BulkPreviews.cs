@@ -46,7 +46,8 @@ internal sealed class BulkPreviews(string action, Func<string, string?> environm
             throw new BadInputException($"'{code}' is not a confirmation code, so nothing was done. List it again without --confirm.");
 
         // Without the cached file, the earliest matches are the best guess at the preview. The hash then verifies the guess.
-        var ids = Load(code) ?? IdsOf(matches.OrderBy(static workflow => Math.Max(workflow.CreatedUnixMs, workflow.FinishedUnixMs)).Take(count));
+        var ids = Load(code)
+            ?? IdsOf(matches.OrderBy(static workflow => Math.Max(workflow.CreatedUnixMs, workflow.FinishedUnixMs)).Take(count));
         if (CodeOf(ids) != code)
             throw new BadInputException(
                 "The list has changed or the code is for another action, so nothing was done. List it again without --confirm.");
@@ -59,7 +60,8 @@ internal sealed class BulkPreviews(string action, Func<string, string?> environm
 
     private static string? FindCacheDirectory(Func<string, string?> environment)
     {
-        return AbsolutePathIn("XDG_CACHE_HOME") ?? AbsolutePathIn("LOCALAPPDATA") ?? (AbsolutePathIn("HOME") is { } home ? Path.Combine(home, ".cache") : null);
+        return AbsolutePathIn("XDG_CACHE_HOME") ?? AbsolutePathIn("LOCALAPPDATA")
+            ?? (AbsolutePathIn("HOME") is { } home ? Path.Combine(home, ".cache") : null);
 
         string? AbsolutePathIn(string variable) => environment(variable) is { } path && Path.IsPathFullyQualified(path) ? path : null;
     }

@@ -36,7 +36,8 @@ internal static class ChainLookup
         var request = new GetWorkflowRequest { Namespace = @namespace, WorkflowId = id, PageSize = 1 };
         try
         {
-            var page = await run.Client.Caller.GetPageAsync(request, TimeSpan.Zero, run.Options.ServerTimeout, cancel).ConfigureAwait(false);
+            var page = await run.Client.Caller.GetPageAsync(
+                request, TimeSpan.Zero, run.Options.ServerTimeout, cancel).ConfigureAwait(false);
             return page.Chain;
         }
         catch (Exception failure) when (failure is SwimException or OperationCanceledException)

@@ -13,7 +13,11 @@ internal static class CompletionCommand
     public static Command Create(CommandRunner runner, Terminal terminal)
     {
         var command = new Command("completion", "Prints a completion script for a shell.");
-        var shell = new Argument<string>("SHELL") { Description = string.Join(", ", CompletionScripts.Shells) + ".", CompletionSources = { _ => CompletionScripts.Shells } };
+        var shell = new Argument<string>("SHELL")
+        {
+            Description = string.Join(", ", CompletionScripts.Shells) + ".",
+            CompletionSources = { _ => CompletionScripts.Shells },
+        };
         command.Add(shell);
         command.SetAction(parsed => runner.RunLocallyAsync(parsed, _ =>
         {
@@ -36,7 +40,8 @@ internal static class CompletionCommand
         command.Add(line);
         command.SetAction(parsed =>
         {
-            foreach (var completion in Completer.Complete(root, ShellWords.Split(parsed.GetRequiredValue(line)))) terminal.Out.WriteLine($"{completion.Word}\t{completion.Description}");
+            foreach (var completion in Completer.Complete(root, ShellWords.Split(parsed.GetRequiredValue(line))))
+                terminal.Out.WriteLine($"{completion.Word}\t{completion.Description}");
             return ExitCode.Ok;
         });
         return command;

@@ -14,7 +14,8 @@ internal sealed class ContextCommand(CommandRunner runner, ConnectionOptions con
     {
         var command = new Command("context", "Manages contexts, which are named sets of cluster addresses.");
         command.Add(Add());
-        command.Add(CreateForExistingContext("use", "Selects the context for commands that don't specify servers.", static (contexts, name) =>
+        command.Add(CreateForExistingContext("use", "Selects the context for commands that don't specify servers.",
+            static (contexts, name) =>
         {
             contexts.Use(name);
             return $"using {name}: {Addresses(contexts[name])}";
@@ -33,7 +34,12 @@ internal sealed class ContextCommand(CommandRunner runner, ConnectionOptions con
     {
         var command = new Command("add", "Adds a context, or replaces the addresses of an existing one.");
         var name = new Argument<string>("NAME") { Description = "Letters, digits, dots, dashes and underscores." };
-        var addresses = new Argument<string[]>("ADDRESS") { HelpName = "HOST[:PORT],...", Description = "gRPC addresses of nodes of one cluster, tried in this order.", Arity = ArgumentArity.OneOrMore };
+        var addresses = new Argument<string[]>("ADDRESS")
+        {
+            HelpName = "HOST[:PORT],...",
+            Description = "gRPC addresses of nodes of one cluster, tried in this order.",
+            Arity = ArgumentArity.OneOrMore,
+        };
         command.Add(name);
         command.Add(addresses);
         command.SetAction(parsed => UpdateContexts(parsed, contexts =>
@@ -48,7 +54,11 @@ internal sealed class ContextCommand(CommandRunner runner, ConnectionOptions con
     private Command CreateForExistingContext(string verb, string description, Func<ContextSet, string, string> change)
     {
         var command = new Command(verb, description);
-        var name = new Argument<string>("NAME") { Description = "Name of the context.", CompletionSources = { _ => connection.ContextNames() } };
+        var name = new Argument<string>("NAME")
+        {
+            Description = "Name of the context.",
+            CompletionSources = { _ => connection.ContextNames() },
+        };
         command.Add(name);
         command.SetAction(parsed => UpdateContexts(parsed, contexts => change(contexts, parsed.GetRequiredValue(name))));
         return command;
@@ -72,10 +82,12 @@ internal sealed class ContextCommand(CommandRunner runner, ConnectionOptions con
         var command = new Command("current", "Prints the name of the current context; exit code 2 if there is none.");
         command.SetAction(parsed => runner.RunLocallyAsync(parsed, isJson =>
         {
-            var name = connection.ContextName(parsed) ?? throw new BadInputException("No context is in use. Select one with 'swim context use'.");
+            var name = connection.ContextName(parsed)
+                ?? throw new BadInputException("No context is in use. Select one with 'swim context use'.");
             var servers = connection.Contexts()[name];
             terminal.Out.WriteLine(isJson ? ToJson(name, servers).ToJsonString() : name);
-            if (SettingText.Variable(terminal.Environment, ConnectionOptions.ServerVariable) is not null) terminal.Error.WriteLine($"swim: ${ConnectionOptions.ServerVariable} is set and overrides it");
+            if (SettingText.Variable(terminal.Environment, ConnectionOptions.ServerVariable) is not null)
+                terminal.Error.WriteLine($"swim: ${ConnectionOptions.ServerVariable} is set and overrides it");
             return ExitCode.Ok;
         }));
         return command;

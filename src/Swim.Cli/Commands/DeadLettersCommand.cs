@@ -36,7 +36,8 @@ internal sealed class DeadLettersCommand(SwimClient client, string namespaceName
         {
             if (parsed.GetValue(limitOption) is < 1 or > LimitMax) throw new BadInputException($"--limit must be 1 to {LimitMax}.");
             var request = filter.BuildRequest(parsed, TimeProvider.System);
-            run.Print(await run.WaitForReplyAsync(FindAllAsync(run.Client, request, parsed.GetValue(limitOption), deadline)).ConfigureAwait(false), Write);
+            run.Print(await run.WaitForReplyAsync(FindAllAsync(run.Client, request, parsed.GetValue(limitOption), deadline)).ConfigureAwait(
+                false), Write);
             return ExitCode.Ok;
         }, cancel));
         return command;
@@ -45,15 +46,18 @@ internal sealed class DeadLettersCommand(SwimClient client, string namespaceName
     private static void Write(TextWriter writer, DeadLetters deadLetters)
     {
         var table = new TextTable("WORKFLOW", "NAME", "TASK", "STATE", "ERROR");
-        foreach (var letter in deadLetters.Letters) table.Add(letter.WorkflowId, letter.Name, letter.Task, letter.State, RollbackText.ErrorOf(letter.Error));
+        foreach (var letter in deadLetters.Letters)
+            table.Add(letter.WorkflowId, letter.Name, letter.Task, letter.State, RollbackText.ErrorOf(letter.Error));
         if (deadLetters.Letters.Count > 0) table.WriteTo(writer);
         writer.WriteLine(deadLetters.Letters.Count == 0 ? "No dead letters." : HowToReplay);
-        if (deadLetters.Incomplete) writer.WriteLine("There may be more: see --limit, nodes that are down, and 'swim get' for large rollbacks.");
+        if (deadLetters.Incomplete)
+            writer.WriteLine("There may be more: see --limit, nodes that are down, and 'swim get' for large rollbacks.");
     }
 
     // A run that succeeded has dead letters only if it has a stray effect: a step that succeeded after its workflow method had stopped
     // waiting for it. There may be millions of successful runs, so the nodes filter them by error code.
-    private static async Task<DeadLetters> FindAllAsync(SwimClient client, ListWorkflowsRequest request, int limit, CancellationToken cancel)
+    private static async Task<DeadLetters> FindAllAsync(
+        SwimClient client, ListWorkflowsRequest request, int limit, CancellationToken cancel)
     {
         if (request.States.Count > 0) return await SearchAsync(request).ConfigureAwait(false);
         var failed = await SearchAsync(new(request) { States = { WorkflowState.Failed, WorkflowState.Partial, WorkflowState.Cancelled } })

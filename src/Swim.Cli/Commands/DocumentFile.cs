@@ -43,7 +43,8 @@ internal sealed class DocumentFile
     public async Task<Dictionary<string, string>> ReadIncludedAsync(ParseResult parsed, string document, CancellationToken cancel)
     {
         var documents = new Dictionary<string, string>(StringComparer.Ordinal);
-        var pendingPaths = new Queue<string>(WorkflowDocument.PathsIn(document, Format(parsed)).Select(static path => IncludedPath.Of("", path)));
+        var pendingPaths =
+            new Queue<string>(WorkflowDocument.PathsIn(document, Format(parsed)).Select(static path => IncludedPath.Of("", path)));
         var totalLength = 0;
         while (documents.Count < IncludedMax && pendingPaths.TryDequeue(out var path))
         {
@@ -97,9 +98,11 @@ internal sealed class DocumentFile
         for (int read; (read = await stream.ReadAsync(buffer, cancel).ConfigureAwait(false)) > 0;)
         {
             bytes.Write(buffer, 0, read);
-            if (bytes.Length > BytesMax) throw new BadInputException($"{name} has more than {BytesMax} bytes, the limit of every node. Split it.");
+            if (bytes.Length > BytesMax)
+                throw new BadInputException($"{name} has more than {BytesMax} bytes, the limit of every node. Split it.");
         }
 
-        return TextDecoding.Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length), out var error) ?? throw new BadInputException($"{name} {error}.");
+        return TextDecoding.Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length), out var error)
+            ?? throw new BadInputException($"{name} {error}.");
     }
 }

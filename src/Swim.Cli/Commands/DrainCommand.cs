@@ -27,9 +27,11 @@ internal sealed class DrainCommand
 
     public static Command Create(CommandRunner runner)
     {
-        var command = new Command("drain", "Stops new tasks on one node. Running tasks finish, and the node keeps its data. Lasts until --cancel or a restart.");
+        var command = new Command(
+            "drain", "Stops new tasks on one node. Running tasks finish, and the node keeps its data. Lasts until --cancel or a restart.");
         var self = new DrainCommand(command);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, parsed.GetValue(self._wait), (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
+        command.SetAction((parsed, cancel) =>
+            runner.RunAsync(parsed, parsed.GetValue(self._wait), (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
         return command;
     }
 
@@ -37,7 +39,8 @@ internal sealed class DrainCommand
     {
         if (parsed.GetValue(_cancel) && parsed.GetValue(_wait)) throw new BadInputException("--cancel and --wait cannot be combined.");
         using var node = await _node.ConnectAsync(run, parsed, cancel).ConfigureAwait(false);
-        var response = await run.WaitForReplyAsync(node.DrainAsync(new DrainRequest { Cancel = parsed.GetValue(_cancel) }, cancel)).ConfigureAwait(false);
+        var response = await run.WaitForReplyAsync(
+            node.DrainAsync(new DrainRequest { Cancel = parsed.GetValue(_cancel) }, cancel)).ConfigureAwait(false);
         if (parsed.GetValue(_wait)) response = await WaitAsync(run, node, response, cancel).ConfigureAwait(false);
         run.Print(response, static (writer, result) => writer.WriteLine((result.Draining, result.TasksRunning) switch
         {
@@ -53,7 +56,8 @@ internal sealed class DrainCommand
     {
         try
         {
-            return await WaitIndicator.ShowAsync(run.Terminal, "Waiting until no task is running on the node", UntilIdleAsync(node, response, cancel)).ConfigureAwait(false);
+            return await WaitIndicator.ShowAsync(
+                run.Terminal, "Waiting until no task is running on the node", UntilIdleAsync(node, response, cancel)).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {

@@ -69,7 +69,8 @@ internal sealed class GetCommand
         }
         else if (parsed.GetValue(_input))
         {
-            var request = new V1.GetInputRequest { Namespace = namespaceName, WorkflowId = id, TaskId = task, Attempt = parsed.GetValue(_attempt) };
+            var request =
+                new V1.GetInputRequest { Namespace = namespaceName, WorkflowId = id, TaskId = task, Attempt = parsed.GetValue(_attempt) };
             var input = await run.WaitForReplyAsync(run.Client.GetInputAsync(request, deadline)).ConfigureAwait(false);
             run.Print(input, WorkflowText.WriteInput);
             // The headers go to standard error, so that standard output remains a single JSON value.
@@ -77,12 +78,15 @@ internal sealed class GetCommand
         }
         else if (task.Length > 0)
         {
-            run.Print(await run.WaitForReplyAsync(run.Client.GetTaskAsync(id, task, namespaceName, deadline)).ConfigureAwait(false), WorkflowText.WriteTask);
+            run.Print(await run.WaitForReplyAsync(run.Client.GetTaskAsync(id, task, namespaceName, deadline)).ConfigureAwait(false),
+                WorkflowText.WriteTask);
         }
         else
         {
             var shouldWait = parsed.GetValue(_wait);
-            var workflowTask = shouldWait ? WorkflowOutcome.WaitUntilFinishedAsync(run, id, namespaceName, deadline) : run.WaitForReplyAsync(run.Client.GetAsync(id, namespaceName, cancel: deadline));
+            var workflowTask = shouldWait
+                ? WorkflowOutcome.WaitUntilFinishedAsync(run, id, namespaceName, deadline)
+                : run.WaitForReplyAsync(run.Client.GetAsync(id, namespaceName, cancel: deadline));
             var workflow = await workflowTask.ConfigureAwait(false);
             workflow.Chain = await ChainLookup.WithNewestAsync(run, workflow.Chain, namespaceName, deadline).ConfigureAwait(false);
             await _steps.AddStepsAsync(run, parsed, workflow, deadline).ConfigureAwait(false);

@@ -20,7 +20,9 @@ internal static class HealthCommand
         };
         command.Add(local);
         command.SetAction((parsed, cancel) => runner.RunAsync(
-            parsed, deadline => runner.CreateOptionsAsync(parsed, parsed.GetValue(local) ? [LocalNodeAddress.Find(terminal.Environment)] : null, deadline),
+            parsed,
+            deadline =>
+                runner.CreateOptionsAsync(parsed, parsed.GetValue(local) ? [LocalNodeAddress.Find(terminal.Environment)] : null, deadline),
             CommandRunner.DefaultTimeout, CheckAsync, cancel));
         return command;
     }
@@ -42,7 +44,8 @@ internal static class HealthCommand
         catch (SwimException rejection) when (rejection.Status is StatusCode.Unauthenticated or StatusCode.PermissionDenied)
         {
             using var caller = new FailoverCaller(run.Options, NullLoggerFactory.Instance);
-            var healthCheck = caller.CallAsync(static (node, call) => new Health.HealthClient(node).CheckAsync(new(), call), default, deadline);
+            var healthCheck = caller.CallAsync(
+                static (node, call) => new Health.HealthClient(node).CheckAsync(new(), call), default, deadline);
             return new() { Ready = (await healthCheck.ConfigureAwait(false)).Status == HealthCheckResponse.Types.ServingStatus.Serving };
         }
     }

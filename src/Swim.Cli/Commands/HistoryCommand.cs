@@ -56,7 +56,8 @@ internal static class HistoryCommand
             var kind = entry.Kind == HistoryKind.RolledBack ? "rollback" : entry.Kind.ToString().ToLowerInvariant();
             var description = $"{kind} {entry.Text}".TrimEnd();
             table.Add(
-                UtcTimestamp.Text(entry.UnixMs), OrDash(entry.Task), entry.Attempt == 0 ? "-" : $"{entry.Attempt}", OrDash(actor), OrDash(description));
+                UtcTimestamp.Text(entry.UnixMs), OrDash(entry.Task), entry.Attempt == 0 ? "-" : $"{entry.Attempt}", OrDash(actor),
+                OrDash(description));
         }
 
         table.WriteTo(writer);

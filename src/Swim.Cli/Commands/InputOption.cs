@@ -44,7 +44,9 @@ internal sealed class InputOption
             throw new BadInputException($"{_input.Name} is empty: give a JSON value, or omit the option.");
         if (JsonDocumentReader.Read(Encoding.UTF8.GetBytes(argument)).Error is not { } error) return argument;
         if (File.Exists(argument)) throw new BadInputException($"To read {_input.Name} from a file, write @{argument}.");
-        var hint = argument.Contains('"', StringComparison.Ordinal) ? "" : " Some shells remove the quotes: if so, put the value into a file and use @FILE.";
+        var hint = argument.Contains('"', StringComparison.Ordinal)
+            ? ""
+            : " Some shells remove the quotes: if so, put the value into a file and use @FILE.";
         throw new BadInputException($"{_input.Name}, {PositionPrefix(error)}{error.Message}{hint}");
     }
 
@@ -55,7 +57,8 @@ internal sealed class InputOption
         if (DetectYaml(name, text) is var isYaml and not false)
         {
             var yaml = YamlDocumentReader.Read(bytes);
-            if (yaml.Root is { } root && (isYaml == true || root.Kind is DocumentKind.Map or DocumentKind.List)) return Encoding.UTF8.GetString(CanonicalJson.Write(root));
+            if (yaml.Root is { } root && (isYaml == true || root.Kind is DocumentKind.Map or DocumentKind.List))
+                return Encoding.UTF8.GetString(CanonicalJson.Write(root));
             error = isYaml == true ? yaml.Error! : error;
         }
 

@@ -23,7 +23,8 @@ internal static class JournalCommand
             var journal = await run.WaitForReplyAsync(JournalDownloader.ReadAsync(run.Client, id.Namespace(parsed), workflowId, deadline))
                 .ConfigureAwait(false);
             if (parsed.GetValue(pending))
-                journal = await run.WaitForReplyAsync(new PendingWorkDownloader(run.Client, journal, deadline).AddAsync()).ConfigureAwait(false);
+                journal = await run.WaitForReplyAsync(new PendingWorkDownloader(run.Client, journal, deadline).AddAsync()).ConfigureAwait(
+                    false);
             await run.Terminal.Out.WriteLineAsync(JournalText.Write(journal, isIndented: !run.IsJson)).ConfigureAwait(false);
             return ExitCode.Ok;
         }, cancel));

@@ -46,7 +46,8 @@ internal sealed class KeysCommand(CommandRunner runner, Terminal terminal)
         command.SetAction((parsed, cancel) => RunAsync(parsed, (client, deadline) =>
         {
             var parcel = EncryptKey(parsed.GetRequiredValue(newKeyFile), new LocalKeys(parsed, terminal.Environment).Path);
-            return client.InstallKeyAsync(new InstallKeyRequest { SealedKey = ByteString.CopyFrom(parcel.Bytes.Span), SealedWith = parcel.SealedWith }, deadline);
+            return client.InstallKeyAsync(
+                new InstallKeyRequest { SealedKey = ByteString.CopyFrom(parcel.Bytes.Span), SealedWith = parcel.SealedWith }, deadline);
         }, cancel));
         return command;
     }
@@ -62,7 +63,10 @@ internal sealed class KeysCommand(CommandRunner runner, Terminal terminal)
         command.Add(fingerprint);
         command.Add(force);
         command.SetAction((parsed, cancel) => RunAsync(
-            parsed, (client, deadline) => client.UseKeyAsync(new UseKeyRequest { Fingerprint = parsed.GetRequiredValue(fingerprint), Force = parsed.GetValue(force) }, deadline), cancel));
+            parsed,
+            (client, deadline) =>
+                client.UseKeyAsync(new UseKeyRequest { Fingerprint = parsed.GetRequiredValue(fingerprint), Force = parsed.GetValue(force) },
+                    deadline), cancel));
         return command;
     }
 
@@ -77,7 +81,11 @@ internal sealed class KeysCommand(CommandRunner runner, Terminal terminal)
         command.Add(fingerprint);
         command.Add(force);
         command.SetAction((parsed, cancel) => RunAsync(
-            parsed, (client, deadline) => client.RemoveKeyAsync(new RemoveKeyRequest { Fingerprint = parsed.GetRequiredValue(fingerprint), Force = parsed.GetValue(force) }, deadline), cancel));
+            parsed,
+            (client, deadline) =>
+                client.RemoveKeyAsync(
+                    new RemoveKeyRequest { Fingerprint = parsed.GetRequiredValue(fingerprint), Force = parsed.GetValue(force) }, deadline),
+                        cancel));
         return command;
     }
 
@@ -89,12 +97,15 @@ internal sealed class KeysCommand(CommandRunner runner, Terminal terminal)
     /// <summary>Encrypts the new key with the cluster's current key, so that the new key isn't sent in plain text.</summary>
     private static KeyParcel EncryptKey(string newKeyFile, string? keysFile)
     {
-        if (string.IsNullOrEmpty(keysFile)) throw new BadInputException($"Name the members' current keys file with --keys-file or {FileVariable}. Its first key encrypts the new one on the way.");
+        if (string.IsNullOrEmpty(keysFile))
+            throw new BadInputException(
+                $"Name the members' current keys file with --keys-file or {FileVariable}. Its first key encrypts the new one on the way.");
         var errors = new List<string>();
         return KeyParcel.Pack(newKeyFile, keysFile, errors) ?? throw new BadInputException(string.Join(' ', errors));
     }
 
-    private Task<int> RunAsync(ParseResult parsed, Func<SwimClient, CancellationToken, Task<KeysResponse>> call, CancellationToken interrupted) =>
+    private Task<int> RunAsync(
+        ParseResult parsed, Func<SwimClient, CancellationToken, Task<KeysResponse>> call, CancellationToken interrupted) =>
         runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
             var response = await run.WaitForReplyAsync(call(run.Client, deadline)).ConfigureAwait(false);

@@ -30,7 +30,8 @@ internal sealed class LeaveCommand
             "leave",
             "Removes a running node permanently: it moves its data to the other nodes and exits. Waits up to a minute, or for --timeout.");
         var self = new LeaveCommand(command);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, DefaultTimeout, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
+        command.SetAction(
+            (parsed, cancel) => runner.RunAsync(parsed, DefaultTimeout, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
         return command;
     }
 
@@ -38,11 +39,13 @@ internal sealed class LeaveCommand
     {
         var isCancel = parsed.GetValue(_cancel);
         // The node must be named explicitly, so that a user who only tries the command doesn't remove the default node permanently.
-        if (!isCancel && !_node.IsNamed(run, parsed)) throw new BadInputException("Which node should leave? Give a NODE, or its address with --server.");
+        if (!isCancel && !_node.IsNamed(run, parsed))
+            throw new BadInputException("Which node should leave? Give a NODE, or its address with --server.");
         using var node = await _node.ConnectAsync(run, parsed, cancel).ConfigureAwait(false);
         var response = await run.WaitForReplyAsync(node.LeaveAsync(new LeaveRequest { Cancel = isCancel }, cancel)).ConfigureAwait(false);
         if (!isCancel) response = await WaitAsync(run, node, response, cancel).ConfigureAwait(false);
-        run.Print(response, static (writer, result) => writer.WriteLine(result.Left ? "left: its data was moved, and it exits" : "stays, and accepts tasks"));
+        run.Print(response, static (writer, result) =>
+            writer.WriteLine(result.Left ? "left: its data was moved, and it exits" : "stays, and accepts tasks"));
         return ExitCode.Ok;
     }
 
@@ -50,17 +53,21 @@ internal sealed class LeaveCommand
     {
         try
         {
-            return await WaitIndicator.ShowAsync(run.Terminal, "Waiting until the node has moved its data", UntilLeftAsync()).ConfigureAwait(false);
+            return await WaitIndicator.ShowAsync(
+                run.Terminal, "Waiting until the node has moved its data", UntilLeftAsync()).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
-            await run.Terminal.Error.WriteLineAsync($"The node continues leaving: {DescribeRemainingWork(response)}. To cancel, use --cancel").ConfigureAwait(false);
+            await run.Terminal.Error.WriteLineAsync(
+                $"The node continues leaving: {DescribeRemainingWork(response)}. To cancel, use --cancel").ConfigureAwait(false);
             throw;
         }
 
         async Task<LeaveResponse> UntilLeftAsync()
         {
-            while (!response.Left) response = await node.LeaveAsync(new LeaveRequest { WaitMs = (int)PollWait.TotalMilliseconds }, cancel).ConfigureAwait(false);
+            while (!response.Left)
+                response = await node.LeaveAsync(
+                    new LeaveRequest { WaitMs = (int)PollWait.TotalMilliseconds }, cancel).ConfigureAwait(false);
             return response;
         }
     }
@@ -69,7 +76,8 @@ internal sealed class LeaveCommand
     {
         if (response is { TasksRunning: 0, Buckets: 0 }) return "its data was moved, but no other member has confirmed yet that it leaves";
         var waits = response.Waits.Select(static wait => string.Create(
-            CultureInfo.InvariantCulture, $"{wait.Buckets} for {Printable.Line(wait.Name.Length > 0 ? wait.Name : wait.NodeId)} ({EnumText.Of(wait.State)})"));
+            CultureInfo.InvariantCulture,
+            $"{wait.Buckets} for {Printable.Line(wait.Name.Length > 0 ? wait.Name : wait.NodeId)} ({EnumText.Of(wait.State)})"));
         return string.Create(CultureInfo.InvariantCulture, $"{response.TasksRunning} tasks are running, {response.Buckets} buckets remain")
             + (response.Waits.Count > 0 ? $": {string.Join(", ", waits)}" : "");
     }

@@ -8,7 +8,13 @@ internal sealed class ListCommand(WorkflowFilter filter)
 {
     private const int LimitDefault = 20;
     private const int LimitMax = 100_000;
-    private readonly Option<int> _limit = new("--limit", "-n") { Description = $"Maximum number of workflows, 1 to {LimitMax}.", HelpName = "N", DefaultValueFactory = _ => LimitDefault, CustomParser = WholeNumber.Read };
+    private readonly Option<int> _limit = new("--limit", "-n")
+    {
+        Description = $"Maximum number of workflows, 1 to {LimitMax}.",
+        HelpName = "N",
+        DefaultValueFactory = _ => LimitDefault,
+        CustomParser = WholeNumber.Read,
+    };
     private readonly Option<string> _page = new("--page")
     {
         Description = "Page token printed by the previous call.",
@@ -23,7 +29,8 @@ internal sealed class ListCommand(WorkflowFilter filter)
         var command = new Command("list", "Lists the workflows of a namespace, newest first, from all reachable nodes.");
         var self = new ListCommand(new WorkflowFilter(command));
         foreach (var option in new Option[] { self._children, self._wide.Option, self._limit, self._page }) command.Add(option);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
+        command.SetAction((parsed, cancel) =>
+            runner.RunAsync(parsed, isLongRunning: false, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
         return command;
     }
 
@@ -39,7 +46,9 @@ internal sealed class ListCommand(WorkflowFilter filter)
         if (request.Details) run.Print(list, (writer, result) => ListText.WriteWide(writer, result.Workflows, showFullIds: !isOnScreen));
         else run.Print(list, (writer, result) => ListText.Write(writer, result.Workflows, showFullIds: !isOnScreen));
         if (run.IsJson) return ExitCode.Ok;
-        if (list.NextPageToken.Length > 0) await run.Terminal.Error.WriteLineAsync($"swim: there are more workflows; continue with --page {Printable.Line(list.NextPageToken)}").ConfigureAwait(false);
+        if (list.NextPageToken.Length > 0)
+            await run.Terminal.Error.WriteLineAsync(
+                $"swim: there are more workflows; continue with --page {Printable.Line(list.NextPageToken)}").ConfigureAwait(false);
         if (list.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {ListText.DescribeUnreachable(list)}").ConfigureAwait(false);
         return ExitCode.Ok;
     }

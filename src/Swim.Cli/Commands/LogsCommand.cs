@@ -61,7 +61,8 @@ internal static class LogsCommand
             var logs = await run.Client.LogsAsync(request, cancel).ConfigureAwait(false);
             if (logs.Ended && IsMissing(logs) && !followsAllAttempts) throw NoSuchAttempt(logs);
             if (!IsMissing(logs) && (logs.Ended || logs.Entries.Count > 0)) run.Print(logs, Write);
-            if (logs.Ended && (!followsAllAttempts || (logs.TaskState >= TaskState.Succeeded && logs.Attempt >= logs.LatestAttempt))) return;
+            if (logs.Ended && (!followsAllAttempts || (logs.TaskState >= TaskState.Succeeded && logs.Attempt >= logs.LatestAttempt)))
+                return;
             (request.Attempt, request.From) = logs.Ended ? (logs.Attempt + 1, 0) : (Math.Max(1, logs.Attempt), logs.Next);
             if (!logs.Ended) await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
         }

@@ -11,12 +11,16 @@ internal static class MemberLookup
     public static Member Find(string nameOrId, IReadOnlyCollection<Member> members)
     {
         var nameMatches = members.Where(member => member.Name == nameOrId).ToList();
-        var matches = nameMatches.Count > 0 ? nameMatches : members.Where(member => member.NodeId.StartsWith(nameOrId, StringComparison.OrdinalIgnoreCase)).ToList();
+        var matches = nameMatches.Count > 0
+            ? nameMatches
+            : members.Where(member => member.NodeId.StartsWith(nameOrId, StringComparison.OrdinalIgnoreCase)).ToList();
         return matches switch
         {
             [var match] => match,
-            [] => throw new BadInputException($"There is no member '{nameOrId}'. 'swim members' shows them.{NearestName.Suggest(nameOrId, members.Select(static member => member.Name))}"),
-            _ => throw new BadInputException($"'{nameOrId}' matches {string.Join(", ", matches.Select(static member => $"{member.Name} ({member.NodeId})"))}. Give the ID of one."),
+            [] => throw new BadInputException(
+                $"There is no member '{nameOrId}'. 'swim members' shows them.{NearestName.Suggest(nameOrId, members.Select(static member => member.Name))}"),
+            _ => throw new BadInputException(
+                $"'{nameOrId}' matches {string.Join(", ", matches.Select(static member => $"{member.Name} ({member.NodeId})"))}. Give the ID of one."),
         };
     }
 }

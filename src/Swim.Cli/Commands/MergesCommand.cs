@@ -23,7 +23,13 @@ internal sealed class MergesCommand
             + "30m or 24h. Maximum: 7 days.",
         HelpName = "TIME",
     };
-    private readonly Option<int> _limit = new("--limit", "-n") { Description = $"Maximum number of workflows, 1 to {LimitMax}.", HelpName = "N", DefaultValueFactory = _ => LimitDefault, CustomParser = WholeNumber.Read };
+    private readonly Option<int> _limit = new("--limit", "-n")
+    {
+        Description = $"Maximum number of workflows, 1 to {LimitMax}.",
+        HelpName = "N",
+        DefaultValueFactory = _ => LimitDefault,
+        CustomParser = WholeNumber.Read,
+    };
     private readonly Option<string> _page = new("--page")
     {
         Description = "Page token printed by the previous call.",
@@ -44,7 +50,8 @@ internal sealed class MergesCommand
             "Shows tasks that ran twice, as in a network partition, which result was kept and why, and which tasks used "
                 + "a replaced result. With an ID, shows one workflow.");
         var self = new MergesCommand(command);
-        command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
+        command.SetAction((parsed, cancel) =>
+            runner.RunAsync(parsed, isLongRunning: false, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
         return command;
     }
 
@@ -56,21 +63,30 @@ internal sealed class MergesCommand
         var workflowId = await _id.ResolveAsync(run, parsed, requireCertainty: false, cancel).ConfigureAwait(false);
         var namespaceName = _id.Namespace(parsed);
         var merges = workflowId.Length > 0
-            ? MergesOf(await run.WaitForReplyAsync(run.Client.GetAsync(workflowId, namespaceName, cancel: cancel)).ConfigureAwait(false), sinceUnixMs)
-            : await run.WaitForReplyAsync(ReadAsync(run.Client, new ListMergesRequest { Namespace = namespaceName, SinceUnixMs = sinceUnixMs, PageToken = parsed.GetValue(_page) }, limit, cancel)).ConfigureAwait(false);
+            ? MergesOf(await run.WaitForReplyAsync(run.Client.GetAsync(workflowId, namespaceName, cancel: cancel)).ConfigureAwait(false),
+                sinceUnixMs)
+            : await run.WaitForReplyAsync(
+                ReadAsync(run.Client,
+                    new ListMergesRequest { Namespace = namespaceName, SinceUnixMs = sinceUnixMs, PageToken = parsed.GetValue(_page) },
+                    limit, cancel)).ConfigureAwait(false);
         var names = new NodeNames(run.Client);
         if (!run.IsJson) await names.RefreshAsync(cancel).ConfigureAwait(false);
         run.Print(merges, (writer, result) => MergesText.Write(writer, result, names.Of));
         if (run.IsJson) return ExitCode.Ok;
-        if (merges.NextPageToken.Length > 0) await run.Terminal.Error.WriteLineAsync($"swim: there are more workflows; continue with --page {Printable.Line(merges.NextPageToken)}").ConfigureAwait(false);
-        if (merges.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {ListText.DescribeUnreachable(merges.BucketsUnreachable)}").ConfigureAwait(false);
+        if (merges.NextPageToken.Length > 0)
+            await run.Terminal.Error.WriteLineAsync(
+                $"swim: there are more workflows; continue with --page {Printable.Line(merges.NextPageToken)}").ConfigureAwait(false);
+        if (merges.Incomplete)
+            await run.Terminal.Error.WriteLineAsync($"swim: {ListText.DescribeUnreachable(merges.BucketsUnreachable)}").ConfigureAwait(
+                false);
         return ExitCode.Ok;
     }
 
     private static long ParseSince(string? text)
     {
         if (text is null) return 0;
-        if (!Duration.TryParse(text, out var duration)) throw new BadInputException($"--since '{text}' is not a duration: use for example 30m or 24h, at most 7 days.");
+        if (!Duration.TryParse(text, out var duration))
+            throw new BadInputException($"--since '{text}' is not a duration: use for example 30m or 24h, at most 7 days.");
         return DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - (long)duration.TotalMilliseconds;
     }
 
@@ -78,11 +94,19 @@ internal sealed class MergesCommand
     {
         var response = new ListMergesResponse();
         if (workflow.Merges is { } merges && merges.LatestUnixMs >= sinceUnixMs)
-            response.Workflows.Add(new WorkflowMerges { WorkflowId = workflow.WorkflowId, Name = workflow.Name, State = workflow.State, Namespace = workflow.Namespace, Merges = merges });
+            response.Workflows.Add(new WorkflowMerges
+            {
+                WorkflowId = workflow.WorkflowId,
+                Name = workflow.Name,
+                State = workflow.State,
+                Namespace = workflow.Namespace,
+                Merges = merges,
+            });
         return response;
     }
 
-    private static async Task<ListMergesResponse> ReadAsync(SwimClient client, ListMergesRequest request, int limit, CancellationToken cancel)
+    private static async Task<ListMergesResponse> ReadAsync(
+        SwimClient client, ListMergesRequest request, int limit, CancellationToken cancel)
     {
         var all = new ListMergesResponse { NextPageToken = request.PageToken };
         do

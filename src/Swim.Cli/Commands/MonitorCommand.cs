@@ -16,7 +16,8 @@ internal static class MonitorCommand
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline, run.Terminal.OutClosed());
             try
             {
-                await foreach (var update in run.Client.WatchMembersAsync(linked.Token).ConfigureAwait(false)) run.Print(update, MonitorText.Write);
+                await foreach (var update in run.Client.WatchMembersAsync(linked.Token).ConfigureAwait(false))
+                    run.Print(update, MonitorText.Write);
                 await run.Terminal.Error.WriteLineAsync("swim: the node is stopping").ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (interrupted.IsCancellationRequested || !deadline.IsCancellationRequested)

@@ -33,7 +33,8 @@ internal static class NamespaceCommand
         {
             var request = new SetNamespaceRequest { Name = parsed.GetValue(name), Rate = parsed.GetValue(rate) ?? "" };
             (request.MaxWorkflows, request.MaxQueued) = (parsed.GetValue(workflows), parsed.GetValue(queued));
-            run.Print(await run.WaitForReplyAsync(run.Client.SetNamespaceAsync(request, deadline)).ConfigureAwait(false), static (writer, updated) =>
+            run.Print(await run.WaitForReplyAsync(run.Client.SetNamespaceAsync(request, deadline)).ConfigureAwait(false),
+                static (writer, updated) =>
                 writer.WriteLine(
                     Printable.Line($"{updated.Name}: workflows {FormatLimit(updated.MaxWorkflows)}, queued {FormatLimit(updated.MaxQueued)}, rate {FormatRate(updated)}")));
             return ExitCode.Ok;
@@ -48,7 +49,8 @@ internal static class NamespaceCommand
     {
         var table = new TextTable("NAME", "WORKFLOWS", "QUEUED", "RATE");
         foreach (var status in list.Namespaces)
-            table.Add(status.Name, $"{status.Workflows} of {FormatLimit(status.MaxWorkflows)}", $"{status.Queued} of {FormatLimit(status.MaxQueued)}", FormatRate(status));
+            table.Add(status.Name, $"{status.Workflows} of {FormatLimit(status.MaxWorkflows)}",
+                $"{status.Queued} of {FormatLimit(status.MaxQueued)}", FormatRate(status));
         table.WriteTo(writer);
     }
 

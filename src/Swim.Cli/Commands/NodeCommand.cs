@@ -69,7 +69,9 @@ internal static class NodeCommand
                 if (await ServeAsync(node, options, terminal, cancel).ConfigureAwait(false) is { } exitCode) return exitCode;
             }
         }
-        catch (Exception failure) when (failure is DiskException or CorruptLogException or LogFormatException or IOException or SocketException or UnauthorizedAccessException)
+        catch (Exception failure)
+            when (failure is DiskException or CorruptLogException or LogFormatException or IOException or SocketException
+                or UnauthorizedAccessException)
         {
             await terminal.Error.WriteLineAsync($"swim node: {DescribeStartupFailure(failure, options)}").ConfigureAwait(false);
             return ExitCode.Failed;
@@ -88,15 +90,19 @@ internal static class NodeCommand
 
     private static string DescribeStartupFailure(Exception failure, NodeOptions options)
     {
-        var error = (failure as SocketException ?? failure.InnerException as SocketException ?? failure.InnerException?.InnerException as SocketException)?.SocketErrorCode;
-        if (error == SocketError.AddressNotAvailable) return $"--bind {options.Bind} is not an address of this machine: use one that is, or 0.0.0.0 for all.";
+        var error = (failure as SocketException ?? failure.InnerException as SocketException
+            ?? failure.InnerException?.InnerException as SocketException)?.SocketErrorCode;
+        if (error == SocketError.AddressNotAvailable)
+            return $"--bind {options.Bind} is not an address of this machine: use one that is, or 0.0.0.0 for all.";
         // A bare SocketException comes from the UDP membership socket. The web server wraps its exception, and names the address in the
         // message.
         var (option, port) = failure is SocketException ? ("--udp-port", options.UdpPort)
-            : failure.Message.Contains($":{options.GrpcPort}", StringComparison.Ordinal) ? ("--grpc-port", options.GrpcPort) : ("--http-port", options.HttpPort);
+            : failure.Message.Contains(
+                $":{options.GrpcPort}", StringComparison.Ordinal) ? ("--grpc-port", options.GrpcPort) : ("--http-port", options.HttpPort);
         return error switch
         {
-            SocketError.AddressAlreadyInUse => $"{option} {port} is in use by another program, perhaps another node: use another port, or 0 for any free port.",
+            SocketError.AddressAlreadyInUse =>
+                $"{option} {port} is in use by another program, perhaps another node: use another port, or 0 for any free port.",
             SocketError.AccessDenied => $"{option} {port} is not allowed for this user: use a port above 1023.",
             _ => failure.Message,
         };
@@ -134,7 +140,8 @@ internal static class NodeCommand
         }
 
         // The node isn't shut down gracefully, because nothing more may be written after a violated invariant or a failed disk sync.
-        await terminal.Error.WriteLineAsync($"swim node: stopped by an error: {node.Completion.Exception!.InnerException!.Message}").ConfigureAwait(false);
+        await terminal.Error.WriteLineAsync(
+            $"swim node: stopped by an error: {node.Completion.Exception!.InnerException!.Message}").ConfigureAwait(false);
         return ExitCode.Failed;
     }
 
@@ -158,7 +165,8 @@ internal static class NodeCommand
         var knownMembers = node.Parts.Membership.Members.Members.Count;
         var reason = knownMembers > 1 && knownMembers < options.InitialMembers
             ? $"--initial-members is {options.InitialMembers}, and only {knownMembers} members are known yet."
-            : await HttpPortDetector.FindHintAsync([.. options.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port))], cancel)
+            : await HttpPortDetector.FindHintAsync(
+                [.. options.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port))], cancel)
                 .ConfigureAwait(false)
             ?? $"no address in --seeds has answered yet: {string.Join(", ", options.Seeds)}. Each must be the gRPC address of another node.";
         await error.WriteLineAsync($"swim node: {reason} The node keeps trying.").ConfigureAwait(false);

@@ -14,7 +14,10 @@ internal static class RemoveCommand
         var command = new Command(
             "remove",
             "Permanently removes a member that is dead or has left; the others take over its data. For a running node, use 'swim leave'.");
-        var node = new Argument<string>("NODE") { Description = "Name of a member, the first digits of its ID, or its gRPC address HOST:PORT." };
+        var node = new Argument<string>("NODE")
+        {
+            Description = "Name of a member, the first digits of its ID, or its gRPC address HOST:PORT.",
+        };
         var force = new Option<bool>("--force") { Description = "Proceeds even if most members are unreachable." };
         command.Add(node);
         command.Add(force);
@@ -37,6 +40,7 @@ internal static class RemoveCommand
             _ => "removed, but stored on one disk only so far",
         };
         writer.WriteLine(Printable.Line($"{response.Name} ({response.NodeId})  {outcome}"));
-        if (response.Warning.Length > 0) writer.WriteLine(Printable.Line($"{response.MembersReachable} of {response.Members} members were reached. {response.Warning}"));
+        if (response.Warning.Length > 0)
+            writer.WriteLine(Printable.Line($"{response.MembersReachable} of {response.Members} members were reached. {response.Warning}"));
     }
 }

@@ -39,7 +39,8 @@ internal static class ReplyWait
             request.WorkflowId = first.WorkflowId;
             state = "The request is stored, and the workflow may still handle it.";
             var label = $"Waiting for a reply from {ShortId.OfWorkflow(first.WorkflowId)}; Ctrl-C doesn't withdraw the request";
-            var last = await WaitIndicator.ShowAsync(run.Terminal, label, run.Client.Signals.AskAsync(request, cancel)).ConfigureAwait(false);
+            var last = await WaitIndicator.ShowAsync(
+                run.Terminal, label, run.Client.Signals.AskAsync(request, cancel)).ConfigureAwait(false);
             return new SignalWorkflowResponse(last) { Existing = first.Existing };
         }
         catch (Exception failure) when (IsOutcomeUnknown(failure))

@@ -29,7 +29,8 @@ internal sealed class RetryCommand(WorkflowIdArgument id)
         foreach (var option in new Option[] { self._failed, self._task, self._from, self._newKey, self._dryRun, self._reason })
             command.Add(option);
         command.SetAction(
-            (parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
+            (parsed, cancel) =>
+                runner.RunAsync(parsed, isLongRunning: false, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
         return command;
     }
 

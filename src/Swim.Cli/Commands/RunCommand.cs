@@ -19,8 +19,10 @@ internal static class RunCommand
             var submitted = await SubmitCommand.SubmitAsync(run, request, deadline).ConfigureAwait(false);
             // JSON output consists of the final result only, without progress.
             return run.IsJson
-                ? await WorkflowOutcome.WaitAsync(run, submitted.WorkflowId, request.Namespace, isWide: false, deadline).ConfigureAwait(false)
-                : await WorkflowFollower.FollowAsync(run, submitted.WorkflowId, request.Namespace, PlainOption.LiveScreen(run, parsed.GetValue(plain)), deadline).ConfigureAwait(false);
+                ? await WorkflowOutcome.WaitAsync(
+                    run, submitted.WorkflowId, request.Namespace, isWide: false, deadline).ConfigureAwait(false)
+                : await WorkflowFollower.FollowAsync(run, submitted.WorkflowId, request.Namespace,
+                    PlainOption.LiveScreen(run, parsed.GetValue(plain)), deadline).ConfigureAwait(false);
         }, cancel));
         return command;
     }

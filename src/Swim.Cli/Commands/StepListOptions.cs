@@ -20,7 +20,8 @@ internal sealed class StepListOptions
     private readonly Option<int> _from = PositiveNumberOption("--from", "Number of the first step to list.");
     private readonly Option<int> _limit = PositiveNumberOption("--limit", $"Maximum number of steps. Default: {LimitDefault}.");
 
-    public Option<int> SingleStep { get; } = PositiveNumberOption("--step", "Shows only this step of a workflow method, with its values in full.");
+    public Option<int> SingleStep { get; } = PositiveNumberOption(
+        "--step", "Shows only this step of a workflow method, with its values in full.");
 
     public IReadOnlyList<Option> ListOptions => [_open, _failed, _from, _limit];
 
@@ -36,7 +37,8 @@ internal sealed class StepListOptions
         }
         catch (SwimException exception) when (!hasListOption && exception.Status == StatusCode.Unavailable)
         {
-            await run.Terminal.Error.WriteLineAsync(Printable.Line($"swim: The steps cannot be read now. {exception.Message}")).ConfigureAwait(false);
+            await run.Terminal.Error.WriteLineAsync(
+                Printable.Line($"swim: The steps cannot be read now. {exception.Message}")).ConfigureAwait(false);
         }
     }
 
@@ -44,7 +46,8 @@ internal sealed class StepListOptions
     {
         var limit = parsed.GetValue(_limit) is > 0 and var requested ? requested : LimitDefault;
         var status = run.Client.GetStatusAsync(new() { Namespace = workflow.Namespace, WorkflowId = workflow.WorkflowId }, cancel);
-        var method = new WorkflowMethod { Status = await run.WaitForReplyAsync(status).ConfigureAwait(false), Next = parsed.GetValue(_from) };
+        var method =
+            new WorkflowMethod { Status = await run.WaitForReplyAsync(status).ConfigureAwait(false), Next = parsed.GetValue(_from) };
         do
         {
             var request = new ListStepsRequest

@@ -16,8 +16,17 @@ internal sealed class SubmissionArguments
     private readonly OrderingOptions _ordering;
     private readonly HandlerOptions _handlers;
     private readonly Option<string[]> _labels = LabelOption.Create();
-    private readonly Option<string> _key = new("--key") { Description = "Idempotency key: the same key returns the same workflow, on any node.", HelpName = "KEY", DefaultValueFactory = _ => "" };
-    private readonly Option<string?> _ack = new("--ack") { Description = "How many disks must store the workflow before the command returns. Default: k.", HelpName = string.Join('|', AckLevelNames) };
+    private readonly Option<string> _key = new("--key")
+    {
+        Description = "Idempotency key: the same key returns the same workflow, on any node.",
+        HelpName = "KEY",
+        DefaultValueFactory = _ => "",
+    };
+    private readonly Option<string?> _ack = new("--ack")
+    {
+        Description = "How many disks must store the workflow before the command returns. Default: k.",
+        HelpName = string.Join('|', AckLevelNames),
+    };
 
     private readonly Option<string> _consistency = new("--consistency")
     {
@@ -48,7 +57,8 @@ internal sealed class SubmissionArguments
     public async Task<SubmitWorkflowRequest> ReadAsync(CommandRun run, ParseResult parsed, CancellationToken cancel)
     {
         var terminal = run.Terminal;
-        if (_document.Name(parsed) == "-" && _input.IsStandardInput(parsed)) throw new BadInputException("Standard input cannot be both the document and its input. Use a file for one of them.");
+        if (_document.Name(parsed) == "-" && _input.IsStandardInput(parsed))
+            throw new BadInputException("Standard input cannot be both the document and its input. Use a file for one of them.");
         var request = new SubmitWorkflowRequest
         {
             Namespace = parsed.GetValue(Namespace),

@@ -33,7 +33,8 @@ internal static class SubmitCommand
             }
             catch (Exception exception) when (OutputErrors.IsOutputError(exception))
             {
-                await run.Terminal.Error.WriteLineAsync(Printable.Line($"The workflow is stored: {submitted.WorkflowId}")).ConfigureAwait(false);
+                await run.Terminal.Error.WriteLineAsync(Printable.Line($"The workflow is stored: {submitted.WorkflowId}")).ConfigureAwait(
+                    false);
                 throw;
             }
 
@@ -49,7 +50,9 @@ internal static class SubmitCommand
     public static async Task<SubmitWorkflowResponse> SubmitAsync(CommandRun run, SubmitWorkflowRequest request, CancellationToken cancel)
     {
         var submitted = await StoreAsync(run, request, cancel).ConfigureAwait(false);
-        if (submitted.Existing) await run.Terminal.Error.WriteLineAsync("swim: A workflow with this key already exists; nothing new was stored.").ConfigureAwait(false);
+        if (submitted.Existing)
+            await run.Terminal.Error.WriteLineAsync(
+                "swim: A workflow with this key already exists; nothing new was stored.").ConfigureAwait(false);
         foreach (var warning in submitted.Warnings)
             await run.Terminal.Error.WriteLineAsync(Printable.Line($"swim: warning: {warning}")).ConfigureAwait(false);
         var requestedAck = request.Ack == AckLevel.Unspecified ? AckLevel.K : request.Ack;

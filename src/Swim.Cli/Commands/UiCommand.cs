@@ -28,10 +28,12 @@ internal static class UiCommand
             HelpName = "PORT",
             CustomParser = static given => WholeNumber.Read(given),
         };
-        var allowChangesOption = new Option<bool>("--allow-changes") { Description = "Enables actions. By default, the dashboard is read-only." };
+        var allowChangesOption =
+            new Option<bool>("--allow-changes") { Description = "Enables actions. By default, the dashboard is read-only." };
         var command = new Command("ui", "Serves the dashboard to a browser on this machine, until Ctrl-C.") { port, allowChangesOption };
         command.SetAction((parsed, cancel) => runner.RunAsync(
-            parsed, isLongRunning: true, (run, deadline) => ServeAsync(run, parsed.GetValue(port) ?? 0, parsed.GetValue(allowChangesOption), deadline), cancel));
+            parsed, isLongRunning: true,
+            (run, deadline) => ServeAsync(run, parsed.GetValue(port) ?? 0, parsed.GetValue(allowChangesOption), deadline), cancel));
         return command;
     }
 

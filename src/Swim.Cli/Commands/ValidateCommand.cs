@@ -9,7 +9,8 @@ internal static class ValidateCommand
 {
     public static Command Create(CommandRunner runner)
     {
-        var command = new Command("validate", "Checks a workflow document without storing it. Prints a line for each error; exit code 2 if there are any.");
+        var command = new Command(
+            "validate", "Checks a workflow document without storing it. Prints a line for each error; exit code 2 if there are any.");
         var document = new DocumentFile(command);
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
@@ -32,12 +33,15 @@ internal static class ValidateCommand
     {
         foreach (var problem in response.Problems)
         {
-            writer.WriteLine(Printable.Line(problem.Line == 0 ? $"{file}: {problem.Message}" : $"{file}:{problem.Line}:{problem.Column}: {problem.Message}"));
+            writer.WriteLine(Printable.Line(problem.Line == 0
+                ? $"{file}: {problem.Message}"
+                : $"{file}:{problem.Line}:{problem.Column}: {problem.Message}"));
             if (screen is null) continue;
             foreach (var line in SourceExcerpt.Of(document, problem.Line, problem.Column, screen.Size().Columns)) writer.WriteLine(line);
         }
 
         foreach (var warning in response.Warnings) writer.WriteLine(Printable.Line($"{file}: warning: {warning}"));
-        if (response.Valid) writer.WriteLine(Printable.Line($"{file}: valid: {response.Name}, tasks {response.Tasks}, layers {response.Layers}"));
+        if (response.Valid)
+            writer.WriteLine(Printable.Line($"{file}: valid: {response.Name}, tasks {response.Tasks}, layers {response.Layers}"));
     }
 }

@@ -17,7 +17,8 @@ internal static class WatchCommand
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: true, async (run, deadline) =>
         {
             var workflowId = await id.ResolveAsync(run, parsed, requireCertainty: false, deadline).ConfigureAwait(false);
-            return await WorkflowFollower.FollowAsync(run, workflowId, id.Namespace(parsed), PlainOption.LiveScreen(run, parsed.GetValue(plain)), deadline).ConfigureAwait(false);
+            return await WorkflowFollower.FollowAsync(
+                run, workflowId, id.Namespace(parsed), PlainOption.LiveScreen(run, parsed.GetValue(plain)), deadline).ConfigureAwait(false);
         }, cancel));
         return command;
     }

@@ -15,7 +15,8 @@ internal static class WorkersCommand
         var command = new Command("workers", "Lists the workers on all running nodes, and the tasks that they handle.") { pool };
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
-            run.Print(await run.WaitForReplyAsync(run.Client.WorkersAsync(parsed.GetValue(pool) ?? "", deadline)).ConfigureAwait(false), Write);
+            run.Print(await run.WaitForReplyAsync(run.Client.WorkersAsync(parsed.GetValue(pool) ?? "", deadline)).ConfigureAwait(false),
+                Write);
             return ExitCode.Ok;
         }, cancel));
         return command;

@@ -22,12 +22,14 @@ internal static class WorkflowFollower
             return WorkflowOutcome.ExitCodeOf(finished);
         });
 
-    private static async Task<Workflow> ShowLiveAsync(CommandRun run, Screen screen, string workflowId, IAsyncEnumerable<Workflow> updates, CancellationToken cancel)
+    private static async Task<Workflow> ShowLiveAsync(
+        CommandRun run, Screen screen, string workflowId, IAsyncEnumerable<Workflow> updates, CancellationToken cancel)
     {
         var names = new NodeNames(run.Client);
         var view = new LiveView(run.Terminal, screen, workflowId, names.Of);
         using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var backgroundWork = Task.WhenAll(TickAsync(view, run.Terminal.Clock, stopSource.Token), names.RefreshContinuouslyAsync(stopSource.Token));
+        var backgroundWork = Task.WhenAll(
+            TickAsync(view, run.Terminal.Clock, stopSource.Token), names.RefreshContinuouslyAsync(stopSource.Token));
         Workflow last = new();
         try
         {
@@ -40,7 +42,8 @@ internal static class WorkflowFollower
             view.Stop();
         }
 
-        if (last.Tasks.Any(task => task.Executor.Length > 0 && !names.Contains(task.Executor))) await names.RefreshAsync(cancel).ConfigureAwait(false);
+        if (last.Tasks.Any(task => task.Executor.Length > 0 && !names.Contains(task.Executor)))
+            await names.RefreshAsync(cancel).ConfigureAwait(false);
         view.Finish(last);
         await AddChainAsync(run, last, cancel).ConfigureAwait(false);
         WorkflowText.WriteOutcome(run.Terminal.Out, last);
@@ -81,7 +84,8 @@ internal static class WorkflowFollower
 
     private static void WriteChanges(TextWriter writer, Workflow before, Workflow after)
     {
-        var previousById = before.Tasks.GroupBy(static task => task.Id).ToDictionary(static group => group.Key, static group => group.First());
+        var previousById = before.Tasks.GroupBy(static task => task.Id).ToDictionary(
+            static group => group.Key, static group => group.First());
         foreach (var task in after.Tasks)
         {
             var (state, attempt) = previousById.TryGetValue(task.Id, out var old) ? (old.State, old.Attempt) : (TaskState.Pending, 0);

@@ -37,8 +37,8 @@ internal sealed class WorkflowIdArgument
 
     /// <summary>
     /// Returns the full ID, or an empty string if the argument is optional and absent. Commands that make changes set
-    /// <paramref name="requireCertainty"/>, which rejects a prefix or <c>@latest</c> while some buckets are unreachable, because the intended
-    /// workflow might be in one of those buckets.
+    /// <paramref name="requireCertainty"/>, which rejects a prefix or <c>@latest</c> while some buckets are unreachable, because the
+    /// intended workflow might be in one of those buckets.
     /// </summary>
     /// <exception cref="BadInputException">The value isn't an ID, a prefix or <c>@latest</c>.</exception>
     /// <exception cref="AmbiguousIdException">The prefix matches several workflows.</exception>
@@ -47,24 +47,33 @@ internal sealed class WorkflowIdArgument
         ResolveAsync(run, parsed.GetValue(_id) ?? "", Namespace(parsed), requireCertainty, cancel);
 
     /// <summary>Resolves an ID that was read from a different argument or option.</summary>
-    public static async Task<string> ResolveAsync(CommandRun run, string text, string namespaceName, bool requireCertainty, CancellationToken cancel)
+    public static async Task<string> ResolveAsync(
+        CommandRun run, string text, string namespaceName, bool requireCertainty, CancellationToken cancel)
     {
         var isHex = text.Length <= IdLength && text.All(char.IsAsciiHexDigit);
         if (isHex && text.Length is 0 or IdLength) return text.ToLowerInvariant();
-        if (!isHex && text != Latest) throw new BadInputException($"'{text}' is not a workflow ID: give {IdLength} hexadecimal digits, the first few of them, or {Latest}.");
+        if (!isHex && text != Latest)
+            throw new BadInputException(
+                $"'{text}' is not a workflow ID: give {IdLength} hexadecimal digits, the first few of them, or {Latest}.");
         var request = new ListWorkflowsRequest { Namespace = namespaceName, IdPrefix = isHex ? text.ToLowerInvariant() : "" };
-        var matches = await run.WaitForReplyAsync(WorkflowPages.ReadAsync(run.Client, request, isHex ? CandidatesMax : 1, cancel)).ConfigureAwait(false);
+        var matches = await run.WaitForReplyAsync(
+            WorkflowPages.ReadAsync(run.Client, request, isHex ? CandidatesMax : 1, cancel)).ConfigureAwait(false);
         if (matches.Workflows.Count > 1) throw new AmbiguousIdException(text, matches.Workflows, matches.NextPageToken.Length > 0);
         if (matches.Workflows.Count == 0 || (requireCertainty && matches.Incomplete)) throw NotFound(text, matches);
-        if (matches.Incomplete) await run.Terminal.Error.WriteLineAsync($"swim: {DescribeUnreachable(matches)}; {text} may mean another workflow there").ConfigureAwait(false);
+        if (matches.Incomplete)
+            await run.Terminal.Error.WriteLineAsync(
+                $"swim: {DescribeUnreachable(matches)}; {text} may mean another workflow there").ConfigureAwait(false);
         return matches.Workflows[0].WorkflowId;
     }
 
     private static SwimException NotFound(string text, ListWorkflowsResponse matches)
     {
         var description = text == Latest ? "workflow" : $"workflow whose ID starts with '{text}'";
-        if (matches.Incomplete) return new SwimException(StatusCode.Unavailable, "INCOMPLETE", $"{DescribeUnreachable(matches)}: try again later, or give the whole ID.", true);
-        return new SwimException(StatusCode.NotFound, "WORKFLOW_NOT_FOUND", $"This namespace has no {description}. 'swim list' shows its workflows.", false);
+        if (matches.Incomplete)
+            return new SwimException(
+                StatusCode.Unavailable, "INCOMPLETE", $"{DescribeUnreachable(matches)}: try again later, or give the whole ID.", true);
+        return new SwimException(
+            StatusCode.NotFound, "WORKFLOW_NOT_FOUND", $"This namespace has no {description}. 'swim list' shows its workflows.", false);
     }
 
     private static string DescribeUnreachable(ListWorkflowsResponse matches) => ListText.DescribeUnreachable(matches);

@@ -42,7 +42,9 @@ internal static class WorkflowOutcome
         {
             var namespaceArgument = ShellText.NamespaceOption(@namespace);
             await run.Terminal.Error.WriteLineAsync(
-                Printable.Line($"The workflow continues. To follow it again: swim watch {workflowId}{namespaceArgument}{run.ServerArguments}")).ConfigureAwait(false);
+                Printable.Line(
+                    $"The workflow continues. To follow it again: swim watch {workflowId}{namespaceArgument}{run.ServerArguments}"))
+                        .ConfigureAwait(false);
             throw;
         }
     }

@@ -12,7 +12,8 @@ internal static class WorkflowPages
     /// Returns up to <paramref name="limit"/> workflows, starting at the request's page token. The result is marked as incomplete if any
     /// page was.
     /// </summary>
-    public static async Task<ListWorkflowsResponse> ReadAsync(SwimClient client, ListWorkflowsRequest request, int limit, CancellationToken cancel)
+    public static async Task<ListWorkflowsResponse> ReadAsync(
+        SwimClient client, ListWorkflowsRequest request, int limit, CancellationToken cancel)
     {
         var all = new ListWorkflowsResponse { NextPageToken = request.PageToken };
         request = request.Clone();

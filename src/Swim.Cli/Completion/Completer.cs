@@ -43,15 +43,18 @@ public static class Completer
         {
             if (_optionAwaitingValue is not null) _optionAwaitingValue = null;
             else if (!_isAfterDashes && word == "--") _isAfterDashes = true;
-            else if (!_isAfterDashes && word.StartsWith('-')) _optionAwaitingValue = Options.FirstOrDefault(option => Names(option).Contains(word) && TakesValue(option));
-            else if (_argumentCount == 0 && Current.Subcommands.FirstOrDefault(command => command.Name == word) is { } command) _path.Add(command);
+            else if (!_isAfterDashes && word.StartsWith('-'))
+                _optionAwaitingValue = Options.FirstOrDefault(option => Names(option).Contains(word) && TakesValue(option));
+            else if (_argumentCount == 0 && Current.Subcommands.FirstOrDefault(command => command.Name == word) is { } command)
+                _path.Add(command);
             else _argumentCount++;
         }
 
         public IEnumerable<CompletionCandidate> CandidatesFor(string word)
         {
             if (_optionAwaitingValue is { } option) return Values(option, "", word);
-            if (!_isAfterDashes && word.StartsWith('-')) return word.Contains('=', StringComparison.Ordinal) ? ValuesAfterEquals(word) : OptionNames(word);
+            if (!_isAfterDashes && word.StartsWith('-'))
+                return word.Contains('=', StringComparison.Ordinal) ? ValuesAfterEquals(word) : OptionNames(word);
             return CommandNames(word).Concat(CurrentArgument() is { } argument ? Values(argument, "", word) : []);
         }
 
@@ -72,16 +75,20 @@ public static class Completer
         private IEnumerable<CompletionCandidate> ValuesAfterEquals(string word)
         {
             var name = word[..word.IndexOf('=', StringComparison.Ordinal)];
-            return Options.FirstOrDefault(option => Names(option).Contains(name)) is { } option ? Values(option, name + "=", word[(name.Length + 1)..]) : [];
+            return Options.FirstOrDefault(option => Names(option).Contains(name)) is { } option
+                ? Values(option, name + "=", word[(name.Length + 1)..])
+                : [];
         }
 
-        private static IEnumerable<CompletionCandidate> Values(Symbol symbol, string prefix, string word) => symbol.GetCompletions(CompletionContext.Empty)
+        private static IEnumerable<CompletionCandidate> Values(Symbol symbol, string prefix, string word) =>
+            symbol.GetCompletions(CompletionContext.Empty)
             .Where(item => item.Label.StartsWith(word, StringComparison.OrdinalIgnoreCase))
             .Select(item => new CompletionCandidate(prefix + item.Label, ToSingleLine(item.Detail)));
 
         private static bool TakesValue(Option option) => option.Arity.MinimumNumberOfValues > 0;
 
-        private static IEnumerable<string> Names(Option option) => option.Aliases.Append(option.Name).Where(static name => name.StartsWith('-'));
+        private static IEnumerable<string> Names(Option option) =>
+            option.Aliases.Append(option.Name).Where(static name => name.StartsWith('-'));
 
         private static string ToSingleLine(string? text) => (text ?? "").ReplaceLineEndings(" ").Replace('\t', ' ');
     }

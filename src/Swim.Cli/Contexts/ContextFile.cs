@@ -22,8 +22,12 @@ public sealed record ContextFile(string Path)
     {
         // The specification requires relative paths to be ignored.
         if (environment("XDG_CONFIG_HOME") is { } configHome && System.IO.Path.IsPathRooted(configHome)) return InDirectory(configHome);
-        var variable = OperatingSystem.IsWindows() && !System.IO.Path.IsPathFullyQualified(environment("HOME") ?? "") ? "USERPROFILE" : "HOME";
-        return environment(variable) is { } home && System.IO.Path.IsPathRooted(home) ? InDirectory(System.IO.Path.Combine(home, ".config")) : null;
+        var variable = OperatingSystem.IsWindows() && !System.IO.Path.IsPathFullyQualified(environment("HOME") ?? "")
+            ? "USERPROFILE"
+            : "HOME";
+        return environment(variable) is { } home && System.IO.Path.IsPathRooted(home)
+            ? InDirectory(System.IO.Path.Combine(home, ".config"))
+            : null;
     }
 
     /// <summary>Reads the contexts. The result is empty if the file doesn't exist.</summary>
@@ -33,8 +37,11 @@ public sealed record ContextFile(string Path)
         try
         {
             if (!File.Exists(Path)) return new ContextSet(new JsonObject());
-            if (new FileInfo(Path).Length > BytesMax) throw new BadInputException($"{Path} has more than {BytesMax} bytes; it is not a contexts file.");
-            return JsonNode.Parse(File.ReadAllText(Path)) is JsonObject root ? new ContextSet(root) : throw Malformed("it is not a JSON object");
+            if (new FileInfo(Path).Length > BytesMax)
+                throw new BadInputException($"{Path} has more than {BytesMax} bytes; it is not a contexts file.");
+            return JsonNode.Parse(File.ReadAllText(Path)) is JsonObject root
+                ? new ContextSet(root)
+                : throw Malformed("it is not a JSON object");
         }
         catch (JsonException exception)
         {
@@ -57,7 +64,9 @@ public sealed record ContextFile(string Path)
     {
         try
         {
-            var path = new FileInfo(Path) is { LinkTarget: not null } link ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName : Path;
+            var path = new FileInfo(Path) is { LinkTarget: not null } link
+                ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName
+                : Path;
             var folder = System.IO.Path.GetDirectoryName(path)!;
             Directory.CreateDirectory(folder);
             var temporaryPath = System.IO.Path.Combine(folder, $".{System.IO.Path.GetRandomFileName()}");

@@ -40,16 +40,20 @@ public sealed class ContextSet
     /// <exception cref="BadInputException">No context has this name.</exception>
     public IReadOnlyList<ServerAddress> this[string name] => _contexts.TryGetValue(name, out var servers)
         ? servers
-        : throw new BadInputException($"There is no context '{name}'. 'swim context list' shows them.{NearestName.Suggest(name, _contexts.Keys)}");
+        : throw new BadInputException(
+            $"There is no context '{name}'. 'swim context list' shows them.{NearestName.Suggest(name, _contexts.Keys)}");
 
     /// <summary>Adds a context, or replaces the addresses of an existing context. Returns true if the context is new.</summary>
     /// <exception cref="BadInputException">The name is invalid, or there are too many addresses or contexts.</exception>
     public bool Set(string name, IReadOnlyList<ServerAddress> servers)
     {
-        if (!IsValidName(name)) throw new BadInputException($"'{name}' cannot be the name of a context: use up to {NameLengthMax} letters, digits, dots, dashes and underscores, and no dash at the start.");
-        if (servers.Count is 0 or > ServersMax) throw new BadInputException($"A context can have 1 to {ServersMax} addresses, not {servers.Count}.");
+        if (!IsValidName(name)) throw new BadInputException(
+            $"'{name}' cannot be the name of a context: use up to {NameLengthMax} letters, digits, dots, dashes and underscores, and no dash at the start.");
+        if (servers.Count is 0 or > ServersMax)
+            throw new BadInputException($"A context can have 1 to {ServersMax} addresses, not {servers.Count}.");
         var isNew = !_contexts.ContainsKey(name);
-        if (isNew && _contexts.Count == ContextsMax) throw new BadInputException($"There are already {ContextsMax} contexts. Remove one first.");
+        if (isNew && _contexts.Count == ContextsMax)
+            throw new BadInputException($"There are already {ContextsMax} contexts. Remove one first.");
         _contexts[name] = servers;
         if (Root["contexts"] is not JsonObject all) Root["contexts"] = all = [];
         if (all[name] is not JsonObject context) all[name] = context = [];
@@ -84,16 +88,21 @@ public sealed class ContextSet
     }
 
     internal static bool IsValidName(string name) =>
-        name.Length is > 0 and <= NameLengthMax && name[0] != '-' && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
+        name.Length is > 0 and <= NameLengthMax && name[0] != '-'
+            && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
 
     private static IReadOnlyList<ServerAddress> ParseServers(string name, JsonNode? context)
     {
         var texts = (context as JsonObject)?["servers"] is JsonArray { Count: > 0 and <= ServersMax } array
             ? array.Select(server => ReadString(server, name))
             : throw new ArgumentException($"context {name} has no servers");
-        return [.. texts.Select(text => ServerAddress.TryParse(text, out var address) ? address : throw new ArgumentException($"context {name}: '{text}' is not an address"))];
+        return [.. texts.Select(text => ServerAddress.TryParse(text, out var address)
+            ? address
+            : throw new ArgumentException($"context {name}: '{text}' is not an address"))];
     }
 
     private static string ReadString(JsonNode? node, string fieldName) =>
-        node is JsonValue value && value.TryGetValue<string>(out var text) ? text : throw new ArgumentException($"{fieldName} is not a string");
+        node is JsonValue value && value.TryGetValue<string>(out var text)
+            ? text
+            : throw new ArgumentException($"{fieldName} is not a string");
 }

@@ -37,7 +37,8 @@ internal sealed class DevCluster : IAsyncDisposable
     }
 
     /// <summary>Starts the nodes. If one fails to start or the token is cancelled, the nodes that did start are stopped.</summary>
-    public static async Task<DevCluster> StartAsync(DevOptions devOptions, DevDirectory directory, int nodes, LogLevel level, CancellationToken cancel)
+    public static async Task<DevCluster> StartAsync(
+        DevOptions devOptions, DevDirectory directory, int nodes, LogLevel level, CancellationToken cancel)
     {
         var cluster = new DevCluster();
         try
@@ -47,7 +48,8 @@ internal sealed class DevCluster : IAsyncDisposable
             cluster._nodes.Add(await NodeHost.StartAsync(CreateOptions(0, []), cancel).ConfigureAwait(false));
             if (devOptions.HasTls) LocalNodeAddress.Save(cluster._nodes[0].Parts.Options, cluster._nodes[0].GrpcPort);
             var first = new HostPort(IPAddress.Loopback.ToString(), cluster._nodes[0].GrpcPort);
-            await cluster.AddAsync([.. Enumerable.Range(1, nodes - 1).Select(node => CreateOptions(node, [first]))], cancel).ConfigureAwait(false);
+            await cluster.AddAsync(
+                [.. Enumerable.Range(1, nodes - 1).Select(node => CreateOptions(node, [first]))], cancel).ConfigureAwait(false);
             return cluster;
         }
         catch
@@ -83,19 +85,22 @@ internal sealed class DevCluster : IAsyncDisposable
     /// <summary>Waits until every node sees all other nodes and is planning work, or until a node has stopped.</summary>
     public async Task WaitUntilReadyAsync(CancellationToken cancel)
     {
-        while (!_nodes.TrueForAll(node => node.PlansAmong == _nodes.Count) && !_nodes.Exists(static node => node.Completion.IsCompleted)) await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
+        while (!_nodes.TrueForAll(node => node.PlansAmong == _nodes.Count) && !_nodes.Exists(static node => node.Completion.IsCompleted))
+            await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
     }
 
     /// <summary>Shuts the nodes down gracefully. A node that has failed is skipped, because it must not write anything more.</summary>
     public async ValueTask DisposeAsync() =>
-        await Task.WhenAll(_nodes.Where(static node => !node.Completion.IsFaulted).Select(static node => Task.Run(node.StopAsync))).ConfigureAwait(false);
+        await Task.WhenAll(
+            _nodes.Where(static node => !node.Completion.IsFaulted).Select(static node => Task.Run(node.StopAsync))).ConfigureAwait(false);
 
     /// <summary>
     /// Starts nodes in parallel. The nodes that started are recorded even if another fails, so that they are stopped on disposal.
     /// </summary>
     private async Task AddAsync(IReadOnlyList<NodeOptions> options, CancellationToken cancel)
     {
-        var starts = options.Select(nodeOptions => Task.Run(() => NodeHost.StartAsync(nodeOptions, cancel), CancellationToken.None)).ToList();
+        var starts = options.Select(nodeOptions => Task.Run(() => NodeHost.StartAsync(nodeOptions, cancel), CancellationToken.None))
+            .ToList();
         var all = Task.WhenAll(starts);
         await ((Task)all).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _nodes.AddRange(starts.Where(static start => start.IsCompletedSuccessfully).Select(static start => start.Result));

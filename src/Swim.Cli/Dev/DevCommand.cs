@@ -55,7 +55,8 @@ internal static class DevCommand
         };
         command.SetAction((parsed, cancel) =>
         {
-            var options = new DevOptions(parsed.GetValue(nodes), parsed.GetValue(port) ?? DevOptions.PortDefault, parsed.GetValue(data), parsed.GetValue(shell), parsed.GetValue(level)!);
+            var options = new DevOptions(parsed.GetValue(nodes), parsed.GetValue(port) ?? DevOptions.PortDefault, parsed.GetValue(data),
+                parsed.GetValue(shell), parsed.GetValue(level)!);
             options = options with { PoolsFile = parsed.GetValue(pools), McpServersFile = parsed.GetValue(servers) };
             options = options with { HasTls = parsed.GetValue(tls) == "on", Secrets = parsed.GetValue(secrets) };
             return DevRunner.RunAsync(options, () => connection.IsJson(parsed), terminal, cancel);

@@ -39,7 +39,9 @@ internal sealed class DevDirectory : IDisposable
     public static DevDirectory Open(string? path)
     {
         if (path is not null) EnsureUsable(path);
-        var directory = new DevDirectory(path is null ? Directory.CreateTempSubdirectory("swim-dev-").FullName : System.IO.Path.GetFullPath(path), path is null);
+        var directory = new DevDirectory(path is null
+            ? Directory.CreateTempSubdirectory("swim-dev-").FullName
+            : System.IO.Path.GetFullPath(path), path is null);
         try
         {
             directory.Cluster = directory.ReadOrCreateName();
@@ -68,8 +70,10 @@ internal sealed class DevDirectory : IDisposable
         if (File.Exists(path)) throw new BadInputException($"--data {path} is a file: name a directory.");
         if (!Directory.Exists(path) || File.Exists(System.IO.Path.Combine(path, NameFile))) return;
         // The files that an interrupted first start leaves behind are acceptable.
-        var unexpectedEntry = Directory.EnumerateFileSystemEntries(path).Select(System.IO.Path.GetFileName).FirstOrDefault(static name => name is not ("lock" or NameFile + ".tmp"));
-        if (unexpectedEntry is not null) throw new BadInputException($"--data {path} is not empty and not a directory of 'swim dev' (it contains '{unexpectedEntry}'): name an empty or new one.");
+        var unexpectedEntry = Directory.EnumerateFileSystemEntries(path).Select(System.IO.Path.GetFileName)
+            .FirstOrDefault(static name => name is not ("lock" or NameFile + ".tmp"));
+        if (unexpectedEntry is not null)
+            throw new BadInputException($"--data {path} is not empty and not a directory of 'swim dev' (it contains '{unexpectedEntry}'): name an empty or new one.");
     }
 
     private string NodePath(int number) => System.IO.Path.Combine(Path, $"n{number}");
@@ -79,8 +83,12 @@ internal sealed class DevDirectory : IDisposable
         if (AtomicFile.TryRead(_disk, NameFile) is { } bytes)
         {
             var saved = Encoding.ASCII.GetString(bytes);
-            var isName = bytes.Length <= NameBytesMax && saved.StartsWith(NamePrefix, StringComparison.Ordinal) && !saved.Any(char.IsControl);
-            return isName ? saved : throw new BadInputException($"{System.IO.Path.Combine(Path, NameFile)} is damaged: restore it, or name another directory.");
+            var isName = bytes.Length <= NameBytesMax && saved.StartsWith(NamePrefix, StringComparison.Ordinal)
+                && !saved.Any(char.IsControl);
+            return isName
+                ? saved
+                : throw new BadInputException(
+                    $"{System.IO.Path.Combine(Path, NameFile)} is damaged: restore it, or name another directory.");
         }
 
         var name = NamePrefix + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));

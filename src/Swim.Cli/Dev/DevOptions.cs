@@ -39,7 +39,8 @@ internal sealed record DevOptions(int? Nodes, int Port, string? Data, bool Allow
         var nodes = Nodes ?? (existing > 0 ? existing : NodesDefault);
         if (nodes is < 1 or > NodesMax) throw Invalid($"--nodes {nodes} is out of range: give 1 to {NodesMax}.");
         // A node that isn't started would keep its position on the hash ring, and the other nodes would wait for it forever.
-        if (nodes < existing) throw Invalid($"--nodes {nodes} is less than the {existing} nodes in {Data}: use {existing} or more, or another directory.");
+        if (nodes < existing)
+            throw Invalid($"--nodes {nodes} is less than the {existing} nodes in {Data}: use {existing} or more, or another directory.");
         return nodes;
     }
 
@@ -53,7 +54,8 @@ internal sealed record DevOptions(int? Nodes, int Port, string? Data, bool Allow
         if (Port == 0) return [];
         var last = PortOf(nodes - 1) + PortsPerNode - 1;
         if (Port < 0 || last > ushort.MaxValue)
-            throw Invalid($"--port {Port} is out of range: {nodes} nodes need 1 to {ushort.MaxValue - last + Port}, or 0 for any free ones.");
+            throw Invalid(
+                $"--port {Port} is out of range: {nodes} nodes need 1 to {ushort.MaxValue - last + Port}, or 0 for any free ones.");
         return [.. Enumerable.Range(0, nodes).SelectMany(node => Enumerable.Range(PortOf(node), PortsPerNode))];
     }
 

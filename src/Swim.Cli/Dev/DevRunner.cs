@@ -27,7 +27,9 @@ internal static class DevRunner
         {
             return ReportError(terminal, asJson, "INVALID_ARGUMENT", exception.Message, ExitCode.BadInput);
         }
-        catch (Exception failure) when (failure is DiskException or CorruptLogException or LogFormatException or IOException or SocketException or UnauthorizedAccessException)
+        catch (Exception failure)
+            when (failure is DiskException or CorruptLogException or LogFormatException or IOException or SocketException
+                or UnauthorizedAccessException)
         {
             return ReportError(terminal, asJson, "FAILED", failure.Message, ExitCode.Failed);
         }
@@ -48,7 +50,8 @@ internal static class DevRunner
         try
         {
             var cluster = await DevCluster.StartAsync(options, directory, nodes, level, cancel).ConfigureAwait(false);
-            await using (cluster.ConfigureAwait(false)) return await ServeAsync(cluster, directory, startedAt, asJson, terminal, cancel).ConfigureAwait(false);
+            await using (cluster.ConfigureAwait(
+                false)) return await ServeAsync(cluster, directory, startedAt, asJson, terminal, cancel).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {
@@ -56,7 +59,8 @@ internal static class DevRunner
         }
     }
 
-    private static async Task<int> ServeAsync(DevCluster cluster, DevDirectory directory, long startedAt, bool asJson, Terminal terminal, CancellationToken stopping)
+    private static async Task<int> ServeAsync(
+        DevCluster cluster, DevDirectory directory, long startedAt, bool asJson, Terminal terminal, CancellationToken stopping)
     {
         using (var readyTimeout = CancellationTokenSource.CreateLinkedTokenSource(stopping))
         {
@@ -67,12 +71,17 @@ internal static class DevRunner
             }
             catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
             {
-                return ReportError(terminal, asJson, "FAILED", $"The nodes are not ready after {ReadyTimeout.TotalSeconds:0} s. Try again with --log-level information to see why.", ExitCode.Failed);
+                return ReportError(
+                    terminal, asJson, "FAILED",
+                    $"The nodes are not ready after {ReadyTimeout.TotalSeconds:0} s. Try again with --log-level information to see why.",
+                    ExitCode.Failed);
             }
         }
 
         var startupTime = Stopwatch.GetElapsedTime(startedAt);
-        var text = asJson ? DevText.ReadyJson(cluster.Nodes, directory, startupTime) : DevText.Ready(cluster.Nodes, directory, startupTime, terminal.Environment);
+        var text = asJson
+            ? DevText.ReadyJson(cluster.Nodes, directory, startupTime)
+            : DevText.Ready(cluster.Nodes, directory, startupTime, terminal.Environment);
         await terminal.Out.WriteLineAsync(text).ConfigureAwait(false);
         await terminal.Out.FlushAsync(stopping).ConfigureAwait(false);
         var exception = await cluster.WaitForFailureAsync().WaitAsync(stopping).ConfigureAwait(false);
@@ -82,7 +91,8 @@ internal static class DevRunner
     private static LogLevel ParseLogLevel(string text) =>
         SettingText.TryReadLevel(text, out var level) && !char.IsAsciiDigit(text[0])
             ? level
-            : throw new BadInputException($"--log-level '{text}' is not a level: use trace, debug, information, warning, error, critical or none.");
+            : throw new BadInputException(
+                $"--log-level '{text}' is not a level: use trace, debug, information, warning, error, critical or none.");
 
     private static int ReportError(Terminal terminal, bool asJson, string code, string message, int exitCode)
     {

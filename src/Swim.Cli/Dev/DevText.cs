@@ -14,17 +14,20 @@ internal static class DevText
     /// </summary>
     public const string CommandVariable = "SWIM_COMMAND";
 
-    private const string Hello = """{name: hello, tasks: [{id: greet, tool: "builtin:echo", arguments: {value: "Hello from every node"}}], output: "$OUTPUT[greet]"}""";
+    private const string Hello =
+        """{name: hello, tasks: [{id: greet, tool: "builtin:echo", arguments: {value: "Hello from every node"}}], output: "$OUTPUT[greet]"}""";
 
     // On Windows, the commands are for PowerShell.
     private static string SetVariable => OperatingSystem.IsWindows() ? "$env:" : "export ";
 
     /// <summary>Returns the addresses and an example command as text.</summary>
-    public static string Ready(IReadOnlyList<NodeHost> nodes, DevDirectory directory, TimeSpan startupTime, Func<string, string?> environment)
+    public static string Ready(
+        IReadOnlyList<NodeHost> nodes, DevDirectory directory, TimeSpan startupTime, Func<string, string?> environment)
     {
         var lines = new List<string>
         {
-            string.Create(CultureInfo.InvariantCulture, $"ready: {nodes.Count} {(nodes.Count == 1 ? "node" : "nodes")} after {startupTime.TotalSeconds:0.0} s, data in {directory.Path}{(directory.IsTemporary ? " until the end" : "")}"),
+            string.Create(CultureInfo.InvariantCulture,
+                $"ready: {nodes.Count} {(nodes.Count == 1 ? "node" : "nodes")} after {startupTime.TotalSeconds:0.0} s, data in {directory.Path}{(directory.IsTemporary ? " until the end" : "")}"),
         };
         lines.AddRange(nodes.Select(static node => $"  {node.Name,-4} grpc {Address(node.GrpcPort),-16} http {Address(node.HttpPort)}"));
         lines.Add($"in a browser: {DashboardUrl(nodes[0])}");

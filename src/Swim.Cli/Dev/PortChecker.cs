@@ -10,7 +10,8 @@ internal static class PortChecker
 {
     /// <summary>Returns the <paramref name="ports"/> that can't be bound on the loopback address for TCP or UDP.</summary>
     public static IReadOnlyList<int> FindInUse(IReadOnlyList<int> ports) =>
-        [.. ports.Where(static port => !CanBind(port, SocketType.Stream, ProtocolType.Tcp) || !CanBind(port, SocketType.Dgram, ProtocolType.Udp))];
+        [.. ports.Where(
+            static port => !CanBind(port, SocketType.Stream, ProtocolType.Tcp) || !CanBind(port, SocketType.Dgram, ProtocolType.Udp))];
 
     private static bool CanBind(int port, SocketType type, ProtocolType protocol)
     {

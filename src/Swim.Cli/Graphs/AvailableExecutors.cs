@@ -29,7 +29,9 @@ internal sealed record AvailableExecutors(IReadOnlyList<Member> Nodes, IReadOnly
         }
         catch (Exception exception) when (exception is SwimException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
-            return new AvailableExecutors([], [], exception is SwimException ? exception.Message : $"No answer in {QueryTimeout.TotalSeconds} s.");
+            return new AvailableExecutors([], [], exception is SwimException
+                ? exception.Message
+                : $"No answer in {QueryTimeout.TotalSeconds} s.");
         }
     }
 
@@ -58,7 +60,10 @@ internal sealed record AvailableExecutors(IReadOnlyList<Member> Nodes, IReadOnly
 
     private static string DescribeMissing(TaskNeed need, string[] capabilities) =>
         (need.IsForWorker ? $"a worker for {need.Tool}" : "a node that takes tasks") + (capabilities.Length == 0 ? "" : ", with ")
-        + string.Join(" and ", capabilities.Select(capability => !need.IsForWorker && capability == ToolCatalog.ShellCapability ? "--allow-shell" : capability));
+        + string.Join(
+            " and ",
+            capabilities
+                .Select(capability => !need.IsForWorker && capability == ToolCatalog.ShellCapability ? "--allow-shell" : capability));
 
     private static JsonArray Names(IEnumerable<string> names) =>
         [.. names.Order(StringComparer.Ordinal).Take(NamedMax).Select(static name => (JsonNode)name)];

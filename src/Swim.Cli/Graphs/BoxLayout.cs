@@ -46,7 +46,8 @@ internal sealed class BoxLayout
     private Rectangle[] Arrange(int top)
     {
         var (lefts, bounds) = (Layers.Offsets(vertex => SizeOf(vertex).Width, Gap), new Rectangle[Layers.LayerOf.Count]);
-        foreach (var layer in Enumerable.Range(0, bounds.Length).GroupBy(vertex => Layers.LayerOf[vertex]).OrderBy(static layer => layer.Key))
+        foreach (var layer in Enumerable.Range(
+            0, bounds.Length).GroupBy(vertex => Layers.LayerOf[vertex]).OrderBy(static layer => layer.Key))
         {
             var height = layer.Max(vertex => SizeOf(vertex).Height);
             foreach (var vertex in layer) bounds[vertex] = new Rectangle(Margin + lefts[vertex], top, SizeOf(vertex).Width, height);

@@ -21,11 +21,16 @@ internal static class PlanBoxes
     {
         var boxes = PlanJson.TasksOf(body, "tasks").Select(BuildTask).ToList();
         if ((string?)body["parallelism"] == "sequential")
-            boxes = [boxes[0], .. boxes.Zip(boxes.Skip(1), static (previous, box) => box with { After = [.. box.After.Union([previous.Id])] })];
+            boxes = [boxes[0],
+                .. boxes.Zip(boxes.Skip(1), static (previous, box) => box with { After = [.. box.After.Union([previous.Id])] })];
         foreach (var section in PlanJson.Sections.Skip(1).Where(body.ContainsKey))
         {
             var finalTasks = boxes.Select(static box => box.Id).Except(boxes.SelectMany(static box => box.After));
-            boxes.Add(new DiagramBox($"({section})", []) { After = [.. finalTasks], Inner = [.. PlanJson.TasksOf(body, section).Select(BuildTask)] });
+            boxes.Add(new DiagramBox($"({section})", [])
+            {
+                After = [.. finalTasks],
+                Inner = [.. PlanJson.TasksOf(body, section).Select(BuildTask)],
+            });
         }
 
         return boxes;

@@ -53,6 +53,7 @@ internal static class PlanCommand
         }
 
         PlanText.Write(run.Terminal.Out, plan);
-        if (clusterError is not null) run.Terminal.Error.WriteLine(Printable.Line($"swim: The plan does not say who would run it. {clusterError}"));
+        if (clusterError is not null)
+            run.Terminal.Error.WriteLine(Printable.Line($"swim: The plan does not say who would run it. {clusterError}"));
     }
 }

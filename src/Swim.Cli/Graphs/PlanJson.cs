@@ -51,11 +51,13 @@ internal sealed class PlanJson(AvailableExecutors? executors)
         if (task.Flow.Watched.Count > 0) plan["after_end_of"] = Ids(body, task.Flow.Watched);
         plan["run_if"] = canonical["run_if"]?.DeepClone() ?? EnumName.Lower(task.Flow.Rule);
         AddConditions(plan, task.Flow);
-        if (task.Compensation is { } compensation) plan["compensate"] = BuildCompensation(compensation, canonical["compensate"]!.AsObject());
+        if (task.Compensation is { } compensation)
+            plan["compensate"] = BuildCompensation(compensation, canonical["compensate"]!.AsObject());
         CopyRemainingFields(plan, canonical);
         if (!task.IsControl) AddExecutionInfo(plan, task);
         if (task.Flow.Body is { } child)
-            plan["child"] = BuildBody(new JsonObject { ["kind"] = EnumName.Lower(child.Group!.Kind) }, child, canonical["$body"]!.AsObject());
+            plan["child"] =
+                BuildBody(new JsonObject { ["kind"] = EnumName.Lower(child.Group!.Kind) }, child, canonical["$body"]!.AsObject());
         return plan;
     }
 
@@ -76,7 +78,8 @@ internal sealed class PlanJson(AvailableExecutors? executors)
     {
         if (task.Timeout > TimeSpan.Zero) plan["timeout_ms"] = (long)task.Timeout.TotalMilliseconds;
         if (executors is not { Error: null }) return;
-        if (!_executorsByNeed.TryGetValue(task.Need, out var description)) _executorsByNeed[task.Need] = description = executors.Describe(task.Need);
+        if (!_executorsByNeed.TryGetValue(task.Need, out var description))
+            _executorsByNeed[task.Need] = description = executors.Describe(task.Need);
         plan["runs_on"] = description.DeepClone();
     }
 
@@ -90,13 +93,15 @@ internal sealed class PlanJson(AvailableExecutors? executors)
 
     private static JsonNode? ToDisplayValue(JsonNode? value) => value switch
     {
-        JsonObject members => new JsonObject(members.Select(static member => KeyValuePair.Create(member.Key, ToDisplayValue(member.Value)))),
+        JsonObject members =>
+            new JsonObject(members.Select(static member => KeyValuePair.Create(member.Key, ToDisplayValue(member.Value)))),
         JsonArray items => new JsonArray([.. items.Select(ToDisplayValue)]),
         JsonValue scalar when scalar.TryGetValue(out string? text) => JsonValue.Create(ValueTemplate.ToShown(text)),
         _ => value?.DeepClone(),
     };
 
-    private static JsonArray Ids(WorkflowDefinition body, IEnumerable<int> tasks) => [.. tasks.Select(index => (JsonNode)body.Tasks[index].Id)];
+    private static JsonArray Ids(WorkflowDefinition body, IEnumerable<int> tasks) =>
+        [.. tasks.Select(index => (JsonNode)body.Tasks[index].Id)];
 
     private static string TextOf(TimeSpan time) => time.Milliseconds == 0 ? DurationText.Of(time) : $"{(long)time.TotalMilliseconds}ms";
 }

@@ -5,7 +5,8 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Cli.Graphs;
 
 /// <summary>
-/// Formats the JSON from <see cref="PlanJson"/> as text: one line for each task and for each of its settings, with child workflows indented.
+/// Formats the JSON from <see cref="PlanJson"/> as text: one line for each task and for each of its settings, with child workflows
+/// indented.
 /// </summary>
 internal static class PlanText
 {

@@ -62,8 +62,10 @@ internal sealed class RunBoxes(CommandRun run, string namespaceName, int maxElem
     private List<V1.Task> FindCollapsedTasks(IEnumerable<V1.Task> tasks)
     {
         var loopElements = tasks.GroupBy(static task => Path.GetExtension(task.Id)).ToList();
-        if (loopElements.Count - 1 <= maxElements || loopElements.Index().Any(static element => element.Item.Key != $".{element.Index}")) return [];
-        return [.. loopElements.OrderBy(static element => element.Min(DisplayPriority)).Skip(maxElements).SelectMany(static element => element)];
+        if (loopElements.Count - 1 <= maxElements || loopElements.Index().Any(static element => element.Item.Key != $".{element.Index}"))
+            return [];
+        return [.. loopElements.OrderBy(static element => element.Min(DisplayPriority)).Skip(maxElements)
+            .SelectMany(static element => element)];
     }
 
     private static int DisplayPriority(V1.Task task) => task.State switch

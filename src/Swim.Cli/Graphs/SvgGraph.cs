@@ -28,7 +28,8 @@ internal static class SvgGraph
     private static void WriteBox(TextWriter writer, BoxLayout layout, int left, int top, string color)
     {
         writer.WriteLine($"""<g transform="translate({left} {top})">""");
-        writer.WriteLine($"""<rect width="{layout.Size.Width}" height="{layout.Size.Height}" rx="6" fill="{color}" stroke="{StrokeColor}"/>""");
+        writer.WriteLine(
+            $"""<rect width="{layout.Size.Width}" height="{layout.Size.Height}" rx="6" fill="{color}" stroke="{StrokeColor}"/>""");
         foreach (var (index, line) in layout.Lines.Index()) WriteLine(writer, index, line);
         foreach (var (from, to) in layout.Layers.Links.Order()) WriteLink(writer, layout, from, to);
         foreach (var (inner, bounds) in layout.Inner.Zip(layout.Bounds)) WriteBox(writer, inner, bounds.X, bounds.Y, inner.Box.Color);

@@ -37,7 +37,8 @@ public sealed class FramePainter(TextWriter writer, Func<ScreenSize> size)
         }
 
         Write(text.Append(lines.Length < _lastLines.Length || !isSameSize ? EraseBelow : "").Append(EndSynchronized));
-        (_lastSize, _lastLines, _lastWidths) = (currentSize, lines, [.. frame.Take(lines.Length).Select(line => Math.Min(line.Width, columns))]);
+        (_lastSize, _lastLines, _lastWidths) =
+            (currentSize, lines, [.. frame.Take(lines.Length).Select(line => Math.Min(line.Width, columns))]);
     }
 
     /// <summary>Erases the last frame, and leaves the cursor where its first line was.</summary>
@@ -54,7 +55,9 @@ public sealed class FramePainter(TextWriter writer, Func<ScreenSize> size)
     {
         if (_lastLines.Length == 0) return "";
         var columns = Math.Max(1, currentSize.Columns);
-        var rows = currentSize.Columns >= _lastSize.Columns ? _lastLines.Length : _lastWidths.Sum(width => Math.Max(1, (width + columns - 1) / columns));
+        var rows = currentSize.Columns >= _lastSize.Columns
+            ? _lastLines.Length
+            : _lastWidths.Sum(width => Math.Max(1, (width + columns - 1) / columns));
         return $"\r\u001b[{Math.Min(rows, Math.Max(1, currentSize.Rows - 1))}A";
     }
 

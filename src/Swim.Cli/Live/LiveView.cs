@@ -73,7 +73,8 @@ public sealed class LiveView
             _painter.Erase();
             var columns = _screen.Size().Columns - 1;
             var screen = EscapingWriter.Unwrap(_terminal.Out);
-            foreach (var line in WorkflowFrame.RenderFinal(workflow, CreateContext())) screen.WriteLine(line.ToText(columns, useColor: true));
+            foreach (var line in WorkflowFrame.RenderFinal(workflow, CreateContext()))
+                screen.WriteLine(line.ToText(columns, useColor: true));
         }
     }
 

@@ -35,7 +35,8 @@ internal sealed class NodeNames(SwimClient client)
         try
         {
             var members = await client.MembersAsync(timeout.Token).ConfigureAwait(false);
-            _namesById = members.Members.GroupBy(static member => member.NodeId).ToDictionary(static group => group.Key, static group => group.First().Name);
+            _namesById = members.Members.GroupBy(static member => member.NodeId).ToDictionary(
+                static group => group.Key, static group => group.First().Name);
         }
         catch (Exception exception) when (exception is SwimException or OperationCanceledException)
         {

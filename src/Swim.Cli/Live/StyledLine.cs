@@ -44,7 +44,8 @@ public sealed class StyledLine
     }
 
     /// <summary>Appends a segment only if all of it fits within the column limit, because a truncated number would be misleading.</summary>
-    public StyledLine AddIfFits(string text, int columnsMax, Tint tint = Tint.None) => Width + TextWidth.Of(text) <= columnsMax ? Add(text, tint) : this;
+    public StyledLine AddIfFits(string text, int columnsMax, Tint tint = Tint.None) =>
+        Width + TextWidth.Of(text) <= columnsMax ? Add(text, tint) : this;
 
     /// <summary>Appends spaces up to a column, unless the line is already that wide.</summary>
     public StyledLine PadTo(int column) => column > Width ? Add(new string(' ', column - Width)) : this;

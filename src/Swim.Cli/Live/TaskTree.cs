@@ -57,8 +57,10 @@ public static class TaskTree
     {
         var index = new Dictionary<string, int>();
         for (var i = 0; i < tasks.Count; i++) index.TryAdd(tasks[i].Id, i);
-        var dependencies = tasks.Select(task => task.DependsOn.Where(index.ContainsKey).Select(id => index[id]).Distinct().ToArray()).ToArray();
-        var dependents = Enumerable.Range(0, tasks.Count).SelectMany(i => dependencies[i].Select(need => (need, i))).ToLookup(static edge => edge.need, static edge => edge.i);
+        var dependencies = tasks.Select(task => task.DependsOn.Where(index.ContainsKey).Select(id => index[id]).Distinct().ToArray())
+            .ToArray();
+        var dependents = Enumerable.Range(0, tasks.Count).SelectMany(i => dependencies[i].Select(need => (need, i))).ToLookup(
+            static edge => edge.need, static edge => edge.i);
         var unvisitedCount = dependencies.Select(static need => need.Length).ToArray();
         var depth = new int[tasks.Count];
         var parents = Enumerable.Repeat(-1, tasks.Count).ToArray();

@@ -14,7 +14,8 @@ public static class WaitIndicator
     /// <summary>Waits for <paramref name="work"/>, and shows <paramref name="label"/> if the wait is long.</summary>
     public static async Task<T> ShowAsync<T>(Terminal terminal, string label, Task<T> work)
     {
-        if (terminal.ErrorScreen is not { } screen || await CompletesWithinAsync(terminal, work, InitialDelay).ConfigureAwait(false)) return await work.ConfigureAwait(false);
+        if (terminal.ErrorScreen is not { } screen || await CompletesWithinAsync(terminal, work, InitialDelay).ConfigureAwait(false))
+            return await work.ConfigureAwait(false);
         if (screen.IsPlain) await terminal.Error.WriteLineAsync($"swim: {Printable.Line(label)}").ConfigureAwait(false);
         else await DrawAsync(terminal, screen, Printable.Line(label), work).ConfigureAwait(false);
         return await work.ConfigureAwait(false);
@@ -27,7 +28,9 @@ public static class WaitIndicator
         do
         {
             var time = Elapsed.Text((long)(terminal.Clock.GetElapsedTime(startedAt) + InitialDelay).TotalMilliseconds);
-            painter.Paint([new StyledLine().Add($"{Glyphs.Of(screen).SpinnerAt(terminal.Clock.GetUtcNow().ToUnixTimeMilliseconds())} ", Tint.Busy).Add($"{label}  {time}", Tint.Dim)]);
+            painter.Paint(
+                [new StyledLine().Add($"{Glyphs.Of(screen).SpinnerAt(terminal.Clock.GetUtcNow().ToUnixTimeMilliseconds())} ", Tint.Busy)
+                    .Add($"{label}  {time}", Tint.Dim)]);
         }
         while (!await CompletesWithinAsync(terminal, work, LiveView.Interval).ConfigureAwait(false));
         painter.Erase();

@@ -31,11 +31,14 @@ public static class WorkflowFrame
         var bar = ProgressLine(workflow, context);
         if (rows < 3) return rows == 1 ? [bar] : [Title(workflow, context), bar];
         var available = rows - 2;
-        return [Title(workflow, context), .. workflow.Tasks.Count <= available ? Tree(workflow, context) : MostRelevantTasks(workflow, context, available), bar];
+        return [Title(workflow, context), .. workflow.Tasks.Count <= available
+            ? Tree(workflow, context)
+            : MostRelevantTasks(workflow, context, available), bar];
     }
 
     /// <summary>Returns the lines for a finished workflow: the title and the whole tree, regardless of the terminal's height.</summary>
-    public static IReadOnlyList<StyledLine> RenderFinal(Workflow workflow, FrameContext context) => [Title(workflow, context), .. Tree(workflow, context)];
+    public static IReadOnlyList<StyledLine> RenderFinal(Workflow workflow, FrameContext context) =>
+        [Title(workflow, context), .. Tree(workflow, context)];
 
     private static StyledLine Title(Workflow workflow, FrameContext context)
     {
@@ -51,18 +54,22 @@ public static class WorkflowFrame
     }
 
     private static IEnumerable<StyledLine> Tree(Workflow workflow, FrameContext context) =>
-        Lines(TaskTree.Build(workflow.Tasks).Select(row => (row.Task, TreePrefix(row, context), OtherDependencies(row, context.Glyphs))), context);
+        Lines(TaskTree.Build(workflow.Tasks).Select(row => (row.Task, TreePrefix(row, context), OtherDependencies(row, context.Glyphs))),
+            context);
 
     // Selects running tasks first, then failed, pending and finished tasks. The selected tasks are listed in the document's order.
     private static IEnumerable<StyledLine> MostRelevantTasks(Workflow workflow, FrameContext context, int available)
     {
-        var chosen = workflow.Tasks.Index().OrderBy(static task => DisplayPriority(task.Item.State)).ThenBy(static task => task.Index).Take(available - 1)
+        var chosen = workflow.Tasks.Index().OrderBy(static task => DisplayPriority(task.Item.State)).ThenBy(static task => task.Index)
+            .Take(available - 1)
             .OrderBy(static task => task.Index).ToList();
         var kept = chosen.Select(static task => task.Index).ToHashSet();
-        var rest = workflow.Tasks.Index().Where(task => !kept.Contains(task.Index)).GroupBy(static task => task.Item.State).OrderBy(static group => group.Key)
+        var rest = workflow.Tasks.Index().Where(task => !kept.Contains(task.Index)).GroupBy(static task => task.Item.State)
+            .OrderBy(static group => group.Key)
             .Select(static group => Invariant($"{group.Count()} {EnumText.Of(group.Key)}"));
         return Lines(chosen.Select(static task => (task.Item, "", "")), context)
-            .Append(new StyledLine().Add(Invariant($"{context.Glyphs.Ellipsis} {workflow.Tasks.Count - kept.Count} more: {string.Join(", ", rest)}"), Tint.Dim));
+            .Append(new StyledLine().Add(
+                Invariant($"{context.Glyphs.Ellipsis} {workflow.Tasks.Count - kept.Count} more: {string.Join(", ", rest)}"), Tint.Dim));
     }
 
     private static int DisplayPriority(TaskState state) => state switch
@@ -74,9 +81,13 @@ public static class WorkflowFrame
         _ => 4,
     };
 
-    private static IEnumerable<StyledLine> Lines(IEnumerable<(Task Task, string TreePrefix, string OtherDependencies)> tasks, FrameContext context)
+    private static IEnumerable<StyledLine> Lines(
+        IEnumerable<(Task Task, string TreePrefix, string OtherDependencies)> tasks, FrameContext context)
     {
-        var rows = tasks.Select(row => new Row(row.Task, row.TreePrefix, row.OtherDependencies, NodeOf(row.Task, context), row.Task.Attempt == 0 ? "" : Invariant($"#{row.Task.Attempt}"))).ToList();
+        var rows = tasks
+            .Select(row => new Row(row.Task, row.TreePrefix, row.OtherDependencies, NodeOf(row.Task, context), row.Task.Attempt == 0
+                ? ""
+                : Invariant($"#{row.Task.Attempt}"))).ToList();
         if (rows.Count == 0) return [];
         var columns = Columns.For(rows, context.Size.Columns - 1);
         return rows.Select(row => Line(row, columns, context));
@@ -89,11 +100,14 @@ public static class WorkflowFrame
         var line = new StyledLine().Add(row.TreePrefix, Tint.Dim).Add($"{symbol} ", tint);
         line.Add(TextWidth.Truncate(Printable.Line(row.Task.Id), Math.Max(1, columns.Name - line.Width), ellipsis));
         line.Add(TextWidth.Truncate(row.OtherDependencies, Math.Max(0, columns.Name - line.Width), ellipsis), Tint.Dim).PadTo(columns.Name);
-        if (columns.Node > 0) line.Add("  ").Add(TextWidth.Truncate(row.Node, columns.Node, ellipsis), Tint.Dim).PadTo(columns.Name + 2 + columns.Node);
+        if (columns.Node > 0)
+            line.Add("  ").Add(TextWidth.Truncate(row.Node, columns.Node, ellipsis), Tint.Dim).PadTo(columns.Name + 2 + columns.Node);
         if (columns.Attempt > 0) line.Add("  ").Add(row.Attempt.PadRight(columns.Attempt), row.Task.Attempt > 1 ? Tint.Warn : Tint.Dim);
         if (columns.Time > 0) line.Add("  ").Add(TimeOf(row.Task, context.NowUnixMs).PadLeft(columns.Time));
         var available = context.Size.Columns - 1 - line.Width - 2;
-        return Detail(row.Task) is { Length: > 0 } detail && available >= DetailMin ? line.Add("  ").Add(TextWidth.Truncate(detail, available, ellipsis), tint) : line;
+        return Detail(row.Task) is { Length: > 0 } detail && available >= DetailMin
+            ? line.Add("  ").Add(TextWidth.Truncate(detail, available, ellipsis), tint)
+            : line;
     }
 
     private readonly record struct Row(Task Task, string TreePrefix, string OtherDependencies, string Node, string Attempt);
@@ -105,7 +119,9 @@ public static class WorkflowFrame
 
         public static Columns For(List<Row> rows, int total)
         {
-            var name = Math.Min(rows.Max(static row => TextWidth.Of(row.TreePrefix) + 2 + TextWidth.Of(row.Task.Id) + TextWidth.Of(row.OtherDependencies)), Math.Max(16, total / 2));
+            var name = Math.Min(
+                rows.Max(static row => TextWidth.Of(row.TreePrefix) + 2 + TextWidth.Of(row.Task.Id) + TextWidth.Of(row.OtherDependencies)),
+                Math.Max(16, total / 2));
             var node = Math.Min(rows.Max(static row => TextWidth.Of(row.Node)), Math.Max(8, total / 5));
             var attempt = rows.Max(static row => row.Attempt.Length);
             var time = total >= name + 2 + TimeWidth ? TimeWidth : 0;
@@ -129,7 +145,8 @@ public static class WorkflowFrame
         $" {glyphs.After} {string.Join(", ", row.OtherDependencies.Take(DependenciesShownMax).Select(static id => Printable.Line(id)))}"
         + (row.OtherDependencies.Count > DependenciesShownMax ? Invariant($" +{row.OtherDependencies.Count - DependenciesShownMax}") : "");
 
-    private static string NodeOf(Task task, FrameContext context) => task.Executor.Length == 0 ? "" : Printable.Line(context.NameOf(task.Executor));
+    private static string NodeOf(Task task, FrameContext context) =>
+        task.Executor.Length == 0 ? "" : Printable.Line(context.NameOf(task.Executor));
 
     private static string TimeOf(Task task, long nowUnixMs) => (task.StartedUnixMs, task.FinishedUnixMs, task.State) switch
     {
@@ -165,7 +182,8 @@ public static class WorkflowFrame
     private static string FormatCount(Workflow workflow, TaskState state, string label) =>
         workflow.Tasks.Count(task => task.State == state) is > 0 and var count ? Invariant($"  {count} {label}") : "";
 
-    private static bool IsDone(TaskState state) => state is TaskState.Succeeded or TaskState.Failed or TaskState.Cancelled or TaskState.Skipped;
+    private static bool IsDone(TaskState state) =>
+        state is TaskState.Succeeded or TaskState.Failed or TaskState.Cancelled or TaskState.Skipped;
 
     private static string Invariant(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

@@ -44,11 +44,13 @@ internal sealed class DropUnreadableCommand(CommandRunner runner, Terminal termi
     private long Drop(string directory, bool isOnlyOwner)
     {
         if (inspect(directory) is not { Faults: [], Owner: { } owner })
-            throw new BadInputException($"The log or checkpoint in {directory} is damaged; 'swim log verify' shows where. Let the node mend it first.");
+            throw new BadInputException(
+                $"The log or checkpoint in {directory} is damaged; 'swim log verify' shows where. Let the node mend it first.");
         try
         {
             using var disk = LinuxDisk.OpenDirectory(directory);
-            if (isOnlyOwner || !NodeIdentity.KnowsOthers(disk)) return UnreadableEntryRemover.Run(disk, owner, new NodeOptions().Memory.Bytes);
+            if (isOnlyOwner || !NodeIdentity.KnowsOthers(disk))
+                return UnreadableEntryRemover.Run(disk, owner, new NodeOptions().Memory.Bytes);
             throw new BadInputException(
                 "This node has other members. Start it: it copies what it cannot read from the other owners. With --replicas 1, add --only-owner.");
         }

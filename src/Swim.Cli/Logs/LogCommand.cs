@@ -20,15 +20,18 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
     {
         var command = new Command("log", "Reads or converts the data directory of a stopped node.");
         command.Add(CreateInspectCommand());
-        command.Add(CreateVerifyingCommand("verify", "Checks all files. Prints a line for each error; exit code 1 if there are any.", (isJson, inspection) =>
+        command.Add(CreateVerifyingCommand("verify", "Checks all files. Prints a line for each error; exit code 1 if there are any.",
+            (isJson, inspection) =>
         {
             if (isJson) terminal.Out.WriteLine(LogText.Json(inspection));
             else LogText.WriteVerification(terminal.Out, inspection);
             return inspection.Faults.Count == 0 ? ExitCode.Ok : ExitCode.Failed;
         }));
         command.Add(CreateUnsealCommand());
-        command.Add(new RestampCommand(runner, terminal, static directory => Inspect(directory, StoredBuckets.Verify)).Create(DirectoryArgument()));
-        var drop = new DropUnreadableCommand(runner, terminal, static directory => Inspect(directory, static disk => LogInspection.Of(disk)));
+        command.Add(
+            new RestampCommand(runner, terminal, static directory => Inspect(directory, StoredBuckets.Verify)).Create(DirectoryArgument()));
+        var drop = new DropUnreadableCommand(
+            runner, terminal, static directory => Inspect(directory, static disk => LogInspection.Of(disk)));
         command.Add(drop.Create(DirectoryArgument()));
         command.Add(new QuarantinedCommand(runner, terminal).Create(DirectoryArgument()));
         return command;
@@ -106,7 +109,8 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
         return command;
     }
 
-    private static Argument<string> DirectoryArgument() => new("DIR") { Description = "Data directory of the node (--data of 'swim node')." };
+    private static Argument<string> DirectoryArgument() =>
+        new("DIR") { Description = "Data directory of the node (--data of 'swim node')." };
 
     /// <summary>Reads a data directory, and reports any failure as a <see cref="BadInputException"/>.</summary>
     internal static LogInspection Inspect(string directory, Func<ReadOnlyDirectory, LogInspection> inspect)
@@ -114,7 +118,9 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
         try
         {
             var inspection = inspect(ReadOnlyDirectory.Open(directory));
-            return inspection.IsEmpty ? throw new BadInputException($"{directory} has no log. Name the data directory of a node.") : inspection;
+            return inspection.IsEmpty
+                ? throw new BadInputException($"{directory} has no log. Name the data directory of a node.")
+                : inspection;
         }
         catch (DirectoryInUseException)
         {

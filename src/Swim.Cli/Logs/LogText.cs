@@ -13,12 +13,16 @@ internal static class LogText
     public static void Write(TextWriter writer, LogInspection inspection, IReadOnlyList<StoredBucket>? buckets)
     {
         writer.WriteLine($"node: {inspection.Owner?.ToString() ?? "unknown"}");
-        writer.WriteLine(inspection.Checkpoint is { } checkpoint ? $"checkpoint: record {FormatNumber(checkpoint.Position)}, durable through {FormatNumber(checkpoint.Through)}" : "checkpoint: none");
+        writer.WriteLine(inspection.Checkpoint is { } checkpoint
+            ? $"checkpoint: record {FormatNumber(checkpoint.Position)}, durable through {FormatNumber(checkpoint.Through)}"
+            : "checkpoint: none");
         var table = new TextTable("FILE", "FIRST", "RECORDS", "BUCKETS", "USED", "BYTES", "TORN", "DAMAGED");
         foreach (var part in inspection.Checkpoint?.Parts ?? [])
-            table.Add(part.File, "", "", FormatNumber(part.Buckets), FormatNumber(part.Bytes), FormatNumber(part.Bytes), "", part.Damaged.Count == 0 ? "" : FormatNumber(part.Damaged.Count));
+            table.Add(part.File, "", "", FormatNumber(part.Buckets), FormatNumber(part.Bytes), FormatNumber(part.Bytes), "",
+                part.Damaged.Count == 0 ? "" : FormatNumber(part.Damaged.Count));
         foreach (var file in inspection.Segments)
-            table.Add(file.File, FormatNumber(file.First), FormatNumber(file.Records), "", FormatNumber(file.Used), FormatNumber(file.Bytes), file.TornBytes == 0 ? "" : FormatNumber(file.TornBytes), "");
+            table.Add(file.File, FormatNumber(file.First), FormatNumber(file.Records), "", FormatNumber(file.Used),
+                FormatNumber(file.Bytes), file.TornBytes == 0 ? "" : FormatNumber(file.TornBytes), "");
         table.WriteTo(writer);
         if (buckets is not null) WriteBuckets(writer, buckets);
         WriteErrors(writer, inspection);
@@ -30,7 +34,8 @@ internal static class LogText
         WriteErrors(writer, inspection);
         var torn = inspection.Segments.Sum(static file => file.TornBytes);
         if (torn > 0) writer.WriteLine($"the next start removes {FormatNumber(torn)} bytes of a write that a crash interrupted");
-        if (inspection.Faults.Count == 0) writer.WriteLine($"ok: records {FormatNumber(inspection.Segments.Sum(static file => file.Records))}, buckets of the checkpoint {FormatNumber(inspection.Checkpoint?.Parts.Sum(static part => part.Buckets) ?? 0)}");
+        if (inspection.Faults.Count == 0)
+            writer.WriteLine($"ok: records {FormatNumber(inspection.Segments.Sum(static file => file.Records))}, buckets of the checkpoint {FormatNumber(inspection.Checkpoint?.Parts.Sum(static part => part.Buckets) ?? 0)}");
     }
 
     /// <summary>
@@ -90,14 +95,17 @@ internal static class LogText
     private static void WriteBuckets(TextWriter writer, IReadOnlyList<StoredBucket> buckets)
     {
         var table = new TextTable("BUCKET", "CELLS", "TOMBSTONES", "SHA-256 OF THE CELLS", "SHA-256 OF THE CONTEXT");
-        foreach (var bucket in buckets) table.Add(FormatNumber(bucket.Number), FormatNumber(bucket.Cells), FormatNumber(bucket.Tombstones), bucket.CellsSha256, bucket.ContextSha256);
+        foreach (var bucket in buckets)
+            table.Add(FormatNumber(bucket.Number), FormatNumber(bucket.Cells), FormatNumber(bucket.Tombstones), bucket.CellsSha256,
+                bucket.ContextSha256);
         table.WriteTo(writer);
     }
 
     private static void WriteErrors(TextWriter writer, LogInspection inspection)
     {
         foreach (var fault in inspection.Faults)
-            writer.WriteLine(Printable.Line($"{fault.File}: {fault.Message}{(fault.RefusesStart ? " The node does not start with this file." : ". The node restores the data from other nodes at the next start; without other nodes, start it with --accept-log-damage.")}"));
+            writer.WriteLine(Printable.Line(
+                $"{fault.File}: {fault.Message}{(fault.RefusesStart ? " The node does not start with this file." : ". The node restores the data from other nodes at the next start; without other nodes, start it with --accept-log-damage.")}"));
     }
 
     private static string FormatNumber(long number) => number.ToString(CultureInfo.InvariantCulture);

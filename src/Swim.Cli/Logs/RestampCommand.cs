@@ -22,7 +22,9 @@ internal sealed class RestampCommand(CommandRunner runner, Terminal terminal, Fu
         command.SetAction(parsed => runner.RunLocallyAsync(parsed, isJson =>
         {
             var result = Restamp(parsed.GetRequiredValue(directory));
-            terminal.Out.WriteLine(isJson ? new JsonObject { ["cells"] = result.Cells, ["ahead_ms"] = result.AheadMs }.ToJsonString() : Text(result));
+            terminal.Out.WriteLine(isJson
+                ? new JsonObject { ["cells"] = result.Cells, ["ahead_ms"] = result.AheadMs }.ToJsonString()
+                : Text(result));
             return ExitCode.Ok;
         }));
         return command;
@@ -30,7 +32,8 @@ internal sealed class RestampCommand(CommandRunner runner, Terminal terminal, Fu
 
     private static string Text(Restamped result) => result.AheadMs == 0
         ? "No timestamp lies in the future. Nothing was changed."
-        : FormattableString.Invariant($"Timestamps were up to {result.AheadMs / 1_000} s in the future. {result.Cells} cells were stamped anew.");
+        : FormattableString.Invariant(
+            $"Timestamps were up to {result.AheadMs / 1_000} s in the future. {result.Cells} cells were stamped anew.");
 
     private Restamped Restamp(string directory)
     {

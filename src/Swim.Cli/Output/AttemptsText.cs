@@ -16,7 +16,8 @@ internal static class AttemptsText
     /// </summary>
     public static void WriteFailedTaskOutput(TextWriter writer, Workflow workflow)
     {
-        var failed = workflow.Tasks.Where(static task => task.State == TaskState.Failed && task.Attempts.FirstOrDefault() is { } last && HasOutput(last)).ToList();
+        var failed = workflow.Tasks
+            .Where(static task => task.State == TaskState.Failed && task.Attempts.FirstOrDefault() is { } last && HasOutput(last)).ToList();
         foreach (var task in failed.Take(TasksShownMax)) WriteStreams(writer, task.Id, task.Attempts[0], LinesShownMax);
         if (failed.Count <= TasksShownMax) return;
         var command = Printable.Line($"swim get {workflow.WorkflowId}{ShellText.NamespaceOption(workflow.Namespace)} --task TASK");

@@ -20,12 +20,15 @@ public static class KeysText
         foreach (var member in response.Members.OrderBy(static member => member.Name, StringComparer.Ordinal))
         {
             table.Add(
-                member.Name, member.NodeId, EnumText.Of(member.State), member.Keys.FirstOrDefault("-"), member.Keys.Count > 1 ? string.Join(' ', member.Keys.Skip(1)) : "-",
+                member.Name, member.NodeId, EnumText.Of(member.State), member.Keys.FirstOrDefault("-"),
+                member.Keys.Count > 1 ? string.Join(' ', member.Keys.Skip(1)) : "-",
                 member.Saved ? "yes" : "no", member.Done ? "" : $"{member.Code}: {member.Message}");
         }
 
         table.WriteTo(writer);
         var failedCount = response.Members.Count(static member => !member.Done);
-        if (failedCount > 0) writer.WriteLine($"{failedCount} of {response.Members.Count} members did not answer as expected. Repeat the command when they can.");
+        if (failedCount > 0)
+            writer.WriteLine(
+                $"{failedCount} of {response.Members.Count} members did not answer as expected. Repeat the command when they can.");
     }
 }

@@ -16,7 +16,8 @@ public static class ListText
             table.Add(
                 showFullIds ? workflow.WorkflowId : ShortId.OfWorkflow(workflow.WorkflowId),
                 workflow.Paused ? "PAUSED" : EnumText.Of(workflow.State), FormatProgress(workflow),
-                UtcTimestamp.Text(workflow.CreatedUnixMs), workflow.FinishedUnixMs == 0 ? "-" : Elapsed.Text(workflow.FinishedUnixMs - workflow.CreatedUnixMs), workflow.Name);
+                UtcTimestamp.Text(workflow.CreatedUnixMs),
+                workflow.FinishedUnixMs == 0 ? "-" : Elapsed.Text(workflow.FinishedUnixMs - workflow.CreatedUnixMs), workflow.Name);
         }
 
         table.WriteTo(writer);
@@ -34,7 +35,9 @@ public static class ListText
             table.Add(
                 showFullIds ? workflow.WorkflowId : ShortId.OfWorkflow(workflow.WorkflowId),
                 StateOrActivity(workflow),
-                workflow.Details is { Steps: > 0 } details ? FormatProgress(details.StepsDone, details.Steps, workflow.TasksFailed) : FormatProgress(workflow),
+                workflow.Details is { Steps: > 0 } details
+                    ? FormatProgress(details.StepsDone, details.Steps, workflow.TasksFailed)
+                    : FormatProgress(workflow),
                 UtcTimestamp.Text(workflow.CreatedUnixMs),
                 workflow.FinishedUnixMs == 0 ? "-" : Elapsed.Text(workflow.FinishedUnixMs - workflow.CreatedUnixMs),
                 workflow.DueUnixMs == 0 ? "-" : UtcTimestamp.Text(workflow.DueUnixMs),
@@ -59,7 +62,8 @@ public static class ListText
         _ => EnumText.Of(workflow.State),
     };
 
-    private static string FormatProgress(WorkflowSummary workflow) => FormatProgress(workflow.TasksDone, workflow.Tasks, workflow.TasksFailed);
+    private static string FormatProgress(WorkflowSummary workflow) =>
+        FormatProgress(workflow.TasksDone, workflow.Tasks, workflow.TasksFailed);
 
     private static string FormatProgress(int done, int total, int failures)
     {

@@ -25,7 +25,8 @@ public static class MergesText
     /// </summary>
     public static void Write(TextWriter writer, MergeReport merges, Func<string, string> nameOf)
     {
-        if (merges.SupersededBy.Length > 0) writer.WriteLine(Printable.Line($"superseded by {merges.SupersededBy}, which has the same idempotency key"));
+        if (merges.SupersededBy.Length > 0)
+            writer.WriteLine(Printable.Line($"superseded by {merges.SupersededBy}, which has the same idempotency key"));
         if (merges.Fork is { } fork) WriteFork(writer, fork);
         WriteTasks(writer, merges, nameOf);
         WriteConsumers(writer, merges, nameOf);
@@ -34,7 +35,8 @@ public static class MergesText
     private static void WriteFork(TextWriter writer, ForkReport fork)
     {
         var table = new TextTable("FORKED", "STEP", "CALL", "SOURCE", "CHILD");
-        foreach (var (branch, step) in fork.Kept.Select(static forkStep => ("kept", forkStep)).Concat(fork.Lost.Select(static forkStep => ("lost", forkStep))))
+        foreach (var (branch, step) in fork.Kept.Select(static forkStep => ("kept", forkStep))
+            .Concat(fork.Lost.Select(static forkStep => ("lost", forkStep))))
             table.Add(branch, step.Step == 0 ? "-" : FormatNumber(step.Step), step.Name, step.Source, step.ChildId);
         foreach (var child in fork.ForkedChildren) table.Add("in a child", "-", "", "", child);
         table.WriteTo(writer);
@@ -66,7 +68,9 @@ public static class MergesText
         if (merges.Consumers.Count == 0) return;
         var table = new TextTable("WAS GIVEN", "ATTEMPT", "NODE", "RESULTS THAT LOST", "AND");
         foreach (var consumer in merges.Consumers)
-            table.Add(TaskLabel(consumer.Task, consumer.Generation), FormatNumber(consumer.Attempt), consumer.Executor.Length == 0 ? "-" : nameOf(consumer.Executor), string.Join(", ", consumer.Inputs), EnumText.Of(consumer.Answer));
+            table.Add(TaskLabel(consumer.Task, consumer.Generation), FormatNumber(consumer.Attempt), consumer.Executor.Length == 0
+                ? "-"
+                : nameOf(consumer.Executor), string.Join(", ", consumer.Inputs), EnumText.Of(consumer.Answer));
         table.WriteTo(writer);
         WriteOmittedCount(writer, merges.ConsumerCount - merges.Consumers.Count, "attempts that used a replaced result");
     }
@@ -76,7 +80,8 @@ public static class MergesText
         if (omitted > 0) writer.WriteLine(string.Create(CultureInfo.InvariantCulture, $"and {omitted} more {description}"));
     }
 
-    private static string TaskLabel(string task, int generation) => generation == 0 ? task : string.Create(CultureInfo.InvariantCulture, $"{task} (generation {generation})");
+    private static string TaskLabel(string task, int generation) =>
+        generation == 0 ? task : string.Create(CultureInfo.InvariantCulture, $"{task} (generation {generation})");
 
     private static string Executor(TaskRun run, Func<string, string> nameOf) =>
         run.Executor.Length == 0 ? "-"
@@ -84,5 +89,6 @@ public static class MergesText
 
     private static string FormatNumber(int number) => number.ToString(CultureInfo.InvariantCulture);
 
-    private static string DescribeWinReason(TaskMerge task) => EnumText.Of(task.Why) + (task.SameResult && task.Runs.Count(static run => run.Succeeded) > 1 ? ", same result" : "");
+    private static string DescribeWinReason(TaskMerge task) =>
+        EnumText.Of(task.Why) + (task.SameResult && task.Runs.Count(static run => run.Succeeded) > 1 ? ", same result" : "");
 }

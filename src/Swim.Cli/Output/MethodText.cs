@@ -19,7 +19,8 @@ internal static class MethodText
         else if (method.Status.StepCount > 0) writer.WriteLine("No step matches.");
         if (method.Next > 0) writer.WriteLine(Invariant($"More steps follow: use --from {method.Next}, --limit, --open or --failed."));
         WriteStatus(writer, method.Status, hasContinued: workflow.Chain is { NextId.Length: > 0 });
-        if (workflow.Tasks is [.., { State: TaskState.Failed, Error: { } error }]) WriteError(writer, "failed with", error.Code, error.Message);
+        if (workflow.Tasks is [.., { State: TaskState.Failed, Error: { } error }])
+            WriteError(writer, "failed with", error.Code, error.Message);
     }
 
     /// <summary>Writes one step with its values in full.</summary>
@@ -64,7 +65,9 @@ internal static class MethodText
             ? Printable.Line($"{error.Code}: {error.Message}", MessageShownMax)
             : RequestSteps.ResultOf(step)?.Summary ?? "";
         var nextEvent = StepText.DescribeWait(step, UtcTimestamp.Text);
-        return RequestSteps.NameOf(step) + arguments + (outcome.Length > 0 ? $" -> {outcome}" : "") + (nextEvent.Length > 0 ? $" ({nextEvent})" : "");
+        return RequestSteps.NameOf(step) + arguments + (outcome.Length > 0 ? $" -> {outcome}" : "") + (nextEvent.Length > 0
+            ? $" ({nextEvent})"
+            : "");
     }
 
     private static void WriteStatus(TextWriter writer, GetWorkflowStatusResponse status, bool hasContinued)
@@ -78,7 +81,8 @@ internal static class MethodText
 
         if (status.OpenStepCount > OpenShownMax) writer.WriteLine(Invariant($"waits for {status.OpenStepCount - OpenShownMax} more"));
         var signalStatus = hasContinued ? "passed to the next run" : "not received";
-        if (status.UnreceivedEventCount > 0) writer.WriteLine(Printable.Line($"signals {signalStatus}: {StepText.DescribeUnreceived(status)}"));
+        if (status.UnreceivedEventCount > 0)
+            writer.WriteLine(Printable.Line($"signals {signalStatus}: {StepText.DescribeUnreceived(status)}"));
         foreach (var signal in status.UnreceivedEvents.Take(OpenShownMax))
             writer.WriteLine(Printable.Line($"  {StepText.NameOf(signal)}"));
         foreach (var signal in status.DiscardedEvents.TakeLast(OpenShownMax))

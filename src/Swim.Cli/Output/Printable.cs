@@ -22,7 +22,8 @@ public static class Printable
     }
 
     /// <summary>Returns the text with its line breaks and tabs preserved.</summary>
-    public static string Lines(string text) => Sanitize(text.Replace("\r\n", "\n", StringComparison.Ordinal), static rune => IsLineEnd(rune) ? new Rune('\n') : rune);
+    public static string Lines(string text) =>
+        Sanitize(text.Replace("\r\n", "\n", StringComparison.Ordinal), static rune => IsLineEnd(rune) ? new Rune('\n') : rune);
 
     private static string Sanitize(string text, Func<Rune, Rune> replace)
     {
@@ -36,5 +37,6 @@ public static class Printable
         return sanitized.ToString();
     }
 
-    private static bool IsLineEnd(Rune rune) => Rune.GetUnicodeCategory(rune) is UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
+    private static bool IsLineEnd(Rune rune) =>
+        Rune.GetUnicodeCategory(rune) is UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
 }

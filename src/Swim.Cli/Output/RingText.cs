@@ -16,15 +16,18 @@ public static class RingText
         if (ring.Bucket >= 0) WriteOwners(writer, ring);
         else WriteShares(writer, ring);
         WriteNotes(writer, ring);
-        writer.WriteLine($"ring {Printable.Line(ring.Fingerprint)}, {FormatNumber(ring.Buckets)} buckets, {FormatNumber(ring.Replicas)} owners each");
+        writer.WriteLine(
+            $"ring {Printable.Line(ring.Fingerprint)}, {FormatNumber(ring.Buckets)} buckets, {FormatNumber(ring.Replicas)} owners each");
     }
 
     private static void WriteNotes(TextWriter writer, GetRingResponse ring)
     {
-        foreach (var member in ring.Members.Where(static member => member.CentreShare > 0)) WriteNote(writer, [member], DescribeCentralRole(ring, member));
+        foreach (var member in ring.Members.Where(static member => member.CentreShare > 0))
+            WriteNote(writer, [member], DescribeCentralRole(ring, member));
         var overloaded = ring.Members.Where(static member => member.BucketsEvenBound > 0 && member.BucketsHeld > member.BucketsEvenBound);
         if (ring.Centre.Length == 0)
-            WriteNote(writer, overloaded, "more than 1.10 times an even share, because replicas are spread over zones and no node stores one twice");
+            WriteNote(writer, overloaded,
+                "more than 1.10 times an even share, because replicas are spread over zones and no node stores one twice");
         WriteNote(writer, ring.Members.Where(static member => member.Flapping), TableNote.Flapping);
         WriteNote(writer, ring.Members.Where(member => ring.OnOtherRings.Contains(member.NodeId)), "last reported a different ring");
         if (ring.Changing) writer.WriteLine("members joined or left: the ring is about to change");
@@ -39,7 +42,8 @@ public static class RingText
             : "asks to be the centre, but a member is older than 0.4: upgrade or remove it";
     }
 
-    private static void WriteNote(TextWriter writer, IEnumerable<RingMember> members, string note) => TableNote.Write(writer, members.Select(static member => member.Name), note);
+    private static void WriteNote(TextWriter writer, IEnumerable<RingMember> members, string note) =>
+        TableNote.Write(writer, members.Select(static member => member.Name), note);
 
     private static void WriteShares(TextWriter writer, GetRingResponse ring)
     {
@@ -48,7 +52,8 @@ public static class RingText
         {
             table.Add(
                 member.Name, member.NodeId, EnumText.Of(member.State), member.Zone.Length == 0 ? "-" : member.Zone,
-                FormatNumber(member.BucketsFirst), FormatNumber(member.BucketsHeld), FormatNumber(member.BucketsPlanned), FormatNumber(member.Weight));
+                FormatNumber(member.BucketsFirst), FormatNumber(member.BucketsHeld), FormatNumber(member.BucketsPlanned),
+                FormatNumber(member.Weight));
         }
 
         table.WriteTo(writer);
@@ -67,7 +72,8 @@ public static class RingText
         writer.WriteLine($"bucket {FormatNumber(ring.Bucket)}");
     }
 
-    private static string RoleOf(GetRingResponse ring, string owner) => (ring.HomeOwners.Contains(owner), ring.ActingOwners.IndexOf(owner)) switch
+    private static string RoleOf(GetRingResponse ring, string owner) => (ring.HomeOwners.Contains(owner),
+        ring.ActingOwners.IndexOf(owner)) switch
     {
         (true, 0) => "home owner, plans",
         (true, > 0) => "home owner",

@@ -15,12 +15,15 @@ public static class RttText
             table.Add(
                 rtt.FromName, rtt.Name, rtt.NodeId, EnumText.Of(rtt.State), rtt.Zone.Length == 0 ? "-" : rtt.Zone, Of(rtt.EstimateUs),
                 rtt.EstimateUs <= 0 ? "-" : string.Create(CultureInfo.InvariantCulture, $"{rtt.ErrorPercent} %"),
-                rtt.MeasuredUs < 0 ? "-" : string.Create(CultureInfo.InvariantCulture, $"{Of(rtt.MeasuredUs)}, {rtt.MeasuredAgoMs / 1_000} s ago"));
+                rtt.MeasuredUs < 0
+                    ? "-"
+                    : string.Create(CultureInfo.InvariantCulture, $"{Of(rtt.MeasuredUs)}, {rtt.MeasuredAgoMs / 1_000} s ago"));
         }
 
         table.WriteTo(writer);
     }
 
     /// <summary>Formats a time in milliseconds. A negative value means unknown, and is shown as a dash.</summary>
-    public static string Of(long microseconds) => microseconds < 0 ? "-" : string.Create(CultureInfo.InvariantCulture, $"{microseconds / 1_000.0:0.00} ms");
+    public static string Of(long microseconds) =>
+        microseconds < 0 ? "-" : string.Create(CultureInfo.InvariantCulture, $"{microseconds / 1_000.0:0.00} ms");
 }

@@ -9,8 +9,8 @@ public static class SourceExcerpt
     private const int ColumnsMin = 20;
 
     /// <summary>
-    /// Returns two lines that fit in <paramref name="terminalWidth"/> (at least 20), or no lines if the document has no such line. For a long
-    /// line, only the part around the position is shown.
+    /// Returns two lines that fit in <paramref name="terminalWidth"/> (at least 20), or no lines if the document has no such line. For a
+    /// long line, only the part around the position is shown.
     /// </summary>
     /// <param name="document">The document's text.</param>
     /// <param name="line">The one-based line number.</param>
@@ -27,7 +27,8 @@ public static class SourceExcerpt
         if (start > 0 && char.IsLowSurrogate(text[start])) start++;
         var visible = TextWidth.Truncate(Printable.Line(text[start..]), availableWidth);
         var caretOffset = TextWidth.Of(Printable.Line(text[start..position]));
-        return [$"  {number} | {visible}".TrimEnd(), $"  {new string(' ', number.Length)} | {new string(' ', Math.Min(caretOffset, availableWidth - 1))}^"];
+        return [$"  {number} | {visible}".TrimEnd(),
+            $"  {new string(' ', number.Length)} | {new string(' ', Math.Min(caretOffset, availableWidth - 1))}^"];
     }
 
     private static string? LineAt(string document, int line)

@@ -72,7 +72,8 @@ public static class WorkflowText
         {
             var attempt = task.Attempt == 0 ? "-" : task.Attempt.ToString(CultureInfo.InvariantCulture);
             var node = task.Executor.Length == 0 ? "-" : nameOf(task.Executor);
-            table.Add(task.Id, EnumText.Of(task.State), node, attempt, FormatDuration(task.StartedUnixMs, task.FinishedUnixMs), DescribeStatus(task));
+            table.Add(task.Id, EnumText.Of(task.State), node, attempt, FormatDuration(task.StartedUnixMs, task.FinishedUnixMs),
+                DescribeStatus(task));
         }
 
         table.WriteTo(writer);

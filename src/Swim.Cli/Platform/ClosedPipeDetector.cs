@@ -31,7 +31,8 @@ internal static partial class ClosedPipeDetector
         return closed.Token;
     }
 
-    private static bool IsClosed() => OperatingSystem.IsWindows() ? IsClosedOnWindows() : OperatingSystem.IsMacOS() ? IsClosedOnMac() : WaitOnLinux();
+    private static bool IsClosed() =>
+        OperatingSystem.IsWindows() ? IsClosedOnWindows() : OperatingSystem.IsMacOS() ? IsClosedOnMac() : WaitOnLinux();
 
     // No event is requested, because poll always reports errors and hang-ups. If a signal interrupts the call, the caller tries again.
     private static bool WaitOnLinux()

@@ -11,7 +11,8 @@ internal static class StandardWriters
     public static void Prepare()
     {
         var encoding = OperatingSystem.IsWindows() ? UseUnicode() : null;
-        if (Console.IsErrorRedirected) Console.SetError(WriterOf(new LossyStream(Console.OpenStandardError()), encoding ?? Console.Error.Encoding));
+        if (Console.IsErrorRedirected)
+            Console.SetError(WriterOf(new LossyStream(Console.OpenStandardError()), encoding ?? Console.Error.Encoding));
     }
 
     // The default Windows code page would turn most non-Latin letters into question marks. Returns the encoding to use for files and pipes.

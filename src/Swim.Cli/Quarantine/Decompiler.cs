@@ -101,7 +101,8 @@ internal static partial class Decompiler
         JsonObject members => new JsonObject(members.Select(member => KeyValuePair.Create(member.Key, Rewritten(member.Value, scope)))),
         JsonArray items => new JsonArray([.. items.Select(item => Rewritten(item, scope))]),
         JsonValue scalar when scalar.TryGetValue(out string? text) && ValueTemplate.Parse(text, out _) is { } template =>
-            string.Concat(template.Parts.Select(part => part.Reference is null ? Escaped(part.Literal, scope) : FormatReference(part.Reference))),
+            string.Concat(
+                template.Parts.Select(part => part.Reference is null ? Escaped(part.Literal, scope) : FormatReference(part.Reference))),
         _ => value?.DeepClone(),
     };
 

@@ -45,7 +45,8 @@ internal sealed class QuarantineReader(Action<QuarantinedItem, WorkflowCells> on
     private LogInspection ReadLog(IDisk disk, string prefix, bool isRemoved)
     {
         var (store, log) = StoredBuckets.Read(new PrefixedDisk(disk, prefix));
-        Report(store.WorkflowBuckets.Where(static bucket => bucket.Tombstones.QuarantinedCells.Count > 0).Select(RejectedPartOf), "rejected");
+        Report(store.WorkflowBuckets.Where(static bucket => bucket.Tombstones.QuarantinedCells.Count > 0).Select(RejectedPartOf),
+            "rejected");
         if (isRemoved) Report(store.WorkflowBuckets, "removed");
         return log with { Faults = [.. log.Faults.Select(fault => fault with { File = prefix + fault.File })] };
     }

@@ -79,6 +79,7 @@ internal static class ResubmitScript
         if (submissionOptions.After is { } parent) yield return Option("after", parent.ToString());
         if (submissionOptions.EvenIfFailed) yield return "--even-if-failed";
         if (submissionOptions.EvenIfCancelled) yield return "--even-if-cancelled";
-        if (submissionOptions.MaxDelayMs > 0) yield return Option("max-delay", FormattableString.Invariant($"{submissionOptions.MaxDelayMs}ms"));
+        if (submissionOptions.MaxDelayMs > 0)
+            yield return Option("max-delay", FormattableString.Invariant($"{submissionOptions.MaxDelayMs}ms"));
     }
 }

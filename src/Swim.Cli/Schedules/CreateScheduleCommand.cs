@@ -17,13 +17,16 @@ internal sealed class CreateScheduleCommand(Command command)
     private readonly Option<string> _cron =
         AddStringOption(command, "--cron", "CRON", "Cron expression, such as \"0 2 * * *\", \"@every 90s\" or @never. Required.");
     private readonly Option<string> _dialect = AddStringOption(command, "--dialect", "NAME", "Cron dialect: hangfire or quartz.");
-    private readonly Option<string> _zone = AddStringOption(command, "--zone", "ZONE", "The time zone, such as Europe/Berlin. Default: UTC.");
-    private readonly Option<string> _jitter = AddStringOption(command, "--jitter", "TIME", "Maximum random delay added to each occurrence.");
+    private readonly Option<string> _zone = AddStringOption(
+        command, "--zone", "ZONE", "The time zone, such as Europe/Berlin. Default: UTC.");
+    private readonly Option<string> _jitter = AddStringOption(
+        command, "--jitter", "TIME", "Maximum random delay added to each occurrence.");
     private readonly Option<string> _overlap =
         AddStringOption(command, "--overlap", "POLICY", "Overlap policy: skip (default), queue, cancel_running or allow.");
     private readonly Option<string> _catchUp =
         AddStringOption(command, "--catch-up", "TICKS", "Missed occurrences to run: latest (default), all or none.");
-    private readonly Option<string> _window = AddStringOption(command, "--catch-up-window", "TIME", "Maximum age of a missed occurrence to run.");
+    private readonly Option<string> _window = AddStringOption(
+        command, "--catch-up-window", "TIME", "Maximum age of a missed occurrence to run.");
     private readonly HandlerOptions _handlers = new(command);
     private readonly Option<string[]> _labels = LabelOption.Create();
     private readonly Option<bool> _replace = new("--replace") { Description = "Replaces an existing schedule with this name." };
@@ -37,7 +40,8 @@ internal sealed class CreateScheduleCommand(Command command)
         var create = new Command("create", "Creates a schedule and shows its next occurrences.");
         var self = new CreateScheduleCommand(create);
         foreach (var option in new Option[] { self._labels, self._replace, self._dryRun }) create.Add(option);
-        create.SetAction((parsed, cancel) => runner.RunAsync(parsed, false, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
+        create.SetAction(
+            (parsed, cancel) => runner.RunAsync(parsed, false, (run, deadline) => self.RunAsync(run, parsed, deadline), cancel));
         return create;
     }
 
@@ -55,7 +59,8 @@ internal sealed class CreateScheduleCommand(Command command)
         request.InputJson = await _input.ReadAsync(parsed, run.Terminal, cancel).ConfigureAwait(false);
         request.Document = await _document.ReadAsync(parsed, run.Terminal, cancel).ConfigureAwait(false);
         request.Documents.Add(await _document.ReadIncludedAsync(parsed, request.Document, cancel).ConfigureAwait(false));
-        var schedule = await run.WaitForReplyAsync(run.Client.CreateScheduleAsync(new(request) { DryRun = true }, cancel)).ConfigureAwait(false);
+        var schedule =
+            await run.WaitForReplyAsync(run.Client.CreateScheduleAsync(new(request) { DryRun = true }, cancel)).ConfigureAwait(false);
         if (!run.IsJson) ScheduleText.Write(run.Terminal.Out, schedule);
         ScheduleText.WriteWarnings(run.Terminal.Error, schedule);
         if (!request.DryRun) schedule = await run.WaitForReplyAsync(run.Client.CreateScheduleAsync(request, cancel)).ConfigureAwait(false);

@@ -18,7 +18,8 @@ internal sealed class ScheduleCommand(CommandRunner runner)
     {
         CreateScheduleCommand.Create(runner),
         List(),
-        ForSchedule(new("get", "Shows a schedule."), (client, request, _, cancel) => client.GetScheduleAsync(request, cancel), ScheduleText.Write),
+        ForSchedule(
+            new("get", "Shows a schedule."), (client, request, _, cancel) => client.GetScheduleAsync(request, cancel), ScheduleText.Write),
         ForSchedule(new("pause", "Pauses a schedule, skipping its occurrences."),
             (client, request, _, cancel) => client.PauseScheduleAsync(request, cancel), ScheduleText.Write),
         ForSchedule(new("resume", "Resumes a schedule at its next occurrence."), (client, request, _, cancel) =>
@@ -26,7 +27,8 @@ internal sealed class ScheduleCommand(CommandRunner runner)
         SetCron(),
         Trigger(),
         Backfill(),
-        ForSchedule(new("delete", "Deletes a schedule but keeps its runs."), (client, request, _, cancel) => DeleteAsync(client, request, cancel),
+        ForSchedule(new("delete", "Deletes a schedule but keeps its runs."),
+            (client, request, _, cancel) => DeleteAsync(client, request, cancel),
             static (writer, deleted) => writer.WriteLine(Printable.Line($"{deleted.Name}  {DescribeDeletion(deleted)}"))),
     };
 
@@ -34,7 +36,8 @@ internal sealed class ScheduleCommand(CommandRunner runner)
     {
         var cron = new Argument<string>("CRON") { Description = "The new expression, in the schedule's dialect unless it has a prefix." };
         var command = ForSchedule(new("set-cron", "Changes only the cron expression of a schedule."), (client, request, parsed, cancel) =>
-            client.SetScheduleCronAsync(new() { Namespace = request.Namespace, Name = request.Name, Cron = parsed.GetRequiredValue(cron) }, cancel),
+            client.SetScheduleCronAsync(
+                new() { Namespace = request.Namespace, Name = request.Name, Cron = parsed.GetRequiredValue(cron) }, cancel),
             ScheduleText.Write);
         command.Add(cron);
         return command;
@@ -60,7 +63,8 @@ internal sealed class ScheduleCommand(CommandRunner runner)
         var dryRun = new Option<bool>("--dry-run") { Description = "Counts the occurrences without running them." };
         var command = new Command("backfill", "Runs the occurrences of a past period, in order.") { dryRun };
         var from =
-            CreateScheduleCommand.AddStringOption(command, "--from", "DATE", "Start of the period, such as 2027-01-31, in the schedule's time zone.");
+            CreateScheduleCommand.AddStringOption(
+                command, "--from", "DATE", "Start of the period, such as 2027-01-31, in the schedule's time zone.");
         var to = CreateScheduleCommand.AddStringOption(command, "--to", "DATE", "End of the period (exclusive). Default: now.");
         return ForSchedule(command, (client, request, parsed, cancel) => client.BackfillScheduleAsync(new()
         {

@@ -16,5 +16,6 @@ internal sealed class ScheduleNameArgument
         command.Add(_namespace);
     }
 
-    public ScheduleRequest Read(ParseResult parsed) => new() { Namespace = parsed.GetValue(_namespace), Name = parsed.GetRequiredValue(_name) };
+    public ScheduleRequest Read(ParseResult parsed) =>
+        new() { Namespace = parsed.GetValue(_namespace), Name = parsed.GetRequiredValue(_name) };
 }

@@ -31,7 +31,8 @@ internal static class ScheduleText
         {
             var next = schedule.Paused ? "paused" : schedule.NextTicks.FirstOrDefault("-");
             var lastRun = schedule.LastRunUnixMs == 0 ? "-" : UtcTimestamp.Text(schedule.LastRunUnixMs);
-            table.Add([schedule.Name, schedule.Cron, schedule.TimeZone, next, schedule.WorkflowName, .. OnScreen(lastRun), schedule.Problem]);
+            table.Add([schedule.Name, schedule.Cron, schedule.TimeZone, next, schedule.WorkflowName, .. OnScreen(lastRun),
+                schedule.Problem]);
         }
 
         table.WriteTo(writer);
@@ -45,7 +46,8 @@ internal static class ScheduleText
         if (schedule.Description.Length > 0) yield return $"runs {schedule.Description}";
         yield return $"overlap {schedule.Overlap}, catch-up {schedule.CatchUp}{FormatDuration(" within", schedule.CatchUpWindowMs)}{FormatDuration(", jitter", schedule.JitterMs)}";
         if (schedule.SavedBy.Length > 0) yield return $"saved by {schedule.SavedBy}";
-        if (schedule.LastTickUnixMs > 0) yield return $"last tick {UtcTimestamp.Text(schedule.LastTickUnixMs)}; {schedule.Skipped} skipped so far";
+        if (schedule.LastTickUnixMs > 0)
+            yield return $"last tick {UtcTimestamp.Text(schedule.LastTickUnixMs)}; {schedule.Skipped} skipped so far";
         else if (schedule.Skipped > 0) yield return $"{schedule.Skipped} skipped so far";
         if (schedule.LastRunId.Length > 0) yield return $"last run {schedule.LastRunId}";
         else if (schedule.LastWorkflowId.Length > 0) yield return $"last run {schedule.LastWorkflowId}";

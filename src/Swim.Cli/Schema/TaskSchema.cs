@@ -109,7 +109,8 @@ internal static class TaskSchema
             Has("event", "delay", "time"), AtMostOne("event", "delay", "time"), If(HasNone("event"), HasNone("timeout")),
             If(HasNone("event"), HasNone("approval")));
 
-    private static JsonObject Matrix => OfType("object").With("minProperties", 1).With("additionalProperties", OfType("array").Or(Reference))
+    private static JsonObject Matrix =>
+        OfType("object").With("minProperties", 1).With("additionalProperties", OfType("array").Or(Reference))
         .With("patternProperties", new JsonObject { ["^include$"] = false })
         .Rules(Member("exclude", List(OfType("object").With("minProperties", 1)).With("description", "Combinations that are left out.")));
 }

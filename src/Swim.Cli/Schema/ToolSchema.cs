@@ -37,7 +37,8 @@ internal static class ToolSchema
 
     public static JsonObject Name => AnyOf(
         Exactly([.. ToolCatalog.Names]),
-        Text($@"^({NamePattern}:{NamePattern}|mcp/{NamePattern}:[^\s:]+)$").With("not", Text($"^({string.Join('|', BuiltInPools.Select(AnyCase))}):")));
+        Text($@"^({NamePattern}:{NamePattern}|mcp/{NamePattern}:[^\s:]+)$").With(
+            "not", Text($"^({string.Join('|', BuiltInPools.Select(AnyCase))}):")));
 
     /// <summary>One conditional rule for each built-in tool, which validates the arguments of the tasks that call it.</summary>
     public static IEnumerable<JsonObject> Arguments =>

@@ -63,7 +63,8 @@ internal static class WorkflowSchema
     private static JsonObject Definitions()
     {
         var definitions = new JsonObject { ["workflow"] = Workflow, ["stage"] = Stage, ["task"] = TaskSchema.Task };
-        foreach (var (name, schema) in TaskSchema.Definitions.Concat(SettingsSchema.Definitions)) definitions[name] = schema.Or(OfType("null"));
+        foreach (var (name, schema) in TaskSchema.Definitions.Concat(SettingsSchema.Definitions))
+            definitions[name] = schema.Or(OfType("null"));
         return definitions;
     }
 

@@ -23,7 +23,8 @@ internal static class CaCommand
         LocalKeys.AddOptions(command);
         command.SetAction((parsed, cancel) => new LocalKeys(parsed, terminal.Environment)
             is ({ Path: not null } or { CanBeRead: true }) and var keys
-            ? runner.RunLocallyAsync(parsed, isJson => Print(Authority.PemOf(keys.Ring.Keys.Select(static key => new Authority(key))), isJson))
+            ? runner.RunLocallyAsync(
+                parsed, isJson => Print(Authority.PemOf(keys.Ring.Keys.Select(static key => new Authority(key))), isJson))
             : runner.RunAsync(
                 parsed, isLongRunning: false, async (run, deadline) =>
                     Print(await FetchAsync(run, deadline).ConfigureAwait(false), run.IsJson), cancel));

@@ -27,7 +27,8 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
         if (saved is null) return WithLocalKeys(options);
         // The saved token is dropped for local servers without TLS, so that a user who is logged in to one cluster can still use 'swim
         // dev'.
-        var needsNoToken = hasExplicitServers && options.Servers.All(IsLoopback) && await AreWithoutTlsAsync(options.Servers, cancel).ConfigureAwait(false);
+        var needsNoToken = hasExplicitServers && options.Servers.All(IsLoopback)
+            && await AreWithoutTlsAsync(options.Servers, cancel).ConfigureAwait(false);
         return needsNoToken ? options : WithCredential(options, saved);
     }
 

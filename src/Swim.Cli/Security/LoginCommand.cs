@@ -31,7 +31,9 @@ internal sealed class LoginCommand(CommandRunner runner, ConnectionOptions conne
         var text = ClusterToken.Clean(argument == "-" ? Credential.ReadFrom(terminal.In()) : argument);
         if (ClusterToken.FindError(text, ClusterToken.UserPrefix) is { } error) throw new BadInputException($"TOKEN {error}");
         var hasExplicitServers = connection.HasExplicitServers(parsed) || connection.HasContextOption(parsed);
-        var servers = !hasExplicitServers && ClusterToken.Read(text)!.Servers is { Count: > 0 } tokenServers ? tokenServers : connection.Servers(parsed);
+        var servers = !hasExplicitServers && ClusterToken.Read(text)!.Servers is { Count: > 0 } tokenServers
+            ? tokenServers
+            : connection.Servers(parsed);
         return new SwimClientOptions { Token = text, Servers = servers };
     }
 

@@ -34,7 +34,11 @@ internal sealed class TokenCommand(CommandRunner runner, ConnectionOptions conne
             "user",
             "Creates a token for a user or application. Requires the cluster keys, but no running node.") { name, grantsOption };
         return ConfigureCreation(command, ClusterToken.UserPrefix, "90d", (parsed, token) =>
-            token with { Name = ValidateText("NAME", parsed.GetRequiredValue(name)), Grants = ParseGrants(parsed.GetRequiredValue(grantsOption)) });
+            token with
+            {
+                Name = ValidateText("NAME", parsed.GetRequiredValue(name)),
+                Grants = ParseGrants(parsed.GetRequiredValue(grantsOption)),
+            });
     }
 
     private Command Join() => ConfigureCreation(
@@ -52,17 +56,24 @@ internal sealed class TokenCommand(CommandRunner runner, ConnectionOptions conne
             var id = ClusterToken.TryParseId(argument, out _) ? argument
                 : ClusterToken.Read(argument)?.IdText ?? throw new BadInputException("ID must be 16 hexadecimal digits, or a whole token.");
             var response = await run.WaitForReplyAsync(run.Client.RevokeTokenAsync(id, deadline)).ConfigureAwait(false);
-            run.Print(response, (writer, _) => writer.WriteLine(response.Durable ? $"revoked {id}" : $"revoked {id}, so far on one node only"));
+            run.Print(response,
+                (writer, _) => writer.WriteLine(response.Durable ? $"revoked {id}" : $"revoked {id}, so far on one node only"));
             return ExitCode.Ok;
         }, cancel));
         return command;
     }
 
     /// <summary>Adds the options and the action for a subcommand that signs a new token with the local cluster keys.</summary>
-    private Command ConfigureCreation(Command command, string prefix, string defaultLifetime, Func<ParseResult, ClusterToken, ClusterToken> customize)
+    private Command ConfigureCreation(
+        Command command, string prefix, string defaultLifetime, Func<ParseResult, ClusterToken, ClusterToken> customize)
     {
         var lifetime =
-            new Option<string>("--for") { Description = "Lifetime of the token.", HelpName = "TIME", DefaultValueFactory = _ => defaultLifetime };
+            new Option<string>("--for")
+            {
+                Description = "Lifetime of the token.",
+                HelpName = "TIME",
+                DefaultValueFactory = _ => defaultLifetime,
+            };
         command.Add(lifetime);
         LocalKeys.AddOptions(command);
         command.SetAction(parsed => runner.RunLocallyAsync(parsed, isJson =>
@@ -83,7 +94,8 @@ internal sealed class TokenCommand(CommandRunner runner, ConnectionOptions conne
         return contact with { Addresses = ClusterContact.JoinWithinLimit(addresses) };
     }
 
-    private DateTimeOffset ParseExpiry(string text) => DurationText.TryParse(text, out var lifetime) && lifetime.TotalSeconds >= 1 && lifetime <= MaxLifetime
+    private DateTimeOffset ParseExpiry(string text) =>
+        DurationText.TryParse(text, out var lifetime) && lifetime.TotalSeconds >= 1 && lifetime <= MaxLifetime
         ? terminal.Clock.GetUtcNow() + lifetime : throw new BadInputException($"--for '{text}' is not a duration from 1s to 366d.");
 
     private string ParseGrants(string text)
@@ -96,7 +108,8 @@ internal sealed class TokenCommand(CommandRunner runner, ConnectionOptions conne
 
     private static string ValidateText(string argumentName, string text) =>
         Encoding.UTF8.GetByteCount(text) is > 0 and <= ClusterToken.TextBytesMax && !text.Any(char.IsControl)
-            ? text : throw new BadInputException($"{argumentName} must have 1 to {ClusterToken.TextBytesMax} bytes and no control characters.");
+            ? text : throw new BadInputException(
+                $"{argumentName} must have 1 to {ClusterToken.TextBytesMax} bytes and no control characters.");
 
     private void Print(ClusterToken token, string text, bool isJson)
     {

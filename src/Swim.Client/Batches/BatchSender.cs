@@ -108,7 +108,8 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
         };
         var unresolved = Enumerable.Range(0, chunk.Count).Where(index => IsUnresolved(chunk[index], results[index])).ToList();
         await Parallel.ForEachAsync(
-            unresolved, parallelism, async (index, _) => results[index] = await SendIndividuallyAsync(chunk[index], results[index]).ConfigureAwait(false))
+            unresolved, parallelism,
+            async (index, _) => results[index] = await SendIndividuallyAsync(chunk[index], results[index]).ConfigureAwait(false))
             .ConfigureAwait(false);
         return results!;
     }
@@ -123,7 +124,9 @@ internal sealed class BatchSender(SwimClient client, CancellationToken cancel)
             var answers = _abortCause?.Code is CallFailure.Unreachable or CallFailure.Timeout
                 ? null
                 : await CallAsync(request).ConfigureAwait(false);
-            return [.. chunk.Select((submission, index) => answers?.ElementAtOrDefault(index) is { } answer ? ResultOf(submission, answer, spans[index]) : null)];
+            return [.. chunk.Select((submission, index) => answers?.ElementAtOrDefault(index) is { } answer
+                ? ResultOf(submission, answer, spans[index])
+                : null)];
         }
         finally
         {

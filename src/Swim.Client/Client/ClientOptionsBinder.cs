@@ -31,7 +31,8 @@ internal static class ClientOptionsBinder
     {
         var errors = new List<string>();
         // An empty setting counts as absent, because that is how environment variables are cleared.
-        foreach (var entry in section.GetChildren().Where(static entry => !string.IsNullOrWhiteSpace(entry.Value) || entry.GetChildren().Any()))
+        foreach (var entry in section.GetChildren()
+            .Where(static entry => !string.IsNullOrWhiteSpace(entry.Value) || entry.GetChildren().Any()))
         {
             var error = BindersByName.TryGetValue(entry.Key, out var bind)
                 ? bind(entry, options)
@@ -45,7 +46,8 @@ internal static class ClientOptionsBinder
     private static string? BindServers(IConfigurationSection entry, SwimClientOptions options)
     {
         var text = entry.Value ?? string.Join(',', entry.GetChildren().Select(static server => server.Value));
-        if (!ServerAddress.TryParseList(text, out var servers, out var invalid)) return $"has '{invalid}', which is not an address: write HOST or HOST:PORT";
+        if (!ServerAddress.TryParseList(text, out var servers, out var invalid))
+            return $"has '{invalid}', which is not an address: write HOST or HOST:PORT";
         options.Servers = servers;
         return null;
     }
@@ -54,7 +56,8 @@ internal static class ClientOptionsBinder
     {
         // `TimeSpan.TryParse` is used only for text with a colon, such as 00:05 for five minutes. It would read a bare number as days.
         var text = entry.Value ?? "";
-        if (!DurationReader.TryRead(text, out var time) && (!text.Contains(':', StringComparison.Ordinal) || !TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out time)))
+        if (!DurationReader.TryRead(text, out var time)
+            && (!text.Contains(':', StringComparison.Ordinal) || !TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out time)))
             return $"is '{entry.Value}', which is not a duration: write 5s or 00:00:05 for five seconds, 250ms for a quarter of a second";
         set(options, time);
         return null;
@@ -62,7 +65,8 @@ internal static class ClientOptionsBinder
 
     private static string? BindRoundsMax(IConfigurationSection entry, SwimClientOptions options)
     {
-        if (!int.TryParse(entry.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var count)) return $"is '{entry.Value}', which is not a number: write 1 or more";
+        if (!int.TryParse(entry.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var count))
+            return $"is '{entry.Value}', which is not a number: write 1 or more";
         options.RoundsMax = count;
         return null;
     }

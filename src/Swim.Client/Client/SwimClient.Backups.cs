@@ -65,7 +65,8 @@ public sealed partial class SwimClient
             var startedAt = _options.Clock.GetTimestamp();
             try
             {
-                using var stream = await _caller.OpenOnAnyAsync((invoker, call) => new Cluster.ClusterClient(invoker).Backup(request, call), cancel)
+                using var stream = await _caller.OpenOnAnyAsync(
+                    (invoker, call) => new Cluster.ClusterClient(invoker).Backup(request, call), cancel)
                     .ConfigureAwait(false);
                 while (await stream.NextAsync(cancel).ConfigureAwait(false))
                 {

@@ -110,7 +110,8 @@ public sealed partial class SwimClient
     public Task<GetHistoryResponse> HistoryAsync(GetHistoryRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return _caller.CallAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).GetHistoryAsync(request, call), TimeSpan.Zero, cancel);
+        return _caller.CallAsync(
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).GetHistoryAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     /// <summary>Gets one page of the steps in a run of a workflow method, in order.</summary>
@@ -121,7 +122,8 @@ public sealed partial class SwimClient
     public Task<ListStepsResponse> ListStepsAsync(ListStepsRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        var page = _caller.CallAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ListStepsAsync(request, call), TimeSpan.Zero, cancel);
+        var page = _caller.CallAsync(
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ListStepsAsync(request, call), TimeSpan.Zero, cancel);
         return NodeCompatibility.AwaitAsync(page, "workflow methods");
     }
 

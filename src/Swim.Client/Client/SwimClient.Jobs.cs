@@ -25,7 +25,8 @@ public sealed partial class SwimClient
         Environment.Hooks.OnCancelled(key);
         EnqueueWarnings.CheckTransaction("a cancellation");
         EnqueueWarnings.CheckKey("job key", "a cancellation", key);
-        var request = new CancelByKeyRequest { Namespace = @namespace, Key = key, CallId = CallIds.Generate(Environment), CallIsNew = true };
+        var request =
+            new CancelByKeyRequest { Namespace = @namespace, Key = key, CallId = CallIds.Generate(Environment), CallIsNew = true };
         return [.. (await SendCancelAsync(request, cancel).ConfigureAwait(false)).WorkflowIds];
     }
 

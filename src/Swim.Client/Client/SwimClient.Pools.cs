@@ -14,7 +14,8 @@ public sealed partial class SwimClient
 
     internal Task<ListPausedPoolsResponse> ListPausedPoolsAsync(ListPausedPoolsRequest request, CancellationToken cancel) =>
         RequirePausingAsync(
-            _caller.CallAsync((invoker, call) => new Workers.WorkersClient(invoker).ListPausedPoolsAsync(request, call), TimeSpan.Zero, cancel));
+            _caller.CallAsync(
+                (invoker, call) => new Workers.WorkersClient(invoker).ListPausedPoolsAsync(request, call), TimeSpan.Zero, cancel));
 
     private static Task<T> RequirePausingAsync<T>(Task<T> call) => NodeCompatibility.AwaitAsync(call, "how to pause a pool", "0.6");
 }

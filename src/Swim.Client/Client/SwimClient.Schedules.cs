@@ -80,7 +80,8 @@ public sealed partial class SwimClient
     /// <returns>The updated schedule.</returns>
     /// <exception cref="SwimException">The schedule doesn't exist, or the cluster is unavailable.</exception>
     public Task<Schedule> PauseScheduleAsync(ScheduleRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Schedules.SchedulesClient(invoker).PauseScheduleAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync(
+            (invoker, call) => new Schedules.SchedulesClient(invoker).PauseScheduleAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>Resumes a paused schedule from its next occurrence. Occurrences that fell within the pause don't run.</summary>
     /// <param name="request">The name and namespace of the schedule.</param>
@@ -88,7 +89,8 @@ public sealed partial class SwimClient
     /// <returns>The updated schedule.</returns>
     /// <exception cref="SwimException">The schedule doesn't exist, or the cluster is unavailable.</exception>
     public Task<Schedule> ResumeScheduleAsync(ScheduleRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Schedules.SchedulesClient(invoker).ResumeScheduleAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync(
+            (invoker, call) => new Schedules.SchedulesClient(invoker).ResumeScheduleAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>Deletes a schedule. Existing runs are kept.</summary>
     /// <remarks>If a running application declares the schedule with <c>AddSchedule</c>, that application creates it again.</remarks>
@@ -99,7 +101,8 @@ public sealed partial class SwimClient
     /// The cluster is unavailable, or the schedule has never existed. At language level 5, an unknown name only results in a warning.
     /// </exception>
     public Task<Schedule> DeleteScheduleAsync(ScheduleRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Schedules.SchedulesClient(invoker).DeleteScheduleAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync(
+            (invoker, call) => new Schedules.SchedulesClient(invoker).DeleteScheduleAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>Starts a backfill, which runs up to 10,000 past occurrences of a schedule in order.</summary>
     /// <remarks>
@@ -111,7 +114,8 @@ public sealed partial class SwimClient
     /// <returns>The schedule, with the number of remaining occurrences in <c>BackfillLeft</c>.</returns>
     /// <exception cref="SwimException">The schedule doesn't exist, the period is invalid, or the cluster is unavailable.</exception>
     public Task<Schedule> BackfillScheduleAsync(BackfillScheduleRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Schedules.SchedulesClient(invoker).BackfillScheduleAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync(
+            (invoker, call) => new Schedules.SchedulesClient(invoker).BackfillScheduleAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>Starts one run of a schedule immediately.</summary>
     /// <remarks>
@@ -142,7 +146,8 @@ public sealed partial class SwimClient
 
     /// <summary>Lists the schedules that running applications declare in code for a namespace.</summary>
     internal Task<ListDeclarationsResponse> ListDeclarationsAsync(string @namespace, CancellationToken cancel) => _caller.CallAsync(
-        (invoker, call) => new Workers.WorkersClient(invoker).ListDeclarationsAsync(new() { Namespace = @namespace }, call), TimeSpan.Zero, cancel);
+        (invoker, call) => new Workers.WorkersClient(invoker).ListDeclarationsAsync(new() { Namespace = @namespace }, call), TimeSpan.Zero,
+        cancel);
 
     /// <summary>Replaces all limits of a namespace. A submission that exceeds a limit fails with <c>NAMESPACE_LIMIT</c>.</summary>
     /// <param name="request">The namespace and its new limits. A limit that you don't set is removed.</param>
@@ -150,7 +155,8 @@ public sealed partial class SwimClient
     /// <returns>The namespace's new limits.</returns>
     /// <exception cref="SwimException">The name or a limit is invalid, or the cluster is unavailable.</exception>
     public Task<NamespaceStatus> SetNamespaceAsync(SetNamespaceRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Namespaces.NamespacesClient(invoker).SetNamespaceAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync(
+            (invoker, call) => new Namespaces.NamespacesClient(invoker).SetNamespaceAsync(request, call), TimeSpan.Zero, cancel);
 
     /// <summary>Lists the namespaces that have limits.</summary>
     /// <param name="request">An empty request.</param>
@@ -158,5 +164,6 @@ public sealed partial class SwimClient
     /// <returns>The limits and current usage of each namespace, ordered by name.</returns>
     /// <exception cref="SwimException">The cluster rejected the call or is unavailable.</exception>
     public Task<ListNamespacesResponse> ListNamespacesAsync(ListNamespacesRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Namespaces.NamespacesClient(invoker).ListNamespacesAsync(request, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync(
+            (invoker, call) => new Namespaces.NamespacesClient(invoker).ListNamespacesAsync(request, call), TimeSpan.Zero, cancel);
 }

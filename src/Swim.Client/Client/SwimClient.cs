@@ -300,7 +300,8 @@ public sealed partial class SwimClient : IDisposable
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>An explanation for each task, for up to 1,000 tasks.</returns>
     /// <exception cref="SwimException">The workflow doesn't exist, or the cluster is unavailable.</exception>
-    public Task<ExplainWorkflowResponse> ExplainAsync(string workflowId, string taskId = "", string @namespace = "", CancellationToken cancel = default)
+    public Task<ExplainWorkflowResponse> ExplainAsync(
+        string workflowId, string taskId = "", string @namespace = "", CancellationToken cancel = default)
     {
         var request = new ExplainWorkflowRequest { WorkflowId = workflowId, TaskId = taskId, Namespace = @namespace };
         return _caller.CallAsync(
@@ -381,7 +382,8 @@ public sealed partial class SwimClient : IDisposable
     /// <returns>The responding node's view of the ring, and the nodes that store the specified workflow.</returns>
     /// <exception cref="SwimException"><paramref name="workflowId"/> is malformed, or the cluster is unavailable.</exception>
     public Task<GetRingResponse> RingAsync(string workflowId = "", CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).GetRingAsync(new GetRingRequest { WorkflowId = workflowId }, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync((invoker, call) =>
+            new Cluster.ClusterClient(invoker).GetRingAsync(new GetRingRequest { WorkflowId = workflowId }, call), TimeSpan.Zero, cancel);
 
     /// <summary>Drains a node, so that it finishes its running tasks and accepts no new tasks.</summary>
     /// <remarks>
@@ -397,7 +399,8 @@ public sealed partial class SwimClient : IDisposable
     public Task<DrainResponse> DrainAsync(DrainRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return _caller.CallOneAsync((invoker, call) => new Cluster.ClusterClient(invoker).DrainAsync(request, call), TimeSpan.FromMilliseconds(Math.Max(0, request.WaitMs)), cancel);
+        return _caller.CallOneAsync((invoker, call) => new Cluster.ClusterClient(invoker).DrainAsync(request, call),
+            TimeSpan.FromMilliseconds(Math.Max(0, request.WaitMs)), cancel);
     }
 
     /// <summary>Makes a node transfer its data to the other nodes and leave the cluster permanently.</summary>
@@ -417,7 +420,8 @@ public sealed partial class SwimClient : IDisposable
     public Task<LeaveResponse> LeaveAsync(LeaveRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return _caller.CallOneAsync((invoker, call) => new Cluster.ClusterClient(invoker).LeaveAsync(request, call), TimeSpan.FromMilliseconds(Math.Max(0, request.WaitMs)), cancel);
+        return _caller.CallOneAsync((invoker, call) => new Cluster.ClusterClient(invoker).LeaveAsync(request, call),
+            TimeSpan.FromMilliseconds(Math.Max(0, request.WaitMs)), cancel);
     }
 
     /// <summary>Permanently removes a member that is dead or has left. To remove a running node, use <see cref="LeaveAsync"/>.</summary>
@@ -435,7 +439,8 @@ public sealed partial class SwimClient : IDisposable
     /// <returns>The route by which each member answered its last probe: UDP, UDP through another member, or gRPC.</returns>
     /// <exception cref="SwimException">The cluster rejected the call or is unavailable.</exception>
     public Task<GetReachResponse> ReachAsync(CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).GetReachAsync(new GetReachRequest(), call), TimeSpan.Zero, cancel);
+        _caller.CallAsync(
+            (invoker, call) => new Cluster.ClusterClient(invoker).GetReachAsync(new GetReachRequest(), call), TimeSpan.Zero, cancel);
 
     /// <summary>Gets the network round-trip times between cluster members.</summary>
     /// <param name="from">The source member's name, node ID or address, or an empty string for the responding node.</param>
@@ -444,7 +449,8 @@ public sealed partial class SwimClient : IDisposable
     /// <returns>The estimated round-trip times, and the responding node's latest measurements.</returns>
     /// <exception cref="SwimException">A specified member is unknown or ambiguous, or the cluster is unavailable.</exception>
     public Task<GetRttResponse> RttAsync(string from = "", string to = "", CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).GetRttAsync(new GetRttRequest { From = from, To = to }, call), TimeSpan.Zero, cancel);
+        _caller.CallAsync((invoker, call) =>
+            new Cluster.ClusterClient(invoker).GetRttAsync(new GetRttRequest { From = from, To = to }, call), TimeSpan.Zero, cancel);
 
     /// <summary>Streams changes to the cluster's membership, as seen by one node.</summary>
     /// <remarks>The stream ends when that node stops. To continue, call this method again.</remarks>
@@ -468,7 +474,8 @@ public sealed partial class SwimClient : IDisposable
     /// <returns>The key fingerprints of each member. The keys themselves are never returned.</returns>
     /// <exception cref="SwimException">The cluster rejected the call or is unavailable.</exception>
     public Task<KeysResponse> KeysAsync(CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).ListKeysAsync(new ListKeysRequest(), call), FanOutWait, cancel);
+        _caller.CallAsync(
+            (invoker, call) => new Cluster.ClusterClient(invoker).ListKeysAsync(new ListKeysRequest(), call), FanOutWait, cancel);
 
     /// <summary>Installs an encryption key for membership packets on all members that are up.</summary>
     /// <remarks>Members use the new key only for decryption until you call <see cref="UseKeyAsync"/>.</remarks>
@@ -525,14 +532,16 @@ public sealed partial class SwimClient : IDisposable
     /// <returns>All members that the responding node knows about, including dead members.</returns>
     /// <exception cref="SwimException">The cluster rejected the call or is unavailable.</exception>
     public Task<GetMembersResponse> MembersAsync(CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).GetMembersAsync(new GetMembersRequest(), call), TimeSpan.Zero, cancel);
+        _caller.CallAsync(
+            (invoker, call) => new Cluster.ClusterClient(invoker).GetMembersAsync(new GetMembersRequest(), call), TimeSpan.Zero, cancel);
 
     /// <summary>Gets the status of the node that handles the call.</summary>
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>The node's status.</returns>
     /// <exception cref="SwimException">The cluster rejected the call or is unavailable.</exception>
     public Task<GetStatusResponse> StatusAsync(CancellationToken cancel = default) =>
-        _caller.CallAsync((invoker, call) => new Cluster.ClusterClient(invoker).GetStatusAsync(new GetStatusRequest(), call), TimeSpan.Zero, cancel);
+        _caller.CallAsync(
+            (invoker, call) => new Cluster.ClusterClient(invoker).GetStatusAsync(new GetStatusRequest(), call), TimeSpan.Zero, cancel);
 
     /// <summary>Closes the client's connections. Calls in progress throw <see cref="ObjectDisposedException"/>.</summary>
     public void Dispose() => _caller.Dispose();

@@ -73,7 +73,9 @@ public sealed record SwimClientOptions
 
     /// <summary>Gets the servers to call: those that the application has set, or else those in the token, or else the default.</summary>
     internal IReadOnlyList<ServerAddress> EffectiveServers =>
-        ReferenceEquals(Servers, DefaultServers) && Credential.Of(this)?.Token.Servers is { Count: > 0 } tokenServers ? tokenServers : Servers;
+        ReferenceEquals(Servers, DefaultServers) && Credential.Of(this)?.Token.Servers is { Count: > 0 } tokenServers
+            ? tokenServers
+            : Servers;
 
     /// <summary>Gets or sets the total time limit for a call, including failover and retries. The default is 30 seconds.</summary>
     /// <remarks>
@@ -137,15 +139,18 @@ public sealed record SwimClientOptions
         if (Servers is null || Servers.Count == 0) yield return $"{nameof(Servers)} is empty: name at least one node.";
         foreach (var server in Servers ?? [])
         {
-            if (!server.IsValid) yield return $"{nameof(Servers)} has '{server}', which is not an address: give a host and a port from 1 to 65535.";
+            if (!server.IsValid)
+                yield return $"{nameof(Servers)} has '{server}', which is not an address: give a host and a port from 1 to 65535.";
         }
 
         if (Credential.Of(this)?.Refresh() is { } error) yield return error;
         if (RoundsMax < 1) yield return $"{nameof(RoundsMax)} ({RoundsMax}) must be 1 or more.";
-        if (BackoffMax < BackoffMin) yield return $"{nameof(BackoffMax)} ({BackoffMax}) must not be less than {nameof(BackoffMin)} ({BackoffMin}).";
+        if (BackoffMax < BackoffMin)
+            yield return $"{nameof(BackoffMax)} ({BackoffMax}) must not be less than {nameof(BackoffMin)} ({BackoffMin}).";
         foreach (var (name, value, canBeZero) in GetDurations())
         {
-            if (value < TimeSpan.Zero || (value == TimeSpan.Zero && !canBeZero)) yield return $"{name} ({value}) must {(canBeZero ? "not be negative" : "be more than zero")}.";
+            if (value < TimeSpan.Zero || (value == TimeSpan.Zero && !canBeZero))
+                yield return $"{name} ({value}) must {(canBeZero ? "not be negative" : "be more than zero")}.";
             if (value > TimeMax) yield return $"{name} ({value}) must be at most {TimeMax}.";
         }
     }

@@ -101,6 +101,7 @@ public static class SwimClientRegistration
     // Binds the section again to find its errors, because a setting that can't be parsed leaves no trace in the options.
     private sealed class SettingsValidation(IConfiguration section) : IValidateOptions<SwimClientOptions>
     {
-        public ValidateOptionsResult Validate(string? name, SwimClientOptions options) => ResultOf(ClientOptionsBinder.Apply(section, new SwimClientOptions()));
+        public ValidateOptionsResult Validate(string? name, SwimClientOptions options) =>
+            ResultOf(ClientOptionsBinder.Apply(section, new SwimClientOptions()));
     }
 }

@@ -112,8 +112,10 @@ public static class SwimRollbacks
         var caller = ClientOf(workflow).Caller;
         var request = new CancelWorkflowRequest { Namespace = workflow.Namespace, WorkflowId = workflow.Id, Force = true };
         return keepEffects
-            ? caller.CallAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).CancelKeepingEffectsAsync(request, call), TimeSpan.Zero, cancel)
-            : caller.CallAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).CancelWorkflowAsync(request, call), TimeSpan.Zero, cancel);
+            ? caller.CallAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).CancelKeepingEffectsAsync(request, call),
+                TimeSpan.Zero, cancel)
+            : caller.CallAsync(
+                (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).CancelWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }
 
     private static SwimClient ClientOf(WorkflowHandle workflow) => workflow?.Client ?? throw new ArgumentNullException(nameof(workflow));

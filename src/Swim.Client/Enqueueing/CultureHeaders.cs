@@ -72,7 +72,9 @@ internal sealed class CultureHeaders
     private CultureInfo? Find(string name)
     {
         if ((_customCultures.GetValueOrDefault(name) ?? Find(name, predefinedOnly: true)) is { } known) return known;
-        return _customCultures.Count < CustomNamesMax && Find(name, predefinedOnly: false) is { } custom ? _customCultures[name] = custom : null;
+        return _customCultures.Count < CustomNamesMax && Find(name, predefinedOnly: false) is { } custom
+            ? _customCultures[name] = custom
+            : null;
     }
 
     private string? FormatsOf(CultureInfo culture) => Find(culture.Name) is { } stock ? CultureFormats.Describe(culture, stock) : null;

@@ -33,7 +33,8 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     private readonly List<EnqueueCallback> _callbacks = [.. root?.GetServices<EnqueueCallback>() ?? []];
     private readonly FailureHandler? _failureHandler = root?.GetService<FailureHandler>();
     private readonly AsyncLocal<CurrentAttempt?> _attempt = new();
-    private readonly ContinuationKeyTracker _continuationKeys = new(root?.GetService<ILogger<SwimClient>>() ?? NullLogger<SwimClient>.Instance);
+    private readonly ContinuationKeyTracker _continuationKeys = new(root?.GetService<ILogger<SwimClient>>()
+        ?? NullLogger<SwimClient>.Instance);
 
     private readonly EnqueueWarnings _warnings =
         new((root?.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance).CreateLogger<SwimClient>());
@@ -86,7 +87,8 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         var request = submission.Request;
         if (_callbacks.Count == 0 && Attempt is not { Headers.Count: > 0 })
         {
-            if (submission.Headers is { } explicitHeaders) HeaderRules.ValidateAndCopy(request.Headers, explicitHeaders!, submission.Name ?? "");
+            if (submission.Headers is { } explicitHeaders)
+                HeaderRules.ValidateAndCopy(request.Headers, explicitHeaders!, submission.Name ?? "");
         }
         else
         {
@@ -174,19 +176,22 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         foreach (var (name, value) in explicitHeaders) job.Headers[name] = value;
         foreach (var header in CultureHeaders.OptionalIn(job.Headers))
         {
-            if (!HeaderRules.AreWithinLimits(job.Headers) && job.Headers.Remove(header)) _warnings.HeaderMissing(SubjectOf(job), header, HeadersFullReason);
+            if (!HeaderRules.AreWithinLimits(job.Headers) && job.Headers.Remove(header))
+                _warnings.HeaderMissing(SubjectOf(job), header, HeadersFullReason);
         }
 
         return HeaderRules.Validate(job);
     }
 
-    private void RunCallbacks(EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders, IServiceProvider? scope, bool inheritsScope)
+    private void RunCallbacks(
+        EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders, IServiceProvider? scope, bool inheritsScope)
     {
         // A database context from a factory, or a service that a singleton holds, has only the root provider. Scoped services must not be
         // created there.
         if (scope is not null && scope.GetService<IServiceProvider>() != root)
         {
-            if (inheritsScope && OuterScope is { } outerScope && outerScope != scope) ChooseScope(job, explicitHeaders, scope, outerScope).ApplyTo(job);
+            if (inheritsScope && OuterScope is { } outerScope && outerScope != scope)
+                ChooseScope(job, explicitHeaders, scope, outerScope).ApplyTo(job);
             else _callbacks.ForEach(callback => callback.Invoke(job, scope));
             if (ExplicitScope is null) WarnOfEmptyHeaders(job, explicitHeaders, scope);
             return;
@@ -244,7 +249,8 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         }
     }
 
-    private void RunInGuessedScope(EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders, IServiceProvider services, string source)
+    private void RunInGuessedScope(
+        EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders, IServiceProvider services, string source)
     {
         var guessed = new GuessedScope(services, Singletons);
         _callbacks.ForEach(callback => callback.Invoke(job, guessed));

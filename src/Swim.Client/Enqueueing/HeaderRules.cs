@@ -26,14 +26,16 @@ internal static class HeaderRules
     }
 
     /// <summary>Validates headers, and copies those whose value isn't null into <paramref name="headers"/>, which must be empty.</summary>
-    public static void ValidateAndCopy(IDictionary<string, string> headers, IEnumerable<KeyValuePair<string, string?>> source, string jobName)
+    public static void ValidateAndCopy(
+        IDictionary<string, string> headers, IEnumerable<KeyValuePair<string, string?>> source, string jobName)
     {
         var bytes = 0L;
         foreach (var (name, value) in source)
         {
             if (value is null) continue;
             if (name.Length is 0 or > NameLengthMax || name.Any(char.IsControl))
-                throw new ArgumentException($"The header '{name}' of {jobName} needs a name of 1 to {NameLengthMax} characters in one line.");
+                throw new ArgumentException(
+                    $"The header '{name}' of {jobName} needs a name of 1 to {NameLengthMax} characters in one line.");
             headers[name] = value;
             bytes += BytesOf(new(name, value));
         }

@@ -59,12 +59,14 @@ internal static class Lambdas
     private static object? Call(MethodCallExpression call)
     {
         var instance = call.Object is null ? null : Evaluate(call.Object);
-        if (instance is null && call.Object is { Type: var type }) return CompileAndRun(call.Update(Expression.Default(type), call.Arguments));
+        if (instance is null && call.Object is { Type: var type })
+            return CompileAndRun(call.Update(Expression.Default(type), call.Arguments));
         return call.Method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, [.. call.Arguments.Select(Evaluate)], null);
     }
 
     private static object? CompileAndRun(Expression expression) =>
-        Expression.Lambda<Func<object?>>(Expression.Convert(expression, typeof(object))).Compile(preferInterpretation: !HasSpan(expression))();
+        Expression.Lambda<Func<object?>>(Expression.Convert(expression, typeof(object)))
+            .Compile(preferInterpretation: !HasSpan(expression))();
 
     // C# 14 binds `array.Contains(x)` to a span method, which the expression interpreter can't run.
     private static bool HasSpan(Expression expression)

@@ -27,7 +27,8 @@ internal static class RequestScope
 
     /// <summary>Returns the services of the current request, or null outside a request.</summary>
     public static IServiceProvider? Find(IServiceProvider root) =>
-        AccessorInterface is not null && root.GetService(AccessorInterface) is { } accessor && HttpContextProperty?.GetValue(accessor) is { } request
+        AccessorInterface is not null && root.GetService(AccessorInterface) is { } accessor
+            && HttpContextProperty?.GetValue(accessor) is { } request
             ? RequestServicesProperty?.GetValue(request) as IServiceProvider
             : null;
 }

@@ -28,7 +28,8 @@ public sealed class SwimException : Exception
     /// <param name="retryable"><see langword="true"/> if the same call might succeed later; otherwise, <see langword="false"/>.</param>
     /// <param name="retryAfter">The suggested retry delay, or zero for no suggestion.</param>
     /// <param name="inner">The exception that caused this exception, if any.</param>
-    public SwimException(StatusCode status, string code, string message, bool retryable, TimeSpan retryAfter = default, Exception? inner = null)
+    public SwimException(
+        StatusCode status, string code, string message, bool retryable, TimeSpan retryAfter = default, Exception? inner = null)
         : base(message, inner) => (Status, Code, Retryable, RetryAfter) = (status, code, retryable, retryAfter);
 
     /// <summary>Gets the gRPC status code, which identifies the general category of the error.</summary>

@@ -71,7 +71,8 @@ public static partial class Flow
                         : new FlowValue.Computed(() => $"($UNDO.succeeded ? {text()} : {defaultOutput})")),
                     (nameof(FlowUndo<,>.Key), new FlowValue.Computed(static () => "$UNDO.key")),
                     (nameof(FlowUndo<,>.HasSucceeded), new FlowValue.Computed(static () => "$UNDO.succeeded")));
-                return call.WriteUndo<FlowUndo<TIn, TOut>>(undoInput, options).With("if_unknown", DocumentSyntax.Of<FlowIfUnknown>(ifUnknown));
+                return call.WriteUndo<FlowUndo<TIn, TOut>>(undoInput, options).With(
+                    "if_unknown", DocumentSyntax.Of<FlowIfUnknown>(ifUnknown));
             },
         });
     }
@@ -171,7 +172,9 @@ public static partial class Flow
         ArgumentOutOfRangeException.ThrowIfLessThan(successes ?? 1, 1, nameof(successes));
         ArgumentOutOfRangeException.ThrowIfLessThan(reset ?? TimeSpan.MaxValue, TimeSpan.FromMilliseconds(1), nameof(reset));
         var breaker = new JsonObject().With("category", category is null ? null : DocumentSyntax.AsLiteral(category))
-            .With("failures", failures).With("successes", successes).With("reset", reset is { } time ? DocumentSyntax.Duration(time) : null);
+            .With("failures", failures).With("successes", successes).With("reset", reset is { } time
+                ? DocumentSyntax.Duration(time)
+                : null);
         return new(step.Call with { Breaker = breaker });
     }
 

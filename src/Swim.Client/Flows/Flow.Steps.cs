@@ -83,7 +83,8 @@ public static partial class Flow
         if (arguments.Find(input => Lambdas.Uses(input, call.Parameters[0])) is { } invalid)
             throw new ArgumentException($"'{invalid}' cannot be an argument: only the step's input and constants can.", nameof(call));
         var values = arguments.Zip(
-            target.Inputs.All, (input, parameter) => (input.Type, SelectorReader.ReadArgument(input, call.Parameters[1], parameter.ParameterType)));
+            target.Inputs.All,
+            (input, parameter) => (input.Type, SelectorReader.ReadArgument(input, call.Parameters[1], parameter.ParameterType)));
         return new ToolCall(target.Task?.Name ?? $"{target}") { Target = target, Arguments = new(target.Inputs, [.. values]) };
     }
 }

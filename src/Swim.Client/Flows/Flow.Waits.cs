@@ -62,7 +62,9 @@ public static partial class Flow
         return flow.Then(new Flow<TOut, TEvent>((input, json) =>
         {
             var awaited = eventOf(input, json);
-            return new PlannedTask(DocumentSyntax.TaskIdPrefixOf(@event.Name), input.Dependencies, _ => awaited.Write()) { Event = awaited }.Output;
+            return new PlannedTask(DocumentSyntax.TaskIdPrefixOf(@event.Name), input.Dependencies, _ =>
+                awaited.Write())
+            { Event = awaited }.Output;
         }));
     }
 
@@ -148,10 +150,12 @@ public static partial class Flow
             var awaited = eventOf(input, json);
             // With the `until` field, a payload that is a rejection completes the wait like any other payload, instead of failing it.
             var wait = new PlannedTask("event", [], _ => awaited.Write().With("until", "true"));
-            var received = new FlowPort(projection([input.Value, wait.Output.Value], json), [wait]).AsEither<TNext, TOut>(isLeft: true, json);
+            var received = new FlowPort(projection([input.Value, wait.Output.Value], json), [wait]).AsEither<TNext, TOut>(
+                isLeft: true, json);
             var timedOut = input.AsEither<TNext, TOut>(isLeft: false, json);
             var name = DocumentSyntax.TaskIdPrefixOf(@event.Name);
-            return new PlannedTask(name, input.Dependencies, document => document.AddBody([], received).With("fallback", timedOut.Value.Write()))
+            return new PlannedTask(
+                name, input.Dependencies, document => document.AddBody([], received).With("fallback", timedOut.Value.Write()))
             {
                 Event = awaited,
             }.Output;
@@ -162,7 +166,8 @@ public static partial class Flow
     /// Adds a task that waits for a delay or a time. The returned port passes the input on unchanged when that task finishes.
     /// </summary>
     private static FlowPort AddWait(FlowPort input, string field, FlowValue value) => new(
-        input.Value, [new PlannedTask("delay", input.Dependencies, _ => new() { ["wait_for"] = new JsonObject { [field] = value.Write() } })]);
+        input.Value,
+        [new PlannedTask("delay", input.Dependencies, _ => new() { ["wait_for"] = new JsonObject { [field] = value.Write() } })]);
 
     private static Func<FlowPort, JsonSerializerOptions, AwaitedEvent> EventOf<TEvent>(
         SwimEvent<TEvent> @event, TimeSpan? timeout, LambdaExpression? by)

@@ -34,7 +34,8 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
     {
         if (task.ArgumentsJson.LastIndexOf('{') <= 0) return;
         var topLevelOwner = handler.Inputs.RecordFor(json.Options) is { } record ? NameOf(record) : handler.Declared.Name;
-        var nested = UnreadArguments.Find(handler, arguments, json).Where(member => member.Owner != topLevelOwner || Find(arguments, member.Name) is null);
+        var nested = UnreadArguments.Find(
+            handler, arguments, json).Where(member => member.Owner != topLevelOwner || Find(arguments, member.Name) is null);
         json.Unread.Warn(nested, $"the arguments of {task.Tool}");
     }
 
@@ -50,7 +51,9 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
         for (var index = 0; index < values.Length; index++)
         {
             var parameter = handler.Inputs.All[index];
-            values[index] = arguments.TryGetProperty(names[index], out var exact) ? Read(parameter, exact) : ReadByName(parameter, arguments);
+            values[index] = arguments.TryGetProperty(names[index], out var exact)
+                ? Read(parameter, exact)
+                : ReadByName(parameter, arguments);
         }
 
         return values;
@@ -72,7 +75,8 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
         }
         catch (Exception exception) when (exception is JsonException or NotSupportedException)
         {
-            throw CreateMismatchError(DescribeMismatch(contract, exception), contract.Properties.Select(static property => (property.Name, property.PropertyType)), exception);
+            throw CreateMismatchError(DescribeMismatch(contract, exception),
+                contract.Properties.Select(static property => (property.Name, property.PropertyType)), exception);
         }
     }
 
@@ -93,7 +97,8 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
         if (exception is JsonException { Path: { Length: > 1 } path })
             return $"the argument '{path.TrimStart('$', '.')}' does not fit {NameOf(input.Type)}";
         using var arguments = JsonDocument.Parse(task.ArgumentsJson);
-        var names = arguments.RootElement.EnumerateObject().Select(static argument => argument.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var names = arguments.RootElement.EnumerateObject().Select(static argument => argument.Name)
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
         return input.Properties.FirstOrDefault(property => property.IsRequired && !names.Contains(property.Name)) is { } missing
             ? $"the argument '{missing.Name}' is missing"
             : $"the arguments do not fit {NameOf(input.Type)}";

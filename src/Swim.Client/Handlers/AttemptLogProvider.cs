@@ -50,7 +50,8 @@ internal sealed class AttemptLogProvider : ILoggerProvider, ILogger
         }
     }
 
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
         if (IsEnabled(logLevel)) Current.Value!.Log(Levels[(int)logLevel], $"{formatter(state, exception)}\n{exception}".TrimEnd('\n'));
     }

@@ -44,7 +44,8 @@ internal sealed class AttemptRunner(
     }
 
     private bool IsReport(Assignment task) =>
-        task.TaskId == JobDocument.TaskId && handlers.Find(task.Tool)?.Inputs.All is [var input] && input.ParameterType == typeof(JobFailure);
+        task.TaskId == JobDocument.TaskId && handlers.Find(task.Tool)?.Inputs.All is [var input]
+            && input.ParameterType == typeof(JobFailure);
 
     private bool IsPartOfReport(Assignment task) => task.Headers.ContainsKey(ReportHeaders.Descendant) || IsReport(task);
 
@@ -109,7 +110,8 @@ internal sealed class AttemptRunner(
     // cancelled, so until then, only a `TaskFailedException` is a real failure. After that, only a rejected result is, because that handler
     // has returned and must not run again.
     private static bool IsInterruption(TaskFailedException? explicitFailure, bool isStopped) =>
-        explicitFailure is null || (isStopped && explicitFailure.Code is not ("RESULT_TOO_LARGE" or "INVALID_RESULT" or "INVALID_WORKFLOW"));
+        explicitFailure is null
+            || (isStopped && explicitFailure.Code is not ("RESULT_TOO_LARGE" or "INVALID_RESULT" or "INVALID_WORKFLOW"));
 
     // The token decides whether the attempt was stopped, not the exception's type. Libraries react to a cancelled token with their own
     // exceptions, and an `HttpClient` timeout looks like a cancellation but isn't one.
@@ -251,7 +253,8 @@ internal sealed class AttemptRunner(
         if (output is null) return "null";
         if (_json.IsSmallScalar(output, type)) return _json.Write(output, type);
         var (lease, stop) = (context.Outbox!.Result, context.CancellationToken);
-        if (lease is not null) await _largeResults.ReserveAsync(task, output, lease, TimeLeftOf(task, context.Outbox), stop).ConfigureAwait(false);
+        if (lease is not null)
+            await _largeResults.ReserveAsync(task, output, lease, TimeLeftOf(task, context.Outbox), stop).ConfigureAwait(false);
         using var json = new ResultBuffer(OutputBytesMax);
         var tracker = SerializationTracker.Begin();
         try

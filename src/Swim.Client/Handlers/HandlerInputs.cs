@@ -52,7 +52,8 @@ internal sealed class HandlerInputs(IEnumerable<ParameterInfo> parameters)
     }
 
     public bool HasNamesOf(HandlerInputs other) =>
-        All.Select(static input => input.Name).SequenceEqual(other.All.Select(static input => input.Name), StringComparer.OrdinalIgnoreCase);
+        All.Select(static input => input.Name).SequenceEqual(
+            other.All.Select(static input => input.Name), StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
     /// Returns the JSON name of a parameter's argument, followed by the names that the parameter has only in <c>Contracts</c>.

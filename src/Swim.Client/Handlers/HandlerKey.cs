@@ -50,7 +50,8 @@ internal sealed record HandlerKey(string Name, int? Input = null, string? Member
             { Input: { } input } => $"{Name}{SubjectNames.Separator}{TextOf(SelectMember(valueOf(input, isWhole: Member is null)))}",
             // The expression mentions `$RUN`, because a node would otherwise treat the braces as plain text.
             { Header: { } header } =>
-                Name + SubjectNames.Separator + DocumentSyntax.Embed($"true ? default($HEADERS[{DocumentSyntax.Quote(header)}], null) : $RUN"),
+                Name + SubjectNames.Separator
+                    + DocumentSyntax.Embed($"true ? default($HEADERS[{DocumentSyntax.Quote(header)}], null) : $RUN"),
             _ => Name,
         };
         return key.Length <= KeyLengthMax ? key : throw new ArgumentException(
@@ -86,7 +87,8 @@ internal sealed record HandlerKey(string Name, int? Input = null, string? Member
         FlowValue.Computed computed => $"({computed.Text()})",
         FlowValue.Items list => $"[{string.Join(',', list.InOrder.Select(ExpressionOf))}]",
         FlowValue.Members map =>
-            "{" + string.Join(',', map.ByName.Select(static member => $"{DocumentSyntax.Quote(member.Key)}:{ExpressionOf(member.Value)}")) + " }",
+            "{" + string.Join(',', map.ByName.Select(static member => $"{DocumentSyntax.Quote(member.Key)}:{ExpressionOf(member.Value)}"))
+                + " }",
         _ => $"json({DocumentSyntax.Quote(((FlowValue.Constant)value).Value?.ToJsonString() ?? "null")})",
     };
 
@@ -94,7 +96,8 @@ internal sealed record HandlerKey(string Name, int? Input = null, string? Member
     private FlowValue SelectMember(FlowValue input) => input switch
     {
         _ when Member is null => input,
-        FlowValue.Computed whole => new FlowValue.Computed(() => $"default(default({whole.Text()}, {{}})[{DocumentSyntax.Quote(Member)}], null)"),
+        FlowValue.Computed whole =>
+            new FlowValue.Computed(() => $"default(default({whole.Text()}, {{}})[{DocumentSyntax.Quote(Member)}], null)"),
         FlowValue.Members built when built.ByName.TryGetValue(Member, out var value) => value,
         _ => new FlowValue.Constant(null),
     };

@@ -62,7 +62,8 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
         from task in tasks
         where task.LimitGroup is not null
         group task by task.LimitGroup into members
-        where members.DistinctBy(static member => (member.Concurrency, member.ConcurrencyBy is null, NormalizeRate(member.Rate), member.RateBy is null)).Count() > 1
+        where members.DistinctBy(static member =>
+            (member.Concurrency, member.ConcurrencyBy is null, NormalizeRate(member.Rate), member.RateBy is null)).Count() > 1
         select $"The handlers of LimitGroup '{members.Key}' have different limits: {string.Join(", ", members.Select(static member => member.Name))}. "
             + "Give them the same Concurrency and Rate, and set ConcurrencyBy and RateBy on all of them or on none.";
 
@@ -114,5 +115,6 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
     private static TimeSpan? ParsePeriod(string? text) =>
         text is not null && DurationReader.TryRead(text, out var time) && time.TotalMilliseconds >= 1 && time <= PeriodMax ? time : null;
 
-    private static ArgumentException InvalidLimit(SwimTaskAttribute task, string reason) => new($"The limit of '{task.Name}' is not valid. {reason}");
+    private static ArgumentException InvalidLimit(SwimTaskAttribute task, string reason) =>
+        new($"The limit of '{task.Name}' is not valid. {reason}");
 }

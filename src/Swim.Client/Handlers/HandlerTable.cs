@@ -44,10 +44,12 @@ internal sealed class HandlerTable
         var scanned = services.GetServices<AssemblyScan>().SelectMany(scan => scan.Resolve(classes, _container));
         var byRemote = classes.Concat(scanned).Distinct().ToLookup(static registration => registration.IsRemote);
         _classes = [.. byRemote[false]];
-        var served = SelectServed([.. _classes.SelectMany(item => item.GetHandlers(_serviceClasses)).Select(static item => item.ToHandler()), .. lambdas]);
+        var served = SelectServed(
+            [.. _classes.SelectMany(item => item.GetHandlers(_serviceClasses)).Select(static item => item.ToHandler()), .. lambdas]);
         var remote = byRemote[true].SelectMany(registration => registration.GetHandlers(_serviceClasses));
         _byName = ByName(served);
-        Lookup = new HandlerLookup([.. served.Select(static handler => handler.Source).OfType<ClassHandler>(), .. remote], _serviceClasses, _log)
+        Lookup = new HandlerLookup(
+            [.. served.Select(static handler => handler.Source).OfType<ClassHandler>(), .. remote], _serviceClasses, _log)
         {
             ServedNames = [.. Names],
         };
@@ -90,7 +92,8 @@ internal sealed class HandlerTable
     public void InspectOnly(IEnumerable<ServiceDescriptor> services, Func<ReplayTrace> startTrace)
     {
         StartTrace = startTrace;
-        foreach (var service in services.Where(static descriptor => !descriptor.IsKeyedService).Reverse().DistinctBy(static descriptor => descriptor.ServiceType))
+        foreach (var service in services.Where(static descriptor => !descriptor.IsKeyedService).Reverse()
+            .DistinctBy(static descriptor => descriptor.ServiceType))
         {
             var type = service.ServiceType.IsSealed ? service.ServiceType : service.ImplementationType;
             if (type is not null) _serviceClasses.RecordClass(service.ServiceType, type);
@@ -112,8 +115,10 @@ internal sealed class HandlerTable
 
         // The limits are checked last, because the classes behind interfaces can have limits too, and are known only once they have been
         // created.
-        errors.AddRange(_byName.SelectMany(static sameName => sameName).Select(handler => HandlerLimit.FindError(handler, Json)).OfType<string>());
-        errors.AddRange(HandlerLimit.FindGroupErrors(_byName.SelectMany(static sameName => sameName).Select(static handler => handler.Settings)));
+        errors.AddRange(
+            _byName.SelectMany(static sameName => sameName).Select(handler => HandlerLimit.FindError(handler, Json)).OfType<string>());
+        errors.AddRange(
+            HandlerLimit.FindGroupErrors(_byName.SelectMany(static sameName => sameName).Select(static handler => handler.Settings)));
         if (errors.Count > 0)
             throw new InvalidOperationException(string.Join("\n- ", errors.Distinct().Prepend("The task handlers cannot start:")));
         _serviceClasses.MayCreate = true;
@@ -176,14 +181,16 @@ internal sealed class HandlerTable
     }
 
     private IEnumerable<string> FindErrors(Handler handler) =>
-        HandlerValidator.FindErrors(handler, Json, type => _container?.IsService(type) == true).Concat(WorkflowMethodValidator.FindErrors(handler));
+        HandlerValidator.FindErrors(
+            handler, Json, type => _container?.IsService(type) == true).Concat(WorkflowMethodValidator.FindErrors(handler));
 
     private IEnumerable<string> FindErrors(IGrouping<string, Handler> sameName) =>
         sameName.SelectMany(FindErrors).Append(DescribeConflict(sameName.Key, sameName)).OfType<string>();
 
     private IEnumerable<string> FindWarnings() =>
     [
-        .. _excluded.Where(excluded => (excluded.Handler.IsNearest || excluded.Handler.IsForeign) && !_byName.Contains(excluded.Handler.Declared.Name))
+        .. _excluded.Where(
+            excluded => (excluded.Handler.IsNearest || excluded.Handler.IsForeign) && !_byName.Contains(excluded.Handler.Declared.Name))
             .Select(static excluded => $"'{excluded.Handler.Declared.Name}' is not served here. {excluded.Reason}"),
         .. GetClassHandlers().SelectMany(handler => ContractWarnings.Find(handler, _serviceClasses)),
         .. _byName.SelectMany(static sameName => sameName).SelectMany(handler => HandlerValidator.FindWarnings(handler, Json)),
@@ -196,7 +203,8 @@ internal sealed class HandlerTable
     private string DescribeEmptyClass(HandlerClass registration)
     {
         if (registration.IsWorkflowClass) return $"{registration.Name} has no method with [SwimWorkflow]. Add handlers with AddTasks.";
-        var remedy = (registration with { IsWorkflowClass = true }).GetHandlers(_serviceClasses).Any() ? " Add workflow methods with AddWorkflows."
+        var remedy = (registration with { IsWorkflowClass = true }).GetHandlers(_serviceClasses).Any()
+            ? " Add workflow methods with AddWorkflows."
             : registration.Type.IsAbstract ? " Mark its own methods, or add the class that has the marks."
             : "";
         return $"{registration.Name} has no method with [SwimTask].{remedy}";
@@ -206,14 +214,16 @@ internal sealed class HandlerTable
     private async Task<string?> CheckClassAsync(HandlerClass registration)
     {
         var served = GetClassHandlers().Where(handler => handler.Owner == registration).ToList();
-        if (served.Count == 0) return _excluded.Find(excluded => excluded.Handler.Owner == registration).Reason ?? DescribeEmptyClass(registration);
+        if (served.Count == 0)
+            return _excluded.Find(excluded => excluded.Handler.Owner == registration).Reason ?? DescribeEmptyClass(registration);
         if (registration.IsWorkflowClass) return WorkflowMethodValidator.FindClassError(registration.Type);
         if (served.TrueForAll(static handler => handler.Method.IsStatic)) return null;
         if (StartTrace is not null && _serviceClasses.FindRecorded(registration.Type) is not null) return null;
         try
         {
             var scope = _scopes.CreateAsyncScope();
-            await using (scope.ConfigureAwait(false)) _serviceClasses.Record(registration.Type, scope.ServiceProvider.GetRequiredService(registration.Type));
+            await using (scope.ConfigureAwait(
+                false)) _serviceClasses.Record(registration.Type, scope.ServiceProvider.GetRequiredService(registration.Type));
             return null;
         }
         catch (Exception error) when (error is not OutOfMemoryException)
@@ -222,7 +232,9 @@ internal sealed class HandlerTable
             if (StartTrace is null && !Middleware.Any(static layer => layer.IsFromApplication))
                 return $"{registration.Name} cannot be created: {error.Message}";
             _serviceClasses.RecordNeedsMiddleware(registration.Type);
-            var ignoredSettingsHint = registration.Type.IsAbstract ? $" Only the settings and limits on {registration.Name} itself count, not those on its class." : "";
+            var ignoredSettingsHint = registration.Type.IsAbstract
+                ? $" Only the settings and limits on {registration.Name} itself count, not those on its class."
+                : "";
             WorkerLog.Doubtful(
                 _log, $"{registration.Name} cannot be created at the start, so middleware must supply what it lacks: {error.Message}{ignoredSettingsHint}");
             return null;

@@ -81,7 +81,9 @@ internal static class HandlerValidator
             : null;
 
     private static string? CheckInput(Type type, JsonSerializerOptions json) =>
-        FindSerializerError(() => ReadEmpty(json.GetTypeInfo(type))) is { } reason ? $"its input {type.Name} cannot be read from JSON: {reason}" : null;
+        FindSerializerError(() => ReadEmpty(json.GetTypeInfo(type))) is { } reason
+            ? $"its input {type.Name} cannot be read from JSON: {reason}"
+            : null;
 
     // Only an attempt to deserialize shows whether a type has a usable constructor.
     private static object? ReadEmpty(JsonTypeInfo contract) =>

@@ -37,12 +37,15 @@ internal sealed class IgnoredArgumentLog(JsonSerializerOptions json, ILogger log
     private HashSet<string>? AcceptedNamesOf(HandlerInputs inputs)
     {
         var comparer = json.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
-        if (inputs.RecordFor(json) is not { } record) return inputs.All.SelectMany(input => inputs.NamesOf(input, json)).ToHashSet(comparer);
+        if (inputs.RecordFor(json) is not { } record)
+            return inputs.All.SelectMany(input => inputs.NamesOf(input, json)).ToHashSet(comparer);
         var contract = json.GetTypeInfo(Nullable.GetUnderlyingType(record) ?? record);
-        var contracts = (contract.PolymorphismOptions?.DerivedTypes ?? []).Select(derived => json.GetTypeInfo(derived.DerivedType)).Append(contract)
+        var contracts = (contract.PolymorphismOptions?.DerivedTypes
+            ?? []).Select(derived => json.GetTypeInfo(derived.DerivedType)).Append(contract)
             .ToList();
         var properties = contracts.SelectMany(static typeInfo => typeInfo.Properties).ToList();
-        if (contracts.Exists(static typeInfo => typeInfo.Kind != JsonTypeInfoKind.Object) || properties.Exists(static property => property.IsExtensionData))
+        if (contracts.Exists(static typeInfo => typeInfo.Kind != JsonTypeInfoKind.Object)
+            || properties.Exists(static property => property.IsExtensionData))
             return null;
         string[] metadata = [HandlerInputs.NullMarker, "$id", contract.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type"];
         return properties.Select(static property => property.Name).Concat(metadata).ToHashSet(comparer);

@@ -119,7 +119,8 @@ internal sealed class WorkerService(
         try
         {
             var connection = OpenAsync(connectionEnded.Token);
-            if (link.IsRemote && await IsSilentAsync(connection).ConfigureAwait(false)) await connectionEnded.CancelAsync().ConfigureAwait(false);
+            if (link.IsRemote && await IsSilentAsync(connection).ConfigureAwait(false))
+                await connectionEnded.CancelAsync().ConfigureAwait(false);
             return (await connection.ConfigureAwait(false), null);
         }
         catch (Exception exception)
@@ -143,7 +144,8 @@ internal sealed class WorkerService(
             var lastMessageAt = Volatile.Read(ref _lastMessageAt);
             await Task.WhenAny(connection, Task.Delay(TickMs)).ConfigureAwait(false);
             silentMs = lastMessageAt == Volatile.Read(ref _lastMessageAt) ? silentMs + TickMs : 0;
-            if (state.Ping is null && silentMs > 0 && Stopwatch.GetElapsedTime(lastMessageAt).TotalMilliseconds >= Volatile.Read(ref _leaseMs))
+            if (state.Ping is null && silentMs > 0
+                && Stopwatch.GetElapsedTime(lastMessageAt).TotalMilliseconds >= Volatile.Read(ref _leaseMs))
                 state.StopAll("no node has answered, and their lease has ended.");
             if (connection.IsCompleted) return false;
         }

@@ -17,7 +17,8 @@ internal delegate Task<WorkerMessage> RunAttempt(Assignment task, string node, A
 /// messages to send. Attempts outlive connections: each stays here until a node releases it, and its messages are sent again after a
 /// reconnect.
 /// </summary>
-internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello> createHello, RunAttempt runAsync, ILogger log) : IHealthCheck
+internal sealed class WorkerState(Func<string, IEnumerable<string>, WorkerHello> createHello, RunAttempt runAsync, ILogger log)
+    : IHealthCheck
 {
     private readonly ConcurrentDictionary<string, RunningAttempt> _attempts = new();
 

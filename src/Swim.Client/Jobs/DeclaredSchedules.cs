@@ -67,8 +67,8 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
     }
 
     /// <summary>
-    /// Throws one exception that lists all errors. An embedded node passes <paramref name="findError"/> to validate cron expressions and time
-    /// zones, which a client can't do.
+    /// Throws one exception that lists all errors. An embedded node passes <paramref name="findError"/> to validate cron expressions and
+    /// time zones, which a client can't do.
     /// </summary>
     public void Check(Func<CreateScheduleRequest, string?>? findError = null)
     {
@@ -99,7 +99,8 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
         var json = new ValueJson(handlers.Json, loggers.CreateLogger<SwimClient>());
         var all = services.GetServices<ScheduleInCode>().Select(inCode => Read(inCode, json)).OfType<DeclaredSchedule>()
             .DistinctBy(static declared => declared.Declaration).ToList();
-        foreach (var duplicates in all.GroupBy(static declared => (declared.Declaration.Namespace, declared.Declaration.Name)).Where(duplicates => duplicates.Count() > 1))
+        foreach (var duplicates in all.GroupBy(static declared => (declared.Declaration.Namespace, declared.Declaration.Name))
+            .Where(duplicates => duplicates.Count() > 1))
             _errors.Add($"'{duplicates.Key.Name}' is declared in {duplicates.Count()} ways: keep one AddSchedule or RemoveSchedule.");
         if (all.Count > CountMax) _errors.Add($"An application can declare {CountMax} schedules. Save more with SetScheduleAsync.");
         return all;

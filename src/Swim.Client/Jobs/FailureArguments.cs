@@ -33,7 +33,8 @@ internal sealed class FailureArguments(Func<CancellationToken, Task<string>> loa
         var root = await RootAsync(cancel).ConfigureAwait(false);
         List<string> names = root.ValueKind == JsonValueKind.Object ? [.. root.EnumerateObject().Select(static member => member.Name)] : [];
         var converted = json.Options.PropertyNamingPolicy?.ConvertName(name) ?? name;
-        var stored = names.Find(candidate => candidate == converted) ?? names.Find(candidate => candidate.Equals(name, StringComparison.OrdinalIgnoreCase));
+        var stored = names.Find(candidate => candidate == converted)
+            ?? names.Find(candidate => candidate.Equals(name, StringComparison.OrdinalIgnoreCase));
         return stored is not null ? Read<T>(root.GetProperty(stored)) : throw new ArgumentException(
             $"The failed job has no argument '{name}'. It has {string.Join(", ", names.DefaultIfEmpty("no named arguments"))}. "
             + "Check JobFailure.Name to see which handler failed.", nameof(name));

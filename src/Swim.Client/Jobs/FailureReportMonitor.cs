@@ -13,7 +13,8 @@ namespace Swim.Client.Jobs;
 /// Reports degraded health when a failure report, or a job that one has enqueued, fails. A failure report is the job that calls the
 /// application's failure handler. These failures aren't reported to that handler, so they would otherwise go unnoticed.
 /// </summary>
-internal sealed partial class FailureReportMonitor(IServiceProvider services, FailureHandler handler, ILoggerFactory loggers) : PeriodicService
+internal sealed partial class FailureReportMonitor(IServiceProvider services, FailureHandler handler, ILoggerFactory loggers)
+    : PeriodicService
 {
     private const int WatchedMax = 64;
 

@@ -79,8 +79,12 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
     public FlowValue ValueOf(int input, bool isWhole, string reserved)
     {
         if (Names is null && isWhole) return new FlowValue.Computed(() => $"$INPUT.transformMap(k, v, k != '{reserved}', v)");
-        if (Names is null) return new FlowValue.Members(References.ToDictionary(static reference => reference.Key, static FlowValue (reference) => MemberOf(reference.Key)));
-        return References[Names[input]]!.GetValue<string>() == OccurrenceReference ? new FlowValue.Computed(static () => OccurrenceTime) : MemberOf(Names[input]);
+        if (Names is null)
+            return new FlowValue.Members(
+                References.ToDictionary(static reference => reference.Key, static FlowValue (reference) => MemberOf(reference.Key)));
+        return References[Names[input]]!.GetValue<string>() == OccurrenceReference
+            ? new FlowValue.Computed(static () => OccurrenceTime)
+            : MemberOf(Names[input]);
     }
 
     /// <summary>Returns the input with an additional member that isn't an argument. The member's name must need no escaping.</summary>
@@ -125,7 +129,8 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
         var written = new List<(byte[], byte[])>(values.Count);
         for (var index = 0; index < values.Count; index++)
         {
-            if (values[index] != JobCall.OccurrencePlaceholder) written.Add((names.Prefixes[index], Write(call, call.Inputs.All[index], values[index], json)));
+            if (values[index] != JobCall.OccurrencePlaceholder)
+                written.Add((names.Prefixes[index], Write(call, call.Inputs.All[index], values[index], json)));
         }
 
         var hasOccurrence = written.Count < values.Count;

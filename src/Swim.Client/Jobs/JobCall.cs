@@ -33,7 +33,8 @@ internal sealed record JobCall(HandlerCall Target, IReadOnlyList<object?> Values
         {
             var argument = arguments.GetArgument(inputs[index].Position);
             if (Lambdas.IsCaptured(argument) || !Lambdas.Uses(argument, instance)) continue;
-            throw InvalidLambda(call, $"cannot use '{instance}' in '{argument}': arguments are evaluated now, and the handler is made later");
+            throw InvalidLambda(
+                call, $"cannot use '{instance}' in '{argument}': arguments are evaluated now, and the handler is made later");
         }
 
         var values = new object?[inputs.Count];

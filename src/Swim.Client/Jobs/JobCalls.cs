@@ -138,7 +138,8 @@ public static class JobCalls
     }
 
     /// <summary>Creates the submission for a job. This runs the <c>OnEnqueue</c> callbacks.</summary>
-    internal static Submission CreateSubmission(SwimClient client, LambdaExpression call, JobOptions? options, IServiceProvider? scope = null)
+    internal static Submission CreateSubmission(
+        SwimClient client, LambdaExpression call, JobOptions? options, IServiceProvider? scope = null)
     {
         var job = JobDocument.Encode(JobCall.Read(call), options ?? JobOptions.Default, client.Json.ForHandlers, client.Handlers);
         return client.Environment.Hooks.Apply(job, client.Handlers, scope);

@@ -51,7 +51,8 @@ internal static class JobDocument
     {
         var handler = handlers.Find(call.Target);
         var isWorkflow = handler.Task.IsWorkflow;
-        if ((isWorkflow ? FindWorkflowOptionsError(options) : FindOptionsError(options)) is { } error) throw new ArgumentException(error, nameof(options));
+        if ((isWorkflow ? FindWorkflowOptionsError(options) : FindOptionsError(options)) is { } error)
+            throw new ArgumentException(error, nameof(options));
         var wait = WaitOf(options);
         if (isWorkflow && wait is null && options.IfKeyExists == KeyRule.Replace) handlers.Warn(ReplaceWarning(handler.Task.Name));
         var arguments = JobArguments.Of(handler, call.Values, json, wait is null ? null : DueMember);
@@ -101,7 +102,8 @@ internal static class JobDocument
         else AddAttempts(task, settings, handler.Task, shape.DefaultAttempts);
         var limits = HandlerLimit.Of(handler.Task, handler.Inputs, shape.Json);
         limits?.AddStartRules(task, ValueOf);
-        task.With("priority", DocumentSyntax.Of(shape.Priority)).With("concurrency", ConcurrencyOf(shape, limits?.WriteConcurrency(ValueOf)));
+        task.With("priority", DocumentSyntax.Of(shape.Priority)).With(
+            "concurrency", ConcurrencyOf(shape, limits?.WriteConcurrency(ValueOf)));
         var tasks = shape.WaitField is { } field ? Delayed(task, field) : [task];
         var document = new JsonObject { ["name"] = handler.Task.Name, ["tasks"] = tasks, ["output"] = $"$OUTPUT[{TaskId}]" }
             .With("consistency", handler.Task.NeedsMajority ? "majority" : null)
@@ -129,7 +131,8 @@ internal static class JobDocument
     // If only one of the two backoffs is set, the default of the other is adjusted so that they don't conflict.
     private static JsonObject RetryOf(JobOptions options, int? attempts) => new JsonObject()
         .With("max_attempts", attempts)
-        .With("backoff_ms", DocumentSyntax.Milliseconds(options.Backoff ?? (options.MaxBackoff < DefaultBackoff ? options.MaxBackoff : DefaultBackoff)))
+        .With("backoff_ms",
+            DocumentSyntax.Milliseconds(options.Backoff ?? (options.MaxBackoff < DefaultBackoff ? options.MaxBackoff : DefaultBackoff)))
         .With("max_backoff_ms", DocumentSyntax.Milliseconds(
             options.MaxBackoff ?? (options.Backoff > DefaultMaxBackoff ? options.Backoff : DefaultMaxBackoff)));
 
@@ -163,7 +166,8 @@ internal static class JobDocument
     {
         { Delay: not null, At: not null } => "Set Delay or At, not both.",
         { Delay: { } delay } when delay > DocumentSyntax.WaitMax => $"Delay ({delay}) can be up to {DocumentSyntax.WaitMax.Days} days.",
-        { Attempts: < 1 or > HandlerValidator.AttemptsMax } => $"Attempts ({options.Attempts}) must be 1 to {HandlerValidator.AttemptsMax}.",
+        { Attempts: < 1 or > HandlerValidator.AttemptsMax } =>
+            $"Attempts ({options.Attempts}) must be 1 to {HandlerValidator.AttemptsMax}.",
         { Timeout: { } timeout } when timeout.TotalMilliseconds < 1 || timeout > HandlerValidator.TimeoutMax =>
             $"Timeout ({timeout}) must be from 1 ms to {HandlerValidator.TimeoutMax.Days} days.",
         { Backoff: { } first } when first < TimeSpan.Zero || first > BackoffMax => $"Backoff ({first}) must be from zero to one day.",

@@ -40,22 +40,26 @@ internal sealed class OrphanScheduleFinder(DeclaredSchedules declared, SwimClien
     private void RecordOrphans(List<(string Namespace, string Name)> orphans, DateTimeOffset now)
     {
         _orphanedSince = orphans.Distinct().ToDictionary(static orphan => orphan, orphan => _orphanedSince.GetValueOrDefault(orphan, now));
-        var overdue = _orphanedSince.Where(entry => now - entry.Value >= ScheduleKeeper.WarningDelay).Select(static entry => entry.Key).ToHashSet();
+        var overdue = _orphanedSince.Where(entry => now - entry.Value >= ScheduleKeeper.WarningDelay).Select(static entry => entry.Key)
+            .ToHashSet();
         foreach (var orphan in overdue.Except(_reported)) ScheduleLog.Orphaned(log, orphan.Name);
         _reported = overdue;
     }
 
     private async Task<List<(string Namespace, string Name)>> SearchAsync(CancellationToken cancel)
     {
-        var localNames = declared.All.ToLookup(static schedule => schedule.Declaration.Namespace, static schedule => schedule.Declaration.Name);
+        var localNames = declared.All.ToLookup(
+            static schedule => schedule.Declaration.Namespace, static schedule => schedule.Declaration.Name);
         var orphans = new List<(string, string)>();
         foreach (var namespaceName in localNames.Select(static names => names.Key).DefaultIfEmpty(DeclaredSchedules.DefaultNamespace))
         {
             var names = (await NamesInAsync(namespaceName, cancel).ConfigureAwait(false)).Except(localNames[namespaceName]).ToList();
             if (names.Count == 0) continue;
             var declarations = await client.ListDeclarationsAsync(namespaceName, cancel).ConfigureAwait(false);
-            var declaredElsewhere = declarations.Schedules.Where(declaration => declaration.Application == declared.Application).Select(static declaration => declaration.Name);
-            if (declarations.Incomplete.Length == 0) orphans.AddRange(names.Except(declaredElsewhere).Select(name => (namespaceName, name)));
+            var declaredElsewhere = declarations.Schedules.Where(declaration => declaration.Application == declared.Application)
+                .Select(static declaration => declaration.Name);
+            if (declarations.Incomplete.Length == 0)
+                orphans.AddRange(names.Except(declaredElsewhere).Select(name => (namespaceName, name)));
         }
 
         return orphans;

@@ -174,7 +174,9 @@ public static class RunTimeSchedules
         try
         {
             var stored = await client.GetScheduleAsync(identity, cancel).ConfigureAwait(false);
-            return stored.Labels.TryGetValue(DeclaredSchedules.Label, out var owner) ? throw CreateDeclaredError(identity.Name, owner) : stored;
+            return stored.Labels.TryGetValue(DeclaredSchedules.Label, out var owner)
+                ? throw CreateDeclaredError(identity.Name, owner)
+                : stored;
         }
         catch (SwimException notFound) when (notFound.Status == StatusCode.NotFound)
         {
@@ -187,7 +189,8 @@ public static class RunTimeSchedules
     private static async Task ThrowIfDeclaredAsync(SwimClient client, ScheduleRequest identity, CancellationToken cancel)
     {
         var declarations = await client.ListDeclarationsAsync(identity.Namespace, cancel).ConfigureAwait(false);
-        if (declarations.Schedules.FirstOrDefault(declaration => declaration.Name == identity.Name) is { } declared) throw CreateDeclaredError(identity.Name, declared.Application);
+        if (declarations.Schedules.FirstOrDefault(declaration => declaration.Name == identity.Name) is { } declared)
+            throw CreateDeclaredError(identity.Name, declared.Application);
     }
 
     private static SwimException CreateDeclaredError(string name, string application) => new(

@@ -117,7 +117,8 @@ public static class ScheduleCalls
         return schedule with { Call = lambda };
     }
 
-    private static ScheduleInCode CreateSchedule(string name, string cron, ScheduleOptions options, Func<ValueJson, HandlerLookup, Submission> createSubmission)
+    private static ScheduleInCode CreateSchedule(
+        string name, string cron, ScheduleOptions options, Func<ValueJson, HandlerLookup, Submission> createSubmission)
     {
         ArgumentNullException.ThrowIfNull(cron);
         var expression = options.Dialect switch
@@ -127,7 +128,8 @@ public static class ScheduleCalls
             CronDialect.Quartz => ScheduleSyntax.InDialect(ScheduleSyntax.Quartz, cron),
             _ => throw new ArgumentException($"{options.Dialect} is not a CronDialect.", nameof(options)),
         };
-        return new ScheduleInCode(options.Namespace, name, (json, lookup) => RequestOf(expression, options, createSubmission(json, lookup).Request))
+        return new ScheduleInCode(
+            options.Namespace, name, (json, lookup) => RequestOf(expression, options, createSubmission(json, lookup).Request))
         {
             Headers = options.Headers?.ToDictionary() ?? [],
         };

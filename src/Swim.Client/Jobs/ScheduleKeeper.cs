@@ -53,5 +53,6 @@ internal sealed class ScheduleKeeper : PeriodicService
         return shouldRetry ? Backoff.After(_failures, TimeSpan.Zero) : null;
     }
 
-    private void UpdateProblem() => _problem = _reconcilers.Find(static schedule => schedule.Problem is not null)?.Problem ?? _orphans.Problem;
+    private void UpdateProblem() =>
+        _problem = _reconcilers.Find(static schedule => schedule.Problem is not null)?.Problem ?? _orphans.Problem;
 }

@@ -17,7 +17,8 @@ internal sealed class ScheduleReconciler(DeclaredSchedule declared, SwimClient c
     private const string MembersAdvice = "Start or upgrade those members, or remove them with 'swim remove'.";
 
     private readonly ScheduleDeclaration _declaration = declared.Declaration;
-    private readonly ScheduleRequest _lookupRequest = new() { Namespace = declared.Declaration.Namespace, Name = declared.Declaration.Name };
+    private readonly ScheduleRequest _lookupRequest =
+        new() { Namespace = declared.Declaration.Namespace, Name = declared.Declaration.Name };
     private readonly ScheduleStallMonitor _stallMonitor = new(declared.Declaration.Namespace, client, log);
     private DateTimeOffset? _waitingSince;
     private string? _failure;
@@ -92,7 +93,8 @@ internal sealed class ScheduleReconciler(DeclaredSchedule declared, SwimClient c
     private async Task ChangeIfAgreedAsync(CancellationToken cancel)
     {
         var declarations = await client.ListDeclarationsAsync(_declaration.Namespace, cancel).ConfigureAwait(false);
-        var differs = declarations.Schedules.Any(other => (other.Application, other.Name) == (_declaration.Application, _declaration.Name) && !other.Equals(_declaration));
+        var differs = declarations.Schedules
+            .Any(other => (other.Application, other.Name) == (_declaration.Application, _declaration.Name) && !other.Equals(_declaration));
         if (differs || declarations.Incomplete.Length > 0)
         {
             ReportWaiting(differs ? Disagreement : $"{declarations.Incomplete} {MembersAdvice}");

@@ -22,7 +22,8 @@ internal sealed class ScheduleStallMonitor(string @namespace, SwimClient client,
         if (stored?.LastWorkflowId != _previous?.LastWorkflowId) Clear();
         try
         {
-            if (stored is { Paused: false } && await FindStallReasonAsync(stored, cancel).ConfigureAwait(false) is { } reason) RecordStall(stored.Name, reason);
+            if (stored is { Paused: false } && await FindStallReasonAsync(stored, cancel).ConfigureAwait(false) is { } reason)
+                RecordStall(stored.Name, reason);
             else Clear();
             _previous = stored;
         }

@@ -23,10 +23,12 @@ internal static class KeyOrder
         var roundByIndex = new int[requests.Count];
         foreach (var sameKey in positions.Where(index => keys.Contains(KeyOf(requests[index]))).GroupBy(index => KeyOf(requests[index])))
         {
-            foreach (var (round, index) in sameKey.OrderBy(index => rank?.Invoke(requests[index]), StringComparer.Ordinal).Index()) roundByIndex[index] = round;
+            foreach (var (round, index) in sameKey.OrderBy(index => rank?.Invoke(requests[index]), StringComparer.Ordinal).Index())
+                roundByIndex[index] = round;
         }
 
-        return [.. positions.GroupBy(index => roundByIndex[index]).OrderBy(static round => round.Key).Select(static round => round.ToList())];
+        return [.. positions.GroupBy(index => roundByIndex[index]).OrderBy(static round => round.Key)
+            .Select(static round => round.ToList())];
     }
 
     public static (string Namespace, string Key) KeyOf(SubmitWorkflowRequest request) =>

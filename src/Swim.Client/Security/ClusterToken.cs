@@ -108,7 +108,8 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
         if (text.Length is < PrefixLength or > LengthMax || text[..PrefixLength] is not (JoinPrefix or UserPrefix)) return null;
         var bytes = new byte[text.Length];
         var status = Base64Url.DecodeFromChars(text.AsSpan(PrefixLength), bytes, out _, out var length);
-        if (status != System.Buffers.OperationStatus.Done || length < TextsOffset + MacBytes + ChecksumBytes || bytes[0] != Format) return null;
+        if (status != System.Buffers.OperationStatus.Done || length < TextsOffset + MacBytes + ChecksumBytes || bytes[0] != Format)
+            return null;
         var signed = bytes[..(length - ChecksumBytes)];
         return bytes.AsSpan(signed.Length, ChecksumBytes).SequenceEqual(ChecksumOf(signed)) ? signed : null;
     }

@@ -48,7 +48,9 @@ internal sealed record NodeCertificateCheck(string Node, string Pin, string? Err
             if (!HasRoot(leaf)) return NotANode;
             using var root = RootOf(leaf);
             var pin = PinOf(root.PublicKey);
-            return isTrusted(pin) && IsSigned(leaf, root) ? new NodeCertificateCheck(NameIn(leaf, NodeUri), pin, CheckValidityPeriod(leaf, now)) : UnknownRoot;
+            return isTrusted(pin) && IsSigned(leaf, root)
+                ? new NodeCertificateCheck(NameIn(leaf, NodeUri), pin, CheckValidityPeriod(leaf, now))
+                : UnknownRoot;
         }
         catch (Exception exception) when (exception is CryptographicException or AsnContentException or FormatException)
         {
@@ -60,7 +62,8 @@ internal sealed record NodeCertificateCheck(string Node, string Pin, string? Err
     public static X509Certificate2 RootOf(X509Certificate2 leaf) =>
         X509CertificateLoader.LoadCertificate(Base64Url.DecodeFromChars(NameIn(leaf, RootUri)));
 
-    private static bool HasRoot(X509Certificate2 leaf) => leaf.Extensions[AlternativeNamesOid] is not null && FindName(leaf, RootUri) is not null;
+    private static bool HasRoot(X509Certificate2 leaf) =>
+        leaf.Extensions[AlternativeNamesOid] is not null && FindName(leaf, RootUri) is not null;
 
     private static bool IsSigned(X509Certificate2 leaf, X509Certificate2 root)
     {

@@ -25,7 +25,8 @@ internal sealed class TlsOrClearHandler : HttpMessageHandler
         {
             return await SendInModeAsync(wasClear).ConfigureAwait(false);
         }
-        catch (HttpRequestException exception) when (exception.InnerException is HasTlsException or HandshakeException { HasCertificate: false })
+        catch (HttpRequestException exception)
+            when (exception.InnerException is HasTlsException or HandshakeException { HasCertificate: false })
         {
             // Retry in the other mode. No connection was opened, so no part of the request has been sent.
             return await SendInModeAsync(_isClear = !wasClear).ConfigureAwait(false);

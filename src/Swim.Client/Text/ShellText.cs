@@ -20,7 +20,8 @@ internal static class ShellText
 
     private static bool LooksLikeOption(string name) => name is ['-' or '/', ..];
 
-    private static string Quoted(string name) => name.All(static character => char.IsLetterOrDigit(character) || character is '_' or '-' or '.' or ':')
+    private static string Quoted(string name) =>
+        name.All(static character => char.IsLetterOrDigit(character) || character is '_' or '-' or '.' or ':')
         ? name
         : $"'{name.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

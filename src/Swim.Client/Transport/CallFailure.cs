@@ -41,7 +41,8 @@ internal static class CallFailure
     /// <summary>
     /// Returns true if only a member that is down could respond. The call then isn't retried, because it shouldn't wait for a restart.
     /// </summary>
-    public static bool NeedsMemberThatIsDown(SwimException failure) => failure.Code == "NO_REPLICA_REACHABLE" && failure.RetryAfter > TimeSpan.Zero;
+    public static bool NeedsMemberThatIsDown(SwimException failure) =>
+        failure.Code == "NO_REPLICA_REACHABLE" && failure.RetryAfter > TimeSpan.Zero;
 
     /// <summary>
     /// Returns the more informative of two failures of one call. A server's own error ranks above a timeout, which ranks above an
@@ -77,12 +78,14 @@ internal static class CallFailure
         }
 
         if (failure.StatusCode == StatusCode.DeadlineExceeded)
-            return new SwimException(failure.StatusCode, Timeout, $"{server} did not answer in time. Try again, use another node, or increase the timeout.", true, inner: failure);
+            return new SwimException(failure.StatusCode, Timeout,
+                $"{server} did not answer in time. Try again, use another node, or increase the timeout.", true, inner: failure);
         advice ??= "Start one there, or use another address.";
         return IsBrokenConnection(failure)
             ? new SwimException(
                 StatusCode.Unavailable, Unreachable, $"No node answers at {server} ({CauseOf(failure)}). {advice}", true, inner: failure)
-            : new SwimException(failure.StatusCode, NameOf(failure.StatusCode), $"{server}: {failure.Status.Detail}", failure.StatusCode == StatusCode.Unavailable, inner: failure);
+            : new SwimException(failure.StatusCode, NameOf(failure.StatusCode), $"{server}: {failure.Status.Detail}",
+                failure.StatusCode == StatusCode.Unavailable, inner: failure);
     }
 
     /// <summary>Converts an error that a node has returned into an exception.</summary>

@@ -55,9 +55,17 @@ internal sealed class FailoverCaller : IDisposable
     /// <summary>
     /// Calls <c>GetWorkflow</c>, and merges all pages of tasks. <c>timeout</c> is the time limit in addition to <c>wait</c>.
     /// </summary>
-    public async Task<Workflow> GetAsync(string workflowId, string @namespace, TimeSpan wait, TimeSpan? timeout, CancellationToken cancel, string taskId = "")
+    public async Task<Workflow> GetAsync(
+        string workflowId, string @namespace, TimeSpan wait, TimeSpan? timeout, CancellationToken cancel, string taskId = "")
     {
-        var request = new GetWorkflowRequest { WorkflowId = workflowId, Namespace = @namespace, WaitMs = (int)wait.TotalMilliseconds, TaskId = taskId, PageSize = int.MaxValue };
+        var request = new GetWorkflowRequest
+        {
+            WorkflowId = workflowId,
+            Namespace = @namespace,
+            WaitMs = (int)wait.TotalMilliseconds,
+            TaskId = taskId,
+            PageSize = int.MaxValue,
+        };
         for (var tries = 1; ; tries++)
         {
             request.PageToken = "";
@@ -72,7 +80,9 @@ internal sealed class FailoverCaller : IDisposable
             }
 
             // Start over if a finished workflow has unfinished tasks, because a later page may have come from a server that is behind.
-            if (tries == PagingTriesMax || !workflow.State.HasEnded() || workflow.Tasks.All(static task => task.State >= TaskState.Succeeded)) return workflow;
+            if (tries == PagingTriesMax || !workflow.State.HasEnded()
+                || workflow.Tasks.All(static task => task.State >= TaskState.Succeeded))
+                return workflow;
         }
     }
 
@@ -85,7 +95,8 @@ internal sealed class FailoverCaller : IDisposable
         OpenOnAnyAsync((invoker, call) => new Cluster.ClusterClient(invoker).WatchMembers(new WatchMembersRequest(), call), cancel);
 
     /// <summary>Opens a stream on the first server that accepts it.</summary>
-    public async Task<ServerStream<T>> OpenOnAnyAsync<T>(Func<CallInvoker, CallOptions, AsyncServerStreamingCall<T>> call, CancellationToken cancel)
+    public async Task<ServerStream<T>> OpenOnAnyAsync<T>(
+        Func<CallInvoker, CallOptions, AsyncServerStreamingCall<T>> call, CancellationToken cancel)
     {
         for (var remaining = _pool.Count - 1; ; remaining--)
         {
@@ -139,7 +150,8 @@ internal sealed class FailoverCaller : IDisposable
             }
 
             if (failure!.Code is not (CallFailure.Timeout or CallFailure.Unreachable)) rejection = failure;
-            else if (rejection is not null && failure.Code == CallFailure.Timeout) failure = CallFailure.TimeoutAfterRejection(rejection, failure);
+            else if (rejection is not null && failure.Code == CallFailure.Timeout)
+                failure = CallFailure.TimeoutAfterRejection(rejection, failure);
             mayHaveArrived = failure.MayHaveArrived |= mayHaveArrived;
             var pause = _backoff.After(round, failure.RetryAfter);
             if (round >= _options.RoundsMax || pause >= budget.Remaining || CallFailure.NeedsMemberThatIsDown(failure)) throw failure;
@@ -175,7 +187,8 @@ internal sealed class FailoverCaller : IDisposable
     /// </summary>
     /// <exception cref="SwimException">The stream was rejected, or wasn't accepted in time.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
-    private async Task<ServerStream<T>> OpenAsync<T>(Func<CallInvoker, CallOptions, AsyncServerStreamingCall<T>> call, CancellationToken cancel)
+    private async Task<ServerStream<T>> OpenAsync<T>(
+        Func<CallInvoker, CallOptions, AsyncServerStreamingCall<T>> call, CancellationToken cancel)
     {
         if (_pool.Count > 1) return await OpenWithinAsync(call, _options.ServerTimeout, cancel).ConfigureAwait(false);
         var remainingTime = _options.CallTimeout - _options.ServerTimeout;
@@ -235,7 +248,8 @@ internal sealed class FailoverCaller : IDisposable
     {
         var wait = TimeSpan.FromMilliseconds(Math.Clamp(request.WaitMs, 0, SwimClient.WaitMax.TotalMilliseconds));
         return CallAsync(
-            (invoker, call) => WorkflowsOf(invoker).SubmitWorkflowAsync(invoker is IAcceptsJobs ? request : request.ToWire(), span.AddTo(call)),
+            (invoker, call) =>
+                WorkflowsOf(invoker).SubmitWorkflowAsync(invoker is IAcceptsJobs ? request : request.ToWire(), span.AddTo(call)),
             wait, cancel);
     }
 

@@ -13,7 +13,9 @@ internal static class MultiAddressConnector
     /// <exception cref="SocketException">No address accepted the connection. The exception is that of the last address.</exception>
     public static async ValueTask<Stream> ConnectAsync(DnsEndPoint target, TimeSpan timeout, CancellationToken cancel)
     {
-        var addresses = IPAddress.TryParse(target.Host, out var literal) ? [literal] : await Dns.GetHostAddressesAsync(target.Host, cancel).ConfigureAwait(false);
+        var addresses = IPAddress.TryParse(target.Host, out var literal)
+            ? [literal]
+            : await Dns.GetHostAddressesAsync(target.Host, cancel).ConfigureAwait(false);
         if (addresses.Length == 0) throw new SocketException((int)SocketError.HostNotFound);
         return await ConnectAsync(addresses, target.Port, timeout / addresses.Length, cancel).ConfigureAwait(false);
     }
@@ -23,7 +25,8 @@ internal static class MultiAddressConnector
     /// <paramref name="cancel"/>.
     /// </summary>
     /// <exception cref="SocketException">No address accepted the connection. The exception is that of the last address.</exception>
-    public static async ValueTask<Stream> ConnectAsync(IReadOnlyList<IPAddress> addresses, int port, TimeSpan timeoutPerAddress, CancellationToken cancel)
+    public static async ValueTask<Stream> ConnectAsync(
+        IReadOnlyList<IPAddress> addresses, int port, TimeSpan timeoutPerAddress, CancellationToken cancel)
     {
         foreach (var address in addresses.SkipLast(1))
         {

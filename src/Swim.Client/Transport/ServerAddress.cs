@@ -17,7 +17,8 @@ public readonly record struct ServerAddress(string Host, int Port)
     public Uri Uri => new($"http://{this}");
 
     /// <summary>Gets a value indicating whether the host is well-formed and the port is in range. The node isn't contacted.</summary>
-    public bool IsValid => Host is not null && Port is > 0 and <= ushort.MaxValue && System.Uri.CheckHostName(Host) != UriHostNameType.Unknown;
+    public bool IsValid =>
+        Host is not null && Port is > 0 and <= ushort.MaxValue && System.Uri.CheckHostName(Host) != UriHostNameType.Unknown;
 
     /// <summary>Parses a node address.</summary>
     /// <param name="text">
@@ -28,7 +29,9 @@ public readonly record struct ServerAddress(string Host, int Port)
     public static ServerAddress Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return TryParse(text, out var address) ? address : throw new FormatException($"'{text}' is not an address: write HOST or HOST:PORT.");
+        return TryParse(text, out var address)
+            ? address
+            : throw new FormatException($"'{text}' is not an address: write HOST or HOST:PORT.");
     }
 
     /// <summary>Tries to parse a node address.</summary>
@@ -62,7 +65,9 @@ public readonly record struct ServerAddress(string Host, int Port)
     public static IReadOnlyList<ServerAddress> ParseList(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return TryParseList(text, out var addresses, out var faulty) ? addresses : throw new FormatException($"'{faulty}' is not an address: write HOST or HOST:PORT, and commas between several.");
+        return TryParseList(text, out var addresses, out var faulty)
+            ? addresses
+            : throw new FormatException($"'{faulty}' is not an address: write HOST or HOST:PORT, and commas between several.");
     }
 
     /// <summary>Tries to parse a comma-separated list of node addresses.</summary>
@@ -94,5 +99,6 @@ public readonly record struct ServerAddress(string Host, int Port)
     /// <summary>Converts the address to a string.</summary>
     /// <returns>The address as <c>HOST:PORT</c>, with brackets around an IPv6 host.</returns>
     public override string ToString() =>
-        string.Create(CultureInfo.InvariantCulture, $"{(Host?.Contains(':', StringComparison.Ordinal) == true ? $"[{Host}]" : Host)}:{Port}");
+        string.Create(
+            CultureInfo.InvariantCulture, $"{(Host?.Contains(':', StringComparison.Ordinal) == true ? $"[{Host}]" : Host)}:{Port}");
 }

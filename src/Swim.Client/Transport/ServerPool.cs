@@ -91,7 +91,9 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
     {
         var channel = GrpcChannel.ForAddress(server.Uri, new GrpcChannelOptions
         {
-            HttpHandler = OnClearText is { } onClearText ? new TlsOrClearHandler(NewHandler(), NewHandler(), () => onClearText(server)) : NewHandler(),
+            HttpHandler = OnClearText is { } onClearText
+                ? new TlsOrClearHandler(NewHandler(), NewHandler(), () => onClearText(server))
+                : NewHandler(),
             DisposeHttpClient = true,
             InitialReconnectBackoff = TimeSpan.FromMilliseconds(200),
             MaxReconnectBackoff = TimeSpan.FromSeconds(1),

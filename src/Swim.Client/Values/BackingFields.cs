@@ -11,7 +11,8 @@ namespace Swim.Client.Values;
 /// </summary>
 internal static class BackingFields
 {
-    private const BindingFlags DeclaredMembers = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
+    private const BindingFlags DeclaredMembers =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
     // The methods that return all elements of a collection unchanged.
     private static readonly HashSet<string> ViewMethods =
@@ -30,7 +31,9 @@ internal static class BackingFields
         if (fields is not [{ IsStatic: false } field]) return null;
         var isCollection = IsCollection(property.PropertyType) && IsCollection(field.FieldType);
         if (!isCollection && property.PropertyType != field.FieldType) return null;
-        return instructions.TrueForAll(instruction => IsPassThrough(instruction) || (isCollection && IsCollectionView(instruction))) ? field : null;
+        return instructions.TrueForAll(instruction => IsPassThrough(instruction) || (isCollection && IsCollectionView(instruction)))
+            ? field
+            : null;
     }
 
     /// <summary>
@@ -40,12 +43,15 @@ internal static class BackingFields
     public static IEnumerable<FieldInfo> ReadBy(MemberInfo? member, Type type)
     {
         if (member is not PropertyInfo { GetMethod: { } getter }) return [];
-        var (instructions, seen, pending) = (new List<ILInstruction>(), new HashSet<MethodInfo> { getter }, new Stack<MethodInfo>([getter]));
+        var (instructions, seen, pending) =
+            (new List<ILInstruction>(), new HashSet<MethodInfo> { getter }, new Stack<MethodInfo>([getter]));
         while (pending.TryPop(out var method))
         {
-            var onThisType = ILInstruction.Decode(method).FindAll(instruction => instruction.Member?.DeclaringType?.IsAssignableFrom(type) == true);
+            var onThisType = ILInstruction.Decode(method)
+                .FindAll(instruction => instruction.Member?.DeclaringType?.IsAssignableFrom(type) == true);
             instructions.AddRange(onThisType);
-            foreach (var called in onThisType.Select(static instruction => instruction.Member).OfType<MethodInfo>().Where(seen.Add)) pending.Push(called);
+            foreach (var called in onThisType.Select(static instruction => instruction.Member).OfType<MethodInfo>().Where(seen.Add))
+                pending.Push(called);
         }
 
         return instructions.Select(static instruction => instruction.Member).OfType<FieldInfo>().Distinct()
@@ -63,8 +69,11 @@ internal static class BackingFields
         var isUsed = jsonConstructor?.HasSameMetadataDefinitionAs(only) == true;
         if (field.DeclaringType!.IsValueType && !isUsed) return false;
         // Skip the first `ldarg` of the assignment, which loads `this`.
-        return AssignmentsIn(only, field).ToList() is [var instructions] && instructions.SkipWhile(static instruction => !instruction.Is("ldarg")).Skip(1)
-            .All(instruction => instruction.Is("ldarg") ? isUsed : !instruction.Is("ldloc", "ldsfld", "ldfld", "call", "newobj") || IsArithmetic(instruction));
+        return AssignmentsIn(only, field).ToList() is [var instructions]
+            && instructions.SkipWhile(static instruction => !instruction.Is("ldarg")).Skip(1)
+            .All(instruction => instruction.Is("ldarg")
+                ? isUsed
+                : !instruction.Is("ldloc", "ldsfld", "ldfld", "call", "newobj") || IsArithmetic(instruction));
     }
 
     /// <summary>
@@ -73,7 +82,8 @@ internal static class BackingFields
     public static bool IsUnshared(FieldInfo field) =>
         ConstructorsOf(field).SelectMany(constructor => AssignmentsIn(constructor, field)).ToList() is { Count: > 0 } assignments
         && assignments.TrueForAll(static instructions => instructions.Exists(static instruction => instruction.Is("newobj"))
-            && !instructions[^1].Is("ldsfld", "ldfld", "ldarg") && instructions[^1].Member is not MethodInfo { Name: not ("Add" or "set_Item") });
+            && !instructions[^1].Is("ldsfld", "ldfld", "ldarg")
+            && instructions[^1].Member is not MethodInfo { Name: not ("Add" or "set_Item") });
 
     private static FieldInfo? AutoPropertyFieldOf(PropertyInfo property) =>
         property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", DeclaredMembers);
@@ -82,11 +92,14 @@ internal static class BackingFields
 
     // Returns true for an instruction that only passes a field's value on. A debug build returns through a local variable and a branch.
     private static bool IsPassThrough(ILInstruction instruction) =>
-        instruction.Is("nop", "ldarg.0", "ldfld", "stloc", "ldloc", "ret") || instruction.Code == OpCodes.Br_S || instruction.Code == OpCodes.Br;
+        instruction.Is("nop", "ldarg.0", "ldfld", "stloc", "ldloc", "ret") || instruction.Code == OpCodes.Br_S
+            || instruction.Code == OpCodes.Br;
 
     // Returns true for an instruction that wraps or copies a collection, or creates it at its first use.
     private static bool IsCollectionView(ILInstruction instruction) =>
-        instruction.Member is MethodBase called ? ViewMethods.Contains(called.Name) : instruction.Is("box", "dup", "brtrue", "pop", "stfld");
+        instruction.Member is MethodBase called
+            ? ViewMethods.Contains(called.Name)
+            : instruction.Is("box", "dup", "brtrue", "pop", "stfld");
 
     private static bool IsArithmetic(ILInstruction instruction) =>
         instruction.Member?.DeclaringType is { } type && (type == typeof(decimal) || type == typeof(string) || type == typeof(Math));
@@ -103,7 +116,8 @@ internal static class BackingFields
         foreach (var instruction in ILInstruction.Decode(constructor))
         {
             if (instruction.Stores(field)) yield return instructions;
-            if (instruction.Code == OpCodes.Stfld || (instruction.Code == OpCodes.Call && instruction.Member is ConstructorInfo)) instructions = [];
+            if (instruction.Code == OpCodes.Stfld || (instruction.Code == OpCodes.Call && instruction.Member is ConstructorInfo))
+                instructions = [];
             else instructions.Add(instruction);
         }
     }

@@ -46,7 +46,8 @@ internal sealed class ClientJson(JsonSerializerOptions? configured, ILogger log)
         {
             return use(With(withFields));
         }
-        catch (Exception exception) when (exception is InvalidOperationException or NotSupportedException or JsonException { LineNumber: null }
+        catch (Exception exception)
+            when (exception is InvalidOperationException or NotSupportedException or JsonException { LineNumber: null }
             && exception.TargetSite?.Module == typeof(JsonSerializer).Module)
         {
             var result = use(With(noFields));

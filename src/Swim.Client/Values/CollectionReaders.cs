@@ -16,7 +16,8 @@ namespace Swim.Client.Values;
 internal sealed class CollectionReaders : JsonConverterFactory
 {
     private static readonly Dictionary<Type, MethodInfo> FactoriesByCollection = typeof(Factories)
-        .GetMethods(BindingFlags.Public | BindingFlags.Static).ToDictionary(static factory => factory.ReturnType.GetGenericTypeDefinition());
+        .GetMethods(BindingFlags.Public | BindingFlags.Static)
+        .ToDictionary(static factory => factory.ReturnType.GetGenericTypeDefinition());
 
     public static bool Has(Type type) => type.IsGenericType && FactoriesByCollection.ContainsKey(type.GetGenericTypeDefinition());
 

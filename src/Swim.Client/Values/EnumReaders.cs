@@ -22,7 +22,8 @@ internal sealed class EnumReaders(JsonSerializerOptions appOptions) : JsonConver
             : null;
         withoutConverters?.Converters.Clear();
         withoutConverters?.MakeReadOnly();
-        var fallback = withoutConverters?.GetConverter(typeToConvert) ?? new JsonStringEnumConverter().CreateConverter(typeToConvert, appOptions);
+        var fallback = withoutConverters?.GetConverter(typeToConvert)
+            ?? new JsonStringEnumConverter().CreateConverter(typeToConvert, appOptions);
         return (JsonConverter)Activator.CreateInstance(typeof(Reader<>).MakeGenericType(typeToConvert), primary, fallback)!;
     }
 

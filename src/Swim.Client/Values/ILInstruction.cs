@@ -28,7 +28,8 @@ internal readonly record struct ILInstruction(OpCode Code, MemberInfo? Member)
             var code = Codes[body[offset] == TwoByteOpCodePrefix ? BinaryPrimitives.ReadInt16BigEndian(body.AsSpan(offset)) : body[offset]];
             var operand = body.AsSpan(offset + code.Size);
             var namesMember = code.OperandType is OperandType.InlineField or OperandType.InlineMethod;
-            instructions.Add(new ILInstruction(code, namesMember ? Resolve(method!, BinaryPrimitives.ReadInt32LittleEndian(operand)) : null));
+            instructions.Add(
+                new ILInstruction(code, namesMember ? Resolve(method!, BinaryPrimitives.ReadInt32LittleEndian(operand)) : null));
             RemoveProbe(instructions);
             offset += code.Size + SizeOf(code.OperandType, operand);
         }
@@ -91,5 +92,6 @@ internal readonly record struct ILInstruction(OpCode Code, MemberInfo? Member)
         _ => 4,
     };
 
-    private bool RefersToNamespace(string namespacePrefix) => Member?.DeclaringType?.Namespace?.StartsWith(namespacePrefix, StringComparison.Ordinal) == true;
+    private bool RefersToNamespace(string namespacePrefix) =>
+        Member?.DeclaringType?.Namespace?.StartsWith(namespacePrefix, StringComparison.Ordinal) == true;
 }

@@ -14,7 +14,8 @@ namespace Swim.Client.Values;
 /// </summary>
 internal static class LostDataDetector
 {
-    private const BindingFlags DeclaredMembers = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
+    private const BindingFlags DeclaredMembers =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
     /// <summary>
     /// Modifies the contract so that it calls <paramref name="report"/> with an explanation whenever it writes a value that loses data.

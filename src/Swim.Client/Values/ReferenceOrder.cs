@@ -23,7 +23,8 @@ internal static class ReferenceOrder
         foreach (var current in ObjectsIn(root))
         {
             if (TextOf(current, "$id") is { } id) unseen.Remove(id);
-            else if (TextOf(current, "$ref") is { } reference && unseen.Remove(reference, out var definition)) SwapMembers(current, definition);
+            else if (TextOf(current, "$ref") is { } reference && unseen.Remove(reference, out var definition))
+                SwapMembers(current, definition);
         }
 
         return root!.ToJsonString(new JsonSerializerOptions(JsonSerializerOptions.Default) { MaxDepth = depthMax });

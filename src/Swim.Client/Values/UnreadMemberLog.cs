@@ -17,7 +17,8 @@ internal sealed partial class UnreadMemberLog(ILogger log)
     {
         try
         {
-            foreach (var member in members.OrderByDescending(static unread => unread.Evidence).Where(IsNew)) MemberNotRead(log, member, place);
+            foreach (var member in members.OrderByDescending(static unread => unread.Evidence).Where(IsNew))
+                MemberNotRead(log, member, place);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {

@@ -47,7 +47,8 @@ internal static class UnreadableTypes
     }
 
     private static IEnumerable<Type> PartsOf(JsonTypeInfo contract) => contract.Properties
-        .Where(static property => (property.Set is not null || property.AssociatedParameter is not null) && property.CustomConverter is null)
+        .Where(static property =>
+            (property.Set is not null || property.AssociatedParameter is not null) && property.CustomConverter is null)
         .Select(static property => property.PropertyType)
         .Concat(contract.PolymorphismOptions?.DerivedTypes.Select(static derived => derived.DerivedType) ?? [])
         .Concat(contract.ElementType is { } element ? [element] : []);

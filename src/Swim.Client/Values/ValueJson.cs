@@ -188,7 +188,8 @@ internal sealed class ValueJson
     {
         var attributes = property.AttributeProvider?.GetCustomAttributes(inherit: false) ?? [];
         var condition = attributes.OfType<JsonIgnoreAttribute>().FirstOrDefault()?.Condition ?? property.Options.DefaultIgnoreCondition;
-        return !attributes.OfType<JsonRequiredAttribute>().Any() && (condition is JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenWriting
+        return !attributes.OfType<JsonRequiredAttribute>().Any()
+            && (condition is JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenWriting
             || (condition == JsonIgnoreCondition.WhenWritingDefault && property.PropertyType.IsValueType));
     }
 }

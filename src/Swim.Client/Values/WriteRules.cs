@@ -41,7 +41,8 @@ internal sealed class WriteRules(Action<string> warn)
         if (isOrdered) return "An OrderedDictionary loses its order, since nodes sort names. Use a list of pairs.";
         if (collection.GetInterfaces().Append(collection).Any(static type => type.Name == typeof(IGrouping<,>).Name))
             return "The Key of a grouping is left out, since only its elements are written. Use a dictionary.";
-        var customProperty = collection.GetProperties().FirstOrDefault(static property => property.CanWrite && property.GetIndexParameters() is []
+        var customProperty = collection.GetProperties()
+            .FirstOrDefault(static property => property.CanWrite && property.GetIndexParameters() is []
             && property.DeclaringType!.Namespace?.Split('.')[0] is not ("System" or "Microsoft" or "Google"));
         return customProperty is null ? null
             : $"{collection.Name}.{customProperty.Name} is left out, since only the elements of a collection are written. Put both into a record.";

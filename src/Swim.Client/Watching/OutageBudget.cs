@@ -21,12 +21,15 @@ internal sealed class OutageBudget(SwimClientOptions options)
         }
     }
 
-    private TimeSpan Remaining => _failures == 0 ? options.FollowPatience : options.FollowPatience - options.Clock.GetElapsedTime(_failingSince);
+    private TimeSpan Remaining =>
+        _failures == 0 ? options.FollowPatience : options.FollowPatience - options.Clock.GetElapsedTime(_failingSince);
 
     /// <summary>Records that a server has responded, which resets the budget.</summary>
     public void OnResponse() => _failures = 0;
 
-    /// <summary>Counts a failure of the call that started at <paramref name="startedAt"/>. Returns true if the caller should retry.</summary>
+    /// <summary>
+    /// Counts a failure of the call that started at <paramref name="startedAt"/>. Returns true if the caller should retry.
+    /// </summary>
     public bool ShouldRetry(SwimException failure, long startedAt)
     {
         if (!failure.Retryable) return false;

@@ -22,7 +22,8 @@ internal sealed class WatchState(string workflowId, string @namespace)
     public bool HasEnded => _workflow?.State.HasEnded() == true;
 
     /// <summary>Creates the request that resumes the stream after the last applied update.</summary>
-    public WatchWorkflowRequest CreateRequest() => new() { WorkflowId = WorkflowId, Namespace = @namespace, ResumeToken = _resumeToken, InParts = true };
+    public WatchWorkflowRequest CreateRequest() =>
+        new() { WorkflowId = WorkflowId, Namespace = @namespace, ResumeToken = _resumeToken, InParts = true };
 
     /// <summary>Returns the complete update if <paramref name="part"/> is its last message, or null if more messages follow.</summary>
     public WatchWorkflowResponse? Reassemble(WatchWorkflowResponse part)
@@ -58,9 +59,12 @@ internal sealed class WatchState(string workflowId, string @namespace)
 
     private static void Apply(Workflow workflow, WorkflowDelta delta)
     {
-        var changedTasks = delta.Tasks.GroupBy(static task => task.Id).ToDictionary(static group => group.Key, static group => group.Last());
-        for (var i = 0; i < workflow.Tasks.Count; i++) workflow.Tasks[i] = changedTasks.GetValueOrDefault(workflow.Tasks[i].Id, workflow.Tasks[i]);
-        (workflow.State, workflow.OutputJson, workflow.FinishedUnixMs, workflow.Durable) = (delta.State, delta.OutputJson, delta.FinishedUnixMs, delta.Durable);
+        var changedTasks = delta.Tasks.GroupBy(static task => task.Id).ToDictionary(
+            static group => group.Key, static group => group.Last());
+        for (var i = 0; i < workflow.Tasks.Count; i++)
+            workflow.Tasks[i] = changedTasks.GetValueOrDefault(workflow.Tasks[i].Id, workflow.Tasks[i]);
+        (workflow.State, workflow.OutputJson, workflow.FinishedUnixMs, workflow.Durable) =
+            (delta.State, delta.OutputJson, delta.FinishedUnixMs, delta.Durable);
         workflow.OutputError = delta.OutputError;
         workflow.Rollback = delta.Rollback;
         workflow.Activity = delta.Activity;

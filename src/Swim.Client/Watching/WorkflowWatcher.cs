@@ -63,14 +63,16 @@ internal sealed class WorkflowWatcher(FailoverCaller caller, SwimClientOptions o
     }
 
     /// <summary>Streams the workflow's current state, and then its state after each change, until it has finished.</summary>
-    public async IAsyncEnumerable<Workflow> WatchAsync(string workflowId, string @namespace, [EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<Workflow> WatchAsync(
+        string workflowId, string @namespace, [EnumeratorCancellation] CancellationToken cancel)
     {
         var state = new WatchState(workflowId, @namespace);
         var outage = new OutageBudget(options);
         while (!state.HasEnded)
         {
             using var stream = await OpenAsync(state, outage, cancel).ConfigureAwait(false);
-            while (stream is not null && await NextAsync(stream, state, outage, cancel).ConfigureAwait(false) is { } workflow) yield return workflow;
+            while (stream is not null && await NextAsync(stream, state, outage, cancel).ConfigureAwait(false) is { } workflow)
+                yield return workflow;
         }
     }
 
@@ -91,14 +93,16 @@ internal sealed class WorkflowWatcher(FailoverCaller caller, SwimClientOptions o
     }
 
     // Returns null if the stream is over. Either the workflow has finished, or a retry delay has passed and the stream must be reopened.
-    private async Task<Workflow?> NextAsync(ServerStream<WatchWorkflowResponse> stream, WatchState state, OutageBudget outage, CancellationToken cancel)
+    private async Task<Workflow?> NextAsync(
+        ServerStream<WatchWorkflowResponse> stream, WatchState state, OutageBudget outage, CancellationToken cancel)
     {
         try
         {
             WatchWorkflowResponse? update = null;
             while (update is null)
             {
-                if (!await stream.NextAsync(cancel).ConfigureAwait(false)) return state.HasEnded ? null : throw ProtocolError("ended the stream before the workflow ended");
+                if (!await stream.NextAsync(cancel).ConfigureAwait(false))
+                    return state.HasEnded ? null : throw ProtocolError("ended the stream before the workflow ended");
                 update = state.Reassemble(stream.Current);
             }
 

@@ -64,7 +64,8 @@ public sealed class SwimEntity
     {
         ArgumentNullException.ThrowIfNull(@event);
         var json = FlowRuns.PayloadOf(_client, payload);
-        return EndedIfDeletedAsync(_signals.SendAsync(@event.Name, json, SignalTarget.ValidateEventId(eventId), waitsForReply: false, cancel));
+        return EndedIfDeletedAsync(
+            _signals.SendAsync(@event.Name, json, SignalTarget.ValidateEventId(eventId), waitsForReply: false, cancel));
     }
 
     /// <summary>Starts the entity if necessary, sends it a request, and waits for the reply.</summary>

@@ -189,6 +189,7 @@ public sealed partial class WorkflowContext
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
         CallAsync<NoResult>(tool, arguments, options, cancel, file, line);
 
-    private Task<T> Call<T>(LambdaExpression call, StepOptions? options, LambdaExpression? undo, SourceLine location, CancellationToken cancel) =>
+    private Task<T> Call<T>(
+        LambdaExpression call, StepOptions? options, LambdaExpression? undo, SourceLine location, CancellationToken cancel) =>
         _run.Steps.Call<T>(() => _run.Calls.Read(call, undo, typeof(T)), options, location, cancel);
 }

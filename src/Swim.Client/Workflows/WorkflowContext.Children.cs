@@ -121,6 +121,7 @@ public sealed partial class WorkflowContext
         Call<NoResult>(call, options, undo, new(file, line), cancel);
 
     private Task<TOut> CallFlow<TIn, TOut>(
-        string name, Flow<TIn, TOut> flow, TIn input, LambdaExpression? undo, StepOptions? options, SourceLine location, CancellationToken cancel) =>
+        string name, Flow<TIn, TOut> flow, TIn input, LambdaExpression? undo, StepOptions? options, SourceLine location,
+        CancellationToken cancel) =>
         _run.Steps.Call<TOut>(() => _run.Calls.Read(name, flow, input, undo, _run.Scheduler.RunOutside), options, location, cancel);
 }

@@ -140,7 +140,8 @@ public sealed partial class WorkflowContext
     {
         ArgumentNullException.ThrowIfNull(condition);
         var location = new SourceLine(file, line);
-        return _run.Signals.WaitUntil(new Condition(condition, DeadlineAfter(timeout, location), IsPoll: timeout == TimeSpan.Zero, location, cancel));
+        return _run.Signals.WaitUntil(
+            new Condition(condition, DeadlineAfter(timeout, location), IsPoll: timeout == TimeSpan.Zero, location, cancel));
     }
 
     /// <summary>Handles signals and requests until a condition is true or a deadline has passed.</summary>
@@ -179,7 +180,8 @@ public sealed partial class WorkflowContext
     }
 
     private void OnRequest<TPayload, TReply>(SwimEvent<TPayload> signal, Func<TPayload, Task<TReply>> handler, SourceLine location) =>
-        _run.Signals.Add(new SignalHandler<TPayload>(signal, location, (payload, wait) => _run.Replies.HandleAsync(wait, () => handler(payload)))
+        _run.Signals.Add(new SignalHandler<TPayload>(
+            signal, location, (payload, wait) => _run.Replies.HandleAsync(wait, () => handler(payload)))
         {
             IsRequest = true,
         });

@@ -142,7 +142,8 @@ internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPo
     private Refused? Validate(BucketCommand command, int level)
     {
         if (_relayByRequest.Count >= PendingMax) return Busy;
-        if (command.OwnerLevel > 0 && OwnersOf(command) is [] && LevelRequirements.CheckMembers(turn, command.OwnerLevel) is { } tooOld) return tooOld;
+        if (command.OwnerLevel > 0 && OwnersOf(command) is [] && LevelRequirements.CheckMembers(turn, command.OwnerLevel) is { } tooOld)
+            return tooOld;
         return level <= store.System.Level.Value ? null : LevelRequirements.CheckMembers(turn, level);
     }
 
@@ -188,7 +189,8 @@ internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPo
         // If no owner replied in a whole round, they may all be overloaded, so the timeout grows exponentially.
         var timeout = settings.ForwardTimeout * (1 << Math.Min(2 * relay.TimedOutRounds, 8));
         // An owner with the only copy of a finished workflow replicates it before it replies.
-        if (relay.Command is GetCommand get) return timeout + get.Wait + (relay.PendingNotFound is null ? TimeSpan.Zero : settings.AckTimeout);
+        if (relay.Command is GetCommand get)
+            return timeout + get.Wait + (relay.PendingNotFound is null ? TimeSpan.Zero : settings.AckTimeout);
         // An owner that is up may be waiting for acknowledgments.
         var transfer = relay.Command.TransferTime < TransferWaitMax ? relay.Command.TransferTime : TransferWaitMax;
         return relay.CurrentOwner is null ? timeout : timeout + settings.AckTimeout + relay.Command.ServiceTime + transfer;
@@ -215,7 +217,8 @@ internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPo
     private NodeId[] OwnersOf(BucketCommand command)
     {
         var owners = turn.Placement.ActingOwners(command.Bucket);
-        if (command.OwnerLevel is > 0 and var minLevel) owners = Array.FindAll(owners, candidate => turn.Placement.LevelOf(candidate) >= minLevel);
+        if (command.OwnerLevel is > 0 and var minLevel)
+            owners = Array.FindAll(owners, candidate => turn.Placement.LevelOf(candidate) >= minLevel);
         if (Array.IndexOf(owners, command.PreferredOwner) > 0) owners = [.. owners.OrderBy(owner => owner != command.PreferredOwner)];
         return turn.IsDiskFull && Array.IndexOf(owners, turn.Self) < 0 ? [.. owners, turn.Self] : owners;
     }
@@ -228,11 +231,13 @@ internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPo
 
     private bool AwaitsDownOwner(RelayedCommand relay) => relay.CurrentOwner is { } owner && turn.Placement.IsDown(owner);
 
-    private bool HaveAllAnswered(RelayedCommand relay) => (relay.HasCurrentReplied || AwaitsDownOwner(relay)) && relay.Overdue.All(turn.Placement.IsDown);
+    private bool HaveAllAnswered(RelayedCommand relay) =>
+        (relay.HasCurrentReplied || AwaitsDownOwner(relay)) && relay.Overdue.All(turn.Placement.IsDown);
 
     private Refused? CountNotFound(RelayedCommand relay, NodeId from, Reply reply)
     {
-        if (reply is not Refused { Reason: RefusalReason.NotFound } notFound || relay.PendingNotFound?.Code == WorkflowFinder.Collected) return null;
+        if (reply is not Refused { Reason: RefusalReason.NotFound } notFound || relay.PendingNotFound?.Code == WorkflowFinder.Collected)
+            return null;
         relay.NotFoundBy.Add(from);
         var finalReply = notFoundPolicy.Evaluate(relay, notFound);
         if (finalReply != notFound || !relay.IsFromClient) return finalReply;

@@ -11,7 +11,8 @@ namespace Swim.Core.Api;
 /// on the forwarding node.
 /// </summary>
 internal sealed class CommandServer(
-    TurnContext turn, CellStore store, Readiness readiness, InitialSync initialSync, CrashQuarantine quarantine, ArchiveLoadGate archiveGate,
+    TurnContext turn, CellStore store, Readiness readiness, InitialSync initialSync, CrashQuarantine quarantine,
+    ArchiveLoadGate archiveGate,
     Func<CommandOrigin, BucketCommand, Reply?> serve)
 {
     private List<(CommandOrigin Caller, BucketCommand Command)> _deferred = [];
@@ -30,7 +31,8 @@ internal sealed class CommandServer(
     {
         if (archiveGate.MustWait(command)) return archiveGate.LoadAndServe(caller, command, () => Serve(caller, command));
         var id = command.Subject.Id;
-        using var subjectScope = store.CurrentWork.BeginScope(new Subject(store.Find(id)?.RootId ?? id, (command as ScheduleCommand)?.Name));
+        using var subjectScope =
+            store.CurrentWork.BeginScope(new Subject(store.Find(id)?.RootId ?? id, (command as ScheduleCommand)?.Name));
         if (quarantine.Validate(command, id) is { } quarantined) return quarantined;
         // A node that isn't ready still serves `explain`, because that may be why the task waits.
         if (command is ExplainCommand) return serve(caller, command);

@@ -69,7 +69,8 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
         var concerns = Of(cells, run);
         var waits = _treeWork.SelectMany(static work => work.Waits)
             .OrderByDescending(static wait => wait.NeedsApproval).Take(RunDetails.WaitsMax);
-        return new RunDetails(concerns, DerivedRun.Of(cells).Failure, [.. waits], _treeWork.Sum(static work => work.WaitCount), run.HasUndos)
+        return new RunDetails(
+            concerns, DerivedRun.Of(cells).Failure, [.. waits], _treeWork.Sum(static work => work.WaitCount), run.HasUndos)
         {
             Added = run.Added,
             Block = DescribeBlock(cells),
@@ -96,7 +97,8 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
     private void AddUndos(WorkflowCells cells)
     {
         if (cells.Run!.Effects is not { } effects) return;
-        foreach (var undo in effects.Sagas.Where(effects.IsDue).SelectMany(static saga => saga.StartedUndos)) AddToTree(cells.FindUndo(undo));
+        foreach (var undo in effects.Sagas.Where(effects.IsDue).SelectMany(static saga => saga.StartedUndos))
+            AddToTree(cells.FindUndo(undo));
     }
 
     private Concerns OfReadyTasks(OpenWork work)

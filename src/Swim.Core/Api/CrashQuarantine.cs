@@ -34,7 +34,9 @@ internal sealed class CrashQuarantine(TurnContext turn, CellStore store, RunWrit
         var (subject, deleteCommand) = command is ScheduleCommand schedule
             ? ($"Schedule {schedule.Name}", $"swim schedule delete {schedule.Name}")
             : ($"Workflow {root}", $"swim delete {root}");
-        var namespaceHint = command is BucketCommand { Subject.Namespace: not ("" or "default") and var namespaceName } ? $" in namespace '{namespaceName}'" : "";
+        var namespaceHint = command is BucketCommand { Subject.Namespace: not ("" or "default") and var namespaceName }
+            ? $" in namespace '{namespaceName}'"
+            : "";
         return new Refused(RefusalReason.FailedPrecondition, "SET_ASIDE",
             $"{subject} has stopped {turn.Placement.NameOf(turn.Self)} twice, and is set aside there. Delete it{namespaceHint} with '{deleteCommand}'.");
     }

@@ -12,13 +12,16 @@ internal static class DiskFullRejections
     private const string Code = "DISK_FULL";
 
     /// <summary>The reply to a client that asked this node to write.</summary>
-    public static readonly Refused WritesRejected = new(RefusalReason.ResourceExhausted, Code, "This node's disk is full; it accepts no writes. Free some space, or use another node.");
+    public static readonly Refused WritesRejected = new(
+        RefusalReason.ResourceExhausted, Code, "This node's disk is full; it accepts no writes. Free some space, or use another node.");
 
     /// <summary>The reply to a node that forwarded a write. Its reason makes that node try the next owner.</summary>
-    public static readonly Refused TryAnotherOwner = new(RefusalReason.Unavailable, Code, "This node's disk is full; it accepts no writes. Free some space, or use another node.");
+    public static readonly Refused TryAnotherOwner = new(
+        RefusalReason.Unavailable, Code, "This node's disk is full; it accepts no writes. Free some space, or use another node.");
 
     /// <summary>The reply to a read of data that has changes which aren't in the log.</summary>
-    public static readonly Refused StateUnknown = new(RefusalReason.Unavailable, Code, "This node's disk is full; it does not know the latest state of this workflow. Free some space, or use another node.");
+    public static readonly Refused StateUnknown = new(RefusalReason.Unavailable, Code,
+        "This node's disk is full; it does not know the latest state of this workflow. Free some space, or use another node.");
 
     /// <summary>
     /// Returns the reason why an owner with a full disk can't serve the command, or null if it can. A list isn't rejected, because its

@@ -116,7 +116,8 @@ internal sealed class DurabilityWaitTable(TurnContext turn, CellStore store, Rep
         return true;
     }
 
-    private void SendReply(DurabilityWait wait, Reply reply) => wait.Caller.SendReply(turn, MayBeQuarantined(wait) ? OwnerRejections.NotOwner : reply);
+    private void SendReply(DurabilityWait wait, Reply reply) =>
+        wait.Caller.SendReply(turn, MayBeQuarantined(wait) ? OwnerRejections.NotOwner : reply);
 
     // Replicas also become equal when this node quarantines the workflow, and then no owner has the write. That must not count as
     // replication.

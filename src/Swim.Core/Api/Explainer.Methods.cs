@@ -19,7 +19,11 @@ internal sealed partial class Explainer
         if (run.Method?.Journal is not { } journal) return explanation;
         var stopping = journal.Calls?.AwaitedStops.Select(awaitedStop => journal.FindStep(awaitedStop.Step)!).ToList() ?? [];
         var shown = journal.OpenSteps.Concat(stopping).Take(ListedMax).Select(step => ExplainStep(run, step)).ToList();
-        return explanation with { Tasks = [.. explanation.Tasks, .. shown], More = explanation.More + journal.OpenCount + stopping.Count - shown.Count };
+        return explanation with
+        {
+            Tasks = [.. explanation.Tasks, .. shown],
+            More = explanation.More + journal.OpenCount + stopping.Count - shown.Count,
+        };
     }
 
     private TaskExplanation ExplainStep(WorkflowCells run, Step step)
@@ -29,14 +33,19 @@ internal sealed partial class Explainer
         if (step.Child is { } id && run.Child(id) is { } child)
         {
             var childExplanation = ExplainTasks(run, child, [child.Definition!.Tasks[0]]).Tasks[0];
-            return childExplanation with { Task = path, Text = $"{awaited}{(child.IsCalledWorkflow ? $", child {id}" : "")}. {childExplanation.Text}" };
+            return childExplanation with
+            {
+                Task = path,
+                Text = $"{awaited}{(child.IsCalledWorkflow ? $", child {id}" : "")}. {childExplanation.Text}",
+            };
         }
 
         return step switch
         {
             { State: StepState.Stopped } => new(path, TaskState.Cancelled, WaitReason.Ended, $"The method has given up {awaited}.", 0, 0),
             { Child: not null } when run.Method!.Journal.Calls?.FindBlocker(step) is { } stopped =>
-                new(path, TaskState.Pending, WaitReason.Child, $"{awaited}. {DescribeBlockingStep(run.Method!.Journal.FindStep(stopped)!)}", 0, 0),
+                new(path, TaskState.Pending, WaitReason.Child, $"{awaited}. {DescribeBlockingStep(run.Method!.Journal.FindStep(stopped)!)}",
+                    0, 0),
             { Child: not null } => new(path, TaskState.Pending, WaitReason.Nothing, $"{awaited}. It is being started. Ask again.", 0, 0),
             { State: StepState.Open } =>
                 new(path, TaskState.Running, WaitReason.Event, $"It waits for {awaited}.", 0, step.DeadlineMs) { Event = step.Name },
@@ -52,7 +61,8 @@ internal sealed partial class Explainer
     private TaskExplanation? ExplainInMethod(WorkflowCells cells, TaskDefinition task, TaskState state)
     {
         if (cells.MethodRoot is not { } run || (state == TaskState.Running && !task.IsReplayed)) return null;
-        if (cells.IsHaltedByFork) return NewExplanation(task, state, WaitReason.Retry, $"Blocked by {MethodRunText.DescribeBlock(Forks.BlockReasonOf(run))}");
+        if (cells.IsHaltedByFork)
+            return NewExplanation(task, state, WaitReason.Retry, $"Blocked by {MethodRunText.DescribeBlock(Forks.BlockReasonOf(run))}");
         if ((agreement.FindStallReason(run) ?? agreement.FindStallReason(cells.NearestRun ?? run)) is { } reason)
             return NewExplanation(task, state, WaitReason.Majority, $"Waits for a quorum. {reason}");
         if (!task.IsReplayed || cells.StatusOf(task.Index) is not { } status) return null;
@@ -64,12 +74,15 @@ internal sealed partial class Explainer
 
     private static string DescribeRun(Journal journal)
     {
-        var unreceived = journal.Inbox.Unreceived.Take(ListedMax).Select(static cell => CellPayloads.Read(cell, EventValue.Read).Name).Distinct();
+        var unreceived = journal.Inbox.Unreceived.Take(ListedMax).Select(static cell => CellPayloads.Read(cell, EventValue.Read).Name)
+            .Distinct();
         string?[] sentences =
         [
             $"Runs a workflow method: {MethodRunText.ProgressOf(journal).Message}.",
             journal is { IsCancelled: true, FinalCommand: null } ? "It was told to stop, and cleans up." : null,
-            journal.Status.IsEmpty ? null : $"Its status is {CellPayloads.Clip(Encoding.UTF8.GetString(journal.Status.Span), StatusBytesMax)}.",
+            journal.Status.IsEmpty
+                ? null
+                : $"Its status is {CellPayloads.Clip(Encoding.UTF8.GetString(journal.Status.Span), StatusBytesMax)}.",
             journal.Inbox.UnreceivedCount is > 0 and var count ? $"Events not received: {count} ({string.Join(", ", unreceived)})." : null,
             MethodRunText.SizeWarningOf(journal),
         ];

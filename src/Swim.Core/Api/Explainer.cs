@@ -36,14 +36,17 @@ internal sealed partial class Explainer(
         {
             if (store.Find(command.Id) is { IsAboveThisNode: true }) return LevelRequirements.NotReadable;
             return plannerRole.HasCompleteReplica(Buckets.BucketOf(command.Id.Place))
-                ? new Refused(RefusalReason.NotFound, "NOT_FOUND", $"There is no workflow {command.Id} in this namespace. Check the ID and the namespace.")
+                ? new Refused(RefusalReason.NotFound, "NOT_FOUND",
+                    $"There is no workflow {command.Id} in this namespace. Check the ID and the namespace.")
                 : new Refused(
                     RefusalReason.Unavailable, "NOT_READY", "The node that answered is still synchronizing its data. Try again.");
         }
 
         if (command.Task.Length == 0)
-            return WithUndos(cells, WithSteps(cells, ExplainTasks(cells, cells, [.. run.Definition.Tasks.Where(task => IsWaiting(cells, task))])));
-        if (MethodRunText.FindStep(cells, command.Task) is { } step) return ExplainTasks(cells, cells, []) with { Tasks = [ExplainStep(cells, step)] };
+            return WithUndos(
+                cells, WithSteps(cells, ExplainTasks(cells, cells, [.. run.Definition.Tasks.Where(task => IsWaiting(cells, task))])));
+        if (MethodRunText.FindStep(cells, command.Task) is { } step)
+            return ExplainTasks(cells, cells, []) with { Tasks = [ExplainStep(cells, step)] };
         var search = new TaskSearch(cells, command.Task);
         return search.Match is { } found ? ExplainTasks(cells, found.Cells, [found.Task]) : search.ToRejection();
     }
@@ -60,7 +63,8 @@ internal sealed partial class Explainer(
     private Explained WithUndos(WorkflowCells cells, Explained explanation)
     {
         if (cells.Run!.Effects is not { } effects) return explanation;
-        var undos = effects.Sagas.Where(effects.IsDue).SelectMany(static saga => saga.StartedUndos).Select(cells.FindRelative).OfType<WorkflowCells>()
+        var undos = effects.Sagas.Where(effects.IsDue).SelectMany(static saga => saga.StartedUndos).Select(cells.FindRelative)
+            .OfType<WorkflowCells>()
             .Where(static undo => undo.IsOpen).ToList();
         var shown = undos.Take(Math.Min(ListedMax, Explained.TasksMax - explanation.Tasks.Count))
             .Select(undo => ExplainTasks(cells, undo, [undo.Definition!.Tasks[0]]).Tasks[0] with { Task = undo.PathOf(0) }).ToList();
@@ -75,14 +79,16 @@ internal sealed partial class Explainer(
     private static TaskExplanation ExplainControlTask(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         if (task.IsReplayed)
-            return NewExplanation(task, TaskState.Running, WaitReason.Dependencies, DescribeRun(cells.Method!.Journal), status.Detail.StartedUnixMs);
+            return NewExplanation(
+                task, TaskState.Running, WaitReason.Dependencies, DescribeRun(cells.Method!.Journal), status.Detail.StartedUnixMs);
         var (progress, sinceMs) = (FlowText.ProgressOf(cells, task, status).Message, status.Detail.StartedUnixMs);
         return cells.TargetOf(task.Index, status) is WaitTarget wait
             ? NewExplanation(task, TaskState.Running, WaitReason.Event, $"It {progress}.", sinceMs, wait.DeadlineMs) with
             {
                 Event = cells.OwningBucket!.Budget.IsExhausted ? "" : EventMatcher.NameOf(cells, task, status) ?? "",
             }
-            : NewExplanation(task, TaskState.Running, WaitReason.Child, $"Runs a child: {progress}. More: swim explain {cells.ChildIdOf(task.Index)}",
+            : NewExplanation(task, TaskState.Running, WaitReason.Child,
+                $"Runs a child: {progress}. More: swim explain {cells.ChildIdOf(task.Index)}",
                 sinceMs);
     }
 
@@ -104,20 +110,25 @@ internal sealed partial class Explainer(
     {
         var (state, status) = (run[task.Index], cells.StatusOf(task.Index));
         if (state == TaskState.Skipped) return NewExplanation(task, state, WaitReason.Ended, DescribeSkip(cells, run, task));
-        if (state.IsTerminal()) return NewExplanation(task, state, WaitReason.Ended, DescribeFinished(cells, task, status!), status!.Timestamp.PhysicalMs);
+        if (state.IsTerminal())
+            return NewExplanation(task, state, WaitReason.Ended, DescribeFinished(cells, task, status!), status!.Timestamp.PhysicalMs);
         if (ExplainInMethod(cells, task, state) is { } explanation) return explanation;
-        if (state == TaskState.Running) return status!.IsControl ? ExplainControlTask(cells, task, status!) : ExplainRunning(cells, task, status!);
+        if (state == TaskState.Running)
+            return status!.IsControl ? ExplainControlTask(cells, task, status!) : ExplainRunning(cells, task, status!);
         // A claimed task is queued again if its executor handed the attempt back.
         if (state == TaskState.Claimed && ahead is null) return ExplainClaimed(cells, task, status!);
-        if (run.MustStop(task)) return NewExplanation(task, state, WaitReason.Cancelling, "The workflow is being cancelled; this task will not run.");
+        if (run.MustStop(task))
+            return NewExplanation(task, state, WaitReason.Cancelling, "The workflow is being cancelled; this task will not run.");
         if (cells is { AwaitsParent: true, AwaitedParent: { } parent })
             return NewExplanation(task, state, WaitReason.Dependencies, FlowText.DescribeParentWait(parent));
         if (state == TaskState.Pending && !run.IsReady(task)) return ExplainDependencies(run, task);
         var hold = HoldReasons.Of(cells, task);
         if (hold == HoldReason.KeyInUse && cells.Predecessor is { } earlier)
-            return NewExplanation(task, state, WaitReason.Limit, $"Ready; waits for the end of workflow {earlier.Id}, which has the same key.");
+            return NewExplanation(
+                task, state, WaitReason.Limit, $"Ready; waits for the end of workflow {earlier.Id}, which has the same key.");
         if (status is { State: TaskState.RetryWait, Attempt: 0, Detail.RetryAtUnixMs: var dueMs } && dueMs > turn.Now.WallMs)
-            return NewExplanation(task, state, WaitReason.Retry, $"'until' was false. The next round starts in {FormatSeconds(dueMs - turn.Now.WallMs)}.", 0,
+            return NewExplanation(task, state, WaitReason.Retry,
+                $"'until' was false. The next round starts in {FormatSeconds(dueMs - turn.Now.WallMs)}.", 0,
                 dueMs);
         if (state == TaskState.RetryWait && status!.Detail.RetryAtUnixMs > turn.Now.WallMs)
         {
@@ -140,17 +151,23 @@ internal sealed partial class Explainer(
     {
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
         return planner.Majority.IsAwaitingDurability(attempt)
-            ? NewExplanation(task, TaskState.Claimed, WaitReason.Disks, $"The voters agreed to attempt {status.Attempt}. It starts once most owners have stored the agreement.", status.Timestamp.PhysicalMs)
-            : NewExplanation(task, TaskState.Claimed, WaitReason.Dispatched, $"Attempt {status.Attempt} was sent to {NameOf(status.Detail.Executor)}, "
+            ? NewExplanation(
+                task, TaskState.Claimed, WaitReason.Disks,
+                $"The voters agreed to attempt {status.Attempt}. It starts once most owners have stored the agreement.",
+                status.Timestamp.PhysicalMs)
+            : NewExplanation(task, TaskState.Claimed, WaitReason.Dispatched,
+                $"Attempt {status.Attempt} was sent to {NameOf(status.Detail.Executor)}, "
                 + $"which has not confirmed the start yet.{DescribeSteal(cells, task, status)}", status.Timestamp.PhysicalMs);
     }
 
     private static TaskExplanation ExplainDependencies(RunState run, TaskDefinition task)
     {
-        if (FlowText.BlockReasonOf(run, task) is { } reason) return NewExplanation(task, TaskState.Pending, WaitReason.Dependencies, reason);
+        if (FlowText.BlockReasonOf(run, task) is { } reason)
+            return NewExplanation(task, TaskState.Pending, WaitReason.Dependencies, reason);
         var open = task.DependsOn.Where(dependency => !run[dependency].IsTerminal()).ToList();
         var names = open.Take(ListedMax).Select(dependency => $"{run.Definition.Tasks[dependency].Id} ({EnumName.Of(run[dependency])})");
-        return NewExplanation(task, TaskState.Pending, WaitReason.Dependencies, $"Waits for {string.Join(", ", names)}{(open.Count > ListedMax ? $" and {open.Count - ListedMax} more" : "")}.");
+        return NewExplanation(task, TaskState.Pending, WaitReason.Dependencies,
+            $"Waits for {string.Join(", ", names)}{(open.Count > ListedMax ? $" and {open.Count - ListedMax} more" : "")}.");
     }
 
     // According to the cells, the task could run. Apart from a pause, only its planner knows what blocks it.
@@ -158,26 +175,34 @@ internal sealed partial class Explainer(
     {
         var sinceMs = turn.Now.WallMs - (long)cells.QueueTimeOf(task, turn.Now).TotalMilliseconds;
         if (store.System.Pause.IsPaused)
-            return NewExplanation(task, state, WaitReason.Paused, "Ready, but the cluster is paused after a restore. 'swim cluster resume' continues it.");
+            return NewExplanation(
+                task, state, WaitReason.Paused, "Ready, but the cluster is paused after a restore. 'swim cluster resume' continues it.");
         if (hold == HoldReason.WorkflowPaused)
             return NewExplanation(task, state, WaitReason.Paused, "Ready, but the workflow is paused. 'swim resume' continues it.");
         if (store.System.Pause.Pools.PauseOf(cells, task) is { Name: var paused })
-            return NewExplanation(task, state, WaitReason.Paused, $"Ready, but '{paused}' is paused. 'swim pool resume {paused}' continues it.");
+            return NewExplanation(
+                task, state, WaitReason.Paused, $"Ready, but '{paused}' is paused. 'swim pool resume {paused}' continues it.");
         if (PlannerOf(cells) is var other && other != turn.Self)
-            return NewExplanation(task, state, WaitReason.Planner, $"Ready. Its planner {NameOf(other)} did not answer, so it is unknown whether it waits for a slot or for votes.", sinceMs);
+            return NewExplanation(task, state, WaitReason.Planner,
+                $"Ready. Its planner {NameOf(other)} did not answer, so it is unknown whether it waits for a slot or for votes.", sinceMs);
         if (turn.IsDiskFull)
-            return NewExplanation(task, state, WaitReason.NotReady, $"Ready. The disk of its planner {NameOf(turn.Self)} is full. Free some space there.", sinceMs);
+            return NewExplanation(task, state, WaitReason.NotReady,
+                $"Ready. The disk of its planner {NameOf(turn.Self)} is full. Free some space there.", sinceMs);
         if (!plannerRole.HasCompleteReplica(cells.Bucket))
-            return NewExplanation(task, state, WaitReason.NotReady, $"Ready. Its planner {NameOf(turn.Self)} is still synchronizing with the other members, after a start or a lost connection.", sinceMs);
+            return NewExplanation(task, state, WaitReason.NotReady,
+                $"Ready. Its planner {NameOf(turn.Self)} is still synchronizing with the other members, after a start or a lost connection.", sinceMs);
         hold = planner.Granter.FindHoldReason(cells, task);
         if (hold == HoldReason.MethodBlocked)
-            return NewExplanation(task, state, WaitReason.Limit, $"Ready, but its workflow method is blocked. See 'swim explain {cells.RootId}'.");
+            return NewExplanation(
+                task, state, WaitReason.Limit, $"Ready, but its workflow method is blocked. See 'swim explain {cells.RootId}'.");
         if (hold == HoldReason.OwnerMemoryFull && memory.FindWaitReason(cells.Bucket) is { } full)
             return NewExplanation(task, state, WaitReason.Limit, $"Ready; waits for memory. {full}", sinceMs);
         if (planner.Claims.Large.IsFullFor(cells))
-            return NewExplanation(task, state, WaitReason.Limit, "Ready; waits for memory, which running tasks with large values take.", sinceMs);
+            return NewExplanation(
+                task, state, WaitReason.Limit, "Ready; waits for memory, which running tasks with large values take.", sinceMs);
         if (planner.Majority.Find(cells.Id, task.Index) is { } claim)
-            return NewExplanation(task, state, WaitReason.Majority, MajorityText.DescribeWait(turn, cells, claim), Math.Min(sinceMs, claim.SinceUnixMs));
+            return NewExplanation(
+                task, state, WaitReason.Majority, MajorityText.DescribeWait(turn, cells, claim), Math.Min(sinceMs, claim.SinceUnixMs));
         if (DescribeMissingExecutor(task) is { } missing) return NewExplanation(task, state, WaitReason.NoMember, missing, sinceMs);
         if (planner.Waiting.Breakers.DescribeWait(new TaskRef(cells.Id, task.Index)) is { } breaker)
             return NewExplanation(task, state, WaitReason.Breaker, $"Ready; waits for {breaker}", sinceMs);
@@ -203,19 +228,24 @@ internal sealed partial class Explainer(
 
     private string DescribeFinished(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
-        var reason = status.State == TaskState.Cancelled || status.Detail.Executor == NodeId.None ? $" {status.Detail.Failure.Message}" : "";
+        var reason = status.State == TaskState.Cancelled || status.Detail.Executor == NodeId.None
+            ? $" {status.Detail.Failure.Message}"
+            : "";
         return $"Ended on {NameOf(status.Detail.Executor)}.{DescribeSteal(cells, task, status)}{reason}";
     }
 
     private string DescribeSteal(WorkflowCells cells, TaskDefinition task, TaskStatus status) =>
-        StolenAttemptCell.FindHome(cells, task.Index, status.Generation, status.Attempt, status.Detail.Executor) is var home && home != NodeId.None
+        StolenAttemptCell.FindHome(cells, task.Index, status.Generation, status.Attempt, status.Detail.Executor) is var home
+            && home != NodeId.None
             ? $" {NameOf(status.Detail.Executor)} took it from its home {NameOf(home)}."
             : "";
 
     private string DescribeQueuePosition(TaskDefinition task, SlotQueue.Entry entry, int? ahead)
     {
-        var (originalPriority, agedPriority, preference) = (task.Scheduling.Priority, planner.Waiting.Queue.Tasks.AgedPriorityOf(entry), entry.Line.Key);
-        var priority = agedPriority != originalPriority ? $" Priority {EnumName.Lower(originalPriority)}, by now {EnumName.Lower(agedPriority)}."
+        var (originalPriority, agedPriority, preference) =
+            (task.Scheduling.Priority, planner.Waiting.Queue.Tasks.AgedPriorityOf(entry), entry.Line.Key);
+        var priority = agedPriority != originalPriority
+            ? $" Priority {EnumName.Lower(originalPriority)}, by now {EnumName.Lower(agedPriority)}."
             : originalPriority != Priority.Normal ? $" Priority {EnumName.Lower(originalPriority)}." : "";
         var home = preference.Home is { } node ? $" Its home is {NameOf(node)}, locality {EnumName.Lower(preference.Locality)}." : "";
         return $"Ready; waits for a free slot on {DescribeCandidates(preference)}. Tasks of this planner ahead of it: {ahead}."
@@ -231,7 +261,8 @@ internal sealed partial class Explainer(
     }
 
     private string DescribeOpenBreakers(SlotPreference preference) =>
-        planner.Waiting.Offers.RankingFor(preference).All.Sum(static candidate => (long)(candidate.Offer.Group?.Tripped ?? 0)) is > 0 and var workers
+        planner.Waiting.Offers.RankingFor(preference).All.Sum(static candidate => (long)(candidate.Offer.Group?.Tripped ?? 0)) is > 0
+            and var workers
             ? $" Workers whose circuit breaker is open or half-open: {workers}."
             : "";
 
@@ -249,6 +280,7 @@ internal sealed partial class Explainer(
 
     private static string FormatSeconds(long ms) => string.Create(CultureInfo.InvariantCulture, $"{Math.Max(0, ms) / 1000.0:0.0} s");
 
-    private static TaskExplanation NewExplanation(TaskDefinition task, TaskState state, WaitReason reason, string text, long sinceMs = 0, long untilMs = 0) =>
+    private static TaskExplanation NewExplanation(
+        TaskDefinition task, TaskState state, WaitReason reason, string text, long sinceMs = 0, long untilMs = 0) =>
         new(task.Id, state, reason, text, sinceMs, untilMs);
 }

@@ -28,7 +28,8 @@ internal static class InputViews
         if (search.Match is not var (cells, task)) return search.ToRejection();
         var status = cells.StatusOf(task.Index);
         var (generation, latestAttempt) = (status?.Generation ?? 0, status?.Attempt ?? 0);
-        if (requestedAttempt > latestAttempt) return NotKnown($"Task '{task.Id}' has no attempt {requestedAttempt}: it has had {latestAttempt}.");
+        if (requestedAttempt > latestAttempt)
+            return NotKnown($"Task '{task.Id}' has no attempt {requestedAttempt}: it has had {latestAttempt}.");
         var attempt = requestedAttempt == 0 ? latestAttempt : requestedAttempt;
         return CallArguments.ForDisplay(cells, task, generation, Math.Max(1, attempt)) switch
         {

@@ -11,11 +11,12 @@ namespace Swim.Core.Api;
 /// <summary>
 /// Serves cancellations by job key, and applies the key's rule to a submission with a reusable key, which is then stored, skipped or
 /// rejected. Each of these calls has a call ID, which contains a time and orders the calls with that key. A cancellation is stored as a
-/// <c>CancellationRecord</c>, so that it also stops earlier calls that arrive later. Only the bucket's planner serves these calls, so concurrent
-/// callers see each other. See docs/internals/jobs.md.
+/// <c>CancellationRecord</c>, so that it also stops earlier calls that arrive later. Only the bucket's planner serves these calls, so
+/// concurrent callers see each other. See docs/internals/jobs.md.
 /// </summary>
 internal sealed class JobKeyServer(
-    TurnContext turn, CellStore store, RunWriter writes, JobKeyEnforcer keyRules, PlannerRole plannerRole, DurabilityWaitTable waits, WriterCap writerCap,
+    TurnContext turn, CellStore store, RunWriter writes, JobKeyEnforcer keyRules, PlannerRole plannerRole, DurabilityWaitTable waits,
+    WriterCap writerCap,
     KeyHistory history, ClockMonitor clock)
 {
     /// <summary>The error code of the rejection that gives the caller a new call ID to retry with.</summary>
@@ -89,7 +90,9 @@ internal sealed class JobKeyServer(
     {
         if (submit.Options is not { IsReusable: false } options || options.Call == default) return submit.Options;
         var latestUs = Math.Max(options.Call.UnixUs, MarkOf(submit.Id.Place)?.Call.UnixUs ?? 0);
-        if (!submit.IsNewCall && latestUs <= MachineUs + ImplausibleUs && LevelRequirements.CheckMembers(turn, SubmissionOptions.Level) is null) return options;
+        if (!submit.IsNewCall && latestUs <= MachineUs + ImplausibleUs
+            && LevelRequirements.CheckMembers(turn, SubmissionOptions.Level) is null)
+            return options;
         return options.NeedsLevel ? options with { Call = default } : null;
     }
 
@@ -100,7 +103,8 @@ internal sealed class JobKeyServer(
         if ((CheckCanServe(cancel) ?? CheckCallOrder(cancel.Call, cancel.IsNewCall, jobs, cancel.Namespace, cancel.Place)) is { } rejection)
             return rejection;
         // A cancellation that stops work also frees memory, so only one that matches no workflow is subject to the memory limit.
-        if (mark is null && jobs.Count == 0 && writes.Memory.ValidateNewWorkflow(cancel.Bucket, MemoryAccount.PerTombstone) is { } full) return full;
+        if (mark is null && jobs.Count == 0 && writes.Memory.ValidateNewWorkflow(cancel.Bucket, MemoryAccount.PerTombstone) is { } full)
+            return full;
         if (mark is null || mark.Call < cancel.Call) WriteMark(cancel);
         if (Assertions.Enabled)
         {
@@ -145,7 +149,8 @@ internal sealed class JobKeyServer(
         return new Refused(RefusalReason.AlreadyExists, "KEY_TAKEN", message) { Holder = other.Id };
     }
 
-    private CancellationRecord? MarkOf(ulong keyPlace) => store.Find(Buckets.BucketOf(keyPlace)) is { } bucket ? CancellationRecord.Find(bucket, keyPlace) : null;
+    private CancellationRecord? MarkOf(ulong keyPlace) =>
+        store.Find(Buckets.BucketOf(keyPlace)) is { } bucket ? CancellationRecord.Find(bucket, keyPlace) : null;
 
     private Refused? CheckCanServe(BucketCommand command)
     {
@@ -183,7 +188,9 @@ internal sealed class JobKeyServer(
     private void WriteMark(CancelKeyCommand cancel)
     {
         var timestamp = writes.NextTimestamp();
-        var value = new TombstoneValue(timestamp, WorkflowState.Cancelled) { Cancellation = new CancellationRecord(cancel.Call, cancel.Namespace) };
-        writes.Write(timestamp, new CellKey(CancellationRecord.IdOf(cancel.Place), CellKind.Tombstone, default), CellPayloads.Encode(value));
+        var value =
+            new TombstoneValue(timestamp, WorkflowState.Cancelled) { Cancellation = new CancellationRecord(cancel.Call, cancel.Namespace) };
+        writes.Write(
+            timestamp, new CellKey(CancellationRecord.IdOf(cancel.Place), CellKind.Tombstone, default), CellPayloads.Encode(value));
     }
 }

@@ -69,12 +69,15 @@ internal sealed class KeyHistory(TurnContext turn, CellStore store, RunWriter wr
         var lifetimeMs = (long)Math.Min(lifetime.TotalMilliseconds, LifetimeMax.TotalMilliseconds);
         var timestamp = writes.NextTimestamp();
         var previous = bucket.Tombstones.Find(CancellationRecord.IdOf(record.ShadowPlace));
-        var createdMs = Math.Max(timestamp.PhysicalMs + lifetimeMs, previous is null ? 0 : CellPayloads.Tombstone(previous).Created.PhysicalMs);
+        var createdMs = Math.Max(timestamp.PhysicalMs + lifetimeMs, previous is null
+            ? 0
+            : CellPayloads.Tombstone(previous).Created.PhysicalMs);
         var value = new TombstoneValue(HlcTimestamp.From(createdMs, 0), KeyRecord.Outcome)
         {
             Cancellation = new CancellationRecord(id, record.Namespace),
         };
-        writes.Write(timestamp, new CellKey(CancellationRecord.IdOf(record.ShadowPlace), CellKind.Tombstone, default), CellPayloads.Encode(value));
+        writes.Write(
+            timestamp, new CellKey(CancellationRecord.IdOf(record.ShadowPlace), CellKind.Tombstone, default), CellPayloads.Encode(value));
     }
 
     /// <summary>Returns the job of the newest <c>Replace</c> call, if that call has overtaken this one. The job may be deleted.</summary>

@@ -11,7 +11,8 @@ namespace Swim.Core.Api;
 /// doesn't reply. After <see cref="ReplicaSettings.ListTimeout"/>, the reply is sent with the buckets that are still missing. This class
 /// also receives such requests from other nodes.
 /// </summary>
-internal sealed class ListHandler(TurnContext turn, CellStore store, Readiness readiness, InitialSync initialSync, ListHandler.PartBuilder buildPart)
+internal sealed class ListHandler(
+    TurnContext turn, CellStore store, Readiness readiness, InitialSync initialSync, ListHandler.PartBuilder buildPart)
 {
     /// <summary>The maximum number of lists in progress. Further ones are rejected.</summary>
     public const int PendingListsMax = 64;
@@ -52,7 +53,9 @@ internal sealed class ListHandler(TurnContext turn, CellStore store, Readiness r
 
         // If the disk has become full in the meantime, the part may reveal changes that aren't in the log.
         void ReplyLater(PageReply? result) =>
-            caller.SendReply(turn, result is null || (turn.IsDiskFull && !wasDiskFull) ? command.PageOf([], false, command.Buckets) : result);
+            caller.SendReply(turn, result is null || (turn.IsDiskFull && !wasDiskFull)
+                ? command.PageOf([], false, command.Buckets)
+                : result);
     }
 
     /// <summary>Handles an owner's report that its part will take longer.</summary>

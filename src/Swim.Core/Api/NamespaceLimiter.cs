@@ -55,7 +55,8 @@ internal sealed class NamespaceLimiter(TurnContext turn, CellStore store)
     }
 
     private static Refused? CheckCapacity(NamespaceLimits limits, NamespaceUse usage) =>
-        limits.Workflows > 0 && usage.Workflows >= limits.Workflows ? LimitReached(limits, $"{limits.Workflows} running workflows", RetryDelay)
+        limits.Workflows > 0 && usage.Workflows >= limits.Workflows
+            ? LimitReached(limits, $"{limits.Workflows} running workflows", RetryDelay)
         : limits.Queued > 0 && usage.Queued >= limits.Queued ? LimitReached(limits, $"{limits.Queued} waiting tasks", RetryDelay)
         : null;
 

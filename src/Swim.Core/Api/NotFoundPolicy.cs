@@ -34,7 +34,9 @@ internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repai
         if (relay is { IsFromClient: true, Command: not (FindCommand or ScheduleCommand) })
             return hasOwnerAnswered && missing.All(repairedPeers.IsStoppedAndRepaired) ? OwnerDownRejection(missing[0]) : null;
         if (relay.IsFromClient && turn.Settings.StrictLookups) return OwnerDownRejection(missing[0]);
-        return missing.Where(owner => !CanSkip(owner, hasOwnerAnswered)).ToList() is [var needed, ..] ? OwnerDownRejection(needed) : notFound;
+        return missing.Where(owner => !CanSkip(owner, hasOwnerAnswered)).ToList() is [var needed, ..]
+            ? OwnerDownRejection(needed)
+            : notFound;
     }
 
     // Returns true if the owner is down for a known reason, and this node has repaired since its own startup, so that little can be missed.

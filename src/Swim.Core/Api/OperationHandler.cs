@@ -38,7 +38,8 @@ internal sealed class OperationHandler(TurnContext turn, RunWriter writes, KeyHi
         _ when cells != _root => Reject("IS_CHILD", $"That is done to the top-level workflow, {_root.Id}."),
         RollbackCommand when _root.Method?.Journal.Successor is { } successor =>
             Reject("WORKFLOW_CONTINUED", $"This run has continued as {successor}, which relies on its steps. Cancel that run instead."),
-        RollbackCommand rollback => CheckMayStart(rollback) ?? RecordIfDone(rollback, HistoryKind.RolledBack, Rollback.RollBack(rollback.Task)),
+        RollbackCommand rollback =>
+            CheckMayStart(rollback) ?? RecordIfDone(rollback, HistoryKind.RolledBack, Rollback.RollBack(rollback.Task)),
         WaiveCommand waive => RecordIfDone(waive, HistoryKind.Waived, Rollback.Waive(waive.Task)),
         _ => Rollback.KeepEffects(command.By),
     };
@@ -51,7 +52,8 @@ internal sealed class OperationHandler(TurnContext turn, RunWriter writes, KeyHi
         if (conflicts.Validate(command) is { } conflict) return conflict;
         var selection = cells.Method is null ? new RetrySelection(cells, command) : MethodRetry.SelectionFor(cells);
         var undos = cells == _root ? Rollback.FailedUndos(command.Task) : [];
-        if (undos.Count == 0 && cells.MethodRoot is not null && MethodRetry.Validate(cells, command) is { } notRetryable) return notRetryable;
+        if (undos.Count == 0 && cells.MethodRoot is not null && MethodRetry.Validate(cells, command) is { } notRetryable)
+            return notRetryable;
         // Failed compensations are retried first, and alone, because the rest of the workflow waits for them.
         if (((undos.Count > 0 ? null : selection.Select()) ?? CheckMayStart(command)) is { } rejection) return rejection;
         var tasks = selection.Tasks.Where(static task => !task.KeepsChild).ToList();
@@ -113,7 +115,8 @@ internal sealed class OperationHandler(TurnContext turn, RunWriter writes, KeyHi
     // On a finished run, a forced cancellation only resolves a fork.
     private Reply ForceCancel(ForceCancelCommand command)
     {
-        if (cells.Method is null) return Reject("NOT_A_METHOD", "Only the run of a workflow method needs force. Cancel this workflow without.");
+        if (cells.Method is null)
+            return Reject("NOT_A_METHOD", "Only the run of a workflow method needs force. Cancel this workflow without.");
         if (cells != _root && cells.IsHaltedByFork) return Reject("IS_CHILD", $"A fork is settled for the top-level workflow, {_root.Id}.");
         if (!cells.IsOpen && !cells.IsHaltedByFork) return Done;
         if (command.KeepsEffects && Rollback.KeepEffects(command.By) is Refused rejection) return rejection;
@@ -143,7 +146,8 @@ internal sealed class OperationHandler(TurnContext turn, RunWriter writes, KeyHi
         if (tasks.Count == 0) return Done;
         if (tasks.Count > Operated.NamedMax)
             return Reject("TOO_MANY_TASKS", $"{tasks.Count} tasks of this workflow wait, and at most {Operated.NamedMax} can be moved.");
-        if ((CheckMayStart(command) ?? writes.Memory.ValidateAddition(cells, OperateCommand.ReasonBytesMax)) is { } rejection) return rejection;
+        if ((CheckMayStart(command) ?? writes.Memory.ValidateAddition(cells, OperateCommand.ReasonBytesMax)) is { } rejection)
+            return rejection;
         var dueMs = Math.Clamp(command.AtUnixMs, turn.Now.WallMs, turn.Now.WallMs + (long)WorkflowLimits.WaitMax.TotalMilliseconds);
         foreach (var (taskCells, task) in tasks) rescheduler.Reschedule(taskCells, task, dueMs);
         var reason = $"to {Rfc3339Text.Format(dueMs)}{(command.Reason.Length > 0 ? $": {command.Reason}" : "")}";
@@ -158,7 +162,11 @@ internal sealed class OperationHandler(TurnContext turn, RunWriter writes, KeyHi
         if (cells.Run!.Effects?.Counts.Failed > 0)
             return Reject(RollbackView.FailedCode, "An undo of this workflow has failed. Use 'swim retry' or 'swim waive' first.");
         if (cells.IsHaltedByFork) return Reject(Forks.Code, Forks.BlockReasonOf(cells).Message);
-        if (cells is { NextRun: null, Run.Outcome: WorkflowState.Succeeded, Method: { IsFinalDecisionMissing: true } or { Journal.Successor: not null } })
+        if (cells is
+            {
+                NextRun: null, Run.Outcome: WorkflowState.Succeeded, Method: { IsFinalDecisionMissing: true }
+            or { Journal.Successor: not null }
+            })
             return OwnerRejections.NotYet;
         if (cells.OutlivingRun is { } newest)
             return Reject("WORKFLOW_CONTINUED", $"This run holds the key of its chain. First delete the chain's newest run, {newest}.");
@@ -166,7 +174,8 @@ internal sealed class OperationHandler(TurnContext turn, RunWriter writes, KeyHi
         // Children that are no longer part of the tree are left to the garbage collector.
         foreach (var workflow in cells.Tree().Where(static workflow => !workflow.IsOpen).Reverse())
             writes.Write(
-                new CellKey(workflow.Id, CellKind.Tombstone, default), CellPayloads.Encode(new TombstoneValue(workflow.Created, workflow.Run!.Outcome)));
+                new CellKey(workflow.Id, CellKind.Tombstone, default),
+                CellPayloads.Encode(new TombstoneValue(workflow.Created, workflow.Run!.Outcome)));
         return Done;
     }
 

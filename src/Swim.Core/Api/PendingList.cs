@@ -54,7 +54,8 @@ internal sealed class PendingList(long commandId, PageCommand list, long startTi
         return bucketsByOwner;
     }
 
-    public void OnSent(long request, NodeId node, BucketSet buckets, long nowTicks) => _outstanding[request] = new PartRequest(node, buckets, nowTicks);
+    public void OnSent(long request, NodeId node, BucketSet buckets, long nowTicks) =>
+        _outstanding[request] = new PartRequest(node, buckets, nowTicks);
 
     /// <summary>
     /// Merges an owner's reply into the page. Returns false, and ignores the reply, unless it comes from the node that was asked.
@@ -79,8 +80,8 @@ internal sealed class PendingList(long commandId, PageCommand list, long startTi
     }
 
     /// <summary>
-    /// Expires the requests that were sent by <paramref name="cutoffTicks"/>, or to a node that is now down, so that their buckets are requested
-    /// again. Returns the numbers of those requests.
+    /// Expires the requests that were sent by <paramref name="cutoffTicks"/>, or to a node that is now down, so that their buckets are
+    /// requested again. Returns the numbers of those requests.
     /// </summary>
     public List<long> Expire(long cutoffTicks, Placement placement)
     {
@@ -100,7 +101,9 @@ internal sealed class PendingList(long commandId, PageCommand list, long startTi
     public PageReply BuildReply(Placement placement)
     {
         var missing = new BucketSet();
-        foreach (var bucket in Unrequested.Members.Concat(_outstanding.Values.SelectMany(static partRequest => partRequest.AssignedBuckets.Members))) missing.Add(bucket);
+        foreach (var bucket in Unrequested.Members.Concat(
+            _outstanding.Values.SelectMany(static partRequest => partRequest.AssignedBuckets.Members)))
+            missing.Add(bucket);
         foreach (var bucket in list.Buckets.Members.Where(placement.IsOrphan)) missing.Add(bucket);
         return list.PageOf(_page, _hasMore, missing);
     }

@@ -37,10 +37,11 @@ internal sealed class QuorumChanges(TurnContext turn, RunWriter writes, PlannerR
     }
 
     /// <summary>
-    /// Calls <paramref name="onCommitted"/> once a quorum has confirmed the given event, or the run's phase if no event is given. If there is no
-    /// run, it is called immediately.
+    /// Calls <paramref name="onCommitted"/> once a quorum has confirmed the given event, or the run's phase if no event is given. If there
+    /// is no run, it is called immediately.
     /// </summary>
-    public Reply? AwaitCommit(CommandOrigin caller, WorkflowCells? run, Func<Reply?> onCommitted, (WorkflowCells Mailbox, EventValue Value)? sent = null)
+    public Reply? AwaitCommit(
+        CommandOrigin caller, WorkflowCells? run, Func<Reply?> onCommitted, (WorkflowCells Mailbox, EventValue Value)? sent = null)
     {
         if (run is null) return onCommitted();
 
@@ -54,8 +55,8 @@ internal sealed class QuorumChanges(TurnContext turn, RunWriter writes, PlannerR
     }
 
     /// <summary>
-    /// Sends the reply of <paramref name="onCommitted"/> once this planner has an open term, and everything that it has written for the run is
-    /// committed. Always returns null, because the reply is sent separately.
+    /// Sends the reply of <paramref name="onCommitted"/> once this planner has an open term, and everything that it has written for the run
+    /// is committed. Always returns null, because the reply is sent separately.
     /// </summary>
     public Reply? Confirm(CommandOrigin caller, WorkflowCells run, Func<Reply?> onCommitted)
     {
@@ -68,7 +69,8 @@ internal sealed class QuorumChanges(TurnContext turn, RunWriter writes, PlannerR
     /// final decision that awaits confirmation.
     /// </summary>
     public bool KnowsWhetherFinished(WorkflowCells run) =>
-        agreement.Proposer.FindOpenTerm(run) is { } leadership && (leadership.PendingTailSerial is null || leadership.Tail!.Id != leadership.FinalEntryId);
+        agreement.Proposer.FindOpenTerm(run) is { } leadership
+            && (leadership.PendingTailSerial is null || leadership.Tail!.Id != leadership.FinalEntryId);
 
     /// <summary>Returns true if another owner could have taken over the run without this node's knowledge.</summary>
     public bool MayBeDeposed(WorkflowCells run) => turn.Placement.Map.HomeOwners(run.Bucket).Length > 1;

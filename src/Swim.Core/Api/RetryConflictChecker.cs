@@ -39,7 +39,8 @@ internal sealed class RetryConflictChecker(KeyHistory history, WorkflowCells job
         if (job.Run!.Outcome != WorkflowState.Cancelled) yield break;
 
         // A parent doesn't list its continuations, so those in history files can't be named.
-        var continuations = job.OwningBucket!.Workflows.Where(next => next.AwaitedParent?.Id == job.Id && next.Cause == StopCause.ParentCancelled)
+        var continuations = job.OwningBucket!.Workflows
+            .Where(next => next.AwaitedParent?.Id == job.Id && next.Cause == StopCause.ParentCancelled)
             .Select(static next => next.Id).Take(ListedMax).ToList();
         if (continuations.Count == 0 && !job.OwningBucket.HasArchivedEntries) yield break;
         var examples = continuations.Count > 0 ? $", such as {string.Join(", ", continuations)}" : "";

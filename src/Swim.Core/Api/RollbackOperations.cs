@@ -29,7 +29,8 @@ internal sealed class RollbackOperations(TurnContext turn, RunWriter writes, Wor
     /// <summary>Returns the effects whose undo has failed, for the named task or, if the name is empty, for all tasks.</summary>
     public List<Effect> FailedUndos(string task) => _effects is null ? [] :
     [
-        .. _effects.Failed.Where(id => _effects.IsDue(_effects.Find(id.Saga)!)).Select(id => _effects.Find(id)!).Where(MatcherFor(task)).Take(EffectsMax),
+        .. _effects.Failed.Where(id => _effects.IsDue(_effects.Find(id.Saga)!)).Select(id => _effects.Find(id)!).Where(MatcherFor(task))
+            .Take(EffectsMax),
     ];
 
     /// <summary>
@@ -45,7 +46,8 @@ internal sealed class RollbackOperations(TurnContext turn, RunWriter writes, Wor
         if (_effects is null) return NoCompensation;
         if (task.Length > 0) return RollBack(_effects, new TaskSearch(root, task));
         // If the workflow has already rolled back completely, nothing is written, so that it stays failed instead of becoming cancelled.
-        var isFullyRolledBack = root is { Phase: WorkflowPhase.RollingBack, IsOpen: false } && (root.Method is not null || _effects.Sagas.All(_effects.IsDue));
+        var isFullyRolledBack = root is { Phase: WorkflowPhase.RollingBack, IsOpen: false }
+            && (root.Method is not null || _effects.Sagas.All(_effects.IsDue));
         if (root.Cause != StopCause.RolledBack && !isFullyRolledBack) _effectWriter.BeginRollback(root, Saga.Whole, StopCause.RolledBack);
         return ReplyWithPending(_effects.DueEffects);
     }
@@ -87,7 +89,9 @@ internal sealed class RollbackOperations(TurnContext turn, RunWriter writes, Wor
     private Reply RollBack(EffectTracker effects, TaskSearch search)
     {
         if (search.Match is not var (cells, task)) return search.ToRejection();
-        if ((cells.ChildOf(task.Index) is { IsSagaElement: true } child ? child : root.FindRelative(cells.SagaChild)) is not { IsStep: false } element)
+        if ((cells.ChildOf(task.Index) is { IsSagaElement: true } child
+            ? child
+            : root.FindRelative(cells.SagaChild)) is not { IsStep: false } element)
         {
             return Reject("NOT_AN_ELEMENT",
                 $"'{task.Id}' is in no element of a loop with 'rollback: each' that has started. Roll back the whole workflow.");
@@ -119,5 +123,6 @@ internal sealed class RollbackOperations(TurnContext turn, RunWriter writes, Wor
     private void WriteFact(Effect effect, EffectFactKind kind) =>
         _effectWriter.Write(root, effect.Id, new UndoFact(kind, effect.Covers, effect.UndoNumber));
 
-    private Operated ReplyWith(List<Effect> effects) => new(default, [.. effects.Take(Operated.NamedMax).Select(root.PathOf)], effects.Count);
+    private Operated ReplyWith(List<Effect> effects) =>
+        new(default, [.. effects.Take(Operated.NamedMax).Select(root.PathOf)], effects.Count);
 }

@@ -22,7 +22,8 @@ internal sealed class RunRedirector(TurnContext turn, CellStore store, ParkedCom
     {
         if (run is not { Lineage: null, Method: { } method }) return serve();
         if (run.NextRun is null && !run.IsOpen && run.Run!.Outcome != WorkflowState.Succeeded) return serve();
-        if (run.NextRun is null && method.Journal.Successor is null) return method.IsFinalDecisionMissing ? OwnerRejections.NotYet : serve();
+        if (run.NextRun is null && method.Journal.Successor is null)
+            return method.IsFinalDecisionMissing ? OwnerRejections.NotYet : serve();
         return AfterHandover(caller, run, static continued => RedirectTo(continued.NewestRun));
     }
 

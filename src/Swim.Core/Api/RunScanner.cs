@@ -23,7 +23,7 @@ internal sealed class RunScanner(TurnContext turn, CellStore store, RunTable run
 
     private const int WaitingMax = 64;
 
-    // Visiting a run is much cheaper than planning one, so a step visits this multiple of `StepWorkflows`.
+    // Visiting a run is much cheaper than planning one, so a step visits this multiple of `WorkflowsPerStep`.
     private const int RunsPerStepFactor = 128;
 
     private static readonly TimeSpan StepPause = TimeSpan.FromMilliseconds(1);

@@ -35,11 +35,13 @@ internal sealed class SignalServer(
     {
         if (finder.Find(signal) is not { } cells) return finder.RejectUnknown(signal);
         var run = QuorumChanges.OpenRunOf(cells);
-        if ((OwnerRejections.CheckCanChange(turn, cells) ?? Validate(cells.Mailbox!, signal) ?? quorum.Validate(run)) is { } rejection) return rejection;
+        if ((OwnerRejections.CheckCanChange(turn, cells) ?? Validate(cells.Mailbox!, signal) ?? quorum.Validate(run)) is { } rejection)
+            return rejection;
 
         // A deposed planner whose clock is behind could give this signal an earlier timestamp than one that the new planner has
         // acknowledged. So the term is confirmed first.
-        if (run is not null && (!quorum.KnowsWhetherFinished(run) || (!isTermConfirmed && quorum.MayBeDeposed(run)))) return ConfirmAndServe(run);
+        if (run is not null && (!quorum.KnowsWhetherFinished(run) || (!isTermConfirmed && quorum.MayBeDeposed(run))))
+            return ConfirmAndServe(run);
         return ServeUnlessFinished(caller, cells.Mailbox!, signal, () =>
         {
             if (run is null || !MayLoseKey(run)) return Store(caller, cells, run, signal);
@@ -47,7 +49,8 @@ internal sealed class SignalServer(
             return ConfirmAndServe(run);
         });
 
-        Reply? ConfirmAndServe(WorkflowCells openRun) => quorum.Confirm(caller, openRun, () => Serve(caller, signal, isTermConfirmed: true));
+        Reply? ConfirmAndServe(WorkflowCells openRun) =>
+            quorum.Confirm(caller, openRun, () => Serve(caller, signal, isTermConfirmed: true));
     }
 
     // Until a run has a committed entry, a duplicate can take its key, which would strand the signals that the run has acknowledged. With
@@ -87,7 +90,8 @@ internal sealed class SignalServer(
         }
         var mailbox = cells.Mailbox!;
         var signalEvent = new EventValue(signal.Name, signal.EventId, signal.Payload.ToArray(), signal.By?.Name ?? "");
-        var isKnown = SignalStore.IsKnown(mailbox, signalEvent) || mailbox.Method?.Journal.Inbox.HasReceived(signalEvent.Name, signalEvent.Id) == true;
+        var isKnown = SignalStore.IsKnown(mailbox, signalEvent)
+            || mailbox.Method?.Journal.Inbox.HasReceived(signalEvent.Name, signalEvent.Id) == true;
         if (!isKnown && SignalStore.TryStore(writes, mailbox, signalEvent) is { } rejection) return rejection;
         var wait = waits.CreateWait(caller, cells.Root!) with { Existing = isKnown };
 

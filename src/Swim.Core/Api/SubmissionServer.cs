@@ -120,7 +120,8 @@ internal sealed class SubmissionServer(
         if (finder.FindTombstone(submit.Id) is not null) return null;
         if (submit.Options?.After is { } parent && ValidateParent(submit, parent) is { } noParent) return noParent;
         if (EphemeralVoters.Validate(turn, submit.Definition.Span) is { } noVoters) return noVoters;
-        return Backlog.Rejection ?? writes.Memory.ValidateNewWorkflow(submit.Bucket, submit.Input.Length + JsonSize.InMemory(submit.Definition.Span));
+        return Backlog.Rejection
+            ?? writes.Memory.ValidateNewWorkflow(submit.Bucket, submit.Input.Length + JsonSize.InMemory(submit.Definition.Span));
     }
 
     private Refused? ValidateParent(SubmitCommand submit, WorkflowId parent)

@@ -23,7 +23,8 @@ public sealed class ViewHasher
     /// <summary>Returns the view's fingerprint.</summary>
     public ulong Of(WorkflowView view)
     {
-        if (_cachedTasks.Length != view.Tasks.Count) (_cachedTasks, _cachedEncodings) = (new TaskView?[view.Tasks.Count], new byte[view.Tasks.Count][]);
+        if (_cachedTasks.Length != view.Tasks.Count)
+            (_cachedTasks, _cachedEncodings) = (new TaskView?[view.Tasks.Count], new byte[view.Tasks.Count][]);
         var hash = new XxHash64();
         hash.Append(Write(view, ViewCodec.WriteHead));
         for (var task = 0; task < _cachedTasks.Length; task++)

@@ -49,7 +49,9 @@ internal sealed class WatchTracker(TurnContext turn, CellStore store)
     /// </summary>
     public Shown ToReply(WorkflowView view, GetCommand get)
     {
-        var knownTasks = get.AcceptsDelta ? _watches.GetValueOrDefault(view.Id)?.RecentViews.Find(recent => recent.Hash == get.Known).Tasks : null;
+        var knownTasks = get.AcceptsDelta
+            ? _watches.GetValueOrDefault(view.Id)?.RecentViews.Find(recent => recent.Hash == get.Known).Tasks
+            : null;
         if (knownTasks is null) return new Shown(view);
         // A fingerprint doesn't cover past attempts, so tasks that have any are always sent.
         var changed = view.Tasks.Where((task, at) => !ReferenceEquals(task, knownTasks[at]) || task.Attempts.Count > 0);

@@ -15,7 +15,8 @@ namespace Swim.Core.Api;
 /// its reply later.
 /// </summary>
 internal sealed class WorkflowChangeServer(
-    TurnContext turn, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, PlanningWorklist plans, PlannerRole plannerRole, QuorumChanges quorum,
+    TurnContext turn, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, PlanningWorklist plans, PlannerRole plannerRole,
+    QuorumChanges quorum,
     KeyHistory keyHistory, RunRedirector redirector)
 {
     public Reply? Cancel(CommandOrigin caller, CancelCommand cancel)
@@ -35,7 +36,8 @@ internal sealed class WorkflowChangeServer(
             }
 
             // The confirmation may reveal that the method had already decided to continue.
-            return quorum.AwaitCommit(caller, run, () => redirector.RedirectOrServe(caller, cells, () => new CancelAccepted(cells.Run!.Outcome)));
+            return quorum.AwaitCommit(
+                caller, run, () => redirector.RedirectOrServe(caller, cells, () => new CancelAccepted(cells.Run!.Outcome)));
         });
     }
 
@@ -70,7 +72,9 @@ internal sealed class WorkflowChangeServer(
         // run whose steps don't stop, or that has forked.
         var isForChain = command is PauseCommand or KeepEffectsCommand
             || (command is ForceCancelCommand && cells is { IsOpen: false, IsHaltedByFork: false });
-        return isForChain ? redirector.RedirectOrServe(caller, cells, () => Operate(caller, command, cells)) : Operate(caller, command, cells);
+        return isForChain
+            ? redirector.RedirectOrServe(caller, cells, () => Operate(caller, command, cells))
+            : Operate(caller, command, cells);
     }
 
     private Reply? Operate(CommandOrigin caller, OperateCommand command, WorkflowCells cells)
@@ -96,7 +100,8 @@ internal sealed class WorkflowChangeServer(
         if (command is DeleteCommand) return AwaitDeletion(caller, command);
         var wait = waits.CreateWait(caller, cells.Root!) with { PreparedReply = reply };
         var isStop = command is ForceCancelCommand or KeepEffectsCommand;
-        return quorum.AwaitCommit(caller, run, () => isStop ? redirector.RedirectOrServe(caller, cells, () => waits.Add(wait)) : waits.Add(wait));
+        return quorum.AwaitCommit(
+            caller, run, () => isStop ? redirector.RedirectOrServe(caller, cells, () => waits.Add(wait)) : waits.Add(wait));
     }
 
     private Reply? AwaitDeletion(CommandOrigin caller, OperateCommand delete) =>

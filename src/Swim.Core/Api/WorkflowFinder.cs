@@ -25,7 +25,8 @@ internal sealed class WorkflowFinder(TurnContext turn, CellStore store)
     public Cell? FindTombstone(WorkflowId id) => store.Find(Buckets.BucketOf(id.Place))?.Tombstones.Find(id);
 
     /// <summary>
-    /// Returns the workflow that has a key. If there is none, <see cref="NotFoundPolicy"/> on the forwarding node decides whether that is final.
+    /// Returns the workflow that has a key. If there is none, <see cref="NotFoundPolicy"/> on the forwarding node decides whether that is
+    /// final.
     /// </summary>
     public Reply FindByKey(FindCommand find)
     {

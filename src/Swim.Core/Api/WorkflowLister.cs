@@ -122,7 +122,8 @@ internal sealed class WorkflowLister(
     }
 
     /// <summary>A page that a scan is filling.</summary>
-    internal sealed class Page(WorkflowLister lister, ListCommand list, BucketSet served, BucketSet missing, ConcernFinder finder) : IRunScan
+    internal sealed class Page(WorkflowLister lister, ListCommand list, BucketSet served, BucketSet missing, ConcernFinder finder)
+        : IRunScan
     {
         private readonly List<WorkflowSummary> _rows = [];
         private bool _hasMore;

@@ -19,7 +19,8 @@ internal static class CommandForm
     /// Creates the encoding of a command with <c>fields</c> fields of its own. The namespace and ID come from <c>Command.Subject</c>,
     /// unless <paramref name="selectSubject"/> supplies others.
     /// </summary>
-    public static WireForm<T> Of<T>(int fields, Packed.Writing<T> write, FieldReader<T> read, Func<T, (string, WorkflowId)>? selectSubject = null)
+    public static WireForm<T> Of<T>(
+        int fields, Packed.Writing<T> write, FieldReader<T> read, Func<T, (string, WorkflowId)>? selectSubject = null)
         where T : Command => new(
         3 + fields,
         (ref to, command) =>

@@ -11,7 +11,9 @@ internal static class LegacyMessageParser
 {
     /// <summary>Returns the workflow that has the key, from a KEY_TAKEN rejection. Returns null for any other rejection.</summary>
     public static WorkflowId? ParseKeyHolder(Refused rejection) =>
-        rejection.Code == "KEY_TAKEN" && rejection.Message.Split(' ') is [_, var word, ..] && WorkflowId.TryParse(word, out var id) ? id : null;
+        rejection.Code == "KEY_TAKEN" && rejection.Message.Split(' ') is [_, var word, ..] && WorkflowId.TryParse(word, out var id)
+            ? id
+            : null;
 
     /// <summary>Returns the name of the lost worker, from a WORKER_LOST failure. Returns an empty string for any other failure.</summary>
     public static string ParseLostWorker(TaskFailure failure)

@@ -20,7 +20,8 @@ namespace Swim.Core.Contract;
 /// <param name="TaskCount">The total number of affected tasks, even if <see cref="Tasks"/> is truncated.</param>
 /// <param name="ConsumerCount">The total number of affected attempts, even if <see cref="Consumers"/> is truncated.</param>
 public sealed record MergeReport(
-    IReadOnlyList<TaskMerge> Tasks, IReadOnlyList<FedConsumer> Consumers, WorkflowId? SupersededBy, long LatestUnixMs, int TaskCount, int ConsumerCount)
+    IReadOnlyList<TaskMerge> Tasks, IReadOnlyList<FedConsumer> Consumers, WorkflowId? SupersededBy, long LatestUnixMs, int TaskCount,
+    int ConsumerCount)
 {
     /// <summary>The maximum number of tasks, and of attempts, that are reported in the view of one workflow.</summary>
     public const int ShownMax = 1_000;
@@ -93,7 +94,8 @@ public enum WinReason : byte
 /// <param name="Executor">The node that ran the attempt.</param>
 /// <param name="Inputs">The names of the tasks whose results changed.</param>
 /// <param name="Answer">What happened to the attempt as a consequence.</param>
-public sealed record FedConsumer(string Task, int Generation, int Attempt, NodeId Executor, IReadOnlyList<string> Inputs, FlipAnswer Answer);
+public sealed record FedConsumer(
+    string Task, int Generation, int Attempt, NodeId Executor, IReadOnlyList<string> Inputs, FlipAnswer Answer);
 
 /// <summary>What happens to an attempt after a merge has replaced a result that it received.</summary>
 public enum FlipAnswer : byte

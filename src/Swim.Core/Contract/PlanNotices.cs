@@ -70,7 +70,8 @@ public sealed record KeyYielded(WorkflowId Workflow, WorkflowId Holder) : Notice
 /// <param name="To">The winning outcome.</param>
 /// <param name="Attempt">The number of the winning attempt.</param>
 /// <param name="ToExecutor">The node that ran the winning attempt.</param>
-public sealed record WinnerFlipped(WorkflowId Workflow, string Task, TaskState From, NodeId FromExecutor, TaskState To, int Attempt, NodeId ToExecutor) : Notice;
+public sealed record WinnerFlipped(
+    WorkflowId Workflow, string Task, TaskState From, NodeId FromExecutor, TaskState To, int Attempt, NodeId ToExecutor) : Notice;
 
 /// <summary>
 /// Reports that a workflow has finished. Its planner reports this, so two nodes may both report it if the planner changes at that moment.

@@ -46,7 +46,8 @@ public readonly struct TouchedBuckets
     internal void Write(Span<byte> destination)
     {
         BinaryPrimitives.WriteUInt16LittleEndian(destination, _buckets is null ? EveryBucketMarker : (ushort)_buckets.Length);
-        for (var i = 0; i < (_buckets?.Length ?? 0); i++) BinaryPrimitives.WriteUInt16LittleEndian(destination[(2 + (2 * i))..], (ushort)_buckets![i]);
+        for (var i = 0; i < (_buckets?.Length ?? 0); i++)
+            BinaryPrimitives.WriteUInt16LittleEndian(destination[(2 + (2 * i))..], (ushort)_buckets![i]);
     }
 
     /// <summary>

@@ -49,14 +49,16 @@ internal sealed class AdmissionController(long bytesMax = AdmissionController.By
         _waiting.Remove(ticket);
         _waitingBytes -= ticket.Value.Bytes;
         if (Assertions.Enabled)
-            Assertions.Check(_waitingBytes >= 0 && (_waiting.Count > 0 || _waitingBytes == 0), "the waiting bytes are those of the waiting submissions");
+            Assertions.Check(
+                _waitingBytes >= 0 && (_waiting.Count > 0 || _waitingBytes == 0), "the waiting bytes are those of the waiting submissions");
         AdvanceTo(now.Ticks / SlotTicks);
         if (isAnswered) _repliesBySlot[_currentSlot % SlotCount]++;
     }
 
     private void AdvanceTo(long slot)
     {
-        for (var expired = Math.Min(slot - _currentSlot, SlotCount); expired > 0; expired--) _repliesBySlot[(slot - expired + 1) % SlotCount] = 0;
+        for (var expired = Math.Min(slot - _currentSlot, SlotCount); expired > 0; expired--)
+            _repliesBySlot[(slot - expired + 1) % SlotCount] = 0;
         _currentSlot = Math.Max(_currentSlot, slot);
     }
 }

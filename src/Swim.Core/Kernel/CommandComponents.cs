@@ -39,10 +39,12 @@ internal sealed class CommandComponents
         var keyHistory = new KeyHistory(turn, store, writes);
         _parked = new ParkedCommandTable(turn, store);
         var redirector = new RunRedirector(turn, store, _parked);
-        Changes = new WorkflowChangeServer(turn, writes, Finder, _durabilityWaits, components.DuePlans, components.PlannerRole, quorum, keyHistory, redirector);
+        Changes = new WorkflowChangeServer(
+            turn, writes, Finder, _durabilityWaits, components.DuePlans, components.PlannerRole, quorum, keyHistory, redirector);
         Signals = new SignalServer(turn, writes, Finder, _durabilityWaits, quorum, replicator.Acks, _parked, redirector);
         JobKeys = new JobKeyServer(
-            turn, store, writes, components.Planner.JobKeys, components.PlannerRole, _durabilityWaits, replicator.WriterCap, keyHistory, replicator.Readiness.Clock);
+            turn, store, writes, components.Planner.JobKeys, components.PlannerRole, _durabilityWaits, replicator.WriterCap, keyHistory,
+            replicator.Readiness.Clock);
         NamespaceLimiter = new NamespaceLimiter(turn, store);
         System = new SystemHandler(turn, store, writes, replicator.Acks, replicator.RepairedPeers);
         Schedules = new ScheduleClock(turn, store, writes, components.PlannerRole, components.Planner.Waiting.Offers, Relay.SendInternal);

@@ -96,7 +96,8 @@ internal static class CommandTable
         Add(CommandType.Logs, LogsCommand.Form, static (api, _, command) => api.Finder.ServeRead(command, LogViews.Of));
         Add(CommandType.History, HistoryCommand.Form, static (api, _, command) => api.Finder.ServeRead(command, HistoryPages.Of));
         Add(CommandType.Input, InputCommand.Form, static (api, _, command) => api.Finder.ServeRead(command, InputViews.Of));
-        Add(CommandType.ReadJournal, ReadJournalCommand.Form, static (api, _, command) => api.Finder.ServeRead(command, JournalViews.PageOf));
+        Add(CommandType.ReadJournal, ReadJournalCommand.Form,
+            static (api, _, command) => api.Finder.ServeRead(command, JournalViews.PageOf));
         Add(CommandType.RunStatus, RunStatusCommand.Form, static (api, _, command) => api.Finder.ServeRead(command, JournalViews.StatusOf));
         Add(CommandType.ListSteps, ListStepsCommand.Form, static (api, _, command) => api.Finder.ServeRead(command, JournalViews.StepsOf));
         Add(CommandType.Find, FindCommand.Form, static (api, _, command) => api.Finder.FindByKey(command));

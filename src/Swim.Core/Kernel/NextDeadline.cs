@@ -16,12 +16,14 @@ internal sealed class NextDeadline(ReplicaComponents components)
 {
     /// <summary>True while a task that this node plans is waiting for a limit or a slot, or is claimed.</summary>
     public bool HasOpenTasks =>
-        components.DuePlans.IsBehind || Waiting.Queue.Tasks.Count > 0 || Waiting.LimitGate.Count > 0 || components.Planner.Claims.Workflows.Any();
+        components.DuePlans.IsBehind || Waiting.Queue.Tasks.Count > 0 || Waiting.LimitGate.Count > 0
+            || components.Planner.Claims.Workflows.Any();
 
     /// <summary>
     /// Like <c>HasOpenTasks</c>, but without the tasks whose handler no worker has, because advancing the time doesn't help those.
     /// </summary>
-    public bool HasRunnableTasks => components.DuePlans.IsBehind || components.Planner.Claims.Workflows.Any() || Waiting.Queue.NextTicks != long.MaxValue
+    public bool HasRunnableTasks =>
+        components.DuePlans.IsBehind || components.Planner.Claims.Workflows.Any() || Waiting.Queue.NextTicks != long.MaxValue
         || Waiting.Queue.Tasks.Lines.Any(line => line.Count > 0 && IsServed(line.Key.Need))
         || Waiting.LimitGate.Tasks.Any(task => Waiting.Queue.Tasks.Find(task) is null);
 
@@ -95,7 +97,8 @@ internal sealed class NextDeadline(ReplicaComponents components)
 
     private bool IsRetry(TaskRef due) => due.Task >= 0 && components.Store.Find(due.Workflow)?.Run?[due.Task] == TaskState.RetryWait;
 
-    private bool IsTimer(TaskRef due) => components.Store.Find(due.Workflow) is { IsOpen: true, Run: { } run } && (ReplanQueue.IsWholeWorkflow(due)
+    private bool IsTimer(TaskRef due) =>
+        components.Store.Find(due.Workflow) is { IsOpen: true, Run: { } run } && (ReplanQueue.IsWholeWorkflow(due)
         ? ReplanQueue.IsTimeout(due) || due.Task == ReplanQueue.MethodTimerIndex
         : run[due.Task] == TaskState.Running && run.Definition.Tasks[due.Task].Tool == ControlTools.Wait);
 }

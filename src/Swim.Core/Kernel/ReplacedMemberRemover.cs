@@ -41,7 +41,8 @@ internal sealed class ReplacedMemberRemover(TurnContext turn, CellStore store, R
         if (turn.Now.Ticks < _nextCheckTicks) return;
         _nextCheckTicks = turn.Now.After(CheckPeriod);
         var peers = turn.Placement.OtherHolders.Select(turn.Placement.Find).OfType<MemberRecord>().ToList();
-        var dead = peers.Where(member => member.State == MemberState.Dead && !(store.System.Removals.Find(member.Id)?.Epoch >= member.Epoch)).ToList();
+        var dead = peers
+            .Where(member => member.State == MemberState.Dead && !(store.System.Removals.Find(member.Id)?.Epoch >= member.Epoch)).ToList();
         TrackDeadMembers(dead);
         var isNearCapacity = (peers.Count + 1) * 10 >= turn.Settings.MembersMax * 9;
         CountNewMembers(peers, isNearCapacity);
@@ -75,15 +76,19 @@ internal sealed class ReplacedMemberRemover(TurnContext turn, CellStore store, R
     private void CountNewMembers(List<MemberRecord> peers, bool isNearCapacity)
     {
         var known = peers.Select(static member => member.Id).ToHashSet();
-        _newMemberCount = isNearCapacity && _knownMembers is not null ? _newMemberCount + known.Count(id => !_knownMembers.Contains(id)) : 0;
+        _newMemberCount = isNearCapacity && _knownMembers is not null
+            ? _newMemberCount + known.Count(id => !_knownMembers.Contains(id))
+            : 0;
         _knownMembers = known;
     }
 
     private List<MemberRecord> FindReplaced(List<MemberRecord> peers, List<MemberRecord> dead, bool isNearCapacity)
     {
-        var liveAddresses = peers.Where(static member => member.State == MemberState.Alive).Select(static member => AddressOf(member.Meta)).ToHashSet();
+        var liveAddresses = peers.Where(static member => member.State == MemberState.Alive).Select(static member => AddressOf(member.Meta))
+            .ToHashSet();
         if (turn.Placement.Find(turn.Self) is { } self) liveAddresses.Add(AddressOf(self.Meta));
-        return [.. dead.Where(member => liveAddresses.Contains(AddressOf(member.Meta)) && (isNearCapacity || IsLongDead(member))).Take(RemovalsPerCheckMax)];
+        return [.. dead.Where(member => liveAddresses.Contains(AddressOf(member.Meta)) && (isNearCapacity || IsLongDead(member)))
+            .Take(RemovalsPerCheckMax)];
     }
 
     // Removes one member for each new one, but only until the list is no longer near capacity. All nodes then reset their counts.

@@ -27,12 +27,14 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
         PlannerRole = new PlannerRole(Turn, Store, Replicator.Readiness, Replicator.InitialSync, Replicator.Refusals, Replicator.Takeover);
         Agreement = new JournalAgreement(Turn, Store, Writes, Replicator, PlannerRole.HasCompleteReplica, PlannerRole.LeadsBucket);
         Planner = new Planner(Turn, Store, Writes, Replicator.Clock, Replicator.Acks, Replicator.ArchiveLoader, Agreement.Proposer);
-        DuePlans = new PlanningWorklist(Store, Planner, PlannerRole, Runs, new OpenWorkflowScanner(Turn, Store, Planner, PlannerRole, Runs));
+        DuePlans = new PlanningWorklist(
+            Store, Planner, PlannerRole, Runs, new OpenWorkflowScanner(Turn, Store, Planner, PlannerRole, Runs));
         Inbox = new PlannerInbox(Turn, Planner, PlannerRole, DuePlans);
         DisplacedEnds = new DisplacedOutcomeRecorder(Turn, Store, Writes, MayWrite);
         MemberRemover = new ReplacedMemberRemover(Turn, Store, Writes);
         Commands = new CommandComponents(this);
-        History = new HistoryMaintenance(Turn, Store, Replicator, Writes.Memory, new ArchivingPolicy(Turn, Runs, Replicator.Acks, DuePlans));
+        History = new HistoryMaintenance(
+            Turn, Store, Replicator, Writes.Memory, new ArchivingPolicy(Turn, Runs, Replicator.Acks, DuePlans));
         Inputs = new ReplicaInputs(this);
         Store.Resources.QuarantinedRoots.UnionWith(settings.Offenders);
         Store.WorkflowOpened = OnOpened;
@@ -112,7 +114,8 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
         Commands.Schedules.Reevaluate();
     }
 
-    private bool MayWrite(WorkflowId workflow) => PlannerRole.MayCommit(workflow) && !Replicator.WriterCap.RejectsNewWork(Buckets.BucketOf(workflow.Place));
+    private bool MayWrite(WorkflowId workflow) =>
+        PlannerRole.MayCommit(workflow) && !Replicator.WriterCap.RejectsNewWork(Buckets.BucketOf(workflow.Place));
 
     private void OnOpened(WorkflowCells cells)
     {

@@ -77,7 +77,8 @@ public sealed class ReplicaCore : ReplicaView
     /// Rediscovers the archived workflows of damaged buckets in the history files, and returns their number. It is only for a node without
     /// another owner to repair from, and must be called after the log is opened.
     /// </summary>
-    internal long RebuildIndex(IDisk disk) => new ArchiveIndexRebuilder(Store, new HistoryDisk(disk, Store.Resources.Shares.OfPackCache)).Run();
+    internal long RebuildIndex(IDisk disk) =>
+        new ArchiveIndexRebuilder(Store, new HistoryDisk(disk, Store.Resources.Shares.OfPackCache)).Run();
 
     /// <summary>Starts the core, after recovery.</summary>
     public void Start(Now now, Outbox outbox) => _inputs.Start(now, outbox);

@@ -224,7 +224,8 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
     // One archived workflow must not delay a whole heartbeat. It is loaded in the background, in time for a later heartbeat.
     private bool DeferUntilUnarchived(NodeId from, PeerMessage message)
     {
-        if (message is not (AttemptsRunning or AttemptsHeld or TermAsks)) return _replicator.Arrivals.TryDefer(from, message, WorkflowsOf(message));
+        if (message is not (AttemptsRunning or AttemptsHeld or TermAsks))
+            return _replicator.Arrivals.TryDefer(from, message, WorkflowsOf(message));
         var places = WorkflowsOf(message).Select(static id => id.Place).Where(_replicator.ArchiveLoader.MustLoad).ToList();
         if (places.Count > 0) _replicator.ArchiveLoader.TryLoad(places, 0, static _ => { });
         return false;

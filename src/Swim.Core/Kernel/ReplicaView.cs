@@ -221,10 +221,12 @@ public abstract class ReplicaView
     public int InitialSyncCount => Replicator.InitialSync.Count;
 
     /// <summary>The progress of handing over the buckets that this node stores but no longer owns.</summary>
-    public HandoffLook Handoff => new(Replicator.Handoff.RemainingCount, Replicator.Handoff.WaitingByOwner, Replicator.Handoff.DroppedCount);
+    public HandoffLook Handoff =>
+        new(Replicator.Handoff.RemainingCount, Replicator.Handoff.WaitingByOwner, Replicator.Handoff.DroppedCount);
 
     /// <summary>For each home owner, the number of buckets that it has yet to receive from this node's handoff.</summary>
-    public IReadOnlyDictionary<NodeId, int> HandoffMissing => Placement is null ? new SortedDictionary<NodeId, int>() : Replicator.Handoff.CountUnackedByOwner();
+    public IReadOnlyDictionary<NodeId, int> HandoffMissing =>
+        Placement is null ? new SortedDictionary<NodeId, int>() : Replicator.Handoff.CountUnackedByOwner();
 
     /// <summary>
     /// Counts the cells from before this node was removed from the cluster that no owner is known to have. They are neither replicated nor

@@ -40,7 +40,8 @@ public sealed partial class MembershipCore
     {
         var isLarge = Math.Min(_savedMembers.Count, _roster.Live.Count) >= ImmediateSaveMembersMax;
         if (!IsReady || isLarge) return;
-        var members = Members.Members.Values.Where(static member => member.State != MemberState.Left).Select(static member => member.Id).ToHashSet();
+        var members = Members.Members.Values.Where(static member => member.State != MemberState.Left).Select(static member => member.Id)
+            .ToHashSet();
         if (members.Count > 1 && !members.IsSubsetOf(_savedMembers)) outbox.Add(new PersistKnown(Members));
         _savedMembers = members;
     }

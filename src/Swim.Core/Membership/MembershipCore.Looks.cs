@@ -26,7 +26,8 @@ public sealed partial class MembershipCore
     public IReadOnlyList<PeerDistance> Distances => _roster.Distances.All;
 
     /// <summary>Gets a snapshot of this node's membership metrics.</summary>
-    public MembershipSnapshot Look => new(HealthScore, LossPerMille, _roster.SuspicionCount, NewsCount, _views.Mismatches, _roster.Distances.LocalCoordinate);
+    public MembershipSnapshot Look =>
+        new(HealthScore, LossPerMille, _roster.SuspicionCount, NewsCount, _views.Mismatches, _roster.Distances.LocalCoordinate);
 
     /// <summary>Gets the counts of sent packets, by kind.</summary>
     public PacketCounts PacketsSent => _packets.Sent;

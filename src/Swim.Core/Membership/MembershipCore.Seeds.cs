@@ -50,7 +50,8 @@ public sealed partial class MembershipCore
     // one.
     private void ListSeedsIfNeeded(Now now, Outbox outbox)
     {
-        if (_isListingSeeds || !(IsReady ? _droppedMembers.TryStartListing(now) : _joiner.MayServeAlone || _foundingGuard.IsWaiting)) return;
+        if (_isListingSeeds || !(IsReady ? _droppedMembers.TryStartListing(now) : _joiner.MayServeAlone || _foundingGuard.IsWaiting))
+            return;
         _isListingSeeds = true;
         outbox.Add(new ListSeeds());
     }

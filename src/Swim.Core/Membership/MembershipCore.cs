@@ -131,7 +131,8 @@ public sealed partial class MembershipCore
     public void OnDatagram(Now now, ReadOnlyMemory<byte> packet, Outbox outbox)
     {
         if (!BeginInput(now, outbox)) return;
-        if (FindRejectReason(_packets.Decode(packet, out var message, _receivedRecords), message) is { } reason) _roster.Reject(reason, outbox);
+        if (FindRejectReason(_packets.Decode(packet, out var message, _receivedRecords), message) is { } reason)
+            _roster.Reject(reason, outbox);
         else HandleMessage(message, now, outbox);
         FinishInput(now, outbox);
     }
@@ -224,7 +225,8 @@ public sealed partial class MembershipCore
     public void OnStreamPong(Now now, ReadOnlyMemory<byte> body, Outbox outbox)
     {
         if (!BeginInput(now, outbox)) return;
-        if (FindRejectReason(_packets.DecodeGrpc(body, out var message, _receivedRecords), message) is { } reason) _roster.Reject(reason, outbox);
+        if (FindRejectReason(_packets.DecodeGrpc(body, out var message, _receivedRecords), message) is { } reason)
+            _roster.Reject(reason, outbox);
         else if (!_grpcProber.OnGrpcAck(message, now, outbox)) _roster.Reject(RejectReason.Unmatched, outbox);
         else
         {
@@ -300,8 +302,10 @@ public sealed partial class MembershipCore
     {
         if (!BeginInput(now, outbox)) return;
         // The draining flag distinguishes a graceful shutdown from a crash, so the tasks that ran here aren't blamed for it.
-        _roster.SetLocalRecord(Self with { State = state, Incarnation = Self.Incarnation + 1, Meta = Self.Meta with { IsDraining = true } }, now);
-        foreach (var peer in _roster.Live.PickRandom(_prng, _options.FarewellPeers)) _packets.SendFarewell(_roster.Table.Find(peer)!, outbox);
+        _roster.SetLocalRecord(
+            Self with { State = state, Incarnation = Self.Incarnation + 1, Meta = Self.Meta with { IsDraining = true } }, now);
+        foreach (var peer in _roster.Live.PickRandom(_prng, _options.FarewellPeers))
+            _packets.SendFarewell(_roster.Table.Find(peer)!, outbox);
         // Push-pull reaches the peers that UDP doesn't. This node can't repeat the announcement once it is gone.
         if (state == MemberState.Left) PushPullWithRandomPeers(_options.FarewellPeers, now, outbox);
         Publish(outbox);
@@ -334,7 +338,8 @@ public sealed partial class MembershipCore
         if (!IsReady && _joiner.KnowsEnoughMembers) OnEnoughMembersKnown(now, outbox);
         _detector.StartPendingChecks(now, outbox);
         _agreement.Evaluate();
-        if (_roster.PendingUpdates.Count > 0 && _roster.Live.Count > 0) ArmIfIdle(MembershipTimer.Gossip, now.After(_options.GossipPeriod), outbox);
+        if (_roster.PendingUpdates.Count > 0 && _roster.Live.Count > 0)
+            ArmIfIdle(MembershipTimer.Gossip, now.After(_options.GossipPeriod), outbox);
         // A new death shortens the wait for the next probe of a dead member.
         if (_roster.Dead.Count > 0) _timers.ArmNoLater(MembershipTimer.DeadProbe, now.After(_detector.DeadProbeWait(now)), outbox);
         if (!Publish(outbox)) return;
@@ -405,12 +410,14 @@ public sealed partial class MembershipCore
             case MembershipTimer.Period:
                 ArmPeriod(now.After(_options.ProtocolPeriod), outbox);
                 if (_roster.IsolationDetector.OnPeriod(now)) PushPullWithRandomPeers(1, now, outbox);
-                if (_gossipLatency.NeedsSyntheticUpdate(LiveCount, now) && _prng.Next(SyntheticUpdatePeriods * LiveCount) == 0) _roster.RaiseIncarnation(now);
+                if (_gossipLatency.NeedsSyntheticUpdate(LiveCount, now) && _prng.Next(SyntheticUpdatePeriods * LiveCount) == 0)
+                    _roster.RaiseIncarnation(now);
                 _detector.OnPeriod(now, outbox);
                 ListSeedsIfNeeded(now, outbox);
                 break;
             case MembershipTimer.Gossip:
-                foreach (var peer in _roster.Live.PickRandom(_prng, _options.GossipFanout)) _packets.SendGossip(_roster.Table.Find(peer)!, outbox);
+                foreach (var peer in _roster.Live.PickRandom(_prng, _options.GossipFanout))
+                    _packets.SendGossip(_roster.Table.Find(peer)!, outbox);
                 break;
             case MembershipTimer.DeadProbe:
                 _detector.OnDeadProbe(now, outbox);
@@ -451,7 +458,8 @@ public sealed partial class MembershipCore
     }
 
     private void ArmPushPull(Now now, Outbox outbox) =>
-        _timers.Arm(MembershipTimer.PushPull, now.After(_prng.Between(_options.PushPullPeriod / 2, 3 * _options.PushPullPeriod / 2)), outbox);
+        _timers.Arm(
+            MembershipTimer.PushPull, now.After(_prng.Between(_options.PushPullPeriod / 2, 3 * _options.PushPullPeriod / 2)), outbox);
 
     private void ArmIfIdle(MembershipTimer kind, long dueTicks, Outbox outbox)
     {

@@ -269,20 +269,27 @@ public sealed record SwimOptions
 
     private IEnumerable<(string Name, TimeSpan Duration)> Durations() =>
     [
-        (nameof(ProtocolPeriod), ProtocolPeriod), (nameof(ProbeTimeout), ProbeTimeout), (nameof(ProbeTimeoutMin), ProbeTimeoutMin), (nameof(PenaltyStep), PenaltyStep),
+        (nameof(ProtocolPeriod), ProtocolPeriod), (nameof(ProbeTimeout), ProbeTimeout), (nameof(ProbeTimeoutMin), ProbeTimeoutMin),
+        (nameof(PenaltyStep), PenaltyStep),
         (nameof(PenaltyDoubledMax), PenaltyDoubledMax), (nameof(PenaltyHalfLife), PenaltyHalfLife), (nameof(GossipPeriod), GossipPeriod),
-        (nameof(PushPullPeriod), PushPullPeriod), (nameof(PushPullTimeout), PushPullTimeout), (nameof(DeadProbePeriodMax), DeadProbePeriodMax),
+        (nameof(PushPullPeriod), PushPullPeriod), (nameof(PushPullTimeout), PushPullTimeout),
+        (nameof(DeadProbePeriodMax), DeadProbePeriodMax),
         (nameof(SeedRetryFirst), SeedRetryFirst), (nameof(SeedRetryMax), SeedRetryMax), (nameof(SeedContactPeriod), SeedContactPeriod),
-        (nameof(LoopLateness), LoopLateness), (nameof(RefusedSuspicion), RefusedSuspicion), (nameof(SpreadKept), SpreadKept), (nameof(DeafnessMax), DeafnessMax), (nameof(ClockJump), ClockJump), (nameof(PersistDelay), PersistDelay),
+        (nameof(LoopLateness), LoopLateness), (nameof(RefusedSuspicion), RefusedSuspicion), (nameof(SpreadKept), SpreadKept),
+        (nameof(DeafnessMax), DeafnessMax), (nameof(ClockJump), ClockJump), (nameof(PersistDelay), PersistDelay),
     ];
 
     private IEnumerable<(string Name, int Count, int Least)> Counts() =>
     [
-        (nameof(IndirectProbes), IndirectProbes, 0), (nameof(LocalHealthMax), LocalHealthMax, 0), (nameof(TimeoutDeviations), TimeoutDeviations, 1), (nameof(DoubtedFailures), DoubtedFailures, 2),
-        (nameof(IndirectProbesMoreWhenLossy), IndirectProbesMoreWhenLossy, 0), (nameof(LossPerMilleHigh), LossPerMilleHigh, 0), (nameof(RecusalScore), RecusalScore, 1),
+        (nameof(IndirectProbes), IndirectProbes, 0), (nameof(LocalHealthMax), LocalHealthMax, 0),
+        (nameof(TimeoutDeviations), TimeoutDeviations, 1), (nameof(DoubtedFailures), DoubtedFailures, 2),
+        (nameof(IndirectProbesMoreWhenLossy), IndirectProbesMoreWhenLossy, 0), (nameof(LossPerMilleHigh), LossPerMilleHigh, 0),
+        (nameof(RecusalScore), RecusalScore, 1),
         (nameof(SuspicionFactor), SuspicionFactor, 1), (nameof(SuspicionPeriodsMin), SuspicionPeriodsMin, 1),
-        (nameof(SuspicionMaxFactor), SuspicionMaxFactor, 1), (nameof(SuspicionConfirmations), SuspicionConfirmations, 0), (nameof(SuspicionChecks), SuspicionChecks, 0),
-        (nameof(GossipFanout), GossipFanout, 1), (nameof(GossipPacketsMax), GossipPacketsMax, 1), (nameof(RetransmitFactor), RetransmitFactor, 1),
+        (nameof(SuspicionMaxFactor), SuspicionMaxFactor, 1), (nameof(SuspicionConfirmations), SuspicionConfirmations, 0),
+        (nameof(SuspicionChecks), SuspicionChecks, 0),
+        (nameof(GossipFanout), GossipFanout, 1), (nameof(GossipPacketsMax), GossipPacketsMax, 1),
+        (nameof(RetransmitFactor), RetransmitFactor, 1),
         (nameof(RetransmitMin), RetransmitMin, 1), (nameof(FarewellPeers), FarewellPeers, 0), (nameof(MembersMax), MembersMax, 1),
     ];
 }

@@ -34,7 +34,8 @@ public sealed class Grants
     // The words after the role, each of which is a tool or `serve=POOL`.
     private readonly string[] _toolsAndPools;
 
-    private Grants(Role role, string[] namespaces, string[] toolsAndPools) => (Role, Namespaces, _toolsAndPools) = (role, namespaces, toolsAndPools);
+    private Grants(Role role, string[] namespaces, string[] toolsAndPools) =>
+        (Role, Namespaces, _toolsAndPools) = (role, namespaces, toolsAndPools);
 
     /// <summary>The grants that allow everything.</summary>
     public static Grants All { get; } = new(Role.Admin, [], []);
@@ -59,7 +60,9 @@ public sealed class Grants
         var roleAndNamespaces = words.FirstOrDefault("").Split('@', 2);
         var role = (Role)Array.IndexOf(RoleNames, roleAndNamespaces[0].ToLowerInvariant());
         var grants = new Grants(role, roleAndNamespaces is [_, var list] ? list.Split(',') : [], [.. words.Skip(1)]);
-        fault = role < 0 ? $"'{roleAndNamespaces[0]}' is not a role: begin with read, submit, operate, admin or serve=POOL." : grants.Validate();
+        fault = role < 0
+            ? $"'{roleAndNamespaces[0]}' is not a role: begin with read, submit, operate, admin or serve=POOL."
+            : grants.Validate();
         return fault.Length == 0 ? grants : null;
     }
 
@@ -74,7 +77,8 @@ public sealed class Grants
         name == tool || (name.EndsWith(":*", StringComparison.Ordinal) && tool.StartsWith(name[..^1], StringComparison.Ordinal)));
 
     /// <summary>Returns true if a worker may run the tasks of the pool.</summary>
-    public bool MayServe(string pool) => Role == Role.Admin || _toolsAndPools.Contains(ServePrefix + pool) || _toolsAndPools.Contains(ServePrefix + "*");
+    public bool MayServe(string pool) =>
+        Role == Role.Admin || _toolsAndPools.Contains(ServePrefix + pool) || _toolsAndPools.Contains(ServePrefix + "*");
 
     /// <summary>True if a worker may run the tasks of at least one pool.</summary>
     public bool MayServeAny => Role == Role.Admin || _toolsAndPools.Any(IsPool);
@@ -88,7 +92,8 @@ public sealed class Grants
         if (Namespaces.Contains("")) return "a namespace is missing after '@' or ',': write them without spaces, as in submit@a,b.";
         if (Namespaces.Contains("*")) return "'*' is not a namespace: leave out '@' for all of them.";
         if (Namespaces.Count > 0 && Role > Role.Submit) return $"{NameOf(Role)} acts on the whole cluster: leave out the namespaces.";
-        return Array.Find(_toolsAndPools, static name => name.Contains(',', StringComparison.Ordinal) || !(IsPool(name) || IsTool(name))) is { } invalid
+        return Array.Find(
+            _toolsAndPools, static name => name.Contains(',', StringComparison.Ordinal) || !(IsPool(name) || IsTool(name))) is { } invalid
             ? $"'{invalid}' is not a grant: after the role write shell:exec, http:private, POOL:TASK, POOL:* or serve=POOL, with spaces."
             : "";
     }

@@ -50,9 +50,11 @@ internal static class HashedJson
 
     // A quick test without arithmetic, because almost no number changes.
     private static bool MayChange(ReadOnlySpan<byte> digits) =>
-        digits.StartsWith("0.000000"u8) || (digits.Length > JsonNumber.CanonicalDigitsMax && digits.IndexOfAny((byte)'.', (byte)'e') is < 0 or > JsonNumber.CanonicalDigitsMax);
+        digits.StartsWith("0.000000"u8) || (digits.Length > JsonNumber.CanonicalDigitsMax
+            && digits.IndexOfAny((byte)'.', (byte)'e') is < 0 or > JsonNumber.CanonicalDigitsMax);
 
-    private static int NumberLength(ReadOnlySpan<byte> text) => text.IndexOfAnyExcept(NumberCharacters) is >= 0 and var end ? end : text.Length;
+    private static int NumberLength(ReadOnlySpan<byte> text) =>
+        text.IndexOfAnyExcept(NumberCharacters) is >= 0 and var end ? end : text.Length;
 
     private static int StringLength(ReadOnlySpan<byte> text)
     {

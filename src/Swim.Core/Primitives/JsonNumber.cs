@@ -55,7 +55,8 @@ public readonly record struct JsonNumber
         }
         var digits = string.Concat(text[..end], fractionDigits == 0 ? default : text.Slice(end + 1, fractionDigits));
         if (!TryParseExponent(text[(fractionDigits == 0 ? end : end + 1 + fractionDigits)..], out var exponent)) return false;
-        return TryCreate(BigInteger.Parse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture), exponent - fractionDigits, out number);
+        return TryCreate(
+            BigInteger.Parse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture), exponent - fractionDigits, out number);
     }
 
     /// <summary>Computes the exact sum. Returns false if it exceeds <see cref="MagnitudeMax"/> or has too many digits.</summary>
@@ -99,7 +100,9 @@ public readonly record struct JsonNumber
     {
         var digits = BigInteger.Abs(Coefficient).ToString(CultureInfo.InvariantCulture);
         var pointPosition = digits.Length + Exponent;
-        var text = (Coefficient.Sign < 0 ? "-" : "") + (pointPosition > 0 ? LayoutPlain(digits, pointPosition) : $"0.{new string('0', -pointPosition)}{digits}");
+        var text = (Coefficient.Sign < 0 ? "-" : "") + (pointPosition > 0
+            ? LayoutPlain(digits, pointPosition)
+            : $"0.{new string('0', -pointPosition)}{digits}");
         return text.Length <= DigitsMax ? text : ToString();
     }
 
@@ -118,7 +121,9 @@ public readonly record struct JsonNumber
     };
 
     private static string LayoutPlain(string digits, int pointPosition) =>
-        pointPosition >= digits.Length ? digits.PadRight(pointPosition, '0') : string.Concat(digits.AsSpan(0, pointPosition), ".", digits.AsSpan(pointPosition));
+        pointPosition >= digits.Length
+            ? digits.PadRight(pointPosition, '0')
+            : string.Concat(digits.AsSpan(0, pointPosition), ".", digits.AsSpan(pointPosition));
 
     // A fast path without arithmetic, which covers nearly all numbers.
     private static bool IsCanonicalInteger(ReadOnlySpan<char> text)

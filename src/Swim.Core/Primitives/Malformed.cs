@@ -13,7 +13,8 @@ internal static class Malformed
     /// Returns true for the exceptions that the MessagePack reader throws for unexpected bytes: a wrong type, a truncated input, a value
     /// out of range, or a length of 2 GiB or more.
     /// </summary>
-    public static bool IsParseError(Exception exception) => exception is MessagePackSerializationException or EndOfStreamException or OverflowException or ArgumentOutOfRangeException;
+    public static bool IsParseError(Exception exception) =>
+        exception is MessagePackSerializationException or EndOfStreamException or OverflowException or ArgumentOutOfRangeException;
 
     /// <summary>Throws a parse error unless <paramref name="condition"/> is true.</summary>
     public static void ThrowUnless([DoesNotReturnIf(false)] bool condition, string expectation)

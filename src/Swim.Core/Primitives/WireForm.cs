@@ -5,7 +5,8 @@ namespace Swim.Core.Primitives;
 /// <summary>
 /// Describes how a message between nodes, or a structure within one, is serialized as a MessagePack array. The array has required fields
 /// followed by optional ones, and a reader skips any fields that it doesn't know. Adding a field therefore takes one call of <c>Then</c>,
-/// and is compatible with older nodes. For malformed input, reading throws the exceptions that <see cref="Malformed.IsParseError"/> recognizes.
+/// and is compatible with older nodes. For malformed input, reading throws the exceptions that <see cref="Malformed.IsParseError"/>
+/// recognizes.
 /// </summary>
 /// <param name="requiredFields">The number of required fields.</param>
 /// <param name="write">
@@ -51,7 +52,8 @@ internal sealed class WireForm<T>(int requiredFields, WireForm<T>.FieldWriter wr
         return this;
     }
 
-    public bool AppliesTo(T value, int level) => _condition is not { } condition || (level >= condition.Level && condition.Predicate(value));
+    public bool AppliesTo(T value, int level) =>
+        _condition is not { } condition || (level >= condition.Level && condition.Predicate(value));
 
     /// <summary>Writes a structure for a reader with the given language level, or nil for a null value.</summary>
     public void Write(ref MessagePackWriter writer, T? value, int level)
@@ -71,7 +73,9 @@ internal sealed class WireForm<T>(int requiredFields, WireForm<T>.FieldWriter wr
     public void Write(ref MessagePackWriter writer, byte? type, T value, int level)
     {
         var optionalCount = _optionalFields.Count;
-        while (optionalCount > 0 && (level < _optionalFields[optionalCount - 1].Level || !_optionalFields[optionalCount - 1].HasValue(value))) optionalCount--;
+        while (optionalCount > 0
+            && (level < _optionalFields[optionalCount - 1].Level || !_optionalFields[optionalCount - 1].HasValue(value)))
+            optionalCount--;
         writer.WriteArrayHeader((type is null ? 0 : 1) + requiredFields + optionalCount);
         if (type is not null) writer.Write(type.Value);
         write(ref writer, value, level);

@@ -40,7 +40,8 @@ internal sealed class WireTable<TType, TBase>
     {
         var count = reader.ReadArrayHeader();
         var row = _rowByTypeCode[reader.ReadByte()];
-        Malformed.ThrowUnless(row is not null && isAllowed?.Invoke(row.Type) != false, "this version knows the message, and it may stand here");
+        Malformed.ThrowUnless(
+            row is not null && isAllowed?.Invoke(row.Type) != false, "this version knows the message, and it may stand here");
         return row.Read(ref reader, count - 1);
     }
 

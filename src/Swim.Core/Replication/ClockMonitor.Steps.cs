@@ -33,7 +33,8 @@ internal sealed partial class ClockMonitor
     private long PendingStepMs => turn.Now.SteppedMs - turn.Now.SetBackMs;
 
     // A peer confirms the step if it already runs on the new time, or if its own wall clock has made the same step.
-    private bool IsStepConfirmed => MostSamplesMatch(sample => MatchesStep(sample.OffsetMs) || MatchesStep(sample.OffsetMs + sample.StepMs));
+    private bool IsStepConfirmed =>
+        MostSamplesMatch(sample => MatchesStep(sample.OffsetMs) || MatchesStep(sample.OffsetMs + sample.StepMs));
 
     // A peer that is about to follow a step to this node's time counts as having no offset.
     private static long OffsetOf(Sample sample) =>
@@ -72,7 +73,8 @@ internal sealed partial class ClockMonitor
     private bool TryJoinSlew()
     {
         if (OffByMs is >= 0 or < -HybridLogicalClock.HoldAheadMs || PendingStepMs > 0) return false;
-        if (!MostSamplesMatch(sample => sample is { IsRight: true, StepMs: < 0 } && MatchesStep(sample.OffsetMs + sample.StepMs))) return false;
+        if (!MostSamplesMatch(sample => sample is { IsRight: true, StepMs: < 0 } && MatchesStep(sample.OffsetMs + sample.StepMs)))
+            return false;
 
         turn.Outbox.Add(new JoinSlew(turn.Now.SetBackMs - OffByMs));
         _samples.Clear();
@@ -86,7 +88,8 @@ internal sealed partial class ClockMonitor
     {
         var isCorrected = OffByMs > 0 ? IsStepConfirmed : AheadMs > 0 && MostSamplesMatch(sample => MatchesStep(sample.OffsetMs));
         var isCorrectedAlone = OffByMs > 0 && _samples.Count == 0 && MatchesStep(-OffByMs);
-        var isLeftAhead = IsStepConfirmed && MostSamplesMatch(static sample => sample is { IsRight: true, OffsetMs: < -MaxOffsetMs, StepMs: <= 0 });
+        var isLeftAhead = IsStepConfirmed
+            && MostSamplesMatch(static sample => sample is { IsRight: true, OffsetMs: < -MaxOffsetMs, StepMs: <= 0 });
         if (isCorrected || isCorrectedAlone || isLeftAhead) Jump(new TakeClockBack(long.MaxValue));
         else if (isOnlyMember || (IsStepConfirmed && MostSamplesMatch(static sample => sample.OffsetMs <= MaxSlewLeadMs))) Slew();
     }

@@ -7,9 +7,9 @@ namespace Swim.Core.Replication;
 
 /// <summary>
 /// Detects whether this node's clock is wrong by comparing it with the clocks of some peers (Cristian 1989, "Probabilistic Clock
-/// Synchronization"). The clock is "off" while it differs from their median by more than <see cref="MaxOffsetMs"/>. The node then writes nothing
-/// and tells its peers to plan in its place, but it still merges their writes and serves reads. The same samples decide whether a step of
-/// the wall clock is followed.
+/// Synchronization"). The clock is "off" while it differs from their median by more than <see cref="MaxOffsetMs"/>. The node then writes
+/// nothing and tells its peers to plan in its place, but it still merges their writes and serves reads. The same samples decide whether a
+/// step of the wall clock is followed.
 /// </summary>
 internal sealed partial class ClockMonitor(TurnContext turn)
 {
@@ -77,7 +77,8 @@ internal sealed partial class ClockMonitor(TurnContext turn)
     /// The members that can't write, because their clock is off or their disk is full. It has the peers that have announced this, and this
     /// node if the same applies to it.
     /// </summary>
-    public IEnumerable<NodeId> ReadOnlyMembers => AheadMs == 0 && !turn.IsDiskFull ? _readOnlyUntilByPeer.Keys : _readOnlyUntilByPeer.Keys.Append(turn.Self);
+    public IEnumerable<NodeId> ReadOnlyMembers =>
+        AheadMs == 0 && !turn.IsDiskFull ? _readOnlyUntilByPeer.Keys : _readOnlyUntilByPeer.Keys.Append(turn.Self);
 
     /// <summary>
     /// Converts a local time to the peers' time. A requested jump is subtracted only after the host has made it, which is when no step
@@ -108,7 +109,9 @@ internal sealed partial class ClockMonitor(TurnContext turn)
         turn.Send(from, new ClockTell(request.AskedTicks, turn.Now.WallMs, IsEvaluated && OffByMs == 0) { StepMs = PendingStepMs });
     }
 
-    /// <summary>Records a sample of a peer's clock. Returns true if <see cref="AcceptsWrites"/> or <see cref="ReadOnlyMembers"/> has changed.</summary>
+    /// <summary>
+    /// Records a sample of a peer's clock. Returns true if <see cref="AcceptsWrites"/> or <see cref="ReadOnlyMembers"/> has changed.
+    /// </summary>
     public bool OnTimeResponse(NodeId from, ClockTell response)
     {
         var before = (AcceptsWrites, AheadMs == 0);
@@ -119,7 +122,8 @@ internal sealed partial class ClockMonitor(TurnContext turn)
         var uncertaintyMs = (long)roundTrip.TotalMilliseconds / 2;
         var offsetMs = response.WallMs + uncertaintyMs - turn.Now.WallMs;
         // On a busy machine, all responses are slow. A slow response still counts if its delay can't explain the difference.
-        if (roundTrip >= TimeSpan.Zero && (roundTrip <= RoundTripMax || offsetMs > MaxOffsetMs + uncertaintyMs || offsetMs < -MaxOffsetMs - uncertaintyMs))
+        if (roundTrip >= TimeSpan.Zero
+            && (roundTrip <= RoundTripMax || offsetMs > MaxOffsetMs + uncertaintyMs || offsetMs < -MaxOffsetMs - uncertaintyMs))
             _samples[from] = new Sample(offsetMs, response.IsRight, turn.Now.Ticks, response.StepMs);
         // The evaluation is postponed while most peers confirm a step forward, because some have followed the step already and others
         // haven't yet.
@@ -145,8 +149,8 @@ internal sealed partial class ClockMonitor(TurnContext turn)
     }
 
     /// <summary>
-    /// Expires old reports, and polls the peers when that is due. Returns true if <see cref="AcceptsWrites"/> or <see cref="ReadOnlyMembers"/> has
-    /// changed.
+    /// Expires old reports, and polls the peers when that is due. Returns true if <see cref="AcceptsWrites"/> or
+    /// <see cref="ReadOnlyMembers"/> has changed.
     /// </summary>
     public bool OnTick()
     {
@@ -195,8 +199,11 @@ internal sealed partial class ClockMonitor(TurnContext turn)
     private void EvaluateClock()
     {
         IsEvaluated = true;
-        var trustedOffsets = _wasEverCorrect ? [] : _samples.Values.Where(static sample => sample.IsRight).Select(OffsetOf).Order().ToList();
-        if (trustedOffsets.Count == 0 && (!_wasEverCorrect || _samples.Count >= 2)) trustedOffsets = [.. _samples.Values.Select(OffsetOf).Append(0).Order()];
+        var trustedOffsets = _wasEverCorrect
+            ? []
+            : _samples.Values.Where(static sample => sample.IsRight).Select(OffsetOf).Order().ToList();
+        if (trustedOffsets.Count == 0 && (!_wasEverCorrect || _samples.Count >= 2))
+            trustedOffsets = [.. _samples.Values.Select(OffsetOf).Append(0).Order()];
         if (trustedOffsets.Count == 0) trustedOffsets = [0];
         var ahead = -trustedOffsets[(trustedOffsets.Count - 1) / 2];
         var previousOffByMs = OffByMs;

@@ -8,7 +8,8 @@ namespace Swim.Core.Replication;
 /// Detects members that haven't stored their replicas for longer than a restart takes. It produces a message for the operator that names
 /// each such member, the likely cause and the remedy.
 /// </summary>
-internal sealed class MissingReplicaMonitor(TurnContext turn, ReplicationAcks acks, ClockMonitor clock, MissingBucketTracker missingBuckets, RepairedPeerTracker repairedPeers)
+internal sealed class MissingReplicaMonitor(
+    TurnContext turn, ReplicationAcks acks, ClockMonitor clock, MissingBucketTracker missingBuckets, RepairedPeerTracker repairedPeers)
 {
     private const int NamedMembersMax = 5;
     private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(30);
@@ -27,17 +28,20 @@ internal sealed class MissingReplicaMonitor(TurnContext turn, ReplicationAcks ac
         _nextCheckTicks = turn.Now.After(CheckPeriod);
         var placement = turn.Placement;
         var troubled = acks.TakeSilentPeers();
-        troubled.UnionWith(placement.OtherHolders.Where(placement.IsDown).Concat(clock.ReadOnlyMembers).Concat(missingBuckets.ByMember.Keys));
+        troubled.UnionWith(
+            placement.OtherHolders.Where(placement.IsDown).Concat(clock.ReadOnlyMembers).Concat(missingBuckets.ByMember.Keys));
         troubled.UnionWith(repairedPeers.Unrepaired);
         troubled.RemoveWhere(member => placement.Find(member) is null || placement.HasLeft(member));
-        _troubledSinceByMember = troubled.ToDictionary(static member => member, member => _troubledSinceByMember.GetValueOrDefault(member, turn.Now.Ticks));
+        _troubledSinceByMember =
+            troubled.ToDictionary(static member => member, member => _troubledSinceByMember.GetValueOrDefault(member, turn.Now.Ticks));
         var overdue = troubled.Where(member => turn.Now.Since(_troubledSinceByMember[member]) >= ReportDelay).ToList();
         Report = overdue.Count == 0 ? null : string.Join(' ', Describe(overdue));
     }
 
     private IEnumerable<string> Describe(List<NodeId> members)
     {
-        foreach (var member in members.Take(NamedMembersMax)) yield return $"Member {turn.Placement.NameOf(member)} {DescribeProblem(member)}";
+        foreach (var member in members.Take(NamedMembersMax))
+            yield return $"Member {turn.Placement.NameOf(member)} {DescribeProblem(member)}";
         if (members.Count > NamedMembersMax) yield return "'swim members' shows further ones.";
         yield return turn.Placement.OtherHolders.All(members.Contains)
             ? "Meanwhile work may be on one disk only, and no ended work expires."
@@ -53,7 +57,8 @@ internal sealed class MissingReplicaMonitor(TurnContext turn, ReplicationAcks ac
         }
 
         if (turn.Placement.IsDown(member)) return $"is down. Start it, or if it is gone for good, remove it {DescribeRemoval(member)}.";
-        if (clock.ReadOnlyMembers.Contains(member)) return "stores nothing, because its disk is full or its clock is wrong. Its own health says which.";
+        if (clock.ReadOnlyMembers.Contains(member))
+            return "stores nothing, because its disk is full or its clock is wrong. Its own health says which.";
         return missingBuckets.ByMember.ContainsKey(member)
             ? "is still copying its data. Stop no other member until it has finished."
             : "is up, but confirms no writes. Check its disk, and that this node can reach its gRPC port.";

@@ -46,7 +46,8 @@ internal sealed class OverdraftTracker(CellStore store)
         _bytesOfEarlierTrees = 0;
     }
 
-    private long GrowthOf(WorkflowId? root) => root is { } id && _initialBytesByRoot.TryGetValue(id, out var initialBytes) && store.Find(id) is { } cells
+    private long GrowthOf(WorkflowId? root) =>
+        root is { } id && _initialBytesByRoot.TryGetValue(id, out var initialBytes) && store.Find(id) is { } cells
         ? Math.Max(0, cells.TreeBytes - initialBytes)
         : 0;
 }

@@ -93,10 +93,12 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
     private bool ShouldReport => store.Resources.Pressure >= MemoryPressure.Low || IsDiskShort || IsFreeingMemory;
 
     /// <summary>Returns the rejection for a new workflow of this size, or null if all owners have the capacity.</summary>
-    public Refused? ValidateNewWorkflow(int bucket, long bytes) => HasAmpleMemory(bytes) && !IsDiskShort ? null : FindNewWorkflowRejection(bucket, bytes);
+    public Refused? ValidateNewWorkflow(int bucket, long bytes) =>
+        HasAmpleMemory(bytes) && !IsDiskShort ? null : FindNewWorkflowRejection(bucket, bytes);
 
     // This is the fast path. Usually no other owner has sent a report, and this node is far from every threshold.
-    private bool HasAmpleMemory(long bytes) => _reportsByPeer.Count == 0 && HeldBytes + store.History.FreedBytes + bytes < Shares.OfWorkflow;
+    private bool HasAmpleMemory(long bytes) =>
+        _reportsByPeer.Count == 0 && HeldBytes + store.History.FreedBytes + bytes < Shares.OfWorkflow;
 
     private Refused? FindNewWorkflowRejection(int bucket, long bytes)
     {
@@ -122,7 +124,8 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
         _reportsByPeer.TryGetValue(member, out var other) && other.Report.Pressure >= MemoryPressure.Critical;
 
     /// <summary>Returns a message that explains why the bucket's tasks wait for memory, or null if they may start.</summary>
-    public string? FindWaitReason(int bucket) => FindOwner(bucket, static owner => owner.IsThrottled) is { } full ? DescribeFullOwner(full) : null;
+    public string? FindWaitReason(int bucket) =>
+        FindOwner(bucket, static owner => owner.IsThrottled) is { } full ? DescribeFullOwner(full) : null;
 
     /// <summary>
     /// Returns true if finishing a workflow is what frees memory on every full owner. That requires that those owners archive, and aren't
@@ -140,7 +143,8 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
     /// <summary>
     /// Returns the failure for a workflow that would exceed its share of an owner's memory by growing this much, or null if it fits.
     /// </summary>
-    public TaskFailure? FindWorkflowLimitFailure(WorkflowCells cells, long bytes) => HasAmpleMemory(bytes) ? null : CheckWorkflowShare(cells, bytes);
+    public TaskFailure? FindWorkflowLimitFailure(WorkflowCells cells, long bytes) =>
+        HasAmpleMemory(bytes) ? null : CheckWorkflowShare(cells, bytes);
 
     private TaskFailure? CheckWorkflowShare(WorkflowCells cells, long bytes)
     {
@@ -157,7 +161,8 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
     /// <summary>
     /// Returns the failure for a result or child that exceeds the workflow's share or an owner's memory, or null if it can be stored.
     /// </summary>
-    public TaskFailure? FindStorageFailure(WorkflowCells cells, long bytes) => bytes > SmallResultBytes && ValidateAddition(cells, bytes) is { } rejection
+    public TaskFailure? FindStorageFailure(WorkflowCells cells, long bytes) =>
+        bytes > SmallResultBytes && ValidateAddition(cells, bytes) is { } rejection
         ? new TaskFailure(MemoryShares.NotEnough, rejection.Message, Retryable: false)
         : null;
 
@@ -187,7 +192,8 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
     {
         if (turn.Now.Ticks < _nextReportTicks) return;
         _nextReportTicks = turn.Now.After(ReportPeriod);
-        foreach (var (node, _) in _reportsByPeer.Where(other => other.Value.UntilTicks <= turn.Now.Ticks).ToList()) _reportsByPeer.Remove(node);
+        foreach (var (node, _) in _reportsByPeer.Where(other => other.Value.UntilTicks <= turn.Now.Ticks).ToList())
+            _reportsByPeer.Remove(node);
         if (ShouldReport) SendReports();
         if (LocalReport.IsThrottled || _reportsByPeer.Values.Any(static other => other.Report.IsThrottled)) Overdraft.Recount();
         else Overdraft.Clear();

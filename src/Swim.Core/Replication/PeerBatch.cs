@@ -101,7 +101,9 @@ public sealed record PeerBatch(IReadOnlyList<PeerMessage> Messages) : PeerMessag
 
         public bool TryAdd(PeerMessage message)
         {
-            if (!IsPart(message) || _bytes >= BytesMax || _messages.Count == CountMax || (message is RepairCells && _messagesWithCells == CellsMax)) return false;
+            if (!IsPart(message) || _bytes >= BytesMax || _messages.Count == CountMax
+                || (message is RepairCells && _messagesWithCells == CellsMax))
+                return false;
             if (message is RepairCells) _messagesWithCells++;
             _messages.Add(message);
             _bytes += BytesOf(message);

@@ -27,7 +27,8 @@ internal sealed class PlannerTakeover(TurnContext turn)
         if (!previous.LivePeers.Any(current.IsDown)) return owners;
         for (var bucket = 0; bucket < Buckets.Count; bucket++)
         {
-            if (!current.Plans(bucket) || previous.ActingOwners(bucket) is not [var planner, .. var others] || !current.IsDown(planner)) continue;
+            if (!current.Plans(bucket) || previous.ActingOwners(bucket) is not [var planner, .. var others] || !current.IsDown(planner))
+                continue;
             _buckets.Add(bucket);
             owners.UnionWith(others.Where(owner => owner != turn.Self && !current.IsDown(owner)));
         }

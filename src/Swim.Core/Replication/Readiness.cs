@@ -84,7 +84,8 @@ internal sealed class Readiness(TurnContext turn)
     /// <summary>Shortens the wait if it is only for this peer, which can't complete an exchange while its disk is full.</summary>
     public void OnPeerDiskFull(NodeId peer)
     {
-        if (_awaitedPeers.Count == 1 && _awaitedPeers.Min == peer) _deadline = Math.Min(_deadline, turn.Now.After(turn.Settings.ReadyTimeout));
+        if (_awaitedPeers.Count == 1 && _awaitedPeers.Min == peer)
+            _deadline = Math.Min(_deadline, turn.Now.After(turn.Settings.ReadyTimeout));
     }
 
     /// <summary>Starts without waiting, because no other member is up.</summary>

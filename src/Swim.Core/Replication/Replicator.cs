@@ -144,7 +144,8 @@ internal sealed class Replicator
     /// <summary>
     /// Adds to a placement what the members have announced: which of them can't write, and which are still copying buckets.
     /// </summary>
-    public Placement ApplyPeerStatus(Placement placement) => placement.WithOff(Clock.ReadOnlyMembers).WithMissingBuckets(_missingBuckets.ByMember);
+    public Placement ApplyPeerStatus(Placement placement) =>
+        placement.WithOff(Clock.ReadOnlyMembers).WithMissingBuckets(_missingBuckets.ByMember);
 
     /// <summary>Records an announcement that arrives while the disk is full. It takes effect with the next placement.</summary>
     public void OnMissingBucketsWhileDiskIsFull(NodeId from, BucketsLacked missing) => _missingBuckets.Update(from, missing.Buckets);
@@ -515,11 +516,14 @@ internal sealed class Replicator
         }
 
         if (cells.Pause is { } pause && !Intake.TryMerge(from, pause, () => cells)) return;
-        if (!Intake.TryMerge(from, Repairer.PrepareMerge(from, cells), () => cells, Repairer.MayRestoreLostCells(from, cells), cells.Frame.Context)) return;
+        if (!Intake.TryMerge(
+            from, Repairer.PrepareMerge(from, cells), () => cells, Repairer.MayRestoreLostCells(from, cells), cells.Frame.Context))
+            return;
 
         // A new owner, or the recipient of a handoff, adopts the sender's low-water mark together with the data.
         var isCopy = InitialSync.IsInProgress(cells.Frame.Bucket) || !_turn.Placement.Holds(from, cells.Frame.Bucket);
-        if (isCopy && cells is { Last: true, Frame.Context: { } seen }) Collector.OnBucketCopied(cells.Frame.Bucket, cells.LowWaterMark, seen);
+        if (isCopy && cells is { Last: true, Frame.Context: { } seen })
+            Collector.OnBucketCopied(cells.Frame.Bucket, cells.LowWaterMark, seen);
         Collector.OnLowWaterMarkOffered(cells.Frame.Bucket, cells.LowWaterMark);
         Repairer.OnCells(from, cells, Intake.HasRejectedCells);
         _writer.CheckRollback(from);

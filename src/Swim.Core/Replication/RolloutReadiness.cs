@@ -9,7 +9,8 @@ namespace Swim.Core.Replication;
 /// with every live member on the current ring, and no live member is leaving or still copying. <see cref="InitialSync"/> can't decide this,
 /// because it gives up on a member that doesn't respond. Once the node is ready, it stays ready.
 /// </summary>
-internal sealed class RolloutReadiness(TurnContext turn, Readiness readiness, InitialSync initialSync, MissingBucketTracker missingBuckets, Repairer repairer)
+internal sealed class RolloutReadiness(
+    TurnContext turn, Readiness readiness, InitialSync initialSync, MissingBucketTracker missingBuckets, Repairer repairer)
 {
     /// <summary>
     /// The time for which there must be no obstacle. A member announces that it is copying only after it has done so for a second.
@@ -41,7 +42,9 @@ internal sealed class RolloutReadiness(TurnContext turn, Readiness readiness, In
         if (turn.Settings.HastensSettling) awaited.ForEach(repairer.Open);
         var obstacle = FindObstacle(placement, awaited);
         _stableSinceTicks = obstacle is null ? _stableSinceTicks ?? turn.Now.Ticks : null;
-        WaitReason = obstacle ?? (turn.Now.Since(_stableSinceTicks!.Value) < StableTime ? "The node has its data, and waits a moment for news of the others." : null);
+        WaitReason = obstacle ?? (turn.Now.Since(_stableSinceTicks!.Value) < StableTime
+            ? "The node has its data, and waits a moment for news of the others."
+            : null);
         if (WaitReason is null) _repairedRingByPeer.Clear();
     }
 
@@ -54,11 +57,13 @@ internal sealed class RolloutReadiness(TurnContext turn, Readiness readiness, In
         if (initialSync.Count > 0) return $"The node is still copying {initialSync.Count} buckets.";
         if (awaited.Count > 0) return $"The node has not exchanged its data with member {placement.NameOf(awaited[0])} yet.";
         // A node whose network doesn't work yet considers all other members dead, and must not report that it is ready.
-        if (peers.Count == 0 && placement.Map.Members.Length > 1) return "The node reaches no other member. Start one, or remove those that are gone.";
+        if (peers.Count == 0 && placement.Map.Members.Length > 1)
+            return "The node reaches no other member. Start one, or remove those that are gone.";
         if (FirstNameOf(peers, missingBuckets.ByMember.ContainsKey) is { } copier) return $"Member {copier} is still copying.";
         return readiness.IsReady ? null : "The node does not plan yet.";
 
-        string? FirstNameOf(List<NodeId> members, Func<NodeId, bool> predicate) => members.Where(predicate).Select(placement.NameOf).FirstOrDefault();
+        string? FirstNameOf(List<NodeId> members, Func<NodeId, bool> predicate) =>
+            members.Where(predicate).Select(placement.NameOf).FirstOrDefault();
     }
 
     private static bool IsRingCurrent(Placement placement)

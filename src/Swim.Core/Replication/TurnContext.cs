@@ -66,7 +66,8 @@ internal sealed class TurnContext(ReplicaSettings settings, Prng prng)
     /// <summary>
     /// Returns true if this node is the workflow's planner, which is the first acting owner that supports the workflow's language level.
     /// </summary>
-    public bool Plans(WorkflowCells workflow) => CouldBePlanner(workflow.Bucket) && Placement.PlannerOf(workflow.Bucket, workflow.Level) == Self;
+    public bool Plans(WorkflowCells workflow) =>
+        CouldBePlanner(workflow.Bucket) && Placement.PlannerOf(workflow.Bucket, workflow.Level) == Self;
 
     // This check avoids reading the workflow's definition if an earlier owner supports every level that this node does.
     private bool CouldBePlanner(int bucket) => Placement.PlannerOf(bucket, Placement.LevelOf(Self)) == Self;
@@ -77,8 +78,8 @@ internal sealed class TurnContext(ReplicaSettings settings, Prng prng)
     public void Send(NodeId to, PeerMessage message) => Outbox.Add(new SendToPeer(to, message));
 
     /// <summary>
-    /// Sends a message about a command. If the command came from this node's API (<paramref name="isFromLocalApi"/>) and this node also serves it,
-    /// the message doesn't wait for the disk. That is safe, because its effects come later in the same log.
+    /// Sends a message about a command. If the command came from this node's API (<paramref name="isFromLocalApi"/>) and this node also
+    /// serves it, the message doesn't wait for the disk. That is safe, because its effects come later in the same log.
     /// </summary>
     public void Send(NodeId to, PeerMessage message, bool isFromLocalApi)
     {

@@ -55,7 +55,8 @@ internal sealed class UnreplicatedData(TurnContext turn, CellStore store)
     public IEnumerable<Cell> Cells => _uncoveredByBucket.Values.SelectMany(static bucket => bucket.Cells);
 
     /// <summary>The number of those cells, including archived cells.</summary>
-    public int CellCount => _uncoveredByBucket.Values.Sum(static bucket => bucket.Cells.Count + bucket.Archived.Sum(static sums => sums.Cells));
+    public int CellCount =>
+        _uncoveredByBucket.Values.Sum(static bucket => bucket.Cells.Count + bucket.Archived.Sum(static sums => sums.Cells));
 
     /// <summary>The number of workflows to which those cells belong.</summary>
     public int WorkflowCount => _uncoveredByBucket.Values.Sum(static bucket => bucket.Workflows);
@@ -79,7 +80,8 @@ internal sealed class UnreplicatedData(TurnContext turn, CellStore store)
     /// <summary>Removes the cells that an owner has seen, and tells the host when none remain.</summary>
     public void OnContextResponse(NodeId from, ContextTell response)
     {
-        if (!_uncoveredByBucket.TryGetValue(response.Bucket, out var bucket) || !turn.Placement.Map.IsHomeOwner(response.Bucket, from)) return;
+        if (!_uncoveredByBucket.TryGetValue(response.Bucket, out var bucket) || !turn.Placement.Map.IsHomeOwner(response.Bucket, from))
+            return;
         bucket.Responders.Add(from);
         bucket.Cells.RemoveAll(cell => response.Context.Contains(cell.Dot));
         bucket.Archived.RemoveAll(sums => sums.IsSeenBy(response.Context));
@@ -117,7 +119,8 @@ internal sealed class UnreplicatedData(TurnContext turn, CellStore store)
         bucket.DropArchive();
     }
 
-    private UncoveredBucket GetOrAdd(int bucket) => _uncoveredByBucket.TryGetValue(bucket, out var known) ? known : _uncoveredByBucket[bucket] = new UncoveredBucket();
+    private UncoveredBucket GetOrAdd(int bucket) =>
+        _uncoveredByBucket.TryGetValue(bucket, out var known) ? known : _uncoveredByBucket[bucket] = new UncoveredBucket();
 
     private void ReportLostCells()
     {

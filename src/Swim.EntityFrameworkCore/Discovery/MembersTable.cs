@@ -21,10 +21,12 @@ internal sealed class MembersTable(IServiceProvider services, Type contextType, 
         $"Check that the database is up, that the model of {contextType.Name} calls AddSwimMembers(), and that its migration is applied.";
 
     public Task<StoredMembers?> ReadAsync(string scope, CancellationToken cancel) =>
-        WithContextAsync(db => QueryRow(db, scope).Select(static row => new StoredMembers(row.Version, row.Members)).SingleOrDefaultAsync(cancel));
+        WithContextAsync(
+            db => QueryRow(db, scope).Select(static row => new StoredMembers(row.Version, row.Members)).SingleOrDefaultAsync(cancel));
 
     public Task<bool> TryWriteAsync(string scope, StoredMembers? expected, string text, CancellationToken cancel) =>
-        WithContextAsync(db => expected is null ? TryInsertAsync(db, scope, text, cancel) : TryUpdateAsync(db, scope, expected.Version, text, cancel));
+        WithContextAsync(
+            db => expected is null ? TryInsertAsync(db, scope, text, cancel) : TryUpdateAsync(db, scope, expected.Version, text, cancel));
 
     private static Guid IdOf(string scope) => new(SHA256.HashData(Encoding.UTF8.GetBytes(scope)).AsSpan(0, 16));
 
@@ -57,7 +59,9 @@ internal sealed class MembersTable(IServiceProvider services, Type contextType, 
             .ExecuteUpdateAsync(set => set.SetProperty(row => row.Version, newVersion).SetProperty(row => row.Members, text), cancel)
             .ConfigureAwait(false);
         // SQL Server reports -1 under NOCOUNT, and includes the rows that triggers change. In those cases, the row is read back.
-        return changed is 0 or 1 ? changed == 1 : await QueryRow(db, scope).AnyAsync(row => row.Version == newVersion, cancel).ConfigureAwait(false);
+        return changed is 0 or 1
+            ? changed == 1
+            : await QueryRow(db, scope).AnyAsync(row => row.Version == newVersion, cancel).ConfigureAwait(false);
     }
 
     // As for the outbox relay, these statements are kept out of the application's logs and traces.

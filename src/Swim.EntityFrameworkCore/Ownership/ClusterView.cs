@@ -34,7 +34,8 @@ internal sealed record ClusterView(string Environment, RowTag Tag)
 
     public bool HasNode => Tag.Node != RowTag.NoNode;
 
-    public IEnumerable<string> DownMemberNames => RingMembers.Where(static member => member.State != MemberState.Alive).Select(static member => member.Name);
+    public IEnumerable<string> DownMemberNames =>
+        RingMembers.Where(static member => member.State != MemberState.Alive).Select(static member => member.Name);
 
     private IReadOnlyList<Member> Members { get; init; } = [];
 

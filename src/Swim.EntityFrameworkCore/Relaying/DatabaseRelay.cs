@@ -146,7 +146,9 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
         if (hasChanged) _survey.Invalidate();
         if (hasChanged || _survey.LocalPrefixes(_cluster.View).Except(localPrefixes).Any()) return TimeSpan.Zero;
         var needsMaintenance = !isEmpty && (dueMs is null || _survey.Groups.Count > 1);
-        dueMs = new[] { dueMs, Held.DueMs, DuplicateDetector.DueMs, _survey.DueMs, needsMaintenance ? NowMs + MaintenanceIntervalMs : null }.Min();
+        dueMs = new[] { dueMs, Held.DueMs, DuplicateDetector.DueMs, _survey.DueMs, needsMaintenance
+            ? NowMs + MaintenanceIntervalMs
+            : null }.Min();
         return dueMs is null ? null : TimeSpan.FromMilliseconds(Math.Clamp(dueMs.Value - NowMs, 0, int.MaxValue));
     }
 
@@ -184,7 +186,9 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
     private async Task<bool> MaintainAsync(OutboxTable table, bool isEmpty, CancellationToken cancel)
     {
         using var untraced = OutboxProbe.SuppressTracing();
-        var view = isEmpty && !DuplicateDetector.HasUnknownNodes ? _cluster.View : await RefreshViewAsync(BusyViewAge, cancel).ConfigureAwait(false);
+        var view = isEmpty && !DuplicateDetector.HasUnknownNodes
+            ? _cluster.View
+            : await RefreshViewAsync(BusyViewAge, cancel).ConfigureAwait(false);
         if (isEmpty) _survey.Clear();
         else await _survey.RefreshAsync(table, view, cancel).ConfigureAwait(false);
         Foreign.Observe(view, _survey.Groups);

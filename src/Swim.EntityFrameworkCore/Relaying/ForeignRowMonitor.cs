@@ -74,7 +74,9 @@ internal sealed class ForeignRowMonitor(string outboxName, ILogger log)
 
     private async Task<int> AdoptAsync(OutboxTable table, ClusterView view, RowTag tag, long cutoffMs, CancellationToken cancel)
     {
-        var count = await table.AdoptAsync(tag, view.Tag, tag.Kind == RowKind.Held ? long.MaxValue : cutoffMs, cancel).ConfigureAwait(false);
+        var count = await table.AdoptAsync(tag, view.Tag, tag.Kind == RowKind.Held
+            ? long.MaxValue
+            : cutoffMs, cancel).ConfigureAwait(false);
         if (count > 0 && tag.Node == RowTag.NoNode) OutboxLog.AdoptedUnassigned(log, count, outboxName, view.Environment);
         else if (count > 0) OutboxLog.Adopted(log, count, outboxName, tag.Node);
         return count;

@@ -34,7 +34,8 @@ internal sealed class OutboxRelay<TContext> : PeriodicService
         _log = loggers.CreateLogger("Swim.Outbox");
         _directory = application.Relays;
         _directory.FoundUnrelayed += Wake;
-        _unrelayed = new UnrelayedCommitReporter(_directory, _setup, [.. services.GetServices<OutboxSetup>()], client.Environment.Time, _log);
+        _unrelayed =
+            new UnrelayedCommitReporter(_directory, _setup, [.. services.GetServices<OutboxSetup>()], client.Environment.Time, _log);
         services.GetService<IMeterFactory>()?.Create(AttemptTelemetry.Name).CreateObservableGauge(
             "swim.outbox.oldest",
             () => new Measurement<double>(OldestAge.TotalSeconds, KeyValuePair.Create("swim.outbox", (object?)Name)),
@@ -132,7 +133,8 @@ internal sealed class OutboxRelay<TContext> : PeriodicService
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             // The application's callback can throw any exception.
-            if (_listingError != exception.Message && !cancel.IsCancellationRequested) OutboxLog.Unreadable(_log, $"the tenants of {Name}", exception);
+            if (_listingError != exception.Message && !cancel.IsCancellationRequested)
+                OutboxLog.Unreadable(_log, $"the tenants of {Name}", exception);
             _listingError = exception.Message;
             return null;
         }

@@ -176,7 +176,8 @@ internal sealed class OutboxTable(DbContext db, TimeProvider time)
             .ExecuteUpdateAsync(set => set.SetProperty(row => row.DueUnixMs, due).SetProperty(row => row.Error, error), cancel);
     }
 
-    public Task<OldestRow?> OldestAsync(List<string> tags, CancellationToken cancel) => WaitingWithTags(tags).OrderBy(static row => row.CreatedUnixMs)
+    public Task<OldestRow?> OldestAsync(List<string> tags, CancellationToken cancel) =>
+        WaitingWithTags(tags).OrderBy(static row => row.CreatedUnixMs)
         .Select(static row => new OldestRow(row.Name, row.CreatedUnixMs, row.Error)).FirstOrDefaultAsync(cancel);
 
     // PostgreSQL rejects a string that contains a NUL character or an unpaired surrogate.

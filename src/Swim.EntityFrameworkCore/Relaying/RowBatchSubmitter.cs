@@ -53,7 +53,8 @@ internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, Cancella
 
     private static bool IsCancel(RowCall call) => CancelRows.IsCancel(call.Submission.Request);
 
-    private static bool NeedsOrder(V1.SubmitWorkflowRequest request) => NodeCompatibility.HasKeyRule(request) || CancelRows.IsCancel(request);
+    private static bool NeedsOrder(V1.SubmitWorkflowRequest request) =>
+        NodeCompatibility.HasKeyRule(request) || CancelRows.IsCancel(request);
 
     // Returns null if the row's request can't be parsed.
     private static RowCall? TryReadCall(SwimOutboxRow row)
@@ -62,7 +63,8 @@ internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, Cancella
         {
             var request = V1.SubmitWorkflowRequest.Parser.ParseFrom(row.Request);
             // Version 0.4 wrote no call ID. Without one, a row that is relayed after a later cancellation would escape that cancellation.
-            if (request.CallId.Length == 0 && CancelRows.IsCancellableByKey(request, row.Id)) request.CallId = CallIds.Of(row.CreatedUnixMs, row.Id);
+            if (request.CallId.Length == 0 && CancelRows.IsCancellableByKey(request, row.Id))
+                request.CallId = CallIds.Of(row.CreatedUnixMs, row.Id);
             return new RowCall(row, new Submission(request)
             {
                 Name = row.Name,
@@ -114,7 +116,9 @@ internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, Cancella
     {
         var request = call.Submission.Request;
         var isFirstTry = call.Row is { Failures: 0, Error: null };
-        if (!isFirstTry || NodeCompatibility.HasKeyRule(request) || !CancelRows.IsCancellableByKey(request, call.Row.Id) || _hasLookupFailed) return;
+        if (!isFirstTry || NodeCompatibility.HasKeyRule(request) || !CancelRows.IsCancellableByKey(request, call.Row.Id)
+            || _hasLookupFailed)
+            return;
         try
         {
             var run = await call.Submission.GetOverviewAsync(client, existing.Id, cancel).ConfigureAwait(false);

@@ -6,7 +6,8 @@ namespace Swim.EntityFrameworkCore.Relaying;
 /// Reports commits of outbox rows to databases that this application doesn't relay. It can't tell whether another program relays them, so a
 /// report expires after an hour, and the next such commit raises it again.
 /// </summary>
-internal sealed class UnrelayedCommitReporter(RelayDirectory directory, OutboxSetup setup, List<OutboxSetup> allSetups, TimeProvider time, ILogger log)
+internal sealed class UnrelayedCommitReporter(
+    RelayDirectory directory, OutboxSetup setup, List<OutboxSetup> allSetups, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan ReportLifetime = TimeSpan.FromHours(1);
 
@@ -23,7 +24,8 @@ internal sealed class UnrelayedCommitReporter(RelayDirectory directory, OutboxSe
     /// registered context.
     /// </summary>
     public List<KeyValuePair<string, Type>> Pending() =>
-        [.. directory.Unrelayed.Where(commit => (allSetups.Find(candidate => candidate.Context.IsAssignableFrom(commit.Value)) ?? allSetups[0]) == setup)];
+        [.. directory.Unrelayed
+            .Where(commit => (allSetups.Find(candidate => candidate.Context.IsAssignableFrom(commit.Value)) ?? allSetups[0]) == setup)];
 
     public void Report(List<KeyValuePair<string, Type>> commits)
     {

@@ -33,7 +33,8 @@ internal sealed class AmbientOutbox(OutboxSetup setup, IServiceScopeFactory scop
         {
             // A provider that can't enlist throws inside a transaction scope, so the scope is suppressed.
             using var outside = TransactionState.Enlists(db) ? null : new TransactionScope(TransactionScopeOption.Suppress);
-            return db.Set<SwimOutboxRow>().Where(candidate => candidate.Id == rowId).Select(static candidate => candidate.Request).FirstOrDefault();
+            return db.Set<SwimOutboxRow>().Where(candidate => candidate.Id == rowId).Select(static candidate => candidate.Request)
+                .FirstOrDefault();
         });
         return request is null ? null : SubmitWorkflowRequest.Parser.ParseFrom(request);
     }

@@ -48,7 +48,8 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
     {
         PendingRows.Find(db)?.OnSaving();
         if (db.Model.FindEntityType(typeof(SwimOutboxRow)) is null) return;
-        if (TransactionState.Of(db) is { IsObserved: true, HasAcceptedChanges: false } transaction && db.Database.CurrentTransaction is not null)
+        if (TransactionState.Of(db) is { IsObserved: true, HasAcceptedChanges: false } transaction
+            && db.Database.CurrentTransaction is not null)
             transaction.FirstChange = SavedChange.Sample(db);
     }
 
@@ -72,7 +73,8 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
         if (isChange && command.Context is { } db) TransactionState.Of(db)?.HasChanges = true;
     }
 
-    private static void OnTransactionStarted(TransactionEventData started) => TransactionState.Begin(started.Transaction, started.TransactionId);
+    private static void OnTransactionStarted(TransactionEventData started) =>
+        TransactionState.Begin(started.Transaction, started.TransactionId);
 
     private static void OnTransactionEnded(TransactionEventData ended, bool? isCommitted) =>
         TransactionState.End(ended.Transaction, ended.TransactionId, isCommitted);

@@ -25,7 +25,8 @@ internal static partial class CopiedIdDetector
             .SelectMany(static entry => entry.Properties).Where(static value => value.IsTemporary && value.Metadata.IsPrimaryKey())
             .Select(static value => value.Metadata).Distinct().ToList();
         var mayHaveCopies = generated.MayHaveCopies && !generated.HasLiteralZero;
-        if (mayHaveCopies && unsavedKeys.Find(key => zeroIdNames.Contains(ConventionalNameOf(key))) is { } copied) throw GeneratedValues.CreateException(copied);
+        if (mayHaveCopies && unsavedKeys.Find(key => zeroIdNames.Contains(ConventionalNameOf(key))) is { } copied)
+            throw GeneratedValues.CreateException(copied);
         if (unsavedKeys is not [var first, ..]) return;
         warn($"{submission.Name} has a 0 in its key or as an ID, while a new {first.DeclaringType.ClrType.Name} still waits for its ID. "
             + $"If that is the one: {GeneratedValues.Advice}");

@@ -29,7 +29,9 @@ internal static class MemberReads
     {
         // A method that returns a Boolean, such as IsNew or Equals, only tests the value and doesn't copy it.
         if (depth == 0 || (method as MethodInfo)?.ReturnType == typeof(bool)) yield break;
-        var instructions = ILInstruction.Decode(position == 0 && method is MethodInfo instanceMethod ? MethodDispatch.Resolve(entity, instanceMethod) : method);
+        var instructions = ILInstruction.Decode(position == 0 && method is MethodInfo instanceMethod
+            ? MethodDispatch.Resolve(entity, instanceMethod)
+            : method);
         var isCertain = true;
         foreach (var (load, use) in instructions.Zip(instructions.Skip(1)))
         {

@@ -125,7 +125,8 @@ internal sealed record OutboxWriter
     public void OnCommitted(string database, Type context)
     {
         if (_relays is not null) _relays.OnCommitted(database, context);
-        else if (_loggedWarnings.TryAdd(context.Name, true)) OutboxLog.NotRelayed(Log, context.Name, database, UnrelayedCommitReporter.Advice(context));
+        else if (_loggedWarnings.TryAdd(context.Name, true))
+            OutboxLog.NotRelayed(Log, context.Name, database, UnrelayedCommitReporter.Advice(context));
     }
 
     private static IServiceProvider? ServicesOf(DbContext db) => ContextScopes.Find(db) ?? ServicesInOptionsOf(db);

@@ -18,7 +18,9 @@ internal sealed class SavedChange(EntityEntry entry)
 
     /// <summary>Picks one of the changes that a context is about to save.</summary>
     public static SavedChange? Sample(DbContext db) =>
-        PendingRows.UnsavedEntities(db).FirstOrDefault(static entry => !entry.Metadata.IsOwned()) is { } first ? new SavedChange(first) : null;
+        PendingRows.UnsavedEntities(db).FirstOrDefault(static entry => !entry.Metadata.IsOwned()) is { } first
+            ? new SavedChange(first)
+            : null;
 
     /// <summary>
     /// Queries the database. Returns null if the answer is inconclusive, or if the change belongs to another context, which may be in use.

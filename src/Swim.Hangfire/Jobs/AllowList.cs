@@ -114,7 +114,8 @@ internal sealed class AllowList(HangfireJobsOptions options)
         if (named.Count > 0 && allowed.Count == 0) throw NotAllowed(named[0].DeclaringType!);
 
         // The caller chooses the parameter types of a generic method. Those that a method declares are the application's own choice.
-        var declared = allowed.SelectMany(static method => method.GetParameters()).Select(static declaredParameter => declaredParameter.ParameterType).ToHashSet();
+        var declared = allowed.SelectMany(static method => method.GetParameters())
+            .Select(static declaredParameter => declaredParameter.ParameterType).ToHashSet();
         var parameterTypeNames = SerializationHelper.Deserialize<string[]>(call.ParameterTypes) ?? [];
         foreach (var parameter in parameterTypeNames.Select(TypeHelper.CurrentTypeResolver).Except(declared)) RequireData(parameter);
     }

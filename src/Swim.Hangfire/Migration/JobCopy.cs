@@ -19,7 +19,8 @@ internal static class JobCopy
     public const string StartedParameter = "SwimImportStarted";
 
     /// <summary>Returns whether a different job has the payload's ID in the cluster.</summary>
-    public static bool IsIdTaken(SwimStorage storage, JobPayload payload) => storage.Jobs.Find(payload.Id) is { } job && !IsCopyOf(job, payload);
+    public static bool IsIdTaken(SwimStorage storage, JobPayload payload) =>
+        storage.Jobs.Find(payload.Id) is { } job && !IsCopyOf(job, payload);
 
     /// <summary>Stores the copy, unless an earlier call has. The caller holds the job's lock.</summary>
     public static CopyOutcome Store(SwimStorage storage, IStorageConnection old, JobPayload payload, Job job, bool wasStarted)

@@ -170,7 +170,8 @@ internal sealed class JobImport(SwimStorage storage)
         var (state, kind) = ReadState(stored, data.Job)!.Value;
         var call = data.InvocationData is { } original ? MethodCall.Of(original) with { Queue = data.Job.Queue } : MethodCall.Of(data.Job);
         // Redis lists the job's own queue among its parameters.
-        var kept = parameters.Where(static parameter => parameter.Key is not (SwimConnection.ContinuationsParameter or JobCopy.StartedParameter))
+        var kept = parameters
+            .Where(static parameter => parameter.Key is not (SwimConnection.ContinuationsParameter or JobCopy.StartedParameter))
             .Where(parameter => parameter.Key != "Queue" || parameter.Value != data.Job.Queue)
             .ToDictionary(static parameter => parameter.Key, static string? (parameter) => parameter.Value);
         storage.Allowed.Check(data.Job, call, kept.Values);

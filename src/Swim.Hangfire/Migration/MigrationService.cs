@@ -11,7 +11,8 @@ namespace Swim.Hangfire.Migration;
 /// and then runs the import or the return to Hangfire. It also logs their progress and reports their health.
 /// </summary>
 internal sealed class MigrationService(
-    SwimStorage storage, MigrationPlan plan, StartupGate startup, JobImport jobs, RecurringImport recurring, ReverseMigration reverseMigration,
+    SwimStorage storage, MigrationPlan plan, StartupGate startup, JobImport jobs, RecurringImport recurring,
+    ReverseMigration reverseMigration,
     ILoggerFactory loggers) : PeriodicService
 {
     private const int LoggedJobsMax = 100;

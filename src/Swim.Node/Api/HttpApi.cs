@@ -29,10 +29,14 @@ internal sealed class HttpApi
         [
             .. ApiMethods.RoutesOf(() => NodeParts.AsApiAsync(parts)),
             CreateProbe("/livez", "GetLive", "Returns ok while the process responds and none of its loops stands still.", IsLive),
-            CreateProbe("/readyz", "GetReady", "Returns ok while the node has joined its cluster, its clock is correct and its disk is not full.", () => readiness.IsReady),
-            CreateProbe("/settledz", "GetSettled", "Like /readyz, but at the start it also waits until the node has its copies, and no member leaves or copies.",
+            CreateProbe(
+                "/readyz", "GetReady", "Returns ok while the node has joined its cluster, its clock is correct and its disk is not full.",
+                () => readiness.IsReady),
+            CreateProbe("/settledz", "GetSettled",
+                "Like /readyz, but at the start it also waits until the node has its copies, and no member leaves or copies.",
                 () => readiness.IsReady && _parts.Result.State.UnsettledReason is null, FindUnsettledReason),
-            CreateProbe("/startupz", "GetStarted", "Returns ok once the node has read its log and opened its ports.", () => _parts.IsCompletedSuccessfully),
+            CreateProbe("/startupz", "GetStarted", "Returns ok once the node has read its log and opened its ports.",
+                () => _parts.IsCompletedSuccessfully),
             metrics,
             CreateOpenApiRoute(),
         ];
@@ -47,7 +51,9 @@ internal sealed class HttpApi
         foreach (var route in Routes.SelectMany(new NamespaceRouting(rules).Apply)) route.Map(web);
     }
 
-    private static HttpRoute CreateProbe(string pattern, string name, string summary, Func<bool> isHealthy, Func<string?>? findReason = null) => new(
+    private static HttpRoute CreateProbe(
+        string pattern, string name, string summary, Func<bool> isHealthy, Func<string?>? findReason = null) =>
+        new(
         new(HttpMethods.Get, pattern, summary) { ContentType = PlainText, ErrorStatuses = [StatusCodes.Status503ServiceUnavailable] },
         new(name, Audience.Probes),
         context =>
@@ -55,7 +61,9 @@ internal sealed class HttpApi
             var isOk = isHealthy();
             context.Response.StatusCode = isOk ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
             if (!isOk) context.Response.Headers[HeaderNames.RetryAfter] = "1";
-            return ProtoJson.WriteAsync(context, PlainText, isOk ? "ok\n" : $"{findReason?.Invoke() ?? "Not ready. 'swim status' shows why."}\n");
+            return ProtoJson.WriteAsync(context, PlainText, isOk
+                ? "ok\n"
+                : $"{findReason?.Invoke() ?? "Not ready. 'swim status' shows why."}\n");
         });
 
     // A probe needs no token. So on a node with TLS, the response omits the reason, which may contain the names of members.

@@ -41,7 +41,8 @@ internal static class HttpWatchHandler
         var service = new WorkflowsService(node);
         if (HttpMethods.IsHead(context.Request.Method))
         {
-            await service.GetWorkflow(new GetWorkflowRequest { Namespace = request.Namespace, WorkflowId = request.WorkflowId }, new HttpCall(context, context.RequestAborted)).ConfigureAwait(false);
+            await service.GetWorkflow(new GetWorkflowRequest { Namespace = request.Namespace, WorkflowId = request.WorkflowId },
+                new HttpCall(context, context.RequestAborted)).ConfigureAwait(false);
             context.Response.ContentType = EventStream.ContentType;
             return;
         }
@@ -70,7 +71,8 @@ internal static class HttpWatchHandler
         new(message.Snapshot is null ? "delta" : "snapshot", message.ResumeToken.ToBase64(), ProtoJson.Text(message));
 
     // A failure is passed through the channel, so that the reader of the events can throw it or send it as an event.
-    private static async Task WatchIntoChannelAsync(WorkflowsService service, WatchWorkflowRequest request, ChannelWriter<ServerEvent> events, HttpCall call)
+    private static async Task WatchIntoChannelAsync(
+        WorkflowsService service, WatchWorkflowRequest request, ChannelWriter<ServerEvent> events, HttpCall call)
     {
         try
         {
@@ -84,7 +86,8 @@ internal static class HttpWatchHandler
         }
     }
 
-    private sealed class EventChannelWriter(ChannelWriter<ServerEvent> events, CancellationToken cancellation) : IServerStreamWriter<WatchWorkflowResponse>
+    private sealed class EventChannelWriter(ChannelWriter<ServerEvent> events, CancellationToken cancellation)
+        : IServerStreamWriter<WatchWorkflowResponse>
     {
         public WriteOptions? WriteOptions { get; set; }
 

@@ -16,8 +16,10 @@ internal static partial class ErrorTrailer
     public static async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         await next(context).ConfigureAwait(false);
-        if (context.GetEndpoint() is null && context.Request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true) RejectUnknownService(context.Response);
-        if (context.Response.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true) AddTrailerIfMissing(context.Response);
+        if (context.GetEndpoint() is null && context.Request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true)
+            RejectUnknownService(context.Response);
+        if (context.Response.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) == true)
+            AddTrailerIfMissing(context.Response);
     }
 
     private static void RejectUnknownService(HttpResponse response)

@@ -22,7 +22,8 @@ internal sealed class TrailerLimit : Interceptor
     // The .NET client accepts 64 KiB, and programs that use it rely on getting the whole message.
     private const string UnlimitedUserAgent = "grpc-dotnet/";
 
-    public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
+    public override async Task<TResponse> UnaryServerHandler<TRequest, TResponse>(
+        TRequest request, ServerCallContext context, UnaryServerMethod<TRequest, TResponse> continuation)
     {
         try
         {
@@ -35,7 +36,8 @@ internal sealed class TrailerLimit : Interceptor
     }
 
     public override async Task ServerStreamingServerHandler<TRequest, TResponse>(
-        TRequest request, IServerStreamWriter<TResponse> responseStream, ServerCallContext context, ServerStreamingServerMethod<TRequest, TResponse> continuation)
+        TRequest request, IServerStreamWriter<TResponse> responseStream, ServerCallContext context,
+        ServerStreamingServerMethod<TRequest, TResponse> continuation)
     {
         try
         {
@@ -61,7 +63,8 @@ internal sealed class TrailerLimit : Interceptor
         return string.Join('\n', shown) + (shown.Count < lines.Length ? OmittedLinesNote(lines.Length - shown.Count) : "");
     }
 
-    private static string OmittedLinesNote(int lines) => string.Create(CultureInfo.InvariantCulture, $"\nand {lines} more: ValidateWorkflow ('swim validate') shows all of them.");
+    private static string OmittedLinesNote(int lines) =>
+        string.Create(CultureInfo.InvariantCulture, $"\nand {lines} more: ValidateWorkflow ('swim validate') shows all of them.");
 
     private static string TruncateLine(string line)
     {
@@ -77,12 +80,15 @@ internal sealed class TrailerLimit : Interceptor
     }
 
     private static bool IsTooLong(RpcException failure, ServerCallContext context) =>
-        EncodedSizeInThirds(failure.Status.Detail) > 3 * BytesMax && context.RequestHeaders.GetValue("user-agent")?.StartsWith(UnlimitedUserAgent, StringComparison.Ordinal) is not true;
+        EncodedSizeInThirds(failure.Status.Detail) > 3 * BytesMax
+            && context.RequestHeaders.GetValue("user-agent")?.StartsWith(UnlimitedUserAgent, StringComparison.Ordinal) is not true;
 
     private static RpcException Shortened(RpcException failure)
     {
         var message = Shorten(failure.Status.Detail);
-        var error = failure.Trailers.GetValueBytes(ApiErrors.Trailer) is { } bytes ? V1.Error.Parser.ParseFrom(bytes) : new V1.Error { Code = EnumName.Of(failure.StatusCode) };
+        var error = failure.Trailers.GetValueBytes(ApiErrors.Trailer) is { } bytes
+            ? V1.Error.Parser.ParseFrom(bytes)
+            : new V1.Error { Code = EnumName.Of(failure.StatusCode) };
         error.Message = message;
         return new RpcException(new Status(failure.StatusCode, message), new Metadata { { ApiErrors.Trailer, error.ToByteArray() } });
     }

@@ -80,7 +80,8 @@ internal sealed class TransferMonitor(LargeRequestLimiter limiter, HttpContext h
             _isWaiting = true;
             if (_timer is not null || _isDisposed) return;
             _seenRejections = limiter.Rejections;
-            _timer = limiter.Clock.CreateTimer(static transfer => ((TransferMonitor)transfer!).OnTick(), this, ClientPace.Tick, ClientPace.Tick);
+            _timer = limiter.Clock.CreateTimer(
+                static transfer => ((TransferMonitor)transfer!).OnTick(), this, ClientPace.Tick, ClientPace.Tick);
         }
     }
 

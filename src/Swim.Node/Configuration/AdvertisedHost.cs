@@ -18,7 +18,9 @@ internal static class AdvertisedHost
         if (options.Ephemeral && IPAddress.TryParse(options.Advertise, out var address)) return address.ToString();
         if (options.Advertise is { } advertise) return advertise;
         var bind = IPAddress.Parse(options.Bind);
-        return bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any) ? Detect(bind.AddressFamily) ?? Dns.GetHostName() : options.Bind;
+        return bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any)
+            ? Detect(bind.AddressFamily) ?? Dns.GetHostName()
+            : options.Bind;
     }
 
     /// <summary>

@@ -16,7 +16,8 @@ internal static class DeploymentOptionsValidator
                 yield return $"--initial-members {count} is out of range: give 1 to {options.Membership.MembersMax}.";
             if (options.Bootstrap && options is not { Discovery: not null, Seeds.Count: 0 })
                 yield return "--initial-members waits for other members, and --bootstrap does not: leave out --bootstrap.";
-            if (count > 1 && options.Seeds.Count == 0 && options.Join is null && !File.Exists(new SecurityFiles(options.DataDirectory).Joined))
+            if (count > 1 && options.Seeds.Count == 0 && options.Join is null
+                && !File.Exists(new SecurityFiles(options.DataDirectory).Joined))
                 yield return $"--initial-members {count} needs --seeds, to find the others.";
         }
 

@@ -24,7 +24,8 @@ public readonly record struct HostPort(string Host, int Port)
         text ??= "";
         if (text.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase)) text = text[Scheme.Length..].TrimEnd('/');
         address = new HostPort(text, defaultPort);
-        if (IPAddress.TryParse(text, out var bare) && bare.ToString().Contains(':', StringComparison.Ordinal) && text[0] != '[') return true;
+        if (IPAddress.TryParse(text, out var bare) && bare.ToString().Contains(':', StringComparison.Ordinal) && text[0] != '[')
+            return true;
         var colon = text.LastIndexOf(':');
         var host = colon > text.LastIndexOf(']') ? text[..colon] : text;
         if (host.Length < text.Length && !TryPort(text.AsSpan(host.Length + 1), ref defaultPort)) return false;

@@ -20,10 +20,13 @@ internal static class NodeOptionsValidator
 
     public static IEnumerable<string> Validate(NodeOptions options) =>
     [
-        .. ValidateNames(options), .. ValidateTags(options), .. ClusterKeys.Validate(options), .. ValidateAddresses(options), .. ValidatePorts(options), .. ValidateCounts(options),
-        .. options.Forgetting.Validate(), .. options.Membership.Validate(), .. ValidateScheduling(options), .. new PoolFiles(options).Errors,
+        .. ValidateNames(options), .. ValidateTags(options), .. ClusterKeys.Validate(options), .. ValidateAddresses(options),
+        .. ValidatePorts(options), .. ValidateCounts(options),
+        .. options.Forgetting.Validate(), .. options.Membership.Validate(), .. ValidateScheduling(options),
+        .. new PoolFiles(options).Errors,
         .. TlsOptionRules.Validate(options), .. new NamespaceRules(options.HttpNamespace).Errors, .. SecretsCheck.Validate(options),
-        .. new CellLogOptions { SegmentBytes = options.LogSegmentBytes }.Validate(), .. new Secrets.SecretStore(options.Secrets).ConfigurationErrors,
+        .. new CellLogOptions { SegmentBytes = options.LogSegmentBytes }.Validate(),
+        .. new Secrets.SecretStore(options.Secrets).ConfigurationErrors,
         .. DeploymentOptionsValidator.Validate(options), .. ValidateStorage(options), .. ValidateNoPorts(options),
     ];
 
@@ -96,7 +99,12 @@ internal static class NodeOptionsValidator
 
     private static IEnumerable<string> ValidatePorts(NodeOptions options)
     {
-        foreach (var (name, port) in new[] { ("--grpc-port", options.GrpcPort), ("--http-port", options.HttpPort), ("--udp-port", options.UdpPort) })
+        foreach (var (name, port) in new[]
+        {
+            ("--grpc-port", options.GrpcPort),
+            ("--http-port", options.HttpPort),
+            ("--udp-port", options.UdpPort),
+        })
         {
             if (port is < 0 or > ushort.MaxValue) yield return $"{name} {port} is not a port: give 1 to 65535, or 0 for any free port.";
         }
@@ -108,11 +116,15 @@ internal static class NodeOptionsValidator
     private static IEnumerable<string> ValidateCounts(NodeOptions options)
     {
         if (options.Slots is < 0 or > SlotsMax) yield return $"--slots {options.Slots} is out of range: give 0 to {SlotsMax}.";
-        if (options.Weight is < 1 or > RingMember.WeightMax) yield return $"--weight {options.Weight} is out of range: give 1 to {RingMember.WeightMax}.";
+        if (options.Weight is < 1 or > RingMember.WeightMax)
+            yield return $"--weight {options.Weight} is out of range: give 1 to {RingMember.WeightMax}.";
         if (options.CentreShare is < 1 or > Centre.ShareOfAll)
             yield return $"--centre-share {options.CentreShare} is out of range: give 1 to {Centre.ShareOfAll}.";
-        if (!Enum.IsDefined(options.Orchestrator)) yield return $"--orchestrator {options.Orchestrator} is no mode: give decentralized, centralized or hybrid.";
-        if (options.Replicas is (< 1 or > ReplicasMax) and not ReplicaSettings.AllMembers) yield return $"--replicas {options.Replicas} is out of range: give 1 to {ReplicasMax}, or all.";
-        if (options.CheckpointMib is < 1 or > CheckpointMibMax) yield return $"--checkpoint-mib {options.CheckpointMib} is out of range: give 1 to {CheckpointMibMax}.";
+        if (!Enum.IsDefined(options.Orchestrator))
+            yield return $"--orchestrator {options.Orchestrator} is no mode: give decentralized, centralized or hybrid.";
+        if (options.Replicas is (< 1 or > ReplicasMax) and not ReplicaSettings.AllMembers)
+            yield return $"--replicas {options.Replicas} is out of range: give 1 to {ReplicasMax}, or all.";
+        if (options.CheckpointMib is < 1 or > CheckpointMibMax)
+            yield return $"--checkpoint-mib {options.CheckpointMib} is out of range: give 1 to {CheckpointMibMax}.";
     }
 }

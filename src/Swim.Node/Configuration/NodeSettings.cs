@@ -37,7 +37,8 @@ public static class NodeSettings
         Integer("memory-mib", "N", "Memory limit in MiB. Default: the memory available on the machine or in the container.",
             (o, v) => o with { MemoryMib = v }),
         Integer("slots", "N", "Maximum number of concurrent built-in tasks on this node.", (o, v) => o with { Slots = v }),
-        Flag("allow-shell", "Lets shell:exec run commands on this node. If no node allows it, workflows with shell:exec are rejected.", (o, v) => o with { AllowShell = v }),
+        Flag("allow-shell", "Lets shell:exec run commands on this node. If no node allows it, workflows with shell:exec are rejected.",
+            (o, v) => o with { AllowShell = v }),
         Flag("worker-breaker", "Temporarily stops sending tasks to a worker after five consecutive failures.",
             (o, v) => o with { WorkerBreaker = v }),
         Flag("strict-lookups", "Reports a job key or schedule as not found only if a majority of its replicas agree.",
@@ -48,7 +49,8 @@ public static class NodeSettings
             (o, v) => o with { Secrets = v }),
         Text("http-namespace", "RULE[,RULE]", "How to determine an HTTP request's namespace: host:DOMAIN, path, header, fixed:NAME.",
             (o, v) => o with { HttpNamespace = v }),
-        new("http-allow", "CIDR[,CIDR]", "Address ranges that http:get and http:post may access from this node, besides public addresses.", HttpAllow),
+        new("http-allow", "CIDR[,CIDR]", "Address ranges that http:get and http:post may access from this node, besides public addresses.",
+            HttpAllow),
         new("http-host", "NAME[,NAME]", "Additional host names that the HTTP port accepts from clients on this machine.", HttpHosts),
         Flag("bootstrap", "Accepts requests without waiting for a seed to respond.", (o, v) => o with { Bootstrap = v }),
         Integer("initial-members", "N", "Members that a new node must know before it is ready. Use when all nodes have the same options.",
@@ -79,7 +81,8 @@ public static class NodeSettings
             "accept-log-damage",
             "Starts a node with damaged data even if it knows no replica to restore from. The damaged data is lost.",
             (o, v) => o with { AcceptLogDamage = v }),
-        Duration("retention", "How long finished workflows are kept, unless they set their own retention; the same on every node.", (o, v) => o with { Forgetting = o.Forgetting with { Retention = v } }),
+        Duration("retention", "How long finished workflows are kept, unless they set their own retention; the same on every node.",
+            (o, v) => o with { Forgetting = o.Forgetting with { Retention = v } }),
         Duration("failed-retention", "How long failed workflows are kept, if longer than --retention; the same on every node.",
             (o, v) => o with { Forgetting = o.Forgetting with { FailedRetention = v } }),
         Duration("grace", "How long a member can be unreachable before it delays the deletion of workflows; the same on every node.",
@@ -106,7 +109,10 @@ public static class NodeSettings
         foreach (var setting in All)
         {
             var source = given.ContainsKey(setting.Option) ? setting.Option : setting.Variable;
-            if ((given.TryGetValue(setting.Option, out var value) ? SettingText.Clean(value) : VariableOf(setting, environment)) is not { } text) continue;
+            if ((given.TryGetValue(setting.Option, out var value)
+                ? SettingText.Clean(value)
+                : VariableOf(setting, environment)) is not { } text)
+                continue;
             if (setting.Apply(options, text, out var fault) is { } applied) options = applied;
             else faults.Add($"{source} '{text}' {fault}");
         }
@@ -119,7 +125,8 @@ public static class NodeSettings
     // Reads a setting's environment variable. A URL in a port variable is ignored, because Kubernetes sets variables such as
     // SWIM_GRPC_PORT=tcp://10.96.0.7:7400 in every container if a service is named swim-grpc.
     internal static string? VariableOf(NodeSetting setting, Func<string, string?> environment) =>
-        SettingText.Variable(environment, setting.Variable) is { } text && !(setting.Name.EndsWith("-port", StringComparison.Ordinal) && text.Contains("://", StringComparison.Ordinal)) ? text : null;
+        SettingText.Variable(environment, setting.Variable) is { } text
+            && !(setting.Name.EndsWith("-port", StringComparison.Ordinal) && text.Contains("://", StringComparison.Ordinal)) ? text : null;
 
     private static NodeSetting Text(string name, string value, string help, Func<NodeOptions, string, NodeOptions> set) =>
         new(name, value, help, (NodeOptions options, string text, out string fault) =>
@@ -132,7 +139,9 @@ public static class NodeSettings
         new(name, value, help, (NodeOptions options, string text, out string fault) =>
         {
             fault = "is not a whole number: use digits only.";
-            return int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? set(options, number) : null;
+            return int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+                ? set(options, number)
+                : null;
         });
 
     private static NodeSetting Duration(string name, string help, Func<NodeOptions, TimeSpan, NodeOptions> set) =>
@@ -180,7 +189,9 @@ public static class NodeSettings
     private static NodeOptions? HttpHosts(NodeOptions options, string text, out string fault)
     {
         var names = text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        var invalidName = Array.Find(names, static name => name != "*" && Uri.CheckHostName(name.StartsWith("*.", StringComparison.Ordinal) ? name[2..] : name) == UriHostNameType.Unknown);
+        var invalidName = Array.Find(
+            names, static name => name != "*"
+                && Uri.CheckHostName(name.StartsWith("*.", StringComparison.Ordinal) ? name[2..] : name) == UriHostNameType.Unknown);
         fault = $"has '{invalidName}', which is not a host name: write names without a port, such as swim.example.org, and commas between several.";
         return invalidName is null ? options with { HttpHosts = names } : null;
     }
@@ -189,7 +200,9 @@ public static class NodeSettings
     {
         fault = "must be a whole number or 'all'.";
         if (text.Equals("all", StringComparison.OrdinalIgnoreCase)) return options with { Replicas = ReplicaSettings.AllMembers };
-        return int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? options with { Replicas = number } : null;
+        return int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+            ? options with { Replicas = number }
+            : null;
     }
 
     private static NodeOptions? Orchestrator(NodeOptions options, string text, out string fault)
@@ -208,7 +221,9 @@ public static class NodeSettings
     {
         fault = "is not a whole percentage: write 25 or 25% for a quarter.";
         var digits = text.TrimEnd('%').TrimEnd();
-        return int.TryParse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var share) ? options with { CentreShare = share } : null;
+        return int.TryParse(digits, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var share)
+            ? options with { CentreShare = share }
+            : null;
     }
 
     // Boolean values are accepted too, because YAML converts an unquoted `on` to `true`.
@@ -228,7 +243,9 @@ public static class NodeSettings
     private static NodeOptions? Format(NodeOptions options, string text, out string fault)
     {
         fault = "is not a format: use plain or json.";
-        return Enum.TryParse<LogFormat>(text, ignoreCase: true, out var format) && Enum.IsDefined(format) ? options with { LogFormat = format } : null;
+        return Enum.TryParse<LogFormat>(text, ignoreCase: true, out var format) && Enum.IsDefined(format)
+            ? options with { LogFormat = format }
+            : null;
     }
 }
 

@@ -23,7 +23,8 @@ internal sealed record SecurityFiles(string Directory)
 
     /// <summary>The names of all these files, including rotated audit files.</summary>
     public IEnumerable<string> Names =>
-        new[] { Keys, Joined, Contact, RootCertificates, WorkerToken }.Concat(AuditPathsOf(Audit)).Select(static path => Path.GetFileName(path));
+        new[] { Keys, Joined, Contact, RootCertificates, WorkerToken }.Concat(AuditPathsOf(Audit))
+            .Select(static path => Path.GetFileName(path));
 
     /// <summary>Returns the paths of the audit trail at <paramref name="path"/> and of its rotated files, newest first.</summary>
     public static string[] AuditPathsOf(string path) => [path, .. Enumerable.Range(1, AuditFilesMax - 1).Select(age => $"{path}.{age}")];

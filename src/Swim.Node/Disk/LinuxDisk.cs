@@ -211,4 +211,5 @@ public sealed class LinuxDisk : IDisk, IDisposable
 
 /// <summary>The exception that is thrown when a running process has already locked a data directory.</summary>
 /// <param name="path">The path of the data directory.</param>
-public sealed class DirectoryInUseException(string path) : DiskException($"{path} is in use by another process. Stop it, or use another data directory.");
+public sealed class DirectoryInUseException(string path)
+    : DiskException($"{path} is in use by another process. Stop it, or use another data directory.");

@@ -58,7 +58,8 @@ internal sealed class LinuxFile(LinuxDisk disk, string name, SafeFileHandle hand
     /// <summary>Fills the start of the file with zeros, so that its disk space is allocated.</summary>
     public void WriteZeros(long length)
     {
-        for (long position = 0; position < length; position += _zeros.Length) Write(position, _zeros.AsSpan(0, (int)Math.Min(_zeros.Length, length - position)));
+        for (long position = 0; position < length; position += _zeros.Length)
+            Write(position, _zeros.AsSpan(0, (int)Math.Min(_zeros.Length, length - position)));
     }
 
     /// <inheritdoc/>

@@ -33,7 +33,9 @@ public sealed class ReadOnlyDirectory : IDisk
     });
 
     /// <inheritdoc/>
-    IDiskFile IDisk.Open(string name) => DiskErrors.Translated($"open {name}", () => new ReadOnlyFile(name, File.OpenHandle(Path.Combine(_path, name), FileMode.Open, FileAccess.Read, FileShare.ReadWrite)));
+    IDiskFile IDisk.Open(string name) =>
+        DiskErrors.Translated($"open {name}",
+            () => new ReadOnlyFile(name, File.OpenHandle(Path.Combine(_path, name), FileMode.Open, FileAccess.Read, FileShare.ReadWrite)));
 
     /// <summary>Always throws, because the directory is read-only.</summary>
     /// <exception cref="InvariantException">This method isn't supported.</exception>
@@ -64,7 +66,8 @@ public sealed class ReadOnlyDirectory : IDisk
             try
             {
                 var total = 0;
-                while (total < destination.Length && RandomAccess.Read(handle, destination[total..], offset + total) is var read and > 0) total += read;
+                while (total < destination.Length && RandomAccess.Read(handle, destination[total..], offset + total) is var read and > 0)
+                    total += read;
                 return total;
             }
             catch (IOException error)

@@ -25,7 +25,9 @@ public static class WorkflowDocument
     {
         if (included is not null) options = options with { Documents = CreateIncludeResolver(included) };
         if (ReadTree(document, format) is not { } reading)
-            return new WorkflowReading([new DocumentError(DocumentErrorCode.InvalidArgument, $"'{DocumentPath.Shorten(format)}' is not a format: use 'yaml' or 'json'.", 0, 0, "$")]);
+            return new WorkflowReading(
+                [new DocumentError(DocumentErrorCode.InvalidArgument,
+                    $"'{DocumentPath.Shorten(format)}' is not a format: use 'yaml' or 'json'.", 0, 0, "$")]);
         return reading.TryGet(out var root, out var error) ? WorkflowReader.Read(root, options) : new WorkflowReading([error]);
     }
 

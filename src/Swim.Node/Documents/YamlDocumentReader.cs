@@ -31,7 +31,9 @@ public static class YamlDocumentReader
         if (!Utf8.IsValid(utf8)) return ErrorAt(utf8, TextDecoding.FirstInvalid(utf8), "This is not UTF-8: save the document as UTF-8.");
         if (utf8.StartsWith("\uFEFF"u8)) utf8 = utf8[3..];
         // YamlDotNet treats a null character as the end of the text.
-        if (utf8.IndexOf((byte)0) is >= 0 and var zero) return ErrorAt(utf8, zero, "This is the character U+0000, which YAML does not allow: remove it, or save the document as UTF-8.");
+        if (utf8.IndexOf((byte)0) is >= 0 and var zero)
+            return ErrorAt(
+                utf8, zero, "This is the character U+0000, which YAML does not allow: remove it, or save the document as UTF-8.");
         var text = Encoding.UTF8.GetString(utf8);
         using var reader = new StringReader(text);
         var builder = new YamlTreeBuilder(new Scanner(reader, skipComments: true));

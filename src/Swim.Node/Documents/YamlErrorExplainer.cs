@@ -11,7 +11,8 @@ namespace Swim.Node.Documents;
 /// </summary>
 internal sealed partial class YamlErrorExplainer(string text)
 {
-    private const string NoColon = "a field needs a name, a colon and a space. Add them, or indent the line if it belongs to the text above";
+    private const string NoColon =
+        "a field needs a name, a colon and a space. Add them, or indent the line if it belongs to the text above";
 
     private readonly string[] _lines = LineBreak().Split(text);
 
@@ -21,7 +22,9 @@ internal sealed partial class YamlErrorExplainer(string text)
     public (int Line, int Column, string Message) Explain(YamlException exception, Mark reached)
     {
         var (line, column) = ((int)exception.Start.Line, (int)exception.Start.Column);
-        var (at, reason) = ExplainTab(exception.Message, reached) ?? ExplainUnusualSpace(line) ?? ExplainUnquotedReference(exception.Message, line, column) ?? ExplainQuote(exception) ?? ((line, column), Reason(exception.Message, line, column));
+        var (at, reason) = ExplainTab(exception.Message, reached) ?? ExplainUnusualSpace(line)
+            ?? ExplainUnquotedReference(exception.Message, line, column) ?? ExplainQuote(exception)
+            ?? ((line, column), Reason(exception.Message, line, column));
         return (Math.Max(1, at.Line), Math.Max(1, at.Column), $"This is not YAML: {reason}.");
     }
 
@@ -53,13 +56,18 @@ internal sealed partial class YamlErrorExplainer(string text)
     {
         if (!parserMessage.Contains(" flow ", StringComparison.Ordinal)) return null;
         var reference = UnquotedReference().Matches(LineAt(line)).LastOrDefault(match => match.Index < column);
-        return reference is null ? null : ((line, reference.Index + 1), $"inside {{ }} and [ ] a reference must be in quotes. Write \"{DocumentPath.Shorten(reference.Value)}\"");
+        return reference is null
+            ? null
+            : ((line, reference.Index + 1),
+                $"inside {{ }} and [ ] a reference must be in quotes. Write \"{DocumentPath.Shorten(reference.Value)}\"");
     }
 
     private static ((int Line, int Column) At, string Reason)? ExplainQuote(YamlException exception)
     {
         var (start, end) = (((int)exception.Start.Line, (int)exception.Start.Column), ((int)exception.End.Line, (int)exception.End.Column));
-        if (!exception.Message.Contains("quoted scalar", StringComparison.Ordinal) || exception.Message.Contains("comment", StringComparison.Ordinal)) return null;
+        if (!exception.Message.Contains("quoted scalar", StringComparison.Ordinal)
+            || exception.Message.Contains("comment", StringComparison.Ordinal))
+            return null;
         return EscapeError().IsMatch(exception.Message)
             ? (end, "in double quotes, a backslash starts an escape such as \\n. Write \\\\ for a backslash, or use single quotes")
             : (start, "the quote that starts here is not closed. Close it, and indent the lines in between");
@@ -67,7 +75,8 @@ internal sealed partial class YamlErrorExplainer(string text)
 
     private string Reason(string parserMessage, int line, int column)
     {
-        var (before, rest) = (LineAt(line)[..Math.Min(column - 1, LineAt(line).Length)], LineAt(line)[Math.Min(column - 1, LineAt(line).Length)..]);
+        var (before, rest) =
+            (LineAt(line)[..Math.Min(column - 1, LineAt(line).Length)], LineAt(line)[Math.Min(column - 1, LineAt(line).Length)..]);
         return parserMessage switch
         {
             "" => "a '[' or '{' before this is not closed, or a ']' or '}' closes nothing. Correct the brackets",
@@ -75,18 +84,21 @@ internal sealed partial class YamlErrorExplainer(string text)
                 ? "this text contains a colon and a space. Put it in quotes"
                 : "this line belongs to no field above. Correct its indentation, or the line before it",
             _ when Has("expected ':'") => NoColon,
-            _ when Has("invalid comment") || Has("a comment") => "a comment starts with a space and #. Put a space before the #, or put the text in quotes",
+            _ when Has("invalid comment") || Has("a comment") =>
+                "a comment starts with a space and #. Put a space before the #, or put the text in quotes",
             _ when Has("spaces in") => "the first line of this text is indented further than those below. Indent all lines equally",
             _ when Has("expected key") || Has("'-' indicator") => ExplainMisplacedText(before, rest),
             _ when Has("',' or") => "a comma or a closing bracket is missing here. Add it, or put the text in quotes",
-            _ when rest.StartsWith("```", StringComparison.Ordinal) => "this line comes from the web page or chat that the text was copied from. Remove it",
+            _ when rest.StartsWith("```", StringComparison.Ordinal) =>
+                "this line comes from the web page or chat that the text was copied from. Remove it",
             _ when Has("cannot start any token") => $"text cannot start with '{rest.FirstOrDefault(' ')}'. Put it in quotes",
             _ when Has("comment or line break") => "after | or > the text must start on the next line. Move it there, or put it in quotes",
             _ when Has("sequence entries") => "a list must start on its own line. Move the '-' to the next line, or put it in quotes",
             _ when Has("node content") => "a value is missing. Add it, or remove the comma",
             _ when Has("anchor or alias") => "text cannot start with & or *. Put it in quotes",
             _ when Has("scanning a tag") => "text cannot start with '!'. Put it in quotes",
-            _ when Has("document start") || Has("document end") => "the document ended before this. Remove the rest, or correct its indentation",
+            _ when Has("document start") || Has("document end") =>
+                "the document ended before this. Remove the rest, or correct its indentation",
             _ when Has("incompatible") || Has("directive") => "lines that start with % are not needed. Remove them",
             _ => "quotes, brackets and indentation do not fit together here. Correct them",
         };
@@ -96,7 +108,8 @@ internal sealed partial class YamlErrorExplainer(string text)
 
     private static string ExplainMisplacedText(string before, string rest) => rest switch
     {
-        _ when before.TrimEnd().EndsWith('"') || before.TrimEnd().EndsWith('\'') => "there is text after the closing quote. Put all of it in one pair of quotes; in single quotes, write '' for an apostrophe",
+        _ when before.TrimEnd().EndsWith('"') || before.TrimEnd().EndsWith('\'') =>
+            "there is text after the closing quote. Put all of it in one pair of quotes; in single quotes, write '' for an apostrophe",
         _ when rest.StartsWith("- ", StringComparison.Ordinal) => "this list item is not aligned with the others. Correct its indentation",
         _ when !rest.Contains(": ", StringComparison.Ordinal) && !rest.TrimEnd().EndsWith(':') => NoColon,
         _ => "this line is not aligned with those above. Correct its indentation",
@@ -110,10 +123,12 @@ internal sealed partial class YamlErrorExplainer(string text)
     [GeneratedRegex("\r\n|\r|\n", RegexOptions.CultureInvariant)]
     private static partial Regex LineBreak();
 
-    [GeneratedRegex("^([ \t]*(-[ \t])*[\\w.-]+:|[ \t]*-?)(?<space>[\u00A0\u2000-\u200D\u202F\u205F\u2060\u3000\uFEFF])", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex("^([ \t]*(-[ \t])*[\\w.-]+:|[ \t]*-?)(?<space>[\u00A0\u2000-\u200D\u202F\u205F\u2060\u3000\uFEFF])",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex UnusualSpaceInStructure();
 
     // The repetitions are bounded, so that a line with many brackets takes no longer to match than any other.
-    [GeneratedRegex(@"(?<![""'$\w])\$(OUTPUT\[[^\]\s]{0,128}\]?|INPUT(?=[.\[]))([.][\w-]+|\[[^\]\s]{0,128}\])*", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"(?<![""'$\w])\$(OUTPUT\[[^\]\s]{0,128}\]?|INPUT(?=[.\[]))([.][\w-]+|\[[^\]\s]{0,128}\])*",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex UnquotedReference();
 }

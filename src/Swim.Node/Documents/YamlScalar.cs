@@ -41,7 +41,8 @@ internal static partial class YamlScalar
     private static string ToJson(Match match)
     {
         var fraction = match.Groups["fraction"].Value;
-        if (match.Groups["whole"].Success && (fraction.Length > 0 || !match.Value.Contains('.', StringComparison.Ordinal))) return match.Value;
+        if (match.Groups["whole"].Success && (fraction.Length > 0 || !match.Value.Contains('.', StringComparison.Ordinal)))
+            return match.Value;
         var whole = match.Groups["whole"].Success ? match.Groups["whole"].Value : "0";
         return $"{(match.Value[0] == '-' ? "-" : "")}{whole}{(fraction.Length == 0 ? "" : "." + fraction)}{match.Groups["exponent"].Value}";
     }

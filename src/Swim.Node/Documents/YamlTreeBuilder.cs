@@ -37,7 +37,8 @@ internal sealed class YamlTreeBuilder(IScanner scanner)
         {
             // A trailing `---` with nothing after it doesn't count as a second document.
             Advance();
-            if (_parser.Current is not Scalar { Style: ScalarStyle.Plain, Value: "" }) return Fail(second, "A second document starts here: send one at a time.");
+            if (_parser.Current is not Scalar { Style: ScalarStyle.Plain, Value: "" })
+                return Fail(second, "A second document starts here: send one at a time.");
             Advance();
         }
 
@@ -70,11 +71,13 @@ internal sealed class YamlTreeBuilder(IScanner scanner)
     {
         var current = _parser.Current!;
         if (++_nodeCount > DocumentLimits.YamlNodesMax)
-            return Fail(current, $"The document has more than {DocumentLimits.YamlNodesMax} values: split it, or send JSON.", DocumentErrorCode.ResourceExhausted);
+            return Fail(current, $"The document has more than {DocumentLimits.YamlNodesMax} values: split it, or send JSON.",
+                DocumentErrorCode.ResourceExhausted);
         if (FindUnsupportedFeature(current) is { } unsupported) return Fail(current, unsupported);
         if (current is Scalar scalar) return ReadScalar(scalar);
         if (depth == DocumentLimits.DepthMax)
-            return Fail(current, $"Nested deeper than {DocumentLimits.DepthMax} levels: flatten the document.", DocumentErrorCode.ResourceExhausted);
+            return Fail(current, $"Nested deeper than {DocumentLimits.DepthMax} levels: flatten the document.",
+                DocumentErrorCode.ResourceExhausted);
         return current is SequenceStart ? ReadList(current, depth) : ReadMap(current, depth);
     }
 
@@ -92,7 +95,9 @@ internal sealed class YamlTreeBuilder(IScanner scanner)
         if (!Utf16.IsWellFormed(scalar.Value))
             return Fail(scalar, "This string contains half of a surrogate pair: write the character itself.");
         if (scalar.Style != ScalarStyle.Plain) return DocumentNode.Text(scalar.Value, line, column);
-        return YamlScalar.Resolve(scalar.Value, line, column, out var problem) ?? Fail(scalar, $"'{DocumentPath.Shorten(scalar.Value)}' is not a valid number: {problem}; put it in quotes to keep it as text.");
+        return YamlScalar.Resolve(scalar.Value, line, column, out var problem)
+            ?? Fail(scalar,
+                $"'{DocumentPath.Shorten(scalar.Value)}' is not a valid number: {problem}; put it in quotes to keep it as text.");
     }
 
     private DocumentNode? ReadList(ParsingEvent start, int depth)
@@ -139,7 +144,8 @@ internal sealed class YamlTreeBuilder(IScanner scanner)
                 "This name contains half of a surrogate pair: write the character itself.",
             Scalar { Style: ScalarStyle.Plain } name when OddCharacter.IsSpace(name.Value[0]) || OddCharacter.IsSpace(name.Value[^1]) =>
                 $"A no-break space or the like (U+{(int)name.Value.First(OddCharacter.IsSpace):X4}) is part of this name: replace it with a normal space.",
-            Scalar name when !names.Add(name.Value) => $"The name '{DocumentPath.Shorten(name.Value)}' appears twice in this object: remove one.",
+            Scalar name when !names.Add(name.Value) =>
+                $"The name '{DocumentPath.Shorten(name.Value)}' appears twice in this object: remove one.",
             _ => null,
         };
         if (error is null) return (Scalar)current;
@@ -162,5 +168,6 @@ internal sealed class YamlTreeBuilder(IScanner scanner)
         return null;
     }
 
-    private DocumentError CreateError(int line, int column, string code, string message) => new(code, message, line, column, "$" + string.Concat(_path));
+    private DocumentError CreateError(int line, int column, string code, string message) =>
+        new(code, message, line, column, "$" + string.Concat(_path));
 }

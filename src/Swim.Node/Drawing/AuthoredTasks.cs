@@ -22,7 +22,8 @@ internal static class AuthoredTasks
         // A flow lists each task after its dependencies, so one pass is enough.
         foreach (var task in tasks)
         {
-            string[] dependencies = [.. DirectDependenciesOf(task, byId).SelectMany(id => dependenciesOfHidden.GetValueOrDefault(id) ?? [id]).Distinct()];
+            string[] dependencies =
+                [.. DirectDependenciesOf(task, byId).SelectMany(id => dependenciesOfHidden.GetValueOrDefault(id) ?? [id]).Distinct()];
             if (hidden.Contains(task.Id)) dependenciesOfHidden[task.Id] = dependencies;
             else steps.Add(WithDependencies(task, dependencies));
         }

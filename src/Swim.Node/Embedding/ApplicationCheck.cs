@@ -27,7 +27,8 @@ internal static class ApplicationCheck
         }
         catch (RpcException rejection)
         {
-            return rejection.Status.Detail.Replace("with --zone (time_zone in the API)", "as Zone of the options", StringComparison.Ordinal);
+            return rejection.Status.Detail.Replace(
+                "with --zone (time_zone in the API)", "as Zone of the options", StringComparison.Ordinal);
         }
     }
 }

@@ -101,7 +101,8 @@ internal sealed class EmbeddedNode(
             ApplicationTools = handlers.Names.ToFrozenSet(),
         };
 
-    private DiscoveryOptions? Discovery => memberStore is null ? null : new(memberStore, environment?.EnvironmentName ?? Environments.Production);
+    private DiscoveryOptions? Discovery =>
+        memberStore is null ? null : new(memberStore, environment?.EnvironmentName ?? Environments.Production);
 
     private bool IsWaitingForDirectory => _directoryFoundLocked.Task.IsCompleted && _starting is { IsCompleted: false };
 
@@ -154,7 +155,8 @@ internal sealed class EmbeddedNode(
             return;
         }
 
-        client.Servers = [.. effectiveOptions.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port)).Prepend(localAddress).Distinct()];
+        client.Servers =
+            [.. effectiveOptions.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port)).Prepend(localAddress).Distinct()];
         _address = localAddress;
         if (node?.Parts.Security is not null) client.TokenProvider = ApplicationTokenProvider;
         else client.Token ??= "";
@@ -166,7 +168,9 @@ internal sealed class EmbeddedNode(
     {
         if (Build is not null) return Build.InvokerFor(closed);
         if (server != _address) return null;
-        var isApplicationClient = _isClientLocalOnly || Started?.Parts.Security is null ? Credential.Of(client) is null : client.TokenProvider == ApplicationTokenProvider;
+        var isApplicationClient = _isClientLocalOnly || Started?.Parts.Security is null
+            ? Credential.Of(client) is null
+            : client.TokenProvider == ApplicationTokenProvider;
         if (!isApplicationClient) return FallbackInvoker;
         if (LocalInvokerFor(closed) is { } local) return local;
         // Wait for the node instead of using the port, which may belong to the process that holds the directory.
@@ -354,7 +358,8 @@ internal sealed class EmbeddedNode(
     // server until the ShutdownTimeout, and leave no time to hand over the data.
     private async Task StopInTimeAsync(CancellationToken cancel)
     {
-        await _otherServicesStopped.Task.WaitAsync(worker.Value.DrainTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _otherServicesStopped.Task.WaitAsync(
+            worker.Value.DrainTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await StopNodeAsync(cancel).ConfigureAwait(false);
     }
 
@@ -362,7 +367,8 @@ internal sealed class EmbeddedNode(
     // until it is killed, and that should count as a graceful shutdown instead of a crash.
     private async Task BeginDrainInTimeAsync(CancellationToken cancel)
     {
-        await _otherServicesStopped.Task.WaitAsync(worker.Value.DrainTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _otherServicesStopped.Task.WaitAsync(
+            worker.Value.DrainTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_otherServicesStopped.Task.IsCompleted || Running is not { } node) return;
         if ((await node.Parts.State.GetSnapshotAsync().ConfigureAwait(false)).WorkerAttempts > 0) new NodeDrain(node.Parts).Begin();
     }

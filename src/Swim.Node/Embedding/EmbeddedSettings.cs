@@ -53,7 +53,8 @@ internal static class EmbeddedSettings
         yield return (KeyOf(setting), ReadFromCode(setting, codeOptions));
         yield return ReadFromSection(configuration.GetSection($"{Section}:{KeyOf(setting)}"));
         yield return (setting.Variable, NodeSettings.VariableOf(setting, name => configuration[name]));
-        if (setting.Name == "seeds") yield return ReadFromSection(configuration.GetSection($"ConnectionStrings:{SwimWorkerRegistration.Name}"));
+        if (setting.Name == "seeds")
+            yield return ReadFromSection(configuration.GetSection($"ConnectionStrings:{SwimWorkerRegistration.Name}"));
     }
 
     private static (string, string?) ReadFromSection(IConfigurationSection section)

@@ -55,7 +55,8 @@ public static class SwimNodeRegistration
         services.AddSingleton<ILocalNodes>(static provider => provider.GetRequiredService<IApplicationNode>());
         services.AddSingleton<AccessCheck>().AddSingleton<IStartupFilter>(static provider => provider.GetRequiredService<AccessCheck>());
         SwimHealthCheck.Add<IApplicationNode>(services, SwimWorkerRegistration.Name);
-        services.AddSwimClient().AddOptions<SwimClientOptions>().Configure<IApplicationNode>(static (client, node) => node.Configure(client));
+        services.AddSwimClient().AddOptions<SwimClientOptions>()
+            .Configure<IApplicationNode>(static (client, node) => node.Configure(client));
         // This is needed even if the code declares no schedules, because the last declaration may just have been removed.
         ScheduleKeeper.AddTo(services);
         return new SwimBuilder(services);
@@ -125,7 +126,8 @@ public static class SwimNodeRegistration
         IEndpointConventionBuilder MapRoute(HttpRoute route, bool isChange)
         {
             var serve = isChange && policy is not null ? policy.Guard(route.ServeAsync) : route.ServeAsync;
-            return group.MapMethods(route.Pattern, route.Methods, WithAudit(node, route.Rule, WithErrorHandlingAndAbort(transfers.Wrap(route.Rule, serve))));
+            return group.MapMethods(
+                route.Pattern, route.Methods, WithAudit(node, route.Rule, WithErrorHandlingAndAbort(transfers.Wrap(route.Rule, serve))));
         }
     }
 

@@ -12,7 +12,8 @@ internal sealed class WaitingInvoker(Task started, Func<CallInvoker?> next, stri
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
         Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request)
     {
-        return new(GetResponseAsync(), Task.FromResult(Metadata.Empty), static () => Status.DefaultSuccess, static () => [], static () => { });
+        return new(GetResponseAsync(), Task.FromResult(Metadata.Empty), static () => Status.DefaultSuccess, static () => [],
+            static () => { });
 
         async Task<TResponse> GetResponseAsync()
         {

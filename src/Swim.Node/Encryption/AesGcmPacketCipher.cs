@@ -80,7 +80,8 @@ internal sealed class AesGcmPacketCipher : IPacketSeal, IDisposable
         BinaryPrimitives.WriteUInt64BigEndian(plain[^CounterBytes..], ++_counter);
         Span<byte> nonce = stackalloc byte[NonceBytes];
         WriteNonce(_counter, nonce);
-        _encryptor.Cipher.Encrypt(nonce, packet[PacketHeader.Length..], result.AsSpan(PlainBytes, packet.Length - PacketHeader.Length), result.AsSpan(^TagBytes..), BuildAssociatedData(plain));
+        _encryptor.Cipher.Encrypt(nonce, packet[PacketHeader.Length..], result.AsSpan(PlainBytes, packet.Length - PacketHeader.Length),
+            result.AsSpan(^TagBytes..), BuildAssociatedData(plain));
         return result;
     }
 
@@ -95,7 +96,8 @@ internal sealed class AesGcmPacketCipher : IPacketSeal, IDisposable
         var streamId = PacketStreamId.Read(packet[PacketHeader.Length..]);
         var counter = BinaryPrimitives.ReadUInt64BigEndian(packet[(PlainBytes - CounterBytes)..]);
         // The replay check is cheaper than decryption, so it comes first. The counter is recorded only after the tag has been verified.
-        if (!_senders.TryFind(streamId, out var stream) || stream?.Window.CanAccept(counter) is false || counter == 0) return RejectReason.Replayed;
+        if (!_senders.TryFind(streamId, out var stream) || stream?.Window.CanAccept(counter) is false || counter == 0)
+            return RejectReason.Replayed;
         if (!TryDecrypt(packet, streamId, stream, key, counter)) return RejectReason.Forged;
         body = _decrypted.AsMemory(0, packet.Length - PlainBytes - TagBytes);
         return null;
@@ -130,7 +132,8 @@ internal sealed class AesGcmPacketCipher : IPacketSeal, IDisposable
         var ciphertext = packet[PlainBytes..^TagBytes];
         try
         {
-            cipher.Decrypt(nonce, ciphertext, packet[^TagBytes..], _decrypted.AsSpan(0, ciphertext.Length), BuildAssociatedData(packet[..PlainBytes]));
+            cipher.Decrypt(
+                nonce, ciphertext, packet[^TagBytes..], _decrypted.AsSpan(0, ciphertext.Length), BuildAssociatedData(packet[..PlainBytes]));
             return true;
         }
         catch (AuthenticationTagMismatchException)

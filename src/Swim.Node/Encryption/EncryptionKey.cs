@@ -22,7 +22,8 @@ internal sealed class EncryptionKey : IEquatable<EncryptionKey>
 
     public EncryptionKey(ReadOnlySpan<byte> secret)
     {
-        if (secret.Length != SecretBytes) throw new ArgumentException($"A key has {SecretBytes} bytes, not {secret.Length}.", nameof(secret));
+        if (secret.Length != SecretBytes)
+            throw new ArgumentException($"A key has {SecretBytes} bytes, not {secret.Length}.", nameof(secret));
         _secret = secret.ToArray();
         var fingerprint = HKDF.DeriveKey(HashAlgorithmName.SHA256, _secret, FingerprintBytes, FingerprintSalt);
         Fingerprint = Convert.ToHexStringLower(fingerprint);

@@ -20,7 +20,9 @@ public sealed record KeyParcel(ReadOnlyMemory<byte> Bytes, string Fingerprint, s
     /// <param name="faults">A collection that receives a message for each error.</param>
     /// <returns>The encrypted key, or <see langword="null"/> if either file is unreadable or invalid.</returns>
     public static KeyParcel? Pack(string newKey, string current, ICollection<string> faults) =>
-        (KeysFile.TryRead(newKey, faults), KeysFile.TryRead(current, faults)) is ({ } added, { } existing) ? Pack(added.Primary, existing.Primary) : null;
+        (KeysFile.TryRead(newKey, faults), KeysFile.TryRead(current, faults)) is ({ } added, { } existing)
+            ? Pack(added.Primary, existing.Primary)
+            : null;
 
     internal static KeyParcel Pack(EncryptionKey key, EncryptionKey wrappingKey)
     {
@@ -29,7 +31,8 @@ public sealed record KeyParcel(ReadOnlyMemory<byte> Bytes, string Fingerprint, s
         var nonce = bytes.AsSpan(0, NonceBytes);
         RandomNumberGenerator.Fill(nonce);
         using var cipher = CipherOf(wrappingKey);
-        cipher.Encrypt(nonce, key.Secret, bytes.AsSpan(NonceBytes, EncryptionKey.SecretBytes), bytes.AsSpan(^AesGcmPacketCipher.TagBytes..));
+        cipher.Encrypt(
+            nonce, key.Secret, bytes.AsSpan(NonceBytes, EncryptionKey.SecretBytes), bytes.AsSpan(^AesGcmPacketCipher.TagBytes..));
         return new KeyParcel(bytes, key.Fingerprint, wrappingKey.Fingerprint);
     }
 
@@ -41,7 +44,8 @@ public sealed record KeyParcel(ReadOnlyMemory<byte> Bytes, string Fingerprint, s
         using var cipher = CipherOf(wrappingKey);
         try
         {
-            cipher.Decrypt(bytes[..NonceBytes], bytes[NonceBytes..^AesGcmPacketCipher.TagBytes], bytes[^AesGcmPacketCipher.TagBytes..], secret);
+            cipher.Decrypt(
+                bytes[..NonceBytes], bytes[NonceBytes..^AesGcmPacketCipher.TagBytes], bytes[^AesGcmPacketCipher.TagBytes..], secret);
             return new EncryptionKey(secret);
         }
         catch (AuthenticationTagMismatchException)
@@ -51,5 +55,6 @@ public sealed record KeyParcel(ReadOnlyMemory<byte> Bytes, string Fingerprint, s
     }
 
     private static AesGcm CipherOf(EncryptionKey wrappingKey) =>
-        new(HKDF.DeriveKey(HashAlgorithmName.SHA256, wrappingKey.Secret.ToArray(), EncryptionKey.SecretBytes, Purpose), AesGcmPacketCipher.TagBytes);
+        new(HKDF.DeriveKey(HashAlgorithmName.SHA256, wrappingKey.Secret.ToArray(), EncryptionKey.SecretBytes, Purpose),
+            AesGcmPacketCipher.TagBytes);
 }

@@ -36,7 +36,8 @@ internal sealed class KeyRing
     }
 
     /// <summary>Returns the key with this fingerprint, or null if there is none.</summary>
-    public EncryptionKey? Find(string fingerprint) => _keys.FirstOrDefault(key => key.Fingerprint.Equals(fingerprint, StringComparison.OrdinalIgnoreCase));
+    public EncryptionKey? Find(string fingerprint) =>
+        _keys.FirstOrDefault(key => key.Fingerprint.Equals(fingerprint, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Tries to create a ring with one more key, which is added at the end.</summary>
     public KeyChange With(EncryptionKey key, out KeyRing changed)

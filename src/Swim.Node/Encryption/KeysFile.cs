@@ -22,7 +22,8 @@ internal static class KeysFile
             if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(path) & ForbiddenModes) != 0)
                 errors.Add(
                     $"'{path}' is accessible to other users. Run 'chmod 600' on it, and replace the keys if somebody may have read them.");
-            else if (new FileInfo(path).Length > BytesMax) errors.Add($"'{path}' has more than {BytesMax} bytes. It can hold {KeyRing.KeysMax} keys, one per line.");
+            else if (new FileInfo(path).Length > BytesMax)
+                errors.Add($"'{path}' has more than {BytesMax} bytes. It can hold {KeyRing.KeysMax} keys, one per line.");
             else return Parse($"'{path}'", "line", File.ReadAllLines(path), errors);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)

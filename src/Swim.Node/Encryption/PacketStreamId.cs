@@ -21,7 +21,8 @@ internal readonly record struct PacketStreamId(NodeId Node, ulong Epoch, ulong S
     private static readonly byte[] KeySalt = Encoding.ASCII.GetBytes("swim udp 1");
 
     public static PacketStreamId Read(ReadOnlySpan<byte> bytes) => new(
-        new NodeId(BinaryPrimitives.ReadUInt64BigEndian(bytes)), BinaryPrimitives.ReadUInt64BigEndian(bytes[8..]), BinaryPrimitives.ReadUInt64BigEndian(bytes[16..]));
+        new NodeId(BinaryPrimitives.ReadUInt64BigEndian(bytes)), BinaryPrimitives.ReadUInt64BigEndian(bytes[8..]),
+        BinaryPrimitives.ReadUInt64BigEndian(bytes[16..]));
 
     public void Write(Span<byte> bytes)
     {

@@ -25,7 +25,8 @@ internal sealed class BackupStream(NodeParts parts, IServerStreamWriter<BackupRe
 
     public async Task SendAsync(BackupRequest request, CancellationToken cancel)
     {
-        var members = parts.Membership.Members.Members.Values.Where(static member => member.Epoch > 0).Select(static member => (member.Id, member.Epoch));
+        var members = parts.Membership.Members.Members.Values.Where(static member => member.Epoch > 0)
+            .Select(static member => (member.Id, member.Epoch));
         var run = new BackupRun(new BackupHead(parts.Options.Cluster, parts.NowMs, [.. members]), request.SkipUnreadable);
         var (pending, reportedPercent) = (new List<Task<(Command Command, Reply Reply)>>(), -1);
         while (!run.IsOver)

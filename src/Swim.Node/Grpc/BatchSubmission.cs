@@ -43,7 +43,9 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
         foreach (var entry in request.Entries)
         {
             var entryTrace = entry.Traceparent.Length > 0 ? (entry.Traceparent, entry.Tracestate) : trace;
-            submissions.Add(_caller is null ? ServeAsync(entry, new DirectContext(entryTrace, cancel)) : AuthorizeAndServeAsync(entry, entryTrace, _caller));
+            submissions.Add(_caller is null
+                ? ServeAsync(entry, new DirectContext(entryTrace, cancel))
+                : AuthorizeAndServeAsync(entry, entryTrace, _caller));
             if (submissions.Count < node.BatchConcurrency) continue;
             Task oldest = submissions[^node.BatchConcurrency];
             await oldest.WaitAsync(pacing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

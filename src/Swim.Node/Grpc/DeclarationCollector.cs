@@ -37,11 +37,14 @@ internal static class DeclarationCollector
         // A majority of the members that may be running must be up. A member that stopped gracefully declares nothing, so it doesn't count.
         // In a cluster of two, one member is enough, because it could never be a majority.
         var possiblyRunning = members.Count(static member => member.IsLive || !member.Meta.IsDraining);
-        var incompleteReason = live.Count * 2 > possiblyRunning || members.Count == 2 ? null : $"Only {live.Count} of {members.Count} members are up.";
+        var incompleteReason = live.Count * 2 > possiblyRunning || members.Count == 2
+            ? null
+            : $"Only {live.Count} of {members.Count} members are up.";
         foreach (var chunk in live.Where(member => member.Id != node.Self).Chunk(ConcurrentCallsMax))
         {
             if (incompleteReason is not null) break;
-            var responses = await Task.WhenAll(chunk.Select(member => QueryMemberAsync(node, member, @namespace, cancel))).ConfigureAwait(false);
+            var responses =
+                await Task.WhenAll(chunk.Select(member => QueryMemberAsync(node, member, @namespace, cancel))).ConfigureAwait(false);
             declarations.UnionWith(responses.SelectMany(static response => response.Schedules));
             incompleteReason = Array.Find(responses, static response => response.Incomplete.Length > 0)?.Incomplete;
         }
@@ -49,7 +52,8 @@ internal static class DeclarationCollector
         return new ListDeclarationsResponse { Schedules = { declarations }, Incomplete = incompleteReason ?? "" };
     }
 
-    private static async Task<ListDeclarationsResponse> QueryMemberAsync(IApiNode node, MemberRecord member, string space, CancellationToken cancel)
+    private static async Task<ListDeclarationsResponse> QueryMemberAsync(
+        IApiNode node, MemberRecord member, string space, CancellationToken cancel)
     {
         var request = new ListDeclarationsRequest { Namespace = space, Local = true };
         try

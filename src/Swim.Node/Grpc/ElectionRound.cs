@@ -38,13 +38,15 @@ internal sealed class ElectionRound(NodeParts parts, CancellationToken cancel)
     {
         var members = parts.Members.Where(static member => member.IsLive).ToList();
         var response = new ElectResponse();
-        foreach (var chunk in members.Chunk(ConcurrentCallsMax)) response.Voters.Add(await Task.WhenAll(chunk.Select(RequestVoteAsync)).ConfigureAwait(false));
+        foreach (var chunk in members.Chunk(ConcurrentCallsMax))
+            response.Voters.Add(await Task.WhenAll(chunk.Select(RequestVoteAsync)).ConfigureAwait(false));
         var reply = await parts.State.SendAsync(new ElectCommand([.. BallotsOf(members, response.Voters)]), cancel).ConfigureAwait(false);
         if (reply is Refused refused) throw ApiErrors.Of(refused);
         if (reply is not VotesCounted counted) throw CoreCalls.NotAccepted(parts);
         var names = parts.Members.ToDictionary(static member => member.Id, static member => member.Meta.Name);
         foreach (var (candidate, votes) in counted.Counts)
-            response.Candidates.Add(new Candidate { NodeId = $"{candidate}", Name = names.GetValueOrDefault(candidate, ""), Votes = votes });
+            response.Candidates.Add(
+                new Candidate { NodeId = $"{candidate}", Name = names.GetValueOrDefault(candidate, ""), Votes = votes });
         return response;
     }
 

@@ -11,7 +11,8 @@ internal class HealthList(Readiness readiness)
 {
     /// <summary>The method's definition, as clients call it.</summary>
     public static Method<HealthListRequest, HealthListResponse> Method { get; } = new(
-        MethodType.Unary, "grpc.health.v1.Health", nameof(List), MarshallerOf(HealthListRequest.Parser), MarshallerOf(HealthListResponse.Parser));
+        MethodType.Unary, "grpc.health.v1.Health", nameof(List), MarshallerOf(HealthListRequest.Parser),
+        MarshallerOf(HealthListResponse.Parser));
 
     /// <summary>Registers the method with the gRPC server.</summary>
     public static void Bind(ServiceBinderBase binder, HealthList? service) =>
@@ -21,7 +22,8 @@ internal class HealthList(Readiness readiness)
     public virtual Task<HealthListResponse> List(HealthListRequest request, ServerCallContext context)
     {
         var status = new HealthCheckResponse { Status = readiness.IsReady ? ServingStatus.Serving : ServingStatus.NotServing };
-        return Task.FromResult(new HealthListResponse { Statuses = { StandardServices.HealthServiceNames.ToDictionary(static name => name, _ => status) } });
+        return Task.FromResult(
+            new HealthListResponse { Statuses = { StandardServices.HealthServiceNames.ToDictionary(static name => name, _ => status) } });
     }
 
     private static Marshaller<T> MarshallerOf<T>(MessageParser<T> parser) where T : IMessage<T> =>

@@ -15,10 +15,13 @@ internal static class HistoryMapping
     public static HistoryCommand FromProto(V1.GetHistoryRequest request, string @namespace, WorkflowId id)
     {
         const int PageSizeMax = HistoryCommand.LimitMax;
-        if (request.PageSize is < 0 or > PageSizeMax) throw ApiErrors.Invalid($"page_size {request.PageSize} is out of range: give 1 to {PageSizeMax}.");
+        if (request.PageSize is < 0 or > PageSizeMax)
+            throw ApiErrors.Invalid($"page_size {request.PageSize} is out of range: give 1 to {PageSizeMax}.");
         if (!ulong.TryParse("0" + request.PageToken, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var after))
             throw ApiErrors.Invalid("page_token is not valid. Leave it empty for the first page.");
-        return new HistoryCommand(@namespace, id, new HlcTimestamp(after), request.PageSize == 0 ? PageSizeMax : request.PageSize, request.TaskId);
+        return new HistoryCommand(@namespace, id, new HlcTimestamp(after), request.PageSize == 0
+            ? PageSizeMax
+            : request.PageSize, request.TaskId);
     }
 
     public static V1.GetHistoryResponse ToProto(HistoryShown page) => new()

@@ -32,12 +32,15 @@ internal sealed class KeyOperations(NodeParts parts)
     public Task<KeysResponse> InstallKeyAsync(InstallKeyRequest request, CancellationToken cancellation)
     {
         var keys = RequireKeys();
-        if (keys.Ring.Find(request.SealedWith) is not { } wrappingKey || KeyParcel.Unpack(request.SealedKey.Span, wrappingKey) is not { } key)
-            throw ApiErrors.Of(StatusCode.PermissionDenied, "KEY_NOT_SEALED", "The new key is not encrypted with a key that this node has. Encrypt it with a key that every member has.");
+        if (keys.Ring.Find(request.SealedWith) is not { } wrappingKey
+            || KeyParcel.Unpack(request.SealedKey.Span, wrappingKey) is not { } key)
+            throw ApiErrors.Of(StatusCode.PermissionDenied, "KEY_NOT_SEALED",
+                "The new key is not encrypted with a key that this node has. Encrypt it with a key that every member has.");
         ApplyLocally(keys, (KeyRing ring, out KeyRing changed) => ring.With(key, out changed));
         if (request.Local) return Task.FromResult(CreateResponse([CreateLocalRow(true)]));
         var local = new InstallKeyRequest(request) { Local = true };
-        return CallAllMembersAsync(CreateLocalRow(true), (client, deadline, cancel) => client.InstallKeyAsync(local, null, deadline, cancel), cancellation);
+        return CallAllMembersAsync(
+            CreateLocalRow(true), (client, deadline, cancel) => client.InstallKeyAsync(local, null, deadline, cancel), cancellation);
     }
 
     public async Task<KeysResponse> UseKeyAsync(UseKeyRequest request, CancellationToken cancellation)
@@ -47,13 +50,16 @@ internal sealed class KeyOperations(NodeParts parts)
         if (!request.Local && !request.Force && keys.Ring.Find(request.Fingerprint) is { } key)
         {
             var current = await CallAllMembersAsync(CreateLocalRow(true), CallListKeys, cancellation).ConfigureAwait(false);
-            RejectIfAny(current, member => member.State != V1.MemberState.Dead && !member.Keys.Contains(key.Fingerprint), "KEY_NOT_EVERYWHERE", "cannot use this key: it is not installed there, or there was no answer. Install it first, or use force");
+            RejectIfAny(
+                current, member => member.State != V1.MemberState.Dead && !member.Keys.Contains(key.Fingerprint), "KEY_NOT_EVERYWHERE",
+                "cannot use this key: it is not installed there, or there was no answer. Install it first, or use force");
         }
 
         ApplyLocally(keys, (KeyRing ring, out KeyRing changed) => ring.Using(request.Fingerprint, out changed));
         if (request.Local) return CreateResponse([CreateLocalRow(true)]);
         var local = new UseKeyRequest(request) { Local = true };
-        return await CallAllMembersAsync(CreateLocalRow(true), (client, deadline, cancel) => client.UseKeyAsync(local, null, deadline, cancel), cancellation).ConfigureAwait(false);
+        return await CallAllMembersAsync(CreateLocalRow(true),
+            (client, deadline, cancel) => client.UseKeyAsync(local, null, deadline, cancel), cancellation).ConfigureAwait(false);
     }
 
     public async Task<KeysResponse> RemoveKeyAsync(RemoveKeyRequest request, CancellationToken cancellation)
@@ -62,15 +68,20 @@ internal sealed class KeyOperations(NodeParts parts)
         if (!request.Local)
         {
             var current = await CallAllMembersAsync(CreateLocalRow(true), CallListKeys, cancellation).ConfigureAwait(false);
-            RejectIfAny(current, member => string.Equals(member.Keys.FirstOrDefault(), request.Fingerprint, StringComparison.OrdinalIgnoreCase), "KEY_IS_PRIMARY", "must switch to another key first, with 'swim keys use'");
+            RejectIfAny(
+                current, member => string.Equals(member.Keys.FirstOrDefault(), request.Fingerprint, StringComparison.OrdinalIgnoreCase),
+                "KEY_IS_PRIMARY", "must switch to another key first, with 'swim keys use'");
             // An unreachable member may be encrypting with this key, and a member that is down may do so when it restarts.
-            if (!request.Force) RejectIfAny(current, static member => !member.Done && member.Code != "NO_KEYS", "MEMBER_SILENT", "did not answer and may encrypt with this key. Wait for them, take them out with 'swim remove', or use force");
+            if (!request.Force)
+                RejectIfAny(current, static member => !member.Done && member.Code != "NO_KEYS", "MEMBER_SILENT",
+                    "did not answer and may encrypt with this key. Wait for them, take them out with 'swim remove', or use force");
         }
 
         ApplyLocally(keys, (KeyRing ring, out KeyRing changed) => ring.Without(request.Fingerprint, out changed));
         if (request.Local) return CreateResponse([CreateLocalRow(true)]);
         var local = new RemoveKeyRequest(request) { Local = true };
-        return await CallAllMembersAsync(CreateLocalRow(true), (client, deadline, cancel) => client.RemoveKeyAsync(local, null, deadline, cancel), cancellation).ConfigureAwait(false);
+        return await CallAllMembersAsync(CreateLocalRow(true),
+            (client, deadline, cancel) => client.RemoveKeyAsync(local, null, deadline, cancel), cancellation).ConfigureAwait(false);
     }
 
     private static AsyncUnaryCall<KeysResponse> CallListKeys(Cluster.ClusterClient client, DateTime deadline, CancellationToken cancel) =>
@@ -81,13 +92,17 @@ internal sealed class KeyOperations(NodeParts parts)
         switch (keys.Change(change))
         {
             case KeyChange.Full:
-                throw ApiErrors.Of(StatusCode.FailedPrecondition, "KEYS_FULL", $"A node can have {KeyRing.KeysMax} keys. Remove one first.");
+                throw ApiErrors.Of(
+                    StatusCode.FailedPrecondition, "KEYS_FULL", $"A node can have {KeyRing.KeysMax} keys. Remove one first.");
             case KeyChange.IdTaken:
-                throw ApiErrors.Of(StatusCode.FailedPrecondition, "KEY_ID_TAKEN", "Packets could not tell this key from another one. Generate a new key.");
+                throw ApiErrors.Of(
+                    StatusCode.FailedPrecondition, "KEY_ID_TAKEN", "Packets could not tell this key from another one. Generate a new key.");
             case KeyChange.Unknown:
-                throw ApiErrors.Of(StatusCode.NotFound, "KEY_UNKNOWN", "This node has no key with this fingerprint. 'swim keys list' shows the keys; install it first.");
+                throw ApiErrors.Of(StatusCode.NotFound, "KEY_UNKNOWN",
+                    "This node has no key with this fingerprint. 'swim keys list' shows the keys; install it first.");
             case KeyChange.IsPrimary:
-                throw ApiErrors.Of(StatusCode.FailedPrecondition, "KEY_IS_PRIMARY", "This node encrypts with this key. Switch to another key first.");
+                throw ApiErrors.Of(
+                    StatusCode.FailedPrecondition, "KEY_IS_PRIMARY", "This node encrypts with this key. Switch to another key first.");
             default: break;
         }
     }
@@ -104,17 +119,20 @@ internal sealed class KeyOperations(NodeParts parts)
     // would remain.
     private KeyRingUpdater RequireKeysAndFingerprint(string fingerprint) =>
         fingerprint.Length == EncryptionKey.FingerprintDigits && fingerprint.All(char.IsAsciiHexDigit) ? RequireKeys()
-            : throw ApiErrors.Invalid($"fingerprint must be {EncryptionKey.FingerprintDigits} hexadecimal digits. 'swim keys list' shows them.");
+            : throw ApiErrors.Invalid(
+                $"fingerprint must be {EncryptionKey.FingerprintDigits} hexadecimal digits. 'swim keys list' shows them.");
 
     private KeyRingUpdater RequireKeys() =>
         parts.Keys ?? throw ApiErrors.Of(StatusCode.FailedPrecondition, "NO_KEYS", "This node has no keys. Start it with --keys-file.");
 
     private async Task<KeysResponse> CallAllMembersAsync(MemberKeys localRow, MemberCall call, CancellationToken cancel)
     {
-        var peers = parts.Membership.Members.Members.Values.Where(member => member.Id != parts.Self && member.State != MemberState.Left).ToList();
+        var peers = parts.Membership.Members.Members.Values.Where(member => member.Id != parts.Self && member.State != MemberState.Left)
+            .ToList();
         var rows = new MemberKeys[peers.Count];
         var limits = new ParallelOptions { MaxDegreeOfParallelism = ConcurrentCallsMax, CancellationToken = cancel };
-        await Parallel.ForAsync(0, peers.Count, limits, async (i, stop) => rows[i] = await CallMemberAsync(peers[i], call, stop).ConfigureAwait(false)).ConfigureAwait(false);
+        await Parallel.ForAsync(0, peers.Count, limits,
+            async (i, stop) => rows[i] = await CallMemberAsync(peers[i], call, stop).ConfigureAwait(false)).ConfigureAwait(false);
         return CreateResponse([localRow, .. rows]);
     }
 
@@ -124,7 +142,8 @@ internal sealed class KeyOperations(NodeParts parts)
         if (!member.IsLive) return Failed(row, "MEMBER_DEAD", "The member is down. Its file keeps the keys it had.");
         try
         {
-            var memberResponse = await call(new Cluster.ClusterClient(parts.Channels.To(member.Meta.GrpcAddress)), DateTime.UtcNow + CallTimeout, cancel).ConfigureAwait(false);
+            var memberResponse = await call(new Cluster.ClusterClient(parts.Channels.To(member.Meta.GrpcAddress)),
+                DateTime.UtcNow + CallTimeout, cancel).ConfigureAwait(false);
             // Only the keys and the result are taken from the response. The member's identity is already known.
             if (memberResponse.Members is not [var reported]) return Failed(row, "INTERNAL", "The member returned an invalid answer.");
             (row.Done, row.Saved, row.Code, row.Message) = (reported.Done, reported.Saved, reported.Code, reported.Message);
@@ -145,7 +164,14 @@ internal sealed class KeyOperations(NodeParts parts)
 
     private MemberKeys CreateLocalRow(bool isDone)
     {
-        var row = new MemberKeys { NodeId = parts.Self.ToString(), Name = parts.Name, State = V1.MemberState.Alive, Done = isDone, Saved = parts.Keys?.IsSaved ?? false };
+        var row = new MemberKeys
+        {
+            NodeId = parts.Self.ToString(),
+            Name = parts.Name,
+            State = V1.MemberState.Alive,
+            Done = isDone,
+            Saved = parts.Keys?.IsSaved ?? false,
+        };
         row.Keys.Add(parts.Keys?.Ring.Keys.Select(static key => key.Fingerprint) ?? []);
         return isDone ? row : Failed(row, "NO_KEYS", "The member has no keys. Start it with --keys-file.");
     }

@@ -24,10 +24,14 @@ internal static class ListMapping
     /// <summary>Creates the core's command for a request. Throws INVALID_ARGUMENT with the name of the invalid field.</summary>
     public static ListCommand FromProto(ListWorkflowsRequest request, string @namespace)
     {
-        if (request.PageSize is < 0 or > ListCommand.LimitMax) throw ApiErrors.Invalid($"page_size {request.PageSize} is out of range: give 1 to {ListCommand.LimitMax}, or 0 for {PageSizeDefault}.");
-        if (request.NamePrefix.Length > PrefixLengthMax) throw ApiErrors.Invalid($"name_prefix must have at most {PrefixLengthMax} characters.");
+        if (request.PageSize is < 0 or > ListCommand.LimitMax)
+            throw ApiErrors.Invalid(
+                $"page_size {request.PageSize} is out of range: give 1 to {ListCommand.LimitMax}, or 0 for {PageSizeDefault}.");
+        if (request.NamePrefix.Length > PrefixLengthMax)
+            throw ApiErrors.Invalid($"name_prefix must have at most {PrefixLengthMax} characters.");
         var idPrefix = request.IdPrefix.ToLowerInvariant();
-        if (idPrefix.Length > 32 || !idPrefix.All(char.IsAsciiHexDigit)) throw ApiErrors.Invalid("id_prefix must be at most 32 hexadecimal digits.");
+        if (idPrefix.Length > 32 || !idPrefix.All(char.IsAsciiHexDigit))
+            throw ApiErrors.Invalid("id_prefix must be at most 32 hexadecimal digits.");
         var limit = request.PageSize == 0 ? PageSizeDefault : request.PageSize;
         RequestText.Check("key", request.Key);
         // A key doesn't narrow down the buckets, because a continuation is stored in its parent's bucket.
@@ -117,9 +121,12 @@ internal static class ListMapping
     public static ListPlace ParsePageToken(string token)
     {
         if (token.Length == 0) return ListPlace.Start;
-        var isToken = ulong.TryParse(token.AsSpan(0, Math.Min(TimestampDigits, token.Length)), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var timestamp)
+        var isToken = ulong.TryParse(token.AsSpan(0, Math.Min(TimestampDigits, token.Length)), NumberStyles.AllowHexSpecifier,
+            CultureInfo.InvariantCulture, out var timestamp)
             & WorkflowId.TryParse(token[Math.Min(TimestampDigits, token.Length)..], out var id);
-        return isToken ? new ListPlace(new HlcTimestamp(timestamp), id) : throw ApiErrors.Invalid("page_token is not valid. Leave it empty for the first page.");
+        return isToken
+            ? new ListPlace(new HlcTimestamp(timestamp), id)
+            : throw ApiErrors.Invalid("page_token is not valid. Leave it empty for the first page.");
     }
 
     private static ushort MaskOf(IEnumerable<ProtoState> states)
@@ -127,7 +134,8 @@ internal static class ListMapping
         var mask = 0;
         foreach (var state in states)
         {
-            if (state == ProtoState.Unspecified || !Enum.IsDefined(state)) throw ApiErrors.Invalid($"states: {(int)state} is not a state. Use the values of WorkflowState.");
+            if (state == ProtoState.Unspecified || !Enum.IsDefined(state))
+                throw ApiErrors.Invalid($"states: {(int)state} is not a state. Use the values of WorkflowState.");
             mask |= 1 << (int)state;
         }
 

@@ -18,7 +18,9 @@ internal static class LogMapping
         var failure = hasSucceeded ? null : finishedAttempt?.Failure ?? (isLatest ? task.Failure : null);
         // A short-lived program has no log, and neither does a program that an older node ran. Its output is stored with the attempt's
         // result instead.
-        var storedOutput = logs.Next == 0 && task.Tool == ToolCatalog.Shell ? StoredOutputOf(task, finishedAttempt, hasSucceeded).ToList() : [];
+        var storedOutput = logs.Next == 0 && task.Tool == ToolCatalog.Shell
+            ? StoredOutputOf(task, finishedAttempt, hasSucceeded).ToList()
+            : [];
         return new V1.GetLogsResponse
         {
             Attempt = logs.Attempt,

@@ -15,13 +15,19 @@ internal static class MemberReference
     {
         if (reference.Length == 0) throw ApiErrors.Invalid("member is empty. Give a name, a node ID or its first digits, or HOST:PORT.");
         var all = members.ToList();
-        var exact = all.Where(member => member.Meta.Name == reference || member.Meta.GrpcAddress == reference || member.Id.ToString() == reference).ToList();
-        var matches = exact.Count > 0 ? exact : all.Where(member => member.Id.ToString().StartsWith(reference, StringComparison.OrdinalIgnoreCase)).ToList();
+        var exact = all.Where(
+            member => member.Meta.Name == reference || member.Meta.GrpcAddress == reference || member.Id.ToString() == reference).ToList();
+        var matches = exact.Count > 0
+            ? exact
+            : all.Where(member => member.Id.ToString().StartsWith(reference, StringComparison.OrdinalIgnoreCase)).ToList();
         return matches switch
         {
             [var match] => match,
-            [] => throw ApiErrors.Of(StatusCode.NotFound, "NO_SUCH_MEMBER", $"There is no member '{reference}'. 'swim members' shows them."),
-            _ => throw ApiErrors.Invalid(string.Create(CultureInfo.InvariantCulture, $"'{reference}' matches {string.Join(", ", matches.Select(static member => $"{member.Meta.Name} ({member.Id})"))}. Give more digits of the ID.")),
+            [] => throw ApiErrors.Of(
+                StatusCode.NotFound, "NO_SUCH_MEMBER", $"There is no member '{reference}'. 'swim members' shows them."),
+            _ => throw ApiErrors.Invalid(
+                string.Create(CultureInfo.InvariantCulture,
+                    $"'{reference}' matches {string.Join(", ", matches.Select(static member => $"{member.Meta.Name} ({member.Id})"))}. Give more digits of the ID.")),
         };
     }
 }

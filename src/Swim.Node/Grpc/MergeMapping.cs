@@ -18,10 +18,14 @@ internal static class MergeMapping
     /// <summary>Creates the core's command for a request. Throws INVALID_ARGUMENT with the name of the invalid field.</summary>
     public static ListCommand FromProto(ListMergesRequest request, string @namespace)
     {
-        if (request.PageSize is < 0 or > ListCommand.MergedLimitMax) throw ApiErrors.Invalid($"page_size {request.PageSize} is out of range: give 1 to {ListCommand.MergedLimitMax}, or 0 for {PageSizeDefault}.");
+        if (request.PageSize is < 0 or > ListCommand.MergedLimitMax)
+            throw ApiErrors.Invalid(
+                $"page_size {request.PageSize} is out of range: give 1 to {ListCommand.MergedLimitMax}, or 0 for {PageSizeDefault}.");
         if (request.SinceUnixMs < 0) throw ApiErrors.Invalid($"since_unix_ms {request.SinceUnixMs} is out of range: give 0 or more.");
         var limit = request.PageSize == 0 ? PageSizeDefault : request.PageSize;
-        return new ListCommand(@namespace, ListMapping.ParsePageToken(request.PageToken), limit, 0, "", "", BucketSet.All()) { MergedSinceUnixMs = request.SinceUnixMs };
+        return new ListCommand(@namespace, ListMapping.ParsePageToken(request.PageToken), limit, 0, "", "", BucketSet
+            .All())
+        { MergedSinceUnixMs = request.SinceUnixMs };
     }
 
     public static ListMergesResponse ToProto(Listed listed, string @namespace)
@@ -62,7 +66,13 @@ internal static class MergeMapping
 
     private static V1.TaskMerge ToProto(Swim.Core.Contract.TaskMerge task)
     {
-        var message = new V1.TaskMerge { Task = task.Task, Generation = task.Generation, Why = (V1.WinReason)task.Why, SameResult = task.IsSameResult };
+        var message = new V1.TaskMerge
+        {
+            Task = task.Task,
+            Generation = task.Generation,
+            Why = (V1.WinReason)task.Why,
+            SameResult = task.IsSameResult,
+        };
         message.Runs.AddRange(task.Runs.Select(static run => new V1.TaskRun
         {
             Attempt = run.Attempt,

@@ -24,7 +24,10 @@ internal sealed class NodeReportCollector(NodeParts parts, string @namespace, Se
     public async Task<GetReportsResponse> GatherAsync(bool isLocal)
     {
         var peers = parts.Members.Where(member => !isLocal && member.IsLive && member.Id != parts.Self).Take(ListedMax - 1);
-        return new GetReportsResponse { Reports = { await Task.WhenAll([GetLocalReportAsync(), .. peers.Select(QueryMemberAsync)]).ConfigureAwait(false) } };
+        return new GetReportsResponse
+        {
+            Reports = { await Task.WhenAll([GetLocalReportAsync(), .. peers.Select(QueryMemberAsync)]).ConfigureAwait(false) },
+        };
     }
 
     /// <summary>

@@ -51,7 +51,8 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
     {
         SenderOf(context);
         CheckRecipient(context);
-        var response = await parts.Membership.OnPushPullAsync(request.Body.Memory).WaitAsync(context.CancellationToken).ConfigureAwait(false);
+        var response = await parts.Membership.OnPushPullAsync(request.Body.Memory)
+            .WaitAsync(context.CancellationToken).ConfigureAwait(false);
         return response is { } body
             ? new PeerBody { Body = UnsafeByteOperations.UnsafeWrap(body) }
             : throw new RpcException(new Status(StatusCode.InvalidArgument, "Not a push-pull of this cluster."));
@@ -60,7 +61,8 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
     public override async Task<PeerBody> Ping(PeerBody request, ServerCallContext context)
     {
         SenderOf(context);
-        var response = await parts.Membership.OnStreamPingAsync(request.Body.Memory).WaitAsync(context.CancellationToken).ConfigureAwait(false);
+        var response = await parts.Membership.OnStreamPingAsync(request.Body.Memory)
+            .WaitAsync(context.CancellationToken).ConfigureAwait(false);
         return response is { } body
             ? new PeerBody { Body = UnsafeByteOperations.UnsafeWrap(body) }
             : throw new RpcException(new Status(StatusCode.InvalidArgument, "Not a ping of this cluster for this node."));
@@ -68,14 +70,16 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
 
     private void CheckRecipient(ServerCallContext context)
     {
-        if (context.RequestHeaders.GetValue(PeerStreams.RecipientHeader) is { } recipients && !recipients.Split(' ').Contains(parts.Self.ToString()))
+        if (context.RequestHeaders.GetValue(PeerStreams.RecipientHeader) is { } recipients
+            && !recipients.Split(' ').Contains(parts.Self.ToString()))
             throw new RpcException(new Status(StatusCode.NotFound, "Another node has this address."));
     }
 
     private NodeId SenderOf(ServerCallContext context)
     {
         var cluster = context.RequestHeaders.GetValue(PeerStreams.ClusterHeader);
-        var isSameCluster = ulong.TryParse(cluster, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id) && id == parts.ClusterId;
+        var isSameCluster = ulong.TryParse(cluster, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
+            && id == parts.ClusterId;
         if (isSameCluster && NodeId.TryParse(context.RequestHeaders.GetValue(PeerStreams.NodeHeader), out var node)) return node;
         parts.Counters.Add("peer_calls_refused");
         throw new RpcException(new Status(StatusCode.PermissionDenied, "Only nodes of this cluster may call."));

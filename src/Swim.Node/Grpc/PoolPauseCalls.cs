@@ -69,7 +69,8 @@ internal sealed class PoolPauseCalls(IApiNode node, ServerCallContext context)
 
     private async Task<V1.PoolChangeResponse> StoreAsync(PoolPause change)
     {
-        var previousState = await _core.SendAsync<PoolPausesShown>(new PoolPausesCommand(change.Namespace, change), context).ConfigureAwait(false);
+        var previousState = await _core.SendAsync<PoolPausesShown>(
+            new PoolPausesCommand(change.Namespace, change), context).ConfigureAwait(false);
         var previous = previousState.Active.FirstOrDefault(pause => pause.Name == change.Name);
         return new V1.PoolChangeResponse
         {
@@ -84,7 +85,8 @@ internal sealed class PoolPauseCalls(IApiNode node, ServerCallContext context)
         var served = node.Pools.GroupsOn(static _ => true).SelectMany(static group => group.Tools.Prepend(group.Pool)).ToHashSet();
         if ((change.IsActive || !wasActive) && !served.Contains(change.Name))
             yield return $"No connected worker serves '{change.Name}'. Names are case-sensitive.{NearestName.Suggest(change.Name, served)}";
-        if (previousState.Acked < AckLevel.K) yield return "Only one node has stored the change. The others apply it when they are reachable.";
+        if (previousState.Acked < AckLevel.K)
+            yield return "Only one node has stored the change. The others apply it when they are reachable.";
         if (change.IsPaused) yield break;
         foreach (var other in previousState.Active.Where(pause => IsIn(pause.Name, change.Name) || IsIn(change.Name, pause.Name)))
             yield return $"'{other.Name}' is still {(other.IsPaused ? "paused" : $"limited to {other.Rate}")}. Resume it separately.";

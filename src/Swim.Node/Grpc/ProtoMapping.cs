@@ -53,7 +53,9 @@ internal static class ProtoMapping
         workflow.Tasks.Capacity = view.Tasks.Count;
         for (var index = 0; index < view.Tasks.Count; index++)
             workflow.Tasks.Add(
-                index < previousView?.Tasks.Count && ReferenceEquals(view.Tasks[index], previousView.Tasks[index]) ? previousMessage!.Tasks[index] : ToProto(view.Tasks[index]));
+                index < previousView?.Tasks.Count && ReferenceEquals(view.Tasks[index], previousView.Tasks[index])
+                    ? previousMessage!.Tasks[index]
+                    : ToProto(view.Tasks[index]));
         return workflow;
     }
 
@@ -62,7 +64,9 @@ internal static class ProtoMapping
     public static V1.AckLevel ToProto(Swim.Core.Contract.AckLevel level) => (V1.AckLevel)level;
 
     public static Swim.Core.Contract.AckLevel FromProto(V1.AckLevel level) =>
-        Enum.IsDefined(level) ? (Swim.Core.Contract.AckLevel)level : throw ApiErrors.Invalid($"ack {(int)level} is not a level. Use a value of AckLevel.");
+        Enum.IsDefined(level)
+            ? (Swim.Core.Contract.AckLevel)level
+            : throw ApiErrors.Invalid($"ack {(int)level} is not a level. Use a value of AckLevel.");
 
     public static Member ToProto(MemberRecord member, NodeId self, TimeSpan? roundTrip, bool isFlapping) => new()
     {
@@ -129,7 +133,8 @@ internal static class ProtoMapping
             StartedUnixMs = view.StartedUnixMs,
             FinishedUnixMs = view.FinishedUnixMs,
         };
-        if (view.Failure is { Code.Length: > 0 } failure) task.Error = new Error { Code = failure.Code, Message = failure.Message, Retryable = failure.Retryable };
+        if (view.Failure is { Code.Length: > 0 } failure)
+            task.Error = new Error { Code = failure.Code, Message = failure.Message, Retryable = failure.Retryable };
         if (view.Child is { } child) task.ChildId = child.ToString();
         if (view.Progress is var (millionths, message))
             task.Progress = new V1.TaskProgress { Fraction = (double)millionths / Core.Contract.TaskProgress.Whole, Message = message };

@@ -12,7 +12,8 @@ internal sealed class Readiness(Task<NodeParts> parts, ConnectionLimiter connect
     /// <summary>
     /// True from when the node has joined its cluster until it starts to shut down, except while it can't accept work or connections.
     /// </summary>
-    public bool IsReady => parts.IsCompletedSuccessfully && parts.Result is { IsReady: true, Stopping.IsCancellationRequested: false } && !connections.IsFull;
+    public bool IsReady =>
+        parts.IsCompletedSuccessfully && parts.Result is { IsReady: true, Stopping.IsCancellationRequested: false } && !connections.IsFull;
 
     /// <inheritdoc/>
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>

@@ -12,7 +12,8 @@ namespace Swim.Node.Grpc;
 /// </summary>
 internal static class RingMapping
 {
-    public static GetRingResponse ToProto(Placement placement, ReplicaCore replica, MembersSnapshot members, WorkflowId? workflow, Func<NodeId, TimeSpan?> roundTripTo)
+    public static GetRingResponse ToProto(
+        Placement placement, ReplicaCore replica, MembersSnapshot members, WorkflowId? workflow, Func<NodeId, TimeSpan?> roundTripTo)
     {
         var map = placement.Map;
         var response = new GetRingResponse
@@ -32,7 +33,8 @@ internal static class RingMapping
         return response;
     }
 
-    private static SortedDictionary<NodeId, V1.RingMember> CountBucketsByMember(Placement placement, MembersSnapshot members, Func<NodeId, TimeSpan?> roundTripTo)
+    private static SortedDictionary<NodeId, V1.RingMember> CountBucketsByMember(
+        Placement placement, MembersSnapshot members, Func<NodeId, TimeSpan?> roundTripTo)
     {
         var byMember = new SortedDictionary<NodeId, V1.RingMember>();
         for (var i = 0; i < placement.Map.Members.Length; i++)
@@ -53,9 +55,16 @@ internal static class RingMapping
         return byMember;
     }
 
-    private static V1.RingMember MemberToProto(Swim.Core.Ring.RingMember member, MembersSnapshot members, Func<NodeId, TimeSpan?> roundTripTo)
+    private static V1.RingMember MemberToProto(
+        Swim.Core.Ring.RingMember member, MembersSnapshot members, Func<NodeId, TimeSpan?> roundTripTo)
     {
-        var message = new V1.RingMember { NodeId = member.Id.ToString(), Zone = member.Zone, Weight = member.Weight, RttUs = ProtoMapping.Micros(roundTripTo(member.Id)) };
+        var message = new V1.RingMember
+        {
+            NodeId = member.Id.ToString(),
+            Zone = member.Zone,
+            Weight = member.Weight,
+            RttUs = ProtoMapping.Micros(roundTripTo(member.Id)),
+        };
         if (!members.Members.TryGetValue(member.Id, out var record)) return message;
         message.Name = record.Meta.Name;
         message.CentreShare = record.Meta.CentreShare;

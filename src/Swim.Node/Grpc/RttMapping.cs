@@ -28,7 +28,9 @@ internal sealed class RttMapping(NodeId self, Coordinate localCoordinate, IReadO
             State = ProtoMapping.ToProto(to.State),
             Zone = to.Meta.Zone,
             EstimateUs = from.Id == to.Id ? 0 : first is null || second is null ? -1 : (long)first.DistanceTo(second).TotalMicroseconds,
-            ErrorPercent = from.Id == to.Id || first is null || second is null ? 0 : (int)Math.Ceiling(100 * Math.Max(first.Error, second.Error)),
+            ErrorPercent = from.Id == to.Id || first is null || second is null
+                ? 0
+                : (int)Math.Ceiling(100 * Math.Max(first.Error, second.Error)),
             MeasuredUs = measured is null ? -1 : (long)measured.Latest.TotalMicroseconds,
             MeasuredAgoMs = measured is null ? -1 : (long)now.Since(measured.MeasuredTicks).TotalMilliseconds,
         };
@@ -36,5 +38,6 @@ internal sealed class RttMapping(NodeId self, Coordinate localCoordinate, IReadO
 
     private Coordinate? CoordinateOf(NodeId id) => id == self ? localCoordinate : peers.GetValueOrDefault(id)?.Coordinate;
 
-    private PeerDistance? FindMeasurement(NodeId first, NodeId second) => first == self ? peers.GetValueOrDefault(second) : second == self ? peers.GetValueOrDefault(first) : null;
+    private PeerDistance? FindMeasurement(NodeId first, NodeId second) =>
+        first == self ? peers.GetValueOrDefault(second) : second == self ? peers.GetValueOrDefault(first) : null;
 }

@@ -46,7 +46,8 @@ internal static class ScheduleMapping
     /// <summary>Returns the range of past occurrences to backfill, which includes <c>from</c> and excludes <c>to</c>.</summary>
     public static TickRange RangeOf(BackfillScheduleRequest request, ScheduleTiming timing, long nowMs)
     {
-        var (from, to) = (ParseTimeMs("from", request.From, timing), request.To.Length == 0 ? nowMs : ParseTimeMs("to", request.To, timing));
+        var (from, to) =
+            (ParseTimeMs("from", request.From, timing), request.To.Length == 0 ? nowMs : ParseTimeMs("to", request.To, timing));
         if (from > Math.Min(to, nowMs)) throw ApiErrors.Invalid("from must lie before to, and in the past.");
         var range = new TickRange(from - 1, Math.Min(to, nowMs) - 1);
         return CountOf(range, timing) <= BackfillMax
@@ -66,7 +67,9 @@ internal static class ScheduleMapping
         CatchUpWindowMs = view.Timing.WindowMs,
         Paused = view.IsPaused,
         NextTicks =
-            { OccurrencesOf(view.Timing, nowMs).Take(view.IsPaused ? 0 : NextOccurrencesShown).Select(occurrence => CronTimes.Format(occurrence, ZoneOf(view.Timing))) },
+            { OccurrencesOf(view.Timing, nowMs).Take(view.IsPaused
+                ? 0
+                : NextOccurrencesShown).Select(occurrence => CronTimes.Format(occurrence, ZoneOf(view.Timing))) },
         LastTickUnixMs = view.Progress.TickMs,
         LastWorkflowId = view.Progress.Run == default ? "" : view.Progress.Run.ToString(),
         LastRunId = LastRunOf(view)?.Id.ToString() ?? "",
@@ -131,7 +134,9 @@ internal static class ScheduleMapping
         CronTimes.Of(timing.Cron, timing.Zone)?.After(afterMs) ?? [];
 
     private static int CountOf(TickRange range, ScheduleTiming timing) =>
-        range == default ? 0 : OccurrencesOf(timing, range.AfterMs).TakeWhile(occurrence => occurrence <= range.ToMs).Take(BackfillMax + 1).Count();
+        range == default
+            ? 0
+            : OccurrencesOf(timing, range.AfterMs).TakeWhile(occurrence => occurrence <= range.ToMs).Take(BackfillMax + 1).Count();
 
     private static long ParseTimeMs(string field, string text, ScheduleTiming timing) => CronTimes.ParseTime(text.Trim(), ZoneOf(timing))
         ?? throw ApiErrors.Invalid(

@@ -30,7 +30,8 @@ internal static class StandardServices
     /// <summary>Registers the services. A <see cref="Readiness"/> must be registered too.</summary>
     public static void Add(IServiceCollection services)
     {
-        services.AddGrpcHealthChecks(static health => Array.ForEach(ApiServiceNames, name => health.Services.Map(name, static _ => true))).AddCheck<Readiness>("ready");
+        services.AddGrpcHealthChecks(static health => Array.ForEach(ApiServiceNames, name => health.Services.Map(name, static _ => true)))
+            .AddCheck<Readiness>("ready");
         services.RemoveAll<IHealthCheckPublisher>().AddSingleton(HealthPublisher.Start);
         services.AddSingleton(static _ => new ReflectionServiceImpl(ReflectedFiles.SelectMany(static file => file.Services)));
         services.AddSingleton(static _ => new ReflectionV1ServiceImpl(ReflectedFiles.SelectMany(static file => file.Services)));

@@ -53,7 +53,9 @@ internal static class StepMapping
         Arguments = ToProto(row.Arguments),
         Result = ToProto(row.Result),
         Reply = ToProto(row.Reply),
-        Error = row.Code.Length == 0 ? null : new Error { Code = row.Code, Message = row.Message, Retryable = row.State == StepRowState.Retrying },
+        Error = row.Code.Length == 0
+            ? null
+            : new Error { Code = row.Code, Message = row.Message, Retryable = row.State == StepRowState.Retrying },
         Attempt = row.Attempt,
         StartedUnixMs = row.StartedMs,
         FinishedUnixMs = row.FinishedMs,

@@ -43,7 +43,9 @@ internal static class TaskPages
         if (token.Length > 0) (workflow.OutputJson, workflow.Merges) = ("", null);
         Shorten(workflow.Merges);
         var next = Fill(workflow.Tasks, tasks, from, maxTasks == 0 ? int.MaxValue : maxTasks, BytesMax - workflow.CalculateSize());
-        workflow.NextPageToken = first + next.Task < total ? string.Create(CultureInfo.InvariantCulture, $"{first + next.Task}.{next.Dependency}") : "";
+        workflow.NextPageToken = first + next.Task < total
+            ? string.Create(CultureInfo.InvariantCulture, $"{first + next.Task}.{next.Dependency}")
+            : "";
         return workflow;
     }
 
@@ -67,7 +69,9 @@ internal static class TaskPages
             (part.More, part.ResumeToken) = next.Task < tasks.Count ? (true, ByteString.Empty) : (false, update.ResumeToken);
             yield return part;
             if (!part.More) yield break;
-            part = part.Snapshot is null ? new WatchWorkflowResponse { Delta = new WorkflowDelta() } : new WatchWorkflowResponse { Snapshot = new Workflow() };
+            part = part.Snapshot is null
+                ? new WatchWorkflowResponse { Delta = new WorkflowDelta() }
+                : new WatchWorkflowResponse { Snapshot = new Workflow() };
         }
     }
 
@@ -80,7 +84,8 @@ internal static class TaskPages
         {
             var task = next.Dependency == 0 ? tasks[next.Task] : RemainderOf(tasks[next.Task], next.Dependency);
             var size = task.CalculateSize() + TaskOverheadBytes;
-            if (size > remainingBytes && size > BytesMax / 2 && task.DependsOn.Count > 1) return AddPartialTask(page, task, next, remainingBytes);
+            if (size > remainingBytes && size > BytesMax / 2 && task.DependsOn.Count > 1)
+                return AddPartialTask(page, task, next, remainingBytes);
             // A task that wouldn't fit even in an empty message is sent in its own message anyway.
             if (size > remainingBytes && (page.Count > 0 || remainingBytes < BytesMax / 2)) return next;
 
@@ -97,7 +102,8 @@ internal static class TaskPages
         var part = task.Clone();
         part.DependsOn.Clear();
         remainingBytes -= part.CalculateSize() + TaskOverheadBytes;
-        var taken = task.DependsOn.TakeWhile(dependency => (remainingBytes -= CodedOutputStream.ComputeStringSize(dependency) + 1) >= 0).ToList();
+        var taken = task.DependsOn.TakeWhile(dependency => (remainingBytes -= CodedOutputStream.ComputeStringSize(dependency) + 1) >= 0)
+            .ToList();
         if (taken.Count == 0 && page.Count > 0) return next;
         // If not even one dependency fits in an empty message, send an oversized message instead of returning the same page forever.
         if (taken.Count == 0) taken.Add(task.DependsOn[0]);

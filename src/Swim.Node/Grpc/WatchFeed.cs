@@ -21,7 +21,8 @@ internal sealed class WatchFeed
     /// <summary>Starts a new feed, or resumes from a token. Throws INVALID_ARGUMENT if the token is malformed.</summary>
     public WatchFeed(ByteString token)
     {
-        if (token.Length is not (0 or sizeof(ulong))) throw ApiErrors.Invalid("resume_token is not valid. Leave it empty to start with a snapshot.");
+        if (token.Length is not (0 or sizeof(ulong)))
+            throw ApiErrors.Invalid("resume_token is not valid. Leave it empty to start with a snapshot.");
         if (token.Length > 0) LastFingerprint = BinaryPrimitives.ReadUInt64BigEndian(token.Span);
     }
 
@@ -69,7 +70,8 @@ internal sealed class WatchFeed
             Activity = current.Activity,
             DueUnixMs = current.DueUnixMs,
         };
-        delta.Tasks.AddRange(current.Tasks.Zip(_lastSent.Tasks).Where(static pair => !pair.First.Equals(pair.Second)).Select(static pair => pair.First));
+        delta.Tasks.AddRange(
+            current.Tasks.Zip(_lastSent.Tasks).Where(static pair => !pair.First.Equals(pair.Second)).Select(static pair => pair.First));
         return new WatchWorkflowResponse { Delta = delta };
     }
 

@@ -43,7 +43,8 @@ internal static class WorkerMapping
             { Failure: { Snooze: true } snooze } => ResultOf(token, ToolOutcome.Snoozed(snooze.Message, RetryAfterOf(snooze))),
             { Failure: { } failure } => ResultOf(token, OutcomeOf(failure)),
             { HasStopped: true } => new ResultInput(token, AttemptOutcomeKind.Stopped, default, TaskFailure.None),
-            { Progress: { } progress } => new ProgressInput(token, new TaskProgress(MillionthsOf(progress.Fraction), Truncate(progress.Message))),
+            { Progress: { } progress } =>
+                new ProgressInput(token, new TaskProgress(MillionthsOf(progress.Fraction), Truncate(progress.Message))),
             { HasCheckpointJson: true } => CheckpointOf(token, Encoding.UTF8.GetBytes(message.CheckpointJson)),
             { Log: { } log } => new LogInput(token, log.Level.Length == 0 ? "info" : Truncate(log.Level), Truncate(log.Text)),
             { HasExtendMs: true } => new ExtendInput(token, ToDuration(message.ExtendMs)),
@@ -122,7 +123,8 @@ internal static class WorkerMapping
         };
 
     private static ResultInput ResultOf(string token, ToolOutcome outcome) => new(
-        token, outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome.OutputJson, outcome.Failure ?? TaskFailure.None);
+        token, outcome.IsSuccess ? AttemptOutcomeKind.Succeeded : AttemptOutcomeKind.Failed, outcome.OutputJson,
+        outcome.Failure ?? TaskFailure.None);
 
     private static ToolOutcome OutcomeOf(V1.AttemptFailure failure) => ToolOutcome.Failed(
         failure.Code.Length == 0
@@ -145,7 +147,8 @@ internal static class WorkerMapping
     private static AttemptInput CheckpointOf(string token, byte[] json)
     {
         if (json.Length > TaskCheckpoint.BytesMax)
-            return LimitViolation("CHECKPOINT_TOO_LARGE", $"The checkpoint has {json.Length} bytes, and {TaskCheckpoint.BytesMax} are allowed.");
+            return LimitViolation(
+                "CHECKPOINT_TOO_LARGE", $"The checkpoint has {json.Length} bytes, and {TaskCheckpoint.BytesMax} are allowed.");
         return JsonDocumentReader.Read(json).TryGet(out _, out var error)
             ? new CheckpointInput(token, json)
             : LimitViolation("INVALID_CHECKPOINT", $"The worker's checkpoint cannot be read as JSON: {error}");

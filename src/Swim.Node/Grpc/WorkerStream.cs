@@ -29,14 +29,16 @@ internal sealed class WorkerStream : IAsyncDisposable
     private Task[]? _readers;
 
     public WorkerStream(
-        IApiNode node, ApiCall? call, WorkerHello hello, Func<V1.NodeMessage, CancellationToken, Task> write, CancellationTokenSource closing)
+        IApiNode node, ApiCall? call, WorkerHello hello, Func<V1.NodeMessage, CancellationToken, Task> write,
+        CancellationTokenSource closing)
     {
         _node = node;
         _write = write;
         _closing = closing;
         _returnedWorkflows = new ReturnedWorkflowValidator(node, call);
         _decisions = new WorkerDecisionHandler(node, call);
-        _journalReads = Channel.CreateBounded<(string, ulong)>(SpareReadCapacity + hello.Tokens.Count + hello.Pools.Sum(static pool => pool.Slots));
+        _journalReads =
+            Channel.CreateBounded<(string, ulong)>(SpareReadCapacity + hello.Tokens.Count + hello.Pools.Sum(static pool => pool.Slots));
     }
 
     public Task WriteAsync(WorkerOutput output)
@@ -108,7 +110,8 @@ internal sealed class WorkerStream : IAsyncDisposable
         {
             await foreach (var (token, after) in _journalReads.Reader.ReadAllAsync(_closing.Token).ConfigureAwait(false))
             {
-                var page = await _decisions.ReadJournalAsync(token, new V1.ReadJournal { After = after }, _closing.Token).ConfigureAwait(false);
+                var page = await _decisions.ReadJournalAsync(
+                    token, new V1.ReadJournal { After = after }, _closing.Token).ConfigureAwait(false);
                 await WriteAsync(page).ConfigureAwait(false);
             }
         }

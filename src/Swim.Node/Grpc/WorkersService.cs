@@ -20,7 +20,8 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
     private static readonly TimeSpan HelloTimeout = TimeSpan.FromSeconds(10);
 
     public override Task Connect(
-        IAsyncStreamReader<V1.WorkerMessage> requestStream, IServerStreamWriter<V1.NodeMessage> responseStream, ServerCallContext context) =>
+        IAsyncStreamReader<V1.WorkerMessage> requestStream, IServerStreamWriter<V1.NodeMessage> responseStream,
+        ServerCallContext context) =>
         ServeAsync(
             requestStream.ReadAllAsync(), responseStream.WriteAsync, isInProcess: false, ApiCall.Of(context), context.CancellationToken);
 
@@ -44,7 +45,8 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
             select WorkerMapping.ToProto(remoteGroup, catalog.Key, member.Meta.Name);
         var unconnected = node.McpPools.Except(localGroups.Select(static group => group.Pool))
             .Select(static pool => new WorkerGroup(0, pool, [], [], IsInProcess: true));
-        var groups = localGroups.Concat(unconnected).Select(group => WorkerMapping.ToProto(group, node.Self, node.Name)).Concat(remoteGroups)
+        var groups = localGroups.Concat(unconnected).Select(group => WorkerMapping.ToProto(group, node.Self, node.Name))
+            .Concat(remoteGroups)
             .Where(group => request.Pool.Length == 0 || group.Pool == request.Pool)
             .OrderBy(static group => group.Pool, StringComparer.Ordinal).ThenBy(static group => group.NodeName, StringComparer.Ordinal);
         return new V1.ListWorkersResponse { Groups = { groups } };
@@ -103,7 +105,8 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
             var stream = new WorkerStream(node, call, hello, write, closing);
             await using var disposal = stream.ConfigureAwait(false);
             var inputs = stream.InputsAsync(messages);
-            var dismissal = await NodeParts.Of(node).State.Connections.ServeAsync(hello, inputs, stream.WriteAsync, closing).ConfigureAwait(false);
+            var dismissal = await NodeParts.Of(node).State.Connections.ServeAsync(
+                hello, inputs, stream.WriteAsync, closing).ConfigureAwait(false);
             if (dismissal is not null) throw ApiErrors.Of(dismissal);
         }
         catch (Exception exception) when (exception is OperationCanceledException or IOException)

@@ -51,7 +51,8 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             transfer.Release();
         }
 
-        response.Ended = await WaitForResultAsync(NamespaceOf(request.Namespace, context), id, request.WaitMs, context).ConfigureAwait(false);
+        response.Ended =
+            await WaitForResultAsync(NamespaceOf(request.Namespace, context), id, request.WaitMs, context).ConfigureAwait(false);
         return response;
     }
 
@@ -107,7 +108,8 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     public override async Task<Workflow> GetWorkflow(GetWorkflowRequest request, ServerCallContext context)
     {
         CheckWait(request.WaitMs);
-        if (request.PageSize < 0) throw ApiErrors.Invalid($"page_size {request.PageSize} is out of range: give 1 or more, or 0 for all tasks in one answer.");
+        if (request.PageSize < 0)
+            throw ApiErrors.Invalid($"page_size {request.PageSize} is out of range: give 1 or more, or 0 for all tasks in one answer.");
         // Only the request for the first page waits.
         var wait = TimeSpan.FromMilliseconds(request.PageToken.Length == 0 ? request.WaitMs : 0);
         Check("task_id", request.TaskId);
@@ -118,7 +120,9 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         };
         var shown = await _core.SendAsync<Shown>(command, context, wait).ConfigureAwait(false);
         var view = shown.View;
-        if (request.TaskId.Length > 0 && view.Tasks.Count == 0) throw ApiErrors.Of(StatusCode.NotFound, "TASK_NOT_FOUND", $"The workflow has no task '{request.TaskId}'. 'swim get' shows its tasks.");
+        if (request.TaskId.Length > 0 && view.Tasks.Count == 0)
+            throw ApiErrors.Of(
+                StatusCode.NotFound, "TASK_NOT_FOUND", $"The workflow has no task '{request.TaskId}'. 'swim get' shows its tasks.");
         var workflow = ProtoMapping.ToProto(view);
         return command.Page is null ? workflow : TaskPages.PageOf(workflow, request.PageSize, request.PageToken, shown.Page);
     }
@@ -230,7 +234,8 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         };
     }
 
-    public override async System.Threading.Tasks.Task WatchWorkflow(WatchWorkflowRequest request, IServerStreamWriter<WatchWorkflowResponse> responseStream, ServerCallContext context)
+    public override async System.Threading.Tasks.Task WatchWorkflow(
+        WatchWorkflowRequest request, IServerStreamWriter<WatchWorkflowResponse> responseStream, ServerCallContext context)
     {
         var (@namespace, id) = (NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
         var feed = new WatchFeed(request.ResumeToken);
@@ -243,7 +248,8 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             var reply = await _core.SendAsync<Shown>(get, context, wait).ConfigureAwait(false);
             if (feed.Next(reply.View) is { } update)
             {
-                foreach (var part in request.InParts ? TaskPages.SplitEvent(update) : [update]) await responseStream.WriteAsync(part).ConfigureAwait(false);
+                foreach (var part in request.InParts ? TaskPages.SplitEvent(update) : [update])
+                    await responseStream.WriteAsync(part).ConfigureAwait(false);
             }
             // A client that resumes with nothing new may not get an event for a long time. The headers tell it that the call has been
             // accepted.

@@ -37,7 +37,8 @@ internal sealed class DirectoryRestorer(NodeOptions options)
         var path = options.DataDirectory;
         if (File.Exists(path)) throw new DiskException($"{path} is a file. Name an empty directory.");
         if (LinuxDisk.IsInUse(path)) throw new DirectoryInUseException(Path.GetFullPath(path));
-        if (Directory.Exists(path)) ThrowIfNotEmpty([.. DiskErrors.Translated($"list {path}", () => Directory.GetFiles(path)).Select(Path.GetFileName)!]);
+        if (Directory.Exists(path))
+            ThrowIfNotEmpty([.. DiskErrors.Translated($"list {path}", () => Directory.GetFiles(path)).Select(Path.GetFileName)!]);
     }
 
     /// <summary>
@@ -77,7 +78,8 @@ internal sealed class DirectoryRestorer(NodeOptions options)
 
     private static void DeleteRestoredFiles(LinuxDisk disk)
     {
-        foreach (var name in disk.List().Where(static name => IsWrittenByRestore(name) && !RestoreMarks.IsUnfinished(name))) disk.Delete(name);
+        foreach (var name in disk.List().Where(static name => IsWrittenByRestore(name) && !RestoreMarks.IsUnfinished(name)))
+            disk.Delete(name);
     }
 
     // Subdirectories are allowed, such as lost+found on a volume. So are the files of an interrupted restore.

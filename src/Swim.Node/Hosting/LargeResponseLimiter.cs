@@ -17,7 +17,9 @@ internal sealed class LargeResponseLimiter(MemoryShares shares)
 
     private readonly BufferQuota _quota = new(shares.OfBuffer);
 
-    /// <summary>Returns the reply if it is small or memory could be reserved for it. Otherwise, returns a <see cref="DeferredReply"/>.</summary>
+    /// <summary>
+    /// Returns the reply if it is small or memory could be reserved for it. Otherwise, returns a <see cref="DeferredReply"/>.
+    /// </summary>
     public Reply Admit(Reply reply, ResponseLease lease)
     {
         var bytes = BytesOf(reply);
@@ -38,7 +40,8 @@ internal sealed class LargeResponseLimiter(MemoryShares shares)
         InputShown shown => (long)shown.Input.Length + shown.Definition.Length + shown.Arguments.Length,
         LogsShown logs => BytesOf(logs.Task) + logs.Entries.Sum(static entry => (long)entry.Text.Length),
         JournalPage page => page.Decisions.Sum(static decision =>
-            decision.Inputs.Sum(static input => (long)input.Json.Length) + decision.Commands.Sum(static command => (long)command.Json.Length)),
+            decision.Inputs.Sum(static input => (long)input.Json.Length)
+                + decision.Commands.Sum(static command => (long)command.Json.Length)),
         StepPage page => page.Steps.Sum(static step => (long)step.Size),
         _ => 0,
     };

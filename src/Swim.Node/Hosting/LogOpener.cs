@@ -34,12 +34,16 @@ internal sealed class LogOpener(NodeOptions nodeOptions, IDisk disk, StateLoop s
             state.ReadHistoryFrom(disk);
             var log = CellLog.Open(disk, options, state.Receiver, out report);
             if (report.DamagedBuckets > 0 && !options.AcceptsDamage)
-                throw new DamagedStateException(nodeOptions.DataDirectory, $"{report.DamagedBuckets} buckets of the checkpoint are damaged.");
-            if (report.DamagedBuckets > 0 && !hasOtherOwners && state.RebuildIndex(disk) is var recovered and > 0) nodeLog.History.IndexRebuilt(recovered);
+                throw new DamagedStateException(
+                    nodeOptions.DataDirectory, $"{report.DamagedBuckets} buckets of the checkpoint are damaged.");
+            if (report.DamagedBuckets > 0 && !hasOtherOwners && state.RebuildIndex(disk) is var recovered and > 0)
+                nodeLog.History.IndexRebuilt(recovered);
             state.OnRecovered(report.LastPosition);
             ReadQuarantinedLogs(options);
             ReportDamage(report,
-                hasOtherOwners ? "This node restores them from the other owners" : "This node knows no other owner, and continues without them");
+                hasOtherOwners
+                    ? "This node restores them from the other owners"
+                    : "This node knows no other owner, and continues without them");
             return log;
         }
         catch (CorruptLogException damage) when (damage.CanGoOn)
@@ -52,7 +56,8 @@ internal sealed class LogOpener(NodeOptions nodeOptions, IDisk disk, StateLoop s
     private bool HasOtherOwners(NodeIdentity identity)
     {
         if (nodeOptions.Replicas == 1) return false;
-        if (identity.SavedMembers.Count == 0) return nodeOptions.Seeds.Count > 0 && !nodeOptions.Bootstrap && nodeOptions.InitialMembers != 1;
+        if (identity.SavedMembers.Count == 0)
+            return nodeOptions.Seeds.Count > 0 && !nodeOptions.Bootstrap && nodeOptions.InitialMembers != 1;
         return identity.SavedMembers.Any(member => member.Id != identity.Id && member.State != MemberState.Left);
     }
 

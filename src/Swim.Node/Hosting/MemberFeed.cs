@@ -65,7 +65,8 @@ internal sealed class MemberFeed
     /// </summary>
     public void Publish(IReadOnlyList<Output> outputs, long unixMs)
     {
-        var notices = outputs.OfType<Notice>().Where(static notice => notice is not (ProbeAnswered or RoundTripMeasured or StreamPingAnswered)).ToList();
+        var notices = outputs.OfType<Notice>()
+            .Where(static notice => notice is not (ProbeAnswered or RoundTripMeasured or StreamPingAnswered)).ToList();
         var members = outputs.OfType<MembersChanged>().LastOrDefault()?.Snapshot;
         if (notices.Count == 0 && members is null) return;
         lock (_gate)
@@ -101,7 +102,8 @@ internal sealed class MemberFeed
         if (ReferenceEquals(before, after)) yield break;
         foreach (var (id, member) in after.Members)
         {
-            if (!reported.Contains(id) && !ReferenceEquals(before.Members.GetValueOrDefault(id), member)) yield return new MemberEventUpdate(null, member, unixMs);
+            if (!reported.Contains(id) && !ReferenceEquals(before.Members.GetValueOrDefault(id), member))
+                yield return new MemberEventUpdate(null, member, unixMs);
         }
     }
 

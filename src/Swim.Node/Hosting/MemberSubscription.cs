@@ -13,7 +13,8 @@ internal sealed class MemberSubscription(MemberFeed feed) : IDisposable
     /// <summary>The maximum number of queued events.</summary>
     public const int QueueMax = 1_024;
 
-    private readonly Channel<bool> _wakeUp = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+    private readonly Channel<bool> _wakeUp =
+        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
     // The feed's lock guards the queue and `_fullList`. The latter records whether the whole list must be sent next, whether it has ever
     // been sent, and how many events have been dropped since.

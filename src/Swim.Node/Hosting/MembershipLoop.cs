@@ -44,9 +44,11 @@ internal sealed class MembershipLoop : IDisposable
     private bool _areMembersSaved = true;
     private long _nextRequest;
 
-    public MembershipLoop(MembershipCore core, UdpPort udp, AesGcmPacketCipher? cipher, PushPullClient pushPull, TimeSpan pingDeadline, IDisk disk, Counters counters, NodeMetrics metrics, NodeLog log, Action<Exception> onFatal)
+    public MembershipLoop(MembershipCore core, UdpPort udp, AesGcmPacketCipher? cipher, PushPullClient pushPull, TimeSpan pingDeadline,
+        IDisk disk, Counters counters, NodeMetrics metrics, NodeLog log, Action<Exception> onFatal)
     {
-        (_core, _udp, _cipher, _pushPull, _pingDeadline, _disk, _counters, _metrics, _log) = (core, udp, cipher, pushPull, pingDeadline, disk, counters, metrics, log);
+        (_core, _udp, _cipher, _pushPull, _pingDeadline, _disk, _counters, _metrics, _log) =
+            (core, udp, cipher, pushPull, pingDeadline, disk, counters, metrics, log);
         _loop = new InputLoop("swim-membership", InputsMax, ThreadPriority.AboveNormal, OnTimer, onFatal);
     }
 
@@ -89,7 +91,8 @@ internal sealed class MembershipLoop : IDisposable
     /// <summary>
     /// The number of packets sent, and of valid packets received, by kind. It is read outside the loop, so a count may lag briefly.
     /// </summary>
-    public (IReadOnlyList<PacketCount> Sent, IReadOnlyList<PacketCount> Received) Packets => (_core.PacketsSent.Snapshot(), _core.PacketsReceived.Snapshot());
+    public (IReadOnlyList<PacketCount> Sent, IReadOnlyList<PacketCount> Received) Packets =>
+        (_core.PacketsSent.Snapshot(), _core.PacketsReceived.Snapshot());
 
     /// <summary>The feed of membership events for clients that watch the members.</summary>
     public MemberFeed Feed { get; } = new();
@@ -125,13 +128,19 @@ internal sealed class MembershipLoop : IDisposable
     /// <summary>
     /// Handles another node's request to exchange member lists (push-pull). Returns the response, or null if the request is rejected.
     /// </summary>
-    public Task<ReadOnlyMemory<byte>?> OnPushPullAsync(ReadOnlyMemory<byte> body) => HandleRequestAsync((now, request) => _core.OnPushPullRequest(now, body, request, _outbox));
+    public Task<ReadOnlyMemory<byte>?> OnPushPullAsync(ReadOnlyMemory<byte> body) =>
+        HandleRequestAsync((now, request) => _core.OnPushPullRequest(now, body, request, _outbox));
 
     /// <summary>Handles a ping that another node sent over gRPC. Returns the response, or null if the ping is rejected.</summary>
-    public Task<ReadOnlyMemory<byte>?> OnStreamPingAsync(ReadOnlyMemory<byte> body) => HandleRequestAsync((now, request) => _core.OnStreamPing(now, body, request, _outbox));
+    public Task<ReadOnlyMemory<byte>?> OnStreamPingAsync(ReadOnlyMemory<byte> body) =>
+        HandleRequestAsync((now, request) => _core.OnStreamPing(now, body, request, _outbox));
 
     /// <summary>Reports that the connection to a member has broken. Any thread can call this.</summary>
-    public void OnConnectionLost(NodeId id) => CountIfDropped(_loop.TryPost(now => { _core.OnConnectionLost(now, id, _outbox); ProcessOutputs(); }));
+    public void OnConnectionLost(NodeId id) => CountIfDropped(_loop.TryPost(now =>
+    {
+        _core.OnConnectionLost(now, id, _outbox);
+        ProcessOutputs();
+    }));
 
     /// <inheritdoc cref="MembershipCore.OnDiscovered"/>
     public void OnDiscovered(IReadOnlyList<string> addresses) => CountIfDropped(_loop.TryPost(now =>
@@ -205,7 +214,11 @@ internal sealed class MembershipLoop : IDisposable
 
     /// <summary>Announces whether this node is leaving. A leaving node owns no buckets and accepts no new tasks.</summary>
     public void AnnounceLeaving(bool isLeaving) =>
-        _loop.Post(now => { _core.Announce(now, _core.Self.Meta with { IsLeaving = isLeaving, IsDraining = isLeaving }, _outbox); ProcessOutputs(); });
+        _loop.Post(now =>
+        {
+            _core.Announce(now, _core.Self.Meta with { IsLeaving = isLeaving, IsDraining = isLeaving }, _outbox);
+            ProcessOutputs();
+        });
 
     /// <summary>Returns true if another member knows this node's latest announcement.</summary>
     public Task<bool> IsAnnouncementKnownAsync()
@@ -356,7 +369,8 @@ internal sealed class MembershipLoop : IDisposable
         async Task CallPeerAsync() => responses = await _pushPull.CallAsync(call.Address, call.Body, expected).ConfigureAwait(false);
         await Faults.TryAsync("Exchanging the members with a node", CallPeerAsync).ConfigureAwait(false);
         if (responses.Count == 0) _loop.Post(now => { _core.OnPushPullFailed(now, call.Address, _outbox); ProcessOutputs(); });
-        foreach (var response in responses) _loop.Post(now => { _core.OnPushPullReply(now, call.Address, response, _outbox); ProcessOutputs(); });
+        foreach (var response in responses)
+            _loop.Post(now => { _core.OnPushPullReply(now, call.Address, response, _outbox); ProcessOutputs(); });
     }
 
     private async Task ResolveSeedsAsync()
@@ -377,7 +391,8 @@ internal sealed class MembershipLoop : IDisposable
         if (response is { } body) CountIfDropped(_loop.TryPost(now => { _core.OnStreamPong(now, body, _outbox); ProcessOutputs(); }));
 
         // A refused TCP connection shows that the member's process has exited.
-        else if (await PushPullClient.IsConnectionRefusedAsync(ping.Address, _pingDeadline).ConfigureAwait(false)) CountIfDropped(_loop.TryPost(now => { _core.OnStreamRefused(now, ping.Seq, _outbox); ProcessOutputs(); }));
+        else if (await PushPullClient.IsConnectionRefusedAsync(ping.Address, _pingDeadline).ConfigureAwait(false))
+            CountIfDropped(_loop.TryPost(now => { _core.OnStreamRefused(now, ping.Seq, _outbox); ProcessOutputs(); }));
     }
 
     private void CountIfDropped(bool isQueued)

@@ -21,7 +21,8 @@ internal sealed record NodeIdentity(NodeId Id, ulong Epoch, bool WasMember, IRea
 
     /// <summary>The files in a data directory that don't belong to the write-ahead log.</summary>
     public static IReadOnlyCollection<string> Files { get; } =
-        [IdentityFile, MembersFile, Stalls.IncidentStore.FileName, DirectoryFence.OwnerFile, "lock", "address", .. new SecurityFiles("").Names];
+        [IdentityFile, MembersFile, Stalls.IncidentStore.FileName, DirectoryFence.OwnerFile, "lock", "address",
+            .. new SecurityFiles("").Names];
 
     /// <summary>Returns true for the name of a file that <see cref="Open"/> writes.</summary>
     public static bool IsIdentityFile(string name) => name == IdentityFile || name == AtomicFile.TemporaryOf(IdentityFile);
@@ -66,7 +67,8 @@ internal sealed record NodeIdentity(NodeId Id, ulong Epoch, bool WasMember, IRea
     }
 
     /// <summary>Saves the member list durably.</summary>
-    public static void SaveMembers(IDisk disk, MembersSnapshot members) => AtomicFile.Write(disk, MembersFile, KnownMembers.Encode(members));
+    public static void SaveMembers(IDisk disk, MembersSnapshot members) =>
+        AtomicFile.Write(disk, MembersFile, KnownMembers.Encode(members));
 
     /// <summary>Returns true if the directory belongs to a cluster with more than one member.</summary>
     public static bool KnowsOthers(IDisk disk) => AtomicFile.TryRead(disk, MembersFile) is { } bytes
@@ -82,7 +84,8 @@ internal sealed record NodeIdentity(NodeId Id, ulong Epoch, bool WasMember, IRea
             var id = new NodeId(BinaryPrimitives.ReadUInt64BigEndian(saved));
             if (!hasLog || logOwner is null || logOwner == id) return id;
             throw new CorruptLogException(
-                IdentityFile, 0, $"the log was written by node {logOwner}, this is node {id} (if the log is this node's, delete {IdentityFile})");
+                IdentityFile, 0,
+                $"the log was written by node {logOwner}, this is node {id} (if the log is this node's, delete {IdentityFile})");
         }
 
         if (logOwner is not null) return logOwner.Value;

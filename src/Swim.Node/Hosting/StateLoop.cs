@@ -87,7 +87,8 @@ internal sealed class StateLoop : IDisposable
     private bool _isKernelDiskFull;
     private long _lastTimerTicks;
 
-    public StateLoop(NodeId self, ReplicaCore replica, SchedulerCore scheduler, NodeOptions options, Counters counters, NodeMetrics metrics, NodeLog log, Action<Exception> onFatal)
+    public StateLoop(NodeId self, ReplicaCore replica, SchedulerCore scheduler, NodeOptions options, Counters counters, NodeMetrics metrics,
+        NodeLog log, Action<Exception> onFatal)
     {
         _kernel = new StateKernel(self, replica, scheduler) { HasLongTurns = true };
         (_counters, _metrics, _log) = (counters, metrics, log);
@@ -186,7 +187,8 @@ internal sealed class StateLoop : IDisposable
     public Task<IReadOnlyList<WorkerGroup>?> GetWorkersAsync() => InspectRingAsync((_, _) => _scheduler.WorkerGroups);
 
     /// <summary>Runs a callback against the scheduler on the loop's thread. Returns null before the node has a ring.</summary>
-    public Task<T?> InspectSchedulerAsync<T>(Func<SchedulerCore, T> inspect) where T : class => InspectRingAsync((_, _) => inspect(_scheduler));
+    public Task<T?> InspectSchedulerAsync<T>(Func<SchedulerCore, T> inspect) where T : class =>
+        InspectRingAsync((_, _) => inspect(_scheduler));
 
     /// <summary>True while the disk is full.</summary>
     public bool IsDiskFull => _isDiskFull;
@@ -540,7 +542,8 @@ internal sealed class StateLoop : IDisposable
         if (_replica.RingFingerprint != _ringFingerprint) _metrics.Membership.RingChanged();
         _ringFingerprint = _replica.RingFingerprint;
         _planningMembers = _replica is { IsReady: true, Placement: { } placement } ? placement.LiveMembers : 0;
-        var isIdle = _planningMembers > 1 && _replica.BacklogCount < IdleBacklogMax && !_scheduler.IsDraining && _loop.QueueLength < IdleInputsMax;
+        var isIdle = _planningMembers > 1 && _replica.BacklogCount < IdleBacklogMax && !_scheduler.IsDraining
+            && _loop.QueueLength < IdleInputsMax;
         _mapWhileIdle = isIdle && AreMembersEquivalent(_replica.Placement!.Map) ? _replica.Placement.Map : null;
     }
 
@@ -624,7 +627,9 @@ internal sealed class StateLoop : IDisposable
                 break;
             case Answer answer:
                 if (_pendingCommands.TryGetValue(answer.CommandId, out var waiting))
-                    waiting.Completion.TrySetResult(waiting.Lease is null ? answer.Reply : _largeResponses.Admit(answer.Reply, waiting.Lease));
+                    waiting.Completion.TrySetResult(waiting.Lease is null
+                        ? answer.Reply
+                        : _largeResponses.Admit(answer.Reply, waiting.Lease));
                 break;
             case SpanEnded span:
                 _spans.Add(span);

@@ -11,7 +11,8 @@ namespace Swim.Node.Hosting;
 /// A snapshot of the state loop's statistics at one moment. It is taken on the loop's thread, and read by the status API, the metrics and
 /// the shutdown logic. Totals count from the node's startup.
 /// </summary>
-internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long Cells, long LogPosition, long LogBytes, ulong RingFingerprint, int SlotsBusy, bool IsDraining)
+internal sealed record StateSnapshot(long Workflows, long WorkflowsRunning, long Cells, long LogPosition, long LogBytes,
+    ulong RingFingerprint, int SlotsBusy, bool IsDraining)
 {
     /// <summary>The size of the newest checkpoint.</summary>
     public long CheckpointBytes { get; init; }

@@ -17,14 +17,17 @@ internal sealed class BadRequestObserver : IObserver<KeyValuePair<string, object
     private const string BadRequestEvent = "Microsoft.AspNetCore.Server.Kestrel.BadRequest";
 
     /// <summary>Subscribes to a web server's diagnostic events for the lifetime of <paramref name="source"/>.</summary>
-    public static void AddTo(DiagnosticListener source) => source.Subscribe(new BadRequestObserver(), static name => name == BadRequestEvent);
+    public static void AddTo(DiagnosticListener source) =>
+        source.Subscribe(new BadRequestObserver(), static name => name == BadRequestEvent);
 
     public void OnNext(KeyValuePair<string, object?> diagnostic)
     {
         // An HTTP/2 connection is shared with other calls, so raw bytes must not be written to it.
         if (diagnostic.Value is not IFeatureCollection features || features.Get<IHttp2StreamIdFeature>() is not null) return;
         if (features.Get<IHttpResponseFeature>() is not { HasStarted: false } response) return;
-        if (features.Get<IHttpResponseBodyFeature>() is not { } responseBody || features.Get<IConnectionTransportFeature>() is not { } connection) return;
+        if (features.Get<IHttpResponseBodyFeature>() is not { } responseBody
+            || features.Get<IConnectionTransportFeature>() is not { } connection)
+            return;
         var body = Encoding.UTF8.GetBytes(HttpFailures.OfStatus(response.StatusCode).Text() + "\n");
         response.Headers.ContentType = Problem.ContentType;
         response.Headers.ContentLength = body.Length;

@@ -32,9 +32,11 @@ internal sealed class HostGuard(NodeOptions options)
     }
 
     // On a dual-stack port, an IPv4 address arrives as an IPv4-mapped IPv6 address.
-    private static bool IsLoopback(IPAddress? address) => address is not null && IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
+    private static bool IsLoopback(IPAddress? address) =>
+        address is not null && IPAddress.IsLoopback(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address);
 
-    private bool IsAllowed(HostString host) => IPAddress.TryParse(host.Host, out _) || HostString.MatchesAny(host.Host.TrimEnd('.'), _allowedNames);
+    private bool IsAllowed(HostString host) =>
+        IPAddress.TryParse(host.Host, out _) || HostString.MatchesAny(host.Host.TrimEnd('.'), _allowedNames);
 
     private static IEnumerable<StringSegment> FullyQualifiedName() =>
         IPGlobalProperties.GetIPGlobalProperties().DomainName is { Length: > 0 } domain ? [$"{Dns.GetHostName()}.{domain}"] : [];

@@ -17,7 +17,8 @@ internal sealed class HttpCall(HttpContext context, CancellationToken cancellati
 
     /// <summary>Returns a feature of the request behind any kind of call. A direct call has none.</summary>
     public static T? FeatureOf<T>(ServerCallContext callContext)
-        where T : class => callContext is DirectContext ? null : (callContext is HttpCall call ? call.Http : callContext.GetHttpContext()).Features.Get<T>();
+        where T : class =>
+        callContext is DirectContext ? null : (callContext is HttpCall call ? call.Http : callContext.GetHttpContext()).Features.Get<T>();
 
     protected override string MethodCore => context.Request.Path;
 

@@ -14,7 +14,8 @@ internal static class HttpFailures
 
     public static async Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
-        if (HttpProtocol.IsHttp2(context.Request.Protocol) && context.Request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) is true)
+        if (HttpProtocol.IsHttp2(context.Request.Protocol)
+            && context.Request.ContentType?.StartsWith("application/grpc", StringComparison.Ordinal) is true)
         {
             await next(context).ConfigureAwait(false);
             return;
@@ -22,7 +23,8 @@ internal static class HttpFailures
 
         context.Response.Headers.XContentTypeOptions = "nosniff";
         context.Response.Headers.CacheControl = "no-store";
-        if (await RunAndCatchAsync(context, next).ConfigureAwait(false) is { } problem) await problem.WriteAsync(context).ConfigureAwait(false);
+        if (await RunAndCatchAsync(context, next).ConfigureAwait(false) is { } problem)
+            await problem.WriteAsync(context).ConfigureAwait(false);
     }
 
     private static async Task<Problem?> RunAndCatchAsync(HttpContext context, RequestDelegate next)
@@ -32,7 +34,8 @@ internal static class HttpFailures
             await next(context).ConfigureAwait(false);
             return ProblemForEmptyError(context.Response);
         }
-        catch (Exception failure) when (context.RequestAborted.IsCancellationRequested && failure is OperationCanceledException or RpcException or IOException)
+        catch (Exception failure)
+            when (context.RequestAborted.IsCancellationRequested && failure is OperationCanceledException or RpcException or IOException)
         {
             // The client has disconnected, so the status is only for the metrics.
             if (!context.Response.HasStarted) context.Response.StatusCode = ClientClosedRequest;
@@ -68,13 +71,18 @@ internal static class HttpFailures
     {
         var (code, message) = status switch
         {
-            StatusCodes.Status400BadRequest => ("INVALID_ARGUMENT", "This is not a valid HTTP/1.1 request. Check its first line, its headers, and the length of its body."),
+            StatusCodes.Status400BadRequest =>
+                ("INVALID_ARGUMENT",
+                    "This is not a valid HTTP/1.1 request. Check its first line, its headers, and the length of its body."),
             StatusCodes.Status404NotFound => ("NOT_FOUND", "There is nothing at this path. /openapi.json lists the paths."),
             StatusCodes.Status408RequestTimeout => ("TIMEOUT", "The request arrived too slowly. Send it again."),
-            StatusCodes.Status413PayloadTooLarge => ("RESOURCE_EXHAUSTED", $"The body exceeds the limit of {RequestBody.BytesMax} bytes. Shorten it."),
+            StatusCodes.Status413PayloadTooLarge =>
+                ("RESOURCE_EXHAUSTED", $"The body exceeds the limit of {RequestBody.BytesMax} bytes. Shorten it."),
             StatusCodes.Status414UriTooLong => ("RESOURCE_EXHAUSTED", "The URL is too long: the first line of a request can have 8 KiB."),
-            StatusCodes.Status415UnsupportedMediaType => ("UNSUPPORTED_MEDIA_TYPE", "This port does not support such a request. See /openapi.json."),
-            StatusCodes.Status431RequestHeaderFieldsTooLarge => ("RESOURCE_EXHAUSTED", "The headers are too long: a request can have 100 headers, with 32 KiB together."),
+            StatusCodes.Status415UnsupportedMediaType =>
+                ("UNSUPPORTED_MEDIA_TYPE", "This port does not support such a request. See /openapi.json."),
+            StatusCodes.Status431RequestHeaderFieldsTooLarge =>
+                ("RESOURCE_EXHAUSTED", "The headers are too long: a request can have 100 headers, with 32 KiB together."),
             StatusCodes.Status505HttpVersionNotsupported => ("UNIMPLEMENTED", "This port supports HTTP/1.1 and HTTP/1.0 only."),
             _ => ("INVALID_ARGUMENT", "This port does not support such a request. See /openapi.json."),
         };

@@ -40,5 +40,6 @@ internal static class IdempotencyKey
         throw Malformed();
     }
 
-    private static RpcException Malformed() => ApiErrors.Invalid($"{Header} is not a valid quoted string: write \"key\", with \\\" and \\\\ for these characters.");
+    private static RpcException Malformed() =>
+        ApiErrors.Invalid($"{Header} is not a valid quoted string: write \"key\", with \\\" and \\\\ for these characters.");
 }

@@ -44,7 +44,8 @@ internal sealed class OpenApi
     private static JsonObject DocumentOf(IReadOnlyList<HttpRoute> routes, string server)
     {
         var description = new OpenApi();
-        var paths = new JsonObject(routes.GroupBy(static route => route.Pattern).Select(path => KeyValuePair.Create(path.Key, (JsonNode?)description.PathOf(path))));
+        var paths = new JsonObject(routes.GroupBy(static route => route.Pattern)
+            .Select(path => KeyValuePair.Create(path.Key, (JsonNode?)description.PathOf(path))));
         return new JsonObject
         {
             ["openapi"] = "3.1.0",
@@ -61,7 +62,8 @@ internal sealed class OpenApi
         };
     }
 
-    private JsonObject PathOf(IEnumerable<HttpRoute> routes) => new(routes.Select(route => KeyValuePair.Create(route.Method.ToLowerInvariant(), (JsonNode?)OperationOf(route))));
+    private JsonObject PathOf(IEnumerable<HttpRoute> routes) =>
+        new(routes.Select(route => KeyValuePair.Create(route.Method.ToLowerInvariant(), (JsonNode?)OperationOf(route))));
 
     private JsonObject OperationOf(HttpRoute route)
     {
@@ -84,7 +86,8 @@ internal sealed class OpenApi
     private JsonArray ParametersOf(HttpRoute route)
     {
         if (route.TakesEntries) return [];
-        var fields = route.Request?.Fields.InDeclarationOrder().Where(field => !route.TakesDocument || !BodyFields.Contains(field.Name)) ?? [];
+        var fields = route.Request?.Fields.InDeclarationOrder().Where(field => !route.TakesDocument || !BodyFields.Contains(field.Name))
+            ?? [];
         var parameters = fields.Select(field => ParameterOf(field, route.Pattern.Contains($"{{{field.Name}}}", StringComparison.Ordinal)));
         var headers = route.Headers.Select(static header => new JsonObject
         {
@@ -117,7 +120,8 @@ internal sealed class OpenApi
         var document = _schemas.Add("WorkflowDocument", new JsonObject
         {
             ["type"] = "object",
-            ["description"] = "A workflow, as docs/reference/documents.md describes it. An object with the member document is read as a request instead.",
+            ["description"] =
+                "A workflow, as docs/reference/documents.md describes it. An object with the member document is read as a request instead.",
             ["not"] = new JsonObject { ["required"] = new JsonArray("document") },
         });
         var content = new JsonObject();
@@ -131,7 +135,12 @@ internal sealed class OpenApi
             };
         }
 
-        return new JsonObject { ["required"] = true, ["description"] = $"At most {RequestBody.BytesMax} bytes of UTF-8.", ["content"] = content };
+        return new JsonObject
+        {
+            ["required"] = true,
+            ["description"] = $"At most {RequestBody.BytesMax} bytes of UTF-8.",
+            ["content"] = content,
+        };
     }
 
     private JsonObject ResponsesOf(HttpRoute route)
@@ -147,16 +156,24 @@ internal sealed class OpenApi
     {
         var response = new JsonObject { ["description"] = meaning };
         if (status == StatusCodes.Status204NoContent) return response;
-        var schema = route.Response is { } message ? _schemas.Response(message) : new JsonObject { ["type"] = route.ContentType == ProtoJson.ContentType ? "object" : "string" };
+        var schema = route.Response is { } message
+            ? _schemas.Response(message)
+            : new JsonObject { ["type"] = route.ContentType == ProtoJson.ContentType ? "object" : "string" };
         response["content"] = new JsonObject { [MediaTypeOf(route.ContentType)] = new JsonObject { ["schema"] = schema } };
         return response;
     }
 
     private JsonObject ErrorResponseOf(HttpRoute route, int status)
     {
-        var response = route.Response is not null ? ProblemOf(ReasonPhrases.GetReasonPhrase(status)) : SuccessOf(route, status, "Not ready.");
+        var response = route.Response is not null
+            ? ProblemOf(ReasonPhrases.GetReasonPhrase(status))
+            : SuccessOf(route, status, "Not ready.");
         if (status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)
-            response["headers"] = new JsonObject { ["Retry-After"] = new JsonObject { ["description"] = "Seconds to wait.", ["schema"] = new JsonObject { ["type"] = "integer" } } };
+            response["headers"] = new JsonObject
+            {
+                ["Retry-After"] =
+                    new JsonObject { ["description"] = "Seconds to wait.", ["schema"] = new JsonObject { ["type"] = "integer" } },
+            };
         return response;
     }
 

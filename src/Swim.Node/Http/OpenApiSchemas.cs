@@ -18,7 +18,8 @@ internal sealed class OpenApiSchemas
     /// <summary>Adds a named schema, and returns a reference to it.</summary>
     public JsonObject Add(string name, JsonObject schema)
     {
-        if (!_schemas.TryAdd(name, schema) && !JsonNode.DeepEquals(_schemas[name], schema)) throw new InvalidOperationException($"Two schemas are called {name}.");
+        if (!_schemas.TryAdd(name, schema) && !JsonNode.DeepEquals(_schemas[name], schema))
+            throw new InvalidOperationException($"Two schemas are called {name}.");
         return Reference(name);
     }
 
@@ -31,7 +32,10 @@ internal sealed class OpenApiSchemas
         if (_schemas.ContainsKey(message.Name)) return Reference(message.Name);
         var schema = _schemas[message.Name] = WithDescription(new JsonObject { ["type"] = "object" }, message.Name);
         schema["properties"] = PropertiesOf(message);
-        schema["required"] = new JsonArray([.. message.Fields.InDeclarationOrder().Where(static field => !field.HasPresence).Select(static field => (JsonNode)field.Name)]);
+        schema["required"] =
+            new JsonArray(
+                [.. message.Fields.InDeclarationOrder().Where(static field => !field.HasPresence)
+                    .Select(static field => (JsonNode)field.Name)]);
         return Reference(message.Name);
     }
 
@@ -51,7 +55,8 @@ internal sealed class OpenApiSchemas
     /// <summary>Returns the schema of a field's value, without a description.</summary>
     public JsonObject Of(FieldDescriptor field)
     {
-        if (field.IsMap) return new JsonObject { ["type"] = "object", ["additionalProperties"] = OfSingleValue(field.MessageType.FindFieldByNumber(2)) };
+        if (field.IsMap)
+            return new JsonObject { ["type"] = "object", ["additionalProperties"] = OfSingleValue(field.MessageType.FindFieldByNumber(2)) };
         return field.IsRepeated ? new JsonObject { ["type"] = "array", ["items"] = OfSingleValue(field) } : OfSingleValue(field);
     }
 
@@ -63,7 +68,8 @@ internal sealed class OpenApiSchemas
     private static JsonObject Reference(string name) => new() { ["$ref"] = "#/components/schemas/" + name };
 
     private JsonObject PropertiesOf(MessageDescriptor message) =>
-        new(message.Fields.InDeclarationOrder().Select(field => KeyValuePair.Create(field.Name, (JsonNode?)WithDescription(Of(field), NameOf(field)))));
+        new(message.Fields.InDeclarationOrder()
+            .Select(field => KeyValuePair.Create(field.Name, (JsonNode?)WithDescription(Of(field), NameOf(field)))));
 
     private JsonObject OfSingleValue(FieldDescriptor field) => field.FieldType switch
     {
@@ -82,8 +88,10 @@ internal sealed class OpenApiSchemas
     private JsonObject OfEnum(EnumDescriptor type)
     {
         if (_schemas.ContainsKey(type.Name)) return Reference(type.Name);
-        var meanings = type.Values.Select(value => _comments.Of($"{type.Name}.{value.Name}") is { } text ? $"{value.Name}: {text}" : null).OfType<string>();
-        var schema = new JsonObject { ["type"] = "string", ["enum"] = new JsonArray([.. type.Values.Select(static value => (JsonNode)value.Name)]) };
+        var meanings = type.Values.Select(value => _comments.Of($"{type.Name}.{value.Name}") is { } text ? $"{value.Name}: {text}" : null)
+            .OfType<string>();
+        var schema =
+            new JsonObject { ["type"] = "string", ["enum"] = new JsonArray([.. type.Values.Select(static value => (JsonNode)value.Name)]) };
         if (string.Join(' ', meanings) is { Length: > 0 } text) schema["description"] = text;
         return Add(type.Name, schema);
     }

@@ -35,7 +35,12 @@ internal sealed record Problem(int Status, V1.Error Error)
 
     /// <summary>Creates a problem for a request that was rejected at the HTTP level.</summary>
     public static Problem Of(int status, string code, string message) =>
-        new(status, new V1.Error { Code = code, Message = message, Retryable = status is StatusCodes.Status408RequestTimeout or StatusCodes.Status503ServiceUnavailable });
+        new(status, new V1.Error
+        {
+            Code = code,
+            Message = message,
+            Retryable = status is StatusCodes.Status408RequestTimeout or StatusCodes.Status503ServiceUnavailable,
+        });
 
     /// <summary>
     /// Maps a gRPC status to an HTTP status. <c>ResourceExhausted</c> becomes 429 if a retry may succeed, and 413 if the request is simply
@@ -79,7 +84,9 @@ internal sealed record Problem(int Status, V1.Error Error)
     public async Task WriteAsync(HttpContext context)
     {
         context.Response.StatusCode = Status;
-        if (Error.Retryable) context.Response.Headers[HeaderNames.RetryAfter] = Math.Max(1, (Error.RetryAfterMs + 999) / 1_000).ToString(CultureInfo.InvariantCulture);
+        if (Error.Retryable)
+            context.Response.Headers[HeaderNames.RetryAfter] =
+                Math.Max(1, (Error.RetryAfterMs + 999) / 1_000).ToString(CultureInfo.InvariantCulture);
         await ProtoJson.WriteAsync(context, ContentType, Text() + "\n").ConfigureAwait(false);
     }
 }

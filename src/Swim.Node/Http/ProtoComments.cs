@@ -44,7 +44,8 @@ internal sealed partial class ProtoComments
         }
 
         if (TypeDeclaration().Match(line) is { Success: true } declaration) Store(_currentType = declaration.Groups[1].Value, "");
-        else if (MemberDeclaration().Match(line) is { Success: true } member) Store($"{_currentType}.{member.Groups[1].Value}", member.Groups[2].Value);
+        else if (MemberDeclaration().Match(line) is { Success: true } member)
+            Store($"{_currentType}.{member.Groups[1].Value}", member.Groups[2].Value);
         _precedingLines.Clear();
     }
 

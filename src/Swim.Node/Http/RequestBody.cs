@@ -23,7 +23,8 @@ internal static class RequestBody
 
     /// <summary>The accepted media types, with the document format of each. The first two are the preferred ones.</summary>
     public static IReadOnlyList<(string MediaType, string Format)> MediaTypes { get; } =
-        [("application/yaml", "yaml"), ("application/json", "json"), ("application/x-yaml", "yaml"), ("text/yaml", "yaml"), ("text/x-yaml", "yaml")];
+        [("application/yaml", "yaml"), ("application/json", "json"), ("application/x-yaml", "yaml"), ("text/yaml", "yaml"),
+            ("text/x-yaml", "yaml")];
 
     /// <summary>Reads a document or a request message into <paramref name="fields"/>. Throws an API error if the body is invalid.</summary>
     public static async Task ReadAsync(HttpRequest request, RequestFields fields)
@@ -77,9 +78,11 @@ internal static class RequestBody
 
     private static string FormatOf(HttpRequest request)
     {
-        if (request.Headers.ContentEncoding is { Count: > 0 } coding && !coding.ToString().Equals("identity", StringComparison.OrdinalIgnoreCase))
+        if (request.Headers.ContentEncoding is { Count: > 0 } coding
+            && !coding.ToString().Equals("identity", StringComparison.OrdinalIgnoreCase))
             throw Unsupported("Content-Encoding is not supported. Send the body uncompressed.");
-        if (MediaTypeHeaderValue.TryParse(request.ContentType, out var type) && (type.Charset.Length == 0 || type.Charset.StartsWith("utf", StringComparison.OrdinalIgnoreCase)))
+        if (MediaTypeHeaderValue.TryParse(request.ContentType, out var type)
+            && (type.Charset.Length == 0 || type.Charset.StartsWith("utf", StringComparison.OrdinalIgnoreCase)))
         {
             foreach (var (mediaType, format) in MediaTypes)
             {
@@ -90,13 +93,15 @@ internal static class RequestBody
         throw Unsupported("Content-Type must be application/yaml or application/json, in UTF-8.");
     }
 
-    private static HttpRefusal Unsupported(string message) => new(StatusCodes.Status415UnsupportedMediaType, "UNSUPPORTED_MEDIA_TYPE", message);
+    private static HttpRefusal Unsupported(string message) =>
+        new(StatusCodes.Status415UnsupportedMediaType, "UNSUPPORTED_MEDIA_TYPE", message);
 
     private static HttpRefusal TooLarge(string message) => new(StatusCodes.Status413PayloadTooLarge, "RESOURCE_EXHAUSTED", message);
 
     private static async Task<string> ReadTextAsync(HttpRequest request)
     {
-        if (request.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit) limit.MaxRequestBodySize = BytesMax;
+        if (request.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
+            limit.MaxRequestBodySize = BytesMax;
         using var bytes = new MemoryStream();
         var buffer = new byte[16 << 10];
         var transfer = request.HttpContext.Features.Get<TransferMonitor>();
@@ -112,7 +117,8 @@ internal static class RequestBody
         }
 
         transfer?.EndWait(0);
-        return TextDecoding.Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length), out var problem) ?? throw ApiErrors.Invalid($"The body {problem}.");
+        return TextDecoding.Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length), out var problem)
+            ?? throw ApiErrors.Invalid($"The body {problem}.");
     }
 
     // Returns null unless the body is a request message. Malformed JSON is left to the document parser, which reports the error's position.

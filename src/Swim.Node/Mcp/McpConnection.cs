@@ -77,7 +77,8 @@ internal sealed class McpConnection(McpServerSettings server, PoolLog log) : IAs
     private IClientTransport StartProcess(ProgramSettings program, bool skipsDiscovery)
     {
         _child = new ChildProcess(program, InheritedVariables.Contains, line => log.Printed(server.Pool, line), keepsOutput: true);
-        var transport = new StreamClientTransport(_child.Input, new McpLineStream(_child.Output, startAndEnd => MessageTruncated?.Invoke(startAndEnd)));
+        var transport = new StreamClientTransport(
+            _child.Input, new McpLineStream(_child.Output, startAndEnd => MessageTruncated?.Invoke(startAndEnd)));
         return skipsDiscovery ? new NoDiscoveryTransport(transport) : transport;
     }
 

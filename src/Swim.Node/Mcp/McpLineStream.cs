@@ -39,7 +39,8 @@ internal sealed class McpLineStream(Stream inner, Action<string> onTruncated) : 
     private void EndLine()
     {
         var oldest = (int)(_lineLength % EdgeBytes);
-        if (_lineLength > McpTooLargeException.BytesMax) onTruncated(Encoding.UTF8.GetString([.. _start, .. _end[oldest..], .. _end[..oldest]]));
+        if (_lineLength > McpTooLargeException.BytesMax)
+            onTruncated(Encoding.UTF8.GetString([.. _start, .. _end[oldest..], .. _end[..oldest]]));
         _lineLength = 0;
     }
 }

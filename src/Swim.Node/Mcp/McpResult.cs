@@ -27,7 +27,8 @@ internal static class McpResult
     {
         if (result?["resultType"] is { } type && $"{type}" != "complete")
             return Failure(OtherError, $"The server's result has the type '{type}'; only 'complete' is supported.", isPermanent: false);
-        var blocksByIsText = (result?["content"]?.AsArray() ?? []).OfType<JsonObject>().ToLookup(static block => $"{block["type"]}" == "text");
+        var blocksByIsText = (result?["content"]?.AsArray()
+            ?? []).OfType<JsonObject>().ToLookup(static block => $"{block["type"]}" == "text");
         var text = string.Join('\n', blocksByIsText[true].Select(static block => $"{block["text"]}"));
         if (result?["isError"]?.GetValueKind() == JsonValueKind.True)
             return Failure(ToolError, ErrorText(text, result["structuredContent"]), isPermanent: false);
@@ -44,7 +45,8 @@ internal static class McpResult
     {
         var message = exception switch
         {
-            McpProtocolException { ErrorCode: McpErrorCode.InvalidParams } => Failure("INVALID_ARGUMENT", exception.Message, isPermanent: true),
+            McpProtocolException { ErrorCode: McpErrorCode.InvalidParams } =>
+                Failure("INVALID_ARGUMENT", exception.Message, isPermanent: true),
             McpTooLargeException => Failure(ToolFailureCode.ResultTooLarge, exception.Message, isPermanent: true),
             _ => Failure(OtherError, exception.Message, isPermanent: false),
         };

@@ -34,7 +34,8 @@ internal sealed partial class McpToolCaller
     public Task WaitForRunningCallsAsync() => Task.WhenAll(_callsById.Values.Select(static call => call.Finished.Task));
 
     /// <summary>
-    /// Fails the call for which the response was too large to read, if <paramref name="startAndEnd"/> of the message contains its request ID.
+    /// Fails the call for which the response was too large to read, if <paramref name="startAndEnd"/> of the message contains its request
+    /// ID.
     /// </summary>
     public void OnMessageTruncated(string startAndEnd)
     {
@@ -54,7 +55,9 @@ internal sealed partial class McpToolCaller
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             // The SDK can throw any exception of its transports and its serializer.
-            return await HandleFailureAsync(call.TooLarge.IsCancellationRequested ? new McpTooLargeException() : exception, stop).ConfigureAwait(false);
+            return await HandleFailureAsync(call.TooLarge.IsCancellationRequested
+                ? new McpTooLargeException()
+                : exception, stop).ConfigureAwait(false);
         }
         finally
         {

@@ -73,7 +73,8 @@ internal sealed class McpToolReader
         }
         catch (Exception exception) when (exception is JsonException or ArgumentException or InvalidOperationException)
         {
-            tools.Problems.Add((DocumentPath.Shorten(name), AttemptOutbox.Truncate($"is left out: it breaks the protocol. {exception.Message}")));
+            tools.Problems.Add(
+                (DocumentPath.Shorten(name), AttemptOutbox.Truncate($"is left out: it breaks the protocol. {exception.Message}")));
         }
     }
 }

@@ -58,7 +58,8 @@ internal sealed class McpToolWatcher(McpRenewingClient link, McpToolReader reade
     }
 
     private static bool IsErrorResponse(Exception exception) =>
-        exception is McpProtocolException or McpTooLargeException or HttpRequestException { StatusCode: not (null or HttpStatusCode.NotFound) };
+        exception is McpProtocolException or McpTooLargeException
+            or HttpRequestException { StatusCode: not (null or HttpStatusCode.NotFound) };
 
     private static async Task<bool> CompletesWithinAsync(Task task, TimeSpan timeout)
     {

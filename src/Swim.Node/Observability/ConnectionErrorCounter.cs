@@ -26,7 +26,8 @@ internal sealed class ConnectionErrorCounter : IDisposable
         _counters = counters;
         _listener.InstrumentPublished = (instrument, listener) =>
         {
-            if (instrument.Name == Instrument && ReferenceEquals(instrument.Meter.Scope, meters)) listener.EnableMeasurementEvents(instrument);
+            if (instrument.Name == Instrument && ReferenceEquals(instrument.Meter.Scope, meters))
+                listener.EnableMeasurementEvents(instrument);
         };
         _listener.SetMeasurementEventCallback<double>((_, _, tags, _) => OnConnectionClosed(tags));
         _listener.Start();

@@ -13,7 +13,8 @@ internal sealed partial class EphemeralLog(ILogger logger)
         "This node leaves before it has handed everything over: {Rest}. What only it holds is lost. If the others are up, give it more time to stop")]
     public partial void LeavesEarly(string rest);
 
-    [LoggerMessage(1049, LogLevel.Warning, "Member {Name} ({Member}) is removed: it is ephemeral and dead, and the seeds no longer list it")]
+    [LoggerMessage(
+        1049, LogLevel.Warning, "Member {Name} ({Member}) is removed: it is ephemeral and dead, and the seeds no longer list it")]
     public partial void Dropped(string name, NodeId member);
 
     [LoggerMessage(1088, LogLevel.Error,

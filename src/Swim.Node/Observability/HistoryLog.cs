@@ -25,7 +25,8 @@ internal sealed partial class HistoryLog(ILogger logger)
         + "directory is a copy of another node's, stop this node and give it an empty one")]
     public partial void IdentityRecovered();
 
-    [LoggerMessage(1056, LogLevel.Error, "Some ended workflows in {File} cannot be read, and no other node stores them. Until they are gone, "
+    [LoggerMessage(1056, LogLevel.Error,
+        "Some ended workflows in {File} cannot be read, and no other node stores them. Until they are gone, "
         + "backups need --skip-unreadable. To give them up now, stop the node and run 'swim log drop-unreadable'")]
     public partial void Unreadable(string file);
 

@@ -12,13 +12,20 @@ internal sealed class MembershipMetrics(Meter meter)
     private readonly Histogram<double> _probes =
         DurationHistogram.Create(meter, "swim_probe_seconds", "Time from the first ping of a probe to the answer, over UDP or gRPC.");
     private readonly Histogram<double> _roundTrips =
-        DurationHistogram.Create(meter, "swim_rtt_seconds", "Round-trip time of pings that were answered directly over UDP, in time.", unit: "s");
-    private readonly Counter<long> _withheld = meter.CreateCounter<long>("swim_votes_withheld_total", "{vote}", "Times that this node did not report a silent member as suspect because it doubted itself, by reason.");
-    private readonly Counter<long> _changes = meter.CreateCounter<long>("swim_member_changes_total", description: "Changes of member states that this node learned of, by kind.");
-    private readonly Counter<long> _streamPings = meter.CreateCounter<long>("swim_stream_probes_answered_total", description: "Probes that were answered over gRPC, but not over UDP in time.");
-    private readonly Counter<long> _udpBroken = meter.CreateCounter<long>("swim_udp_broken_total", description: "Times that a member answered, but not over UDP.");
-    private readonly Counter<long> _refuted = meter.CreateCounter<long>("swim_accusations_refuted_total", description: "Times that this node refuted a report that it was suspect or dead.");
-    private readonly Counter<long> _rings = meter.CreateCounter<long>("swim_ring_changes_total", description: "Changes of the ring, and so of bucket owners.");
+        DurationHistogram.Create(
+            meter, "swim_rtt_seconds", "Round-trip time of pings that were answered directly over UDP, in time.", unit: "s");
+    private readonly Counter<long> _withheld = meter.CreateCounter<long>("swim_votes_withheld_total", "{vote}",
+        "Times that this node did not report a silent member as suspect because it doubted itself, by reason.");
+    private readonly Counter<long> _changes = meter.CreateCounter<long>(
+        "swim_member_changes_total", description: "Changes of member states that this node learned of, by kind.");
+    private readonly Counter<long> _streamPings = meter.CreateCounter<long>(
+        "swim_stream_probes_answered_total", description: "Probes that were answered over gRPC, but not over UDP in time.");
+    private readonly Counter<long> _udpBroken = meter.CreateCounter<long>(
+        "swim_udp_broken_total", description: "Times that a member answered, but not over UDP.");
+    private readonly Counter<long> _refuted = meter.CreateCounter<long>(
+        "swim_accusations_refuted_total", description: "Times that this node refuted a report that it was suspect or dead.");
+    private readonly Counter<long> _rings = meter.CreateCounter<long>(
+        "swim_ring_changes_total", description: "Changes of the ring, and so of bucket owners.");
 
     public void BeginAtZero()
     {

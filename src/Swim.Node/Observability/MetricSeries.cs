@@ -99,7 +99,8 @@ internal sealed class MetricSeries(Instrument instrument)
     }
 
     private static string Escape(string value) =>
-        value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
+        value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal).Replace(
+            "\n", "\\n", StringComparison.Ordinal);
 
     private static void Observe(double[] values, double value)
     {
@@ -115,7 +116,9 @@ internal sealed class MetricSeries(Instrument instrument)
     private void WriteHistogram(StringBuilder text, string labels, double[] values)
     {
         var labelPrefix = labels.Length == 0 ? "" : labels + ",";
-        for (var i = 0; i < Bounds.Length; i++) WriteLine(text, instrument.Name + "_bucket", string.Create(CultureInfo.InvariantCulture, $"{labelPrefix}le=\"{Bounds[i]}\""), values[i]);
+        for (var i = 0; i < Bounds.Length; i++)
+            WriteLine(text, instrument.Name + "_bucket", string.Create(CultureInfo.InvariantCulture, $"{labelPrefix}le=\"{Bounds[i]}\""),
+                values[i]);
         WriteLine(text, instrument.Name + "_bucket", labelPrefix + "le=\"+Inf\"", values[^2]);
         WriteLine(text, instrument.Name + "_sum", labels, values[^1]);
         WriteLine(text, instrument.Name + "_count", labels, values[^2]);

@@ -95,7 +95,10 @@ internal sealed partial class NodeLog(ILogger logger)
             case ManyWriters m: ManyWriters(m.Writers, m.Bucket); break;
             case MembersCrowded m: MembersCrowded(m.Members, m.Most, m.Dead); break;
             case HandoffWaits m: HandoffWaits(m.Buckets, m.For.ToString()); break;
-            case WorkflowEnded m: Work.Ended(m.State == WorkflowState.Succeeded ? LogLevel.Debug : LogLevel.Information, m.Workflow, m.State); break;
+            case WorkflowEnded m:
+                Work.Ended(m.State == WorkflowState.Succeeded
+                ? LogLevel.Debug
+                : LogLevel.Information, m.Workflow, m.State); break;
             case CellsLost m: UnreplicatedData(m.Cells, m.Workflows); break;
             case ClockIsOff { ByMs: 0 }: ClockRight(); break;
             case ClockIsOff m: ClockOff(m.ByMs); break;
@@ -113,7 +116,8 @@ internal sealed partial class NodeLog(ILogger logger)
         }
     }
 
-    [LoggerMessage(1000, LogLevel.Information, "Node {Id} ({Name}) listens on ports {Grpc} (gRPC), {Http} (HTTP) and {Udp} (UDP); epoch {Epoch}, {Records} records recovered")]
+    [LoggerMessage(1000, LogLevel.Information,
+        "Node {Id} ({Name}) listens on ports {Grpc} (gRPC), {Http} (HTTP) and {Udp} (UDP); epoch {Epoch}, {Records} records recovered")]
     public partial void Started(string id, string name, int grpc, int http, int udp, ulong epoch, long records);
 
     [LoggerMessage(1001, LogLevel.Information, "{Notice}")]
@@ -141,7 +145,8 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(1007, LogLevel.Error, "{Buckets} buckets of the checkpoint are damaged. {Next}. The damaged file is kept")]
     public partial void DamagedState(int buckets, string next);
 
-    [LoggerMessage(1009, LogLevel.Error, "Records {First} to {Last} of the log are damaged ({Bytes} bytes at offset {Offset} of {File}); possibly damaged: {Buckets}. {Next}. A copy of the file is kept")]
+    [LoggerMessage(1009, LogLevel.Error,
+        "Records {First} to {Last} of the log are damaged ({Bytes} bytes at offset {Offset} of {File}); possibly damaged: {Buckets}. {Next}. A copy of the file is kept")]
     public partial void DamagedLog(long first, long last, long bytes, long offset, string file, string buckets, string next);
 
     [LoggerMessage(1010, LogLevel.Warning, "{Buckets} buckets cannot be moved to {Node}: it is down. Start it, or run 'swim remove'")]
@@ -153,7 +158,8 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(1015, LogLevel.Information, "The clock is correct again")]
     public partial void ClockRight();
 
-    [LoggerMessage(1016, LogLevel.Error, "Node {By} rejects writes of this node: their timestamps are {AheadMs} ms ahead of its clock. Check both clocks")]
+    [LoggerMessage(1016, LogLevel.Error,
+        "Node {By} rejects writes of this node: their timestamps are {AheadMs} ms ahead of its clock. Check both clocks")]
     public partial void StampRefused(NodeId by, long aheadMs);
 
     [LoggerMessage(1070, LogLevel.Error,
@@ -177,7 +183,8 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(1074, LogLevel.Warning, "Two clusters of the same name have joined. All workflows and schedules of both are merged")]
     public partial void ClustersMerged();
 
-    [LoggerMessage(1017, LogLevel.Error, "Node {Teller} has writes of this node that are missing on this disk, as after a restore from a backup. This node gets a new writer ID and copies the missing data from the others")]
+    [LoggerMessage(1017, LogLevel.Error,
+        "Node {Teller} has writes of this node that are missing on this disk, as after a restore from a backup. This node gets a new writer ID and copies the missing data from the others")]
     public partial void DiskSetBack(NodeId teller);
 
     [LoggerMessage(1023, LogLevel.Information, "Membership packets are encrypted with key {Primary}; {Keys} keys can decrypt them")]
@@ -190,13 +197,16 @@ internal sealed partial class NodeLog(ILogger logger)
         if (!isSaved) KeysNotSaved();
     }
 
-    [LoggerMessage(1024, LogLevel.Information, "The keys were changed: membership packets are encrypted with key {Primary}; {Keys} keys can decrypt them")]
+    [LoggerMessage(1024, LogLevel.Information,
+        "The keys were changed: membership packets are encrypted with key {Primary}; {Keys} keys can decrypt them")]
     private partial void KeysChanged(int keys, string primary);
 
-    [LoggerMessage(1025, LogLevel.Warning, "The keys file cannot be written: after a restart this node has the old keys. Check the permissions of the file and its directory")]
+    [LoggerMessage(1025, LogLevel.Warning,
+        "The keys file cannot be written: after a restart this node has the old keys. Check the permissions of the file and its directory")]
     private partial void KeysNotSaved();
 
-    [LoggerMessage(1026, LogLevel.Warning, "{Name} ({Member}) answers, but not over UDP: packets are lost in one direction or both. Check the firewall. Last answer by way of {Way}")]
+    [LoggerMessage(1026, LogLevel.Warning,
+        "{Name} ({Member}) answers, but not over UDP: packets are lost in one direction or both. Check the firewall. Last answer by way of {Way}")]
     private partial void UdpBroken(string name, NodeId member, ReachWay way);
 
     [LoggerMessage(1027, LogLevel.Information, "{Name} ({Member}) answers over UDP again")]
@@ -206,13 +216,16 @@ internal sealed partial class NodeLog(ILogger logger)
         "The member list cannot be saved: the disk is full. Free some space; until then, a restart finds the old list")]
     public partial void MembersNotSaved();
 
-    [LoggerMessage(1030, LogLevel.Warning, "{Members} members are known, {Dead} of them dead; at {Most} new members are rejected. Take out those that will not return with 'swim remove'")]
+    [LoggerMessage(1030, LogLevel.Warning,
+        "{Members} members are known, {Dead} of them dead; at {Most} new members are rejected. Take out those that will not return with 'swim remove'")]
     private partial void MembersCrowded(int members, int most, int dead);
 
-    [LoggerMessage(1031, LogLevel.Error, "Two nodes have the ID {Member}: {Address} and {OtherAddress}. Stop the copy, and give it an empty data directory")]
+    [LoggerMessage(1031, LogLevel.Error,
+        "Two nodes have the ID {Member}: {Address} and {OtherAddress}. Stop the copy, and give it an empty data directory")]
     private partial void IdentityConflict(NodeId member, string address, string otherAddress);
 
-    [LoggerMessage(1028, LogLevel.Error, "The node at {Address} uses version {Theirs} of the membership protocol, this node {Own}: they cannot communicate. Upgrade through a release that supports both")]
+    [LoggerMessage(1028, LogLevel.Error,
+        "The node at {Address} uses version {Theirs} of the membership protocol, this node {Own}: they cannot communicate. Upgrade through a release that supports both")]
     private partial void NoCommonVersion(string address, PacketVersions theirs, PacketVersions own);
 
     [LoggerMessage(1008, LogLevel.Warning, "No space for a checkpoint: the log keeps growing. Free some space")]
@@ -222,7 +235,8 @@ internal sealed partial class NodeLog(ILogger logger)
         "Expired workflows cannot be deleted: a member has been unreachable for {LagSeconds} s. Start it, or run 'swim remove'")]
     public partial void FloorLags(long lagSeconds);
 
-    [LoggerMessage(1134, LogLevel.Warning, "Bucket {Bucket} has {Writers} writer IDs; from 64 on, some owners reject new workflows there. Nodes restart often while a member is down: find out why")]
+    [LoggerMessage(1134, LogLevel.Warning,
+        "Bucket {Bucket} has {Writers} writer IDs; from 64 on, some owners reject new workflows there. Nodes restart often while a member is down: find out why")]
     public partial void ManyWriters(int writers, int bucket);
 
     [LoggerMessage(1020, LogLevel.Critical,

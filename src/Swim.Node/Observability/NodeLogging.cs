@@ -24,7 +24,8 @@ internal static class NodeLogging
             // A slow reader of standard error must not block the node's loops. The logger reports how many entries it has dropped.
             console.QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite;
         });
-        logging.SetMinimumLevel(options.LogLevel).AddFilter("Microsoft", LogLevel.Warning).AddFilter("Microsoft.Extensions.Hosting", LogLevel.None)
+        logging.SetMinimumLevel(options.LogLevel).AddFilter("Microsoft", LogLevel.Warning).AddFilter(
+            "Microsoft.Extensions.Hosting", LogLevel.None)
             // A node that isn't ready yet hasn't failed, so its health checks aren't logged.
             .AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None).AddFilter("Grpc", LogLevel.Critical);
     }
@@ -41,7 +42,9 @@ internal static class NodeLogging
 
     private static void AddConsole(ILoggingBuilder logging, LogFormat format)
     {
-        if (format == LogFormat.Json) logging.AddJsonConsole(static json => (json.TimestampFormat, json.UseUtcTimestamp) = (TimestampFormat, true));
-        else logging.AddSimpleConsole(static plain => (plain.SingleLine, plain.TimestampFormat, plain.UseUtcTimestamp) = (true, TimestampFormat + " ", true));
+        if (format == LogFormat.Json)
+            logging.AddJsonConsole(static json => (json.TimestampFormat, json.UseUtcTimestamp) = (TimestampFormat, true));
+        else logging.AddSimpleConsole(
+            static plain => (plain.SingleLine, plain.TimestampFormat, plain.UseUtcTimestamp) = (true, TimestampFormat + " ", true));
     }
 }

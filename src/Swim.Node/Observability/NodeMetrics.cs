@@ -22,8 +22,15 @@ internal sealed class NodeMetrics
         Log = new LogMetrics(Meter);
         Pools = new PoolMetrics(Meter);
         _apiCalls = Meter.CreateCounter<long>("swim_api_calls_total", description: "API calls, by route and status.");
-        Meter.CreateObservableCounter("swim_events_total", () => counters.Snapshot().Where(static count => !IsConnectionError(count.Key)).Select(static count => Labelled(count.Value, "event", count.Key)), description: "Internal events of the node, by name.");
-        Meter.CreateObservableCounter("swim_connection_faults_total", () => counters.Snapshot().Where(static count => IsConnectionError(count.Key)).Select(static count => Labelled(count.Value, "fault", count.Key[ConnectionErrorCounter.Prefix.Length..])), description: "Connections to the TCP ports that ended with an error, by kind.");
+        Meter.CreateObservableCounter(
+            "swim_events_total",
+            () => counters.Snapshot().Where(static count => !IsConnectionError(count.Key))
+                .Select(static count => Labelled(count.Value, "event", count.Key)), description: "Internal events of the node, by name.");
+        Meter.CreateObservableCounter(
+            "swim_connection_faults_total",
+            () => counters.Snapshot().Where(static count => IsConnectionError(count.Key))
+                .Select(static count => Labelled(count.Value, "fault", count.Key[ConnectionErrorCounter.Prefix.Length..])),
+                    description: "Connections to the TCP ports that ended with an error, by kind.");
     }
 
     /// <summary>The node's own meter.</summary>

@@ -12,7 +12,8 @@ internal static class NoticeText
     {
         MemberJoined m => Text($"{m.Name} ({m.Id}) joined; epoch {m.Epoch}"),
         MemberSuspected m => Text($"{m.Name} ({m.Id}) is suspected; incarnation {m.Incarnation}"),
-        MemberRefuted m => Text($"{m.Name} ({m.Id}) is alive; it was considered {m.Was.ToString().ToLowerInvariant()}; incarnation {m.Incarnation}"),
+        MemberRefuted m =>
+            Text($"{m.Name} ({m.Id}) is alive; it was considered {m.Was.ToString().ToLowerInvariant()}; incarnation {m.Incarnation}"),
         MemberDied m => Text($"{m.Name} ({m.Id}) is dead; incarnation {m.Incarnation}"),
         MemberLeft m => $"{m.Name} ({m.Id}) left",
         MemberForgotten m => Text($"{m.Name} ({m.Id}) was removed, up to epoch {m.Epoch}"),
@@ -21,7 +22,8 @@ internal static class NoticeText
         AccusationRefuted m =>
             Text($"Another node reported this node as {m.Told.ToString().ToLowerInvariant()}; refuted with incarnation {m.Incarnation}"),
         EpochAdopted m => Text($"This node continues with epoch {m.Epoch}: the others already know the one before"),
-        VoteWithheld m => $"{m.Name} ({m.Id}) did not answer, but this node does not report it as suspect yet: {DescribeSelfDoubt(m.Reason)}",
+        VoteWithheld m =>
+            $"{m.Name} ({m.Id}) did not answer, but this node does not report it as suspect yet: {DescribeSelfDoubt(m.Reason)}",
         HearsNobody m => Text(
             $"This node is isolated: it has received nothing for {m.For.TotalMilliseconds:0} ms. It reports no member as suspect for now"),
         LoopWasLate m => Text($"This node was delayed by {m.By.TotalMilliseconds:0} ms: it is overloaded, or was suspended"),

@@ -15,20 +15,28 @@ internal sealed class TaskMetrics(Meter meter)
     private const string OtherTool = "other";
     private readonly Histogram<double> _submits =
         DurationHistogram.Create(meter, "swim_submit_seconds", "Time from a submission to its answer, by acknowledgement level.");
-    private readonly Counter<long> _refusals = meter.CreateCounter<long>("swim_refusals_total", description: "Valid requests that were rejected, by reason.");
-    private readonly Counter<long> _claims = meter.CreateCounter<long>("swim_claims_total", description: "Attempts that this node assigned to executors.");
+    private readonly Counter<long> _refusals = meter.CreateCounter<long>(
+        "swim_refusals_total", description: "Valid requests that were rejected, by reason.");
+    private readonly Counter<long> _claims = meter.CreateCounter<long>(
+        "swim_claims_total", description: "Attempts that this node assigned to executors.");
     private readonly Histogram<double> _queue =
         DurationHistogram.Create(meter, "swim_task_queue_seconds", "Time that ready tasks waited for a slot.");
-    private readonly Counter<long> _retries = meter.CreateCounter<long>("swim_task_retries_total", description: "Failed attempts that are retried, planned here.");
-    private readonly Counter<long> _lost = meter.CreateCounter<long>("swim_attempts_lost_total", description: "Attempts lost with their executor, planned here.");
+    private readonly Counter<long> _retries = meter.CreateCounter<long>(
+        "swim_task_retries_total", description: "Failed attempts that are retried, planned here.");
+    private readonly Counter<long> _lost = meter.CreateCounter<long>(
+        "swim_attempts_lost_total", description: "Attempts lost with their executor, planned here.");
     private readonly Counter<long> _stolen =
         meter.CreateCounter<long>("swim_tasks_stolen_total", description: "Attempts that ran away from their home, planned here.");
     private readonly Counter<long> _preempted =
         meter.CreateCounter<long>("swim_attempts_preempted_total", description: "Attempts stopped for a higher priority, planned here.");
-    private readonly Counter<long> _flips = meter.CreateCounter<long>("swim_winner_flips_total", description: "Results of tasks that were replaced by another result after this node had recorded them.");
-    private readonly Counter<long> _workflowsEnded = meter.CreateCounter<long>("swim_workflows_ended_total", description: "Workflows that ended while this node planned them, by state.");
-    private readonly Counter<long> _started = meter.CreateCounter<long>("swim_tasks_started_total", description: "Attempts started on this node.");
-    private readonly Counter<long> _ended = meter.CreateCounter<long>("swim_tasks_ended_total", description: "Attempts ended on this node, by outcome and tool.");
+    private readonly Counter<long> _flips = meter.CreateCounter<long>(
+        "swim_winner_flips_total", description: "Results of tasks that were replaced by another result after this node had recorded them.");
+    private readonly Counter<long> _workflowsEnded = meter.CreateCounter<long>(
+        "swim_workflows_ended_total", description: "Workflows that ended while this node planned them, by state.");
+    private readonly Counter<long> _started = meter.CreateCounter<long>(
+        "swim_tasks_started_total", description: "Attempts started on this node.");
+    private readonly Counter<long> _ended = meter.CreateCounter<long>(
+        "swim_tasks_ended_total", description: "Attempts ended on this node, by outcome and tool.");
     private readonly Histogram<double> _run =
         DurationHistogram.Create(meter, "swim_task_run_seconds", "Duration of attempts, by outcome and tool.");
 
@@ -38,10 +46,12 @@ internal sealed class TaskMetrics(Meter meter)
     {
         _failures.BeginAtZero();
         foreach (var reason in Enum.GetNames<RefusalReason>().Append(Busy)) _refusals.Add(0, NodeMetrics.Label("reason", reason));
-        foreach (var state in Enum.GetValues<WorkflowState>().Where(static state => state.IsTerminal())) _workflowsEnded.Add(0, NodeMetrics.Label("state", state.ToString()));
+        foreach (var state in Enum.GetValues<WorkflowState>().Where(static state => state.IsTerminal()))
+            _workflowsEnded.Add(0, NodeMetrics.Label("state", state.ToString()));
         foreach (var tool in ToolCatalog.Names)
         {
-            foreach (var outcome in Enum.GetNames<AttemptOutcomeKind>()) _ended.Add(0, NodeMetrics.Label("outcome", outcome), NodeMetrics.Label("tool", tool));
+            foreach (var outcome in Enum.GetNames<AttemptOutcomeKind>())
+                _ended.Add(0, NodeMetrics.Label("outcome", outcome), NodeMetrics.Label("tool", tool));
         }
 
         foreach (var counter in new[] { _claims, _retries, _lost, _stolen, _preempted, _flips, _started }) counter.Add(0);
@@ -87,7 +97,8 @@ internal sealed class TaskMetrics(Meter meter)
     public void Ended(string tool, AttemptOutcomeKind kind, TimeSpan duration)
     {
         // A planner with another version may send tools that this node doesn't have, and those must not become label values.
-        var (outcomeLabel, toolLabel) = (NodeMetrics.Label("outcome", kind.ToString()), NodeMetrics.Label("tool", ToolCatalog.Find(tool) is null ? OtherTool : tool));
+        var (outcomeLabel, toolLabel) =
+            (NodeMetrics.Label("outcome", kind.ToString()), NodeMetrics.Label("tool", ToolCatalog.Find(tool) is null ? OtherTool : tool));
         _ended.Add(1, outcomeLabel, toolLabel);
         _run.Record(duration.TotalSeconds, outcomeLabel, toolLabel);
     }

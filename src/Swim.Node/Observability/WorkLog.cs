@@ -20,19 +20,24 @@ internal sealed partial class WorkLog(ILogger logger)
     [LoggerMessage(EventId = 1102, Message = "Workflow {Workflow} ended: {State}")]
     public partial void Ended(LogLevel level, WorkflowId workflow, WorkflowState state);
 
-    [LoggerMessage(1103, LogLevel.Warning, "Workflow {Workflow} is cancelled: {Holder} has the same idempotency key. Both were submitted during a network partition")]
+    [LoggerMessage(1103, LogLevel.Warning,
+        "Workflow {Workflow} is cancelled: {Holder} has the same idempotency key. Both were submitted during a network partition")]
     public partial void Yielded(WorkflowId workflow, WorkflowId holder);
 
-    [LoggerMessage(1104, LogLevel.Warning, "Task {Task} of workflow {Workflow}: {State} by attempt {Attempt} on {Executor} replaces {Displaced} on {DisplacedExecutor}, which clients may have seen. See 'swim merges'")]
-    public partial void Flipped(WorkflowId workflow, string task, int attempt, TaskState state, NodeId executor, TaskState displaced, NodeId displacedExecutor);
+    [LoggerMessage(1104, LogLevel.Warning,
+        "Task {Task} of workflow {Workflow}: {State} by attempt {Attempt} on {Executor} replaces {Displaced} on {DisplacedExecutor}, which clients may have seen. See 'swim merges'")]
+    public partial void Flipped(
+        WorkflowId workflow, string task, int attempt, TaskState state, NodeId executor, TaskState displaced, NodeId displacedExecutor);
 
-    [LoggerMessage(1110, LogLevel.Debug, "Attempt {Attempt} of task {Task} of workflow {Workflow} assigned to {Executor} after {WaitedMs} ms")]
+    [LoggerMessage(
+        1110, LogLevel.Debug, "Attempt {Attempt} of task {Task} of workflow {Workflow} assigned to {Executor} after {WaitedMs} ms")]
     public partial void Claimed(WorkflowId workflow, string task, int attempt, NodeId executor, long waitedMs);
 
     [LoggerMessage(1111, LogLevel.Debug, "Task {Task} of workflow {Workflow} is {State}, attempt {Attempt} on {Executor}")]
     public partial void Moved(WorkflowId workflow, string task, int attempt, TaskState state, NodeId executor);
 
-    [LoggerMessage(1112, LogLevel.Information, "Attempt {Attempt} of task {Task} of workflow {Workflow} failed on {Executor} with {Code}; it will be retried")]
+    [LoggerMessage(1112, LogLevel.Information,
+        "Attempt {Attempt} of task {Task} of workflow {Workflow} failed on {Executor} with {Code}; it will be retried")]
     public partial void WillRetry(WorkflowId workflow, string task, int attempt, NodeId executor, string code);
 
     [LoggerMessage(1113, LogLevel.Warning, "Task {Task} of workflow {Workflow} failed with {Code}, attempt {Attempt} on {Executor}")]
@@ -85,6 +90,7 @@ internal sealed partial class WorkLog(ILogger logger)
     [LoggerMessage(1120, LogLevel.Debug, "Attempt {Attempt} of task {Task} of workflow {Workflow} starts here: {Tool}")]
     public partial void Begun(WorkflowId workflow, string task, int attempt, string tool);
 
-    [LoggerMessage(1121, LogLevel.Debug, "Attempt {Attempt} of task {Task} of workflow {Workflow} ended here after {DurationMs} ms: {Outcome} {Code}")]
+    [LoggerMessage(
+        1121, LogLevel.Debug, "Attempt {Attempt} of task {Task} of workflow {Workflow} ended here after {DurationMs} ms: {Outcome} {Code}")]
     public partial void Finished(WorkflowId workflow, string task, int attempt, AttemptOutcomeKind outcome, string code, long durationMs);
 }

@@ -67,8 +67,8 @@ internal interface IPlatform
     void ConfigureProbeSocket(Socket socket);
 
     /// <summary>
-    /// Takes ownership of a certificate whose private key is only in memory, and returns one that TLS can use until <see cref="ReleaseCertificate"/>
-    /// is called.
+    /// Takes ownership of a certificate whose private key is only in memory, and returns one that TLS can use until
+    /// <see cref="ReleaseCertificate"/> is called.
     /// </summary>
     X509Certificate2 PrepareCertificate(X509Certificate2 certificate);
 

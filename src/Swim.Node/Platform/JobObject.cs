@@ -24,7 +24,8 @@ internal sealed partial class JobObject : IDisposable
     {
         if (_handle.IsInvalid) throw new Win32Exception();
         var limits = new ExtendedLimits { Flags = JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE };
-        if (killsOnClose && !SetLimits(_handle, JobObjectExtendedLimitInformation, in limits, Marshal.SizeOf(limits))) throw new Win32Exception();
+        if (killsOnClose && !SetLimits(_handle, JobObjectExtendedLimitInformation, in limits, Marshal.SizeOf(limits)))
+            throw new Win32Exception();
     }
 
     /// <summary>Adds a process. Returns false if the process has already exited, or if the operating system doesn't allow it.</summary>

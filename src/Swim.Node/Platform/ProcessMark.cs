@@ -60,7 +60,8 @@ internal static partial class ProcessMark
     {
         foreach (var process in ProcessIds())
         {
-            if (process != Environment.ProcessId && TryExchange(process, null, out var limit) && limit.Soft == mark) _ = TryExchange(process, limit with { Soft = limit.Hard }, out _);
+            if (process != Environment.ProcessId && TryExchange(process, null, out var limit) && limit.Soft == mark)
+                _ = TryExchange(process, limit with { Soft = limit.Hard }, out _);
         }
     }
 
@@ -79,7 +80,8 @@ internal static partial class ProcessMark
     {
         foreach (var directory in Directory.EnumerateDirectories("/proc"))
         {
-            if (int.TryParse(Path.GetFileName(directory.AsSpan()), NumberStyles.None, CultureInfo.InvariantCulture, out var process)) yield return process;
+            if (int.TryParse(Path.GetFileName(directory.AsSpan()), NumberStyles.None, CultureInfo.InvariantCulture, out var process))
+                yield return process;
         }
     }
 
@@ -87,7 +89,8 @@ internal static partial class ProcessMark
     {
         var (newLimit, oldLimit) = (value.GetValueOrDefault(), default(Limit));
         // The layout of `Limit` matches struct rlimit only on 64-bit Linux.
-        var isDone = OperatingSystem.IsLinux() && Environment.Is64BitProcess && SetLimit(process, RLIMIT_LOCKS, value is null ? null : &newLimit, &oldLimit) == 0;
+        var isDone = OperatingSystem.IsLinux() && Environment.Is64BitProcess
+            && SetLimit(process, RLIMIT_LOCKS, value is null ? null : &newLimit, &oldLimit) == 0;
         old = oldLimit;
         return isDone;
     }

@@ -9,7 +9,9 @@ internal static class ProgramSearch
     private static readonly string[] WindowsExtensions = [".exe", ".com"];
 
     /// <summary>The comparer for the names of environment variables.</summary>
-    public static StringComparer VariableNameComparer { get; } = OperatingSystem.IsWindows() ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
+    public static StringComparer VariableNameComparer { get; } = OperatingSystem.IsWindows()
+        ? StringComparer.OrdinalIgnoreCase
+        : StringComparer.Ordinal;
 
     /// <summary>The variables that every program inherits. Without <c>SystemRoot</c>, a program can't open a socket on Windows.</summary>
     public static IReadOnlyList<string> SystemVariables { get; } =

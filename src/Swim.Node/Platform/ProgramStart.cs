@@ -54,7 +54,8 @@ internal static partial class ProgramStart
             if (_isPrepared) return;
             _isPrepared = true;
             _ = SetHandler(PipeSignal, NoOpHandler());
-            foreach (var file in Directory.GetFiles(OpenFiles.Folder).Select(static path => int.Parse(Path.GetFileName(path), CultureInfo.InvariantCulture)).Where(static file => file > 2))
+            foreach (var file in Directory.GetFiles(OpenFiles.Folder)
+                .Select(static path => int.Parse(Path.GetFileName(path), CultureInfo.InvariantCulture)).Where(static file => file > 2))
             {
                 if (ControlFile(file, GetFlags, 0) is >= 0 and var flags) _ = ControlFile(file, SetFlags, flags | CloseOnExec);
             }
@@ -83,7 +84,9 @@ internal static partial class ProgramStart
         for (var process = lastPidBefore + 1; process <= last; process++)
         {
             // The program's threads have IDs from the same sequence, and must keep the mark.
-            if (process != program && ProcessMark.Of(process) == mark && !Directory.Exists($"/proc/{program}/task/{process}") && IsChild(process)) ProcessMark.Set(process, originalMark);
+            if (process != program && ProcessMark.Of(process) == mark && !Directory.Exists($"/proc/{program}/task/{process}")
+                && IsChild(process))
+                ProcessMark.Set(process, originalMark);
         }
     }
 

@@ -20,7 +20,8 @@ internal static class UnixFiles
         UnixCreateMode = OwnerMayReadAndWrite,
     });
 
-    public static void CreatePrivateDirectory(string path) => Directory.CreateDirectory(path, OwnerMayReadAndWrite | UnixFileMode.UserExecute);
+    public static void CreatePrivateDirectory(string path) =>
+        Directory.CreateDirectory(path, OwnerMayReadAndWrite | UnixFileMode.UserExecute);
 
     public static long FreeBytesOf(string directory) => new DriveInfo(directory).AvailableFreeSpace;
 }

@@ -43,5 +43,6 @@ internal static class WindowsErrors
     }
 
     // Windows also reports "access denied" for an attempt to replace a file that is open.
-    private static bool IsBlocked(Exception failure) => CodeOf(failure) is AccessDenied or SharingViolation or LockViolation or UserMappedFile;
+    private static bool IsBlocked(Exception failure) =>
+        CodeOf(failure) is AccessDenied or SharingViolation or LockViolation or UserMappedFile;
 }

@@ -59,7 +59,9 @@ internal static partial class WindowsFiles
 
     // DriveInfo supports only drive letters, and not shares or volumes that are mounted in a folder.
     public static long FreeBytesOf(string directory) =>
-        GetDiskFreeSpace(ToExtendedPath(directory + '\\'), out var free, out _, out _) ? free : throw WindowsErrors.Of(Marshal.GetLastPInvokeError());
+        GetDiskFreeSpace(ToExtendedPath(directory + '\\'), out var free, out _, out _)
+            ? free
+            : throw WindowsErrors.Of(Marshal.GetLastPInvokeError());
 
     // Flushing requires one of these two write permissions. In the root of a drive, ordinary users have only the second.
     private static SafeFileHandle OpenDirectory(string path)
@@ -97,7 +99,8 @@ internal static partial class WindowsFiles
     private static partial bool FlushFileBuffers(SafeFileHandle file);
 
     [LibraryImport("kernel32", EntryPoint = "CreateFileW", SetLastError = true, StringMarshalling = StringMarshalling.Utf16)]
-    private static partial SafeFileHandle CreateFile(string path, int access, FileShare share, nint security, FileMode mode, int flags, nint template);
+    private static partial SafeFileHandle CreateFile(
+        string path, int access, FileShare share, nint security, FileMode mode, int flags, nint template);
 
     [LibraryImport("kernel32", EntryPoint = "MoveFileExW", SetLastError = true, StringMarshalling = StringMarshalling.Utf16)]
     [return: MarshalAs(UnmanagedType.Bool)]

@@ -29,7 +29,8 @@ internal static class WindowsPrivateFiles
         const InheritanceFlags All = InheritanceFlags.ContainerInherit | InheritanceFlags.ObjectInherit;
         var security = new DirectorySecurity();
         security.SetAccessRuleProtection(isProtected: true, preserveInheritance: false);
-        security.AddAccessRule(new FileSystemAccessRule(User(), FileSystemRights.FullControl, All, PropagationFlags.None, AccessControlType.Allow));
+        security.AddAccessRule(
+            new FileSystemAccessRule(User(), FileSystemRights.FullControl, All, PropagationFlags.None, AccessControlType.Allow));
         new DirectoryInfo(path).Create(security);
     }
 

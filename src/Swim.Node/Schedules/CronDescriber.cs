@@ -105,10 +105,13 @@ internal static class CronDescriber
     private static string ListOf(List<int> numbers, Func<int, string> nameOf) => JoinWithAnd(
     [
         .. numbers.Index().GroupBy(static entry => entry.Item - entry.Index, static entry => entry.Item)
-            .SelectMany(consecutive => consecutive.Count() > 2 ? [$"{nameOf(consecutive.First())} to {nameOf(consecutive.Last())}"] : consecutive.Select(nameOf)),
+            .SelectMany(consecutive => consecutive.Count() > 2
+                ? [$"{nameOf(consecutive.First())} to {nameOf(consecutive.Last())}"]
+                : consecutive.Select(nameOf)),
     ]);
 
-    private static string JoinWithAnd(List<string> words) => words.Count == 1 ? words[0] : $"{string.Join(", ", words[..^1])} and {words[^1]}";
+    private static string JoinWithAnd(List<string> words) =>
+        words.Count == 1 ? words[0] : $"{string.Join(", ", words[..^1])} and {words[^1]}";
 
     private static bool AreEvenlySpaced(List<int> numbers) =>
         numbers.Zip(numbers.Skip(1), static (previous, next) => next - previous).Distinct().Count() == 1;

@@ -97,7 +97,9 @@ internal static partial class CronDialects
         : null;
 
     private static string? DescribeWeekdays(string weekday) =>
-        CronPattern.TryCreate($"0 0 * * {weekday}", out _)?.Expanded.FirstOrDefault() is { } fields ? CronDescriber.DescribeDays(fields) : null;
+        CronPattern.TryCreate($"0 0 * * {weekday}", out _)?.Expanded.FirstOrDefault() is { } fields
+            ? CronDescriber.DescribeDays(fields)
+            : null;
 
     // Rewrites weekday numbers as the names that they mean in Quartz and on AWS. Returns null if the field has no numbers, or has a number
     // outside 1 to 7.

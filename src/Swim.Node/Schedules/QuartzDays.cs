@@ -33,7 +33,8 @@ internal sealed partial record QuartzDays(string Day, string Weekday, Func<Quart
             yield return new(QuartzField.Day.Format(days), "*", _ => days);
         }
 
-        foreach (var item in special) yield return item[0] == 'L' ? ParseLastDay(item) : NearestWorkingDayRule(QuartzField.Day.ValueOf(item[..^1]));
+        foreach (var item in special)
+            yield return item[0] == 'L' ? ParseLastDay(item) : NearestWorkingDayRule(QuartzField.Day.ValueOf(item[..^1]));
     }
 
     // Unlike the other dialects, Quartz.NET falls back to the last day in a month that is too short. The '<' prefix passes that on to

@@ -58,7 +58,8 @@ internal static class TimeZones
     internal static NamedZone? FindSystemZone(string name)
     {
         // "localtime" is rejected, because it means a different zone on each machine.
-        if (name == "localtime" || name.Length > NameLengthMax || !TimeZoneInfo.TryFindSystemTimeZoneById(name, out var systemZone)) return null;
+        if (name == "localtime" || name.Length > NameLengthMax || !TimeZoneInfo.TryFindSystemTimeZoneById(name, out var systemZone))
+            return null;
         return SystemZones.GetOrAdd(systemZone.Id, id => new NamedZone(id, BclDateTimeZone.FromTimeZoneInfo(systemZone)));
     }
 }

@@ -34,7 +34,8 @@ internal sealed class ArgumentSchema(string json, Func<bool> hasTime)
         where !members.ContainsKey(name)
         select value.CreateError("") with { Message = $"{value.Member(name).Name} is missing: add it." };
 
-    private static SchemaFault UnknownMemberError(SchemaValue value, string name, List<string> known) => value.Member(name).CreateError(known.Count == 0
+    private static SchemaFault UnknownMemberError(SchemaValue value, string name, List<string> known) =>
+        value.Member(name).CreateError(known.Count == 0
         ? "is unknown: remove it."
         : $"is unknown; there are {ValueRules.ListOf(known)}." + Wording.Near(name, known));
 
@@ -64,7 +65,9 @@ internal sealed class ArgumentSchema(string json, Func<bool> hasTime)
         var known = schema["properties"] as JsonObject ?? [];
         if (known.TryGetPropertyValue(name, out var memberSchema)) return Check(value.Member(name), memberSchema, depth);
         var additional = schema.ContainsKey("patternProperties") ? null : schema["additionalProperties"];
-        return IsFalse(additional) ? [UnknownMemberError(value, name, [.. known.Select(static property => property.Key)])] : Check(value.Member(name), additional, depth);
+        return IsFalse(additional)
+            ? [UnknownMemberError(value, name, [.. known.Select(static property => property.Key)])]
+            : Check(value.Member(name), additional, depth);
     }
 
     private IEnumerable<SchemaFault> CheckItem(SchemaValue value, int index, JsonObject schema, int depth)

@@ -74,7 +74,8 @@ internal sealed class SecretMask(IEnumerable<string> secrets)
         var found = false;
         foreach (var pattern in _patterns)
         {
-            for (var rest = bytes; rest.IndexOf(pattern.AsSpan(0, Math.Min(matchLength, pattern.Length))) is >= 0 and var index; found = true)
+            for (var rest = bytes; rest.IndexOf(pattern.AsSpan(0, Math.Min(matchLength, pattern.Length))) is >= 0 and var index; found =
+                true)
             {
                 var length = rest[index..].CommonPrefixLength(pattern);
                 rest.Slice(index, length).Fill((byte)'*');
@@ -88,7 +89,8 @@ internal sealed class SecretMask(IEnumerable<string> secrets)
     private static IEnumerable<string> EncodingsOf(string secret)
     {
         string[] whole =
-            [secret, EscapeForJson(secret), EscapeForJson(EscapeForJson(secret)), Uri.EscapeDataString(secret), JsonValue.Create(secret).ToJsonString()[1..^1]];
+            [secret, EscapeForJson(secret), EscapeForJson(EscapeForJson(secret)), Uri.EscapeDataString(secret),
+                JsonValue.Create(secret).ToJsonString()[1..^1]];
         var parts = secret.Split('\n', StringSplitOptions.TrimEntries).Concat(Base64EncodingsOf(Encoding.UTF8.GetBytes(secret)));
         var inUrls = UrlEncodingsOf(secret).Where(pattern => pattern.Length >= Math.Min(MinFragmentLength, secret.Length));
         return whole.Concat(inUrls).Concat(parts.Where(static part => part.Length >= MinFragmentLength));

@@ -35,7 +35,8 @@ internal sealed class SecretStore(string? source)
     /// Replaces the secret placeholders in an attempt's arguments, and returns a mask for the values that were used. A missing secret is a
     /// retryable failure, because another node may have it.
     /// </summary>
-    public (ReadOnlyMemory<byte> Arguments, SecretMask Mask, TaskFailure? Failure) Substitute(ReadOnlyMemory<byte> arguments, CallTerms? call)
+    public (ReadOnlyMemory<byte> Arguments, SecretMask Mask, TaskFailure? Failure) Substitute(
+        ReadOnlyMemory<byte> arguments, CallTerms? call)
     {
         if (call is not { SecretMark.Length: > 0 }) return (arguments, SecretMask.None, null);
 
@@ -47,7 +48,8 @@ internal sealed class SecretStore(string? source)
             var reason = "it makes the arguments too large";
             if (filled.Length > 2 * Core.Workflows.WorkflowLimits.ArgumentsBytesMax
                 || (values.GetValueOrDefault(part[0]) ?? Find(call.Namespace, part[0], out reason)) is not { } value)
-                return (default, SecretMask.None, new TaskFailure(NotFound, $"This node cannot use the secret '{part[0]}': {reason}.", true));
+                return (default, SecretMask.None, new TaskFailure(
+                    NotFound, $"This node cannot use the secret '{part[0]}': {reason}.", true));
             filled.Append(SecretMask.EscapeForJson(values[part[0]] = value)).Append(part[^1]);
         }
 
@@ -58,7 +60,8 @@ internal sealed class SecretStore(string? source)
     /// Returns a mask for all secrets. It is used for attempts that another node assigned to a worker, because their secrets aren't known
     /// here.
     /// </summary>
-    public SecretMask CreateMaskForAll() => new(ReadAll().OfType<string>().Where(static value => value.Length >= SecretMask.MinFragmentLength));
+    public SecretMask CreateMaskForAll() =>
+        new(ReadAll().OfType<string>().Where(static value => value.Length >= SecretMask.MinFragmentLength));
 
     private IEnumerable<string?> ReadAll()
     {
@@ -85,7 +88,8 @@ internal sealed class SecretStore(string? source)
     private static string? FindFile(string directory, string folder, string name, out string reason)
     {
         var namespacePath = Path.Combine(directory, folder, name);
-        if (HasExactName(directory, folder) && HasExactName(Path.Combine(directory, folder), name) && File.Exists(namespacePath)) return Read(namespacePath, out reason);
+        if (HasExactName(directory, folder) && HasExactName(Path.Combine(directory, folder), name) && File.Exists(namespacePath))
+            return Read(namespacePath, out reason);
         reason = NoFileReason;
         return HasExactName(directory, name) ? Read(Path.Combine(directory, name), out reason) : null;
     }

@@ -37,7 +37,9 @@ internal sealed class WorkerSecrets
     }
 
     public WorkerInput Sanitize(WorkerInput input) =>
-        input is AttemptInput attemptInput && _masksByAttempt.TryGetValue(attemptInput.Token, out var mask) ? Sanitize(attemptInput, mask) : input;
+        input is AttemptInput attemptInput && _masksByAttempt.TryGetValue(attemptInput.Token, out var mask)
+            ? Sanitize(attemptInput, mask)
+            : input;
 
     private static AttemptInput Sanitize(AttemptInput input, SecretMask mask) => input switch
     {
@@ -45,7 +47,8 @@ internal sealed class WorkerSecrets
         ProgressInput progress => progress with { Progress = progress.Progress with { Message = mask.Hide(progress.Progress.Message) } },
         CheckpointInput checkpoint when mask.ContainsSecret(checkpoint.Json) => new BreachInput(input.Token, SecretMask.InOutput),
         BreachInput breach => breach with { Failure = mask.Hide(breach.Failure) },
-        ResultInput result when mask.ContainsSecret(result.Output) => new ResultInput(input.Token, AttemptOutcomeKind.Failed, default, SecretMask.InOutput),
+        ResultInput result when mask.ContainsSecret(result.Output) =>
+            new ResultInput(input.Token, AttemptOutcomeKind.Failed, default, SecretMask.InOutput),
         ResultInput result => result with { Failure = mask.Hide(result.Failure) },
         _ => input,
     };

@@ -51,7 +51,8 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters co
     public Dictionary<string, string> PoolVariables =>
         new() { [Credential.FileVariable] = _files.WorkerToken, ["SWIM_CA_FILE"] = _files.RootCertificates };
 
-    public string NewJoinToken() => Tls.Trust.Primary.Sign(Contact.NewToken(ClusterToken.JoinPrefix, options.Clock.GetUtcNow() + JoinTokenLifetime));
+    public string NewJoinToken() =>
+        Tls.Trust.Primary.Sign(Contact.NewToken(ClusterToken.JoinPrefix, options.Clock.GetUtcNow() + JoinTokenLifetime));
 
     /// <summary>Creates the access checks and starts the background loop. Call this before the first call is served.</summary>
     public void Start(StateLoop state, MembershipLoop membership, PeerChannels channels, int grpcPort, Action<Exception> onFatal)
@@ -94,7 +95,8 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters co
 
     private void SignTokens()
     {
-        var (trust, token) = (Tls.Trust, new ClusterToken(ClusterToken.UserPrefix, ApplicationTokenId, Tls.Trust.CreatedAt + ApplicationTokenLifetime));
+        var (trust, token) =
+            (Tls.Trust, new ClusterToken(ClusterToken.UserPrefix, ApplicationTokenId, Tls.Trust.CreatedAt + ApplicationTokenLifetime));
         _applicationToken = trust.Primary.Sign(token with { Name = "application", Grants = "admin" });
         _workerToken = trust.Primary.Sign(token with { Id = ClusterToken.NewId(), Name = "pools", Grants = PoolGrants });
         WriteFiles();

@@ -17,7 +17,8 @@ internal sealed class CoreCalls(IApiNode node)
 {
     public static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
 
-    public static RpcException Stopping() => ApiErrors.Of(StatusCode.Unavailable, "STOPPING", "This node is stopping. Use another node.", true);
+    public static RpcException Stopping() =>
+        ApiErrors.Of(StatusCode.Unavailable, "STOPPING", "This node is stopping. Use another node.", true);
 
     /// <summary>Returns the error of a call that a core's loop didn't accept, because it is full or has stopped.</summary>
     public static RpcException NotAccepted(IApiNode node) => node.Stopping.IsCancellationRequested ? Stopping() : ApiErrors.Busy();

@@ -111,7 +111,8 @@ internal sealed class DecisionAnswerReader(WorkflowCompiler compiler, StepDocume
         };
     }
 
-    private static RunInput ValueOf(V1.DecisionCommand message) => WorkflowCompiler.ReadInput(message.Json.Length == 0 ? "null" : message.Json, "json");
+    private static RunInput ValueOf(V1.DecisionCommand message) =>
+        WorkflowCompiler.ReadInput(message.Json.Length == 0 ? "null" : message.Json, "json");
 
     private static byte[] Write(RunInput value, int bytesMax)
     {

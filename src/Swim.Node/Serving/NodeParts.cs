@@ -20,7 +20,8 @@ namespace Swim.Node.Serving;
 /// Holds the components of a running node, such as its two loops, for the API's services. <c>NodeHost</c> creates it at the end of startup.
 /// </summary>
 internal sealed record NodeParts(
-    NodeOptions Options, NodeId Self, string Name, ulong ClusterId, long StartedTicks, MembershipLoop Membership, StateLoop State, Counters Counters)
+    NodeOptions Options, NodeId Self, string Name, ulong ClusterId, long StartedTicks, MembershipLoop Membership, StateLoop State,
+    Counters Counters)
     : IApiNode
 {
     /// <summary>The limit on concurrent workflow watches.</summary>
@@ -113,12 +114,15 @@ internal sealed record NodeParts(
 
     public Task<Reply?> SendAsync(Command command, CancellationToken cancel) => State.SendAsync(command, cancel);
 
-    public Task<Reply?> ReadAsync(Command command, ResponseLease lease, CancellationToken cancel) => State.ReadAsync(command, lease, cancel);
+    public Task<Reply?> ReadAsync(Command command, ResponseLease lease, CancellationToken cancel) =>
+        State.ReadAsync(command, lease, cancel);
 
     public Task<IReadOnlyList<WorkerGroup>?> GetWorkersAsync() => State.GetWorkersAsync();
 
     public CallInvoker InvokerOf(MemberRecord member) =>
-        member.Id == Self && SelfInvoker is { } createInvoker ? createInvoker(this) : Channels.To(member.Meta.GrpcAddress).CreateCallInvoker();
+        member.Id == Self && SelfInvoker is { } createInvoker
+            ? createInvoker(this)
+            : Channels.To(member.Meta.GrpcAddress).CreateCallInvoker();
 
     /// <summary>Creates the invoker through which a node without ports calls itself.</summary>
     public Func<NodeParts, CallInvoker>? SelfInvoker { get; init; }

@@ -72,8 +72,8 @@ internal sealed class ParsedDocumentCache
         EntryOf(source, input is not null, snapshot) is { } entry && entry.Questions.AreAnsweredAlikeBy(input) ? entry.Parsed : null;
 
     /// <summary>
-    /// Adds a document. <paramref name="input"/> must have recorded what validation inspected, and <paramref name="snapshot"/> must have been
-    /// taken before validation.
+    /// Adds a document. <paramref name="input"/> must have recorded what validation inspected, and <paramref name="snapshot"/> must have
+    /// been taken before validation.
     /// </summary>
     public void Add(WorkflowSource source, RunInput input, ClusterSnapshot snapshot, ParsedDocument parsed)
     {

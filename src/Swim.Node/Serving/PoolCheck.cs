@@ -48,7 +48,8 @@ internal sealed class PoolCheck(IApiNode node)
 
     /// <summary>Returns warnings about tasks that would wait for a worker, and about likely mistakes.</summary>
     public IEnumerable<string> Warnings(WorkflowDefinition definition, ReadOnlyMemory<byte> input = default) =>
-        NeedsOf(definition).Where(need => !IsServedByApplication(need)).Select(need => PoolWords.Missing(need, Groups)).OfType<string>().Take(NamedMax)
+        NeedsOf(definition).Where(need => !IsServedByApplication(need)).Select(need => PoolWords.Missing(need, Groups)).OfType<string>()
+            .Take(NamedMax)
             .Select(static missing => $"{missing} A task will wait.")
             .Concat(WorkflowWarnings.Of(definition, input).Take(NamedMax)).Distinct();
 
@@ -57,7 +58,8 @@ internal sealed class PoolCheck(IApiNode node)
     /// </summary>
     public bool HasUnconfirmedTools(WorkflowDefinition definition) => UnconfirmedNeeds(definition).Any();
 
-    private IEnumerable<TaskNeed> UnconfirmedNeeds(WorkflowDefinition definition) => NeedsOf(definition).DistinctBy(static need => need.Tool)
+    private IEnumerable<TaskNeed> UnconfirmedNeeds(WorkflowDefinition definition) =>
+        NeedsOf(definition).DistinctBy(static need => need.Tool)
         .Where(need => !IsServed(need.Tool) && (WorkerTool.IsMcp(need.Pool) || Groups.Any(group => group.Pool == need.Pool)));
 
     private bool IsServedByApplication(TaskNeed need) => node.ApplicationTools.Contains(need.Tool) && need.CapabilityList().Length == 0;
@@ -76,7 +78,8 @@ internal sealed class PoolCheck(IApiNode node)
         var members = node.Members.Where(static member => member.IsLive && member.Meta.Level >= WorkerTool.Level);
         var responses = await Task.WhenAll(members.Select(member => ListWorkersOfAsync(member, cancel))).ConfigureAwait(false);
         var pools = responses.SelectMany(static groups => groups).ToLookup(static group => group.Pool);
-        return unconfirmed.Select(need => (need.Tool, Reason: DescribeUnknownTool(need, pools))).Where(static entry => !entry.Reason.IsEmpty).ToDictionary();
+        return unconfirmed.Select(need => (need.Tool, Reason: DescribeUnknownTool(need, pools)))
+            .Where(static entry => !entry.Reason.IsEmpty).ToDictionary();
     }
 
     // Returns an empty message if the task may simply wait for a worker.

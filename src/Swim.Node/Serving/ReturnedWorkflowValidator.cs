@@ -53,7 +53,8 @@ internal sealed class ReturnedWorkflowValidator(IApiNode node, ApiCall? worker)
     /// </summary>
     public ParsedDocument Authorize(ParsedDocument parsed)
     {
-        if (worker is null || GuardedTools.LackedByWorker(worker.Grants, parsed.Definition).FirstOrDefault() is not { } grant) return parsed;
+        if (worker is null || GuardedTools.LackedByWorker(worker.Grants, parsed.Definition).FirstOrDefault() is not { } grant)
+            return parsed;
         var denial = worker.MissingPermission($"the grant {grant} for the worker");
         node.Gate!.RecordDenial(worker, denial);
         throw denial.ToException();
@@ -68,6 +69,8 @@ internal sealed class ReturnedWorkflowValidator(IApiNode node, ApiCall? worker)
         var reply = _confirmedLevel >= level ? null : await node.SendAsync(new RaiseLevelCommand(level), cancel).ConfigureAwait(false);
         if (reply is LevelAccepted) _confirmedLevel = Math.Max(_confirmedLevel, level);
         var rejection = reply as Refused;
-        return _confirmedLevel >= level ? null : new TaskFailure(rejection?.Code ?? "BUSY", rejection?.Message ?? "The node is busy.", true);
+        return _confirmedLevel >= level
+            ? null
+            : new TaskFailure(rejection?.Code ?? "BUSY", rejection?.Message ?? "The node is busy.", true);
     }
 }

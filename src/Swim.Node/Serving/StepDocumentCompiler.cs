@@ -11,7 +11,8 @@ namespace Swim.Node.Serving;
 /// Compiles the workflow documents for the calls in one decision of a workflow method, and removes duplicates. A document is parsed only
 /// once for all inputs that have the same shape. Failures are thrown as API errors.
 /// </summary>
-internal sealed class StepDocumentCompiler(WorkflowCompiler compiler, Func<ParsedDocument, ParsedDocument> admit, IReadOnlyList<string> documents)
+internal sealed class StepDocumentCompiler(
+    WorkflowCompiler compiler, Func<ParsedDocument, ParsedDocument> admit, IReadOnlyList<string> documents)
 {
     private const int ShapesMax = 64;
 
@@ -68,6 +69,7 @@ internal sealed class StepDocumentCompiler(WorkflowCompiler compiler, Func<Parse
     {
         _work += work;
         if (_work > WorkMax)
-            throw ApiErrors.Of(StatusCode.ResourceExhausted, DecisionAnswerReader.TooLarge, "The calls take too long to check: start fewer at once.");
+            throw ApiErrors.Of(
+                StatusCode.ResourceExhausted, DecisionAnswerReader.TooLarge, "The calls take too long to check: start fewer at once.");
     }
 }

@@ -28,7 +28,8 @@ internal sealed class WorkerDecisionHandler(IApiNode node, ApiCall? worker)
     public void OnOutput(WorkerOutput output)
     {
         if (output is AssignToWorker { Dispatch.ForWorker: { Decide: { } decide } details } assign)
-            _journalReadsByToken[assign.Token] = new ReadJournalCommand(details.Namespace, assign.Dispatch.Attempt.Workflow, 0, decide.After);
+            _journalReadsByToken[assign.Token] =
+                new ReadJournalCommand(details.Namespace, assign.Dispatch.Attempt.Workflow, 0, decide.After);
         else if (output is ReleaseWorker release)
             _journalReadsByToken.TryRemove(release.Token, out _);
     }

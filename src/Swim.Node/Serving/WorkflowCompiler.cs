@@ -185,7 +185,8 @@ internal sealed class WorkflowCompiler(IApiNode node)
         if (!reading.TryGet(out var definition)) throw ToApiError(reading.Errors);
         var parsed = new ParsedDocument(definition) { Questions = options.Input.Questions };
         // Don't cache a document that is valid only as a step, because a submission with the same text would then be accepted.
-        var isOnlyForSteps = source.IsStep && definition.AllTasks.Any(static task => task is { RunsWorkflow: true, Compensation: not null });
+        var isOnlyForSteps = source.IsStep
+            && definition.AllTasks.Any(static task => task is { RunsWorkflow: true, Compensation: not null });
         if (!isOnlyForSteps && !_pools.HasUnconfirmedTools(definition)) node.Documents.Add(source, options.Input, snapshot, parsed);
         return parsed;
     }
@@ -195,7 +196,8 @@ internal sealed class WorkflowCompiler(IApiNode node)
     private ValueTask<IDisposable> ReserveAsync(IEnumerable<string> texts, CancellationToken cancel) =>
         ReserveAsync(DocumentMemoryQuota.BytesFor(texts), cancel);
 
-    private ValueTask<IDisposable> ReserveAsync(long bytes, CancellationToken cancel) => node.DocumentMemory.FindTooLargeReason(bytes) is { } reason
+    private ValueTask<IDisposable> ReserveAsync(long bytes, CancellationToken cancel) =>
+        node.DocumentMemory.FindTooLargeReason(bytes) is { } reason
         ? throw ApiErrors.Of(StatusCode.ResourceExhausted, Core.Cells.MemoryShares.NotEnough, reason)
         : node.DocumentMemory.ReserveAsync(bytes, cancel);
 
@@ -216,7 +218,9 @@ internal sealed class WorkflowCompiler(IApiNode node)
 
     private static KeyValuePair<string, string>[] LabelsOf(WorkflowDefinition definition, IReadOnlyDictionary<string, string> submitted)
     {
-        var merged = definition.Labels.Count == 0 ? submitted : submitted.UnionBy(RunLabels.ToMap(definition.Labels), static label => label.Key);
+        var merged = definition.Labels.Count == 0
+            ? submitted
+            : submitted.UnionBy(RunLabels.ToMap(definition.Labels), static label => label.Key);
         var labels = merged.ToArray();
         return RunLabels.Validate(labels) is { } error ? throw ApiErrors.Invalid(error) : labels;
     }

@@ -42,7 +42,8 @@ internal sealed class DirectoryWait(NodeOptions options, ILoggerFactory? loggers
     {
         _hasReported = true;
         using var temporaryLoggers = loggers is null ? LoggerFactory.Create(logging => NodeLogging.Configure(logging, options)) : null;
-        NodeLogging.BeforeStart(loggers ?? temporaryLoggers!).WaitsForLock(Path.GetFullPath(options.DataDirectory), (long)options.LockWait.TotalSeconds);
+        NodeLogging.BeforeStart(loggers ?? temporaryLoggers!).WaitsForLock(
+            Path.GetFullPath(options.DataDirectory), (long)options.LockWait.TotalSeconds);
         onWaiting?.Invoke();
     }
 }

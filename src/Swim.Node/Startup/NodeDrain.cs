@@ -31,7 +31,8 @@ internal sealed class NodeDrain(NodeParts node)
     {
         var startedAt = Stopwatch.GetTimestamp();
         Begin();
-        while (Stopwatch.GetElapsedTime(startedAt) < time && !cancel.IsCancellationRequested && await MayBeBusyAsync().ConfigureAwait(false))
+        while (Stopwatch.GetElapsedTime(startedAt) < time && !cancel.IsCancellationRequested
+            && await MayBeBusyAsync().ConfigureAwait(false))
             await Task.Delay(PollPeriod, CancellationToken.None).ConfigureAwait(false);
     }
 

@@ -310,7 +310,8 @@ public sealed class NodeHost : IAsyncDisposable
         _state.Loop.IsInApplication = _loggers is not null;
         var log = new LogOpener(_options, _disk, _state, _log, _metrics).Open(identity, out var report);
         _hadData = identity.SavedMembers.Count > 0 || replica.CellCount > 0 || replica.History.Workflows > 0;
-        if (!settings.HasPendingOrigin && replica.IsMissingOrigin(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds())) OriginMembers.Save(_disk, identity);
+        if (!settings.HasPendingOrigin && replica.IsMissingOrigin(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()))
+            OriginMembers.Save(_disk, identity);
         var queue = new DiskWriterOptions { QueueBytesMax = Math.Min(new DiskWriterOptions().QueueBytesMax, _options.Memory.OfBuffer) };
         _writer = new DiskWriter(log, queue, new DiskEvents(_state.OnPersisted, OnFatal, OnFullChanged)
         {
@@ -402,7 +403,8 @@ public sealed class NodeHost : IAsyncDisposable
             Seeds = new SeedResolver(_options.Seeds, IPAddress.Parse(_options.Bind), meta),
             HadLeft = setup.HasLeft,
         };
-        _peers = new PeerStreams(_channels, () => _membership.Members, identityHeaders, _counters, _metrics.Peers, _membership.OnConnectionLost)
+        _peers = new PeerStreams(
+            _channels, () => _membership.Members, identityHeaders, _counters, _metrics.Peers, _membership.OnConnectionLost)
         {
             QueueBytesMax = Math.Min(PeerStream.DefaultQueueBytes, _options.Memory.OfBuffer),
             OnError = exception => _log.Faults.Report("Sending to a peer", exception),
@@ -496,7 +498,8 @@ public sealed class NodeHost : IAsyncDisposable
         _web.Use(HttpFailures.InvokeAsync);
         var hosts = new Lazy<HostGuard>(() => new HostGuard(_options));
         _web.Use((HttpContext http, RequestDelegate next) => hosts.Value.InvokeAsync(http, next));
-        var largeRequests = new LargeRequestLimiter(_options.Memory, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes) { Log = () => _log?.Transfers };
+        var largeRequests =
+            new LargeRequestLimiter(_options.Memory, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes) { Log = () => _log?.Transfers };
         _web.Use((http, next) => largeRequests.InvokeAsync(http, ApiMethods.RuleOf(http.GetEndpoint()), next));
         if (expectsCalls) MapEndpoints(_web);
         else ((IEndpointRouteBuilder)_web).DataSources.Add(new LazyEndpoints(_web, MapEndpoints));
@@ -522,7 +525,8 @@ public sealed class NodeHost : IAsyncDisposable
         var login = _options.Tls == TlsMode.On ? new LoginPages(_parts.Task, _security!, _options.Clock) : null;
         login?.Map(routes);
         var routing = new NamespaceRouting(new(_options.HttpNamespace));
-        foreach (var route in new WebSite(login is null ? AnonymousVisitorAsync : login.AuthenticateAsync).Routes) routing.WithRules(route).Map(routes);
+        foreach (var route in new WebSite(login is null ? AnonymousVisitorAsync : login.AuthenticateAsync).Routes)
+            routing.WithRules(route).Map(routes);
 
         async Task<Visitor?> AnonymousVisitorAsync(HttpContext http) =>
             Visitor.Of(http, await _parts.Task.WaitAsync(http.RequestAborted).ConfigureAwait(false), isInApplication: false);

@@ -15,7 +15,8 @@ internal static class WebHosting
 {
     public static WebApplicationBuilder Create()
     {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ApplicationName = "swim", ContentRootPath = AppContext.BaseDirectory });
+        var builder = WebApplication.CreateEmptyBuilder(
+            new WebApplicationOptions { ApplicationName = "swim", ContentRootPath = AppContext.BaseDirectory });
         builder.WebHost.UseKestrelCore();
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>().AddSingleton<IStartupFilter, NoRequestMetrics>();
         return builder;

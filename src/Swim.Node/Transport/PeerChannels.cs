@@ -75,7 +75,8 @@ internal sealed class PeerChannels : IDisposable
             KeepAlivePingTimeout = TimeSpan.FromSeconds(5),
             ConnectTimeout = Tls is null ? ConnectTimeout : TlsConnector.Timeout,
             ConnectCallback = (context, cancel) => Tls is null
-                ? MultiAddressConnector.ConnectAsync(context.DnsEndPoint, ConnectTimeout, cancel) : Tls.ConnectAsync(context.DnsEndPoint, cancel),
+                ? MultiAddressConnector.ConnectAsync(context.DnsEndPoint, ConnectTimeout, cancel) : Tls.ConnectAsync(
+                    context.DnsEndPoint, cancel),
         },
     });
 

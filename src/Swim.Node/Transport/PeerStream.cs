@@ -149,7 +149,8 @@ internal sealed class PeerStream : IAsyncDisposable
     {
         var batch = new PeerFrames();
         using var scope = _flushLock.EnterScope();
-        for (var bytes = 0; bytes < BatchBytesMax && batch.Frames.Count < BatchFramesMax && _queue.Reader.TryRead(out var frame); bytes += frame.Length)
+        for (var bytes = 0; bytes < BatchBytesMax && batch.Frames.Count < BatchFramesMax
+            && _queue.Reader.TryRead(out var frame); bytes += frame.Length)
         {
             Interlocked.Add(ref _queuedBytes, -frame.Length);
             batch.Frames.Add(UnsafeByteOperations.UnsafeWrap(frame));

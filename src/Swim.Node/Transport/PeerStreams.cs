@@ -16,7 +16,8 @@ namespace Swim.Node.Transport;
 /// class, except to dispose of it. <paramref name="onClosed"/> is called, on any thread, with the ID of a peer whose stream has closed.
 /// </summary>
 internal sealed class PeerStreams(
-    PeerChannels channels, Func<MembersSnapshot> members, Metadata identity, Counters counters, PeerMetrics metrics, Action<NodeId> onClosed) : IAsyncDisposable
+    PeerChannels channels, Func<MembersSnapshot> members, Metadata identity, Counters counters, PeerMetrics metrics,
+    Action<NodeId> onClosed) : IAsyncDisposable
 {
     /// <summary>The header that holds the sender's node ID.</summary>
     public const string NodeHeader = "swim-node-id";
@@ -61,7 +62,8 @@ internal sealed class PeerStreams(
         }
 
         var address = member.Meta.GrpcAddress;
-        if (!_streams.TryGetValue((to, address, message.Lane), out var stream)) _streams[(to, address, message.Lane)] = stream = Open(to, address);
+        if (!_streams.TryGetValue((to, address, message.Lane), out var stream))
+            _streams[(to, address, message.Lane)] = stream = Open(to, address);
         metrics.FrameSent(message, frame.Length);
         stream.Add(frame);
         _unflushed.Add(stream);
@@ -79,7 +81,8 @@ internal sealed class PeerStreams(
     {
         foreach (var key in _streams.Keys.ToList())
         {
-            var isCurrent = known.Members.TryGetValue(key.Peer, out var member) && member.State != Swim.Core.Membership.MemberState.Left && member.Meta.GrpcAddress == key.Address;
+            var isCurrent = known.Members.TryGetValue(key.Peer, out var member) && member.State != Swim.Core.Membership.MemberState.Left
+                && member.Meta.GrpcAddress == key.Address;
             if (!isCurrent && _streams.Remove(key, out var stream)) _ = stream.DisposeAsync().AsTask();
         }
 

@@ -37,7 +37,8 @@ internal sealed class SeedResolver(IReadOnlyList<HostPort> seeds, IPAddress bind
     }
 
     private HashSet<IPAddress> LocalAddresses() => bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any)
-        ? [.. NetworkInterface.GetAllNetworkInterfaces().SelectMany(static adapter => adapter.GetIPProperties().UnicastAddresses).Select(static unicast => unicast.Address)]
+        ? [.. NetworkInterface.GetAllNetworkInterfaces().SelectMany(static adapter => adapter.GetIPProperties().UnicastAddresses)
+            .Select(static unicast => unicast.Address)]
         : [bind];
 
     // Prefers this node's address family. With both IPv4 and IPv6, a name lists each instance twice, but a member advertises only one

@@ -45,7 +45,8 @@ internal sealed class UdpPort : IDisposable
     public int Port { get; }
 
     /// <summary>Resolves a host name. Only tests replace it.</summary>
-    public Func<string, AddressFamily, Task<IPAddress[]>> Lookup { get; init; } = static (host, family) => Dns.GetHostAddressesAsync(host, family);
+    public Func<string, AddressFamily, Task<IPAddress[]>> Lookup { get; init; } = static (host, family) =>
+        Dns.GetHostAddressesAsync(host, family);
 
     /// <summary>Starts receiving. <paramref name="onPacket"/> is called for each packet, on the receiving thread.</summary>
     public void Start(Action<ReadOnlyMemory<byte>> onPacket)

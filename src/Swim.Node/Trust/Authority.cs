@@ -30,7 +30,8 @@ internal sealed class Authority
     public Authority(EncryptionKey key)
     {
         Key = key;
-        (_joinKey, _userKey) = (Derive($"swim token 1 {ClusterToken.JoinPrefix}", 32), Derive($"swim token 1 {ClusterToken.UserPrefix}", 32));
+        (_joinKey, _userKey) =
+            (Derive($"swim token 1 {ClusterToken.JoinPrefix}", 32), Derive($"swim token 1 {ClusterToken.UserPrefix}", 32));
         _signer = X509SignatureGenerator.CreateForECDsa(RootKey());
         Pin = NodeCertificateCheck.PinOf(_signer.PublicKey);
         Root = CreateRoot();

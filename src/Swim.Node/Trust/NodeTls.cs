@@ -51,7 +51,8 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
         lock (_lock)
         {
             if (_trust.IsRenewalDue(options.Clock.GetUtcNow())) OnKeysChanged(_trust.Ring);
-            while (_replaced.TryPeek(out var oldest) && Stopwatch.GetElapsedTime(oldest.Timestamp) >= ReplacedRetention) _replaced.Dequeue().Trust.Discard();
+            while (_replaced.TryPeek(out var oldest) && Stopwatch.GetElapsedTime(oldest.Timestamp) >= ReplacedRetention)
+                _replaced.Dequeue().Trust.Discard();
         }
     }
 
@@ -69,7 +70,10 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
     public async ValueTask<Stream> ConnectAsync(DnsEndPoint target, CancellationToken cancel)
     {
         var trust = _trust;
-        var dial = new TlsConnector(trust.Primary.Key.Fingerprint, trust.Trusts, options.Clock.GetUtcNow()) { ClientCertificate = trust.Certificate };
+        var dial = new TlsConnector(trust.Primary.Key.Fingerprint, trust.Trusts, options.Clock.GetUtcNow())
+        {
+            ClientCertificate = trust.Certificate,
+        };
         try
         {
             return await dial.ConnectAsync(target, cancel).ConfigureAwait(false);
@@ -100,7 +104,8 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
             RemoteCertificateValidationCallback = (_, leaf, _, _) =>
             {
                 link.Proof = leaf is null ? null : NodeCertificateCheck.Validate(leaf, trust.Trusts, options.Clock.GetUtcNow());
-                if (link.Proof is { Node: not "", Error: { } problem }) log.NoTrust($"node {link.Proof.Node}", $"its certificate {problem}");
+                if (link.Proof is { Node: not "", Error: { } problem })
+                    log.NoTrust($"node {link.Proof.Node}", $"its certificate {problem}");
                 return true;
             },
 #pragma warning restore CA5359

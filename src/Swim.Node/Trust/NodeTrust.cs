@@ -24,7 +24,8 @@ internal sealed class NodeTrust
         var hosts = HostsOf(options).ToList();
         _certificatesByServerName = Authorities.ToDictionary(
             static authority => TlsConnector.ServerNameOf(authority.Key.Fingerprint),
-            authority => SslStreamCertificateContext.Create(HostPlatform.Current.PrepareCertificate(authority.Issue(self, hosts, CreatedAt)), null, offline: true));
+            authority => SslStreamCertificateContext.Create(
+                HostPlatform.Current.PrepareCertificate(authority.Issue(self, hosts, CreatedAt)), null, offline: true));
     }
 
     public KeyRing Ring { get; }
@@ -44,7 +45,8 @@ internal sealed class NodeTrust
     /// Returns the certificate for the key that a client names in the handshake, so that the tokens of every key keep working during a key
     /// rotation.
     /// </summary>
-    public SslStreamCertificateContext CertificateFor(string? serverName) => _certificatesByServerName.GetValueOrDefault(serverName ?? "", Certificate);
+    public SslStreamCertificateContext CertificateFor(string? serverName) =>
+        _certificatesByServerName.GetValueOrDefault(serverName ?? "", Certificate);
 
     public bool Trusts(string pin) => Find(pin) is not null;
 

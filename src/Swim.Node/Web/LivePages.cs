@@ -37,7 +37,8 @@ internal sealed class LivePages
         var stream = new EventStream(http.Response, KeepAlive);
         try
         {
-            if (Interlocked.Increment(ref _streamCount) <= StreamsMax) await StreamAsync(http, stream, visitor, address).ConfigureAwait(false);
+            if (Interlocked.Increment(ref _streamCount) <= StreamsMax)
+                await StreamAsync(http, stream, visitor, address).ConfigureAwait(false);
             else await stream.RequestReconnectAsync(BusyProblem(), http.RequestAborted).ConfigureAwait(false);
         }
         finally
@@ -84,7 +85,8 @@ internal sealed class LivePages
                 var html = await new Page(screen, visit).RenderAsync(request).ConfigureAwait(false);
                 var delay = Stopwatch.GetElapsedTime(renderStartedAt) * (html == lastHtml ? UnchangedDelayFactor : DelayFactor);
                 stop.ThrowIfCancellationRequested();
-                if (html != lastHtml) await events.WriteAsync(new("page", "", JsonSerializer.Serialize(html, Json)), stop).ConfigureAwait(false);
+                if (html != lastHtml)
+                    await events.WriteAsync(new("page", "", JsonSerializer.Serialize(html, Json)), stop).ConfigureAwait(false);
                 lastHtml = html;
                 await Task.Delay(new TimeSpan(Math.Clamp(delay.Ticks, DelayMin.Ticks, DelayMax.Ticks)), stop).ConfigureAwait(false);
             }

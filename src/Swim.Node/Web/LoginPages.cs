@@ -23,7 +23,8 @@ internal sealed class LoginPages(Task<NodeParts> parts, NodeSecurity security, T
 
     public void Map(IEndpointRouteBuilder web)
     {
-        Route(HttpMethods.Get, "/login", "GetPage", static http => AssetFiles.TryServe(http) ?? ShowFormAsync(http.Features.Get<ApiCall>()!));
+        Route(HttpMethods.Get, "/login", "GetPage",
+            static http => AssetFiles.TryServe(http) ?? ShowFormAsync(http.Features.Get<ApiCall>()!));
         Route(HttpMethods.Post, "/login", "Login", LoginAsync);
         Route(HttpMethods.Post, "/logout", "Logout", static http => SetCookieAndRedirectAsync(http, "", TimeSpan.Zero));
 
@@ -62,7 +63,8 @@ internal sealed class LoginPages(Task<NodeParts> parts, NodeSecurity security, T
         await SetCookieAndRedirectAsync(http, signer.Sign(copy), CookieLifetime).ConfigureAwait(false);
     }
 
-    private static Denial? FindDenial(ApiCall call) => call.AuthenticationFailure ?? (call.Grants.Role >= Role.Read ? null : call.MissingPermission("the role read"));
+    private static Denial? FindDenial(ApiCall call) =>
+        call.AuthenticationFailure ?? (call.Grants.Role >= Role.Read ? null : call.MissingPermission("the role read"));
 
     // The redirect is relative, like every dashboard URL, because a proxy may serve the dashboard under any path.
     private static Task SetCookieAndRedirectAsync(HttpContext http, string cookie, TimeSpan lifetime)
@@ -71,7 +73,8 @@ internal sealed class LoginPages(Task<NodeParts> parts, NodeSecurity security, T
         // anything, and every POST request has its origin checked.
         http.Response.Cookies.Append(
             CallerAuthenticator.Cookie, cookie, new() { HttpOnly = true, Secure = true, SameSite = SameSiteMode.Lax, MaxAge = lifetime });
-        (http.Response.StatusCode, http.Response.Headers.Location) = (StatusCodes.Status303SeeOther, $"./{RequestedAddress(http)}".TrimEnd('?'));
+        (http.Response.StatusCode, http.Response.Headers.Location) =
+            (StatusCodes.Status303SeeOther, $"./{RequestedAddress(http)}".TrimEnd('?'));
         return Task.CompletedTask;
     }
 

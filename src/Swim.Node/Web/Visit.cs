@@ -28,7 +28,8 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
     public IReadOnlyList<PausedPool> PausedPools { get; private set; } = [];
 
     /// <summary>The namespace in the URL, or else the first namespace that the user is granted, or else "default".</summary>
-    public string Namespace => address["namespace"] is [_, ..] requested ? requested : visitor.Grants.Namespaces is [var first, ..] ? first : "default";
+    public string Namespace =>
+        address["namespace"] is [_, ..] requested ? requested : visitor.Grants.Namespaces is [var first, ..] ? first : "default";
 
     public static async Task<Visit> BeginAsync(HttpRequest request, Visitor visitor, PageAddress address)
     {

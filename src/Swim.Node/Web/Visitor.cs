@@ -48,5 +48,6 @@ internal sealed record Visitor(CallInvoker Invoker, string Name, Grants Grants, 
     }
 
     /// <summary>Returns true if the user may call the API method with this name.</summary>
-    public bool CanCall(string method) => ApiMethods.RoleOf(method) is var role && Grants.Role >= role && (!IsReadOnly || role <= Role.Read);
+    public bool CanCall(string method) =>
+        ApiMethods.RoleOf(method) is var role && Grants.Role >= role && (!IsReadOnly || role <= Role.Read);
 }

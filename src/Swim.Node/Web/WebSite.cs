@@ -32,7 +32,8 @@ internal sealed class WebSite(Func<HttpContext, Task<Visitor?>> authenticate)
         if (NamespaceRouting.NamespaceOf(http) is not { } routedNamespace) return address;
         return address["namespace"] is "" || address["namespace"] == routedNamespace
             ? address.With("namespace", routedNamespace)
-            : throw new HttpRefusal(StatusCodes.Status400BadRequest, "INVALID_ARGUMENT", $"The only namespace here is '{routedNamespace}'.");
+            : throw new HttpRefusal(
+                StatusCodes.Status400BadRequest, "INVALID_ARGUMENT", $"The only namespace here is '{routedNamespace}'.");
     }
 
     private async Task HandleGetAsync(HttpContext http)

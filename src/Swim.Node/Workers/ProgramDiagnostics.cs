@@ -15,7 +15,8 @@ internal static class ProgramDiagnostics
     private const string ByteOrderMark = "\uFEFF";
 
     /// <summary>Returns true if the start failed because the arguments and the environment were too long.</summary>
-    public static bool AreArgumentsTooLong(Win32Exception exception) => exception.NativeErrorCode == (OperatingSystem.IsWindows() ? ERROR_FILENAME_EXCED_RANGE : E2BIG);
+    public static bool AreArgumentsTooLong(Win32Exception exception) =>
+        exception.NativeErrorCode == (OperatingSystem.IsWindows() ? ERROR_FILENAME_EXCED_RANGE : E2BIG);
 
     /// <summary>Explains why no program was found for <paramref name="name"/>, the first element of <c>argv</c>.</summary>
     public static string ExplainNotFound(string name, string directory, string path)
@@ -36,11 +37,13 @@ internal static class ProgramDiagnostics
     /// <summary>Explains why the operating system couldn't start <paramref name="file"/>.</summary>
     public static string ExplainNotStarted(string file, Win32Exception exception) => exception.NativeErrorCode switch
     {
-        _ when AreArgumentsTooLong(exception) => "'argv' and 'env' are together larger than the system allows. Pass large data in 'stdin', or write it to a file.",
+        _ when AreArgumentsTooLong(exception) =>
+            "'argv' and 'env' are together larger than the system allows. Pass large data in 'stdin', or write it to a file.",
         // Windows has different error codes, and doesn't support '#!' lines.
         var code when OperatingSystem.IsWindows() => DescribeSystemError(file, code),
         _ when FindLineEndingProblem(file) is { } text => text,
-        ENOEXEC when FirstLine(file).StartsWith(ByteOrderMark, StringComparison.Ordinal) => $"'{file}' starts with a byte order mark, which hides its '#!' line. Save it as UTF-8 without one.",
+        ENOEXEC when FirstLine(file).StartsWith(ByteOrderMark, StringComparison.Ordinal) =>
+            $"'{file}' starts with a byte order mark, which hides its '#!' line. Save it as UTF-8 without one.",
         ENOEXEC => $"'{file}' is neither a program for this machine nor a script with a '#!' line. Start it with a line such as '#!/bin/sh', or put the interpreter into 'argv'.",
         ENOENT or EACCES when InterpreterOf(file) is { Length: > 0 } interpreter && !ProgramSearch.IsExecutable(interpreter) =>
             $"'{file}' needs the interpreter '{interpreter}', which is not on this node. Install it, or correct the first line.",
@@ -49,7 +52,8 @@ internal static class ProgramDiagnostics
     };
 
     /// <summary>Returns an explanation if a file is a script with Windows line endings. Otherwise, returns null.</summary>
-    public static string? FindLineEndingProblem(string file) => FirstLine(file) is var line && line.TrimStart(ByteOrderMark[0]).StartsWith("#!", StringComparison.Ordinal) && line.EndsWith('\r')
+    public static string? FindLineEndingProblem(string file) =>
+        FirstLine(file) is var line && line.TrimStart(ByteOrderMark[0]).StartsWith("#!", StringComparison.Ordinal) && line.EndsWith('\r')
         ? $"the first line of '{file}' has a Windows line ending, so its interpreter is not found. Save the file with LF line endings (sed -i 's/\\r$//' {file})."
         : null;
 

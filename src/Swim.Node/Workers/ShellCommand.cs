@@ -22,7 +22,9 @@ internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
     /// it is null.
     /// </summary>
     public string? ScriptProblem => ProgramDiagnostics.FindLineEndingProblem(Start.FileName)
-        ?? (Start.ArgumentList is [var script, ..] && !script.Contains('\0', StringComparison.Ordinal) ? ProgramDiagnostics.FindLineEndingProblem(Path.GetFullPath(script, Start.WorkingDirectory)) : null);
+        ?? (Start.ArgumentList is [var script, ..] && !script.Contains('\0', StringComparison.Ordinal)
+            ? ProgramDiagnostics.FindLineEndingProblem(Path.GetFullPath(script, Start.WorkingDirectory))
+            : null);
 
     /// <summary>
     /// Validates a task's arguments. If they are invalid or the program doesn't exist, returns null and provides a failure that isn't
@@ -38,14 +40,17 @@ internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
         if (argv.Concat(environment.Values).Append(Text(arguments["cwd"])).Any(text => text.Contains('\0', StringComparison.Ordinal)))
             return Reject("shell:exec: argv, env and cwd cannot hold a zero character: remove it.", out failure);
         if (environment.Keys.FirstOrDefault(IsBadName) is { } name)
-            return Reject($"shell:exec: '{name}' cannot name an environment variable: remove the equals sign or zero character.", out failure);
+            return Reject(
+                $"shell:exec: '{name}' cannot name an environment variable: remove the equals sign or zero character.", out failure);
         if (FindTooLongValue(argv, environment) is { } tooLong) return Reject(tooLong, out failure);
         environment.TryAdd("PATH", Environment.GetEnvironmentVariable("PATH") ?? "/usr/local/bin:/usr/bin:/bin");
         var directory = arguments["cwd"] is { } cwd ? Path.GetFullPath(Text(cwd)) : Environment.CurrentDirectory;
-        if (!Directory.Exists(directory)) return Reject($"shell:exec: there is no directory '{directory}' on this node: correct 'cwd'.", out failure);
+        if (!Directory.Exists(directory))
+            return Reject($"shell:exec: there is no directory '{directory}' on this node: correct 'cwd'.", out failure);
         if (ProgramSearch.Find(argv[0], directory, environment["PATH"]) is not { } program)
         {
-            failure = ToolOutcome.Failed(ShellTool.NotFound, $"shell:exec: {ProgramDiagnostics.ExplainNotFound(argv[0], directory, environment["PATH"])}");
+            failure = ToolOutcome.Failed(
+                ShellTool.NotFound, $"shell:exec: {ProgramDiagnostics.ExplainNotFound(argv[0], directory, environment["PATH"])}");
             return null;
         }
         return new ShellCommand(CreateStartInfo(program, argv, environment, directory), Text(arguments["stdin"]));
@@ -57,11 +62,15 @@ internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
         var argument = argv.FindIndex(static text => Encoding.UTF8.GetByteCount(text) > TextBytesMax);
         if (argument >= 0)
             return $"shell:exec: 'argv[{argument}]' has {Encoding.UTF8.GetByteCount(argv[argument])} bytes; the system allows {TextBytesMax} per argument. Pass it in 'stdin', or write it to a file.";
-        var variable = environment.FirstOrDefault(static pair => Encoding.UTF8.GetByteCount(pair.Key) + 1 + Encoding.UTF8.GetByteCount(pair.Value) > TextBytesMax).Key;
-        return variable is null ? null : $"shell:exec: 'env.{DocumentPath.Shorten(variable)}' has more than the {TextBytesMax} bytes that the system allows per variable. Pass it in 'stdin', or write it to a file.";
+        var variable = environment.FirstOrDefault(
+            static pair => Encoding.UTF8.GetByteCount(pair.Key) + 1 + Encoding.UTF8.GetByteCount(pair.Value) > TextBytesMax).Key;
+        return variable is null
+            ? null
+            : $"shell:exec: 'env.{DocumentPath.Shorten(variable)}' has more than the {TextBytesMax} bytes that the system allows per variable. Pass it in 'stdin', or write it to a file.";
     }
 
-    public static ProcessStartInfo CreateStartInfo(string program, List<string> argv, Dictionary<string, string> environment, string directory)
+    public static ProcessStartInfo CreateStartInfo(
+        string program, List<string> argv, Dictionary<string, string> environment, string directory)
     {
         var start = new ProcessStartInfo(program)
         {

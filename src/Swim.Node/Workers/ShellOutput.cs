@@ -43,7 +43,8 @@ internal sealed class ShellOutput(Process process, int bytesMax, SecretMask mask
         Write(result, "stdout", _output);
         Write(result, "stderr", _error);
         if (!IsJson) return null;
-        if (TextDecoding.Decode(_output.GetBuffer().AsSpan(0, (int)_output.Length), out var problem) is not { } text) return $"It {problem}.";
+        if (TextDecoding.Decode(_output.GetBuffer().AsSpan(0, (int)_output.Length), out var problem) is not { } text)
+            return $"It {problem}.";
         var reading = JsonDocumentReader.Read(Encoding.UTF8.GetBytes(text));
         result["json"] = reading.Root?.ToJsonNode();
         return reading.Error?.ToString();

@@ -80,7 +80,9 @@ internal static class ShellTool
         {
             var writingInput = WriteAsync(process.StandardInput.BaseStream, command.Input);
             await output.ReadToEndAsync(OutputGrace, cancellation).ConfigureAwait(false);
-            if (output.IsTooLarge) return ToolOutcome.Failed(OutputTooLarge, $"shell:exec: the program wrote more than {OutputBytesMax} bytes. Write less, or write to a file.");
+            if (output.IsTooLarge)
+                return ToolOutcome.Failed(
+                    OutputTooLarge, $"shell:exec: the program wrote more than {OutputBytesMax} bytes. Write less, or write to a file.");
             if (writingInput.IsCompleted) await writingInput.ConfigureAwait(false);
             if (TerminationExitCodes.Contains(process.ExitCode)) await Task.Delay(StopWaitTime, cancellation).ConfigureAwait(false);
             hasExited = true;
@@ -107,10 +109,14 @@ internal static class ShellTool
     private static ToolOutcome Failed(int exitCode, ShellCommand command, OutputTail tail)
     {
         // Fall back to standard output, where test runners and compilers report their errors.
-        var detail = OutputText.Of(tail.StandardError.Span).TrimEnd() is { Length: > 0 } error ? error : OutputText.Of(tail.StandardOutput.Span).TrimEnd();
+        var detail = OutputText.Of(tail.StandardError.Span).TrimEnd() is { Length: > 0 } error
+            ? error
+            : OutputText.Of(tail.StandardOutput.Span).TrimEnd();
         if (detail.Length > TailChars) detail = "..." + detail[^TailChars..];
         var hint = command.ScriptProblem is { } problem ? $" ({problem})" : "";
-        return ToolOutcome.Failed(Exit, string.Create(CultureInfo.InvariantCulture, $"The program ended with exit code {exitCode}{hint}{(detail.Length == 0 ? "." : ": " + detail)}"), retryable: true);
+        return ToolOutcome.Failed(
+            Exit, string.Create(CultureInfo.InvariantCulture,
+                $"The program ended with exit code {exitCode}{hint}{(detail.Length == 0 ? "." : ": " + detail)}"), retryable: true);
     }
 
     private static async Task WriteAsync(Stream stdin, string input)

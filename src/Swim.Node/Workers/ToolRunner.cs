@@ -16,7 +16,8 @@ namespace Swim.Node.Workers;
 /// Runs the attempts of built-in tools, such as <c>shell:exec</c> and <c>http:get</c>, on the thread pool. Each attempt is reported exactly
 /// once, as succeeded, failed or stopped. The scheduler in the core limits how many run at once.
 /// </summary>
-internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<AttemptId, AttemptOutcome> onFinished, WorkLog? log = null, TaskMetrics? metrics = null) : IDisposable
+internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<AttemptId, AttemptOutcome> onFinished, WorkLog? log = null,
+    TaskMetrics? metrics = null) : IDisposable
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
     private readonly ConcurrentDictionary<AttemptId, Run> _running = new();
@@ -70,9 +71,11 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
         _running.TryRemove(task.Attempt, out _);
         var duration = HostClock.Now.Since(started.Ticks);
         metrics?.Ended(task.Tool, kind, duration);
-        log?.Finished(task.Attempt.Workflow, task.TaskName, task.Attempt.Attempt, kind, outcome.Failure?.Code ?? "", (long)duration.TotalMilliseconds);
+        log?.Finished(task.Attempt.Workflow, task.TaskName, task.Attempt.Attempt, kind, outcome.Failure?.Code ?? "",
+            (long)duration.TotalMilliseconds);
         onFinished(task.Attempt, new AttemptOutcome(
-            kind, outcome.IsSuccess || outputTail.IsEmpty ? outcome.OutputJson : outputTail.Encode(), outcome.Failure ?? TaskFailure.None, started.WallMs, WallMsAfter(started)));
+            kind, outcome.IsSuccess || outputTail.IsEmpty ? outcome.OutputJson : outputTail.Encode(), outcome.Failure ?? TaskFailure.None,
+            started.WallMs, WallMsAfter(started)));
     }
 
     // Adds the environment variables that let a program be idempotent. The key is the same for every attempt of the task.
@@ -99,7 +102,9 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
     private static async Task WaitAsync(TimeSpan delay, CancellationToken cancellation)
     {
         var due = HostClock.Now.After(delay);
-        while (due - HostClock.Now.Ticks is > 0 and var remaining) await Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(TimeSpan.FromTicks(remaining).TotalMilliseconds)), cancellation).ConfigureAwait(false);
+        while (due - HostClock.Now.Ticks is > 0 and var remaining)
+            await Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(TimeSpan.FromTicks(remaining).TotalMilliseconds)),
+                cancellation).ConfigureAwait(false);
     }
 
     private async Task<(AttemptOutcomeKind Kind, ToolOutcome Outcome)> RunWithTimeoutAsync(
@@ -123,7 +128,10 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
         }
         catch (OperationCanceledException)
         {
-            return (AttemptOutcomeKind.Failed, ToolOutcome.Failed(ToolFailureCode.Timeout, $"The attempt ran longer than {task.Timeout.TotalMilliseconds} ms: raise 'timeout_ms' of the task if it needs more.", retryable: true));
+            return (AttemptOutcomeKind.Failed, ToolOutcome.Failed(
+                ToolFailureCode.Timeout,
+                $"The attempt ran longer than {task.Timeout.TotalMilliseconds} ms: raise 'timeout_ms' of the task if it needs more.",
+                retryable: true));
         }
 #pragma warning disable CA1031 // Whatever a tool throws is that attempt's failure, never the node's.
         catch (Exception failure)
@@ -142,8 +150,10 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
         {
             void OnLines(string stream, string text) => OnOutput?.Invoke(task.Attempt, stream, text);
             return allowShell
-                ? await ShellTool.RunAsync(AddAttemptVariables(fields, task), mask, onOutputTail, OnLines, cancellation).ConfigureAwait(false)
-                : ToolOutcome.Failed(ToolFailureCode.ToolUnavailable, "shell:exec is disabled on this node. Start the node with --allow-shell.");
+                ? await ShellTool.RunAsync(
+                    AddAttemptVariables(fields, task), mask, onOutputTail, OnLines, cancellation).ConfigureAwait(false)
+                : ToolOutcome.Failed(
+                    ToolFailureCode.ToolUnavailable, "shell:exec is disabled on this node. Start the node with --allow-shell.");
         }
         if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost)
             return await HttpFor(task).RunAsync(task.Tool, fields, KeyOf(task), task.Attempt.Attempt, cancellation).ConfigureAwait(false);

@@ -204,7 +204,8 @@ public sealed class SimDisk : IDisk
         _unsyncedDirectoryChanges.Add(change);
     }
 
-    private SimFileContent Find(string name) => _files.TryGetValue(name, out var content) ? content : throw new DiskException($"{name}: no such file.");
+    private SimFileContent Find(string name) =>
+        _files.TryGetValue(name, out var content) ? content : throw new DiskException($"{name}: no such file.");
 }
 
 /// <summary>

@@ -62,7 +62,8 @@ public sealed class SimNetwork
     /// process ends first. If the target machine is running without the process, that is <paramref name="onRefused"/> if it is set, and
     /// otherwise <paramref name="onFailed"/>.
     /// </summary>
-    internal void Call(int from, int to, ReadOnlyMemory<byte> body, Action<ReadOnlyMemory<byte>> onReply, Action onFailed, EventKind kind = EventKind.PushPull, Action? onRefused = null)
+    internal void Call(int from, int to, ReadOnlyMemory<byte> body, Action<ReadOnlyMemory<byte>> onReply, Action onFailed,
+        EventKind kind = EventKind.PushPull, Action? onRefused = null)
     {
         Counters.Calls++;
         Counters.Bytes += body.Length;
@@ -75,7 +76,10 @@ public sealed class SimNetwork
             else _timeline.After(Delay(), new SimEvent(kind, from, caller, bytes, () => onReply(bytes)));
         }
 
-        void Refuse() => _timeline.After(Delay(), new SimEvent(kind, from, caller, default, _receivers[to].HasPower && !Cuts.Has(to, from) ? onRefused ?? onFailed : onFailed));
+        void Refuse() =>
+            _timeline.After(Delay(), new SimEvent(kind, from, caller, default, _receivers[to].HasPower && !Cuts.Has(to, from)
+                ? onRefused ?? onFailed
+                : onFailed));
 
         if (Cuts.Has(from, to)) Fail(CallTimeout);
         else _timeline.After(Delay(), new SimEvent(kind, to, null, body, () => Serve(kind, to, body, Reply, Refuse)));
@@ -90,12 +94,14 @@ public sealed class SimNetwork
         foreach (var other in _streams.Break(node))
         {
             if (_receivers[node].HasPower && !Cuts.Has(node, other) && _receivers[other].Life is { } life)
-                _timeline.After(Delay(), new SimEvent(EventKind.StreamPing, other, life, default, () => _receivers[other].OnConnectionLost(node)));
+                _timeline.After(
+                    Delay(), new SimEvent(EventKind.StreamPing, other, life, default, () => _receivers[other].OnConnectionLost(node)));
         }
     }
 
     /// <summary>Returns a random delay for data on a TCP connection. TCP retransmits lost packets, so a loss adds time instead.</summary>
-    internal TimeSpan Delay() => Conditions.Delay(_prng) + (_prng.Chance(Conditions.LostPerMille) ? TimeSpan.FromMilliseconds(200) : TimeSpan.Zero);
+    internal TimeSpan Delay() =>
+        Conditions.Delay(_prng) + (_prng.Chance(Conditions.LostPerMille) ? TimeSpan.FromMilliseconds(200) : TimeSpan.Zero);
 
     /// <summary>
     /// Delivers a packet or frame to a node, or drops it if the node is down or cut off. If the node is paused, the delivery waits until it

@@ -23,20 +23,23 @@ internal sealed class ArchiveCopies
     public ImmutableDictionary<int, List<IReadOnlyList<Cell>>> Files { get; set; } = [];
 
     public void Add(WriteFileJob write) =>
-        Files = Files.SetItem(write.FileNumber, [.. write.Content.Blocks.SelectMany(static block => block).Select(static entry => entry.ToList())]);
+        Files = Files.SetItem(
+            write.FileNumber, [.. write.Content.Blocks.SelectMany(static block => block).Select(static entry => entry.ToList())]);
 
     /// <summary>Adds the history files on a disk that no node of this run has written, such as restored files.</summary>
     public void AddAll(HistoryDisk disk, IReadOnlySet<string> damaged)
     {
         foreach (var file in disk.ReadTables().Where(file => file.Table is not null && !damaged.Contains(file.Name)).ToList())
-            Add(file.Number, Enumerable.Range(0, file.Table!.FirstOrdinals.Length).Select(block => (ReadOnlyMemory<byte>)disk.ReadBlock(file, block)));
+            Add(file.Number,
+                Enumerable.Range(0, file.Table!.FirstOrdinals.Length).Select(block => (ReadOnlyMemory<byte>)disk.ReadBlock(file, block)));
     }
 
     /// <summary>Returns a copy of the bucket that also contains its archived cells.</summary>
     public Bucket WithArchivedCells(Bucket bucket)
     {
         var version = (bucket.Version, bucket.Context.Version, bucket.Archive!.ChangeCount, bucket.Tombstones.LowWaterMark.Value);
-        if (_mergedByBucket.TryGetValue(bucket.Number, out var cached) && cached.Source == bucket && cached.Version == version) return cached.Merged;
+        if (_mergedByBucket.TryGetValue(bucket.Number, out var cached) && cached.Source == bucket && cached.Version == version)
+            return cached.Merged;
         var merged = new Bucket(bucket.Number, new StoreResources { Definitions = _definitions });
         foreach (var cell in bucket.Archive.All.SelectMany(entry => Files[entry.File.Number][entry.Ordinal]).Concat(bucket.UnarchivedCells))
             merged.Merge(cell);

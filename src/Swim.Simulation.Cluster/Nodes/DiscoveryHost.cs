@@ -137,7 +137,8 @@ internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess 
         var addresses = new HashSet<string>();
         foreach (var (node, row) in _table.Rows)
         {
-            if (!_observedRows.TryGetValue(node, out var seen) || seen.RenewedAt != row.RenewedAt) _observedRows[node] = seen = (row.RenewedAt, Elapsed);
+            if (!_observedRows.TryGetValue(node, out var seen) || seen.RenewedAt != row.RenewedAt)
+                _observedRows[node] = seen = (row.RenewedAt, Elapsed);
             var isMember = Members.StateOf(world.IdOf(node)) is not (null or MemberState.Left);
             if ((row.IsFlagged && isMember) || Elapsed - seen.SeenAt < ExpiryTime) addresses.Add(world.AddressOf(node));
         }

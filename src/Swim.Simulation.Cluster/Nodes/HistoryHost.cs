@@ -32,7 +32,8 @@ internal sealed class HistoryHost(int node, ProcessLife life, SimWorld world, Si
         var runTicks = Math.Max(_laneFreeAtTicks[(int)job.Lane], world.Timeline.Ticks) + Delay();
         var doneTicks = _laneFreeAtTicks[(int)job.Lane] = runTicks + Delay();
         var (now, doneAt) = (new TimeSpan(world.Timeline.Ticks), new TimeSpan(doneTicks));
-        if (world.HasFlakyHistory && job is ReadArchiveEntries && doneAt - now > SlowReadThreshold) world.SlowHistoryReads.Add((now, doneAt));
+        if (world.HasFlakyHistory && job is ReadArchiveEntries && doneAt - now > SlowReadThreshold)
+            world.SlowHistoryReads.Add((now, doneAt));
         At(runTicks, () =>
         {
             var done = Run(job);

@@ -75,16 +75,19 @@ internal sealed class MembershipHost
 
     /// <summary>Passes the removed members that the state core knows of to the membership core.</summary>
     public void OnRemovals(IReadOnlyList<Removal> removals) =>
-        RunCore((now, outbox) => _core.OnRemovals(now, removals.Select(static removal => KeyValuePair.Create(removal.Node, removal.Epoch)), outbox));
+        RunCore((now, outbox) =>
+            _core.OnRemovals(now, removals.Select(static removal => KeyValuePair.Create(removal.Node, removal.Epoch)), outbox));
 
     /// <summary>Passes the cluster's language level from the state core to the membership core.</summary>
     public void OnLevelRaised(int level) => _core.OnLevelRaised(level);
 
     /// <summary>Announces that this node is leaving, so that it no longer owns any bucket.</summary>
-    public void AnnounceLeaving() => RunCore((now, outbox) => _core.Announce(now, _core.Self.Meta with { IsDraining = true, IsLeaving = true }, outbox));
+    public void AnnounceLeaving() =>
+        RunCore((now, outbox) => _core.Announce(now, _core.Self.Meta with { IsDraining = true, IsLeaving = true }, outbox));
 
     /// <summary>Announces a new weight for this node.</summary>
-    public void AnnounceWeight(int weight) => RunCore((now, outbox) => _core.Announce(now, _core.Self.Meta with { Weight = weight }, outbox));
+    public void AnnounceWeight(int weight) =>
+        RunCore((now, outbox) => _core.Announce(now, _core.Self.Meta with { Weight = weight }, outbox));
 
     /// <summary>True if another node has received this node's latest announcement.</summary>
     public bool IsAnnouncementReceived => _core.IsHeard;
@@ -136,7 +139,8 @@ internal sealed class MembershipHost
                 break;
             case SetTimer timer:
                 _world.Timeline.At(_clock.ToVirtual(timer.DueTicks), new SimEvent(
-                    EventKind.MembershipTimer, _setup.Index, _life, default, () => RunCore((now, outbox) => _core.OnTimer(now, timer.Timer, outbox))));
+                    EventKind.MembershipTimer, _setup.Index, _life, default,
+                    () => RunCore((now, outbox) => _core.OnTimer(now, timer.Timer, outbox))));
                 break;
             case SendPushPull call:
                 Call(call);
@@ -145,7 +149,8 @@ internal sealed class MembershipHost
                 _world.Timeline.After(_world.Network.Delay(), new SimEvent(EventKind.PushPull, _setup.Index, _life, default, ResolveSeeds));
                 break;
             case RemoveDropped dropped:
-                _world.Timeline.After(TimeSpan.Zero, new SimEvent(EventKind.Client, _setup.Index, _life, default, () => OnDropped?.Invoke(dropped.Id)));
+                _world.Timeline.After(
+                    TimeSpan.Zero, new SimEvent(EventKind.Client, _setup.Index, _life, default, () => OnDropped?.Invoke(dropped.Id)));
                 break;
             case SendStreamPing ping:
                 Ping(ping);
@@ -190,7 +195,10 @@ internal sealed class MembershipHost
         }
         catch (DiskFullException)
         {
-            _world.Timeline.After(TimeSpan.Zero, new SimEvent(EventKind.MembershipTimer, _setup.Index, _life, default, () => RunCore((now, outbox) => _core.OnKnownNotSaved(now, outbox))));
+            _world.Timeline.After(
+                TimeSpan.Zero,
+                new SimEvent(EventKind.MembershipTimer, _setup.Index, _life, default,
+                    () => RunCore((now, outbox) => _core.OnKnownNotSaved(now, outbox))));
         }
     }
 
@@ -213,14 +221,16 @@ internal sealed class MembershipHost
     {
         void Fail() => RunCore((now, outbox) => _core.OnPushPullFailed(now, call.Address, outbox));
         Invariant.Holds(to >= 0, "every address of a simulated cluster is a node's");
-        _world.Network.Call(_setup.Index, to, call.Body, reply => RunCore((now, outbox) => _core.OnPushPullReply(now, call.Address, reply, outbox)), Fail);
+        _world.Network.Call(
+            _setup.Index, to, call.Body, reply => RunCore((now, outbox) => _core.OnPushPullReply(now, call.Address, reply, outbox)), Fail);
     }
 
     private void Ping(SendStreamPing ping)
     {
         var to = NodeSetup.IndexOf(ping.Address);
         Invariant.Holds(to >= 0, "every address of a simulated cluster is a node's");
-        _world.Network.Call(_setup.Index, to, ping.Body, reply => RunCore((now, outbox) => _core.OnStreamPong(now, reply, outbox)), static () => { }, EventKind.StreamPing,
+        _world.Network.Call(_setup.Index, to, ping.Body, reply => RunCore((now, outbox) => _core.OnStreamPong(now, reply, outbox)),
+            static () => { }, EventKind.StreamPing,
             () => RunCore((now, outbox) => _core.OnStreamRefused(now, ping.Seq, outbox)));
     }
 
@@ -232,7 +242,9 @@ internal sealed class MembershipHost
 
     /// <summary>Returns the members that are saved on a node's disk.</summary>
     public static IEnumerable<NodeId> ReadKnownMembers(IDisk disk) =>
-        AtomicFile.TryRead(disk, KnownFile) is { } saved && KnownMembers.TryDecode(saved, out var known) ? known.Select(static member => member.Id) : [];
+        AtomicFile.TryRead(disk, KnownFile) is { } saved && KnownMembers.TryDecode(saved, out var known)
+            ? known.Select(static member => member.Id)
+            : [];
 
     private MembershipSetup ReadSetup()
     {

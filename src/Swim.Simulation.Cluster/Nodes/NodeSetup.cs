@@ -17,7 +17,8 @@ namespace Swim.Simulation.Nodes;
 /// <param name="SyncMin">The minimum duration of a disk sync.</param>
 /// <param name="SyncMax">The maximum duration of a disk sync.</param>
 internal sealed record NodeSetup(
-    int Index, NodeId Id, MemberMeta Meta, IReadOnlyList<string> Seeds, ulong ClusterId, TimeSpan WallSkew, TimeSpan SyncMin, TimeSpan SyncMax)
+    int Index, NodeId Id, MemberMeta Meta, IReadOnlyList<string> Seeds, ulong ClusterId, TimeSpan WallSkew, TimeSpan SyncMin,
+    TimeSpan SyncMax)
 {
     /// <summary>The cluster ID that all nodes of a run use.</summary>
     public static readonly ulong Cluster = StableHash.Of("simulated");

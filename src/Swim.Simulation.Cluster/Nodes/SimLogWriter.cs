@@ -38,7 +38,8 @@ internal sealed class SimLogWriter
     /// Opens the log, and replays it into <paramref name="kernel"/>. Durable data may be missing only if <c>acceptsDamage</c> is true,
     /// after the disk was corrupted on purpose.
     /// </summary>
-    public SimLogWriter(NodeSetup setup, ProcessLife life, SimWorld world, Prng prng, SimDisk disk, StateKernel kernel, Action<long> onDurable, bool acceptsDamage)
+    public SimLogWriter(NodeSetup setup, ProcessLife life, SimWorld world, Prng prng, SimDisk disk, StateKernel kernel,
+        Action<long> onDurable, bool acceptsDamage)
     {
         (_setup, _life, _world, _prng, _kernel, _onDurable) = (setup, life, world, prng, kernel, onDurable);
         _disk = disk;

@@ -97,7 +97,8 @@ public sealed class SimNode : IReceiver
     internal SimProcess? Process => _process;
 
     /// <summary>True while the process is suspended, including the instant at which it resumes.</summary>
-    public bool IsPaused => _process is not null && _process.Life.ResumesAtTicks >= _world!.Timeline.Ticks && _process.Life.ResumesAtTicks > 0;
+    public bool IsPaused =>
+        _process is not null && _process.Life.ResumesAtTicks >= _world!.Timeline.Ticks && _process.Life.ResumesAtTicks > 0;
 
     /// <summary>True if the process is running and has joined the cluster.</summary>
     public bool IsReady => _process is { Membership.IsReady: true };
@@ -231,7 +232,12 @@ public sealed class SimNode : IReceiver
     /// Makes the node ephemeral, like a Kubernetes pod that finds its peers through a DNS name. Call it before the first start.
     /// </summary>
     internal void MakePod(int initialMembers) =>
-        _setup = _setup with { Meta = _setup.Meta with { IsEphemeral = true }, Seeds = [NodeSetup.SeedName], InitialMembers = initialMembers };
+        _setup = _setup with
+        {
+            Meta = _setup.Meta with { IsEphemeral = true },
+            Seeds = [NodeSetup.SeedName],
+            InitialMembers = initialMembers,
+        };
 
     /// <summary>
     /// Terminates a pod. The node leaves the cluster after handing over its data, or after <paramref name="timeout"/> even if it hasn't
@@ -355,7 +361,8 @@ public sealed class SimNode : IReceiver
     }
 
     private static bool IsLogOrCheckpoint(string name) =>
-        (name.StartsWith("state-", StringComparison.Ordinal) || name.StartsWith("cells-", StringComparison.Ordinal)) && !name.EndsWith(".tmp", StringComparison.Ordinal);
+        (name.StartsWith("state-", StringComparison.Ordinal) || name.StartsWith("cells-", StringComparison.Ordinal))
+            && !name.EndsWith(".tmp", StringComparison.Ordinal);
 
     /// <summary>Suspends the process for the given time, like SIGSTOP.</summary>
     public void Pause(TimeSpan duration)
@@ -392,7 +399,9 @@ public sealed class SimNode : IReceiver
 
     void IReceiver.OnFrame(int from, ReadOnlyMemory<byte> frame) => _process!.State.OnFrame(_world!.IdOf(from), frame);
 
-    void IReceiver.OnPushPull(ReadOnlyMemory<byte> body, Action<ReadOnlyMemory<byte>?> answer) => _process!.Membership.OnPushPull(body, answer);
+    void IReceiver.OnPushPull(ReadOnlyMemory<byte> body, Action<ReadOnlyMemory<byte>?> answer) =>
+        _process!.Membership.OnPushPull(body, answer);
 
-    void IReceiver.OnStreamPing(ReadOnlyMemory<byte> body, Action<ReadOnlyMemory<byte>?> answer) => _process!.Membership.OnStreamPing(body, answer);
+    void IReceiver.OnStreamPing(ReadOnlyMemory<byte> body, Action<ReadOnlyMemory<byte>?> answer) =>
+        _process!.Membership.OnStreamPing(body, answer);
 }

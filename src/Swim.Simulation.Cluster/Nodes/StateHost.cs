@@ -126,7 +126,8 @@ internal sealed class StateHost
     // Simulates passing an event between the node's two threads, with a short delay and in order.
     private void PostAcrossThreads(Action action)
     {
-        _crossThreadDueTicks = Math.Max(_crossThreadDueTicks, _world.Timeline.Ticks + _prng.Between(TimeSpan.Zero, CrossThreadDelayMax).Ticks);
+        _crossThreadDueTicks =
+            Math.Max(_crossThreadDueTicks, _world.Timeline.Ticks + _prng.Between(TimeSpan.Zero, CrossThreadDelayMax).Ticks);
         _world.Timeline.At(_crossThreadDueTicks, new SimEvent(EventKind.Members, _setup.Index, _life, default, action));
     }
 
@@ -138,7 +139,8 @@ internal sealed class StateHost
     {
         _framesDueTicks = Math.Max(_framesDueTicks, _world.Timeline.Ticks + FrameDelay.Ticks);
         if (_framesDueTicks == _world.Timeline.Ticks) DecodeFrame(from, frame);
-        else _world.Timeline.At(_framesDueTicks, new SimEvent(EventKind.Frame, _setup.Index, _life, default, () => DecodeFrame(from, frame)));
+        else _world.Timeline.At(
+            _framesDueTicks, new SimEvent(EventKind.Frame, _setup.Index, _life, default, () => DecodeFrame(from, frame)));
     }
 
     private void DecodeFrame(NodeId from, ReadOnlyMemory<byte> frame)
@@ -201,7 +203,8 @@ internal sealed class StateHost
         else _log.Kill(disk);
     }
 
-    private void OnTaskEnd(AttemptId attempt, AttemptOutcome outcome) => RunInput(() => _kernel.OnTaskFinished(_clock.Now, attempt, outcome));
+    private void OnTaskEnd(AttemptId attempt, AttemptOutcome outcome) =>
+        RunInput(() => _kernel.OnTaskFinished(_clock.Now, attempt, outcome));
 
     private void OnHistoryDone(HistoryDone done) => RunInput(() => _kernel.OnHistoryDone(_clock.Now, done));
 

@@ -11,7 +11,8 @@ namespace Swim.Simulation.Nodes;
 /// Runs the built-in tools for one simulated process. A tool's result is computed immediately, and is reported in virtual time after the
 /// tool's own delay plus a short random working time.
 /// </summary>
-internal sealed class TaskRunner(NodeSetup setup, ProcessLife life, NodeClock clock, SimWorld world, Prng prng, Action<AttemptId, AttemptOutcome> onEnd)
+internal sealed class TaskRunner(
+    NodeSetup setup, ProcessLife life, NodeClock clock, SimWorld world, Prng prng, Action<AttemptId, AttemptOutcome> onEnd)
 {
     private static readonly TimeSpan WorkMin = TimeSpan.FromMilliseconds(0.05);
     private static readonly TimeSpan WorkMax = TimeSpan.FromMilliseconds(2);

@@ -21,7 +21,8 @@ namespace Swim.Testing.Engine;
 internal sealed class ClusterController
 {
     // If a workflow method's decision fails with one of these codes, the cause is a crash or partition, and not a bug in the method.
-    private static readonly string[] InfrastructureErrorCodes = [SwimErrorCodes.Lost, LossPolicy.WorkerLost, LossPolicy.Stopped, LossPolicy.NotStarted, LossPolicy.Poisoned];
+    private static readonly string[] InfrastructureErrorCodes =
+        [SwimErrorCodes.Lost, LossPolicy.WorkerLost, LossPolicy.Stopped, LossPolicy.NotStarted, LossPolicy.Poisoned];
 
     private readonly SimCluster _cluster;
 

@@ -140,11 +140,15 @@ internal sealed class Driver : IDisposable
         else if (_runner.RemainingTimeout() is { } time) WaitForAction(time);
         else if (RemainingGrace() is { } remaining) WaitForAction(remaining);
         else if (_runner.HasNext) StartNextWorkItem();
-        else if (!TryWork() && !_calls.TryRecheckPoll(isFromUserCode: false) && !Clock.TryFinishAwaited(_calls.Awaited, _periodicServices.NextTicks)) BecomeIdle();
+        else if (!TryWork() && !_calls.TryRecheckPoll(isFromUserCode: false)
+            && !Clock.TryFinishAwaited(_calls.Awaited, _periodicServices.NextTicks))
+            BecomeIdle();
     }
 
     // A handler that waits for a workflow is resumed before any time is spent on work that may be stuck.
-    private bool TryWork() => _periodicServices.TryQueueDue() || Clock.TryContinueWork() || _calls.TryRecheckPoll(isFromUserCode: true) || _periodicServices.TryQueuePolls()
+    private bool TryWork() =>
+        _periodicServices.TryQueueDue() || Clock.TryContinueWork() || _calls.TryRecheckPoll(isFromUserCode: true)
+            || _periodicServices.TryQueuePolls()
         || Clock.TryAdvance(_periodicServices.NextTicks) || Clock.TryFinishWork(_periodicServices.NextTicks);
 
     // The caller continues immediately on another thread, and must see the current state of the nodes.
@@ -191,7 +195,8 @@ internal sealed class Driver : IDisposable
     }
 
     private TimeSpan? RemainingGrace() =>
-        !_isIdleRequested && _graceFrom is { } from && NextCallGrace - Stopwatch.GetElapsedTime(from) is var remaining && remaining > TimeSpan.Zero
+        !_isIdleRequested && _graceFrom is { } from && NextCallGrace - Stopwatch.GetElapsedTime(from) is var remaining
+            && remaining > TimeSpan.Zero
             ? remaining
             : null;
 

@@ -26,7 +26,8 @@ internal sealed class FaultInjector(SwimTestOptions options, ClusterController c
     {
         if (_toolsToKillAfter.Remove(task.Tool)) cluster.Restart(node, RestartAfter);
         // Each task gets at most one random fault, because a task that loses three nodes is blamed for crashing them.
-        else if (options.RandomFaults && _prng.Chance(FaultsPerMille) && _faultedTaskKeys.Add(task.IdempotencyKey)) InjectRandomFault(node, task);
+        else if (options.RandomFaults && _prng.Chance(FaultsPerMille) && _faultedTaskKeys.Add(task.IdempotencyKey))
+            InjectRandomFault(node, task);
         else return;
         cluster.Clock.OnFault();
     }

@@ -29,7 +29,8 @@ internal sealed class PeriodicServiceRunner(UserCodeRunner runner, TimeControlle
     /// </summary>
     public void OnUserCodeRan(UserWorkItem? workItem)
     {
-        if (workItem is null || !_serviceWorkItems.Contains(workItem)) _entries.ForEach(static entry => entry.MayHaveWork |= entry.Service.Polls);
+        if (workItem is null || !_serviceWorkItems.Contains(workItem))
+            _entries.ForEach(static entry => entry.MayHaveWork |= entry.Service.Polls);
     }
 
     public bool TryQueueDue() => TryQueue(entry => entry.NextRunTicks <= clock.Ticks);
@@ -42,7 +43,8 @@ internal sealed class PeriodicServiceRunner(UserCodeRunner runner, TimeControlle
 
     // The period is longer during an advance, or a round would follow every occurrence of a schedule. Rounds matter most just after the
     // test has acted, and just before it checks the result.
-    private TimeSpan PeriodOf(PeriodicService service) => clock.IsAdvancing ? TimeSpan.FromHours(Math.Max(1, clock.DistanceToAdvanceEdge.TotalHours / 2)) : service.Period;
+    private TimeSpan PeriodOf(PeriodicService service) =>
+        clock.IsAdvancing ? TimeSpan.FromHours(Math.Max(1, clock.DistanceToAdvanceEdge.TotalHours / 2)) : service.Period;
 
     private bool TryQueue(Predicate<Entry> isDue)
     {

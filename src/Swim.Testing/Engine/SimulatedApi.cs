@@ -58,7 +58,9 @@ internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
     public bool HasDeadlines => false;
 
     private NodeSnapshot Snapshot =>
-        nodes.Driver.Snapshots is var snapshots && index is { } fixedIndex ? snapshots[fixedIndex] : snapshots.FirstOrDefault(static snapshot => snapshot.IsUp, snapshots[0]);
+        nodes.Driver.Snapshots is var snapshots && index is { } fixedIndex
+            ? snapshots[fixedIndex]
+            : snapshots.FirstOrDefault(static snapshot => snapshot.IsUp, snapshots[0]);
 
     public MemberRecord? FindMember(NodeId node) => Snapshot.Members.Members.GetValueOrDefault(node);
 

@@ -147,4 +147,5 @@ internal sealed class TestNodes : IApplicationNode, ISimulatedNodes, IHostedServ
 }
 
 /// <summary>The options and services from which a test cluster is built.</summary>
-internal sealed record TestClusterContext(SwimTestOptions Test, NodeOptions Node, IServiceProvider Services, VirtualTime Time, ToolStubs Stubs);
+internal sealed record TestClusterContext(
+    SwimTestOptions Test, NodeOptions Node, IServiceProvider Services, VirtualTime Time, ToolStubs Stubs);

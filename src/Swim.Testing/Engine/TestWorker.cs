@@ -16,7 +16,8 @@ namespace Swim.Testing.Engine;
 /// Connects the application's handlers to one process of a simulated node, as an in-process worker. The handlers run as they do on a real
 /// node, except that each attempt is a <c>UserWorkItem</c>, so only one runs at a time.
 /// </summary>
-internal sealed class TestWorker(TestClusterContext context, ClusterController cluster, UserCodeRunner runner, FaultInjector faults, SimNode node)
+internal sealed class TestWorker(
+    TestClusterContext context, ClusterController cluster, UserCodeRunner runner, FaultInjector faults, SimNode node)
 {
     private static readonly TimeSpan LinkDelay = TimeSpan.FromMilliseconds(0.05);
     private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(100);

@@ -214,7 +214,8 @@ internal sealed class TimeController : IObserver
     }
 
     private bool IsTimerInTheWay() =>
-        Math.Min(_nextTimerAfterRequest, TicksAfter(_skipper.UntilOccurrence)) - BeforeTimer.Ticks < Math.Min(_advanceEnd, TicksAfter(_skipper.UntilDeadline));
+        Math.Min(_nextTimerAfterRequest, TicksAfter(_skipper.UntilOccurrence)) - BeforeTimer.Ticks < Math.Min(
+            _advanceEnd, TicksAfter(_skipper.UntilDeadline));
 
     private long TicksAfter(TimeSpan? time) => Ticks + time?.Ticks ?? long.MaxValue;
 

@@ -22,7 +22,9 @@ internal sealed class SignalTypeFinder(Type workflow, IEnumerable<Step> steps)
     /// subject.
     /// </summary>
     public IEnumerable<Type> Of(string name) =>
-        !ByName.Contains(name) && name.LastIndexOf(SubjectNames.Separator) is > 0 and var separatorIndex ? Of(name[..separatorIndex]) : ByName[name];
+        !ByName.Contains(name) && name.LastIndexOf(SubjectNames.Separator) is > 0 and var separatorIndex
+            ? Of(name[..separatorIndex])
+            : ByName[name];
 
     private static IEnumerable<(string Name, Type Type)> EventsUsedBy(Type type) =>
         from member in WorkflowCode.MembersUsedBy(type)

@@ -44,7 +44,9 @@ internal sealed partial class StoredDataCheck
     public IEnumerable<ValueProblem> CheckReceived(Handler method)
     {
         var minEvidence = _pending.StartedByDocument ? RenameEvidence.Weak : RenameEvidence.None;
-        var argumentProblems = _arguments.Length == 0 ? [] : _values.CheckArguments(_arguments, method, minEvidence, $"the arguments of {method.Origin}");
+        var argumentProblems = _arguments.Length == 0
+            ? []
+            : _values.CheckArguments(_arguments, method, minEvidence, $"the arguments of {method.Origin}");
         return argumentProblems.Concat(_trace.Steps.Where(static step => step.Completion.IsCompletedSuccessfully).SelectMany(CheckResult));
     }
 
@@ -54,7 +56,8 @@ internal sealed partial class StoredDataCheck
         var types = new SignalTypeFinder(method.Source!.Owner.Type, _trace.Steps);
         return _trace.Steps.Where(static step => step.IsCall && !step.Completion.IsCompleted)
             .SelectMany(step => _results.ContainsKey(step.Number) ? CheckResult(step) : CheckArguments(step))
-            .Concat(_pending.Signals.SelectMany(signal => signal.Json.Length > 0 ? CheckSignal(signal, types) : ReportOversizedSignal(signal, ignored)));
+            .Concat(_pending.Signals
+                .SelectMany(signal => signal.Json.Length > 0 ? CheckSignal(signal, types) : ReportOversizedSignal(signal, ignored)));
     }
 
     /// <summary>
@@ -110,7 +113,8 @@ internal sealed partial class StoredDataCheck
     private IEnumerable<ValueProblem> CheckTask(PendingTask task, bool isReplayed)
     {
         if (!WorkerTool.Is(task.Tool) || !_calls.TryGetValue(task.Step, out var call)) return [];
-        var description = $"the {(task.InFlow ? "task" : "compensation")} {task.Tool} of {Step.Describe(isCall: true, call.Name, call.Source)}";
+        var description =
+            $"the {(task.InFlow ? "task" : "compensation")} {task.Tool} of {Step.Describe(isCall: true, call.Name, call.Source)}";
         if (_handlers.Find(task.Tool, _trace) is not { } handler)
         {
             var message = $"No handler would run {description}. Keep the name in the handler's Aliases, or add its class with AddTasks. "

@@ -33,7 +33,8 @@ internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollect
         return UnreadMemberFinder.Find(stored, type, _json).Where(member => member.Evidence >= minEvidence);
     });
 
-    public List<ValueProblem> CheckArguments(string stored, Handler handler, RenameEvidence minEvidence, string location) => Check(location, () =>
+    public List<ValueProblem> CheckArguments(string stored, Handler handler, RenameEvidence minEvidence, string location) => Check(location,
+        () =>
     {
         var task = new V1.Assignment { Tool = handler.Declared.Name, ArgumentsJson = stored.Length > 0 ? stored : "{}" };
         new ArgumentReader(handler, task, _json).Read(_ignored);
@@ -45,7 +46,8 @@ internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollect
     {
         var arguments = JsonMatcher.Parse(template);
         var names = arguments.EnumerateObject().Select(static property => property.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        if (!names.Contains(HandlerInputs.WholeValue) && RequiredBy(handler).FirstOrDefault(aliases => !names.Overlaps(aliases)) is { } missing)
+        if (!names.Contains(HandlerInputs.WholeValue)
+            && RequiredBy(handler).FirstOrDefault(aliases => !names.Overlaps(aliases)) is { } missing)
             throw new JsonException($"The argument '{missing.First()}' is missing.");
         return UnreadArguments.Find(handler, arguments, _json)
             .Where(member => member.Owner == handler.Declared.Name || member.Evidence > RenameEvidence.None);
@@ -57,12 +59,15 @@ internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollect
         && !contract.Properties.Any(property => property.Name == member || property.IsExtensionData);
 
     /// <summary>Returns false if the handler is a contract whose parameters only another program can deserialize.</summary>
-    public bool CanRead(Handler handler) => handler.Inputs.All.All(parameter => UnreadableTypes.FindIn(parameter.ParameterType, options) is null);
+    public bool CanRead(Handler handler) =>
+        handler.Inputs.All.All(parameter => UnreadableTypes.FindIn(parameter.ParameterType, options) is null);
 
     /// <summary>Returns the accepted names of each required argument.</summary>
     private IEnumerable<IEnumerable<string>> RequiredBy(Handler handler) => handler.Inputs.RecordFor(options) is { } record
-        ? _json.ReadingContractOf(record).Properties.Where(static property => property.IsRequired).Select(static property => new[] { property.Name })
-        : handler.Inputs.All.Where(static parameter => !UnreadArguments.IsOptional(parameter)).Select(parameter => handler.Inputs.NamesOf(parameter, options));
+        ? _json.ReadingContractOf(record).Properties.Where(static property => property.IsRequired)
+            .Select(static property => new[] { property.Name })
+        : handler.Inputs.All.Where(static parameter => !UnreadArguments.IsOptional(parameter))
+            .Select(parameter => handler.Inputs.NamesOf(parameter, options));
 
     private List<ValueProblem> Check(string location, Func<IEnumerable<UnreadMember>> read)
     {

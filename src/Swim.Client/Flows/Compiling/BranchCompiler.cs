@@ -18,7 +18,8 @@ internal static class BranchCompiler
     }
 
     /// <summary>Compiles both branches or, if the condition is a constant, only the branch that it selects.</summary>
-    public static FlowPort Compile(FlowValue condition, (UntypedFlow Flow, FlowPort Input) whenTrue, (UntypedFlow Flow, FlowPort Input) whenFalse, JsonSerializerOptions json)
+    public static FlowPort Compile(FlowValue condition, (UntypedFlow Flow, FlowPort Input) whenTrue,
+        (UntypedFlow Flow, FlowPort Input) whenFalse, JsonSerializerOptions json)
     {
         if (condition is FlowValue.Computed test)
             return Join(CompileBranch("then", test.Text, whenTrue, json), CompileBranch("else", () => $"!{test.Text()}", whenFalse, json));
@@ -26,7 +27,8 @@ internal static class BranchCompiler
         return flow.Apply(input, json);
     }
 
-    private static PlannedTask CompileBranch(string name, Func<string> when, (UntypedFlow Flow, FlowPort Input) branch, JsonSerializerOptions json)
+    private static PlannedTask CompileBranch(
+        string name, Func<string> when, (UntypedFlow Flow, FlowPort Input) branch, JsonSerializerOptions json)
     {
         var gate = new PlannedTask(name, branch.Input.Dependencies, _ => PlannedTask.Echo(FlowValue.Of(true)).With("when", when()));
         return branch.Flow.Apply(new FlowPort(branch.Input.Value, [gate]), json).AsTask();
@@ -35,7 +37,8 @@ internal static class BranchCompiler
     // The join runs if any branch has succeeded. With `none_failed`, it would also run when the whole choice is inside a skipped branch.
     private static FlowPort Join(PlannedTask whenTrue, PlannedTask whenFalse)
     {
-        var value = new FlowValue.Computed(() => $"$STATE[{whenTrue.Id}] == 'SUCCEEDED' ? $OUTPUT[{whenTrue.Id}] : $OUTPUT[{whenFalse.Id}]");
+        var value =
+            new FlowValue.Computed(() => $"$STATE[{whenTrue.Id}] == 'SUCCEEDED' ? $OUTPUT[{whenTrue.Id}] : $OUTPUT[{whenFalse.Id}]");
         return new PlannedTask("chosen", [whenTrue, whenFalse], _ => PlannedTask.Echo(value).With("run_if", "any_succeeded")).Output;
     }
 }

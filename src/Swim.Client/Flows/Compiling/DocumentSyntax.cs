@@ -28,7 +28,8 @@ internal static partial class DocumentSyntax
     public static string Embed(string expression) => "${{ " + expression + " }}";
 
     /// <summary>Returns the text as a string literal of the expression language.</summary>
-    public static string Quote(string text) => $"'{CharacterToEscape().Replace(text, static character => $"\\x{(int)character.Value[0]:x2}")}'";
+    public static string Quote(string text) =>
+        $"'{CharacterToEscape().Replace(text, static character => $"\\x{(int)character.Value[0]:x2}")}'";
 
     /// <summary>Escapes text so that a node reads no part of it as a reference or an expression.</summary>
     /// <remarks>
@@ -36,7 +37,8 @@ internal static partial class DocumentSyntax
     /// dollar sign wouldn't work, because the meaning of <c>$$</c> depends on its position and on the input. The expression mentions
     /// <c>$RUN</c>, because braces without a variable are plain text.
     /// </remarks>
-    public static string AsLiteral(string text) => ReferenceMarker().Replace(text, static marker => Embed($"true ? {Quote(marker.Value)} : $RUN"));
+    public static string AsLiteral(string text) =>
+        ReferenceMarker().Replace(text, static marker => Embed($"true ? {Quote(marker.Value)} : $RUN"));
 
     /// <summary>
     /// Returns the prefix of the task IDs for a handler or signal name: the part after the colon, reduced to 64 safe characters.

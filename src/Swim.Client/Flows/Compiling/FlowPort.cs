@@ -32,7 +32,8 @@ internal sealed class FlowPort(FlowValue value, IReadOnlyList<PlannedTask> depen
     public (FlowPort First, FlowPort Second) Split<TFirst, TSecond>(JsonSerializerOptions json) =>
         Halves ?? (SelectMember<(TFirst, TSecond)>("Item1", json), SelectMember<(TFirst, TSecond)>("Item2", json));
 
-    public FlowPort SelectMember<T>(string member, JsonSerializerOptions json) => new(new MemberMapper(typeof(T), json).SelectMember(value, member), dependencies);
+    public FlowPort SelectMember<T>(string member, JsonSerializerOptions json) =>
+        new(new MemberMapper(typeof(T), json).SelectMember(value, member), dependencies);
 
     public FlowPort AsEither<TLeft, TRight>(bool isLeft, JsonSerializerOptions json)
     {
@@ -47,7 +48,9 @@ internal sealed class FlowPort(FlowValue value, IReadOnlyList<PlannedTask> depen
     /// Returns a single task that finishes last and has the value as its output. An echo task is added if there is no such task.
     /// </summary>
     public PlannedTask AsTask() =>
-        dependencies is [var only] && ReferenceEquals(only.Output.Value, value) ? only : new("value", dependencies, _ => PlannedTask.Echo(value));
+        dependencies is [var only] && ReferenceEquals(only.Output.Value, value)
+            ? only
+            : new("value", dependencies, _ => PlannedTask.Echo(value));
 }
 
 /// <summary>
@@ -86,13 +89,18 @@ internal sealed class PlannedTask(string name, IReadOnlyList<PlannedTask> depend
 
     public JsonObject Write(FlowDocument document)
     {
-        AwaitedNames = dependencies.Select(static dependency => dependency.AwaitedNames).Distinct().DefaultIfEmpty([]).Aggregate(static (all, more) => all.Union(more));
+        AwaitedNames = dependencies.Select(static dependency => dependency.AwaitedNames).Distinct().DefaultIfEmpty([])
+            .Aggregate(static (all, more) => all.Union(more));
         if (Event is not null) AwaitedNames = Event.AddTo(AwaitedNames, document.IsInLoop);
-        LastConstantEvent = Event is { IsConstant: true } ? Event : dependencies.Select(static dependency => dependency.LastConstantEvent).LastOrDefault(IsSet);
+        LastConstantEvent = Event is { IsConstant: true }
+            ? Event
+            : dependencies.Select(static dependency => dependency.LastConstantEvent).LastOrDefault(IsSet);
         if (MayReturnFlow && LastConstantEvent is { } repeated) document.Options.OnWarning?.Invoke(repeated.RepetitionWarningFor(Id!));
         var task = writeFields(document);
         task.Insert(0, "id", Id);
-        return task.With("depends_on", dependencies.Count == 0 ? null : new JsonArray([.. dependencies.Select(static dependency => (JsonNode?)dependency.Id)]));
+        return task.With("depends_on", dependencies.Count == 0
+            ? null
+            : new JsonArray([.. dependencies.Select(static dependency => (JsonNode?)dependency.Id)]));
     }
 
     private static bool IsSet(AwaitedEvent? awaited) => awaited is not null;

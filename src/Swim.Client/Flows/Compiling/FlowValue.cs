@@ -44,7 +44,8 @@ internal abstract record FlowValue
 
     public sealed record Members(Dictionary<string, FlowValue> ByName) : FlowValue
     {
-        public override JsonNode? Write() => new JsonObject(ByName.Select(static member => KeyValuePair.Create(member.Key, member.Value.Write())));
+        public override JsonNode? Write() =>
+            new JsonObject(ByName.Select(static member => KeyValuePair.Create(member.Key, member.Value.Write())));
     }
 
     public sealed record Items(FlowValue[] InOrder) : FlowValue

@@ -18,12 +18,14 @@ internal sealed class MemberMapper(Type type, JsonSerializerOptions json)
 
     /// <summary>Gets whether every value of the type is serialized as an object with the same members.</summary>
     public bool HasFixedProperties =>
-        _info is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } && !SerializedProperties.Any(static property => property.IsExtensionData);
+        _info is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null }
+            && !SerializedProperties.Any(static property => property.IsExtensionData);
 
     private IEnumerable<JsonPropertyInfo> SerializedProperties => _info.Properties.Where(static property => property.Get is not null);
 
     /// <summary>Gets the properties that survive a round trip, because they are both serialized and deserialized.</summary>
-    private IEnumerable<JsonPropertyInfo> RoundTrippedProperties => SerializedProperties.Where(property => property.Set is not null || property.AssociatedParameter is not null
+    private IEnumerable<JsonPropertyInfo> RoundTrippedProperties =>
+        SerializedProperties.Where(property => property.Set is not null || property.AssociatedParameter is not null
         || (property.ObjectCreationHandling ?? _info.PreferredPropertyObjectCreationHandling ?? json.PreferredObjectCreationHandling)
             == JsonObjectCreationHandling.Populate);
 
@@ -66,7 +68,8 @@ internal sealed class MemberMapper(Type type, JsonSerializerOptions json)
     {
         var arguments = ((FlowValue.Members)AsArguments(whole, tool)).ByName.ToDictionary(
             static argument => argument.Key,
-            FlowValue (argument) => new FlowValue.Computed(() => $"{whole.Text()} == null ? null : {((FlowValue.Computed)argument.Value).Text()}"));
+            FlowValue (argument) =>
+                new FlowValue.Computed(() => $"{whole.Text()} == null ? null : {((FlowValue.Computed)argument.Value).Text()}"));
         arguments[HandlerInputs.NullMarker] = new FlowValue.Computed(() => $"{whole.Text()} == null");
         return new FlowValue.Members(arguments);
     }
@@ -81,15 +84,18 @@ internal sealed class MemberMapper(Type type, JsonSerializerOptions json)
 
     private FlowValue SelectMember(FlowValue whole, JsonPropertyInfo property) => whole switch
     {
-        FlowValue.Computed source => new FlowValue.Computed(() => OrDefault($"{source.Text()}[{DocumentSyntax.Quote(property.Name)}]", property)),
+        FlowValue.Computed source =>
+            new FlowValue.Computed(() => OrDefault($"{source.Text()}[{DocumentSyntax.Quote(property.Name)}]", property)),
         FlowValue.Members built when built.ByName.TryGetValue(property.Name, out var part) => part,
-        FlowValue.Members when MayBeMissing(property) && RoundTrippedProperties.Contains(property) => FlowValue.Of(DefaultOf(property.PropertyType, json)),
+        FlowValue.Members when MayBeMissing(property) && RoundTrippedProperties.Contains(property) =>
+            FlowValue.Of(DefaultOf(property.PropertyType, json)),
         _ => throw new InvalidOperationException($"The {type.Name} that the flow builds has no '{property.Name}': compute it in a step."),
     };
 
     // Selects a read-only member, with a fallback to its default value. A record that a lambda builds lacks such members, and may reach
     // this point through a task.
-    private FlowValue SelectOrDefault(FlowValue whole, JsonPropertyInfo property) => whole is FlowValue.Computed source && HasDefault(property.PropertyType)
+    private FlowValue SelectOrDefault(FlowValue whole, JsonPropertyInfo property) =>
+        whole is FlowValue.Computed source && HasDefault(property.PropertyType)
         ? new FlowValue.Computed(() => WithDefault($"{source.Text()}[{DocumentSyntax.Quote(property.Name)}]", property))
         : SelectMember(whole, property);
 

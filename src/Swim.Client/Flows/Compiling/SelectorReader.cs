@@ -38,7 +38,8 @@ internal sealed class SelectorReader(LambdaExpression lambda)
         var discriminator = polymorphism?.DerivedTypes.FirstOrDefault(derived => derived.DerivedType == from).TypeDiscriminator;
         if (discriminator is null || !mapper.HasFixedProperties) return projection(values, json);
         var members = ((FlowValue.Members)mapper.AsArguments(projection(values, json), to.Name)).ByName;
-        return new FlowValue.Members(new(members) { [polymorphism!.TypeDiscriminatorPropertyName] = FlowValue.Of(JsonSerializer.SerializeToNode(discriminator)) });
+        return new FlowValue.Members(
+            new(members) { [polymorphism!.TypeDiscriminatorPropertyName] = FlowValue.Of(JsonSerializer.SerializeToNode(discriminator)) });
     };
 
     private static Projection Constant(Expression part, Type type)
@@ -52,7 +53,8 @@ internal sealed class SelectorReader(LambdaExpression lambda)
         to.IsAssignableFrom(from) || (from == typeof(int) && (to == typeof(long) || to == typeof(double) || to == typeof(decimal)));
 
     // An upcast is rejected if the base type is polymorphic, because the value would lack its type discriminator.
-    private static Projection Upcast(Projection projection, Type from, Type to) => (values, json) => json.GetTypeInfo(to).PolymorphismOptions is null
+    private static Projection Upcast(Projection projection, Type from, Type to) =>
+        (values, json) => json.GetTypeInfo(to).PolymorphismOptions is null
         ? projection(values, json)
         : throw new InvalidOperationException($"A flow cannot make a {to.Name} of a {from.Name}: let a step return a {to.Name}.");
 
@@ -78,11 +80,14 @@ internal sealed class SelectorReader(LambdaExpression lambda)
 
     private Projection TranslateNew(NewExpression creation, IEnumerable<MemberBinding> bindings)
     {
-        var fromConstructor = creation.Arguments.Zip(creation.Constructor?.GetParameters() ?? [], (part, parameter) => (parameter.Name!, Translate(part, parameter.ParameterType)));
+        var fromConstructor = creation.Arguments.Zip(
+            creation.Constructor?.GetParameters() ?? [], (part, parameter) => (parameter.Name!, Translate(part, parameter.ParameterType)));
         var fromInitializer = bindings.Cast<MemberAssignment>()
-            .Select(binding => (binding.Member.Name, Translate(binding.Expression, Expression.MakeMemberAccess(creation, binding.Member).Type)));
+            .Select(binding =>
+                (binding.Member.Name, Translate(binding.Expression, Expression.MakeMemberAccess(creation, binding.Member).Type)));
         (string Member, Projection Projection)[] parts = [.. fromConstructor, .. fromInitializer];
-        return (values, json) => new MemberMapper(creation.Type, json).Build([.. parts.Select(part => (part.Member, part.Projection(values, json)))]);
+        return (values, json) =>
+            new MemberMapper(creation.Type, json).Build([.. parts.Select(part => (part.Member, part.Projection(values, json)))]);
     }
 
     private Projection TranslateArray(NewArrayExpression array)

@@ -25,7 +25,8 @@ internal static class SubjectNames
         var selected = Lambdas.Unwrap(by.Body);
         return AllowedTypes.Contains(selected.Type)
             ? SelectorReader.Read(Expression.Lambda(selected, by.Parameters))
-            : throw new ArgumentException($"'{selected}' must be a string, an integer or a Guid, and is a {selected.Type.Name}.", nameof(by));
+            : throw new ArgumentException(
+                $"'{selected}' must be a string, an integer or a Guid, and is a {selected.Type.Name}.", nameof(by));
     }
 
     /// <summary>Returns the name and its subject in the syntax of a document.</summary>

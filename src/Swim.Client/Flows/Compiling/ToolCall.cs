@@ -92,7 +92,9 @@ internal sealed record ToolCall(string Tool)
         input, json);
 
     // Each key begins with the tool's name. Otherwise, different steps that are limited by the same customer would block each other.
-    private JsonArray? WriteLimits(ImmutableList<StepLimit> limits, FlowValue input, JsonSerializerOptions json) => limits.IsEmpty ? null : new(
+    private JsonArray? WriteLimits(ImmutableList<StepLimit> limits, FlowValue input, JsonSerializerOptions json) => limits.IsEmpty
+        ? null
+        : new(
     [
         .. limits.Select(limit =>
             new JsonObject { ["key"] = SubjectNames.Join(Tool, limit.By?.Invoke([input], json)), ["max"] = limit.Max.DeepClone() }

@@ -26,7 +26,8 @@ internal sealed class AssemblyScan(Assembly assembly, Func<Type, bool> filter)
     public void AddTo(IServiceCollection services)
     {
         services.AddSingleton(this);
-        foreach (var type in _classes.Where(static scanned => !scanned.IsWorkflowClass && !scanned.Type.IsAbstract).Select(static scanned => scanned.Type))
+        foreach (var type in _classes.Where(static scanned => !scanned.IsWorkflowClass && !scanned.Type.IsAbstract)
+            .Select(static scanned => scanned.Type))
         {
             // The application may create such a class only in a factory for its interface. Registering it by type would fail
             // `ValidateOnBuild`.
@@ -49,7 +50,8 @@ internal sealed class AssemblyScan(Assembly assembly, Func<Type, bool> filter)
         IEnumerable<HandlerClass> ServicesOf(HandlerClass scanned)
         {
             if (scanned.IsWorkflowClass) return [scanned];
-            var contracts = ContractsOf(scanned.Type).Where(contract => IsRegistered(contract) || container?.IsService(contract.Type) == true)
+            var contracts = ContractsOf(scanned.Type)
+                .Where(contract => IsRegistered(contract) || container?.IsService(contract.Type) == true)
                 .OrderByDescending(IsRegistered).ThenByDescending(static contract => NamesOf(contract).Count).ToList();
             var services = NamesOf(scanned).ConvertAll(name => contracts.Find(contract => NamesOf(contract).Contains(name)) ?? scanned);
             return services.Contains(scanned) ? [scanned] : services;
@@ -59,14 +61,17 @@ internal sealed class AssemblyScan(Assembly assembly, Func<Type, bool> filter)
     private static bool IsConcreteOrStatic(Type type) =>
         type is { IsClass: true, ContainsGenericParameters: false } and ({ IsAbstract: false } or { IsSealed: true });
 
-    private static bool HasAttributes(Type type) => Ancestry(type).Any(static ancestor => ancestor.GetMethods(DeclaredMembers).Any(TaskAnnotation.IsOn));
+    private static bool HasAttributes(Type type) =>
+        Ancestry(type).Any(static ancestor => ancestor.GetMethods(DeclaredMembers).Any(TaskAnnotation.IsOn));
 
     private static List<string> NamesOf(HandlerClass type) =>
-        [.. type.GetHandlers(new ServiceClassResolver(null)).Where(static handler => !handler.IsForeign).Select(static handler => handler.Declared.Name)];
+        [.. type.GetHandlers(new ServiceClassResolver(null)).Where(static handler => !handler.IsForeign)
+            .Select(static handler => handler.Declared.Name)];
 
     /// <summary>Returns the type's interfaces and abstract base classes that declare handlers.</summary>
     private static IEnumerable<HandlerClass> ContractsOf(Type type) =>
-        Ancestry(type).Where(ancestor => ancestor != type && ancestor.IsAbstract && HasAttributes(ancestor)).Select(static ancestor => new HandlerClass(ancestor));
+        Ancestry(type).Where(ancestor => ancestor != type && ancestor.IsAbstract && HasAttributes(ancestor))
+            .Select(static ancestor => new HandlerClass(ancestor));
 
     private static IEnumerable<Type> Ancestry(Type type)
     {

@@ -40,7 +40,9 @@ internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskAn
     /// <summary>Gets the concrete class that the method is called on, or the registered type while that class is unknown.</summary>
     public Type ConcreteType => method.IsStatic || owner.IsRemote ? owner.Type : serviceClasses.FindRecorded(owner.Type) ?? owner.Type;
 
-    /// <summary>The method of <see cref="ConcreteType"/> that runs. It is cached, so read it only after startup has found that class.</summary>
+    /// <summary>
+    /// The method of <see cref="ConcreteType"/> that runs. It is cached, so read it only after startup has found that class.
+    /// </summary>
     public MethodInfo Implementation => field ??= MethodDispatch.Resolve(ConcreteType, method);
 
     /// <summary>The attributes that apply to the method of <see cref="ConcreteType"/>, the nearest first.</summary>
@@ -65,7 +67,8 @@ internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskAn
         if (!MethodDispatch.AreSame(annotation.Method, call.Annotation.Method)) return false;
         // A host that has not started has not created its services, so their classes are unknown.
         var isClassUnknown = ConcreteType.IsAbstract || (!owner.IsRemote && serviceClasses.FindRecorded(owner.Type) is null);
-        return (isClassUnknown && call.Type.IsAssignableTo(ConcreteType)) || DecoratorDetector.MayWrap(ConcreteType, call.Type, annotation.Method.DeclaringType!);
+        return (isClassUnknown && call.Type.IsAssignableTo(ConcreteType))
+            || DecoratorDetector.MayWrap(ConcreteType, call.Type, annotation.Method.DeclaringType!);
     }
 
     public SwimTaskAttribute SettingsFor(HandlerCall call) => annotation.MergedWith(AllAnnotations, owner.Suffix, call.Annotation);

@@ -15,7 +15,8 @@ internal static class ContractWarnings
         var contractName = TypeNames.Of(type, contract.Method);
         var handlerName = TypeNames.Of(handler.ConcreteType, handler.Method);
         var contractSettings = contract.MergedWith(TaskAnnotation.AllOf(type, contract.Method));
-        if ((handler.Settings.HasAttempts && !contractSettings.HasAttempts) || (handler.Settings.Timeout is not null && contractSettings.Timeout is null))
+        if ((handler.Settings.HasAttempts && !contractSettings.HasAttempts)
+            || (handler.Settings.Timeout is not null && contractSettings.Timeout is null))
         {
             yield return $"{handlerName} sets Attempts or Timeout, and {contractName} does not. "
                 + $"Jobs from a program that knows only {TypeNames.Of(type)} get the defaults. Move the settings there.";
@@ -35,7 +36,8 @@ internal static class ContractWarnings
 
         if (!new HandlerInputs(handler.Method.GetParameters()).HasNamesOf(new HandlerInputs(contract.Method.GetParameters())))
             yield return $"{handlerName} and {contractName} name their parameters differently. Arguments are stored by name, so make them equal.";
-        if (type.IsInterface && handler.Owner.Suffix is null && serviceClasses.ClassOf(type) is { } serviceClass && serviceClass != handler.ConcreteType)
+        if (type.IsInterface && handler.Owner.Suffix is null && serviceClasses.ClassOf(type) is { } serviceClass
+            && serviceClass != handler.ConcreteType)
         {
             yield return $"'{handler.Declared.Name}' runs {handlerName}, although the service {TypeNames.Of(type)} is a {TypeNames.Of(serviceClass)}. "
                 + $"To run that, call AddTasks<{TypeNames.Of(type)}>() instead.";

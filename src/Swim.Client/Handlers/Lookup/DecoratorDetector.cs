@@ -8,7 +8,8 @@ namespace Swim.Client.Handlers.Lookup;
 /// </summary>
 internal static class DecoratorDetector
 {
-    private const BindingFlags DeclaredMembers = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
+    private const BindingFlags DeclaredMembers =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
     // Generic classes can depend on ever deeper instantiations of themselves.
     private const int DepthMax = 8;

@@ -25,7 +25,8 @@ internal sealed class HandlerCall
         var baseAnnotations = annotations.FindAll(annotation => MethodDispatch.AreSame(annotation.Method, calledMethod));
         if (isStep && Annotation?.Task is not { HasSettings: true } && baseAnnotations is [var inherited]) Annotation = inherited;
         BorrowsAnnotation = !isContract && !type.IsInterface && Annotation is { IsOnInterface: true };
-        if (Annotation is null && (annotations.Count > 0 || !Method.IsVirtual || Method.IsFinal || type.IsSealed)) throw CreateMissingAttributeError();
+        if (Annotation is null && (annotations.Count > 0 || !Method.IsVirtual || Method.IsFinal || type.IsSealed))
+            throw CreateMissingAttributeError();
         Task = Annotation?.MergedWith(TaskAnnotation.AllOf(type, Method));
         Inputs = new HandlerInputs((isContract || calledMethod.IsGenericMethod ? calledMethod : Method).GetParameters());
     }

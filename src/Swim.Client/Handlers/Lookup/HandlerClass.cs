@@ -32,9 +32,11 @@ internal sealed record HandlerClass(Type Type, string? Suffix = null, bool IsRem
             IsForeign = annotation.IsOnInterface && !Type.IsInterface && Suffix is null && !IsWorkflowClass && HasOwnAttributes(),
         };
 
-    private bool HasOwnAttributes() => Type.GetMethods(AllMembers).Any(static method => method.IsDefined(typeof(SwimTaskAttribute), inherit: true));
+    private bool HasOwnAttributes() =>
+        Type.GetMethods(AllMembers).Any(static method => method.IsDefined(typeof(SwimTaskAttribute), inherit: true));
 
-    private bool IsOwn(TaskAnnotation annotation) => annotation.Method.DeclaringType == Type || !(annotation.IsOnInterface || annotation.Method.IsPrivate);
+    private bool IsOwn(TaskAnnotation annotation) =>
+        annotation.Method.DeclaringType == Type || !(annotation.IsOnInterface || annotation.Method.IsPrivate);
 
     // The interfaces are searched too, because `GetMethods` omits the private methods of base classes, including their explicit
     // implementations.

@@ -77,7 +77,8 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
         if (handler.Owner.Type == call.Type || call.Task is not { Name: var name }) return true;
         // A call on a class can't rely on an interface's registration, because a later deployment may map that interface to another class.
         if (call.BorrowsAnnotation && handler.Owner.Type.IsInterface) return false;
-        return handler.Annotation.Task.Names.Contains(name) || (!ServedNames.Contains(name) && handler.ConcreteType == serviceClasses.ClassOf(call.Type));
+        return handler.Annotation.Task.Names.Contains(name)
+            || (!ServedNames.Contains(name) && handler.ConcreteType == serviceClasses.ClassOf(call.Type));
     }
 
     private HandlerBinding Bind(HandlerCall call, ClassHandler handler)
@@ -119,7 +120,8 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
         var annotation = call.Annotation ?? throw call.CreateMissingAttributeError();
         var sibling = handlers.FirstOrDefault(handler => handler.Annotation.Method.HasSameMetadataDefinitionAs(annotation.Method));
         var sameNamed = handlers.FirstOrDefault(handler => HasNameOf(call, handler));
-        if (sibling is not null && sameNamed?.MayReach(call) != true && !(call.Type.IsInterface && call.Type.IsAssignableTo(sameNamed?.Owner.Type)))
+        if (sibling is not null && sameNamed?.MayReach(call) != true
+            && !(call.Type.IsInterface && call.Type.IsAssignableTo(sameNamed?.Owner.Type)))
         {
             throw new ArgumentException(
                 $"{call} is not registered, and shares its [SwimTask] with {sibling.Origin}, which would run in its place. "

@@ -12,7 +12,8 @@ internal static class InheritedSettings
     public static IEnumerable<string> WarningsOf(ClassHandler handler)
     {
         var annotations = handler.AllAnnotations.FindAll(annotation => annotation.Task.Name == handler.Annotation.Task.Name);
-        if (annotations is not [{ IsOnInterface: false, Task: { ExplicitInheritance: null, IsWorkflow: false } } classAnnotation, ..]) yield break;
+        if (annotations is not [{ IsOnInterface: false, Task: { ExplicitInheritance: null, IsWorkflow: false } } classAnnotation, ..])
+            yield break;
         var seen = new HashSet<string>();
         foreach (var annotation in annotations)
         {

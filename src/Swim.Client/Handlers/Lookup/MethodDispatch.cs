@@ -9,14 +9,16 @@ namespace Swim.Client.Handlers.Lookup;
 /// </summary>
 internal static class MethodDispatch
 {
-    private const BindingFlags DeclaredMembers = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
+    private const BindingFlags DeclaredMembers =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
     /// <summary>Returns the method that runs when <paramref name="method"/> is called on an object of the specified type.</summary>
     public static MethodInfo Resolve(Type type, MethodInfo method)
     {
         if (!method.IsVirtual || method.IsStatic || type.IsInterface) return method;
         if (method.DeclaringType!.IsInterface) method = Implementation(type, method);
-        return VirtualsNamed(type, method.Name).FirstOrDefault(candidate => WithOverridden(candidate).Any(overridden => AreSame(overridden, method))) ?? method;
+        return VirtualsNamed(type, method.Name)
+            .FirstOrDefault(candidate => WithOverridden(candidate).Any(overridden => AreSame(overridden, method))) ?? method;
     }
 
     /// <summary>
@@ -25,7 +27,8 @@ internal static class MethodDispatch
     /// </summary>
     public static IEnumerable<MethodInfo> Declarations(Type type, MethodInfo method) => type.IsInterface || method.IsStatic
         ? [method]
-        : WithOverridden(method).Concat(InterfaceHandlersOf(type).Where(candidate => !AreSame(candidate, method) && AreSame(Resolve(type, candidate), method)));
+        : WithOverridden(method)
+            .Concat(InterfaceHandlersOf(type).Where(candidate => !AreSame(candidate, method) && AreSame(Resolve(type, candidate), method)));
 
     /// <summary>Returns the methods that have a handler attribute in any interface of a type.</summary>
     public static IEnumerable<MethodInfo> InterfaceHandlersOf(Type type) => type.GetInterfaces()
@@ -62,9 +65,11 @@ internal static class MethodDispatch
             : inherited.FirstOrDefault(overridden => AreSame(overridden.GetBaseDefinition(), method.GetBaseDefinition()));
     }
 
-    private static IEnumerable<Type> ParameterTypes(MethodInfo method) => method.GetParameters().Select(static parameter => parameter.ParameterType);
+    private static IEnumerable<Type> ParameterTypes(MethodInfo method) =>
+        method.GetParameters().Select(static parameter => parameter.ParameterType);
 
     private static IEnumerable<MethodInfo> VirtualsNamed(Type? type, string name) => type is null
         ? []
-        : type.GetMethods(DeclaredMembers).Where(method => method.IsVirtual && method.Name == name).Concat(VirtualsNamed(type.BaseType, name));
+        : type.GetMethods(DeclaredMembers).Where(method => method.IsVirtual && method.Name == name)
+            .Concat(VirtualsNamed(type.BaseType, name));
 }

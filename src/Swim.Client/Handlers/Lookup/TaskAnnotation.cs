@@ -29,7 +29,8 @@ internal sealed record TaskAnnotation(SwimTaskAttribute Task, MethodInfo Method)
 
     /// <summary>Returns the attributes of the nearest declaration that has any. All interfaces are equally near.</summary>
     public static List<TaskAnnotation> Nearest(List<TaskAnnotation> all) =>
-        [.. all.Where(annotation => annotation.Method == all[0].Method || all[0].IsOnInterface).DistinctBy(static annotation => annotation.Task.Name)];
+        [.. all.Where(annotation => annotation.Method == all[0].Method || all[0].IsOnInterface)
+            .DistinctBy(static annotation => annotation.Task.Name)];
 
     /// <summary>
     /// Returns this attribute with merged settings. Each setting comes from the first of <paramref name="all"/> that has the same name and
@@ -41,7 +42,8 @@ internal sealed record TaskAnnotation(SwimTaskAttribute Task, MethodInfo Method)
     public SwimTaskAttribute MergedWith(List<TaskAnnotation> all, string? suffix = null, TaskAnnotation? called = null)
     {
         var skipsInterfaces = (called ?? this) is { IsOnInterface: false, Task.InheritInterfaceSettings: false };
-        var sameNamed = all.Where(annotation => annotation.Task.Name == Task.Name && HandlerValidator.AreValid(annotation.Task)).Append(this)
+        var sameNamed = all.Where(annotation => annotation.Task.Name == Task.Name && HandlerValidator.AreValid(annotation.Task))
+            .Append(this)
             .Where(annotation => !(skipsInterfaces && annotation.IsOnInterface)).Select(static annotation => annotation.Task).ToList();
         var (limited, rated) = (First(static task => task.HasLimit), First(static task => task.HasRate));
         var (fair, breaker) = (First(static task => task.FairnessBy is not null), First(static task => task.HasBreaker)?.Task);

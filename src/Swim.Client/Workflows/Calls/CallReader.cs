@@ -46,7 +46,8 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
         ArgumentException.ThrowIfNullOrWhiteSpace(tool);
         for (var type = arguments?.GetType(); type is { IsGenericType: true }; type = type.BaseType)
         {
-            if (type.GetGenericTypeDefinition() == typeof(Flow<,>)) throw new ArgumentException("Give the flow its input as a third argument.");
+            if (type.GetGenericTypeDefinition() == typeof(Flow<,>))
+                throw new ArgumentException("Give the flow its input as a third argument.");
         }
 
         var input = arguments is null ? [.. "{}"u8] : json.WriteUtf8(arguments, arguments.GetType());

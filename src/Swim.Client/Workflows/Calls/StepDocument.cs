@@ -77,7 +77,9 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
             .With("priority", DocumentSyntax.Of(options.Priority))
             .With("concurrency", ListOf(declared?.WriteConcurrency(InputOf), options.Concurrency is { } max ? LimitOf(max) : null))
             .With("rate", options.Rate is var (count, period) ? ListOf(LimitOf($"{count}/{(int)period.TotalSeconds}s")) : null)
-            .With("circuit_breaker", options.CircuitBreaker is { } name ? new JsonObject { ["category"] = DocumentSyntax.AsLiteral(name) } : null);
+            .With("circuit_breaker", options.CircuitBreaker is { } name
+                ? new JsonObject { ["category"] = DocumentSyntax.AsLiteral(name) }
+                : null);
         declared?.AddStartRules(task, InputOf);
         AddPolicy(task["retry"]!.AsObject());
         return task;
@@ -119,7 +121,11 @@ internal sealed class StepDocument(StepCall call, StepOptions options, JsonSeria
     private FlowValue InputOf(int index, bool isWhole) => call.Arguments.ValueOf(index, isWhole, ExtraMember);
 
     private JsonObject LimitOf(JsonNode max) =>
-        new() { ["key"] = SubjectNames.Join(call.Task.Name, options.LimitBy is { } by ? MoveToInput(FlowValue.Of(by)) : null), ["max"] = max };
+        new()
+        {
+            ["key"] = SubjectNames.Join(call.Task.Name, options.LimitBy is { } by ? MoveToInput(FlowValue.Of(by)) : null),
+            ["max"] = max,
+        };
 
     private JsonObject WriteUndo(UndoCall undo)
     {

@@ -19,7 +19,8 @@ internal sealed class StepDocumentCache(JsonSerializerOptions json)
         // state.
         if (isReplay && call.Undo is null) return ("", call.Arguments.InputJson);
         var isPlain = call is { Inputs: not null, Undo: null } && options == StepOptions.Default;
-        if (isPlain && _lastByHandler.TryGetValue(call.Task, out var last) && JsonNode.DeepEquals(last.References, call.Arguments.References))
+        if (isPlain && _lastByHandler.TryGetValue(call.Task, out var last)
+            && JsonNode.DeepEquals(last.References, call.Arguments.References))
             return (last.Document, call.Arguments.InputJson);
         var written = new StepDocument(call, options, json).Write(isReplay);
         if (isPlain) _lastByHandler[call.Task] = (call.Arguments.References, written.Document);

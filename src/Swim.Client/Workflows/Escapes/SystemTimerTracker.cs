@@ -31,7 +31,8 @@ internal sealed class SystemTimerTracker
         SourceLine? armed = null, fired = null;
         if (RuntimeInternals.FindTimers(_newTimers.Keys) is { } armedTimers)
         {
-            _pending.RemoveAll(pending => _newTimers.ContainsKey(pending.Timer.GetHashCode()) || !RuntimeInternals.IsPending(pending.Timer));
+            _pending.RemoveAll(
+                pending => _newTimers.ContainsKey(pending.Timer.GetHashCode()) || !RuntimeInternals.IsPending(pending.Timer));
             foreach (var (id, entry) in _newTimers)
             {
                 if (!armedTimers.TryGetValue(id, out var timer))
@@ -54,11 +55,13 @@ internal sealed class SystemTimerTracker
 
     /// <summary>Returns the location of a timer that should have woken the method by now, or null.</summary>
     public SourceLine? FindOverdue(DateTimeOffset now) => _pending
-        .Find(pending => pending.Entry.Due <= now && RuntimeInternals.IsPending(pending.Timer) && RuntimeInternals.HasListeners(pending.Timer))
+        .Find(pending =>
+            pending.Entry.Due <= now && RuntimeInternals.IsPending(pending.Timer) && RuntimeInternals.HasListeners(pending.Timer))
         .Entry?.Location;
 
     public SourceLine? FindDueBetween(DateTimeOffset from, DateTimeOffset to) =>
-        _pending.Find(pending => from < pending.Entry.Due && pending.Entry.Due <= to && RuntimeInternals.IsPending(pending.Timer)).Entry?.Location;
+        _pending.Find(
+            pending => from < pending.Entry.Due && pending.Entry.Due <= to && RuntimeInternals.IsPending(pending.Timer)).Entry?.Location;
 
     private sealed record Entry(DateTimeOffset Due, long DueTickCount, SourceLine Location, ExecutionContext? Context);
 }

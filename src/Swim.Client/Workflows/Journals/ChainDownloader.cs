@@ -10,7 +10,8 @@ namespace Swim.Client.Workflows.Journals;
 /// </summary>
 internal sealed class ChainDownloader(SwimClient client, string @namespace, IEnumerable<string> listed)
 {
-    private readonly ConcurrentDictionary<string, bool> _seenIds = new(listed.Distinct().Select(static id => KeyValuePair.Create(id, true)));
+    private readonly ConcurrentDictionary<string, bool> _seenIds =
+        new(listed.Distinct().Select(static id => KeyValuePair.Create(id, true)));
 
     /// <summary>
     /// Gets the maximum number of successors to read for one run, because an entity may continue faster than they can be read.

@@ -23,7 +23,8 @@ internal static class JournalDownloader
             journal.Decisions.AddRange(response.Page.Decisions);
 
             // The file gets the newest format only if it needs it, so that older packages can read the others.
-            if (response.Page.Decisions.SelectMany(static item => item.Commands).Any(static item => item.Kind is Kind.Reply or Kind.Continue))
+            if (response.Page.Decisions.SelectMany(static item => item.Commands)
+                .Any(static item => item.Kind is Kind.Reply or Kind.Continue))
                 journal.SwimJournal = JournalText.NewestFormat;
             if (!response.Page.More) return journal;
             request.After = response.Page.Decisions[^1].Id;

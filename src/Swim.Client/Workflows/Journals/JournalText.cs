@@ -52,11 +52,13 @@ internal static class JournalText
         }
         catch (JsonException exception)
         {
-            throw new InvalidDataException($"{name} is cut off or is not JSON at line {exception.LineNumber + 1}. {RewriteAdvice}", exception);
+            throw new InvalidDataException(
+                $"{name} is cut off or is not JSON at line {exception.LineNumber + 1}. {RewriteAdvice}", exception);
         }
         catch (Exception exception) when (exception is InvalidProtocolBufferException or InvalidJsonException)
         {
-            throw new InvalidDataException($"{name} is damaged ({RunLimits.Truncate(exception.Message, QuoteLengthMax)}). {RewriteAdvice}", exception);
+            throw new InvalidDataException(
+                $"{name} is damaged ({RunLimits.Truncate(exception.Message, QuoteLengthMax)}). {RewriteAdvice}", exception);
         }
     }
 
@@ -85,7 +87,8 @@ internal static class JournalText
         }
 
         if (format > NewestFormat)
-            throw new InvalidDataException($"{name} has the format {format}, and this package reads up to {NewestFormat}. Update Swim.Testing.");
+            throw new InvalidDataException(
+                $"{name} has the format {format}, and this package reads up to {NewestFormat}. Update Swim.Testing.");
     }
 
     private static string? FindMissingPart(JournalFile journal) => journal switch

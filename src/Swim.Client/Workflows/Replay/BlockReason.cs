@@ -139,7 +139,8 @@ internal sealed record BlockReason(string Code, string Message, Exception? Cause
             : $"Since({requested}) at {location} would be true for every run, since versions begin with 1. "
                 + $"Write Since({version + 1L}), and set Version = {version + 1L} in [SwimWorkflow] of {method}. {DeployAdvice}");
 
-    private static string DescribeLocation(StackTrace stack, SourceLine lastSeen) => SourceLine.Of(stack) is { } line ? $"at {line}" : $"after {lastSeen}";
+    private static string DescribeLocation(StackTrace stack, SourceLine lastSeen) =>
+        SourceLine.Of(stack) is { } line ? $"at {line}" : $"after {lastSeen}";
 
     private static string Quote(Exception exception) => RunLimits.Truncate(exception.Message, QuoteLengthMax);
 }

@@ -35,7 +35,8 @@ internal static class CallMatcher
         return (unmatched, [.. rest]);
     }
 
-    private static bool Matches(ReplayedCall call, StoredCall stored) => JsonMatcher.FindDifference(call.Arguments, stored.Arguments) is null;
+    private static bool Matches(ReplayedCall call, StoredCall stored) =>
+        JsonMatcher.FindDifference(call.Arguments, stored.Arguments) is null;
 
     // Returns a hash function over the JSON paths that all calls have. Matching calls agree on those, so hashing avoids comparing every
     // pair.

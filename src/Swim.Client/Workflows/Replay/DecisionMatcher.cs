@@ -94,14 +94,16 @@ internal static class DecisionMatcher
 
         // The node replaces a decision to continue if a cancellation has overtaken it.
         if (continues && last?.Kind == Kind.Cancelled) return null;
-        if (last?.Kind is not (Kind.Return or Kind.Fail or Kind.Cancelled)) return replayed is null ? null : "it ends where the run went on";
+        if (last?.Kind is not (Kind.Return or Kind.Fail or Kind.Cancelled))
+            return replayed is null ? null : "it ends where the run went on";
         if (replayed?.Kind != last.Kind || replayed.Code != last.Code) return "it does not end as the run did";
         if (continues != stored is [.., { Kind: Kind.Continue }, _])
             return continues ? "it continues as a new run" : "it no longer continues";
         return Difference(replayed.Json, last.Json) is { } difference ? $"its result has {difference}" : null;
     }
 
-    private static string? Difference(string replayed, string stored) => JsonMatcher.FindDifference(JsonMatcher.Parse(replayed), JsonMatcher.Parse(stored)) switch
+    private static string? Difference(string replayed, string stored) => JsonMatcher.FindDifference(
+        JsonMatcher.Parse(replayed), JsonMatcher.Parse(stored)) switch
     {
         null => null,
         "" => "another value",

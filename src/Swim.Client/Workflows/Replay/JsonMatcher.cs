@@ -17,7 +17,8 @@ internal static class JsonMatcher
     /// <summary>Returns a hash that is the same, within this process, for equal values with the same members.</summary>
     public static int HashOf(JsonElement value) => value.ValueKind switch
     {
-        JsonValueKind.Object => MembersOf(value).Aggregate(1, static (sum, member) => sum + HashCode.Combine(member.Name, HashOf(member.Value))),
+        JsonValueKind.Object =>
+            MembersOf(value).Aggregate(1, static (sum, member) => sum + HashCode.Combine(member.Name, HashOf(member.Value))),
         JsonValueKind.Array => value.EnumerateArray().Aggregate(2, static (hash, item) => HashCode.Combine(hash, HashOf(item))),
         JsonValueKind.String => HashCode.Combine(value.GetString()),
         JsonValueKind.Number => value.TryGetDouble(out var number) ? number.GetHashCode() : 0,
@@ -38,7 +39,9 @@ internal static class JsonMatcher
     public static string? FindDifference(JsonElement replayed, JsonElement stored) => (replayed.ValueKind, stored.ValueKind) switch
     {
         (JsonValueKind.Object, JsonValueKind.Object) => CompareObjects(replayed, stored),
-        (JsonValueKind.Array, JsonValueKind.Array) => replayed.GetArrayLength() == stored.GetArrayLength() ? CompareArrays(replayed, stored) : "",
+        (JsonValueKind.Array, JsonValueKind.Array) => replayed.GetArrayLength() == stored.GetArrayLength()
+            ? CompareArrays(replayed, stored)
+            : "",
         _ => JsonElement.DeepEquals(replayed, stored) || WasStoredWithoutData(replayed, stored) ? null : "",
     };
 
@@ -66,7 +69,9 @@ internal static class JsonMatcher
         foreach (var member in MembersOf(stored)) storedMembers[member.Name] = member.Value;
 
         // Objects with no member in common differ. They are dictionaries with different keys, not two versions of one type.
-        if (storedMembers.Count > 0 && MembersOf(replayed).Any() && !MembersOf(replayed).Any(member => storedMembers.ContainsKey(member.Name))) return "";
+        if (storedMembers.Count > 0 && MembersOf(replayed).Any()
+            && !MembersOf(replayed).Any(member => storedMembers.ContainsKey(member.Name)))
+            return "";
         foreach (var member in MembersOf(replayed))
         {
             if (storedMembers.TryGetValue(member.Name, out var other) && FindDifference(member.Value, other) is { } path)

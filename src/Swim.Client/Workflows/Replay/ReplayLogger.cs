@@ -23,7 +23,8 @@ internal sealed class ReplayLogger(WorkflowInstance run, ILogger log) : ILogger
         return isEnabled;
     }
 
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
         if (IsSilent) return;
         var write = () => log.Log(logLevel, eventId, state, exception, formatter);

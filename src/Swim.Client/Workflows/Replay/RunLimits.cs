@@ -21,5 +21,6 @@ internal static class RunLimits
     public const int MessageLengthMax = 1_024;
 
     /// <summary>Truncates text to a number of Unicode characters, each of which takes at most four bytes.</summary>
-    public static string Truncate(string text, int length) => text.Length <= length ? text : string.Concat(text.EnumerateRunes().Take(length));
+    public static string Truncate(string text, int length) =>
+        text.Length <= length ? text : string.Concat(text.EnumerateRunes().Take(length));
 }

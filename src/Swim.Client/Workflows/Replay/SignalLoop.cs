@@ -42,7 +42,8 @@ internal sealed class SignalLoop(StepTable steps, WorkflowScheduler scheduler)
     public Task<bool> WaitUntil(Condition condition)
     {
         if (steps.FindRejection<bool>(isCleanup: false, condition.Source, condition.Cancel) is { } rejected) return rejected;
-        if (_running is { Wait: var wait } && HandledSignal.Value == wait) scheduler.Block(BlockReason.WaitInHandler(wait, condition.Source));
+        if (_running is { Wait: var wait } && HandledSignal.Value == wait)
+            scheduler.Block(BlockReason.WaitInHandler(wait, condition.Source));
         else if (_running is null && condition.IsMet()) return Task.FromResult(true);
         _conditions.Add(condition);
         HasWork = true;
@@ -152,7 +153,8 @@ internal sealed class SignalLoop(StepTable steps, WorkflowScheduler scheduler)
             _timer ??= steps.OpenForSignalLoop(Step<NoResult>.OfDelay(earliest.Deadline ?? DateTimeOffset.MaxValue, earliest.Source));
         for (var index = 0; index < _handlers.Count && !scheduler.IsHalted; index++)
         {
-            if (!_waits.ContainsKey(index)) _waits[index] = steps.OpenForSignalLoop(_handlers[index].NewWait(earliest.Deadline, earliest.IsPoll));
+            if (!_waits.ContainsKey(index))
+                _waits[index] = steps.OpenForSignalLoop(_handlers[index].NewWait(earliest.Deadline, earliest.IsPoll));
         }
     }
 

@@ -56,7 +56,14 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         {
             var call = read();
             var (document, input) = documents.Write(call, options, Draft.IsReplay);
-            var step = new Step<T> { Name = call.Task.Name, Aliases = call.Task.Aliases, Source = location, Options = options, InputJson = input };
+            var step = new Step<T>
+            {
+                Name = call.Task.Name,
+                Aliases = call.Task.Aliases,
+                Source = location,
+                Options = options,
+                InputJson = input,
+            };
             return TryOpen(step, document, cancel) ? step.Task : Never<T>();
         }
         catch (Exception exception) when (EndCommands.FailureOf(exception) is null)
@@ -238,7 +245,8 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             warnings.OnDiscarded(wait, signal.EventId, exception);
-            var message = RunLimits.Truncate($"The payload of '{wait.Name}' cannot be read: {exception.Message}", RunLimits.MessageLengthMax);
+            var message = RunLimits.Truncate(
+                $"The payload of '{wait.Name}' cannot be read: {exception.Message}", RunLimits.MessageLengthMax);
             if (wait.IsRequest) Draft.Reply(wait, new V1.DecisionCommand { Code = BlockReason.UnreadableCode, Message = message });
             return true;
         }

@@ -30,7 +30,8 @@ internal static class WorkflowCode
             || method.GetParameters().Any(static parameter => parameter.ParameterType == typeof(ConfigureAwaitOptions)));
 
     // The bodies of async methods and lambdas are in nested types, which repeat the type parameters of their class.
-    private static IEnumerable<MethodInfo> MethodsOf(Type type) => type.GetMethods(DeclaredMembers).Concat(type.GetNestedTypes(DeclaredMembers)
+    private static IEnumerable<MethodInfo> MethodsOf(Type type) =>
+        type.GetMethods(DeclaredMembers).Concat(type.GetNestedTypes(DeclaredMembers)
         .Select(nested => type.IsConstructedGenericType && nested.GetGenericArguments().Length == type.GenericTypeArguments.Length
             ? nested.MakeGenericType(type.GenericTypeArguments)
             : nested)

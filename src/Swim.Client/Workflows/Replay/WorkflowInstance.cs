@@ -197,7 +197,8 @@ internal sealed class WorkflowInstance
         }
 
         if (Steps.Cancelled.IsCancellationRequested && Steps.OpenCount == 0 && !Scheduler.IsHalted) EndAsCancelled();
-        if (Steps is { Draft.End.Kind: DecisionCommand.Types.Kind.Return, IsCancellationUnobserved: true }) CheckReturnAfterCancellation(stored);
+        if (Steps is { Draft.End.Kind: DecisionCommand.Types.Kind.Return, IsCancellationUnobserved: true })
+            CheckReturnAfterCancellation(stored);
         _escapes.Report();
         if (Steps.Draft.End is not null) Steps.DropUnread(inputs);
         Volatile.Write(ref _busySince, 0);
@@ -227,7 +228,8 @@ internal sealed class WorkflowInstance
     // checks the status of tasks, and so may have handled the cancellation.
     private void CheckReturnAfterCancellation(Decision? stored)
     {
-        var hasToken = _hasTakenToken || Method.Method.GetParameters().Any(static parameter => parameter.ParameterType == typeof(CancellationToken));
+        var hasToken = _hasTakenToken
+            || Method.Method.GetParameters().Any(static parameter => parameter.ParameterType == typeof(CancellationToken));
         var isCancelled = stored is null
             ? !hasToken && !WorkflowCode.ChecksTaskStatus(Method.Source!.Owner.Type)
             : stored.Commands is [.., { Kind: DecisionCommand.Types.Kind.Cancelled }];

@@ -22,7 +22,8 @@ internal static class WorkflowMethodValidator
     {
         if (!handler.Declared.IsWorkflow) yield break;
         if (handler.Declared.Version < 1) yield return $"{handler.Origin}: Version ({handler.Declared.Version}) must be 1 or more.";
-        if (handler.Method.IsStatic) yield return $"{handler.Origin}: a workflow method cannot be static, since its object has the context.";
+        if (handler.Method.IsStatic)
+            yield return $"{handler.Origin}: a workflow method cannot be static, since its object has the context.";
         if (!handler.IsAsync || handler.ResultType != handler.Output)
             yield return $"{handler.Origin}: a workflow method must return a Task or a ValueTask, of a plain value or of none.";
         if (handler.Method.GetParameters().Any(static parameter => IsContext(parameter.ParameterType)))

@@ -63,12 +63,14 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
     {
         await ListenForEscapesAsync().ConfigureAwait(false);
         var run = journal.Run;
-        if (CheckVersion(run.Tool, journal.Decisions.Select(static decision => decision.Needs).DefaultIfEmpty().Max()) is { } tooOld) return tooOld;
+        if (CheckVersion(run.Tool, journal.Decisions.Select(static decision => decision.Needs).DefaultIfEmpty().Max()) is { } tooOld)
+            return tooOld;
         var task = new Assignment { Namespace = run.Namespace, WorkflowId = run.WorkflowId, Tool = run.Tool, Headers = { run.Headers } };
         var first = await ReplayAssumingAsync([]).ConfigureAwait(false);
         var best = (await UnguardedChanges.ResolveAsync(first, ReplayAssumingAsync).ConfigureAwait(false))!;
         if (best.MayBeBlockedByPoolWork) best = await TryAheadOfPoolAsync(task, [.. journal.Decisions]).ConfigureAwait(false) ?? best;
-        return best.Scheduler.BlockReason ?? (best.ChangedDelay is { } delay && !acceptsChangedDelays ? BlockReason.ChangedDelay(delay) : null);
+        return best.Scheduler.BlockReason
+            ?? (best.ChangedDelay is { } delay && !acceptsChangedDelays ? BlockReason.ChangedDelay(delay) : null);
 
         async Task<WorkflowInstance?> ReplayAssumingAsync(int[] changes)
         {
@@ -107,7 +109,9 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
     }
 
     private BlockReason? CheckVersion(string tool, int requiredVersion) =>
-        handlers[tool] is var method && requiredVersion > method.Version ? BlockReason.TooOld(method.Origin, method.Version, requiredVersion) : null;
+        handlers[tool] is var method && requiredVersion > method.Version
+            ? BlockReason.TooOld(method.Origin, method.Version, requiredVersion)
+            : null;
 
     private WorkflowInstance NewInstance(Assignment task, int[] assumed) => new(_environment, task) { Versions = { Assumed = assumed } };
 

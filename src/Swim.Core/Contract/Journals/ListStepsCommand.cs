@@ -60,5 +60,6 @@ internal sealed record StepPage(IReadOnlyList<StepRow> Steps, int Next, int Step
             to.Write(page.FailedCount);
         },
         static (ref from) => new(
-            from.ReadList(StepRow.Read, ListStepsCommand.LimitMax), from.ReadIndex(), from.ReadIndex(), from.ReadIndex(), from.ReadIndex()));
+            from.ReadList(StepRow.Read, ListStepsCommand.LimitMax), from.ReadIndex(), from.ReadIndex(), from.ReadIndex(),
+            from.ReadIndex()));
 }

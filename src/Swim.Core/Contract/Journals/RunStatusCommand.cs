@@ -82,5 +82,6 @@ internal sealed record StepView(int Step, string Name, WorkflowId? Child, long D
     }
 
     public static StepView Read(ref MessagePackReader reader) => reader.ReadFields(
-        Fields, static (ref from) => new StepView(from.ReadIndex(), from.ReadText(), from.ReadId().OrNull(), from.ReadCount(), from.ReadText()));
+        Fields,
+        static (ref from) => new StepView(from.ReadIndex(), from.ReadText(), from.ReadId().OrNull(), from.ReadCount(), from.ReadText()));
 }

@@ -29,9 +29,9 @@ internal sealed class PeerDistanceTracker(NodeId self)
     public IReadOnlyList<PeerDistance> All => [.. _peers.Select(static peer => peer.Value.ToDistance(peer.Key))];
 
     /// <summary>
-    /// Records a direct, timely ack. <paramref name="encodedCoordinate"/> is empty if the ack had no coordinate. Returns false if the coordinate is
-    /// invalid. The update uses the median of the last three round trips, so that one delayed packet has no effect (Ledlie et al. 2007,
-    /// section 4).
+    /// Records a direct, timely ack. <paramref name="encodedCoordinate"/> is empty if the ack had no coordinate. Returns false if the
+    /// coordinate is invalid. The update uses the median of the last three round trips, so that one delayed packet has no effect (Ledlie et
+    /// al. 2007, section 4).
     /// </summary>
     public bool OnRoundTrip(NodeId id, TimeSpan roundTrip, ReadOnlySpan<byte> encodedCoordinate, Now now)
     {
@@ -66,7 +66,8 @@ internal sealed class PeerDistanceTracker(NodeId self)
             }
         }
 
-        public void Add(TimeSpan roundTrip, Now now) => (_oldest, _previous, _latest, _measuredTicks) = (_previous, _latest, roundTrip, now.Ticks);
+        public void Add(TimeSpan roundTrip, Now now) =>
+            (_oldest, _previous, _latest, _measuredTicks) = (_previous, _latest, roundTrip, now.Ticks);
 
         public PeerDistance ToDistance(NodeId id) => new(id, _latest, _measuredTicks, Coordinate);
     }

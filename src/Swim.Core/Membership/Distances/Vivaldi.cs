@@ -31,7 +31,8 @@ internal sealed class Vivaldi(Prng prng)
         roundTripMs = Math.Max(roundTripMs, EpsilonMs);
         var errorMs = roundTripMs - Current.UnadjustedMsTo(other);
         var weight = Current.Error / Math.Max(Current.Error + other.Error, EpsilonMs);
-        var error = Math.Min(Current.Error * (1 - ErrorWeight * weight) + Math.Abs(errorMs) / roundTripMs * ErrorWeight * weight, Coordinate.ErrorMax);
+        var error = Math.Min(
+            Current.Error * (1 - ErrorWeight * weight) + Math.Abs(errorMs) / roundTripMs * ErrorWeight * weight, Coordinate.ErrorMax);
         Span<double> position = stackalloc double[Coordinate.Dimensions];
         Current.Components.CopyTo(position);
         var height = ApplyForce(position, Current.HeightMs, other, MoveWeight * weight * errorMs);

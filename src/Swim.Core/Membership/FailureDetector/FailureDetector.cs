@@ -25,7 +25,8 @@ namespace Swim.Core.Membership;
 /// partition.</item>
 /// </list>
 /// </remarks>
-internal sealed class FailureDetector(Roster roster, PacketBuilder packets, GrpcProber grpcProber, SwimOptions options, Prng prng, LoopStallDetector stallDetector, LossMeter loss)
+internal sealed class FailureDetector(Roster roster, PacketBuilder packets, GrpcProber grpcProber, SwimOptions options, Prng prng,
+    LoopStallDetector stallDetector, LossMeter loss)
 {
     private const int NackTimeoutPercent = 80;
     private const int DeadProbeAgeDivisor = 10;
@@ -43,7 +44,9 @@ internal sealed class FailureDetector(Roster roster, PacketBuilder packets, Grpc
         if (_periodsSinceProbe++ < roster.Health.Score) return;
         _periodsSinceProbe = 0;
         // A member whose earlier probe has been running for more than a period isn't probed again in the meantime.
-        if (roster.Table.Find(roster.ProbeOrder.Next()) is not { } target || _probes.FindCheck(target.Id) is { } earlier && now.Since(earlier.StartedTicks) > options.ProtocolPeriod) return;
+        if (roster.Table.Find(roster.ProbeOrder.Next()) is not { } target
+            || _probes.FindCheck(target.Id) is { } earlier && now.Since(earlier.StartedTicks) > options.ProtocolPeriod)
+            return;
         StartCheck(target, isRetry: false, now, outbox);
     }
 
@@ -52,7 +55,8 @@ internal sealed class FailureDetector(Roster roster, PacketBuilder packets, Grpc
     {
         foreach (var id in roster.PendingChecks)
         {
-            if (!_probes.IsFull && _probes.FindCheck(id) is null && roster.Live.Contains(id)) StartCheck(roster.Table.Find(id)!, isRetry: false, now, outbox);
+            if (!_probes.IsFull && _probes.FindCheck(id) is null && roster.Live.Contains(id))
+                StartCheck(roster.Table.Find(id)!, isRetry: false, now, outbox);
         }
 
         roster.PendingChecks.Clear();
@@ -73,7 +77,9 @@ internal sealed class FailureDetector(Roster roster, PacketBuilder packets, Grpc
     public TimeSpan DeadProbeWait(Now now)
     {
         var wait = now.Since(roster.LastDeathTicks) / DeadProbeAgeDivisor;
-        return wait < options.ProtocolPeriod ? options.ProtocolPeriod : wait > options.DeadProbePeriodMax ? options.DeadProbePeriodMax : wait;
+        return wait < options.ProtocolPeriod
+            ? options.ProtocolPeriod
+            : wait > options.DeadProbePeriodMax ? options.DeadProbePeriodMax : wait;
     }
 
     /// <summary>Responds to a ping.</summary>
@@ -165,7 +171,8 @@ internal sealed class FailureDetector(Roster roster, PacketBuilder packets, Grpc
     public void OnNack(in SwimMessage message, Outbox outbox)
     {
         var probe = _probes.Find(message.Seq);
-        if (probe is null || probe.Target != message.Target || !probe.RecordHelperResponse(message.From)) roster.Reject(RejectReason.Unmatched, outbox);
+        if (probe is null || probe.Target != message.Target || !probe.RecordHelperResponse(message.From))
+            roster.Reject(RejectReason.Unmatched, outbox);
         else if (message.Kind == SwimMessageKind.Recusal) ReplaceRecusedHelper(probe, outbox);
     }
 
@@ -221,7 +228,8 @@ internal sealed class FailureDetector(Roster roster, PacketBuilder packets, Grpc
         // A late ack shows how slow the peer is, but not how far away it is.
         if (!isTimely) return;
         outbox.Notify(new RoundTripMeasured(probe.Target, roundTrip));
-        if (!roster.Distances.OnRoundTrip(probe.Target, roundTrip, message.Coordinate.Span, now)) roster.Reject(RejectReason.BadCoordinate, outbox);
+        if (!roster.Distances.OnRoundTrip(probe.Target, roundTrip, message.Coordinate.Span, now))
+            roster.Reject(RejectReason.BadCoordinate, outbox);
     }
 
     private void OnProbeFailed(Probe probe, Now now, Outbox outbox)
@@ -244,8 +252,11 @@ internal sealed class FailureDetector(Roster roster, PacketBuilder packets, Grpc
         var isSuspectedByOthers = options.DoubtsItself && roster.IsSuspectedByOthers(probe.Target);
         if (!probe.IsRetry && !isSuspectedByOthers) roster.Health.Worsen();
         if (probe.IsNackMissing && !isSuspectedByOthers) roster.Health.Worsen();
-        if (roster.IsolationDetector.IsIsolated(now)) outbox.Notify(new VoteWithheld(probe.Target, roster.Table.Find(probe.Target)?.Meta.Name ?? "", DoubtReason.HearsNobody));
-        else if (_localFaultCheck.OnProbeFailed(probe, isSuspectedByOthers, roster.LastHeard.WasHeardSince(probe.Target, probe.StartedTicks)) is { } reason) ProbeAgain(probe, reason, now, outbox);
+        if (roster.IsolationDetector.IsIsolated(now))
+            outbox.Notify(new VoteWithheld(probe.Target, roster.Table.Find(probe.Target)?.Meta.Name ?? "", DoubtReason.HearsNobody));
+        else if (_localFaultCheck.OnProbeFailed(
+            probe, isSuspectedByOthers, roster.LastHeard.WasHeardSince(probe.Target, probe.StartedTicks)) is { } reason)
+            ProbeAgain(probe, reason, now, outbox);
         else if (roster.Suspect(probe.Target, now, outbox)) NotifySuspect(probe.Target, now, outbox);
     }
 
@@ -264,15 +275,18 @@ internal sealed class FailureDetector(Roster roster, PacketBuilder packets, Grpc
         SetTimer(MembershipTimer.ProbeDirect, probe, now.After(DirectTimeout(target.Id, now)), outbox);
     }
 
-    private TimeSpan DirectTimeout(NodeId target, Now now) => roster.Health.Scale(roster.Timeouts.BaseOf(target)) + roster.Timeouts.PenaltyOf(target, now);
+    private TimeSpan DirectTimeout(NodeId target, Now now) =>
+        roster.Health.Scale(roster.Timeouts.BaseOf(target)) + roster.Timeouts.PenaltyOf(target, now);
 
     // Asking helpers is cheap, so the direct timeout may be as short as the measurements allow. A suspicion disturbs the whole cluster, so
     // the indirect timeout is never below the default.
-    private TimeSpan IndirectTimeout(NodeId target, Now now) => roster.Health.Scale(TimeoutAtLeastDefault(target)) + roster.Timeouts.PenaltyOf(target, now);
+    private TimeSpan IndirectTimeout(NodeId target, Now now) =>
+        roster.Health.Scale(TimeoutAtLeastDefault(target)) + roster.Timeouts.PenaltyOf(target, now);
 
     private TimeSpan RelayTimeout(NodeId target, Now now) => TimeoutAtLeastDefault(target) + roster.Timeouts.PenaltyOf(target, now);
 
-    private TimeSpan TimeoutAtLeastDefault(NodeId target) => roster.Timeouts.BaseOf(target) is var wait && wait > options.ProbeTimeout ? wait : options.ProbeTimeout;
+    private TimeSpan TimeoutAtLeastDefault(NodeId target) =>
+        roster.Timeouts.BaseOf(target) is var wait && wait > options.ProbeTimeout ? wait : options.ProbeTimeout;
 
     private Probe StartProbe(Probe probe, MemberRecord? target, Outbox outbox)
     {
@@ -292,7 +306,8 @@ internal sealed class FailureDetector(Roster roster, PacketBuilder packets, Grpc
             if (probe.Purpose == ProbePurpose.Check) grpcProber.Ping(probe.Seq, target, outbox);
         }
 
-        foreach (var helper in _helpers.Choose(_helpers.Count, probe.Target, probe.Helpers)) SendPingReq(probe, helper, expectsNack: true, outbox);
+        foreach (var helper in _helpers.Choose(_helpers.Count, probe.Target, probe.Helpers))
+            SendPingReq(probe, helper, expectsNack: true, outbox);
         SetTimer(MembershipTimer.ProbeIndirect, probe, now.After(IndirectTimeout(probe.Target, now)), outbox);
     }
 
@@ -306,7 +321,8 @@ internal sealed class FailureDetector(Roster roster, PacketBuilder packets, Grpc
     private void SendPingReq(Probe probe, NodeId helper, bool expectsNack, Outbox outbox)
     {
         probe.AddHelper(helper, expectsNack);
-        packets.Send(roster.Table.Find(helper)!, SwimMessageKind.PingReq, probe.Seq, probe.Target, includeLocalRecord: true, includeReceiverRecord: false, outbox);
+        packets.Send(roster.Table.Find(helper)!, SwimMessageKind.PingReq, probe.Seq, probe.Target, includeLocalRecord: true,
+            includeReceiverRecord: false, outbox);
     }
 
     // The suspect is told before any other member. If its refutation spreads first, the other members never see the suspicion.

@@ -18,7 +18,9 @@ internal sealed class GrpcProber(Roster roster, PacketBuilder packets)
     private readonly SortedDictionary<NodeId, PeerState> _peers = [];
 
     /// <summary>The route by which each member that hasn't left last answered, ordered by ID.</summary>
-    public IReadOnlyList<PeerReach> Reach => [.. _peers.Where(peer => peer.Value.HeardTicks is not null && roster.Table.Find(peer.Key) is { State: not MemberState.Left }).Select(static peer => peer.Value.ToReach(peer.Key))];
+    public IReadOnlyList<PeerReach> Reach =>
+        [.. _peers.Where(peer => peer.Value.HeardTicks is not null && roster.Table.Find(peer.Key) is { State: not MemberState.Left })
+            .Select(static peer => peer.Value.ToReach(peer.Key))];
 
     /// <summary>Returns true if the member's last ack came directly over UDP.</summary>
     public bool WasReachedByUdp(NodeId id) => _peers.GetValueOrDefault(id) is { HeardTicks: not null, Way: ReachWay.Udp };
@@ -28,7 +30,8 @@ internal sealed class GrpcProber(Roster roster, PacketBuilder packets)
     {
         var peer = GetOrAdd(target.Id);
         (peer.PreviousGrpcSeq, peer.LatestGrpcSeq) = (peer.LatestGrpcSeq, seq);
-        outbox.Add(new SendStreamPing(target.Meta.GrpcAddress, seq, packets.BuildForGrpc(target, SwimMessageKind.Ping, seq, target.Id, includeLocalRecord: true, includeReceiverRecord: false)));
+        outbox.Add(new SendStreamPing(target.Meta.GrpcAddress, seq,
+            packets.BuildForGrpc(target, SwimMessageKind.Ping, seq, target.Id, includeLocalRecord: true, includeReceiverRecord: false)));
     }
 
     /// <summary>Responds to a ping that arrived over gRPC. For the parameters, see <see cref="FailureDetector.OnPing"/>.</summary>
@@ -36,7 +39,8 @@ internal sealed class GrpcProber(Roster roster, PacketBuilder packets)
     {
         if (roster.Table.Find(message.From) is { } sender)
         {
-            outbox.Add(new AnswerPushPull(requestId, packets.BuildForGrpc(sender, SwimMessageKind.Ack, message.Seq, message.Target, selfIsBehind, senderIsBehind)));
+            outbox.Add(new AnswerPushPull(
+                requestId, packets.BuildForGrpc(sender, SwimMessageKind.Ack, message.Seq, message.Target, selfIsBehind, senderIsBehind)));
             return;
         }
 
@@ -82,7 +86,8 @@ internal sealed class GrpcProber(Roster roster, PacketBuilder packets)
         }
 
         (peer.CountedSeq, peer.Way) = (message.Seq, way);
-        if (peer.MissedUdpAcks < int.MaxValue && ++peer.MissedUdpAcks == UdpBrokenThreshold) outbox.Notify(new UdpBroken(message.Target, NameOf(message.Target), way));
+        if (peer.MissedUdpAcks < int.MaxValue && ++peer.MissedUdpAcks == UdpBrokenThreshold)
+            outbox.Notify(new UdpBroken(message.Target, NameOf(message.Target), way));
     }
 
     private string NameOf(NodeId id) => roster.Table.Find(id)?.Meta.Name ?? "";

@@ -24,7 +24,8 @@ internal sealed class HelperSelector(Roster roster, SwimOptions options, Prng pr
         if (count <= 0) return [];
         var candidates = roster.Live.PickRandom(prng, CandidatesPerHelper * count + asked.Count, target);
         var versions = roster.Table.Find(target)?.Meta.Versions ?? roster.Versions;
-        candidates.RemoveAll(id => asked.Contains(id) || roster.Table.Find(id) is not { State: MemberState.Alive } helper || !helper.Meta.Versions.Meets(versions));
+        candidates.RemoveAll(id => asked.Contains(id) || roster.Table.Find(id) is not { State: MemberState.Alive } helper
+            || !helper.Meta.Versions.Meets(versions));
         prng.Shuffle(candidates);
         // The sort is stable, so the order stays random both inside and outside the local zone.
         return [.. candidates.OrderBy(IsInLocalZone).Take(count)];

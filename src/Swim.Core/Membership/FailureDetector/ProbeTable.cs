@@ -46,8 +46,8 @@ internal sealed class ProbeTable(Prng prng)
     }
 
     /// <summary>
-    /// Removes a probe. If <paramref name="measuresLateAcks"/> is true, its pings other than <paramref name="answeredSeq"/> are remembered, so that
-    /// their acks can still be measured.
+    /// Removes a probe. If <paramref name="measuresLateAcks"/> is true, its pings other than <paramref name="answeredSeq"/> are remembered,
+    /// so that their acks can still be measured.
     /// </summary>
     public void Finish(Probe probe, bool measuresLateAcks, ulong answeredSeq = 0)
     {

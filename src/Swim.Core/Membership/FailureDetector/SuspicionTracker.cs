@@ -74,7 +74,8 @@ internal sealed class SuspicionTracker(SwimOptions options, LoopStallDetector st
     /// <summary>
     /// Returns the nodes that are known to have found the member unresponsive. The result is empty if the member isn't suspected.
     /// </summary>
-    public ReadOnlyMemory<NodeId> ReportersOf(NodeId id) => _suspicionsByMember.TryGetValue(id, out var suspicion) ? suspicion.Reporters.ToArray() : default;
+    public ReadOnlyMemory<NodeId> ReportersOf(NodeId id) =>
+        _suspicionsByMember.TryGetValue(id, out var suspicion) ? suspicion.Reporters.ToArray() : default;
 
     /// <summary>The number of running suspicions.</summary>
     public int Count => _suspicionsByMember.Count;
@@ -93,8 +94,10 @@ internal sealed class SuspicionTracker(SwimOptions options, LoopStallDetector st
         var id = new NodeId(timer.Subject);
         if (!_suspicionsByMember.TryGetValue(id, out var suspicion) || suspicion.DueTicks != timer.Token) return false;
         if (IsInterrupted(suspicion, now)) ExtendAfterStall(id, suspicion, liveCount, now, outbox);
-        else if (isIsolated && !suspicion.IsRefused) doubt = RestartFrom(now.Ticks, id, suspicion, liveCount, now, outbox, DoubtReason.HearsNobody);
-        else if (options.DoubtsItself && lastHeard > suspicion.StartedTicks && lastHeard is { } heard) doubt = RestartFrom(heard, id, suspicion, liveCount, now, outbox, DoubtReason.RecentTraffic);
+        else if (isIsolated && !suspicion.IsRefused)
+            doubt = RestartFrom(now.Ticks, id, suspicion, liveCount, now, outbox, DoubtReason.HearsNobody);
+        else if (options.DoubtsItself && lastHeard > suspicion.StartedTicks && lastHeard is { } heard)
+            doubt = RestartFrom(heard, id, suspicion, liveCount, now, outbox, DoubtReason.RecentTraffic);
         else if (IsOneOfSeveralUnconfirmed(suspicion, liveCount)) doubt = ExtendOnce(id, suspicion, liveCount, now, outbox);
         else return true;
         return false;
@@ -129,10 +132,12 @@ internal sealed class SuspicionTracker(SwimOptions options, LoopStallDetector st
     }
 
     private bool IsOneOfSeveralUnconfirmed(Suspicion suspicion, int liveCount) =>
-        !suspicion.WasExtended && !IsConfirmed(suspicion, liveCount) && _suspicionsByMember.Values.Count(other => !IsConfirmed(other, liveCount)) >= options.DoubtedFailures;
+        !suspicion.WasExtended && !IsConfirmed(suspicion, liveCount)
+            && _suspicionsByMember.Values.Count(other => !IsConfirmed(other, liveCount)) >= options.DoubtedFailures;
 
     // One confirmation is enough here. A node that alone finds several members unresponsive may itself be the problem.
-    private bool IsConfirmed(Suspicion suspicion, int liveCount) => suspicion.IsRefused || suspicion.Reporters.Count - 1 >= Math.Min(1, options.ConfirmationsEnough(liveCount));
+    private bool IsConfirmed(Suspicion suspicion, int liveCount) =>
+        suspicion.IsRefused || suspicion.Reporters.Count - 1 >= Math.Min(1, options.ConfirmationsEnough(liveCount));
 
     private void Schedule(NodeId id, Suspicion suspicion, int liveCount, long startTicks, Now now, Outbox outbox)
     {
@@ -145,14 +150,16 @@ internal sealed class SuspicionTracker(SwimOptions options, LoopStallDetector st
         ? options.RefusedSuspicion + suspicion.Penalty
         : options.SuspicionTimeout(MinimumDurationOf(suspicion, liveCount, now), liveCount, Math.Max(0, suspicion.Reporters.Count - 1));
 
-    private TimeSpan MinimumDurationOf(Suspicion suspicion, int liveCount, Now now) => gossipLatency.SuspicionMin(liveCount, now) + suspicion.Penalty;
+    private TimeSpan MinimumDurationOf(Suspicion suspicion, int liveCount, Now now) =>
+        gossipLatency.SuspicionMin(liveCount, now) + suspicion.Penalty;
 
     private bool TryAddReporters(Suspicion suspicion, ReadOnlySpan<NodeId> reporters)
     {
         var before = suspicion.Reporters.Count;
         foreach (var reporter in reporters)
         {
-            if (suspicion.Reporters.Count <= options.SuspicionConfirmations && !suspicion.Reporters.Contains(reporter)) suspicion.Reporters.Add(reporter);
+            if (suspicion.Reporters.Count <= options.SuspicionConfirmations && !suspicion.Reporters.Contains(reporter))
+                suspicion.Reporters.Add(reporter);
         }
 
         return suspicion.Reporters.Count > before;

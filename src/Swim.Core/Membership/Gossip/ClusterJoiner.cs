@@ -58,7 +58,9 @@ internal sealed class ClusterJoiner(Roster roster, PushPullExchange pushPull, Me
     {
         var wait = isSearching ? _retryDelay : options.SeedContactWait(roster.LiveCount);
         if (IsWaitingForMembers && wait > FormationRetryMax) wait = FormationRetryMax;
-        _retryDelay = !isSearching ? options.SeedRetryFirst : 2 * _retryDelay > options.SeedRetryMax ? options.SeedRetryMax : 2 * _retryDelay;
+        _retryDelay = !isSearching
+            ? options.SeedRetryFirst
+            : 2 * _retryDelay > options.SeedRetryMax ? options.SeedRetryMax : 2 * _retryDelay;
         return prng.Between(wait / 2, 3 * wait / 2);
     }
 }

@@ -41,7 +41,8 @@ internal sealed class DisseminationQueue
     /// The number of updates to send to one peer at once. Normally it is a third of them, which spreads simultaneous updates over several
     /// packets. With a backlog, it is all updates that fit.
     /// </summary>
-    public int UpdatesPerPacket => Count > BacklogThreshold ? Count : Math.Min(Count, Math.Max(UpdatesPerPacketMin, (Count + PacketFraction - 1) / PacketFraction));
+    public int UpdatesPerPacket =>
+        Count > BacklogThreshold ? Count : Math.Min(Count, Math.Max(UpdatesPerPacketMin, (Count + PacketFraction - 1) / PacketFraction));
 
     /// <summary>
     /// Queues <paramref name="record"/>, replacing any pending update about the same member. For a suspect, the reporters are the nodes
@@ -59,9 +60,9 @@ internal sealed class DisseminationQueue
     }
 
     /// <summary>
-    /// Adds up to <see cref="UpdatesPerPacket"/> updates that fit in <paramref name="bytesLeft"/> to <paramref name="records"/>, and counts them as
-    /// sent. An update is dropped after <paramref name="retransmitLimit"/> sends. The records of the two specified members are already in the
-    /// packet, so their updates are only counted. Returns the number of updates that were counted.
+    /// Adds up to <see cref="UpdatesPerPacket"/> updates that fit in <paramref name="bytesLeft"/> to <paramref name="records"/>, and counts
+    /// them as sent. An update is dropped after <paramref name="retransmitLimit"/> sends. The records of the two specified members are
+    /// already in the packet, so their updates are only counted. Returns the number of updates that were counted.
     /// </summary>
     public int Take(List<byte[]> records, int bytesLeft, int retransmitLimit, NodeId includedId, NodeId otherIncludedId)
     {

@@ -43,13 +43,15 @@ internal sealed class GossipLatencyEstimator(SwimOptions options, LossMeter loss
 
     /// <summary>
     /// Returns the minimum duration of a suspicion among <paramref name="liveCount"/> live members: twice the measured latency, plus one
-    /// probe timeout. It lies between <see cref="LowerBound"/> and the configured duration. The configured duration applies if there are too few
-    /// recent samples, or if packet loss is high.
+    /// probe timeout. It lies between <see cref="LowerBound"/> and the configured duration. The configured duration applies if there are
+    /// too few recent samples, or if packet loss is high.
     /// </summary>
     public TimeSpan SuspicionMin(int liveCount, Now now)
     {
         var configured = options.SuspicionTimeout(liveCount);
-        if (!options.LearnsTimeouts || AreSamplesExpired(now) || loss.PerMille > options.LossPerMilleHigh || MeasuredLatency() is not { } latency) return configured;
+        if (!options.LearnsTimeouts || AreSamplesExpired(now) || loss.PerMille > options.LossPerMilleHigh
+            || MeasuredLatency() is not { } latency)
+            return configured;
         var (measured, lowerBound) = (RefutationTime(latency), LowerBound(liveCount));
         return measured < lowerBound ? lowerBound : measured < configured ? measured : configured;
     }
@@ -61,7 +63,8 @@ internal sealed class GossipLatencyEstimator(SwimOptions options, LossMeter loss
     /// </summary>
     public TimeSpan LowerBound(int liveCount)
     {
-        var (lowerBound, configured) = (RefutationTime((33 - int.LeadingZeroCount(liveCount)) * options.GossipPeriod), options.SuspicionTimeout(liveCount));
+        var (lowerBound, configured) =
+            (RefutationTime((33 - int.LeadingZeroCount(liveCount)) * options.GossipPeriod), options.SuspicionTimeout(liveCount));
         var pauseAllowance = MinimumPeriods * options.ProtocolPeriod;
         return configured < lowerBound ? configured : lowerBound < pauseAllowance ? pauseAllowance : lowerBound;
     }
@@ -73,7 +76,8 @@ internal sealed class GossipLatencyEstimator(SwimOptions options, LossMeter loss
     public bool NeedsSyntheticUpdate(int liveCount, Now now)
     {
         var isStable = _changedTicks is not { } changed || now.Since(changed) > SamplingWindow(liveCount);
-        return options.LearnsTimeouts && isStable && (_samples.Count < SamplesMax && MeasuredLatency() is null || AreSamplesExpired(now)) && options.SuspicionTimeout(liveCount) > 2 * LowerBound(liveCount);
+        return options.LearnsTimeouts && isStable && (_samples.Count < SamplesMax && MeasuredLatency() is null || AreSamplesExpired(now))
+            && options.SuspicionTimeout(liveCount) > 2 * LowerBound(liveCount);
     }
 
     private bool AreSamplesExpired(Now now) => now.Since(_measuredTicks) > options.SpreadKept;

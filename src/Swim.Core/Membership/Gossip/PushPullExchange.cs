@@ -37,7 +37,8 @@ internal sealed class PushPullExchange(Roster roster, MembershipSetup setup, Swi
     public void Start(string address, Now now, Outbox outbox) => Start(address, roster.Versions.Oldest, now, outbox);
 
     /// <summary>Starts a push-pull with a member, unless one with its address is already in progress.</summary>
-    public void Start(MemberRecord member, Now now, Outbox outbox) => Start(member.Meta.GrpcAddress, roster.Versions.For(member.Meta.Versions), now, outbox);
+    public void Start(MemberRecord member, Now now, Outbox outbox) =>
+        Start(member.Meta.GrpcAddress, roster.Versions.For(member.Meta.Versions), now, outbox);
 
     /// <summary>Merges the caller's records and responds. An invalid request is rejected and changes nothing.</summary>
     public void OnRequest(ReadOnlyMemory<byte> body, long requestId, Now now, Outbox outbox)
@@ -47,7 +48,8 @@ internal sealed class PushPullExchange(Roster roster, MembershipSetup setup, Swi
         if (decodeError is { } reason)
         {
             roster.Reject(reason, outbox);
-            if (reason == RejectReason.OtherVersion) outbox.Add(new AnswerPushPull(requestId, PacketHeader.CreateVersionsResponse(roster.Versions, setup.ClusterId)));
+            if (reason == RejectReason.OtherVersion)
+                outbox.Add(new AnswerPushPull(requestId, PacketHeader.CreateVersionsResponse(roster.Versions, setup.ClusterId)));
             else outbox.Add(new RefusePushPull(requestId, reason));
             return;
         }
@@ -83,7 +85,8 @@ internal sealed class PushPullExchange(Roster roster, MembershipSetup setup, Swi
     public ulong? OnReply(ReadOnlyMemory<byte> body, string address, Now now, Outbox outbox)
     {
         if (!_calls.TryFinish(address, now)) roster.Reject(RejectReason.Unmatched, outbox);
-        else if (PacketHeader.TryReadVersionsResponse(body.Span, setup.ClusterId) is { } remote) OnOtherVersions(address, remote, now, outbox);
+        else if (PacketHeader.TryReadVersionsResponse(body.Span, setup.ClusterId) is { } remote)
+            OnOtherVersions(address, remote, now, outbox);
         else if (_codec.Decode(body, out var head, _records) is { } reason) roster.Reject(reason, outbox);
         else if (!TableGroups.IsValidBitmapLength(head.Groups.Length)) roster.Reject(RejectReason.Malformed, outbox);
         else if (head.From == roster.Local.Record.Id) OnMessageFromOwnId(head, now, outbox);
@@ -144,7 +147,8 @@ internal sealed class PushPullExchange(Roster roster, MembershipSetup setup, Swi
     {
         var received = new Dictionary<NodeId, Standing>(_records.Count);
         foreach (var view in _records) received[view.Id] = view.Standing;
-        var missing = OtherRecordsIn(groups).FindAll(record => !received.TryGetValue(record.Id, out var remote) || remote.IsBelow(record.Standing));
+        var missing = OtherRecordsIn(groups)
+            .FindAll(record => !received.TryGetValue(record.Id, out var remote) || remote.IsBelow(record.Standing));
         var own = roster.Local.Record;
         return (missing, received.TryGetValue(own.Id, out var receivedOwn) && receivedOwn.IsBelow(own.Standing));
     }
@@ -173,5 +177,6 @@ internal sealed class PushPullExchange(Roster roster, MembershipSetup setup, Swi
         outbox.Add(new SendPushPull(address, Encode(_instance, round, version, others, groups)));
 
     private byte[] Encode(ulong instance, byte round, byte version, List<MemberRecord> others, byte[] groups) => _codec.Encode(
-        new PushPullHead(roster.Local.Record.Id, instance, round, roster.Table.Fingerprint) { Groups = groups }, roster.Local.Record, others, version);
+        new PushPullHead(roster.Local.Record.Id, instance, round, roster.Table.Fingerprint) { Groups = groups }, roster.Local.Record,
+        others, version);
 }

@@ -27,7 +27,9 @@ internal static class TableGroups
     /// exchanged.
     /// </summary>
     public static byte[] SumsOf(MemberTable table) =>
-        table.Count < MembersMin ? [] : SumsOf(table, Math.Clamp((int)BitOperations.RoundUpToPowerOf2((uint)(table.Count / MembersPerGroup)), CountMin, CountMax));
+        table.Count < MembersMin
+            ? []
+            : SumsOf(table, Math.Clamp((int)BitOperations.RoundUpToPowerOf2((uint)(table.Count / MembersPerGroup)), CountMin, CountMax));
 
     /// <summary>Returns a bitmap of the groups whose sums in <paramref name="remoteSums"/> differ from those of this table.</summary>
     public static byte[] Differing(MemberTable table, ReadOnlySpan<byte> remoteSums)
@@ -37,7 +39,8 @@ internal static class TableGroups
         for (var group = 0; group < localSums.Length / SumBytes; group++)
         {
             var offset = group * SumBytes;
-            if (!remoteSums.Slice(offset, SumBytes).SequenceEqual(localSums.AsSpan(offset, SumBytes))) differing[group / 8] |= (byte)(1 << (group % 8));
+            if (!remoteSums.Slice(offset, SumBytes).SequenceEqual(localSums.AsSpan(offset, SumBytes)))
+                differing[group / 8] |= (byte)(1 << (group % 8));
         }
 
         return differing;
@@ -52,7 +55,9 @@ internal static class TableGroups
     }
 
     /// <summary>Returns true if a list of sums can have this length.</summary>
-    public static bool IsValidSumsLength(long bytes) => bytes == 0 || (bytes % SumBytes == 0 && bytes / SumBytes is >= CountMin and <= CountMax and var count && BitOperations.IsPow2(count));
+    public static bool IsValidSumsLength(long bytes) =>
+        bytes == 0 || (bytes % SumBytes == 0 && bytes / SumBytes is >= CountMin and <= CountMax and var count
+            && BitOperations.IsPow2(count));
 
     /// <summary>Returns true if a bitmap of groups can have this length.</summary>
     public static bool IsValidBitmapLength(long bytes) => IsValidSumsLength(8 * bytes * SumBytes);

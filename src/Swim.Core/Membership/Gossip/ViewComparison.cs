@@ -44,7 +44,8 @@ internal sealed class ViewComparison(Roster roster, PushPullExchange pushPull, S
     private void PushPullIfStillDifferent(in SwimMessage message, Now now, Outbox outbox)
     {
         if (message.Fingerprint == roster.Table.Fingerprint || roster.PendingUpdates.Count > 0 || now.Ticks < _nextPushPullTicks) return;
-        if (now.Since(roster.LastChangeTicks) < QuietPeriods * options.ProtocolPeriod || roster.Table.Find(message.From) is not { } peer) return;
+        if (now.Since(roster.LastChangeTicks) < QuietPeriods * options.ProtocolPeriod || roster.Table.Find(message.From) is not { } peer)
+            return;
         _nextPushPullTicks = now.After(PushPullIntervalPeriods * options.ProtocolPeriod);
         pushPull.Start(peer, now, outbox);
     }

@@ -36,7 +36,8 @@ internal sealed class IsolationDetector(Roster roster, SwimOptions options, Loop
         var hasRecentTraffic = lastHeardTicks >= probe.StartedTicks || now.Since(lastHeardTicks) <= SilentPeriods * options.ProtocolPeriod;
         if (!options.DoubtsItself || hasRecentTraffic || !probe.AreAllNacksMissing || roster.Live.Count < options.DoubtedFailures) return;
         if (_lastGrpcAckTicks > 0 && now.Since(_lastGrpcAckTicks) <= options.DeafnessMax) return;
-        if (_isolatedSinceTicks != lastHeardTicks && now.Since(lastHeardTicks) <= options.DeafnessMax) outbox.Notify(new HearsNobody(now.Since(lastHeardTicks)));
+        if (_isolatedSinceTicks != lastHeardTicks && now.Since(lastHeardTicks) <= options.DeafnessMax)
+            outbox.Notify(new HearsNobody(now.Since(lastHeardTicks)));
         _isolatedSinceTicks = lastHeardTicks;
     }
 

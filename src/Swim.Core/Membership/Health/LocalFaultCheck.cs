@@ -29,8 +29,8 @@ internal sealed class LocalFaultCheck(SwimOptions options)
 
     /// <summary>
     /// Returns the reason to probe again, or null if the target may be suspected. <paramref name="wasHeard"/> is true if the target has
-    /// sent a packet during the probe. If <paramref name="isSuspectedByOthers"/> is true, other nodes have seen the same failure, so it isn't a local
-    /// fault.
+    /// sent a packet during the probe. If <paramref name="isSuspectedByOthers"/> is true, other nodes have seen the same failure, so it
+    /// isn't a local fault.
     /// </summary>
     public DoubtReason? OnProbeFailed(Probe probe, bool isSuspectedByOthers, bool wasHeard)
     {

@@ -31,5 +31,6 @@ internal sealed class DepartedMemberList
     public void Remove(NodeId id) => _members.RemoveAt(_members.FindIndex(member => member.Id == id));
 
     /// <summary>Returns a member whose record may be deleted now, or <c>NodeId.None</c> if no member left long enough ago.</summary>
-    public NodeId FindEvictable(Now now) => _members is [var first, ..] && first.Ticks <= now.Ticks - MinimumRetention.Ticks ? first.Id : NodeId.None;
+    public NodeId FindEvictable(Now now) =>
+        _members is [var first, ..] && first.Ticks <= now.Ticks - MinimumRetention.Ticks ? first.Id : NodeId.None;
 }

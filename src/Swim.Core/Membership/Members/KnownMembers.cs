@@ -34,7 +34,8 @@ public static class KnownMembers
     }
 
     /// <summary>Decodes the output of <see cref="Encode"/>. Returns false, with an empty list, if the bytes are invalid.</summary>
-    public static bool TryDecode(ReadOnlyMemory<byte> bytes, out IReadOnlyList<MemberRecord> members) => TryDecode(bytes, out members, out _);
+    public static bool TryDecode(ReadOnlyMemory<byte> bytes, out IReadOnlyList<MemberRecord> members) =>
+        TryDecode(bytes, out members, out _);
 
     internal static bool TryDecode(ReadOnlyMemory<byte> bytes, out IReadOnlyList<MemberRecord> members, out StoppedEpochs stopped)
     {

@@ -103,7 +103,8 @@ public sealed record MemberMeta(string Name, string Host, int GrpcPort, int Http
         if (Weight is < 1 or > RingMember.WeightMax) yield return $"{nameof(Weight)} ({Weight}) must be 1 to {RingMember.WeightMax}.";
         if (!Versions.IsRange) yield return $"{nameof(Versions)} ({Versions}) must ascend from {PacketVersions.First} or more.";
         if (Level < 0) yield return $"{nameof(Level)} ({Level}) must not be negative.";
-        if (CentreShare is < 0 or > Centre.ShareOfAll) yield return $"{nameof(CentreShare)} ({CentreShare}) must be 0 to {Centre.ShareOfAll}.";
+        if (CentreShare is < 0 or > Centre.ShareOfAll)
+            yield return $"{nameof(CentreShare)} ({CentreShare}) must be 0 to {Centre.ShareOfAll}.";
         if (MemberTags.FaultIn(Tags) is { } error) yield return $"{nameof(Tags)} {error}";
         else if (MemberTags.Ordered(Tags) != Tags) yield return $"{nameof(Tags)} must ascend by key, without blanks between them.";
         if (RecordCodec.EncodeMeta(this).Length > BytesMax) yield return $"All of it together must not exceed {BytesMax} bytes.";

@@ -97,7 +97,9 @@ public sealed class MemberTable
     // Most changes affect only a member's state, and leave the ring's fingerprint as it is.
     private ulong RingWith(MemberRecord? before, MemberRecord after)
     {
-        RingMember? oldMember = before is { IsOnRing: true } ? before.AsRingMember : null, newMember = after.IsOnRing ? after.AsRingMember : null;
+        RingMember? oldMember = before is { IsOnRing: true } ? before.AsRingMember : null, newMember = after.IsOnRing
+            ? after.AsRingMember
+            : null;
         return oldMember == newMember ? Ring : Ring - (oldMember?.Hash ?? 0) + (newMember?.Hash ?? 0);
     }
 

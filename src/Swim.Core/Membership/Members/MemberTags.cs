@@ -16,7 +16,8 @@ public static class MemberTags
         {
             var key = KeyOf(item);
             if (key.Length == item.Length) return $"has '{item}', which is not a tag: write KEY=VALUE, and commas between several.";
-            if (key.Length == 0 || !key.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-' or '/')) return $"has the key '{key}': use letters, digits, '.', '_', '-' and '/'.";
+            if (key.Length == 0 || !key.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-' or '/'))
+                return $"has the key '{key}': use letters, digits, '.', '_', '-' and '/'.";
             if (item.Any(char.IsControl)) return $"has a control character in '{key}': leave it out.";
             if (!keys.Add(key)) return $"has the key '{key}' twice: keep one.";
         }

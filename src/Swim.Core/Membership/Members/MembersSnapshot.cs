@@ -37,7 +37,8 @@ public sealed record MembersSnapshot(long Version, ImmutableSortedDictionary<Nod
         var members = records.ToImmutableSortedDictionary(static record => record.Id, static record => record);
         return new(1, members, members.Values.Aggregate(0UL, static (sum, record) => sum + record.Hash))
         {
-            Ring = RingMember.FingerprintOf(members.Values.Where(static record => record.IsOnRing).Select(static record => record.AsRingMember)),
+            Ring = RingMember.FingerprintOf(
+                members.Values.Where(static record => record.IsOnRing).Select(static record => record.AsRingMember)),
         };
     }
 

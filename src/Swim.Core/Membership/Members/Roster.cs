@@ -8,7 +8,8 @@ namespace Swim.Core.Membership;
 /// members to probe, which updates to gossip and which suspicions are running. Every change to the table goes through this class, which
 /// filters received records first and notifies the operator afterward.
 /// </summary>
-internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng prng, LoopStallDetector stallDetector, GossipLatencyEstimator gossipLatency, RejectCounts rejects)
+internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng prng, LoopStallDetector stallDetector,
+    GossipLatencyEstimator gossipLatency, RejectCounts rejects)
 {
     // A member refutes only a few times while it runs. A larger jump in epoch or incarnation is bogus, and would leave no values above it
     // for a refutation.
@@ -120,7 +121,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         else if (source == RecordSource.Subject && meta.Level < Level && view.Standing.State != MemberState.Left
             && known is null or { State: MemberState.Left })
             Reject(RejectReason.OtherVersion, outbox);
-        else Accept(ApplyRemoval(DowngradeUnreliableDeath(known, RecordOf(view, meta), source, now)), source, now, outbox, view.Reporters.Span);
+        else Accept(
+            ApplyRemoval(DowngradeUnreliableDeath(known, RecordOf(view, meta), source, now)), source, now, outbox, view.Reporters.Span);
         return relation;
     }
 
@@ -136,7 +138,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
             _removedEpochByMember[id] = Math.Max(epoch, _removedEpochByMember.GetValueOrDefault(id));
             if (id == Local.Record.Id) ReportIfRemoved(epoch, outbox);
             else if (Table.Find(id) is not { } known) continue;
-            else if (ApplyRemoval(known) is var removedRecord && removedRecord != known) Accept(removedRecord, RecordSource.Gossip, now, outbox);
+            else if (ApplyRemoval(known) is var removedRecord && removedRecord != known)
+                Accept(removedRecord, RecordSource.Gossip, now, outbox);
             else if (isNew && NoticeOf(known, known) is MemberForgotten forgotten) outbox.Notify(forgotten);
         }
 
@@ -167,7 +170,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     {
         // The member may have restarted with packet versions that this node doesn't support, in which case it couldn't answer.
         if (!Live.Contains(id) || Table.Find(id) is not { } known) return false;
-        if (known.State == MemberState.Alive) Accept(known with { State = MemberState.Suspect }, RecordSource.Gossip, now, outbox, [Local.Record.Id]);
+        if (known.State == MemberState.Alive)
+            Accept(known with { State = MemberState.Suspect }, RecordSource.Gossip, now, outbox, [Local.Record.Id]);
         else ConfirmSuspicion(id, [Local.Record.Id], now, outbox);
         if (isRefused) _suspicions.OnConnectionRefused(id, LiveCount, now, outbox);
         return known.State == MemberState.Alive;
@@ -177,7 +181,9 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     public void OnSuspicionTimer(NodeTimer timer, Now now, Outbox outbox)
     {
         if (Table.Find(new NodeId(timer.Subject)) is not { State: MemberState.Suspect } known) return;
-        if (!_suspicions.HasExpired(timer, LiveCount, LastHeard.TicksOf(known.Id), IsolationDetector.IsIsolated(now), now, outbox, out var doubt)) ReportDoubt(known, doubt, outbox);
+        if (!_suspicions.HasExpired(
+            timer, LiveCount, LastHeard.TicksOf(known.Id), IsolationDetector.IsIsolated(now), now, outbox, out var doubt))
+            ReportDoubt(known, doubt, outbox);
         else Accept(known with { State = MemberState.Dead }, RecordSource.Gossip, now, outbox);
     }
 
@@ -223,7 +229,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     private void ConfirmSuspicion(NodeId id, ReadOnlySpan<NodeId> reporters, Now now, Outbox outbox)
     {
         if (reporters.IsEmpty || Table.Find(id) is not { State: MemberState.Suspect } known) return;
-        if (_suspicions.Confirm(id, CredibleReporters(id, reporters), LiveCount, now, outbox)) PendingUpdates.Enqueue(known, _suspicions.ReportersOf(id).Span, isShort: true);
+        if (_suspicions.Confirm(id, CredibleReporters(id, reporters), LiveCount, now, outbox))
+            PendingUpdates.Enqueue(known, _suspicions.ReportersOf(id).Span, isShort: true);
     }
 
     private NodeId[] CredibleReporters(NodeId suspect, ReadOnlySpan<NodeId> reporters)
@@ -269,18 +276,21 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     // A record counts as left if its epoch was removed, or if it is from a later epoch that still uses the removed state.
     private MemberRecord ApplyRemoval(MemberRecord record)
     {
-        var isRemoved = record.State != MemberState.Left && _removedEpochByMember.TryGetValue(record.Id, out var epoch) && (record.Epoch <= epoch || record.Meta.StateSince <= epoch);
+        var isRemoved = record.State != MemberState.Left && _removedEpochByMember.TryGetValue(record.Id, out var epoch)
+            && (record.Epoch <= epoch || record.Meta.StateSince <= epoch);
         return isRemoved ? record with { State = MemberState.Left } : record;
     }
 
     // This node's earlier runs have lower epochs. So a live record that is newer than its own, and has another address, must come from
     // another process.
     private bool IsOtherProcess(in RecordView view, out MemberMeta other) =>
-        RecordCodec.TryDecodeMeta(view.Meta, out other) && view.Standing.State <= MemberState.Suspect && !other.HasAddressOf(Local.Record.Meta);
+        RecordCodec.TryDecodeMeta(view.Meta, out other) && view.Standing.State <= MemberState.Suspect
+            && !other.HasAddressOf(Local.Record.Meta);
 
     private RejectReason? FindRejectReason(MemberRecord? known, in RecordView view, Now now) => known switch
     {
-        null when IsFull && view.Standing.State != MemberState.Left && _departed.FindEvictable(now) == NodeId.None => RejectReason.TableFull,
+        null when IsFull && view.Standing.State != MemberState.Left && _departed.FindEvictable(now) == NodeId.None =>
+            RejectReason.TableFull,
         _ when IsImplausibleJump(known?.Standing ?? default, view.Standing) => RejectReason.AbsurdJump,
         _ => null,
     };
@@ -289,7 +299,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     {
         if (reported.Epoch < known.Epoch) return false;
         var knownIncarnation = reported.Epoch == known.Epoch ? known.Incarnation : 0;
-        return reported.Epoch - known.Epoch > JumpMax || (reported.Incarnation > knownIncarnation && reported.Incarnation - knownIncarnation > JumpMax);
+        return reported.Epoch - known.Epoch > JumpMax
+            || (reported.Incarnation > knownIncarnation && reported.Incarnation - knownIncarnation > JumpMax);
     }
 
     // A reported death of a live member counts only as a suspicion if it comes from a push-pull, or if this node has evidence against it.
@@ -297,13 +308,16 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     {
         if (reported.State != MemberState.Dead || known is not { IsLive: true }) return reported;
         var isFromPushPull = source is RecordSource.PushPull or RecordSource.PushPullWhileJoining;
-        return isFromPushPull || (options.DoubtsItself && IsContradicted(known, reported, source, now)) ? reported with { State = MemberState.Suspect } : reported;
+        return isFromPushPull || (options.DoubtsItself && IsContradicted(known, reported, source, now))
+            ? reported with { State = MemberState.Suspect }
+            : reported;
     }
 
     // Gossip reports a death, although the member has sent a packet within the last period. A member that announced its own shutdown is
     // believed.
     private bool IsContradicted(MemberRecord known, MemberRecord reported, RecordSource source, Now now) =>
-        source == RecordSource.Gossip && known.Epoch == reported.Epoch && !reported.Meta.IsDraining && LastHeard.WasHeardSince(reported.Id, now.Ticks - options.ProtocolPeriod.Ticks);
+        source == RecordSource.Gossip && known.Epoch == reported.Epoch && !reported.Meta.IsDraining
+            && LastHeard.WasHeardSince(reported.Id, now.Ticks - options.ProtocolPeriod.Ticks);
 
     // Merges another member's record, and updates everything that depends on the table.
     private void Accept(MemberRecord record, RecordSource source, Now now, Outbox outbox, ReadOnlySpan<NodeId> reporters = default)
@@ -317,7 +331,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         if (!Table.Merge(record)) return;
         if (Table.Fingerprint != fingerprint) RecordChange(now);
         if (known?.State == MemberState.Left) _departed.Remove(record.Id);
-        if (record.State == MemberState.Left) _departed.Add(record.Id, wasKnown: known is not null && !_removedEpochByMember.ContainsKey(record.Id), now);
+        if (record.State == MemberState.Left)
+            _departed.Add(record.Id, wasKnown: known is not null && !_removedEpochByMember.ContainsKey(record.Id), now);
         if (record.State == MemberState.Dead) LastDeathTicks = now.Ticks;
         if (known is not null) UpdatePeerStatistics(known, record, now);
         UpdatePeerSets(record);
@@ -325,11 +340,14 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         else _suspicions.End(record.Id);
         if (Assertions.Enabled)
             Assertions.Check(_suspicions.Count <= Live.Count + Incompatible.Count, "suspicions run only for members that are up");
-        if (known is not null || source != RecordSource.PushPullWhileJoining) PendingUpdates.Enqueue(record, _suspicions.ReportersOf(record.Id).Span, isShort: HasSameIncarnation(known, record.Standing) && known!.Meta == record.Meta);
+        if (known is not null || source != RecordSource.PushPullWhileJoining)
+            PendingUpdates.Enqueue(record, _suspicions.ReportersOf(record.Id).Span, isShort: HasSameIncarnation(known, record.Standing)
+                && known!.Meta == record.Meta);
         // A member that is already suspect when it is first seen has still joined.
         if (record.State == MemberState.Suspect && known?.Epoch != record.Epoch) outbox.Notify(JoinNoticeOf(record));
         if (NoticeOf(known, record) is { } notice) outbox.Notify(notice);
-        if (record.IsLive && known?.Epoch != record.Epoch && !IsCompatible(record)) outbox.Notify(new NoCommonVersion(record.Meta.GrpcAddress, Versions, record.Meta.Versions));
+        if (record.IsLive && known?.Epoch != record.Epoch && !IsCompatible(record))
+            outbox.Notify(new NoCommonVersion(record.Meta.GrpcAddress, Versions, record.Meta.Versions));
     }
 
     private bool IsFull => Table.Count >= options.MembersMax;
@@ -349,12 +367,14 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
 
     private bool IsCompatible(MemberRecord record) => Versions.Meets(record.Meta.Versions);
 
-    private static bool HasSameIncarnation(MemberRecord? known, Standing standing) => known is not null && (known.Epoch, known.Incarnation) == (standing.Epoch, standing.Incarnation);
+    private static bool HasSameIncarnation(MemberRecord? known, Standing standing) =>
+        known is not null && (known.Epoch, known.Incarnation) == (standing.Epoch, standing.Incarnation);
 
     private void OnSuspect(NodeId id, ReadOnlySpan<NodeId> reporters, Now now, Outbox outbox)
     {
         _suspicions.Start(id, CredibleReporters(id, reporters), LiveCount, Timeouts.PenaltyOf(id, now), now, outbox);
-        if (options.SuspicionChecks > 0 && !reporters.Contains(Local.Record.Id) && prng.Next(LiveCount) < options.SuspicionChecks) PendingChecks.Add(id);
+        if (options.SuspicionChecks > 0 && !reporters.Contains(Local.Record.Id) && prng.Next(LiveCount) < options.SuspicionChecks)
+            PendingChecks.Add(id);
     }
 
     private void RecordChange(Now now)
@@ -372,7 +392,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
             Timeouts.Forget(after.Id);
             Distances.Forget(after.Id);
         }
-        else if (after.State == MemberState.Alive && before.State is MemberState.Suspect or MemberState.Dead) Timeouts.OnFalseSuspicion(after.Id, now);
+        else if (after.State == MemberState.Alive && before.State is MemberState.Suspect or MemberState.Dead)
+            Timeouts.OnFalseSuspicion(after.Id, now);
     }
 
     private void UpdatePeerSets(MemberRecord record)
@@ -391,7 +412,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
 
     private Notice? NoticeOf(MemberRecord? before, MemberRecord after) => after.State switch
     {
-        MemberState.Left when _removedEpochByMember.TryGetValue(after.Id, out var epoch) => new MemberForgotten(after.Id, after.Meta.Name, epoch),
+        MemberState.Left when _removedEpochByMember.TryGetValue(after.Id, out var epoch) =>
+            new MemberForgotten(after.Id, after.Meta.Name, epoch),
         MemberState.Left => new MemberLeft(after.Id, after.Meta.Name),
         MemberState.Dead => new MemberDied(after.Id, after.Meta.Name, after.Incarnation),
         MemberState.Suspect => new MemberSuspected(after.Id, after.Meta.Name, after.Incarnation),
@@ -412,7 +434,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     // Unchanged metadata is reused instead of decoded again, because most updates change only the state.
     private static bool TryGetMeta(in RecordView view, MemberRecord? known, out MemberMeta meta)
     {
-        if (known is null || !(view.Meta.IsEmpty || known.MetaBytes.SequenceEqual(view.Meta.Span))) return RecordCodec.TryDecodeMeta(view.Meta, out meta);
+        if (known is null || !(view.Meta.IsEmpty || known.MetaBytes.SequenceEqual(view.Meta.Span)))
+            return RecordCodec.TryDecodeMeta(view.Meta, out meta);
         meta = known.Meta;
         return true;
     }

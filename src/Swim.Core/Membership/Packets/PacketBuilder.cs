@@ -44,18 +44,24 @@ internal sealed class PacketBuilder(Roster roster, SwimOptions options, Membersh
     /// True to include the receiver's record even if it is considered alive, because the receiver's own copy seems outdated.
     /// </param>
     /// <param name="outbox">Receives the packet.</param>
-    public void Send(MemberRecord to, SwimMessageKind kind, ulong seq, NodeId target, bool includeLocalRecord, bool includeReceiverRecord, Outbox outbox)
+    public void Send(
+        MemberRecord to, SwimMessageKind kind, ulong seq, NodeId target, bool includeLocalRecord, bool includeReceiverRecord, Outbox outbox)
     {
         // Only a target's own ack carries its coordinate, because only that round trip measures the distance between the two nodes.
-        var coordinate = kind == SwimMessageKind.Ack && target == roster.Local.Record.Id && options.TellsCoordinates ? roster.Distances.EncodedCoordinate : default;
-        SelectRecords(to, includeLocalRecord, includeReceiverRecord || MustTellAccused(to), coordinate.IsEmpty ? 0 : SwimCodec.CoordinateFieldBytes);
+        var coordinate = kind == SwimMessageKind.Ack && target == roster.Local.Record.Id && options.TellsCoordinates
+            ? roster.Distances.EncodedCoordinate
+            : default;
+        SelectRecords(to, includeLocalRecord, includeReceiverRecord || MustTellAccused(to), coordinate.IsEmpty
+            ? 0
+            : SwimCodec.CoordinateFieldBytes);
         SendPacket(to, MessageOf(kind, seq, target) with { Coordinate = coordinate }, outbox);
     }
 
     /// <summary>
     /// Returns a probe message with piggybacked updates, to be sent over gRPC. For the parameters, see <see cref="Send"/>.
     /// </summary>
-    public byte[] BuildForGrpc(MemberRecord to, SwimMessageKind kind, ulong seq, NodeId target, bool includeLocalRecord, bool includeReceiverRecord)
+    public byte[] BuildForGrpc(
+        MemberRecord to, SwimMessageKind kind, ulong seq, NodeId target, bool includeLocalRecord, bool includeReceiverRecord)
     {
         SelectRecords(to, includeLocalRecord, includeReceiverRecord || to.State != MemberState.Alive);
         return _grpcCodec.Encode(MessageOf(kind, seq, target), _records, roster.Versions.For(to.Meta.Versions));
@@ -88,7 +94,8 @@ internal sealed class PacketBuilder(Roster roster, SwimOptions options, Membersh
         foreach (var record in _records) bytesLeft -= record.Length;
         var retransmitLimit = options.RetransmitBudget(roster.LiveCount);
         return roster.PendingUpdates.Take(
-            _records, bytesLeft, retransmitLimit, includeReceiverRecord ? to.Id : NodeId.None, includeLocalRecord ? roster.Local.Record.Id : NodeId.None);
+            _records, bytesLeft, retransmitLimit, includeReceiverRecord ? to.Id : NodeId.None,
+            includeLocalRecord ? roster.Local.Record.Id : NodeId.None);
     }
 
     private void SendPacket(MemberRecord to, in SwimMessage message, Outbox outbox)

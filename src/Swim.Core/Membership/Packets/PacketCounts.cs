@@ -16,7 +16,8 @@ public sealed class PacketCounts
     private readonly long[] _bytes = new long[Enum.GetValues<SwimMessageKind>().Length];
 
     /// <summary>Returns a copy of the counts, in the order of <see cref="SwimMessageKind"/>.</summary>
-    public IReadOnlyList<PacketCount> Snapshot() => [.. Enum.GetValues<SwimMessageKind>().Select(kind => new PacketCount(kind, _packets[(int)kind], _bytes[(int)kind]))];
+    public IReadOnlyList<PacketCount> Snapshot() =>
+        [.. Enum.GetValues<SwimMessageKind>().Select(kind => new PacketCount(kind, _packets[(int)kind], _bytes[(int)kind]))];
 
     internal void Count(SwimMessageKind kind, int bytes)
     {

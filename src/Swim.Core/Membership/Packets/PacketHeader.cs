@@ -46,7 +46,8 @@ public static class PacketHeader
     /// <summary>Decodes the output of <see cref="CreateVersionsResponse"/>, or returns null for any other message.</summary>
     internal static PacketVersions? TryReadVersionsResponse(ReadOnlySpan<byte> response, ulong clusterId)
     {
-        if (response.Length != Length + 2 || !response.StartsWith(CreateVersionsResponse(default, clusterId).AsSpan(0, Length))) return null;
+        if (response.Length != Length + 2 || !response.StartsWith(CreateVersionsResponse(default, clusterId).AsSpan(0, Length)))
+            return null;
         var versions = new PacketVersions(response[Length], response[Length + 1]);
         return versions.IsRange ? versions : null;
     }
@@ -64,16 +65,18 @@ public static class PacketHeader
     /// Returns the reason to reject <paramref name="packet"/>, or null if it is for this cluster and in a supported format. A node accepts
     /// either only encrypted or only unencrypted packets.
     /// </summary>
-    internal static RejectReason? Validate(ReadOnlySpan<byte> packet, PacketVersions versions, ulong clusterId, int bytesMax, bool expectsEncryption = false) => packet switch
-    {
-        { Length: < Length } => RejectReason.TooShort,
-        _ when packet.Length > bytesMax => RejectReason.TooLarge,
-        _ when BinaryPrimitives.ReadUInt16BigEndian(packet) != Magic => RejectReason.NotOurs,
-        _ when BinaryPrimitives.ReadUInt64BigEndian(packet[ClusterIdOffset..]) != clusterId => RejectReason.ForeignCluster,
-        _ when !versions.Has(packet[VersionOffset]) => RejectReason.OtherVersion,
-        _ when packet[FlagsAt] > SealedFlag || (packet[FlagsAt] == 0 && packet[KeyIdAt] != 0) => RejectReason.UnknownFormat,
-        _ when packet[FlagsAt] == SealedFlag && !expectsEncryption => RejectReason.Sealed,
-        _ when packet[FlagsAt] == 0 && expectsEncryption => RejectReason.Plain,
-        _ => null,
-    };
+    internal static RejectReason? Validate(
+        ReadOnlySpan<byte> packet, PacketVersions versions, ulong clusterId, int bytesMax, bool expectsEncryption = false) =>
+        packet switch
+        {
+            { Length: < Length } => RejectReason.TooShort,
+            _ when packet.Length > bytesMax => RejectReason.TooLarge,
+            _ when BinaryPrimitives.ReadUInt16BigEndian(packet) != Magic => RejectReason.NotOurs,
+            _ when BinaryPrimitives.ReadUInt64BigEndian(packet[ClusterIdOffset..]) != clusterId => RejectReason.ForeignCluster,
+            _ when !versions.Has(packet[VersionOffset]) => RejectReason.OtherVersion,
+            _ when packet[FlagsAt] > SealedFlag || (packet[FlagsAt] == 0 && packet[KeyIdAt] != 0) => RejectReason.UnknownFormat,
+            _ when packet[FlagsAt] == SealedFlag && !expectsEncryption => RejectReason.Sealed,
+            _ when packet[FlagsAt] == 0 && expectsEncryption => RejectReason.Plain,
+            _ => null,
+        };
 }

@@ -42,7 +42,8 @@ internal sealed class PushPullCodec(ulong clusterId, int membersMax, PacketVersi
 
     private readonly PacketVersions _versions = versions ?? PacketVersions.Spoken;
 
-    public byte[] Encode(in PushPullHead head, MemberRecord own, IReadOnlyCollection<MemberRecord> others, byte version = PacketVersions.First)
+    public byte[] Encode(
+        in PushPullHead head, MemberRecord own, IReadOnlyCollection<MemberRecord> others, byte version = PacketVersions.First)
     {
         var buffer = new ArrayBufferWriter<byte>(256);
         PacketHeader.Write(buffer.GetSpan(PacketHeader.Length), version, clusterId);
@@ -96,7 +97,8 @@ internal sealed class PushPullCodec(ulong clusterId, int membersMax, PacketVersi
     private static ReadOnlyMemory<byte> ReadGroups(ref MessagePackReader reader)
     {
         var groups = reader.ReadBytes();
-        Malformed.ThrowUnless(groups is { IsSingleSegment: true, Length: <= TableGroups.CountMax * TableGroups.SumBytes }, "groups are a byte string");
+        Malformed.ThrowUnless(
+            groups is { IsSingleSegment: true, Length: <= TableGroups.CountMax * TableGroups.SumBytes }, "groups are a byte string");
         return groups!.Value.First;
     }
 }

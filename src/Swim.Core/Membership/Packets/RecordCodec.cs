@@ -46,8 +46,8 @@ internal static class RecordCodec
     private const int MetaFields = 17;
 
     /// <summary>
-    /// Encodes a record. Its metadata takes up the end of the result, from <paramref name="metaOffset"/> on. <see cref="MemberRecord.Bytes"/>
-    /// caches the result.
+    /// Encodes a record. Its metadata takes up the end of the result, from <paramref name="metaOffset"/> on.
+    /// <see cref="MemberRecord.Bytes"/> caches the result.
     /// </summary>
     public static byte[] Encode(MemberRecord record, out int metaOffset)
     {
@@ -133,7 +133,8 @@ internal static class RecordCodec
         : MetaFieldsToCapabilities;
 
     /// <summary>
-    /// Reads one record without decoding its metadata. Invalid input throws an exception that <see cref="Malformed.IsParseError"/> recognizes.
+    /// Reads one record without decoding its metadata. Invalid input throws an exception that <see cref="Malformed.IsParseError"/>
+    /// recognizes.
     /// </summary>
     public static RecordView Read(ref MessagePackReader reader)
     {
@@ -177,7 +178,8 @@ internal static class RecordCodec
         var fields = reader.ReadArrayHeader();
         Malformed.ThrowUnless(fields >= MetaFieldsMin, "metadata has seven fields or more");
         var meta = new MemberMeta(
-            ReadString(ref reader), ReadString(ref reader), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32(), ReadString(ref reader), reader.ReadInt32());
+            ReadString(ref reader), ReadString(ref reader), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32(),
+            ReadString(ref reader), reader.ReadInt32());
         if (fields >= MetaFieldsToCapabilities) meta = meta with { Capabilities = ReadString(ref reader) };
         if (fields >= MetaFieldsToDraining) meta = meta with { IsDraining = reader.ReadBoolean() };
         if (fields >= MetaFieldsToLeaving) meta = meta with { IsLeaving = reader.ReadBoolean() };

@@ -101,7 +101,9 @@ internal sealed class AugmentingPathSearch(IBucketPreference preference, int per
         var least = -1;
         for (var node = 0; node < bounds.Length; node++)
         {
-            if (preference.MayTake(bucket, Row(bucket), node) && (least < 0 || (long)_loads[node] * bounds[least] < (long)_loads[least] * bounds[node])) least = node;
+            if (preference.MayTake(bucket, Row(bucket), node)
+                && (least < 0 || (long)_loads[node] * bounds[least] < (long)_loads[least] * bounds[node]))
+                least = node;
         }
 
         Invariant.Holds(least >= 0, "a bucket that lacks an owner may have one");

@@ -19,8 +19,10 @@ internal static class BoundedLoadPlacement
     public static int[] Place(ulong clusterId, HashRing ring, ZoneSpread zones, RingMember[] members, int perBucket, FairShares shares)
     {
         if (perBucket == 0) return [];
-        var owners = BoundedMatching.Run(new HomeOwnerPreference(ring, zones), perBucket, shares.Bounds(), RankOf(members, clusterId ^ OwnerRankSeed));
-        var first = BoundedMatching.Run(new FirstOwnerPreference(owners, perBucket), 1, FirstOwnerBounds(owners, members), RankOf(members, clusterId ^ FirstOwnerRankSeed));
+        var owners = BoundedMatching.Run(
+            new HomeOwnerPreference(ring, zones), perBucket, shares.Bounds(), RankOf(members, clusterId ^ OwnerRankSeed));
+        var first = BoundedMatching.Run(new FirstOwnerPreference(owners, perBucket), 1, FirstOwnerBounds(owners, members),
+            RankOf(members, clusterId ^ FirstOwnerRankSeed));
         for (var bucket = 0; bucket < Buckets.Count; bucket++) MoveToFront(owners.AsSpan(bucket * perBucket, perBucket), first[bucket]);
         return owners;
     }
@@ -37,7 +39,8 @@ internal static class BoundedLoadPlacement
         return Array.ConvertAll(shares, FairShares.BoundOf);
     }
 
-    private static Func<int, int, ulong> RankOf(RingMember[] members, ulong seed) => (node, bucket) => StableHash.Of(members[node].Id.Value, (ulong)bucket, seed);
+    private static Func<int, int, ulong> RankOf(RingMember[] members, ulong seed) =>
+        (node, bucket) => StableHash.Of(members[node].Id.Value, (ulong)bucket, seed);
 
     // The remaining owners keep their ring order, which decides who takes over when the first owner is down.
     private static void MoveToFront(Span<int> owners, int first)

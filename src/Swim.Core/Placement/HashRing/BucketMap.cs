@@ -62,7 +62,8 @@ public sealed class BucketMap
         var ownerIndexes = BoundedLoadPlacement.Place(clusterId, ring, zones, sorted, perBucket, shares);
         var centre = Array.FindIndex(sorted, static member => member.CentreShare > 0);
         if (centre >= 0) Ring.Centre.PutFirst(sorted, centre, ownerIndexes, perBucket);
-        return new BucketMap(ring, sorted, shares, ToOwnerIds(sorted, perBucket, ownerIndexes), perBucket, FingerprintOf(clusterId, sorted, replicas))
+        return new BucketMap(
+            ring, sorted, shares, ToOwnerIds(sorted, perBucket, ownerIndexes), perBucket, FingerprintOf(clusterId, sorted, replicas))
         {
             Centre = centre >= 0 ? sorted[centre] : null,
         };
@@ -87,7 +88,8 @@ public sealed class BucketMap
     /// member exceeds this bound only to spread copies over zones.
     /// </summary>
     public int EvenBoundOf(int member) =>
-        FairShares.BoundOf(FairShares.One * Replicas * _members[member].EffectiveWeight / _members.Sum(static other => (long)other.EffectiveWeight));
+        FairShares.BoundOf(
+            FairShares.One * Replicas * _members[member].EffectiveWeight / _members.Sum(static other => (long)other.EffectiveWeight));
 
     /// <summary>
     /// Returns all members once each, in ring order from the bucket's position. Stand-ins are chosen in this order. The result isn't

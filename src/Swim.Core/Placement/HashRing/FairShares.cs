@@ -26,12 +26,14 @@ internal sealed class FairShares
         var zoneWeights = new int[zones.Count];
         for (var node = 0; node < weights.Length; node++) zoneWeights[zones.ZoneOf(node)] += weights[node];
         var zoneIndexes = Enumerable.Range(0, zones.Count).ToArray();
-        var zoneShares = Fill(zoneWeights, [.. zoneIndexes.Select(zone => zones.CopiesMin(zone) * One)], [.. zoneIndexes.Select(zone => zones.CopiesMax(zone) * One)], copies * One);
+        var zoneShares = Fill(zoneWeights, [.. zoneIndexes.Select(zone => zones.CopiesMin(zone) * One)],
+            [.. zoneIndexes.Select(zone => zones.CopiesMax(zone) * One)], copies * One);
         var byMember = new long[weights.Length];
         foreach (var zone in zoneIndexes)
         {
             var inZone = Enumerable.Range(0, weights.Length).Where(node => zones.ZoneOf(node) == zone).ToArray();
-            var filled = Fill([.. inZone.Select(node => weights[node])], new long[inZone.Length], [.. inZone.Select(static _ => One)], zoneShares[zone]);
+            var filled = Fill(
+                [.. inZone.Select(node => weights[node])], new long[inZone.Length], [.. inZone.Select(static _ => One)], zoneShares[zone]);
             for (var i = 0; i < inZone.Length; i++) byMember[inZone[i]] = filled[i];
         }
 
@@ -42,7 +44,8 @@ internal sealed class FairShares
     public int[] Bounds() => Array.ConvertAll(ByMember, BoundOf);
 
     /// <summary>Returns the maximum number of buckets for a share: 1.10 times the share, rounded up, and at most all buckets.</summary>
-    public static int BoundOf(long share) => (int)Int128.Min(Buckets.Count, (((Int128)share * Buckets.Count * 11) + (One * 10) - 1) / (One * 10));
+    public static int BoundOf(long share) =>
+        (int)Int128.Min(Buckets.Count, (((Int128)share * Buckets.Count * 11) + (One * 10) - 1) / (One * 10));
 
     /// <summary>
     /// Divides <paramref name="total"/> in proportion to the weights, keeping each part between its floor and its ceiling (water-filling).

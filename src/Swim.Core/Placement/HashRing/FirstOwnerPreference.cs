@@ -23,7 +23,8 @@ internal sealed class FirstOwnerPreference(int[] owners, int perBucket) : IBucke
     public bool MayTake(int bucket, ReadOnlySpan<int> chosen, int node) => OwnersOf(bucket).Contains(node);
 
     /// <inheritdoc/>
-    public bool MayTrade(int bucket, ReadOnlySpan<int> chosen, int from, int to) => from != to && chosen[0] == from && OwnersOf(bucket).Contains(to);
+    public bool MayTrade(int bucket, ReadOnlySpan<int> chosen, int from, int to) =>
+        from != to && chosen[0] == from && OwnersOf(bucket).Contains(to);
 
     private ReadOnlySpan<int> OwnersOf(int bucket) => owners.AsSpan(bucket * perBucket, perBucket);
 }

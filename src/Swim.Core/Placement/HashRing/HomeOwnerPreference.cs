@@ -48,7 +48,8 @@ internal sealed class HomeOwnerPreference(HashRing ring, ZoneSpread zones) : IBu
     {
         if (chosen.Contains(node)) return false;
         var copies = CopiesIn(zones.ZoneOf(node), chosen);
-        return copies < zones.CopiesMin(zones.ZoneOf(node)) || (copies < zones.CopiesMax(zones.ZoneOf(node)) && EveryZoneHasItsMinimum(chosen));
+        return copies < zones.CopiesMin(zones.ZoneOf(node))
+            || (copies < zones.CopiesMax(zones.ZoneOf(node)) && EveryZoneHasItsMinimum(chosen));
     }
 
     /// <inheritdoc/>
@@ -56,7 +57,8 @@ internal sealed class HomeOwnerPreference(HashRing ring, ZoneSpread zones) : IBu
     {
         if (!chosen.Contains(from) || chosen.Contains(to)) return false;
         var (fromZone, toZone) = (zones.ZoneOf(from), zones.ZoneOf(to));
-        return fromZone == toZone || (CopiesIn(fromZone, chosen) > zones.CopiesMin(fromZone) && CopiesIn(toZone, chosen) < zones.CopiesMax(toZone));
+        return fromZone == toZone
+            || (CopiesIn(fromZone, chosen) > zones.CopiesMin(fromZone) && CopiesIn(toZone, chosen) < zones.CopiesMax(toZone));
     }
 
     private int CopiesIn(int zone, ReadOnlySpan<int> chosen)

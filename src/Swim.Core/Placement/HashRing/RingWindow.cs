@@ -51,7 +51,9 @@ public sealed class RingWindow(TimeSpan quiet, TimeSpan longest, TimeSpan alone)
 
     /// <summary>Returns true if a pending change has waited long enough to be applied.</summary>
     public bool IsDue(Now now) =>
-        _hasPendingChange && (_isAgreed ? now.Since(_lastChangeTicks) >= quiet || now.Since(_firstChangeTicks) >= longest : now.Since(_firstChangeTicks) >= alone);
+        _hasPendingChange && (_isAgreed
+            ? now.Since(_lastChangeTicks) >= quiet || now.Since(_firstChangeTicks) >= longest
+            : now.Since(_firstChangeTicks) >= alone);
 
     private RingMember[] Apply(RingMember[] members)
     {

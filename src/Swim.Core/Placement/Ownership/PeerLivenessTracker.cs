@@ -14,7 +14,8 @@ internal sealed class PeerLivenessTracker
     public (List<NodeId> Returned, List<NodeId> NewPeers) OnPlacement(Placement placement)
     {
         var up = placement.LivePeers.ToList();
-        var changes = (up.Where(peer => _wasDownByPeer.GetValueOrDefault(peer)).ToList(), up.Where(peer => !_wasDownByPeer.ContainsKey(peer)).ToList());
+        var changes = (up.Where(peer => _wasDownByPeer.GetValueOrDefault(peer)).ToList(), up
+            .Where(peer => !_wasDownByPeer.ContainsKey(peer)).ToList());
         foreach (var peer in _wasDownByPeer.Keys.Where(peer => placement.Find(peer) is null).ToList()) _wasDownByPeer.Remove(peer);
         foreach (var peer in up) _wasDownByPeer[peer] = false;
         foreach (var peer in _wasDownByPeer.Keys.Where(placement.IsDown).ToList()) _wasDownByPeer[peer] = true;

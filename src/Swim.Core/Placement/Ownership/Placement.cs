@@ -87,7 +87,8 @@ public sealed class Placement
     {
         var all = members.Members.Values;
         var candidate = all.FirstOrDefault(static member => member.IsOnRing && member.Meta.CentreShare > 0);
-        var isSupported = candidate is not null && all.All(static member => member.State == MemberState.Left || member.Meta.Level >= LanguageLevel.OfCentre);
+        var isSupported = candidate is not null
+            && all.All(static member => member.State == MemberState.Left || member.Meta.Level >= LanguageLevel.OfCentre);
         return isSupported ? candidate : null;
     }
 
@@ -99,9 +100,12 @@ public sealed class Placement
     /// Builds the placement for <paramref name="members"/> with the given <paramref name="ring"/>, which must be ordered by ID and may lag
     /// behind the members. The map of <paramref name="previous"/> is reused if the ring hasn't changed.
     /// </summary>
-    public static Placement Build(ulong clusterId, int replicas, NodeId self, MembersSnapshot members, RingMember[] ring, Placement? previous)
+    public static Placement Build(
+        ulong clusterId, int replicas, NodeId self, MembersSnapshot members, RingMember[] ring, Placement? previous)
     {
-        var map = previous is not null && previous.Map.Members.SequenceEqual(ring) ? previous.Map : BucketMap.Build(clusterId, ring, replicas);
+        var map = previous is not null && previous.Map.Members.SequenceEqual(ring)
+            ? previous.Map
+            : BucketMap.Build(clusterId, ring, replicas);
         return new Placement(self, members, map);
     }
 
@@ -129,7 +133,12 @@ public sealed class Placement
     /// rank behind the home owners that have a complete copy.
     /// </summary>
     internal Placement WithMissingBuckets(IReadOnlyDictionary<NodeId, BucketSet> missingBuckets) =>
-        ReferenceEquals(missingBuckets, _missingBucketsByMember) ? this : new(Self, _members, Map) { _readOnlyMembers = _readOnlyMembers, _flapping = _flapping, _missingBucketsByMember = missingBuckets };
+        ReferenceEquals(missingBuckets, _missingBucketsByMember) ? this : new(Self, _members, Map)
+        {
+            _readOnlyMembers = _readOnlyMembers,
+            _flapping = _flapping,
+            _missingBucketsByMember = missingBuckets,
+        };
 
     private Placement Copy(SortedSet<NodeId> off, SortedSet<NodeId> flapping) =>
         new(Self, _members, Map) { _readOnlyMembers = off, _flapping = flapping, _missingBucketsByMember = _missingBucketsByMember };
@@ -154,13 +163,15 @@ public sealed class Placement
     public bool IsDown(NodeId node) => node != Self && !(_byId.TryGetValue(node, out var member) && member.IsLive);
 
     /// <summary>Gets the members that are known to have left permanently.</summary>
-    public IEnumerable<NodeId> LeftMembers => _members.Members.Values.Where(member => member.State == MemberState.Left).Select(static member => member.Id);
+    public IEnumerable<NodeId> LeftMembers =>
+        _members.Members.Values.Where(member => member.State == MemberState.Left).Select(static member => member.Id);
 
     /// <summary>Returns true if the member is known to have left permanently. Returns false for an unknown node.</summary>
     public bool HasLeft(NodeId node) => _members.StateOf(node) == MemberState.Left;
 
     /// <summary>Returns the member's display name, or its ID if it has no name or is unknown.</summary>
-    public string NameOf(NodeId node) => _byId.TryGetValue(node, out var member) && member.Meta.Name.Length > 0 ? member.Meta.Name : node.ToString();
+    public string NameOf(NodeId node) =>
+        _byId.TryGetValue(node, out var member) && member.Meta.Name.Length > 0 ? member.Meta.Name : node.ToString();
 
     /// <summary>
     /// Returns true if the member's process with that epoch has ended after announcing that it was draining, which means that it shut down
@@ -194,7 +205,9 @@ public sealed class Placement
     // Members that can't write are treated as down, unless that would leave the bucket without any acting owner.
     private NodeId[] FindActingOwners(int bucket)
     {
-        var acting = _readOnlyMembers.Count == 0 ? [] : Map.ActingOwners(bucket, node => IsDown(node) || _readOnlyMembers.Contains(node), LiveMembers);
+        var acting = _readOnlyMembers.Count == 0
+            ? []
+            : Map.ActingOwners(bucket, node => IsDown(node) || _readOnlyMembers.Contains(node), LiveMembers);
         if (acting.Length == 0) acting = Map.ActingOwners(bucket, IsDown, LiveMembers);
         if (_missingBucketsByMember.Count == 0 || bucket == Buckets.System || !acting.Any(IsMissingBucket)) return acting;
 
@@ -222,7 +235,8 @@ public sealed class Placement
     /// Returns true if <paramref name="node"/> should store the bucket, either as a home owner (up or down) or as a stand-in. Every member
     /// stores the system bucket.
     /// </summary>
-    public bool Holds(NodeId node, int bucket) => bucket == Buckets.System || Map.IsHomeOwner(bucket, node) || Array.IndexOf(ActingOwners(bucket), node) >= 0;
+    public bool Holds(NodeId node, int bucket) =>
+        bucket == Buckets.System || Map.IsHomeOwner(bucket, node) || Array.IndexOf(ActingOwners(bucket), node) >= 0;
 
     /// <summary>Returns true if this node should store the bucket.</summary>
     public bool Holds(int bucket) => Holds(Self, bucket);
@@ -251,7 +265,8 @@ public sealed class Placement
         _members.Members.Values.Where(static member => member.State != MemberState.Left).MinBy(static member => member.Meta.Level);
 
     /// <summary>Gets the ephemeral member with the lowest ID, up or down, or null if there is none.</summary>
-    public MemberRecord? Ephemeral => _members.Members.Values.FirstOrDefault(static member => member.Meta.IsEphemeral && member.State != MemberState.Left);
+    public MemberRecord? Ephemeral =>
+        _members.Members.Values.FirstOrDefault(static member => member.Meta.IsEphemeral && member.State != MemberState.Left);
 
     /// <summary>Returns the language level that the member supports, or 0 if the member is unknown.</summary>
     public int LevelOf(NodeId node) => _byId.TryGetValue(node, out var member) ? member.Meta.Level : 0;

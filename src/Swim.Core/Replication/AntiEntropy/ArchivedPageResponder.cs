@@ -10,7 +10,8 @@ namespace Swim.Core.Replication.Repair;
 /// in ID order until it has something to send or reaches the end of the bucket. The page is then built from memory, up to the first entry
 /// that isn't loaded.
 /// </summary>
-internal sealed class ArchivedPageResponder(TurnContext turn, CellStore store, ArchiveLoader loader, ArchivedPageResponder.PageSender sendPage)
+internal sealed class ArchivedPageResponder(
+    TurnContext turn, CellStore store, ArchiveLoader loader, ArchivedPageResponder.PageSender sendPage)
 {
     // This limit on one read job lets other reads run in between.
     private const int EntriesPerJobMax = 4_096;
@@ -57,7 +58,8 @@ internal sealed class ArchivedPageResponder(TurnContext turn, CellStore store, A
         var key = (from, pending.Request.Bucket);
         var isOutdated = _pendingRequests[key] != pending;
         // After a failure no response is sent, and the peer restarts its exchange when that times out.
-        var hasFailed = read is null or { IsOutOfMemory: true } || read.Unreadable.Exists(static address => address.IsAlive) || turn.IsDiskFull;
+        var hasFailed = read is null or { IsOutOfMemory: true } || read.Unreadable.Exists(static address => address.IsAlive)
+            || turn.IsDiskFull;
         if (isOutdated || (!hasFailed && !TrySendPage(from, pending, read!))) StartRead(from, key.Bucket);
         else _pendingRequests.Remove(key);
     }
@@ -65,7 +67,8 @@ internal sealed class ArchivedPageResponder(TurnContext turn, CellStore store, A
     private bool TrySendPage(NodeId to, PendingRequest pending, ArchiveReadResult read)
     {
         pending.Unwanted.UnionWith(read.Unwanted);
-        if (store.Find(pending.Request.Bucket) is not { Archive: { } archive } bucket) return sendPage(to, pending.Request, IndexEntry.PrefixEnd);
+        if (store.Find(pending.Request.Bucket) is not { Archive: { } archive } bucket)
+            return sendPage(to, pending.Request, IndexEntry.PrefixEnd);
         var end = EntriesToLoad(pending, bucket).Select(static entry => entry.Prefix).FirstOrDefault(IndexEntry.PrefixEnd);
         if (sendPage(to, pending.Request, end)) return true;
         pending.Skipped.UnionWith(archive.IndexEntriesFrom(pending.FirstPrefix).TakeWhile(entry => entry.Prefix < end));

@@ -105,8 +105,8 @@ internal sealed class BucketRepair(int bucket)
 
     /// <summary>
     /// Returns the context that may be learned with the last page. After several pages that is the context of the first page, because later
-    /// writes may belong to pages that were already sent. Returns null if cells were rejected, or if <paramref name="remoteContext"/> shows that
-    /// the peer has lost writes since.
+    /// writes may belong to pages that were already sent. Returns null if cells were rejected, or if <paramref name="remoteContext"/> shows
+    /// that the peer has lost writes since.
     /// </summary>
     public DotContext? ContextToLearn(DotContext remoteContext)
     {

@@ -14,9 +14,9 @@ internal sealed class CellSupplier(TurnContext turn, CellStore store)
     public Predicate<NodeId> IsPeerFull { get; init; } = static _ => false;
 
     /// <summary>
-    /// Sends the cells whose writes aren't in <paramref name="remoteContext"/>, and the cells whose digests are in <paramref name="extraDigests"/>.
-    /// Returns false if they exceed one message, if some may be archived, or if the peer is full. In those cases, a <c>RepairNudge</c>
-    /// tells the peer to request them instead.
+    /// Sends the cells whose writes aren't in <paramref name="remoteContext"/>, and the cells whose digests are in
+    /// <paramref name="extraDigests"/>. Returns false if they exceed one message, if some may be archived, or if the peer is full. In those
+    /// cases, a <c>RepairNudge</c> tells the peer to request them instead.
     /// </summary>
     public bool TrySupply(NodeId to, Bucket bucket, DotContext remoteContext, IReadOnlyCollection<ulong> extraDigests)
     {
@@ -34,7 +34,12 @@ internal sealed class CellSupplier(TurnContext turn, CellStore store)
 
         var frame = DeltaFrame.Repair(bucket.Number, cells, bucket.Context.Clone());
         var lowWaterMark = bucket.Tombstones.LowWaterMark;
-        turn.Send(to, new RepairCells(0, frame, bucket.Digest, true) { Since = remoteContext, Pause = store.System.Pause.Frame, LowWaterMark = lowWaterMark });
+        turn.Send(to, new RepairCells(0, frame, bucket.Digest, true)
+        {
+            Since = remoteContext,
+            Pause = store.System.Pause.Frame,
+            LowWaterMark = lowWaterMark,
+        });
         return true;
     }
 }

@@ -53,7 +53,8 @@ internal static class ContextRanges
         {
             var first = new Dot(reader.ReadUInt64(), reader.ReadUInt64());
             var count = reader.ReadUInt64();
-            Malformed.ThrowUnless(count > 0 && count <= remainingCapacity && first.Seq <= DotContext.SeqMax, "ranges are within their limits");
+            Malformed.ThrowUnless(
+                count > 0 && count <= remainingCapacity && first.Seq <= DotContext.SeqMax, "ranges are within their limits");
             Malformed.ThrowUnless(first.Seq > context.SeenUpTo(first.Writer) + 1, "a range lies beyond a gap");
             remainingCapacity -= count;
             context.AddRange(first.Writer, first.Seq, first.Seq + count - 1);

@@ -53,7 +53,8 @@ internal sealed class CopyThrottle(TurnContext turn, CellStore store)
 
     /// <summary>Returns true if the exchange may start another bucket, or resume a bucket that is waiting.</summary>
     public bool MayStartBucket(RepairExchange exchange) =>
-        !store.History.IsArchivingBehind && !WaitsForArchiver(exchange) && !WaitsForDisk(exchange) && !IsOutOfMemory(exchange) && HasMemoryForPage(exchange);
+        !store.History.IsArchivingBehind && !WaitsForArchiver(exchange) && !WaitsForDisk(exchange) && !IsOutOfMemory(exchange)
+            && HasMemoryForPage(exchange);
 
     /// <summary>
     /// Returns true if the next page of a bucket may be requested. A single large workflow tree never waits for the archiver, because it
@@ -79,11 +80,13 @@ internal sealed class CopyThrottle(TurnContext turn, CellStore store)
     {
         if (IsStopped) repair.Detours?.Abandon();
         if (repair.Detours?.After is not null) return true;
-        if (IsStopped || !ArchivesWhileCopying || !store.History.CanArchive || WaitsForDisk(exchange) || !IsOutOfMemory(repair)) return false;
+        if (IsStopped || !ArchivesWhileCopying || !store.History.CanArchive || WaitsForDisk(exchange) || !IsOutOfMemory(repair))
+            return false;
         var bucket = store.Find(repair.Bucket)!;
         // This limit keeps the total below the critical level, even with the tree that the detour completes.
         var otherTreesBytesMax = Shares.ThresholdOf(MemoryPressure.High) + (Shares.ArchiveBatchMax / 2);
-        var hasStarted = (repair.Detours ??= new()).TryStart(bucket, [.. NewWorkflowsOf(bucket)], repair.After!.Value.Workflow, otherTreesBytesMax);
+        var hasStarted = (repair.Detours ??= new()).TryStart(
+            bucket, [.. NewWorkflowsOf(bucket)], repair.After!.Value.Workflow, otherTreesBytesMax);
         repair.Detours.BytesAtFailedSearch = hasStarted ? null : HeldBytes;
         return hasStarted;
     }
@@ -93,7 +96,8 @@ internal sealed class CopyThrottle(TurnContext turn, CellStore store)
     /// been freed.
     /// </summary>
     public bool TryDetourAgain(RepairExchange exchange, BucketRepair repair) =>
-        (repair.Detours?.BytesAtFailedSearch is not { } bytes || HeldBytes + Shares.ArchiveBatchMin <= bytes) && TryDetour(exchange, repair);
+        (repair.Detours?.BytesAtFailedSearch is not { } bytes || HeldBytes + Shares.ArchiveBatchMin <= bytes)
+            && TryDetour(exchange, repair);
 
     /// <summary>
     /// Records the sender's context before a page is merged, and warns if the page stays blocked. After a restart, a page may have to wait
@@ -102,7 +106,9 @@ internal sealed class CopyThrottle(TurnContext turn, CellStore store)
     /// </summary>
     public void BeforeMerge(NodeId from, DeltaFrame page)
     {
-        if (!ArchivesWhileCopying || page is not { Context: { } remoteContext, Cells: [var first, ..] } || store.Find(page.Bucket) is not { } bucket) return;
+        if (!ArchivesWhileCopying || page is not { Context: { } remoteContext, Cells: [var first, ..] }
+            || store.Find(page.Bucket) is not { } bucket)
+            return;
         var existing = bucket.CopyProgress ?? new CopyProgress(from, remoteContext, first.Key.Workflow, null);
         var sinceTicks = existing.BlockedSinceTicks ?? turn.Now.Ticks;
         bucket.CopyProgress = existing with { Sender = from, RemoteContext = remoteContext, BlockedSinceTicks = sinceTicks };

@@ -58,7 +58,8 @@ internal sealed class DetourFetcher
     /// </summary>
     public DeltaFrame FilterPage(DeltaFrame page)
     {
-        if (After is { } after) return page with { Cells = [.. page.Cells.Where(cell => cell.Key.Workflow == after.Workflow)], Context = null };
+        if (After is { } after)
+            return page with { Cells = [.. page.Cells.Where(cell => cell.Key.Workflow == after.Workflow)], Context = null };
         return _fetched.Count == 0 ? page : page with { Cells = [.. page.Cells.Where(cell => !_fetched.Contains(cell.Key.Workflow))] };
     }
 

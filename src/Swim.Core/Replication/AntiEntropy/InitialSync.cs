@@ -64,7 +64,8 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
         var current = turn.Placement;
         var peersToSync = new SortedSet<NodeId>();
         if (previous is not null && previous.Map == current.Map) return peersToSync;
-        foreach (var bucket in _progressByBucket.Keys.Where(bucket => !current.Map.IsHomeOwner(bucket, turn.Self)).Order().ToList()) RemoveBucket(bucket);
+        foreach (var bucket in _progressByBucket.Keys.Where(bucket => !current.Map.IsHomeOwner(bucket, turn.Self)).Order().ToList())
+            RemoveBucket(bucket);
         for (var bucket = 0; bucket < Buckets.Count; bucket++)
         {
             var isOwned = current.Map.IsHomeOwner(bucket, turn.Self);
@@ -110,9 +111,9 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
     }
 
     /// <summary>
-    /// Ends the wait for the buckets in <paramref name="requested"/> whose digests were equal. The buckets in <paramref name="differing"/> are
-    /// still to come. A peer on a different ring may still accept writes that it won't send here, so its response doesn't count and it is
-    /// asked again.
+    /// Ends the wait for the buckets in <paramref name="requested"/> whose digests were equal. The buckets in <paramref name="differing"/>
+    /// are still to come. A peer on a different ring may still accept writes that it won't send here, so its response doesn't count and it
+    /// is asked again.
     /// </summary>
     public void OnDigests(NodeId peer, BucketSet? requested, IReadOnlySet<int> differing, bool isOnSameRing)
     {
@@ -180,7 +181,8 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
     }
 
     // The wait for the rings to agree is limited. Rings that differ for longer point to a partition or a bug, which must not stop planning.
-    private bool IsOnOtherRing(NodeId peer) => _waitsByPeer.TryGetValue(peer, out var wait) && wait.IsOnOtherRing && turn.Now.Ticks < wait.RingAgreementDeadline;
+    private bool IsOnOtherRing(NodeId peer) =>
+        _waitsByPeer.TryGetValue(peer, out var wait) && wait.IsOnOtherRing && turn.Now.Ticks < wait.RingAgreementDeadline;
 
     private void EndWait(NodeId peer, int bucket, bool isAnswered)
     {

@@ -247,7 +247,8 @@ internal static class RepairCodec
     {
         var request = new RepairSketchAsk(
             reader.ReadInt64(), Buckets.Read(ref reader), reader.ReadInt64(), reader.ReadIndex(), reader.ReadIndex());
-        Malformed.ThrowUnless(request.Count > 0 && request.Count <= RepairSymbols.CountMax - request.From, "symbols are within their limit");
+        Malformed.ThrowUnless(
+            request.Count > 0 && request.Count <= RepairSymbols.CountMax - request.From, "symbols are within their limit");
         return request;
     }
 
@@ -268,7 +269,8 @@ internal static class RepairCodec
 
     private static BucketDigest ReadBucket(ref MessagePackReader reader) => new(Buckets.Read(ref reader), reader.ReadUInt64());
 
-    private static ulong[] ReadGroupDigests(ref MessagePackReader reader) => ReadDigests(ref reader) is { Length: BucketGroups.Count } digests
+    private static ulong[] ReadGroupDigests(ref MessagePackReader reader) =>
+        ReadDigests(ref reader) is { Length: BucketGroups.Count } digests
         ? digests
         : throw new MessagePackSerializationException("Each group has a digest.");
 

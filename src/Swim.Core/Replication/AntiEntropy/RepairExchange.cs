@@ -102,5 +102,6 @@ internal sealed class RepairExchange(long number, ulong root)
     public bool Includes(int bucket) => Groups?.Contains(BucketGroups.Of(bucket)) != false;
 
     /// <summary>Records the ring and the wall-clock time that a response reported.</summary>
-    public void RecordResponse(ulong ring, long wallMs) => (_isOnSameRing, AsOfMs) = (_isOnSameRing != false && Ring == ring, Math.Min(AsOfMs, wallMs));
+    public void RecordResponse(ulong ring, long wallMs) =>
+        (_isOnSameRing, AsOfMs) = (_isOnSameRing != false && Ring == ring, Math.Min(AsOfMs, wallMs));
 }

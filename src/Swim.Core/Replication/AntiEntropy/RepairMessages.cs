@@ -53,7 +53,8 @@ public sealed record RepairGroups(long Exchange, IReadOnlyList<ulong> Digests, u
 /// <param name="Buckets">The digests, ordered by bucket. The list is empty if nothing differs.</param>
 /// <param name="Ring">The fingerprint of the ring by which the sender determined the shared buckets.</param>
 /// <param name="WallMs">The sender's wall-clock time.</param>
-public sealed record RepairDigests(long Exchange, bool Equal, IReadOnlyList<BucketDigest> Buckets, ulong Ring = 0, long WallMs = 0) : PeerMessage
+public sealed record RepairDigests(long Exchange, bool Equal, IReadOnlyList<BucketDigest> Buckets, ulong Ring = 0, long WallMs = 0)
+    : PeerMessage
 {
     /// <summary>Gets the opener's newest writer ID that the sender knows, or 0 if it knows none.</summary>
     public ulong Newest { get; init; }

@@ -77,7 +77,8 @@ internal sealed class RepairResponder(TurnContext turn, CellStore store, Archive
         if (!isKnown || sketch is null) sketch = CreateSketch(from, request.Bucket);
         sketch.UsedTicks = turn.Now.Ticks;
         var start = isKnown ? request.From : 0;
-        turn.Send(from, new RepairSymbols(request.Request, request.Bucket, sketch.Snapshot, start, sketch.Encoder.Take(start, request.Count)));
+        turn.Send(from,
+            new RepairSymbols(request.Request, request.Bucket, sketch.Snapshot, start, sketch.Encoder.Take(start, request.Count)));
     }
 
     /// <summary>Removes the sketches that haven't been used recently.</summary>

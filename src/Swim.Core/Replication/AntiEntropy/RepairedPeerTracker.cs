@@ -21,7 +21,8 @@ internal sealed class RepairedPeerTracker(TurnContext turn)
     public bool HasAny { get; private set; }
 
     /// <summary>The members that have returned after being down, and haven't been repaired with since.</summary>
-    public IEnumerable<NodeId> Unrepaired => _lastRepairByPeer.Where(static repair => repair.Value == default).Select(static repair => repair.Key);
+    public IEnumerable<NodeId> Unrepaired =>
+        _lastRepairByPeer.Where(static repair => repair.Value == default).Select(static repair => repair.Key);
 
     /// <summary>
     /// True shortly after this node has started in a two-member cluster, until it has repaired with its partner. If the partner stopped
@@ -72,6 +73,7 @@ internal sealed class RepairedPeerTracker(TurnContext turn)
         _repairedSinceRemoval.RemoveWhere(peer => turn.Placement.Find(peer) is null);
         _partnerDeadlineTicks ??= turn.Placement.LivePeers.Any() ? turn.Now.After(PartnerTimeout) : long.MinValue;
         foreach (var peer in returned.Where(HasRepairedWith)) _lastRepairByPeer[peer] = default;
-        foreach (var peer in _lastRepairByPeer.Keys.Where(peer => turn.Placement.Find(peer) is null).ToList()) _lastRepairByPeer.Remove(peer);
+        foreach (var peer in _lastRepairByPeer.Keys.Where(peer => turn.Placement.Find(peer) is null).ToList())
+            _lastRepairByPeer.Remove(peer);
     }
 }

@@ -88,7 +88,13 @@ internal sealed class Repairer(
     public void Reopen(NodeId peer)
     {
         if (_exchangesByPeer.TryGetValue(peer, out var current)) Abandon(peer, current);
-        var exchange = new RepairExchange(++_lastRequestNumber, SharedBuckets.RootOf(_shared.CommonWith(peer))) { ProgressTicks = turn.Now.Ticks, Ring = turn.Placement.Map.Fingerprint, AsOfMs = turn.Now.WallMs, RequestedBuckets = initialSync.BucketsAwaitedFrom(peer) };
+        var exchange = new RepairExchange(++_lastRequestNumber, SharedBuckets.RootOf(_shared.CommonWith(peer)))
+        {
+            ProgressTicks = turn.Now.Ticks,
+            Ring = turn.Placement.Map.Fingerprint,
+            AsOfMs = turn.Now.WallMs,
+            RequestedBuckets = initialSync.BucketsAwaitedFrom(peer),
+        };
         _exchangesByPeer[peer] = exchange;
         SendOpen(peer, exchange);
     }
@@ -112,7 +118,8 @@ internal sealed class Repairer(
     public void Expedite(NodeId peer, int bucket) => _exchangesByPeer.GetValueOrDefault(peer)?.Expedited.Add(bucket);
 
     /// <summary>Repairs a bucket of which the peer has more for this node than one message can carry.</summary>
-    public void OnNudge(NodeId from, RepairNudge nudge) => RepairBucket(from, new BucketRepair(nudge.Bucket) { FetchesEverything = nudge.Whole, WasRequestedByPeer = true });
+    public void OnNudge(NodeId from, RepairNudge nudge) =>
+        RepairBucket(from, new BucketRepair(nudge.Bucket) { FetchesEverything = nudge.Whole, WasRequestedByPeer = true });
 
     /// <summary>Resumes throttled buckets, restarts stalled exchanges, and abandons exchanges with peers that are down.</summary>
     public void OnTick()
@@ -146,7 +153,9 @@ internal sealed class Repairer(
     // message is resent without waiting for the stall timeout.
     private void ResendOpenIfUnanswered(NodeId peer)
     {
-        if (!_exchangesByPeer.TryGetValue(peer, out var exchange) || exchange.HasDigests || exchange.WasOpenResent || turn.Now.Since(exchange.ProgressTicks) < TypicalResponseTime) return;
+        if (!_exchangesByPeer.TryGetValue(peer, out var exchange) || exchange.HasDigests || exchange.WasOpenResent
+            || turn.Now.Since(exchange.ProgressTicks) < TypicalResponseTime)
+            return;
         exchange.WasOpenResent = true;
         SendOpen(peer, exchange);
     }
@@ -202,7 +211,9 @@ internal sealed class Repairer(
     {
         var remoteContext = cells.Last ? cells.Frame.Context : null;
         if (cells.Request != 0 && remoteContext is not null)
-            remoteContext = FindAwaitedRepair(from, cells.Frame.Bucket, cells.Request) is { } repair ? repair.ContextToLearn(remoteContext) : null;
+            remoteContext = FindAwaitedRepair(from, cells.Frame.Bucket, cells.Request) is { } repair
+                ? repair.ContextToLearn(remoteContext)
+                : null;
         if (cells.Since is { IsEmpty: false } since && store.Find(cells.Frame.Bucket)?.Context.Covers(since) != true) remoteContext = null;
         var frame = cells.Frame with { Context = remoteContext };
         if (Assertions.Enabled) Assertions.Check(cells.Last || frame.Context is null, "a context is learned only with the last page");
@@ -245,7 +256,8 @@ internal sealed class Repairer(
     /// Records that the peer was sent everything that it was missing in the bucket, by its own repair or by a handoff. Nothing needs to be
     /// sent back when this node's repair of the bucket finishes.
     /// </summary>
-    public void OnPeerFullySupplied(NodeId peer, int bucket) => _exchangesByPeer.GetValueOrDefault(peer)?.Pending.GetValueOrDefault(bucket)?.MarkPeerSupplied();
+    public void OnPeerFullySupplied(NodeId peer, int bucket) =>
+        _exchangesByPeer.GetValueOrDefault(peer)?.Pending.GetValueOrDefault(bucket)?.MarkPeerSupplied();
 
     public void OnSymbols(NodeId from, RepairSymbols symbols)
     {
@@ -274,38 +286,44 @@ internal sealed class Repairer(
         if (!isBlocked && store.Find(repair.Bucket) is { } bucket && (bucket.CopyProgress is not null || _throttle.ArchivesWhileCopying))
             bucket.CopyProgress = new CopyProgress(peer, remoteContext, repair.After!.Value.Workflow, repair.Detours?.After?.Workflow);
         repair.LastPageTicks = turn.Now.Ticks;
-        repair.IsWaiting = !isOnDetour && (isBlocked || CountStreams() > _throttle.StreamLimit || !_throttle.MayRequestNextPage(exchange, repair));
+        repair.IsWaiting = !isOnDetour
+            && (isBlocked || CountStreams() > _throttle.StreamLimit || !_throttle.MayRequestNextPage(exchange, repair));
         if (!repair.IsWaiting) RequestPage(peer, repair);
     }
 
     // A bucket is copied from one peer at a time. Until the first peer's last page arrives, a second peer would resend cells that are
     // already archived, and each page would wait for archive entries to load. But a sender that is still copying the bucket itself doesn't
     // block a sender that has all of it.
-    private bool IsBlockedByOtherPeer(NodeId peer, BucketRepair repair) => store.Find(repair.Bucket)?.CopyProgress is { Sender: var other } && other != peer
+    private bool IsBlockedByOtherPeer(NodeId peer, BucketRepair repair) =>
+        store.Find(repair.Bucket)?.CopyProgress is { Sender: var other } && other != peer
         && _exchangesByPeer.GetValueOrDefault(other)?.Pending.GetValueOrDefault(repair.Bucket) is { } first
         && (!first.IsFromPartialCopy || repair.IsFromPartialCopy);
 
     private bool MayHaveLostCells(BucketRepair repair, RepairCells cells, DotContext remoteContext) =>
-        IsDifferenceUnexplained(cells, remoteContext) || (repair is { HasRejectedCells: true, After: null } && IsDefinitionMissing(cells.Frame));
+        IsDifferenceUnexplained(cells, remoteContext)
+            || (repair is { HasRejectedCells: true, After: null } && IsDefinitionMissing(cells.Frame));
 
     // The peer leaves out a definition whose write this node has seen, even if this node has lost the cell. The workflow's other cells are
     // rejected without the definition, so the contexts would never become equal.
     private bool IsDefinitionMissing(DeltaFrame frame) => store.Find(frame.Bucket) is { } bucket
         && frame.Cells.GroupBy(static cell => cell.Key.Workflow).Any(cells =>
             bucket.Find(cells.Key)?.Submission is null && bucket.Tombstones.Find(cells.Key) is null
-            && cells.All(cell => cell.Key.Kind is not (CellKind.Definition or CellKind.Tombstone) && cell.Timestamp >= bucket.Tombstones.LowWaterMark));
+            && cells.All(cell =>
+                cell.Key.Kind is not (CellKind.Definition or CellKind.Tombstone) && cell.Timestamp >= bucket.Tombstones.LowWaterMark));
 
     // Equal contexts must imply equal cells. If they don't, a disk has lost data.
     private bool IsDifferenceUnexplained(RepairCells cells, DotContext remoteContext)
     {
-        if (store.Find(cells.Frame.Bucket) is not { } bucket || bucket.Digest == cells.Digest || !bucket.Context.SameAs(remoteContext)) return false;
+        if (store.Find(cells.Frame.Bucket) is not { } bucket || bucket.Digest == cells.Digest || !bucket.Context.SameAs(remoteContext))
+            return false;
         UnexplainedDifferenceCount++;
         return true;
     }
 
     private bool RecordIfEqual(NodeId from, RepairCells cells, DotContext remoteContext)
     {
-        if (store.Find(cells.Frame.Bucket) is not { } bucket || bucket.Digest != cells.Digest || !bucket.Context.SameAs(remoteContext)) return false;
+        if (store.Find(cells.Frame.Bucket) is not { } bucket || bucket.Digest != cells.Digest || !bucket.Context.SameAs(remoteContext))
+            return false;
         acks.OnEqual(from, bucket);
         return true;
     }
@@ -327,11 +345,14 @@ internal sealed class Repairer(
         // A peer that is only handing the bucket off needs none of its cells.
         if (store.Find(repair.Bucket) is { } bucket && turn.Placement.Holds(peer, repair.Bucket))
         {
-            if ((!remoteContext.Covers(bucket.Context) && !repair.IsPeerSupplied) || repair.LocalOnlyDigests.Count > 0) Supply(peer, bucket, remoteContext, repair.LocalOnlyDigests);
-            if (repair is { FetchesEverything: true, WasRequestedByPeer: false } && bucket.Digest != cells.Digest) turn.Send(peer, new RepairNudge(repair.Bucket, true));
+            if ((!remoteContext.Covers(bucket.Context) && !repair.IsPeerSupplied) || repair.LocalOnlyDigests.Count > 0)
+                Supply(peer, bucket, remoteContext, repair.LocalOnlyDigests);
+            if (repair is { FetchesEverything: true, WasRequestedByPeer: false } && bucket.Digest != cells.Digest)
+                turn.Send(peer, new RepairNudge(repair.Bucket, true));
         }
 
-        if (store.Find(repair.Bucket) is { CopyProgress: { } copying } copied && (copying.Sender == peer || copied.Context.Covers(copying.RemoteContext)))
+        if (store.Find(repair.Bucket) is { CopyProgress: { } copying } copied
+            && (copying.Sender == peer || copied.Context.Covers(copying.RemoteContext)))
             copied.CopyProgress = null;
         exchange.Pending.Remove(repair.Bucket);
         initialSync.OnBucketRepaired(peer, repair.Bucket);
@@ -369,7 +390,8 @@ internal sealed class Repairer(
     private void RequestSymbols(NodeId peer, BucketRepair repair, long snapshot, int count)
     {
         repair.Request = ++_lastRequestNumber;
-        turn.Send(peer, new RepairSketchAsk(repair.Request, repair.Bucket, snapshot, snapshot == 0 ? 0 : repair.Decoder!.SymbolCount, count));
+        turn.Send(peer,
+            new RepairSketchAsk(repair.Request, repair.Bucket, snapshot, snapshot == 0 ? 0 : repair.Decoder!.SymbolCount, count));
     }
 
     private void RequestDecodedCells(NodeId peer, BucketRepair repair)
@@ -402,7 +424,9 @@ internal sealed class Repairer(
         var localContext = repair.FetchesEverything ? null : store.Find(repair.Bucket)?.Context.Clone();
         var oldWorkflows = repair.After is null ? refusalTracker.OldWorkflowsToCheck(repair.Bucket) : [];
         var after = repair.Detours?.After ?? repair.After;
-        turn.Send(peer, new RepairAsk(repair.Request, repair.Bucket, localContext ?? new DotContext(), after, repair.RemoteOnlyDigests) { OldWorkflows = oldWorkflows });
+        turn.Send(peer, new RepairAsk(repair.Request, repair.Bucket, localContext
+            ?? new DotContext(), after, repair.RemoteOnlyDigests)
+        { OldWorkflows = oldWorkflows });
     }
 
     private void ResumeWaitingBuckets(NodeId peer, RepairExchange exchange)
@@ -413,9 +437,12 @@ internal sealed class Repairer(
             if (exchange.OutstandingCount == 0) exchange.ProgressTicks = turn.Now.Ticks;
             initialSync.ExtendTimeout(peer);
             if (IsBlockedByOtherPeer(peer, repair)) continue;
-            if (turn.Now.Since(repair.LastPageTicks) >= CopyThrottle.StallWarningDelay && _throttle.IsOutOfMemory(repair)) RefreshStoppedBucket(peer, repair);
+            if (turn.Now.Since(repair.LastPageTicks) >= CopyThrottle.StallWarningDelay && _throttle.IsOutOfMemory(repair))
+                RefreshStoppedBucket(peer, repair);
             else if (_throttle.TryDetourAgain(exchange, repair)) ResumeBucket(peer, exchange, repair);
-            else if (CountStreams() < _throttle.StreamLimit && _throttle.MayStartBucket(exchange) && _throttle.MayRequestNextPage(exchange, repair)) ResumeBucket(peer, exchange, repair);
+            else if (CountStreams() < _throttle.StreamLimit && _throttle.MayStartBucket(exchange)
+                && _throttle.MayRequestNextPage(exchange, repair))
+                ResumeBucket(peer, exchange, repair);
         }
     }
 
@@ -443,16 +470,19 @@ internal sealed class Repairer(
     private void ResumeThrottledExchange(NodeId peer, RepairExchange exchange)
     {
         initialSync.ExtendTimeout(peer);
-        if (turn.Now.Since(exchange.LastStartTicks) >= CopyThrottle.StallWarningDelay && _throttle.IsOutOfMemory(exchange)) _throttle.Warn(exchange.Queue.Keys[0]);
+        if (turn.Now.Since(exchange.LastStartTicks) >= CopyThrottle.StallWarningDelay && _throttle.IsOutOfMemory(exchange))
+            _throttle.Warn(exchange.Queue.Keys[0]);
         Advance(peer, exchange);
     }
 
     private int CountStreams() =>
-        _exchangesByPeer.Values.Sum(static exchange => exchange.Pending.Values.Count(static repair => repair is { FirstPageContext: not null, IsWaiting: false }));
+        _exchangesByPeer.Values.Sum(
+            static exchange => exchange.Pending.Values.Count(static repair => repair is { FirstPageContext: not null, IsWaiting: false }));
 
     private void RepairBucket(NodeId peer, BucketRepair repair)
     {
-        if (!_exchangesByPeer.TryGetValue(peer, out var exchange)) _exchangesByPeer[peer] = exchange = new RepairExchange(++_lastRequestNumber, 0) { IsPartial = true, HasDigests = true };
+        if (!_exchangesByPeer.TryGetValue(peer, out var exchange))
+            _exchangesByPeer[peer] = exchange = new RepairExchange(++_lastRequestNumber, 0) { IsPartial = true, HasDigests = true };
         // The digests that are still to come will reveal the bucket, and a pending bucket is already being repaired.
         if (!exchange.HasDigests || exchange.Pending.ContainsKey(repair.Bucket)) return;
         if (repair.FetchesEverything || !exchange.Queue.ContainsKey(repair.Bucket)) exchange.Queue[repair.Bucket] = repair;
@@ -478,7 +508,8 @@ internal sealed class Repairer(
             var bucket = repair.Bucket;
             exchange.Pending.Add(bucket, repair);
             exchange.LastStartTicks = turn.Now.Ticks;
-            if (_interrupted.Remove((peer, bucket), out var interrupted) && (interrupted.FetchesEverything || !repair.FetchesEverything)) repair.Resume(interrupted);
+            if (_interrupted.Remove((peer, bucket), out var interrupted) && (interrupted.FetchesEverything || !repair.FetchesEverything))
+                repair.Resume(interrupted);
             RequestPage(peer, repair);
         }
 
@@ -535,7 +566,8 @@ internal sealed class Repairer(
     }
 
     private BucketRepair? FindAwaitedRepair(NodeId peer, int bucket, long request) =>
-        request != 0 && _exchangesByPeer.TryGetValue(peer, out var exchange) && exchange.Pending.TryGetValue(bucket, out var repair) && repair.Request == request
+        request != 0 && _exchangesByPeer.TryGetValue(peer, out var exchange) && exchange.Pending.TryGetValue(bucket, out var repair)
+            && repair.Request == request
             ? repair
             : null;
 

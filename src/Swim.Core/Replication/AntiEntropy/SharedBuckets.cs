@@ -32,7 +32,8 @@ internal sealed class SharedBuckets(TurnContext turn, CellStore store)
         return root;
     }
 
-    public static List<BucketDigest> DigestsOf(IEnumerable<Bucket> buckets) => [.. buckets.Select(static bucket => new BucketDigest(bucket.Number, bucket.Signature()))];
+    public static List<BucketDigest> DigestsOf(IEnumerable<Bucket> buckets) =>
+        [.. buckets.Select(static bucket => new BucketDigest(bucket.Number, bucket.Signature()))];
 
     /// <summary>
     /// Creates the response to a <c>RepairOpen</c>. It has the digests of the offered buckets, or the digests of their groups if there are
@@ -45,7 +46,8 @@ internal sealed class SharedBuckets(TurnContext turn, CellStore store)
         var newestWriter = store.Writers.NewestOf(WriterId.FamilyOf(opener));
         var digests = isEqual ? [] : DigestsOf(offered);
         var (ring, wallMs) = (turn.Placement.Map.Fingerprint, turn.Now.WallMs);
-        if (open.Groups is null && digests.Count > BucketGroups.DirectMax) return new RepairGroups(open.Exchange, BucketGroups.DigestsOf(digests), ring, wallMs) { Newest = newestWriter };
+        if (open.Groups is null && digests.Count > BucketGroups.DirectMax)
+            return new RepairGroups(open.Exchange, BucketGroups.DigestsOf(digests), ring, wallMs) { Newest = newestWriter };
         if (open.Groups is { } groups) digests.RemoveAll(digest => !groups.Contains(BucketGroups.Of(digest.Bucket)));
         return new RepairDigests(open.Exchange, isEqual, digests, ring, wallMs) { Newest = newestWriter };
     }

@@ -12,11 +12,12 @@ namespace Swim.Core.Replication.Packs;
 internal sealed class ArchiveArrivalGate(TurnContext turn, CellStore store, ArchiveLoader loader, IArchiveUser user)
 {
     /// <summary>
-    /// Returns the cells that can be merged now, or null if they must wait. In that case, the message from <paramref name="createRedelivery"/> is
-    /// delivered later, unless too many messages are waiting. If <paramref name="trustsContext"/> is true, a cell whose write is already in the
-    /// bucket's context is dropped without loading its archive entry.
+    /// Returns the cells that can be merged now, or null if they must wait. In that case, the message from
+    /// <paramref name="createRedelivery"/> is delivered later, unless too many messages are waiting. If <paramref name="trustsContext"/> is
+    /// true, a cell whose write is already in the bucket's context is dropped without loading its archive entry.
     /// </summary>
-    public IReadOnlyList<Cell>? FilterOrDefer(NodeId from, int bucketNumber, IReadOnlyList<Cell> cells, bool trustsContext, Func<PeerMessage> createRedelivery)
+    public IReadOnlyList<Cell>? FilterOrDefer(
+        NodeId from, int bucketNumber, IReadOnlyList<Cell> cells, bool trustsContext, Func<PeerMessage> createRedelivery)
     {
         if (store.Find(bucketNumber) is not { HasArchivedEntries: true } bucket) return cells;
         if (!AffectedPlaces.Of(cells).Any(bucket.MustLoad)) return cells;
@@ -40,7 +41,8 @@ internal sealed class ArchiveArrivalGate(TurnContext turn, CellStore store, Arch
     }
 
     // If there is no room to wait, the message is dropped without counting as seen, so its sender or a repair brings it again.
-    private void Defer(NodeId from, PeerMessage message, IEnumerable<ulong> places, long bytes) => loader.TryLoad(places, bytes, wasLoaded =>
+    private void Defer(NodeId from, PeerMessage message, IEnumerable<ulong> places, long bytes) => loader.TryLoad(places, bytes,
+        wasLoaded =>
     {
         if (wasLoaded && !turn.IsDiskFull) user.Deliver(from, message);
     });

@@ -41,8 +41,8 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
 
     /// <summary>
     /// Starts to load the archive entries for these placement hashes, on behalf of an input of the given size. Returns false if too many
-    /// inputs are already waiting. Otherwise <paramref name="onDone"/> is called later, with true if all entries were readable. The callback
-    /// must check <see cref="MustLoad"/> again.
+    /// inputs are already waiting. Otherwise <paramref name="onDone"/> is called later, with true if all entries were readable. The
+    /// callback must check <see cref="MustLoad"/> again.
     /// </summary>
     public bool TryLoad(IEnumerable<ulong> places, long bytes, Action<bool> onDone) =>
         TryLoad(places.Distinct().SelectMany(place => store.Find(Buckets.BucketOf(place))?.Archive?.EntriesAt(place) ?? []), bytes, onDone);
@@ -54,7 +54,8 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
     public bool TryLoad(IEnumerable<ArchiveAddress> addresses, long bytes, Action<bool> onDone)
     {
         if (_isReportingNoMemory) return false;
-        if (_waiting.Count + _running + _waitingForMemory >= Options.WaitingMax || _waitingBytes >= store.Resources.Shares.OfBuffer) return false;
+        if (_waiting.Count + _running + _waitingForMemory >= Options.WaitingMax || _waitingBytes >= store.Resources.Shares.OfBuffer)
+            return false;
         _waiting.Enqueue(new Waiter([.. addresses.Distinct()], bytes, onDone));
         _waitingBytes += bytes;
         StartWaiting();
@@ -62,8 +63,8 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
     }
 
     /// <summary>
-    /// Queues a read for repair or maintenance. Only one such read runs at a time. <paramref name="chooseJob"/> creates the job when its turn
-    /// comes, and can return null to skip it. Otherwise <paramref name="onDone"/> receives the result, or null if the disk has failed.
+    /// Queues a read for repair or maintenance. Only one such read runs at a time. <paramref name="chooseJob"/> creates the job when its
+    /// turn comes, and can return null to skip it. Otherwise <paramref name="onDone"/> receives the result, or null if the disk has failed.
     /// </summary>
     public void LoadInBackground(Func<ReadArchiveEntries?> chooseJob, Action<ArchiveReadResult?> onDone)
     {

@@ -18,8 +18,8 @@ internal sealed class ArchiveMemoryGate(TurnContext turn, CellStore store, Histo
     private long _lastReadTicks;
 
     /// <summary>
-    /// Runs a job with its share of the read buffer. If the result has <see cref="ArchiveReadResult.IsOutOfMemory"/> set, the caller can retry with
-    /// <see cref="RunWhenMemoryIsFree"/>.
+    /// Runs a job with its share of the read buffer. If the result has <see cref="ArchiveReadResult.IsOutOfMemory"/> set, the caller can
+    /// retry with <see cref="RunWhenMemoryIsFree"/>.
     /// </summary>
     public void RunWithAllowance(ReadArchiveEntries job, int concurrentJobs, Action<ArchiveReadResult?> onDone) =>
         jobs.Start(job with { MemoryLimitBytes = store.Resources.Shares.OfBuffer / concurrentJobs }, onDone);

@@ -55,7 +55,8 @@ public sealed record SealingOptions
     /// <summary>The memory limits of the archive index. Null means a sixteenth of the node's memory, in pages of 4 KiB.</summary>
     internal IndexLimits? Index { get; init; }
 
-    internal long BeginBytesOf(MemoryShares shares) => BeginBytes ?? Math.Min(DefaultBeginBytes, shares.ThresholdOf(MemoryPressure.Moderate));
+    internal long BeginBytesOf(MemoryShares shares) =>
+        BeginBytes ?? Math.Min(DefaultBeginBytes, shares.ThresholdOf(MemoryPressure.Moderate));
 
     /// <summary>
     /// Returns true if the operator has turned history files off, by setting a threshold that isn't reached before new work is rejected.

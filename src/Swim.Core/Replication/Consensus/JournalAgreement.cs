@@ -54,19 +54,23 @@ internal sealed class JournalAgreement
     {
         var placement = _turn.Placement;
         if (!_quorums.IsReachable(root.Bucket))
-            return DescribeDownMembers("A workflow method needs most of its owners", [.. placement.Map.HomeOwners(root.Bucket).ToArray().Where(placement.IsDown)]);
+            return DescribeDownMembers(
+                "A workflow method needs most of its owners", [.. placement.Map.HomeOwners(root.Bucket).ToArray().Where(placement.IsDown)]);
         if (Proposer.FindBusy(root.Id) is not { } leadership || !IsStalled(leadership)) return null;
         if (root.Method!.Journal.IsBehind)
             return "A firm decision of this run is on no owner that answers. Bring back the owners that are down, or cancel it with --force.";
         return placement.OtherHolders.Where(placement.IsDown).ToList() is [_, ..] down
-            ? DescribeDownMembers("After a start or a change of members, a workflow method needs every member that may have its last decision", down)
+            ? DescribeDownMembers(
+                "After a start or a change of members, a workflow method needs every member that may have its last decision", down)
             : $"A workflow method needs most of its owners. Not confirmed yet by: {NamesOf(_voteCollector.UnconfirmedOwners(leadership))}. "
                 + "They may be hard to reach, copying data, or short of memory or disk space.";
     }
 
     /// <summary>Returns the rejection for a change to a run that lacks a quorum, or null.</summary>
     public Refused? ValidateChange(WorkflowCells root) =>
-        FindStallReason(root) is { } reason ? new Refused(RefusalReason.Unavailable, NoQuorum, reason) { RetryAfter = TimeSpan.FromSeconds(1) } : null;
+        FindStallReason(root) is { } reason
+            ? new Refused(RefusalReason.Unavailable, NoQuorum, reason) { RetryAfter = TimeSpan.FromSeconds(1) }
+            : null;
 
     public void OnPlacement()
     {
@@ -101,7 +105,8 @@ internal sealed class JournalAgreement
     /// <summary>Sends the turn's vote requests. It must be called after the turn's log record has been pushed.</summary>
     public void EndTurn() => _voteCollector.SendRequests();
 
-    private bool IsStalled(Leadership leadership) => !_quorums.IsReachable(leadership.Root.Bucket) || _turn.Now.Since(leadership.LastProgressTicks) >= StallThreshold;
+    private bool IsStalled(Leadership leadership) =>
+        !_quorums.IsReachable(leadership.Root.Bucket) || _turn.Now.Since(leadership.LastProgressTicks) >= StallThreshold;
 
     private string DescribeDownMembers(string requirement, List<NodeId> down) => down is [var first, ..]
         ? $"{requirement}. Down or cut off: {NamesOf(down)}. Bring {_turn.Placement.NameOf(first)} back, or remove it with "

@@ -38,7 +38,9 @@ internal sealed class Leadership(WorkflowCells root)
     /// <summary>The planner's term. In the <c>Waiting</c> stage, it is the highest term that the planner has seen.</summary>
     public Term Term { get; set; }
 
-    /// <summary>The <see cref="VoterCatchUp.RingGeneration"/> and the writer ID at the start of the term. A change of either ends the term.</summary>
+    /// <summary>
+    /// The <see cref="VoterCatchUp.RingGeneration"/> and the writer ID at the start of the term. A change of either ends the term.
+    /// </summary>
     public (int RingCount, ulong Writer) TermBasis { get; set; }
 
     /// <summary>The last entry that the planner has appended in this term, or null.</summary>

@@ -39,7 +39,8 @@ namespace Swim.Core.Consensus;
 /// </list>
 /// </remarks>
 internal sealed class Proposer(
-    TurnContext turn, CellStore store, CellWriter writes, VoterCatchUp catchUp, QuorumPolicy quorums, VoteCollector voteCollector, Predicate<int> leadsBucket)
+    TurnContext turn, CellStore store, CellWriter writes, VoterCatchUp catchUp, QuorumPolicy quorums, VoteCollector voteCollector,
+    Predicate<int> leadsBucket)
 {
     private static readonly TimeSpan BackoffMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan BackoffMax = TimeSpan.FromSeconds(1);
@@ -75,11 +76,13 @@ internal sealed class Proposer(
     }
 
     /// <summary>Returns this node's open term for the run if a quorum is reachable, or else null. It doesn't start a term.</summary>
-    public Leadership? FindOpenTerm(WorkflowCells root) => OpenTermOf(root) is not null && quorums.IsReachable(root.Bucket) ? _leadershipByRun[root.Id] : null;
+    public Leadership? FindOpenTerm(WorkflowCells root) =>
+        OpenTermOf(root) is not null && quorums.IsReachable(root.Bucket) ? _leadershipByRun[root.Id] : null;
 
     /// <summary>Returns the term that this node has opened and still holds, even while no quorum is reachable, or else null.</summary>
     public Term? OpenTermOf(WorkflowCells root) =>
-        _leadershipByRun.TryGetValue(root.Id, out var leadership) && leadership.Root == root && leadership.Stage == LeadershipStage.Open && HoldsTerm(leadership) ? leadership.Term : null;
+        _leadershipByRun.TryGetValue(root.Id, out var leadership) && leadership.Root == root && leadership.Stage == LeadershipStage.Open
+            && HoldsTerm(leadership) ? leadership.Term : null;
 
     /// <summary>
     /// Appends a decision or a retry to the journal. The term must be open, all earlier entries must be committed, and the chunks of the
@@ -119,7 +122,8 @@ internal sealed class Proposer(
             if (FindBusy(vote.Run) is not { Stage: not LeadershipStage.Waiting } leadership) continue;
 
             // A vote for a serial that was never requested is ignored, and so is a vote that a later vote has overtaken.
-            var isCurrent = vote.Serial <= leadership.Serial && !(leadership.Votes.TryGetValue(owner, out var previousVote) && previousVote.Vote.Serial > vote.Serial);
+            var isCurrent = vote.Serial <= leadership.Serial
+                && !(leadership.Votes.TryGetValue(owner, out var previousVote) && previousVote.Vote.Serial > vote.Serial);
             if (vote.Term.CompareTo(leadership.Term) > 0) StepDown(leadership, vote.Term);
             else if (vote.Term == leadership.Term && isCurrent) leadership.Votes[owner] = (vote, votes.HasCaughtUp);
             store.CloseRecordIfLarge();
@@ -130,7 +134,9 @@ internal sealed class Proposer(
     /// <summary>Discards the state of the runs that this node no longer plans, and retries the other busy runs on the next tick.</summary>
     public void OnPlannerRoleChanged()
     {
-        foreach (var leadership in _leadershipByRun.Values.Where(IsNoLongerPlanned).OrderBy(static leadership => leadership.Root.Id).ToList()) Remove(leadership);
+        foreach (var leadership in _leadershipByRun.Values.Where(IsNoLongerPlanned).OrderBy(static leadership => leadership.Root.Id)
+            .ToList())
+            Remove(leadership);
         foreach (var leadership in Busy) leadership.NextRetryTicks = turn.Now.Ticks;
     }
 
@@ -141,14 +147,16 @@ internal sealed class Proposer(
         foreach (var leadership in Busy.Where(leadership => leadership.NextRetryTicks <= turn.Now.Ticks).ToList())
         {
             if (store.Budget.IsExhaustedForInputs) return;
-            while (leadership.Waiters.TryPeek(out var waiter) && waiter.UntilTicks <= turn.Now.Ticks) leadership.Waiters.Dequeue().Then(false);
+            while (leadership.Waiters.TryPeek(out var waiter) && waiter.UntilTicks <= turn.Now.Ticks)
+                leadership.Waiters.Dequeue().Then(false);
             store.CloseRecordIfLarge();
             voteCollector.RequestVotes(leadership);
             Advance(leadership);
         }
     }
 
-    private bool IsNoLongerPlanned(Leadership leadership) => store.Find(leadership.Root.Id) != leadership.Root || !turn.Plans(leadership.Root);
+    private bool IsNoLongerPlanned(Leadership leadership) =>
+        store.Find(leadership.Root.Id) != leadership.Root || !turn.Plans(leadership.Root);
 
     private bool HoldsTerm(Leadership leadership) =>
         leadership.TermBasis == (catchUp.RingGeneration, store.Writer) && RunReplica.TermOf(leadership.Root) == leadership.Term;
@@ -180,14 +188,17 @@ internal sealed class Proposer(
         if (!leadsBucket(leadership.Root.Bucket)) return;
         using var workScope = leadership.Root.BeginWorkScope();
         catchUp.Expedite();
-        if (leadership.Stage != LeadershipStage.Waiting && !HoldsTerm(leadership)) StepDown(leadership, new RunReplica(leadership.Root).Term);
+        if (leadership.Stage != LeadershipStage.Waiting && !HoldsTerm(leadership))
+            StepDown(leadership, new RunReplica(leadership.Root).Term);
         if (!quorums.IsReachable(leadership.Root.Bucket)) return;
         if (leadership.Stage == LeadershipStage.Waiting) StartTerm(leadership);
         if (leadership.Stage == LeadershipStage.Preparing) OpenTerm(leadership);
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                leadership.PendingTailSerial is null ? leadership.Stage != LeadershipStage.Opening : leadership.PendingTailSerial > leadership.CommittedSerial,
+                leadership.PendingTailSerial is null
+                    ? leadership.Stage != LeadershipStage.Opening
+                    : leadership.PendingTailSerial > leadership.CommittedSerial,
                 "an entry stays pending exactly until its serial is confirmed");
         }
         if (leadership.Stage >= LeadershipStage.Opening) AdvanceCommit(leadership, voteCollector.HighestConfirmedSerial(leadership));
@@ -225,7 +236,8 @@ internal sealed class Proposer(
     {
         var method = leadership.Root.Method!;
         var replica = new RunReplica(leadership.Root);
-        if (voteCollector.HighestConfirmedSerial(leadership) == 0 || (method.Journal.IsBehind && !leadership.Root.IsForceCancelled)) voteCollector.FetchFromVoters(leadership);
+        if (voteCollector.HighestConfirmedSerial(leadership) == 0 || (method.Journal.IsBehind && !leadership.Root.IsForceCancelled))
+            voteCollector.FetchFromVoters(leadership);
         else if (replica.IsOutranked) leadership.Resign(leadership.Term);
         else if (method.Chain.Head is null && !replica.HasRivals && !method.Journal.IsBehind) leadership.Stage = LeadershipStage.Open;
         else
@@ -294,13 +306,16 @@ internal sealed class Proposer(
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                1 + leadership.Votes.Values.Count(received => received.Vote.Serial >= leadership.PendingTailSerial) >= quorums.SizeOf(leadership.Root.Bucket),
+                1 + leadership.Votes.Values.Count(received => received.Vote.Serial >= leadership.PendingTailSerial) >= quorums.SizeOf(
+                    leadership.Root.Bucket),
                 "an entry is committed only with a quorum of votes");
         }
         if (Assertions.Enabled)
-            Assertions.Check(leadership.Tail is not null && leadership.Tail.Rank.Term == leadership.Term, "a planner commits only an entry of its own term");
+            Assertions.Check(leadership.Tail is not null && leadership.Tail.Rank.Term == leadership.Term,
+                "a planner commits only an entry of its own term");
         // Each term has its own register, so that if the journal ever forks, both branches can be detected.
-        writes.Write(new CellKey(leadership.Root.Id, CellKind.FirmEntry, leadership.Term.Key with { C = store.Writer }), CommittedEntry.Encode(leadership.Tail!));
+        writes.Write(new CellKey(leadership.Root.Id, CellKind.FirmEntry, leadership.Term.Key with { C = store.Writer }),
+            CommittedEntry.Encode(leadership.Tail!));
         leadership.PendingTailSerial = null;
         leadership.Stage = LeadershipStage.Open;
     }

@@ -26,11 +26,14 @@ internal readonly struct RunReplica(WorkflowCells root)
     public bool HasRivals => _contenders.Length > 1;
 
     /// <summary>True if a rival has a higher head than this run. That head may be committed, so only the rival may continue.</summary>
-    public bool IsOutranked => !HeadOf(root).IsAtLeast(_contenders.Max(static contender => contender.IsOpen || contender.HasCommittedEntry ? HeadOf(contender) : default));
+    public bool IsOutranked =>
+        !HeadOf(root)
+            .IsAtLeast(_contenders.Max(static contender => contender.IsOpen || contender.HasCommittedEntry ? HeadOf(contender) : default));
 
     public static Term TermOf(WorkflowCells run) => run.HasCommittedEntry ? run.Method!.Chain.Term : new RunReplica(run).Term;
 
-    public static void WriteDots(ref MessagePackWriter writer, IReadOnlyList<Dot> writes) => writer.WritePairs(writes, static (ref to, write) =>
+    public static void WriteDots(ref MessagePackWriter writer, IReadOnlyList<Dot> writes) => writer.WritePairs(writes,
+        static (ref to, write) =>
     {
         to.Write(write.Writer);
         to.Write(write.Seq);

@@ -31,7 +31,8 @@ internal sealed record TermAsk(WorkflowId Run, EntryRank Tail, long Serial, IRea
 
     public static TermAsk Read(ref MessagePackReader reader) => reader.ReadFields(
         Fields,
-        static (ref from) => new TermAsk(from.ReadId(), EntryRank.Read(ref from), from.ReadCount(), RunReplica.ReadDots(ref from), from.ReadBoolean()));
+        static (ref from) =>
+            new TermAsk(from.ReadId(), EntryRank.Read(ref from), from.ReadCount(), RunReplica.ReadDots(ref from), from.ReadBoolean()));
 }
 
 /// <summary>
@@ -58,7 +59,8 @@ internal sealed record TermVote(WorkflowId Run, Term Term, long Serial, EntryRan
 
     public static TermVote Read(ref MessagePackReader reader) => reader.ReadFields(
         Fields,
-        static (ref from) => new TermVote(from.ReadId(), Term.Read(ref from), from.ReadCount(), EntryRank.Read(ref from), RunReplica.ReadDots(ref from)));
+        static (ref from) =>
+            new TermVote(from.ReadId(), Term.Read(ref from), from.ReadCount(), EntryRank.Read(ref from), RunReplica.ReadDots(ref from)));
 }
 
 /// <summary>

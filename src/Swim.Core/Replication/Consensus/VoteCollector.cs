@@ -10,7 +10,8 @@ namespace Swim.Core.Consensus;
 /// Sends a planner's vote requests to the other owners of a workflow method's run, and counts their votes. Each request has a serial
 /// number, and a vote confirms all requests up to its serial. See <c>Proposer</c> for the protocol.
 /// </summary>
-internal sealed class VoteCollector(TurnContext turn, CellStore store, VoterCatchUp catchUp, QuorumPolicy quorums, Voter voter, Repairer repairer)
+internal sealed class VoteCollector(
+    TurnContext turn, CellStore store, VoterCatchUp catchUp, QuorumPolicy quorums, Voter voter, Repairer repairer)
 {
     private static readonly TimeSpan RetryDelayMin = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(1);
@@ -23,7 +24,8 @@ internal sealed class VoteCollector(TurnContext turn, CellStore store, VoterCatc
     public void RequestVotes(Leadership leadership)
     {
         _toRequestByRun[leadership.Root.Id] = leadership;
-        leadership.NextRetryTicks = turn.Now.Ticks + Math.Clamp(turn.Now.Since(leadership.LastProgressTicks).Ticks / 2, RetryDelayMin.Ticks, RetryDelayMax.Ticks);
+        leadership.NextRetryTicks =
+            turn.Now.Ticks + Math.Clamp(turn.Now.Since(leadership.LastProgressTicks).Ticks / 2, RetryDelayMin.Ticks, RetryDelayMax.Ticks);
     }
 
     /// <summary>Like <see cref="RequestVotes"/>, but doesn't change the time of the next retry.</summary>
@@ -46,8 +48,10 @@ internal sealed class VoteCollector(TurnContext turn, CellStore store, VoterCatc
         foreach (var ownerRequests in requestsByOwner)
         {
             if (Assertions.Enabled)
-                Assertions.Check(ownerRequests.All(request => request.Tail.Term.Planner == turn.Self), "a planner requests votes only for its own term");
-            foreach (var chunk in ownerRequests.Chunk(TermAsks.CountMax)) turn.Send(ownerRequests.Key, new TermAsks(turn.Placement.Map.Fingerprint, chunk));
+                Assertions.Check(
+                    ownerRequests.All(request => request.Tail.Term.Planner == turn.Self), "a planner requests votes only for its own term");
+            foreach (var chunk in ownerRequests.Chunk(TermAsks.CountMax))
+                turn.Send(ownerRequests.Key, new TermAsks(turn.Placement.Map.Fingerprint, chunk));
         }
 
         _toRequestByRun.Clear();
@@ -81,12 +85,14 @@ internal sealed class VoteCollector(TurnContext turn, CellStore store, VoterCatc
     /// <summary>Starts a repair with each owner that has voted for the new term but has writes that this node is still missing.</summary>
     public void FetchFromVoters(Leadership leadership)
     {
-        foreach (var owner in leadership.Votes.Keys.Where(owner => VoteOf(leadership, owner).Serial == 0)) repairer.RepairBucket(owner, leadership.Root.Bucket);
+        foreach (var owner in leadership.Votes.Keys.Where(owner => VoteOf(leadership, owner).Serial == 0))
+            repairer.RepairBucket(owner, leadership.Root.Bucket);
     }
 
     /// <summary>Returns the home owners that haven't confirmed the latest request, or that hadn't caught up when they did.</summary>
     public IEnumerable<NodeId> UnconfirmedOwners(Leadership leadership) =>
-        turn.Placement.Map.HomeOwners(leadership.Root.Bucket).ToArray().Where(owner => VoteOf(leadership, owner) != (leadership.Serial, true));
+        turn.Placement.Map.HomeOwners(leadership.Root.Bucket).ToArray()
+            .Where(owner => VoteOf(leadership, owner) != (leadership.Serial, true));
 
     private TermAsk CreateRequest(Leadership leadership) => new(
         leadership.Root.Id,
@@ -101,7 +107,8 @@ internal sealed class VoteCollector(TurnContext turn, CellStore store, VoterCatc
     {
         if (owner == turn.Self) return voter.MayVoteIn(leadership.Root.Bucket) ? (leadership.Serial, catchUp.IsDone) : default;
         if (!leadership.Votes.TryGetValue(owner, out var received)) return default;
-        var isMissingCells = leadership.Stage == LeadershipStage.Preparing && !new RunReplica(leadership.Root).Covers(received.Vote.Head, received.Vote.Writes);
+        var isMissingCells = leadership.Stage == LeadershipStage.Preparing
+            && !new RunReplica(leadership.Root).Covers(received.Vote.Head, received.Vote.Writes);
         return isMissingCells ? default : (received.Vote.Serial, received.HasCaughtUp);
     }
 }

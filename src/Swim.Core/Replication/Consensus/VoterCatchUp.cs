@@ -44,7 +44,8 @@ internal sealed class VoterCatchUp(TurnContext turn, CellStore store, Repairer r
     /// <summary>The members with which this node still has to repair.</summary>
     public IEnumerable<NodeId> AwaitedMembers => IsDone ? [] : UnrepairedMembers.Select(static member => member.Id).Where(IsAwaited);
 
-    private IEnumerable<(NodeId Id, int Owners)> UnrepairedMembers => store.VoterRoll.Members.Where(member => !_repairedPeers.Contains(member.Id));
+    private IEnumerable<(NodeId Id, int Owners)> UnrepairedMembers =>
+        store.VoterRoll.Members.Where(member => !_repairedPeers.Contains(member.Id));
 
     private int OwnerCount => Math.Min(turn.Placement.Map.Replicas, turn.Placement.Map.Members.Length);
 
@@ -69,7 +70,8 @@ internal sealed class VoterCatchUp(TurnContext turn, CellStore store, Repairer r
         var leftSinceCatchUp = store.VoterRoll.HasCaughtUp ? turn.Placement.LeftMembers.Except(store.VoterRoll.FormerMembers) : [];
 
         // Each member is recorded with the fewest owners that a bucket had in its time, which tells how small a quorum could be.
-        var members = store.VoterRoll.Members.Concat(turn.Placement.OtherHolders.Concat(leftSinceCatchUp).Select(id => (Id: id, mayHaveLostVotes ? 1 : OwnerCount)));
+        var members = store.VoterRoll.Members.Concat(
+            turn.Placement.OtherHolders.Concat(leftSinceCatchUp).Select(id => (Id: id, mayHaveLostVotes ? 1 : OwnerCount)));
         store.SetVoterRoll(store.VoterRoll with { Members = [.. members.Order().DistinctBy(static member => member.Id)] });
         Evaluate();
     }

@@ -118,9 +118,12 @@ internal sealed class GarbageCollector(
     /// </summary>
     public void OnBucketCopied(int bucketNumber, HlcTimestamp lowWaterMark, DotContext senderContext)
     {
-        if (lowWaterMark == HlcTimestamp.Zero || bucketNumber == Buckets.System || store.System.Pause.IsPaused || Origins.HasJoinAfter(lowWaterMark)) return;
+        if (lowWaterMark == HlcTimestamp.Zero || bucketNumber == Buckets.System || store.System.Pause.IsPaused
+            || Origins.HasJoinAfter(lowWaterMark))
+            return;
         if (turn.Now.WallMs - lowWaterMark.PhysicalMs < turn.Settings.Forgetting.Grace.TotalMilliseconds) return;
-        if (store.Find(bucketNumber) is not { HasLowWaterMark: false } bucket || !turn.Placement.Map.IsHomeOwner(bucketNumber, turn.Self)) return;
+        if (store.Find(bucketNumber) is not { HasLowWaterMark: false } bucket || !turn.Placement.Map.IsHomeOwner(bucketNumber, turn.Self))
+            return;
         if (!bucket.Context.Covers(senderContext)) return;
         store.Purge(new PurgeRecord(bucketNumber, lowWaterMark, [], []));
     }
@@ -160,7 +163,8 @@ internal sealed class GarbageCollector(
             if (store.Find(_nextBucket) is { } bucket)
             {
                 store.CloseRecordIfLarge();
-                if (turn.MayPlanInBucket(_nextBucket, store.System.Level.Value) && isComplete(_nextBucket)) remaining -= Collect(bucket, horizon, remaining);
+                if (turn.MayPlanInBucket(_nextBucket, store.System.Level.Value) && isComplete(_nextBucket))
+                    remaining -= Collect(bucket, horizon, remaining);
                 if (remaining == 0) Expedite(_nextBucket);
                 origins.OnBucketVisited(bucket);
                 PurgeTombstones(bucket, horizon);
@@ -181,7 +185,8 @@ internal sealed class GarbageCollector(
         {
             var bucketNumber = _expeditedBuckets.Min;
             store.CloseRecordIfLarge();
-            var (bucket, plans) = (store.Find(bucketNumber), turn.MayPlanInBucket(bucketNumber, store.System.Level.Value) && isComplete(bucketNumber));
+            var (bucket, plans) =
+                (store.Find(bucketNumber), turn.MayPlanInBucket(bucketNumber, store.System.Level.Value) && isComplete(bucketNumber));
             var collected = bucket is not null && plans ? Collect(bucket, horizon, remaining) : 0;
             remaining -= collected;
             if (collected > 0) continue;
@@ -226,12 +231,14 @@ internal sealed class GarbageCollector(
     private int Collect(Bucket bucket, HlcTimestamp horizon, int limit)
     {
         if (Assertions.Enabled)
-            Assertions.Check(readiness.IsReady && !store.System.Pause.IsPaused, "only a ready node of a running cluster collects workflows");
+            Assertions.Check(
+                readiness.IsReady && !store.System.Pause.IsPaused, "only a ready node of a running cluster collects workflows");
         var due = bucket.Workflows.Where(cells => turn.Plans(cells) && IsDue(cells, horizon)).Take(limit).ToList();
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                due.TrueForAll(static cells => cells.Lineage is not null || ScheduleVersions.IsSchedule(cells.Id) || cells.Run!.Outcome.IsTerminal()),
+                due.TrueForAll(
+                    static cells => cells.Lineage is not null || ScheduleVersions.IsSchedule(cells.Id) || cells.Run!.Outcome.IsTerminal()),
                 "a collected run has finished");
         }
         foreach (var cells in due)
@@ -344,7 +351,8 @@ internal sealed class GarbageCollector(
             .Where(tombstone => CanPurge(bucket, tombstone.Cell, tombstone.Version, horizon))
             .Select(static tombstone => tombstone.Cell.Key.Workflow).ToList();
         // The tombstone keeps the key reserved while a child remains. Otherwise a later use of the key would adopt that child.
-        if (purged.Count > 0) purged = [.. purged.Except(KeyReuseFilter.RemainingChildrenOf(bucket, purged).Select(static child => child.RootId))];
+        if (purged.Count > 0)
+            purged = [.. purged.Except(KeyReuseFilter.RemainingChildrenOf(bucket, purged).Select(static child => child.RootId))];
         if (purged.Count > 0) store.Purge(new PurgeRecord(bucket.Number, horizon, purged, []));
         if (Assertions.Enabled)
         {

@@ -31,7 +31,8 @@ internal sealed class KeyReuseFilter(TurnContext turn, CellStore store, Predicat
     public DeltaFrame Filter(NodeId sender, Bucket bucket, DeltaFrame frame, DotContext? senderContext)
     {
         if (senderContext is not null) QuarantineReplaced(bucket, frame, senderContext);
-        if (senderContext is not null && frame.Cells.Count == 0 && hasRepairedWith(sender)) QuarantineEarlierChildren(bucket, senderContext);
+        if (senderContext is not null && frame.Cells.Count == 0 && hasRepairedWith(sender))
+            QuarantineEarlierChildren(bucket, senderContext);
         for (var index = 0; index < frame.Cells.Count; index++)
         {
             var cell = frame.Cells[index];
@@ -62,7 +63,8 @@ internal sealed class KeyReuseFilter(TurnContext turn, CellStore store, Predicat
         if (kept.Count == frame.Cells.Count) return frame;
 
         // Setting a low-water mark ensures that children of the earlier use are rejected when other frames bring them.
-        if (bucket.Tombstones.LowWaterMark == HlcTimestamp.Zero && CompleteUntil(sender, bucket) is var horizon && horizon != HlcTimestamp.Zero)
+        if (bucket.Tombstones.LowWaterMark == HlcTimestamp.Zero && CompleteUntil(sender, bucket) is var horizon
+            && horizon != HlcTimestamp.Zero)
             store.Purge(new PurgeRecord(bucket.Number, horizon, [], []));
 
         // The sender may belong to another cluster that is joining this one, which only a complete exchange reveals. Until then, no write
@@ -80,7 +82,8 @@ internal sealed class KeyReuseFilter(TurnContext turn, CellStore store, Predicat
 
         var stream = (sender, bucket.Number);
         var isContinuation = _splitWorkflowByStream.GetValueOrDefault(stream) == cells.Key && _splitWorkflowByStream.Remove(stream);
-        if (!isContinuation && !cells.Any(cell => cell.Key.Kind == CellKind.Definition && IsReplaced(sender, bucket, id, cell))) return cells;
+        if (!isContinuation && !cells.Any(cell => cell.Key.Kind == CellKind.Definition && IsReplaced(sender, bucket, id, cell)))
+            return cells;
 
         if (frame.Context is null && frame.Cells[^1].Key.Workflow == cells.Key) _splitWorkflowByStream[stream] = cells.Key;
         return kept;
@@ -139,7 +142,8 @@ internal sealed class KeyReuseFilter(TurnContext turn, CellStore store, Predicat
             cell.Key.Kind == CellKind.Definition
             && bucket.Find(cell.Key.Workflow) is { Lineage: null, Submission.Key.Length: > 0 } stored
             && stored.Find(CellKind.Definition, default) is { } localDefinition
-            && localDefinition.Dot != cell.Dot && senderContext.Contains(localDefinition.Dot) && IsMoreThanGraceAfter(cell.Timestamp, localDefinition.Timestamp);
+            && localDefinition.Dot != cell.Dot && senderContext.Contains(localDefinition.Dot)
+            && IsMoreThanGraceAfter(cell.Timestamp, localDefinition.Timestamp);
     }
 
     // A child that arrived before its root can turn out to be older than the root. Other owners skip such a child, so keeping it would make
@@ -183,7 +187,8 @@ internal sealed class KeyReuseFilter(TurnContext turn, CellStore store, Predicat
                 StoreLaterUse(bucket, definition, later);
         }
 
-        bool IsNew(WorkflowId id) => bucket.Find(id)?.Submission is null && bucket.Tombstones.Find(id) is null && !bucket.MustLoad(id.Place);
+        bool IsNew(WorkflowId id) =>
+            bucket.Find(id)?.Submission is null && bucket.Tombstones.Find(id) is null && !bucket.MustLoad(id.Place);
     }
 
     private void StoreLaterUse(Bucket bucket, Cell definition, List<Cell> later)

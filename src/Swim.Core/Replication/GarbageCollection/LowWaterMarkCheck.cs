@@ -33,8 +33,8 @@ internal sealed class LowWaterMarkCheck(TurnContext turn, CellStore store, Predi
 
     /// <summary>Returns the part of a frame that may be merged. The frame's cells must be validated and ordered by key.</summary>
     /// <remarks>
-    /// <paramref name="senderContext"/> is the sender's context. It is passed separately, because it is needed even when it must not be learned
-    /// yet.
+    /// <paramref name="senderContext"/> is the sender's context. It is passed separately, because it is needed even when it must not be
+    /// learned yet.
     /// </remarks>
     public DeltaFrame Filter(NodeId from, DeltaFrame frame, DotContext? senderContext)
     {
@@ -45,7 +45,8 @@ internal sealed class LowWaterMarkCheck(TurnContext turn, CellStore store, Predi
         HasRejectedCells = frame.Cells.Count < offered && !hasRepairedWith(from);
         if (!InvolvesDeletion(bucket, frame)) return frame;
         DropOutlivedTombstones(bucket, frame, senderContext);
-        var evaluation = new FrameEvaluation(bucket, store.System.Origins.LowWaterMarkOf(bucket), turn.Settings.Forgetting.Grace, isRepair: senderContext is not null);
+        var evaluation = new FrameEvaluation(
+            bucket, store.System.Origins.LowWaterMarkOf(bucket), turn.Settings.Forgetting.Grace, isRepair: senderContext is not null);
         foreach (var cells in frame.Cells.GroupBy(static cell => cell.Key.Workflow)) evaluation.Evaluate([.. cells]);
         Respond(from, bucket, evaluation);
         HasRejectedCells |= !evaluation.MayMarkSeen;
@@ -168,12 +169,15 @@ internal sealed class LowWaterMarkCheck(TurnContext turn, CellStore store, Predi
 
         // Only a workflow's definition, or a schedule's saved version, shows how old it is.
         private WorkflowCells? FindWithKnownAge(WorkflowId id) =>
-            bucket.Find(id) is { } stored && (stored.Submission is not null || ScheduleVersions.CurrentOf(stored) is not null) ? stored : null;
+            bucket.Find(id) is { } stored && (stored.Submission is not null || ScheduleVersions.CurrentOf(stored) is not null)
+                ? stored
+                : null;
 
         private bool IsOfEarlierUse(Cell cell) => cell.Key.Kind == CellKind.Tombstone
             && FindWithKnownAge(cell.Key.Workflow) is { } stored
             && (Outlives(ScheduleVersions.SavedAt(stored), cell, grace) || FollowsDeletion(stored.Created, cell, bucket.Context, grace)
-                || (stored is { Lineage: not null, Root: { Submission: not null } root } && TombstoneTable.IsOfEarlierTree(cell, root.Created)));
+                || (stored is { Lineage: not null, Root: { Submission: not null } root }
+                    && TombstoneTable.IsOfEarlierTree(cell, root.Created)));
 
         private void EvaluateUnknown(WorkflowId id, IReadOnlyList<Cell> cells)
         {
@@ -193,6 +197,7 @@ internal sealed class LowWaterMarkCheck(TurnContext turn, CellStore store, Predi
             if (definition is not null || cells.Any(cell => IsBelow(cell.Timestamp, lowWaterMark))) Rejected.Add(id);
         }
 
-        private static HlcTimestamp SubmissionTimeOf(Cell cell) => cell.Key.Kind == CellKind.Tombstone ? CellPayloads.Tombstone(cell).Created : cell.Timestamp;
+        private static HlcTimestamp SubmissionTimeOf(Cell cell) =>
+            cell.Key.Kind == CellKind.Tombstone ? CellPayloads.Tombstone(cell).Created : cell.Timestamp;
     }
 }

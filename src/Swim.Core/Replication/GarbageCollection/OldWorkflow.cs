@@ -15,7 +15,8 @@ internal readonly record struct OldWorkflow(WorkflowId Id, HlcTimestamp Created)
     public static List<OldWorkflow> ReadList(ref MessagePackReader reader)
     {
         var fields = reader.ReadArrayHeader();
-        Malformed.ThrowUnless(fields % Fields == 0 && fields <= Fields * WorkflowsRefused.CountMax, "old workflows are a short list of triples");
+        Malformed.ThrowUnless(
+            fields % Fields == 0 && fields <= Fields * WorkflowsRefused.CountMax, "old workflows are a short list of triples");
         var workflows = new List<OldWorkflow>();
         for (; fields > 0; fields -= Fields) workflows.Add(new(Packed.ReadIdFields(ref reader), new HlcTimestamp(reader.ReadUInt64())));
         return workflows;

@@ -8,9 +8,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Replication.Collection;
 
 /// <summary>
-/// Writes the system cells from which <see cref="ClusterOriginTracker"/> detects that two separate clusters have joined. That matters for garbage
-/// collection, because each cluster's low-water marks would otherwise reject the other cluster's old work as deleted. An origin cell lists
-/// the members of one cluster, so two origins without a common member reveal a join.
+/// Writes the system cells from which <see cref="ClusterOriginTracker"/> detects that two separate clusters have joined. That matters for
+/// garbage collection, because each cluster's low-water marks would otherwise reject the other cluster's old work as deleted. An origin
+/// cell lists the members of one cluster, so two origins without a common member reveal a join.
 /// </summary>
 /// <remarks>
 /// A cluster gets its origin once it has work that is half a grace period old. No mark rejects younger work, so a node that was briefly
@@ -71,7 +71,8 @@ internal sealed class OriginWriter(TurnContext turn, CellStore store, CellWriter
     /// <summary>Records an origin with the current members if the collector's round finds old work in the bucket.</summary>
     public void OnBucketVisited(Bucket bucket)
     {
-        if (Origins.Count == 0 && HasOldWork(bucket, turn.Now.WallMs) && WouldKnowOrigin(turn.Placement)) RecordOrigin(MembersOf(turn.Placement));
+        if (Origins.Count == 0 && HasOldWork(bucket, turn.Now.WallMs) && WouldKnowOrigin(turn.Placement))
+            RecordOrigin(MembersOf(turn.Placement));
     }
 
     /// <summary>
@@ -105,7 +106,8 @@ internal sealed class OriginWriter(TurnContext turn, CellStore store, CellWriter
         var oldMs = nowMs - (long)(turn.Settings.Forgetting.Grace.TotalMilliseconds / 2);
         return bucket.HasArchivedEntries
             || bucket.Tombstones.LowWaterMark != HlcTimestamp.Zero
-            || (bucket.OldestSubmissionMs < oldMs && bucket.Workflows.Any(cells => cells.Created.PhysicalMs < oldMs && cells.Submission is not null));
+            || (bucket.OldestSubmissionMs < oldMs
+                && bucket.Workflows.Any(cells => cells.Created.PhysicalMs < oldMs && cells.Submission is not null));
     }
 
     private void RememberYoungWork(IEnumerable<NodeId> members)

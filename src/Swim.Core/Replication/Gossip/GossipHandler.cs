@@ -85,7 +85,8 @@ internal sealed class GossipHandler(TurnContext turn, CellStore store, FrameInta
 
     // The current value of an archived cell is unknown without a disk read, so such a rumor is left to repair.
     private bool TouchesArchived(DeltaFrame frame) =>
-        store.Find(frame.Bucket) is { HasArchivedEntries: true } bucket && frame.Cells.Any(cell => bucket.MustLoad(cell.Key.Workflow.Place));
+        store.Find(frame.Bucket) is { HasArchivedEntries: true } bucket
+            && frame.Cells.Any(cell => bucket.MustLoad(cell.Key.Workflow.Place));
 
     // If a frame were passed on with fewer cells than it claims, other nodes would mark the missing writes as seen.
     private bool IsFullyMerged(DeltaFrame frame) =>

@@ -76,7 +76,8 @@ internal sealed class GossipQueue(Prng prng)
     }
 
     // All rumors of a round use the same random order of peers, so that they can share messages.
-    private static void AssignRecipients(PendingRumor pending, List<NodeId> shuffledPeers, Func<NodeId, int, bool> shouldStore, SortedDictionary<NodeId, List<Rumour>> messages)
+    private static void AssignRecipients(PendingRumor pending, List<NodeId> shuffledPeers, Func<NodeId, int, bool> shouldStore,
+        SortedDictionary<NodeId, List<Rumour>> messages)
     {
         pending.RoundsDone++;
         var recipientCount = 0;

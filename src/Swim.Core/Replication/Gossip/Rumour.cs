@@ -15,4 +15,5 @@ public sealed record GossipCells(IReadOnlyList<Rumour> Rumours) : PeerMessage;
 /// <summary>The actions that <c>GossipQueue</c> has planned for one round of gossip.</summary>
 /// <param name="Messages">The rumors to send to each chosen peer.</param>
 /// <param name="RepairTarget">A peer and a bucket to repair, or null if no other node stores the chosen bucket.</param>
-internal sealed record GossipRound(IReadOnlyList<(NodeId To, IReadOnlyList<Rumour> Rumours)> Messages, (NodeId Peer, int Bucket)? RepairTarget);
+internal sealed record GossipRound(
+    IReadOnlyList<(NodeId To, IReadOnlyList<Rumour> Rumours)> Messages, (NodeId Peer, int Bucket)? RepairTarget);

@@ -85,7 +85,9 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
     public void OnTick()
     {
         var departing = BucketsToHandOff();
-        foreach (var bucketNumber in _transfersByBucket.Keys.Where(bucketNumber => turn.Placement.Holds(bucketNumber) || store.Find(bucketNumber) is null).ToList()) _transfersByBucket.Remove(bucketNumber);
+        foreach (var bucketNumber in _transfersByBucket.Keys
+            .Where(bucketNumber => turn.Placement.Holds(bucketNumber) || store.Find(bucketNumber) is null).ToList())
+            _transfersByBucket.Remove(bucketNumber);
         var waiting = new SortedDictionary<NodeId, int>();
         var (active, dropped) = (0, 0);
         foreach (var bucket in departing)
@@ -163,7 +165,8 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
     private static bool MissesOnlyRetiredWriters(HandoffAnswer answer, Bucket bucket)
     {
         var named = bucket.ReferencedWriters();
-        return bucket.Context.Writers.All(writer => answer.Context.Highest(writer) >= bucket.Context.Highest(writer) || (answer.Context.Highest(writer) == 0 && !named.Contains(writer)));
+        return bucket.Context.Writers.All(writer => answer.Context.Highest(writer) >= bucket.Context.Highest(writer)
+            || (answer.Context.Highest(writer) == 0 && !named.Contains(writer)));
     }
 
     // The repeated offer follows the cells on the same stream, so the owner responds once they are on its disk. The same holds for cells
@@ -193,7 +196,8 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
 
     private void OfferIfDue(NodeId to, Bucket bucket)
     {
-        if (!_transfersByBucket.TryGetValue(bucket.Number, out var transfer)) _transfersByBucket[bucket.Number] = transfer = new BucketTransfer();
+        if (!_transfersByBucket.TryGetValue(bucket.Number, out var transfer))
+            _transfersByBucket[bucket.Number] = transfer = new BucketTransfer();
         if (!transfer.Owners.TryGetValue(to, out var progress)) transfer.Owners[to] = progress = new OwnerProgress();
         if (progress.OfferedTicks is { } last && turn.Now.Since(last) < RetryAfter) return;
         progress.HasSentCells = false;
@@ -213,7 +217,9 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                IsEmpty(bucket) || _transfersByBucket[bucket.Number].Owners.Values.Count(ack => ack.AckedSignature == bucket.Signature()) == turn.Placement.Map.Replicas,
+                IsEmpty(bucket)
+                    || _transfersByBucket[bucket.Number].Owners.Values.Count(
+                        ack => ack.AckedSignature == bucket.Signature()) == turn.Placement.Map.Replicas,
                 "a handoff drops data only after every home owner has it");
         }
         _transfersByBucket.Remove(bucket.Number);
@@ -241,7 +247,8 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
         var signature = bucket.Signature();
         foreach (var owner in turn.Placement.Map.HomeOwners(bucket.Number))
         {
-            if (transfer is null || !transfer.Owners.TryGetValue(owner, out var progress) || progress.AckedSignature != signature) unacked.Add(owner);
+            if (transfer is null || !transfer.Owners.TryGetValue(owner, out var progress) || progress.AckedSignature != signature)
+                unacked.Add(owner);
         }
 
         return unacked;
@@ -253,7 +260,8 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
         {
             _foreignBucketsKey = (turn.Placement, store.OpenedBucketCount);
             _foreignBuckets =
-                [.. store.WorkflowBuckets.Select(static bucket => bucket.Number).Where(bucketNumber => !turn.Placement.Holds(bucketNumber))];
+                [.. store.WorkflowBuckets.Select(static bucket => bucket.Number)
+                    .Where(bucketNumber => !turn.Placement.Holds(bucketNumber))];
         }
 
         return [.. _foreignBuckets.Select(store.Find).OfType<Bucket>().Where(static bucket => bucket.IsInUse || bucket.HasLowWaterMark)];
@@ -261,10 +269,12 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
 
     private void NotifyWaiting(SortedDictionary<NodeId, int> waiting)
     {
-        foreach (var owner in _lastNoticeTicksByOwner.Keys.Where(owner => !waiting.ContainsKey(owner)).ToList()) _lastNoticeTicksByOwner.Remove(owner);
+        foreach (var owner in _lastNoticeTicksByOwner.Keys.Where(owner => !waiting.ContainsKey(owner)).ToList())
+            _lastNoticeTicksByOwner.Remove(owner);
         foreach (var (owner, buckets) in waiting)
         {
-            if (_lastNoticeTicksByOwner.TryGetValue(owner, out var lastNoticeTicks) && turn.Now.Since(lastNoticeTicks) < NoticePeriod) continue;
+            if (_lastNoticeTicksByOwner.TryGetValue(owner, out var lastNoticeTicks) && turn.Now.Since(lastNoticeTicks) < NoticePeriod)
+                continue;
             _lastNoticeTicksByOwner[owner] = turn.Now.Ticks;
             turn.Outbox.Notify(new HandoffWaits(owner, buckets));
         }

@@ -33,7 +33,8 @@ internal sealed class FrameIntake(
     /// The total of malformed cells, frames with timestamps too far ahead, frames that didn't fit in the buffer, and contexts with too many
     /// writers.
     /// </summary>
-    public long RejectedCount => MalformedCount + TooFarAheadCount + _futureFrames.DroppedCount + _retiredWriterFilter.OversizedContextCount;
+    public long RejectedCount =>
+        MalformedCount + TooFarAheadCount + _futureFrames.DroppedCount + _retiredWriterFilter.OversizedContextCount;
 
     /// <summary>The number of cells that were rejected because they are malformed or don't belong to their frame's bucket.</summary>
     public long MalformedCount { get; private set; }
@@ -73,9 +74,11 @@ internal sealed class FrameIntake(
     /// <paramref name="createRedelivery"/> or else as a push.
     /// </summary>
     /// <remarks>
-    /// <paramref name="mayRestoreLostCells"/> must be true if the frame may have cells that this node has lost, although its context has seen them.
+    /// <paramref name="mayRestoreLostCells"/> must be true if the frame may have cells that this node has lost, although its context has
+    /// seen them.
     /// </remarks>
-    public bool TryMerge(NodeId from, DeltaFrame frame, Func<PeerMessage>? createRedelivery = null, bool mayRestoreLostCells = false, DotContext? senderContext = null)
+    public bool TryMerge(NodeId from, DeltaFrame frame, Func<PeerMessage>? createRedelivery = null, bool mayRestoreLostCells = false,
+        DotContext? senderContext = null)
     {
         var (cells, latest) = FilterWellFormed(frame.Cells, frame.Bucket);
         var skew = store.Clock.Witness(clock.ClusterNow, latest);
@@ -98,7 +101,8 @@ internal sealed class FrameIntake(
 
     private IReadOnlyList<Cell>? FilterArchived(
         NodeId from, DeltaFrame frame, IReadOnlyList<Cell> cells, Func<PeerMessage>? createRedelivery, bool mayRestoreLostCells) =>
-        arrivals.FilterOrDefer(from, frame.Bucket, cells, trustsContext: !mayRestoreLostCells, createRedelivery ?? (() => new PushCells([frame])));
+        arrivals.FilterOrDefer(
+            from, frame.Bucket, cells, trustsContext: !mayRestoreLostCells, createRedelivery ?? (() => new PushCells([frame])));
 
     // The warning goes to the cell's writer, because a node that only passed the cell on isn't at fault.
     private void RejectTooFarAhead(Cell cell)
@@ -106,7 +110,8 @@ internal sealed class FrameIntake(
         TooFarAheadCount++;
         var writer = cell.Node;
         if (writer == turn.Self || turn.Placement?.IsDown(writer) != false) return;
-        if (_lastWarningTicksByPeer.TryGetValue(writer, out var lastWarningTicks) && turn.Now.Since(lastWarningTicks) < ClockWarningPeriod) return;
+        if (_lastWarningTicksByPeer.TryGetValue(writer, out var lastWarningTicks) && turn.Now.Since(lastWarningTicks) < ClockWarningPeriod)
+            return;
         foreach (var peer in _lastWarningTicksByPeer.Keys.Where(turn.Placement.IsDown).ToList()) _lastWarningTicksByPeer.Remove(peer);
         _lastWarningTicksByPeer[writer] = turn.Now.Ticks;
         turn.Send(writer, new ClockAhead(cell.Timestamp.PhysicalMs - clock.ClusterNow.WallMs));

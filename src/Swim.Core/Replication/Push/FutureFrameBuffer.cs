@@ -49,7 +49,8 @@ internal sealed class FutureFrameBuffer
 
         _bytes += bytes;
         foreach (var cell in frame.Cells) _countsByCellDigest[cell.Digest] = _countsByCellDigest.GetValueOrDefault(cell.Digest) + 1;
-        _framesByDueTime.Add((latest.PhysicalMs - HybridLogicalClock.AcceptAheadMs, ++_sequence), new BufferedFrame(from, message, frame, bytes));
+        _framesByDueTime.Add(
+            (latest.PhysicalMs - HybridLogicalClock.AcceptAheadMs, ++_sequence), new BufferedFrame(from, message, frame, bytes));
     }
 
     /// <summary>Removes the due message with the earliest timestamp. Returns false if none is due.</summary>
@@ -63,7 +64,8 @@ internal sealed class FutureFrameBuffer
         _bytes -= buffered.Bytes;
         foreach (var cell in buffered.Frame.Cells) ReleaseCell(cell.Digest);
         if (Assertions.Enabled)
-            Assertions.Check(_framesByDueTime.Count > 0 || (_bytes == 0 && _countsByCellDigest.Count == 0), "an empty frame buffer counts no bytes and no cells");
+            Assertions.Check(_framesByDueTime.Count > 0 || (_bytes == 0 && _countsByCellDigest.Count == 0),
+                "an empty frame buffer counts no bytes and no cells");
         (from, message) = (buffered.From, buffered.Message);
         return true;
     }

@@ -80,7 +80,8 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
         (List<DeltaFrame> Frames, List<PushCells> Messages) previous = ([], []);
         foreach (var (peer, peerFrames) in byPeer)
         {
-            if (!peerFrames.SequenceEqual(previous.Frames, ReferenceEqualityComparer.Instance)) previous = (peerFrames, [.. SplitIntoMessages(peerFrames)]);
+            if (!peerFrames.SequenceEqual(previous.Frames, ReferenceEqualityComparer.Instance))
+                previous = (peerFrames, [.. SplitIntoMessages(peerFrames)]);
             foreach (var message in previous.Messages) turn.Send(peer, message);
         }
 
@@ -257,7 +258,8 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
     }
 
     /// <summary>Returns true if the owner is known to have these writes of this node on its disk.</summary>
-    public bool IsOnDisk(NodeId owner, int bucket, WriteRange localWrites) => _progress.GetValueOrDefault((bucket, owner))?.HasWrites(localWrites) == true;
+    public bool IsOnDisk(NodeId owner, int bucket, WriteRange localWrites) =>
+        _progress.GetValueOrDefault((bucket, owner))?.HasWrites(localWrites) == true;
 
     private void Forget((int Bucket, NodeId Peer) key)
     {

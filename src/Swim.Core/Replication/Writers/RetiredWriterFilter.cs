@@ -61,7 +61,8 @@ internal sealed class RetiredWriterFilter(TurnContext turn, CellStore store)
 
     private bool IsRetired(Bucket bucket, ulong writer) =>
         store.Writers.SupersededAt(writer) is { } supersededAt
-        && (supersededAt <= bucket.WritersRetiredUpTo || ((supersededAt < bucket.Tombstones.LowWaterMark || supersededAt < store.Writers.Horizon) && !IsStandIn(bucket)));
+        && (supersededAt <= bucket.WritersRetiredUpTo
+            || ((supersededAt < bucket.Tombstones.LowWaterMark || supersededAt < store.Writers.Horizon) && !IsStandIn(bucket)));
 
     // A stand-in may never have had the entry, so its absence doesn't mean that it was retired. The owners keep the entry for the owner
     // that is down.

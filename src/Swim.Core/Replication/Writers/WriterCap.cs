@@ -14,9 +14,9 @@ public sealed record ManyWriters(int Bucket, int Writers) : Notice;
 
 /// <summary>
 /// Limits the number of writer IDs in each bucket's causal context, which would otherwise grow with every restart. From
-/// <see cref="ReplicaSettings.WritersHighWatermark"/> IDs on, superseded IDs are retired immediately. If a context is full, a node that has no entry
-/// in it accepts no new work for that bucket. Accepted work always continues, because owners may see different contexts and must still
-/// agree on it.
+/// <see cref="ReplicaSettings.WritersHighWatermark"/> IDs on, superseded IDs are retired immediately. If a context is full, a node that has
+/// no entry in it accepts no new work for that bucket. Accepted work always continues, because owners may see different contexts and must
+/// still agree on it.
 /// </summary>
 internal sealed class WriterCap(TurnContext turn, CellStore store, WriterRetirement retirement)
 {
@@ -73,7 +73,8 @@ internal sealed class WriterCap(TurnContext turn, CellStore store, WriterRetirem
         retirement.RetireEarly(bucket);
         var remaining = bucket.Context.WriterCount;
         if (remaining < turn.Settings.WritersHighWatermark) return;
-        if (HasReached(bucket.Context, turn.Settings.WritersHighWatermark) && _reportedBuckets.Add(bucket.Number)) turn.Outbox.Notify(new ManyWriters(bucket.Number, remaining));
+        if (HasReached(bucket.Context, turn.Settings.WritersHighWatermark) && _reportedBuckets.Add(bucket.Number))
+            turn.Outbox.Notify(new ManyWriters(bucket.Number, remaining));
         _lastCountByBucket[bucket.Number] = remaining;
     }
 

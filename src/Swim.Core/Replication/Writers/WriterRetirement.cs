@@ -42,7 +42,8 @@ internal sealed class WriterRetirement(TurnContext turn, CellStore store, Replic
         }
 
         var hash = retirable.Aggregate(0UL, static (hash, entry) => StableHash.Of(entry.Writer, entry.Seq, hash));
-        if (!_candidatesByBucket.TryGetValue(bucket.Number, out var candidate) || candidate.Writers != hash) candidate = (hash, bucket.Version, 0);
+        if (!_candidatesByBucket.TryGetValue(bucket.Number, out var candidate) || candidate.Writers != hash)
+            candidate = (hash, bucket.Version, 0);
         var isSafe = acks.IsEverywhere(bucket.Number, candidate.Version) && AreOwnersUp(bucket);
         _candidatesByBucket[bucket.Number] = candidate with { Checks = isSafe ? candidate.Checks + 1 : 0 };
         if (isSafe && candidate.Checks >= RequiredPriorChecks) Retire(bucket, retirable);
@@ -98,5 +99,6 @@ internal sealed class WriterRetirement(TurnContext turn, CellStore store, Replic
         return [.. present.Where(writer => !referenced.Contains(writer)).Select(writer => (writer, bucket.Context.Highest(writer)))];
     }
 
-    private bool IsSupersededBeforeHorizon(ulong writer) => store.Writers.SupersededAt(writer) is { } supersededAt && supersededAt < store.Writers.Horizon;
+    private bool IsSupersededBeforeHorizon(ulong writer) =>
+        store.Writers.SupersededAt(writer) is { } supersededAt && supersededAt < store.Writers.Horizon;
 }

@@ -48,7 +48,8 @@ internal sealed class NoteBuffer(AttemptId attempt, ulong source, Now created)
     /// <summary>Sends the buffered notes if a send is due.</summary>
     public void OnTick(ExecutorContext context)
     {
-        if (context.Now.Ticks < _nextSendTicks || CreateMessage(!_isLogFull, context.Now.Ticks >= _nextCheckpointTicks) is not { } notes) return;
+        if (context.Now.Ticks < _nextSendTicks || CreateMessage(!_isLogFull, context.Now.Ticks >= _nextCheckpointTicks) is not { } notes)
+            return;
         (_sentTicks, _nextSendTicks, WasSent) = (context.Now.Ticks, context.Now.After(ResendAfter), true);
         context.Send(context.PlannerOf(attempt), notes);
     }

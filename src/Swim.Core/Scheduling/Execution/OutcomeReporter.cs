@@ -35,7 +35,8 @@ internal sealed class OutcomeReporter
     /// <summary>Reports the outcome of a built-in tool, first to the planner that dispatched it.</summary>
     public void Add(ExecutorContext context, AttemptEnded end, NodeId planner)
     {
-        while (_pending.Count - _fromWorkers.Count >= SchedulerCore.UnackedMax) Withdraw(_pending.Keys.First(id => !_fromWorkers.Contains(id)));
+        while (_pending.Count - _fromWorkers.Count >= SchedulerCore.UnackedMax)
+            Withdraw(_pending.Keys.First(id => !_fromWorkers.Contains(id)));
         Report(context, _pending[end.Attempt] = new PendingOutcome(end, planner));
     }
 

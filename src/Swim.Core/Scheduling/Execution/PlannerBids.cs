@@ -65,5 +65,6 @@ internal sealed class PlannerBids(NodeId planner, FairShareClock fairShares)
         return next < 0 ? _bids.Length - 1 : next;
     }
 
-    private QueueOrder OrderOf(int index) => new(_bids[index].Precedence.Priority, _bids[index].Share.Turn, _bids[index].Precedence.SinceMs, 0);
+    private QueueOrder OrderOf(int index) =>
+        new(_bids[index].Precedence.Priority, _bids[index].Share.Turn, _bids[index].Precedence.SinceMs, 0);
 }

@@ -18,7 +18,8 @@ internal sealed class PreemptibleSet
 
     /// <summary>The lowest running priority and its number of attempts, as reported to planners.</summary>
     public SlotLoad Load =>
-        new(0, _runningByPriority.Keys.LastOrDefault(), _runningByPriority.Values.LastOrDefault()?.Count ?? 0, IsPreempting: _stopping.Count > 0);
+        new(0, _runningByPriority.Keys.LastOrDefault(), _runningByPriority.Values.LastOrDefault()?.Count ?? 0,
+            IsPreempting: _stopping.Count > 0);
 
     /// <summary>Adds an attempt that has started, if it is preemptible.</summary>
     public void Add(Dispatch dispatch)

@@ -176,7 +176,8 @@ public sealed class SchedulerCore
     public void OnWorker(Now now, long connection, WorkerInput input, Outbox outbox)
     {
         if (_placement is not null) _workers.OnInput(ContextOf(now, outbox), connection, input);
-        else outbox.Add(new DismissWorker(connection, new Refused(RefusalReason.Unavailable, "NOT_READY", "This node has not joined yet.")));
+        else outbox.Add(
+            new DismissWorker(connection, new Refused(RefusalReason.Unavailable, "NOT_READY", "This node has not joined yet.")));
     }
 
     /// <summary>Logs text that the program of a <see cref="StartTask"/> attempt has written to the given stream.</summary>
@@ -220,7 +221,8 @@ public sealed class SchedulerCore
         RequestGrant(outbox);
     }
 
-    private ExecutorContext ContextOf(Now now, Outbox outbox) => new(now, _placement!, outbox) { DeferredGrants = DefersGrants ? _groupsToGrant : null };
+    private ExecutorContext ContextOf(Now now, Outbox outbox) =>
+        new(now, _placement!, outbox) { DeferredGrants = DefersGrants ? _groupsToGrant : null };
 
     private void OnDispatch(ExecutorContext context, NodeId from, Dispatch dispatch)
     {
@@ -233,7 +235,8 @@ public sealed class SchedulerCore
         // have started it. The planner learns of the restart from the member list.
         if (_running.ContainsKey(attempt) || _workers.Attempts.IsRunning(attempt))
             context.Send(from, new AttemptsRunning(context.Placement.Epoch, [attempt]));
-        else if (isForThisEpoch && !_outcomes.IsDone(attempt) && !_outcomes.TryResend(context, attempt)) StartOrHandBack(context, from, dispatch);
+        else if (isForThisEpoch && !_outcomes.IsDone(attempt) && !_outcomes.TryResend(context, attempt))
+            StartOrHandBack(context, from, dispatch);
         group?.Grant(context);
     }
 
@@ -242,14 +245,17 @@ public sealed class SchedulerCore
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                !_running.ContainsKey(dispatch.Attempt) && !_workers.Attempts.IsRunning(dispatch.Attempt) && !_outcomes.Has(dispatch.Attempt),
+                !_running.ContainsKey(dispatch.Attempt) && !_workers.Attempts.IsRunning(dispatch.Attempt)
+                    && !_outcomes.Has(dispatch.Attempt),
                 "an attempt that is running or has an outcome is not started again");
         }
         if (Assertions.Enabled)
             Assertions.Check(dispatch.ExecutorEpoch == context.Placement.Epoch, "an attempt starts only in the epoch that its claim names");
         var isExpired = dispatch.LeaseUntilUnixMs > 0 && context.Now.WallMs >= dispatch.LeaseUntilUnixMs;
         var mayStart = !isExpired && !IsDraining && !_leases.WasHandedBack(dispatch.Attempt);
-        if (mayStart && (dispatch.ForWorker is null ? TryStartBuiltIn(context, from, dispatch) : _workers.TryAssign(context, from, dispatch))) return;
+        if (mayStart
+            && (dispatch.ForWorker is null ? TryStartBuiltIn(context, from, dispatch) : _workers.TryAssign(context, from, dispatch)))
+            return;
         // The planner will let another attempt start, so a delayed copy of this dispatch must not start this one.
         _leases.MarkHandedBack(dispatch.Attempt);
         context.Send(from, new AttemptHandedBack(dispatch.Attempt));

@@ -123,7 +123,9 @@ public sealed class SlotLedger(int slots)
         if (IsClosed) return CollectMessages(recall: true, spare: 0, null);
         var (first, spare) = (FirstInNeed(), free);
         for (var index = 0; index < _accounts.Count; index++) spare += _accounts.GetValueAtIndex(index).Surplus;
-        return CollectMessages(recall: first is not null || !allowsReserve, spare, first is { IsSlow: false } ? first.Bids.Order.Priority : null);
+        return CollectMessages(recall: first is not null || !allowsReserve, spare, first is { IsSlow: false }
+            ? first.Bids.Order.Priority
+            : null);
     }
 
     /// <summary>Stops granting and recalls all credits, or resumes granting.</summary>
@@ -187,7 +189,8 @@ public sealed class SlotLedger(int slots)
         Account? first = null;
         for (var index = 0; index < _accounts.Count; index++)
         {
-            if (_accounts.GetValueAtIndex(index) is { HasUnmetDemand: true } account && (first is null || account.Precedes(first))) first = account;
+            if (_accounts.GetValueAtIndex(index) is { HasUnmetDemand: true } account && (first is null || account.Precedes(first)))
+                first = account;
         }
 
         return first;
@@ -277,7 +280,8 @@ public sealed class SlotLedger(int slots)
             HasUnmetDemand && ((LastReportedLoad.Spare > 0 && load.Spare == 0) || (LastReportedLoad.IsPreempting && !load.IsPreempting)
                 || (load.Lowest != LastReportedLoad.Lowest && load.YieldsTo(bids.Order.Priority)));
 
-        public void RecordRecall() => (_lastRecall, MayRecallAgain, UnansweredRecallTicks) = ((Granted, Demand), false, Math.Max(1, UnansweredRecallTicks));
+        public void RecordRecall() =>
+            (_lastRecall, MayRecallAgain, UnansweredRecallTicks) = ((Granted, Demand), false, Math.Max(1, UnansweredRecallTicks));
 
         // The planner has stalled. If it still dispatches with these credits, each attempt runs if a slot is free, and is handed back
         // otherwise.

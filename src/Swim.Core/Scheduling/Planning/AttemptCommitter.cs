@@ -23,10 +23,12 @@ namespace Swim.Core.Planning;
 /// that has been replaced.
 /// </summary>
 internal sealed class AttemptCommitter(
-    TurnContext turn, CellStore store, RunWriter writes, ClaimTracker claims, MajorityClaimCoordinator majority, TaskOutcomeWriter outcomes, ClaimRelocator relocator,
+    TurnContext turn, CellStore store, RunWriter writes, ClaimTracker claims, MajorityClaimCoordinator majority, TaskOutcomeWriter outcomes,
+    ClaimRelocator relocator,
     AttemptNotesWriter notes, ControlFlowPlanner flow, ToolDurationTracker durations, DecisionCoordinator decisions)
 {
-    private static readonly TaskFailure UnexpectedDecision = new(DecisionValidator.Invalid, "Only a task with 'replay' takes a decision.", false);
+    private static readonly TaskFailure UnexpectedDecision = new(
+        DecisionValidator.Invalid, "Only a task with 'replay' takes a decision.", false);
 
     /// <summary>Stores an attempt's outcome. Returns false if that isn't possible here yet, so the executor must send it again.</summary>
     public bool Commit(NodeId executor, AttemptEnded ended)
@@ -49,7 +51,8 @@ internal sealed class AttemptCommitter(
         var status = cells.StatusOf(attempt.Task);
         if (status is not null && status.Generation > attempt.Generation)
         {
-            if (cells.HasRetries && ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) CommitSuccessBeforeRetry(executor, cells, ended, status);
+            if (cells.HasRetries && ended.Outcome.Kind == AttemptOutcomeKind.Succeeded)
+                CommitSuccessBeforeRetry(executor, cells, ended, status);
             return true;
         }
 
@@ -129,7 +132,8 @@ internal sealed class AttemptCommitter(
     // Returns true if the workflow was deleted, so the executor can stop resending the outcome.
     private bool WasPurged(AttemptId attempt) =>
         store.Find(Buckets.BucketOf(attempt.Workflow.Place))?.Tombstones is { } tombstones
-        && (tombstones.Find(attempt.Workflow) is not null || (store.Find(attempt.Workflow) is null && attempt.Token < tombstones.LowWaterMark.Value));
+        && (tombstones.Find(attempt.Workflow) is not null
+            || (store.Find(attempt.Workflow) is null && attempt.Token < tombstones.LowWaterMark.Value));
 
     // Handles a success from before a manual retry. It is a valid result if the idempotency key is unchanged, and otherwise a duplicate.
     private void CommitSuccessBeforeRetry(NodeId executor, WorkflowCells cells, AttemptEnded ended, TaskStatus status)
@@ -223,7 +227,10 @@ internal sealed class AttemptCommitter(
             ? loss with { Message = CellPayloads.Clip(loss.Message, TaskOutcomeWriter.ErrorMessageBytesMax) }
             : new TaskFailure("STOPPED", "The executor stopped.", true);
         if (status is null || status.State.IsTerminal() || status.Attempt != attempt.Attempt) return;
-        var end = new AttemptEndValue(true, reason) { Worker = CellPayloads.Clip(ended.LostWorker, TaskOutcomeWriter.ErrorMessageBytesMax) };
+        var end = new AttemptEndValue(true, reason)
+        {
+            Worker = CellPayloads.Clip(ended.LostWorker, TaskOutcomeWriter.ErrorMessageBytesMax),
+        };
         var cancellation = claims.Find(attempt)?.Cancellation;
         if (cells.Run!.MustStop(cells.Definition.Tasks[attempt.Task]) || cancellation is not null)
             outcomes.Cancel(cells, attempt.Task, status, cancellation);

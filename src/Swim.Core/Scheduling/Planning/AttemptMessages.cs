@@ -19,7 +19,8 @@ namespace Swim.Core.Planning;
 /// <param name="Arguments">A JSON object in UTF-8, with all references resolved.</param>
 /// <param name="Timeout">How long the attempt may run.</param>
 public sealed record Dispatch(
-    AttemptId Attempt, ulong PlannerEpoch, ulong ExecutorEpoch, long CreditsUsed, string Tool, ReadOnlyMemory<byte> Arguments, TimeSpan Timeout) : PeerMessage
+    AttemptId Attempt, ulong PlannerEpoch, ulong ExecutorEpoch, long CreditsUsed, string Tool, ReadOnlyMemory<byte> Arguments,
+    TimeSpan Timeout) : PeerMessage
 {
     /// <summary>The task's name within its workflow, for display. Executors may not have the workflow's definition.</summary>
     public string TaskName { get; init; } = "";

@@ -49,7 +49,8 @@ internal sealed partial class DisplacedOutcomeRecorder
 
     private void OnLosingStatus(WorkflowCells cells, TaskDefinition task, TaskStatus loser, TaskStatus stored)
     {
-        if (loser.Rank == 1 && IsFromStandIn(cells, loser.Node, stored) && (ResultOrder.ReplacesOutcome(loser, stored) || IsReplacedByDifferentOutcome(task, loser, stored)))
+        if (loser.Rank == 1 && IsFromStandIn(cells, loser.Node, stored)
+            && (ResultOrder.ReplacesOutcome(loser, stored) || IsReplacedByDifferentOutcome(task, loser, stored)))
             Record(cells.Id, task.Index, loser);
     }
 
@@ -66,7 +67,8 @@ internal sealed partial class DisplacedOutcomeRecorder
 
     private void OnTimeout(WorkflowCells cells, NodeId writer)
     {
-        foreach (var task in cells.Definition?.Tasks.Where(task => IsSkippedByCancellation(cells, task)) ?? []) RecordSkip(cells, task.Index, writer);
+        foreach (var task in cells.Definition?.Tasks.Where(task => IsSkippedByCancellation(cells, task)) ?? [])
+            RecordSkip(cells, task.Index, writer);
     }
 
     private static bool IsSkippedByCancellation(WorkflowCells cells, TaskDefinition task) =>
@@ -74,7 +76,8 @@ internal sealed partial class DisplacedOutcomeRecorder
 
     // A PENDING status comes from a retry or from 'on_winner_change', not from a conflict. A task that was cancelled as not needed is shown
     // as SKIPPED, so it differs from other cancellations.
-    private static bool IsReplacedByDifferentOutcome(TaskDefinition task, TaskStatus stored, TaskStatus next) => stored.Generation < next.Generation
+    private static bool IsReplacedByDifferentOutcome(TaskDefinition task, TaskStatus stored, TaskStatus next) =>
+        stored.Generation < next.Generation
         ? Generations.MayAdvanceAutomatically(task) && next.State != TaskState.Pending
         : (stored.Detail.Failure.Code == FlowCodes.NotNeeded) != (next.Detail.Failure.Code == FlowCodes.NotNeeded);
 
@@ -92,7 +95,8 @@ internal sealed partial class DisplacedOutcomeRecorder
     // If one node wrote everything, there was no conflict: that planner's cells merely arrived in a different order than it wrote them.
     private bool IsOnlyWriter(WorkflowCells cells, NodeId writer)
     {
-        if ((_singleWriterCache.Workflow, _singleWriterCache.Version, _singleWriterCache.Writer) == (cells.Id, cells.Version, writer)) return _singleWriterCache.IsAlone;
+        if ((_singleWriterCache.Workflow, _singleWriterCache.Version, _singleWriterCache.Writer) == (cells.Id, cells.Version, writer))
+            return _singleWriterCache.IsAlone;
         var causes = new[] { CellKind.Status, CellKind.ConditionFalse, CellKind.PhaseEntered }.SelectMany(kind => cells.OfKind(kind));
         _singleWriterCache = (cells.Id, cells.Version, writer, causes.All(cell => cell.Node == writer));
         return _singleWriterCache.IsAlone;

@@ -40,7 +40,8 @@ internal sealed partial class DisplacedOutcomeRecorder(TurnContext turn, CellSto
     /// </summary>
     public void Flush()
     {
-        foreach (var (before, after) in store.TakeReplacedOutcomes()) OnWinnerChanged(after.Key.Workflow, (int)after.Key.Subkey.A, before.Status, after.Status);
+        foreach (var (before, after) in store.TakeReplacedOutcomes())
+            OnWinnerChanged(after.Key.Workflow, (int)after.Key.Subkey.A, before.Status, after.Status);
         if (_new.Count > 0) FlushNew();
         if (_deferred.Count == 0 || turn.Now.Ticks < _retryTicks) return;
         _retryTicks = turn.Now.After(RetryPeriod);

@@ -75,7 +75,8 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
     /// Returns true if another workflow or a cancellation with the same key is known, so the key rules might stop this workflow.
     /// </summary>
     public static bool MayStop(WorkflowCells cells) => cells.OwningBucket is { } bucket
-        && ((bucket.ReusableKeys?.Contains(cells.KeyPlace) == true && !bucket.ReusableKeys.HasOnly(cells)) || CancellationRecord.Find(bucket, cells.KeyPlace) is not null);
+        && ((bucket.ReusableKeys?.Contains(cells.KeyPlace) == true && !bucket.ReusableKeys.HasOnly(cells))
+            || CancellationRecord.Find(bucket, cells.KeyPlace) is not null);
 
     private static bool HasKeyState(Bucket bucket, ulong keyPlace) =>
         bucket.ReusableKeys?.Contains(keyPlace) == true || bucket.Tombstones.Find(CancellationRecord.IdOf(keyPlace)) is not null;

@@ -65,7 +65,9 @@ internal static class LossPolicy
     /// </summary>
     public static TimeSpan RetryDelayOf(WorkflowCells cells, TaskDefinition task, int generation)
     {
-        var excessLosses = task.Need.IsForWorker ? cells.EndsOf(task.Index, generation).Count(static end => end.End.Lost) - DistinctLocationsMax : 0;
+        var excessLosses = task.Need.IsForWorker
+            ? cells.EndsOf(task.Index, generation).Count(static end => end.End.Lost) - DistinctLocationsMax
+            : 0;
         return excessLosses > 0 ? WorkflowDefaults.NoRetry.WaitAfter(excessLosses, 0) : TimeSpan.Zero;
     }
 }

@@ -49,7 +49,8 @@ internal sealed class LossRecord
         // Subkey B has the generation in its upper half, and the attempt number in its lower half.
         var ends = cells.OfTask(CellKind.AttemptEnd, task).Where(cell => cell.Key.Subkey.B >> 32 == (ulong)generation)
             .Select(static cell => (Cell: cell, End: CellPayloads.AttemptEnd(cell)))
-            .Where(static loss => loss.End is { Lost: true, Failure.Code: not (LossPolicy.Stopped or LossPolicy.NotStarted or LossPolicy.Preempted) });
+            .Where(static loss =>
+                loss.End is { Lost: true, Failure.Code: not (LossPolicy.Stopped or LossPolicy.NotStarted or LossPolicy.Preempted) });
         // Both sides of a partition may have lost the same attempt.
         foreach (var (cell, end) in ends.DistinctBy(static loss => loss.Cell.Key.Subkey.B)) record.Add(cell, end);
         return record;
@@ -61,7 +62,8 @@ internal sealed class LossRecord
     /// <summary>
     /// Returns the remaining trial time of an attempt that was claimed at the given time, or zero if it has no trial or has passed it.
     /// </summary>
-    public TimeSpan TrialLeft(long claimedMs, long nowMs) => ClampRemaining(Math.Min(claimedMs + TrialMs, _lastLossMs + TrialWindowMs) - nowMs, TrialMs);
+    public TimeSpan TrialLeft(long claimedMs, long nowMs) =>
+        ClampRemaining(Math.Min(claimedMs + TrialMs, _lastLossMs + TrialWindowMs) - nowMs, TrialMs);
 
     // The upper bound is needed because a timestamp may come from a clock that was ahead.
     private TimeSpan ClampRemaining(long ms, long maxMs) => TimeSpan.FromMilliseconds(NeedsTrial ? Math.Clamp(ms, 0, maxMs) : 0);
@@ -70,7 +72,8 @@ internal sealed class LossRecord
     {
         var lostMs = cell.Timestamp.PhysicalMs;
         // An older planner records no duration and runs no trials, so each of its losses counts.
-        var counts = _consecutiveLosses < LossesBeforeTrial || end.RunMs is not { } runMs || TrialLeft(lostMs - runMs, lostMs) > TimeSpan.Zero;
+        var counts = _consecutiveLosses < LossesBeforeTrial || end.RunMs is not { } runMs
+            || TrialLeft(lostMs - runMs, lostMs) > TimeSpan.Zero;
         HasFailedTrial = counts && _consecutiveLosses >= LossesBeforeTrial;
         // An excused loss starts a new series, as it does for a task that has just caused the crash. Both tasks then need a trial at the
         // same time.

@@ -51,14 +51,16 @@ internal sealed class OpenWorkflowScanner(TurnContext turn, CellStore store, Pla
         _hasFoundNew |= workflows.Exists(id => !planner.Waiting.Backlog.Has(id) && store.Find(id)!.IsOpen);
         _hasFoundNew &= _urgentScan.IsInProgress;
         if (!_urgentScan.IsInProgress) _idleJobScan.Continue(runs.Open, id => TryTake(id, static run => run.IsIdleJob));
-        if (_addedBuckets is { } added) workflows.AddRange(runs.WithAttempts.Where(id => IsIn(added, id) && MarkForPlanning(store.Find(id)!)));
+        if (_addedBuckets is { } added)
+            workflows.AddRange(runs.WithAttempts.Where(id => IsIn(added, id) && MarkForPlanning(store.Find(id)!)));
         _addedBuckets = null;
         return workflows;
 
         bool TryTake(WorkflowId id, Func<DerivedRun, bool> belongsToScan)
         {
             if (--budget < 0) return false;
-            if (store.Find(id) is not { } cells || !belongsToScan(DerivedRun.Of(cells)) || IsUpToDate(cells) || !MarkForPlanning(cells)) return true;
+            if (store.Find(id) is not { } cells || !belongsToScan(DerivedRun.Of(cells)) || IsUpToDate(cells) || !MarkForPlanning(cells))
+                return true;
             workflows.Add(id);
             budget -= PlanCost;
             return true;

@@ -13,7 +13,8 @@ internal static class OutputTailWriter
     /// <summary>Stores the tail in <paramref name="ended"/>, unless it is already stored or there is no space for it.</summary>
     public static void Write(RunWriter writes, WorkflowCells cells, NodeId executor, AttemptEnded ended)
     {
-        if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded || OutputTail.Decode(ended.Outcome.Output) is not { IsEmpty: false } tail) return;
+        if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded || OutputTail.Decode(ended.Outcome.Output) is not { IsEmpty: false } tail)
+            return;
         if (writes.Memory.ValidateAddition(cells, tail.Length) is not null) return;
         var attempt = ended.Attempt;
         var key = CellPayloads.AttemptEndKey(attempt.Task, attempt.Generation, attempt.Attempt, executor);

@@ -69,7 +69,8 @@ internal sealed class Planner
     private readonly MethodPlanner _methods;
 
     public Planner(
-        TurnContext turn, CellStore store, RunWriter writes, ClockMonitor clock, ReplicationAcks acks, ArchiveLoader loads, Proposer proposer)
+        TurnContext turn, CellStore store, RunWriter writes, ClockMonitor clock, ReplicationAcks acks, ArchiveLoader loads,
+        Proposer proposer)
     {
         _turn = turn;
         _store = store;
@@ -86,7 +87,8 @@ internal sealed class Planner
         Granter = new ClaimGranter(turn, store, writes, Waiting, Claims, Majority, _outcomes, decisions);
         _winnerChanges = new WinnerChangeHandler(turn, store, writes, Claims, Majority);
         _flow = new ControlFlowPlanner(turn, store, writes, new ReplanQueue(Waiting.Timers, turn.Settings.SleepMax), _outcomes);
-        Committer = new AttemptCommitter(turn, store, writes, Claims, Majority, _outcomes, Relocator, Notes, _flow, Waiting.Credits.Durations, decisions);
+        Committer = new AttemptCommitter(
+            turn, store, writes, Claims, Majority, _outcomes, Relocator, Notes, _flow, Waiting.Credits.Durations, decisions);
         JobKeys = new JobKeyEnforcer(store, writes, _flow.Replans);
         _continuations = new ContinuationPlanner(turn, store, writes, _flow.Replans, loads);
         _failureReporter = new FailureReporter(store, writes, _flow.Replans);
@@ -293,7 +295,8 @@ internal sealed class Planner
 
         // The key may have been cancelled under another planner, and the scan after the takeover may not have reached this workflow.
         if (JobKeyEnforcer.MayStop(cells)) JobKeys.OnChanged(cells.Id);
-        if (!ReplanQueue.IsWholeWorkflow(next) && _flow.Prepare(cells, run)) PlanTask(cells, run, run.Definition.Tasks[next.Task], dequeued);
+        if (!ReplanQueue.IsWholeWorkflow(next) && _flow.Prepare(cells, run))
+            PlanTask(cells, run, run.Definition.Tasks[next.Task], dequeued);
         else if (!ReplanQueue.IsWholeWorkflow(next)) run.Touch(next.Task);
         Advance(cells);
     }
@@ -388,8 +391,10 @@ internal sealed class Planner
         // A restart proves that the executor's built-in tools have stopped. Being declared dead doesn't.
         var hasEnded = !task.Need.IsForWorker && _turn.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch;
         if (claim.Ballot is not null && (isUndispatched || hasEnded)) Majority.RecordEnded(attempt);
-        var neverStarted = isUndispatched || (status.State == TaskState.Claimed && _turn.Now.WallMs - status.Timestamp.PhysicalMs < NotStartedMs);
-        var (code, message) = _turn.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch) ? (LossPolicy.Stopped, "The executor was stopped.")
+        var neverStarted = isUndispatched
+            || (status.State == TaskState.Claimed && _turn.Now.WallMs - status.Timestamp.PhysicalMs < NotStartedMs);
+        var (code, message) = _turn.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch)
+            ? (LossPolicy.Stopped, "The executor was stopped.")
             : Claims.IsFromBeforeRestore(claim) ? (LossPolicy.Stopped, "The executor was a member of the cluster before the restore.")
             : neverStarted ? (LossPolicy.NotStarted, "The executor was taken for lost before it can have begun.")
             : ("LOST", "The executor was lost.");
@@ -406,7 +411,8 @@ internal sealed class Planner
                 "a lost attempt is recorded before its task fails or is retried");
         }
         Claims.UntrackTask(cells.Id, task.Index);
-        if (task.AtMostOnce) _outcomes.Fail(cells.Id, task.Index, status, "LOST", "The executor was lost, and the task may run at most once.");
+        if (task.AtMostOnce)
+            _outcomes.Fail(cells.Id, task.Index, status, "LOST", "The executor was lost, and the task may run at most once.");
         else if (LossPolicy.FindPoisonReason(cells, task, status.Generation) is { } reason)
             _outcomes.Fail(cells.Id, task.Index, status, LossPolicy.Poisoned, reason);
         else return RetryLost(cells, task, status);

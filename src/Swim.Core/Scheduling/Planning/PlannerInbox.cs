@@ -58,7 +58,8 @@ internal sealed class PlannerInbox(TurnContext turn, Planner planner, PlannerRol
         var progressed = new SortedSet<WorkflowId>();
         foreach (var entry in held.Attempts)
         {
-            if (MayCommit(entry.Attempt) && planner.Relocator.OnHeld(from, held.ExecutorEpoch, entry)) progressed.Add(entry.Attempt.Workflow);
+            if (MayCommit(entry.Attempt) && planner.Relocator.OnHeld(from, held.ExecutorEpoch, entry))
+                progressed.Add(entry.Attempt.Workflow);
         }
 
         return progressed;

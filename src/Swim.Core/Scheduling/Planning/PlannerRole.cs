@@ -37,7 +37,8 @@ internal sealed class PlannerRole(
     /// Returns true if this node may commit the outcomes of the workflow's attempts. An executor whose ring differs reaches a suitable
     /// owner when it resends the outcome.
     /// </summary>
-    public bool MayCommit(WorkflowId workflow) => turn.Placement.Acts(Buckets.BucketOf(workflow.Place)) && HasCompleteReplica(Buckets.BucketOf(workflow.Place));
+    public bool MayCommit(WorkflowId workflow) =>
+        turn.Placement.Acts(Buckets.BucketOf(workflow.Place)) && HasCompleteReplica(Buckets.BucketOf(workflow.Place));
 
     /// <summary>Returns true if this node has finished copying the bucket from the other owners.</summary>
     public bool HasCompleteReplica(int bucket) => readiness.IsReady && !initialSync.IsInProgress(bucket);
@@ -45,5 +46,6 @@ internal sealed class PlannerRole(
     // A paused cluster still carries out cancellations, and reevaluates finished workflows so that they can be archived. It starts no tasks
     // for either.
     private static bool IsStoppingOrFinished(WorkflowCells? cells) =>
-        cells?.Root is { Submission: not null, Id.Content: not ScheduleCommand.Content } root && (root.Phase != WorkflowPhase.Active || !root.IsOpen);
+        cells?.Root is { Submission: not null, Id.Content: not ScheduleCommand.Content } root
+            && (root.Phase != WorkflowPhase.Active || !root.IsOpen);
 }

@@ -196,7 +196,8 @@ internal sealed class ReadyTaskPipeline
         var hasChanged = !pauses.Select(EffectOf).SequenceEqual(_seenPauses.Select(EffectOf));
         (_seenPauses, _seenOffersVersion) = (pauses, Offers.Version);
         // A throttled task that has all of its permits may have lost its last worker, so it is planned again.
-        foreach (var request in LimitGate.ThrottledRequests.Where(candidate => hasChanged || candidate.AwaitedLimit is null)) Paused.Hold(request.Options, null);
+        foreach (var request in LimitGate.ThrottledRequests.Where(candidate => hasChanged || candidate.AwaitedLimit is null))
+            Paused.Hold(request.Options, null);
         Paused.Release(pauses);
 
         static (string, string, string) EffectOf(PoolPause pause) => (pause.Namespace, pause.Name, pause.Rate);
@@ -205,6 +206,7 @@ internal sealed class ReadyTaskPipeline
     private void WakeAt(long ticks)
     {
         ticks = Math.Max(ticks, _turn.Now.Ticks + Now.TicksPerMs);
-        if (_turn.Now.Ticks >= _timerTicks || ticks < _timerTicks) _turn.Outbox.SetTimer(new NodeTimer(TimerKind, 0, 0), _timerTicks = ticks);
+        if (_turn.Now.Ticks >= _timerTicks || ticks < _timerTicks)
+            _turn.Outbox.SetTimer(new NodeTimer(TimerKind, 0, 0), _timerTicks = ticks);
     }
 }

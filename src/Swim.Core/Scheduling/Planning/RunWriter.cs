@@ -25,7 +25,8 @@ internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(
         // The caller reports a claim itself, because that notice includes how long the task waited.
         if (status is { State: not TaskState.Claimed, Detail: var detail })
             Turn.Outbox.Notify(
-                new TaskMoved(workflow, Store.TaskNameOf(workflow, task), status.Attempt, status.State, detail.Executor, detail.Failure.Code));
+                new TaskMoved(
+                    workflow, Store.TaskNameOf(workflow, task), status.Attempt, status.State, detail.Executor, detail.Failure.Code));
         return Write(timestamp, new CellKey(workflow, CellKind.Status, new Subkey((ulong)task)), CellPayloads.Encode(status));
     }
 
@@ -69,7 +70,8 @@ internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(
     public void DropPreviousChild(WorkflowId child)
     {
         if (Store.Find(Buckets.BucketOf(child.Place)) is not { } bucket) return;
-        if (bucket.Find(child) is { } existing && EarlierUseChildren.IsFromEarlierUse(Turn, existing)) EarlierUseChildren.Quarantine(Turn, Store, [existing]);
+        if (bucket.Find(child) is { } existing && EarlierUseChildren.IsFromEarlierUse(Turn, existing))
+            EarlierUseChildren.Quarantine(Turn, Store, [existing]);
         // A log replay reads the archive entry first, so the log must record that a tombstone in the archive no longer applies. Timestamps
         // aren't compared, because restamping can make such a tombstone newer than the workflow.
         if (bucket.MustLoad(child.Place) || bucket.Tombstones.Find(child) is not null) Store.DropReusedTombstones(bucket.Number, [child]);
@@ -94,7 +96,8 @@ internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(
     /// <summary>Records which results of other tasks an attempt received, in the same log record as its claim.</summary>
     public void WriteInputs(AttemptId attempt, NodeId executor, IReadOnlyList<TaskInput> inputs)
     {
-        if (inputs.Count == 0 || Store.Find(attempt.Workflow)?.Definition?.Tasks[attempt.Task].IsValidInputCount(inputs.Count) == false) return;
+        if (inputs.Count == 0 || Store.Find(attempt.Workflow)?.Definition?.Tasks[attempt.Task].IsValidInputCount(inputs.Count) == false)
+            return;
         var key = RunPayloads.InputsKey(attempt.Task, attempt.Generation, attempt.Attempt, attempt.Token, executor);
         Write(new CellKey(attempt.Workflow, CellKind.Inputs, key), RunPayloads.Encode(new InputsValue(executor, inputs)));
     }

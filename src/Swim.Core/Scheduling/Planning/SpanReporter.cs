@@ -29,6 +29,7 @@ internal static class SpanReporter
         if (!turn.Settings.TellsOfSpans) return;
         var failure = run.Outcome == WorkflowState.Succeeded ? TaskFailure.None : new TaskFailure(EnumName.Of(run.Outcome), "", false);
         turn.Outbox.Notify(
-            new SpanEnded(DispatchBuilder.TraceOf(cells), cells.Id, run.Definition.Name, cells.Created.PhysicalMs, turn.Now.WallMs, failure));
+            new SpanEnded(
+                DispatchBuilder.TraceOf(cells), cells.Id, run.Definition.Name, cells.Created.PhysicalMs, turn.Now.WallMs, failure));
     }
 }

@@ -32,7 +32,8 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
             ? ("SUPERSEDED", $"Workflow {holder} has the same idempotency key: both were submitted during a split.")
             : ("CANCELLED", "The workflow was cancelled.");
         var detail = RetainedDetailOf(status) with { Failure = new TaskFailure(code, message, false) };
-        writes.WriteStatus(cells.Id, task, timestamp, new TaskStatus(status?.Generation ?? 0, TaskState.Cancelled, status?.Attempt ?? 0, timestamp, turn.Self, detail));
+        writes.WriteStatus(cells.Id, task, timestamp,
+            new TaskStatus(status?.Generation ?? 0, TaskState.Cancelled, status?.Attempt ?? 0, timestamp, turn.Self, detail));
     }
 
     /// <summary>Marks a task as FAILED after the attempt in <paramref name="status"/>, without a retry.</summary>
@@ -48,13 +49,15 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
         var timestamp = writes.NextTimestamp();
         var failure = new TaskFailure(code, CellPayloads.Clip(message, ErrorMessageBytesMax), false);
         var detail = RetainedDetailOf(status) with { Failure = failure, Token = TokenOf(workflow, task, status) };
-        writes.WriteStatus(workflow, task, timestamp, new TaskStatus(status.Generation, TaskState.Failed, status.Attempt, timestamp, turn.Self, detail));
+        writes.WriteStatus(
+            workflow, task, timestamp, new TaskStatus(status.Generation, TaskState.Failed, status.Attempt, timestamp, turn.Self, detail));
     }
 
     /// <summary>Fails a task before its attempt is claimed, because its arguments or conditions can't be evaluated.</summary>
     public void FailUnclaimed(WorkflowCells cells, TaskDefinition task, int generation, int attempt, TaskFailure failure)
     {
-        writes.WriteInputs(new AttemptId(cells.Id, task.Index, generation, attempt, 0), NodeId.None, StaleInputs.CurrentInputsOf(cells, task));
+        writes.WriteInputs(
+            new AttemptId(cells.Id, task.Index, generation, attempt, 0), NodeId.None, StaleInputs.CurrentInputsOf(cells, task));
         var status = new TaskStatus(generation, TaskState.Pending, attempt, default, NodeId.None, TaskStatusDetail.Empty);
         Fail(cells.Id, task.Index, status, failure.Code, failure.Message);
     }
@@ -123,7 +126,8 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
         var key = CellPayloads.AttemptEndKey(task, status.Generation, status.Attempt, executor);
         var name = store.TaskNameOf(workflow, task);
         if (end.Failure.Code == LossPolicy.Preempted) turn.Outbox.Notify(new AttemptPreempted(workflow, name, status.Attempt, executor));
-        else turn.Outbox.Notify(new AttemptLost(workflow, name, status.Attempt, executor) { WasStopped = end.Failure.Code == LossPolicy.Stopped });
+        else turn.Outbox.Notify(
+            new AttemptLost(workflow, name, status.Attempt, executor) { WasStopped = end.Failure.Code == LossPolicy.Stopped });
         var timestamp = writes.NextTimestamp();
         var withDuration = end with { RunMs = RunMsOf(TokenOf(workflow, task, status), timestamp) };
         writes.Write(timestamp, new CellKey(workflow, CellKind.AttemptEnd, key), CellPayloads.Encode(withDuration));
@@ -131,7 +135,8 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
 
     // The duration is recorded only if every member supports trials (see `LossRecord`). The first release would reject a cell with this
     // field.
-    private long? RunMsOf(ulong token, HlcTimestamp lostAt) => token != 0 && turn.Placement.Lowest?.Meta.Level >= LanguageLevel.OfLongOperation
+    private long? RunMsOf(ulong token, HlcTimestamp lostAt) =>
+        token != 0 && turn.Placement.Lowest?.Meta.Level >= LanguageLevel.OfLongOperation
         ? Math.Max(0, lostAt.PhysicalMs - new HlcTimestamp(token).PhysicalMs)
         : null;
 }

@@ -35,15 +35,18 @@ internal sealed class UnservedTaskMonitor(TurnContext turn, SlotQueue queue, Slo
         _nextCheckTicks = turn.Now.After(CheckPeriod);
         var groups = offers.Directory.GroupsOn(node => !turn.Placement.IsDown(node)).ToList();
         var unserved = queue.Lines.Where(line => line.Key.Need.IsForWorker && !groups.Exists(group => Serves(group, line.Key.Need)))
-            .GroupBy(static line => line.Key.Need, static line => line.Count).Select(counts => (Need: counts.Key, Tasks: counts.Sum())).ToList();
-        _outagesByNeed = unserved.ToDictionary(static entry => entry.Need, entry => _outagesByNeed.GetValueOrDefault(entry.Need) ?? new(turn.Now.After(GracePeriod)));
+            .GroupBy(static line => line.Key.Need, static line => line.Count).Select(counts => (Need: counts.Key, Tasks: counts.Sum()))
+            .ToList();
+        _outagesByNeed = unserved.ToDictionary(
+            static entry => entry.Need, entry => _outagesByNeed.GetValueOrDefault(entry.Need) ?? new(turn.Now.After(GracePeriod)));
         unserved.RemoveAll(entry => turn.Now.Ticks < _outagesByNeed[entry.Need].CountsFromTicks);
         Count = unserved.Sum(static entry => entry.Tasks);
         Report = unserved is [var (first, _), ..]
             ? $"Tasks of {first.Tool} have waited for over five minutes. {PoolWords.Missing(first, groups)} "
                 + "Deploy their handler, or cancel their workflows."
             : null;
-        foreach (var (need, tasks) in unserved.Where(entry => turn.Now.Ticks >= _outagesByNeed[entry.Need].NextNoticeTicks).Take(NoticesMax))
+        foreach (var (need, tasks) in unserved.Where(entry => turn.Now.Ticks >= _outagesByNeed[entry.Need].NextNoticeTicks)
+            .Take(NoticesMax))
         {
             _outagesByNeed[need].NextNoticeTicks = turn.Now.After(NoticePeriod);
             turn.Outbox.Notify(new TasksUnserved(need.Tool, tasks, PoolWords.Missing(need, groups)!));

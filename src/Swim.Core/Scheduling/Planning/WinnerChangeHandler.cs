@@ -15,7 +15,8 @@ namespace Swim.Core.Planning;
 /// used. The dependent task then gets a new generation, which either runs again or is FAILED. Two planners that do this at once write the
 /// same generation, and one write wins. A final state never changes within its generation.
 /// </summary>
-internal sealed class WinnerChangeHandler(TurnContext turn, CellStore store, RunWriter writes, ClaimTracker claims, MajorityClaimCoordinator majority)
+internal sealed class WinnerChangeHandler(
+    TurnContext turn, CellStore store, RunWriter writes, ClaimTracker claims, MajorityClaimCoordinator majority)
 {
     private readonly SortedSet<WorkflowId> _undecided = [];
 
@@ -67,7 +68,11 @@ internal sealed class WinnerChangeHandler(TurnContext turn, CellStore store, Run
         var timestamp = writes.NextTimestamp();
         var generation = status.Generation + 1;
         var next = fails
-            ? new TaskStatus(generation, TaskState.Failed, status.Attempt, timestamp, turn.Self, TaskStatusDetail.Empty with { Executor = status.Detail.Executor, Failure = new TaskFailure(StaleInputs.Code, FailureMessageOf(cells, run, task), false) })
+            ? new TaskStatus(generation, TaskState.Failed, status.Attempt, timestamp, turn.Self, TaskStatusDetail.Empty with
+            {
+                Executor = status.Detail.Executor,
+                Failure = new TaskFailure(StaleInputs.Code, FailureMessageOf(cells, run, task), false),
+            })
             : new TaskStatus(generation, TaskState.Pending, 0, timestamp, turn.Self, TaskStatusDetail.Empty);
         writes.WriteStatus(cells.Id, task.Index, timestamp, next);
     }
@@ -95,6 +100,7 @@ internal sealed class WinnerChangeHandler(TurnContext turn, CellStore store, Run
     private static string FailureMessageOf(WorkflowCells cells, RunState run, TaskDefinition task)
     {
         var names = string.Join(", ", StaleInputs.FindStale(cells, run, task).Select(input => $"'{run.Definition.Tasks[input.Task].Id}'"));
-        return CellPayloads.Clip($"It was given a result of {names} that another one displaced when parts of the cluster merged.", TaskOutcomeWriter.ErrorMessageBytesMax);
+        return CellPayloads.Clip($"It was given a result of {names} that another one displaced when parts of the cluster merged.",
+            TaskOutcomeWriter.ErrorMessageBytesMax);
     }
 }

@@ -126,7 +126,8 @@ internal sealed class BacklogAdvertiser(TurnContext turn, CellStore store, SlotO
         var (node, _, group) = offer.Source;
         var reserve = turn.Now.Ticks < offer.Reserve.UntilTicks ? Math.Min(Math.Min(ReserveMax, offer.Slots), offer.Reserve.Count) : 0;
         var need = new CreditNeed(offer.WaitingCount, reserve, BidsFor(offer));
-        if (offer.Account.Reconcile(turn.Now, turn.Placement.Epoch, need, Math.Min(RefreshFactorMax, 1 + (_asked.Count / EagerOffersMax))) is { } demand)
+        if (offer.Account.Reconcile(
+            turn.Now, turn.Placement.Epoch, need, Math.Min(RefreshFactorMax, 1 + (_asked.Count / EagerOffersMax))) is { } demand)
             turn.Send(node, demand with { Group = group });
         _hasPendingUpdates |= offer.Account.HasDeferredUpdate;
     }
@@ -152,7 +153,8 @@ internal sealed class BacklogAdvertiser(TurnContext turn, CellStore store, SlotO
         {
             var (slots, others) = (Math.Min(ReserveMax, offer.Slots), _neighbors.Count - 1);
             var localReserve = others == 0 ? slots : slots - (slots / 2);
-            offer.Reserve = (offer.Source.Executor == placement.Self ? localReserve : Math.Max(1, slots / 2 / Math.Max(1, others)), long.MaxValue);
+            offer.Reserve =
+                (offer.Source.Executor == placement.Self ? localReserve : Math.Max(1, slots / 2 / Math.Max(1, others)), long.MaxValue);
         }
     }
 }

@@ -114,7 +114,9 @@ internal sealed class CreditAccount(ulong epoch)
     private bool IsFresh(Now now, TimeSpan roundTrip) => now.Since(_lastUpdateTicks) < ReplyTimeout + roundTrip;
 
     private bool NeedsRefresh(Now now, int wanted, int refreshFactor) =>
-        wanted > Available ? now.Since(_lastSentTicks) >= RefreshWhileShort * refreshFactor : Available > 0 && now.Since(_lastSentTicks) >= RefreshWhileSatisfied;
+        wanted > Available
+            ? now.Since(_lastSentTicks) >= RefreshWhileShort * refreshFactor
+            : Available > 0 && now.Since(_lastSentTicks) >= RefreshWhileSatisfied;
 
     private bool IsUrgent(CreditDemand demand) =>
         demand.Reserve != _lastSent.Reserve || demand.Returned != _lastSent.Returned || demand.Demand > 2 * _lastSent.Demand

@@ -20,7 +20,8 @@ internal sealed class LocalityRanking(IEnumerable<(SlotOffer Offer, int Tier)> o
 
     /// <summary>The nodes of the best tier.</summary>
     public SortedSet<NodeId> BestNodes =>
-        field ??= [.. All.TakeWhile(candidate => candidate.Tier == All[0].Tier).Select(static candidate => candidate.Offer.Source.Executor)];
+        field ??= [.. All.TakeWhile(candidate => candidate.Tier == All[0].Tier)
+            .Select(static candidate => candidate.Offer.Source.Executor)];
 
     /// <summary>Returns an offer's tier, where lower is better, or null if the offer isn't a candidate.</summary>
     public int? TierOf(SlotOffer offer) => (_tierByOffer ??= All.ToDictionary()).TryGetValue(offer, out var tier) ? tier : null;

@@ -34,7 +34,9 @@ internal sealed class LocalitySearch(SlotQueue.Line line, LocalityRanking candid
         while (!IncludesAll && BacklogExceeds(now, _askedCount, int.MaxValue))
         {
             if (all[_askedCount].Tier != all[_tierStart].Tier) _tierStart = _askedCount;
-            var end = _askedCount == 0 ? InitialCount : _tierStart + Math.Max(InitialCountPerTier, (_askedCount - _tierStart) * WideningFactor);
+            var end = _askedCount == 0
+                ? InitialCount
+                : _tierStart + Math.Max(InitialCountPerTier, (_askedCount - _tierStart) * WideningFactor);
             while (_askedCount < end && !IncludesAll && all[_askedCount].Tier == all[_tierStart].Tier) _askedCount++;
         }
 
@@ -51,12 +53,15 @@ internal sealed class LocalitySearch(SlotQueue.Line line, LocalityRanking candid
     // The other strategies compare candidates. So they wait until each of the first few has granted a credit or has none, unless all of
     // those are needed anyway.
     private bool HasChoice(Now now) =>
-        _askedCount > 0 && (Asked.Take(InitialCount).All(offer => HasReplied(now, offer)) || BacklogExceeds(now, Math.Min(InitialCount, _askedCount), int.MaxValue));
+        _askedCount > 0 && (Asked.Take(InitialCount).All(offer => HasReplied(now, offer))
+            || BacklogExceeds(now, Math.Min(InitialCount, _askedCount), int.MaxValue));
 
     private bool HasReplied(Now now, SlotOffer offer) =>
-        !offer.Account.AwaitsReply(now, roundTrips.To(offer.Source.Executor)) && (offer.Account.Available > 0 || ExpectedOf(now, offer) == 0);
+        !offer.Account.AwaitsReply(now, roundTrips.To(offer.Source.Executor))
+            && (offer.Account.Available > 0 || ExpectedOf(now, offer) == 0);
 
-    private int ExpectedOf(Now now, SlotOffer offer) => offer.Account.ExpectedCredits(now, offer.Slots, roundTrips.To(offer.Source.Executor));
+    private int ExpectedOf(Now now, SlotOffer offer) =>
+        offer.Account.ExpectedCredits(now, offer.Slots, roundTrips.To(offer.Source.Executor));
 
     // Returns true if more tasks are waiting than the first `count` candidates can be expected to take. Only tiers better than `belowTier`
     // count.

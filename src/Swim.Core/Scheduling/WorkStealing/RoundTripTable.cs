@@ -14,7 +14,8 @@ internal sealed class RoundTripTable
     private readonly Dictionary<NodeId, (TimeSpan Latest, TimeSpan Before)> _samplesByNode = [];
 
     /// <summary>Returns the shorter of the last two round trips, or zero if none was measured.</summary>
-    public TimeSpan To(NodeId node) => _samplesByNode.TryGetValue(node, out var samples) && samples.Latest < samples.Before ? samples.Latest : samples.Before;
+    public TimeSpan To(NodeId node) =>
+        _samplesByNode.TryGetValue(node, out var samples) && samples.Latest < samples.Before ? samples.Latest : samples.Before;
 
     /// <summary>Returns 0 for a near node, and one more for each doubling of the round-trip time.</summary>
     public int DistanceClassOf(NodeId node) => BitOperations.Log2((ulong)(2 * To(node).Ticks / NearThreshold.Ticks));

@@ -117,7 +117,10 @@ internal sealed class SlotOfferTable
 
     // If all workers are too old, one of them still gets the attempt. Its rejection blocks the run, and shows the user the cause.
     private static List<SlotOffer> WithRequiredVersion(List<SlotOffer> all, SlotPreference preference) =>
-        preference.Version > 1 && all.FindAll(offer => offer.Group?.VersionOf(preference.Need.Tool) >= preference.Version) is [_, ..] compatible ? compatible : all;
+        preference.Version > 1
+            && all.FindAll(offer => offer.Group?.VersionOf(preference.Need.Tool) >= preference.Version) is [_, ..] compatible
+                ? compatible
+                : all;
 
     private IEnumerable<SlotOffer> CapableOf(TaskNeed need) => need.IsForWorker
         ? Nearest(_workerOffers.Keys.Where(node => _placement.LevelOf(node) >= need.Level))

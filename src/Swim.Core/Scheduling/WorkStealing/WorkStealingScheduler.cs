@@ -122,7 +122,9 @@ internal sealed class WorkStealingScheduler(TurnContext turn, SlotOfferTable off
 
     private SlotOffer ChooseByStrategy(List<SlotOffer> bestOffers, ulong taskHash, SlotPreference preference)
     {
-        IEnumerable<SlotOffer> best = preference.Strategy == Strategy.Learned ? LearnedRouting.ChoicesAmong([.. bestOffers], preference.Need.Tool, _placementCount) : bestOffers;
+        IEnumerable<SlotOffer> best = preference.Strategy == Strategy.Learned
+            ? LearnedRouting.ChoicesAmong([.. bestOffers], preference.Need.Tool, _placementCount)
+            : bestOffers;
         return preference.Strategy == Strategy.Weighted ? PlacementStrategies.ChooseWeighted(bestOffers, taskHash)
             : best.MaxBy(offer => PlacementStrategies.ScoreOf(preference.Strategy, offer, taskHash, turn.Placement))!;
     }

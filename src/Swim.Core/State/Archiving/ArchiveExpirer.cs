@@ -13,7 +13,8 @@ namespace Swim.Core.Sealing;
 /// each file's summary rows for archive entries that may have expired, and loads those entries a few at a time. The collector then decides
 /// as it does for any other workflow.
 /// </summary>
-internal sealed class ArchiveExpirer(TurnContext turn, CellStore store, GarbageCollector collector, HistoryJobRunner jobs, ArchiveLoader loads)
+internal sealed class ArchiveExpirer(
+    TurnContext turn, CellStore store, GarbageCollector collector, HistoryJobRunner jobs, ArchiveLoader loads)
 {
     private const int EntriesPerBatch = 1_024;
 
@@ -64,7 +65,8 @@ internal sealed class ArchiveExpirer(TurnContext turn, CellStore store, GarbageC
         loads.LoadInBackground(() => job, read =>
         {
             _isBusy = false;
-            for (var remaining = read?.Count ?? job.Addresses.Count; remaining > 0; remaining--) collector.Expedite(_expiredEntries.Dequeue().Bucket);
+            for (var remaining = read?.Count ?? job.Addresses.Count; remaining > 0; remaining--)
+                collector.Expedite(_expiredEntries.Dequeue().Bucket);
         });
     }
 

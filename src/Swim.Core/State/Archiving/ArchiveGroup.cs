@@ -36,7 +36,8 @@ internal sealed class ArchiveGroup(Bucket bucket, ulong lowestPlace)
     /// Returns a bucket's groups in which every member may be archived, keyed by lowest placement hash. Groups that are already archived
     /// and only loaded, or are too large for one entry, are omitted.
     /// </summary>
-    public static Dictionary<ulong, ArchiveGroup> Of(Bucket bucket, Predicate<WorkflowCells> canArchive, Predicate<Cell> canArchiveTombstone)
+    public static Dictionary<ulong, ArchiveGroup> Of(
+        Bucket bucket, Predicate<WorkflowCells> canArchive, Predicate<Cell> canArchiveTombstone)
     {
         var links = BuildLinks(bucket);
         var (groups, disqualified) = (new Dictionary<ulong, ArchiveGroup>(), new HashSet<ulong>());

@@ -18,7 +18,8 @@ internal sealed class ArchiveIndexRebuilder(CellStore store, HistoryDisk disk)
     {
         if (store.History.All.Count == 0) return 0;
         var lostBuckets = new BucketSet();
-        foreach (var bucket in store.OpenUnindexed().Where(static bucket => bucket.Number != Buckets.System)) lostBuckets.Add(bucket.Number);
+        foreach (var bucket in store.OpenUnindexed().Where(static bucket => bucket.Number != Buckets.System))
+            lostBuckets.Add(bucket.Number);
         return store.History.All.Reverse().SelectMany(file => EntriesIn(file, lostBuckets))
             .Sum(address => disk.ReadOutline(address) is { } outline && TryRecover(address, outline) ? (long)outline.Totals.Workflows : 0);
     }
@@ -31,7 +32,8 @@ internal sealed class ArchiveIndexRebuilder(CellStore store, HistoryDisk disk)
         {
             try
             {
-                addresses.UnionWith(new RowReader(disk, snapshot, kind).ReadRows(buckets).Select(row => new ArchiveAddress(row.Bucket, file, row.EntryOrdinal)));
+                addresses.UnionWith(new RowReader(
+                    disk, snapshot, kind).ReadRows(buckets).Select(row => new ArchiveAddress(row.Bucket, file, row.EntryOrdinal)));
             }
             catch (UnreadableHistoryException)
             {

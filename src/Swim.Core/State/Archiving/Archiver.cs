@@ -154,15 +154,18 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
 
         store.History.IsIndexing = true;
         while (store.History.IsScanInProgress) yield return Step.Continue;
-        foreach (var step in IndexGroups(encoded, store.History.Add(new HistoryFile(number, table) { IsBeingIndexed = true }))) yield return step;
+        foreach (var step in IndexGroups(encoded, store.History.Add(new HistoryFile(number, table) { IsBeingIndexed = true })))
+            yield return step;
         store.History.IsIndexing = false;
-        if (encoded.Count >= LargeRoundEntries && store.Resources.Pressure < MemoryPressure.Moderate) DelayNextRound(encoded.Count, usedBytesBefore);
+        if (encoded.Count >= LargeRoundEntries && store.Resources.Pressure < MemoryPressure.Moderate)
+            DelayNextRound(encoded.Count, usedBytesBefore);
     }
 
     // Several files in a row would occupy half of the state thread for a long time. So the next round waits until new work has nearly
     // replaced what this round archived.
     private void DelayNextRound(int entryCount, long usedBytesBefore) =>
-        _idle = (turn.Now.After(entryCount * IdleTimePerEntry), Math.Min(usedBytesBefore - (BatchBytes / 16), Shares.ThresholdOf(MemoryPressure.Moderate)));
+        _idle = (turn.Now.After(entryCount * IdleTimePerEntry), Math.Min(
+            usedBytesBefore - (BatchBytes / 16), Shares.ThresholdOf(MemoryPressure.Moderate)));
 
     // Adds the groups for the next file to the list. Leaves the list empty if too few workflows have finished.
     private IEnumerable<Step> ChooseGroups(List<GroupSnapshot> chosen)

@@ -19,8 +19,8 @@ namespace Swim.Core.Sealing;
 internal sealed class ArchivingPolicy(TurnContext turn, RunTable runs, ReplicationAcks acks, PlanningWorklist duePlans)
 {
     /// <summary>
-    /// Returns a bucket's archivable groups that finished at least <paramref name="quietPeriod"/> ago, keyed by their lowest placement hash. If
-    /// the planner on this node must first reevaluate a workflow, the bucket is queued for planning.
+    /// Returns a bucket's archivable groups that finished at least <paramref name="quietPeriod"/> ago, keyed by their lowest placement
+    /// hash. If the planner on this node must first reevaluate a workflow, the bucket is queued for planning.
     /// </summary>
     public Dictionary<ulong, ArchiveGroup> ArchivableGroupsOf(Bucket bucket, TimeSpan quietPeriod, Predicate<WorkflowId> isInUse)
     {
@@ -32,9 +32,12 @@ internal sealed class ArchivingPolicy(TurnContext turn, RunTable runs, Replicati
 
         bool CanArchive(WorkflowCells cells)
         {
-            if (!IsArchivable(cells, bucket, FinishedInFuture(cells) ? long.MaxValue : finishedByMs) || isInUse(cells.Id) || !IsGapFree(cells, bucket)) return false;
+            if (!IsArchivable(cells, bucket, FinishedInFuture(cells) ? long.MaxValue : finishedByMs) || isInUse(cells.Id)
+                || !IsGapFree(cells, bucket))
+                return false;
             if (EarlierUseChildren.IsFromEarlierUse(turn, cells)) return false;
-            if (!runs.MayHaveWork(DerivedRun.Of(cells)) || (!DerivedRun.Of(cells).NeedsReview && !WinnerChangeHandler.IsDue(cells))) return true;
+            if (!runs.MayHaveWork(DerivedRun.Of(cells)) || (!DerivedRun.Of(cells).NeedsReview && !WinnerChangeHandler.IsDue(cells)))
+                return true;
             // Only the planner can do the remaining work, and it does so as soon as it has the cells. So another owner can archive the
             // workflow from then on.
             var planner = turn.Placement.PlannerOf(cells.Bucket, cells.Level);
@@ -43,13 +46,15 @@ internal sealed class ArchivingPolicy(TurnContext turn, RunTable runs, Replicati
         }
 
         bool CanArchiveTombstone(Cell tombstone) => tombstone.Timestamp.PhysicalMs <= finishedByMs && !isInUse(tombstone.Key.Workflow)
-            && IsGapFree(tombstone.Dot, bucket) && !CancellationRecord.StaysInMemory(tombstone) && !ScheduleClock.IsSchedule(tombstone.Key.Workflow);
+            && IsGapFree(tombstone.Dot, bucket) && !CancellationRecord.StaysInMemory(tombstone)
+            && !ScheduleClock.IsSchedule(tombstone.Key.Workflow);
     }
 
     /// <summary>
     /// Returns true if the workflow finished by the given time, and nothing in its own cells requires it to stay in memory.
     /// </summary>
-    public static bool IsArchivable(WorkflowCells cells, Bucket bucket, long finishedByMs) => HasFinished(cells, finishedByMs) && HasAncestors(cells, bucket);
+    public static bool IsArchivable(WorkflowCells cells, Bucket bucket, long finishedByMs) =>
+        HasFinished(cells, finishedByMs) && HasAncestors(cells, bucket);
 
     // Timestamps that a wrong clock has left in the future must not keep the memory full until that time.
     private bool FinishedInFuture(WorkflowCells cells) => !ScheduleClock.IsSchedule(cells.Id) && !cells.IsQuarantined
@@ -69,7 +74,8 @@ internal sealed class ArchivingPolicy(TurnContext turn, RunTable runs, Replicati
     // all. While the bucket is being copied, the sender's causal context also counts, because every owner will eventually have seen the
     // same writes.
     private static bool IsGapFree(WorkflowCells cells, Bucket bucket) => cells.IsSeenBy(bucket.Context)
-        || (bucket.CopyProgress is { } copying && !copying.MayBeIncomplete(cells.Id) && cells.IsSeenBy(copying.RemoteContext) && HasAllChildren(cells, bucket));
+        || (bucket.CopyProgress is { } copying && !copying.MayBeIncomplete(cells.Id) && cells.IsSeenBy(copying.RemoteContext)
+            && HasAllChildren(cells, bucket));
 
     private static bool IsGapFree(Dot write, Bucket bucket) =>
         write.Seq <= bucket.Context.SeenUpTo(write.Writer) || write.Seq <= bucket.CopyProgress?.RemoteContext.SeenUpTo(write.Writer);

@@ -14,7 +14,8 @@ internal sealed record ExpiryThresholds(long NowMs, long HorizonMs, ForgettingOp
 {
     private long RetentionMs => (long)Options.Retention.TotalMilliseconds;
 
-    public bool MayHaveExpired(HistoryTable table) => Enum.GetValues<SectionKind>().Any(kind => MayHaveExpired(kind, table.Sections[(int)kind]));
+    public bool MayHaveExpired(HistoryTable table) =>
+        Enum.GetValues<SectionKind>().Any(kind => MayHaveExpired(kind, table.Sections[(int)kind]));
 
     public bool MayHaveExpired(SectionKind kind, RowSection section) => kind == SectionKind.Tombstones
         ? section.EarliestLastWriteMs < HorizonMs
@@ -35,7 +36,8 @@ internal sealed record ExpiryThresholds(long NowMs, long HorizonMs, ForgettingOp
 /// Finds a history file's archive entries that may have expired, in file order. It considers workflows in the buckets that this node plans
 /// (<paramref name="Planned"/>), and tombstones in the buckets that it owns (<paramref name="Owned"/>).
 /// </summary>
-internal sealed record FindExpiredJob(FileSnapshot Snapshot, ExpiryThresholds Thresholds, BucketSet Planned, BucketSet Owned) : HistoryJob<List<ArchiveAddress>>
+internal sealed record FindExpiredJob(FileSnapshot Snapshot, ExpiryThresholds Thresholds, BucketSet Planned, BucketSet Owned)
+    : HistoryJob<List<ArchiveAddress>>
 {
     public override HistoryLane Lane => HistoryLane.Upkeep;
 

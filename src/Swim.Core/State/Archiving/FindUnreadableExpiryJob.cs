@@ -11,7 +11,8 @@ namespace Swim.Core.Sealing;
 /// summary rows. If those are damaged too, it comes from the latest finish time in the file's table, which suffices unless a workflow has
 /// its own retention period.
 /// </summary>
-internal sealed record FindUnreadableExpiryJob(IReadOnlyList<ArchiveAddress> Addresses, ForgettingOptions Options) : HistoryJob<UnreadableExpiryResult>
+internal sealed record FindUnreadableExpiryJob(IReadOnlyList<ArchiveAddress> Addresses, ForgettingOptions Options)
+    : HistoryJob<UnreadableExpiryResult>
 {
     public const long Never = long.MaxValue;
 

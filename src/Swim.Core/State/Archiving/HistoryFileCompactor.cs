@@ -33,7 +33,8 @@ internal sealed class HistoryFileCompactor(TurnContext turn, CellStore store, Ow
         if (_isBusy || store.History.IsArchivingBehind || store.Resources.IsMemoryFull) return;
         if (_currentFile is null) ChooseFile();
         if (_currentFile is null) return;
-        for (var end = Math.Min(_nextBucket + BucketsPerTick, Buckets.Count); _nextBucket < end && _pendingEntries.Count < EntriesPerBatch; _nextBucket++)
+        for (var end = Math.Min(_nextBucket + BucketsPerTick, Buckets.Count); _nextBucket < end
+            && _pendingEntries.Count < EntriesPerBatch; _nextBucket++)
         {
             foreach (var address in store.Find(_nextBucket)?.Archive?.EntriesIn(_currentFile) ?? []) _pendingEntries.Enqueue(address);
         }
@@ -50,7 +51,8 @@ internal sealed class HistoryFileCompactor(TurnContext turn, CellStore store, Ow
         foreach (var file in store.History.All)
         {
             if (file is { LiveCount: > 0, IsBeingIndexed: false } && DelayFor(file, isFirstCheck) is { } delay)
-                _dueTicksByFile[file.Number] = Math.Min(_dueTicksByFile.GetValueOrDefault(file.Number, long.MaxValue), turn.Now.After(delay));
+                _dueTicksByFile[file.Number] =
+                    Math.Min(_dueTicksByFile.GetValueOrDefault(file.Number, long.MaxValue), turn.Now.After(delay));
             if (file.IsDead) Untrack(file);
             else if (_dueTicksByFile.GetValueOrDefault(file.Number, long.MaxValue) <= turn.Now.Ticks) _currentFile ??= file;
         }
@@ -78,7 +80,8 @@ internal sealed class HistoryFileCompactor(TurnContext turn, CellStore store, Ow
         {
             _isBusy = false;
             var buckets = new SortedSet<int>();
-            for (var remaining = read?.Count ?? job.Addresses.Count; remaining > 0; remaining--) buckets.Add(_pendingEntries.Dequeue().Bucket);
+            for (var remaining = read?.Count ?? job.Addresses.Count; remaining > 0; remaining--)
+                buckets.Add(_pendingEntries.Dequeue().Bucket);
             foreach (var bucket in buckets) store.Find(bucket)?.Unarchive(address => address.File == file);
         });
     }

@@ -10,7 +10,8 @@ namespace Swim.Core.Sealing;
 /// checkpoints. A checkpoint lets files without live entries be deleted, and saves a restart from loading everything that was archived
 /// since the previous one.
 /// </summary>
-internal sealed class HistoryFileRemover(TurnContext turn, CellStore store, OwnerMemoryMonitor memory, HistoryJobRunner jobs, SealingOptions options)
+internal sealed class HistoryFileRemover(
+    TurnContext turn, CellStore store, OwnerMemoryMonitor memory, HistoryJobRunner jobs, SealingOptions options)
 {
     private const int FilesPerCheckpoint = 8;
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(1);

@@ -22,7 +22,8 @@ internal sealed class HistoryFileRepairer(TurnContext turn, CellStore store, Rep
     public long LostCount { get; private set; }
 
     // A bad checksum is permanent, so the wait is then only long enough for the other owners to report what they have.
-    private TimeSpan SoleCopyTimeout => replicator.ArchiveLoader.Options.CleanupTimeout / (_corruptionChecker.IsAllDamagePermanent ? 60 : 1);
+    private TimeSpan SoleCopyTimeout =>
+        replicator.ArchiveLoader.Options.CleanupTimeout / (_corruptionChecker.IsAllDamagePermanent ? 60 : 1);
 
     // A node whose timestamps are rejected isn't ready until it has been restamped, and restamping needs intact files.
     private bool CanRun => replicator.Readiness.IsReady || replicator.Clock.AreTimestampsRejected;
@@ -45,7 +46,8 @@ internal sealed class HistoryFileRepairer(TurnContext turn, CellStore store, Rep
             foreach (var file in recount?.Unreadable.Select(static address => address.File).Distinct() ?? []) jobs.OnDamaged(file);
 
             // If the recount failed or is outdated, the bucket is queued again.
-            if (recount is null || archive.ChangeCount != changeCount || turn.IsDiskFull || !CanDropEntries(bucketNumber, SoleCopyTimeout)) suspected.Add(bucketNumber);
+            if (recount is null || archive.ChangeCount != changeCount || turn.IsDiskFull || !CanDropEntries(bucketNumber, SoleCopyTimeout))
+                suspected.Add(bucketNumber);
             else if (recount.Unreadable.Count > 0) DropUnreadable(bucket, recount);
             if (!suspected.Contains(bucketNumber)) _soleCopySinceTicks.Remove(bucketNumber);
             if (recount is not null) OnTick();

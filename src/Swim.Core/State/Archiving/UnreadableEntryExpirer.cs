@@ -30,7 +30,8 @@ internal sealed class UnreadableEntryExpirer(TurnContext turn, CellStore store, 
     {
         if (_isBusy || turn.Now.Ticks < _nextCheckTicks || store.History.SuspectedBuckets.Count == 0 || !CanRun) return;
         var horizonMs = Horizon.Value.PhysicalMs;
-        var due = store.History.SuspectedBuckets.Where(bucketNumber => _recountAtMsByBucket.GetValueOrDefault(bucketNumber, -1) < horizonMs && IsOnlyOwner(bucketNumber));
+        var due = store.History.SuspectedBuckets
+            .Where(bucketNumber => _recountAtMsByBucket.GetValueOrDefault(bucketNumber, -1) < horizonMs && IsOnlyOwner(bucketNumber));
         if (due.FirstOrDefault(-1) is >= 0 and var next) StartRecount(next);
         else _nextCheckTicks = turn.Now.After(CheckPeriod);
     }
@@ -51,7 +52,8 @@ internal sealed class UnreadableEntryExpirer(TurnContext turn, CellStore store, 
         replicator.Jobs.Start(job, result =>
         {
             _isBusy = false;
-            if (result is null || store.Find(bucketNumber) != bucket || archive.ChangeCount != changeCount || !CanRun || !IsOnlyOwner(bucketNumber))
+            if (result is null || store.Find(bucketNumber) != bucket || archive.ChangeCount != changeCount || !CanRun
+                || !IsOnlyOwner(bucketNumber))
                 _nextCheckTicks = turn.Now.After(CheckPeriod);
             else OnRecounted(bucket, result);
             OnTick();
@@ -76,7 +78,8 @@ internal sealed class UnreadableEntryExpirer(TurnContext turn, CellStore store, 
         _recountAtMsByBucket[bucket.Number] = Math.Clamp(
             result.ExpiryMs, horizonMs, horizonMs + (long)replicator.ArchiveLoader.Options.ScrubPeriod.TotalMilliseconds);
         _reportedFiles.RemoveWhere(static file => file.IsDead);
-        foreach (var file in result.Recount.Unreadable.Select(static address => address.File).Distinct().OrderBy(static file => file.Number))
+        foreach (var file in result.Recount.Unreadable.Select(static address => address.File).Distinct()
+            .OrderBy(static file => file.Number))
         {
             replicator.Jobs.OnDamaged(file);
             if (_reportedFiles.Add(file)) turn.Outbox.Notify(new HistoryUnreadable(file.Name));

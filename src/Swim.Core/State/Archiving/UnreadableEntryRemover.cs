@@ -24,7 +24,8 @@ internal static class UnreadableEntryRemover
     /// <exception cref="DiskException">The disk is full or has failed.</exception>
     public static long Run(IDisk disk, NodeId owner, long memoryBytes)
     {
-        var store = new CellStore(new HybridLogicalClock(), new StoreResources(LanguageLevel.Spoken, memoryBytes, new IndexLimits(IndexBytes)));
+        var store = new CellStore(
+            new HybridLogicalClock(), new StoreResources(LanguageLevel.Spoken, memoryBytes, new IndexLimits(IndexBytes)));
         using var swap = store.Resources.IndexPages.Swap = new IndexSwap(disk);
         store.ReadHistoryFrom(disk);
         using var log = CellLog.Open(disk, new CellLogOptions { Owner = owner }, store.Receiver, out var report);
@@ -42,7 +43,8 @@ internal static class UnreadableEntryRemover
 
         if (damagedFiles.Count == 0) return 0;
         Unsealing.WriteCheckpoint(store, log);
-        foreach (var name in disk.List().Intersect(damagedFiles.Where(static file => file.IsDead).Select(static file => file.Name))) disk.Delete(name);
+        foreach (var name in disk.List().Intersect(damagedFiles.Where(static file => file.IsDead).Select(static file => file.Name)))
+            disk.Delete(name);
         disk.SyncDirectory();
         return workflows;
     }

@@ -26,7 +26,8 @@ internal sealed record WriteFileJob(int FileNumber, HistoryFileContent Content) 
             .ToList();
         var sizes = entryBlocks.Select(static block => block.StoredBytes).Concat(rowBlocks.Select(static block => block.LongLength));
         var end = 0L;
-        var table = new HistoryTable(Content.EntryCount, sizes.Select(size => end += size).ToArray(), [.. Content.FirstOrdinals], Content.Buckets, sections);
+        var table = new HistoryTable(
+            Content.EntryCount, sizes.Select(size => end += size).ToArray(), [.. Content.FirstOrdinals], Content.Buckets, sections);
         try
         {
             return HistoryFormat.Write(disk.Disk, FileNumber, table, entryBlocks, rowBlocks);
@@ -50,7 +51,8 @@ internal sealed record WriteFileJob(int FileNumber, HistoryFileContent Content) 
         rowBlocks.Add(HistoryFormat.Compress(LabelFilter.Build(labels), FileNumber));
         var newestByBlock = AddRows(rowBlocks, rows, kinds.Index().ToDictionary(static pair => pair.Item, static pair => pair.Index));
         // A child is deleted after its parent, regardless of its own times.
-        var byHasOwnRetention = rows.Where(static row => !row.Kind.IsChild).ToLookup(static row => row.RetentionMs != HistoryRow.NoRetention);
+        var byHasOwnRetention = rows.Where(static row => !row.Kind.IsChild)
+            .ToLookup(static row => row.RetentionMs != HistoryRow.NoRetention);
         return new RowSection(
             firstBlock, newestByBlock, rows[^1].ListPosition.Created, rows.Max(static row => row.FinishedMs),
             byHasOwnRetention[false].Select(static row => row.LastWriteMs).DefaultIfEmpty(long.MaxValue).Min(),

@@ -28,8 +28,8 @@ internal sealed class BackupCompletenessChecker(TurnContext turn, CellStore stor
     public int Count => _checkByRequest.Count;
 
     /// <summary>
-    /// Starts a check. It calls <paramref name="onCompleted"/> once: with null at a moment when this node has all writes, or with the reason for
-    /// failure.
+    /// Starts a check. It calls <paramref name="onCompleted"/> once: with null at a moment when this node has all writes, or with the
+    /// reason for failure.
     /// </summary>
     public void Begin(int bucket, Action<Refused?> onCompleted)
     {
@@ -41,7 +41,8 @@ internal sealed class BackupCompletenessChecker(TurnContext turn, CellStore stor
     public void OnWritesRequest(NodeId from, WritesAsk request)
     {
         var isComplete = replicator.Readiness.HasState && !replicator.InitialSync.IsInProgress(request.Bucket);
-        turn.Send(from, new WritesTell(request.Request, WritesOf(store.Find(request.Bucket)), isComplete, HasCopiedFromAll(request.Bucket)));
+        turn.Send(from,
+            new WritesTell(request.Request, WritesOf(store.Find(request.Bucket)), isComplete, HasCopiedFromAll(request.Bucket)));
     }
 
     public void OnWritesResponse(NodeId from, WritesTell response)
@@ -107,11 +108,13 @@ internal sealed class BackupCompletenessChecker(TurnContext turn, CellStore stor
         : HasAllWritesOf(check, owner) && check.Responses[owner].IsComplete;
 
     // A write that a member accepted while it was alone has no second copy until another node has copied from that member.
-    private bool CanDoWithout(Check check, NodeId owner) => HasAllWritesOf(check, owner) || replicator.RepairedPeers.HasRepairedSinceRemoval(owner)
+    private bool CanDoWithout(Check check, NodeId owner) =>
+        HasAllWritesOf(check, owner) || replicator.RepairedPeers.HasRepairedSinceRemoval(owner)
         || check.Responses.Any(response => response.Value.HasCopiedFromAll && HasAllWritesOf(check, response.Key));
 
     private bool HasCopiedFromAll(int bucket) => turn.Placement.Map.HomeOwners(bucket).ToArray() is var homeOwners
-        && homeOwners.Contains(turn.Self) && homeOwners.All(owner => owner == turn.Self || replicator.RepairedPeers.HasRepairedSinceRemoval(owner));
+        && homeOwners.Contains(turn.Self)
+        && homeOwners.All(owner => owner == turn.Self || replicator.RepairedPeers.HasRepairedSinceRemoval(owner));
 
     private bool HasAllWritesOf(Check check, NodeId owner) => check.Responses.TryGetValue(owner, out var response)
         && (response.Seen.IsEmpty || store.Find(check.Bucket)?.Context.Covers(response.Seen) == true);

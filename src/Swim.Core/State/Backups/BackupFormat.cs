@@ -34,8 +34,8 @@ internal enum BackupBlock : byte
 public sealed record BackupHead(string Cluster, long BegunMs, IReadOnlyList<(NodeId Id, ulong Epoch)> Members);
 
 /// <summary>
-/// One page of a bucket's cells in a backup file. <paramref name="IsArchived"/> is true if they came from history files, which implies that a
-/// planner has already evaluated their workflows in this state.
+/// One page of a bucket's cells in a backup file. <paramref name="IsArchived"/> is true if they came from history files, which implies that
+/// a planner has already evaluated their workflows in this state.
 /// </summary>
 internal sealed record BackupCells(DeltaFrame Frame, bool IsArchived);
 

@@ -82,8 +82,10 @@ internal sealed class BackupReader
 
     private static BackupHead ReadHead(ref MessagePackReader from)
     {
-        var head = new BackupHead(from.ReadText(), from.ReadCount(TimeMaxMs), from.ReadPairs(static (ref pair) => (pair.ReadNode(), pair.ReadUInt64())));
-        Malformed.ThrowUnless(head.Members.All(static member => member is { Id.Value: > 0, Epoch: > 0 }), "a member has an ID and an epoch");
+        var head = new BackupHead(
+            from.ReadText(), from.ReadCount(TimeMaxMs), from.ReadPairs(static (ref pair) => (pair.ReadNode(), pair.ReadUInt64())));
+        Malformed.ThrowUnless(
+            head.Members.All(static member => member is { Id.Value: > 0, Epoch: > 0 }), "a member has an ID and an epoch");
         return head;
     }
 
@@ -99,7 +101,9 @@ internal sealed class BackupReader
     private BackupCells? ReadEnd(ref MessagePackReader from, byte[] hashBefore)
     {
         EndedMs = from.ReadCount(TimeMaxMs);
-        return from.ReadBinary().AsSpan().SequenceEqual(hashBefore) ? null : throw new BackupException("It is damaged: its checksum is wrong.");
+        return from.ReadBinary().AsSpan().SequenceEqual(hashBefore)
+            ? null
+            : throw new BackupException("It is damaged: its checksum is wrong.");
     }
 
     private void ReadVersion()
@@ -112,7 +116,8 @@ internal sealed class BackupReader
         Consume(magic.AsSpan(0, count));
         var version = ReadUInt32();
         if (version is 0 or > BackupFormat.Version)
-            throw new BackupException($"It has format {version}, and this program reads format {BackupFormat.Version}. It needs a newer swim, or is damaged.");
+            throw new BackupException(
+                $"It has format {version}, and this program reads format {BackupFormat.Version}. It needs a newer swim, or is damaged.");
     }
 
     private T ReadBlock<T>(BlockParser<T> parse)
@@ -144,7 +149,9 @@ internal sealed class BackupReader
         var bytes = new byte[length];
         var count = _file.ReadAtLeast(bytes, length, throwOnEndOfStream: false);
         Consume(bytes.AsSpan(0, count));
-        return count == length ? bytes : throw new BackupException($"It is cut short: it ends after {Offset} bytes, before the end of the backup.");
+        return count == length
+            ? bytes
+            : throw new BackupException($"It is cut short: it ends after {Offset} bytes, before the end of the backup.");
     }
 
     private void Consume(ReadOnlySpan<byte> bytes)

@@ -94,12 +94,14 @@ public sealed class BackupRun
         else OnRejected(now, command, progress, (Refused)reply);
     }
 
-    private static bool IsWorkflowDefinition(Cell cell) => cell.Key.Kind == CellKind.Definition && !ScheduleClock.IsSchedule(cell.Key.Workflow);
+    private static bool IsWorkflowDefinition(Cell cell) =>
+        cell.Key.Kind == CellKind.Definition && !ScheduleClock.IsSchedule(cell.Key.Workflow);
 
     private void OnRejected(Now now, BackupCommand command, BucketProgress progress, Refused rejection)
     {
         progress.FailsAtTicks ??= now.After(RetryTimeout);
-        var isTransient = rejection.Reason != RefusalReason.FailedPrecondition || rejection.Code == BackupCompletenessChecker.OwnersMissingCode;
+        var isTransient = rejection.Reason != RefusalReason.FailedPrecondition
+            || rejection.Code == BackupCompletenessChecker.OwnersMissingCode;
         if (isTransient && now.Ticks < progress.FailsAtTicks) _pendingCommands.Enqueue(command);
         else Failure = rejection;
     }
@@ -114,8 +116,10 @@ public sealed class BackupRun
         if (page.Frame.Cells.Count > 0) _writer.Add(new BackupCells(page.Frame, page.IsArchived));
         SkippedWorkflows += page.SkippedWorkflows;
         if (page.IsLast) FinishBucket(now, command.BucketNumber);
-        else if (progress.Snapshots <= SnapshotsPerBucketMax) _pendingCommands.Enqueue(command with { Cursor = page.Cursor with { PageNumber = page.Cursor.PageNumber + 1 } });
-        else Failure = new(RefusalReason.Unavailable, "NO_REPLICA_REACHABLE", "The owners of some data failed again and again while they sent it.");
+        else if (progress.Snapshots <= SnapshotsPerBucketMax)
+            _pendingCommands.Enqueue(command with { Cursor = page.Cursor with { PageNumber = page.Cursor.PageNumber + 1 } });
+        else Failure =
+            new(RefusalReason.Unavailable, "NO_REPLICA_REACHABLE", "The owners of some data failed again and again while they sent it.");
     }
 
     private void FinishBucket(Now now, int bucket)
@@ -129,9 +133,12 @@ public sealed class BackupRun
     // The second pass must see every submission whose effects the first pass has seen, so it starts only after the first pass has finished.
     private void StartMoreBuckets()
     {
-        while (_startedSteps < TotalSteps && _progressByBucket.Count < ConcurrentBuckets && (_startedSteps != Buckets.CountOfAll || _progressByBucket.Count == 0))
+        while (_startedSteps < TotalSteps && _progressByBucket.Count < ConcurrentBuckets
+            && (_startedSteps != Buckets.CountOfAll || _progressByBucket.Count == 0))
         {
-            var command = _startedSteps < Buckets.CountOfAll ? new BackupCommand(_startedSteps, 0) : new BackupCommand(_startedSteps - Buckets.CountOfAll, _sinceMs);
+            var command = _startedSteps < Buckets.CountOfAll
+                ? new BackupCommand(_startedSteps, 0)
+                : new BackupCommand(_startedSteps - Buckets.CountOfAll, _sinceMs);
             _progressByBucket[command.BucketNumber] = new BucketProgress();
             _pendingCommands.Enqueue(command with { SkipsUnreadable = _skipsUnreadable });
             _startedSteps++;

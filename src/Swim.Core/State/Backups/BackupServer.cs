@@ -50,7 +50,8 @@ internal sealed class BackupServer(TurnContext turn, CellStore store, Replicator
     public void OnTick()
     {
         if (_sessionBySnapshotId.Count == 0) return;
-        foreach (var expired in _sessionBySnapshotId.Values.Where(session => session.ExpiresAtTicks <= turn.Now.Ticks).ToList()) Drop(expired.Cursor.SnapshotId);
+        foreach (var expired in _sessionBySnapshotId.Values.Where(session => session.ExpiresAtTicks <= turn.Now.Ticks).ToList())
+            Drop(expired.Cursor.SnapshotId);
         UpdateReservedMemory();
     }
 
@@ -68,7 +69,8 @@ internal sealed class BackupServer(TurnContext turn, CellStore store, Replicator
 
     private SnapshotSession? FindSession(BackupCommand command)
     {
-        if (command.Cursor.Owner != turn.Self || _sessionBySnapshotId.GetValueOrDefault(command.Cursor.SnapshotId) is not { } session) return null;
+        if (command.Cursor.Owner != turn.Self || _sessionBySnapshotId.GetValueOrDefault(command.Cursor.SnapshotId) is not { } session)
+            return null;
         var isNext = command.Cursor.PageNumber == session.Cursor.PageNumber + 1 && session.Reply is BackupPage;
         return isNext || command.Cursor == session.Cursor ? session : null;
     }
@@ -77,7 +79,8 @@ internal sealed class BackupServer(TurnContext turn, CellStore store, Replicator
     {
         if (LevelRequirements.CheckMembers(turn, LanguageLevel.OfBackups) is { } tooOld) return tooOld;
         // A stand-in for absent owners continues only so that the check can report which owners are missing.
-        if (!turn.Placement.Map.IsHomeOwner(command.BucketNumber, turn.Self) && !turn.Placement.IsOrphan(command.BucketNumber)) return OwnerRejections.NotOwner;
+        if (!turn.Placement.Map.IsHomeOwner(command.BucketNumber, turn.Self) && !turn.Placement.IsOrphan(command.BucketNumber))
+            return OwnerRejections.NotOwner;
         if (CompletenessChecker.Count >= SnapshotsMax) return Busy;
         CompletenessChecker.Begin(command.BucketNumber, rejection =>
         {
@@ -93,8 +96,11 @@ internal sealed class BackupServer(TurnContext turn, CellStore store, Replicator
         var snapshotId = Forward.NumberOf(turn.Placement.Epoch, ++_snapshotCount);
         var bucket = store.Find(command.BucketNumber);
         var snapshot = new BucketSnapshot(command.BucketNumber, bucket, command.SinceMs);
-        var pinned = bucket is null ? [] : store.Resources.PinnedPayloads.Pin(bucket, store.Resources.Shares.OfBuffer / BackupRun.ConcurrentBuckets);
-        _sessionBySnapshotId[snapshotId] = new SnapshotSession(command, snapshot, pinned) { Caller = caller, ExpiresAtTicks = turn.Now.After(SnapshotLifetime) };
+        var pinned = bucket is null
+            ? []
+            : store.Resources.PinnedPayloads.Pin(bucket, store.Resources.Shares.OfBuffer / BackupRun.ConcurrentBuckets);
+        _sessionBySnapshotId[snapshotId] =
+            new SnapshotSession(command, snapshot, pinned) { Caller = caller, ExpiresAtTicks = turn.Now.After(SnapshotLifetime) };
         ServePage(_sessionBySnapshotId[snapshotId], new PageCursor(turn.Self, snapshotId, 0));
     }
 
@@ -108,10 +114,12 @@ internal sealed class BackupServer(TurnContext turn, CellStore store, Replicator
 
     private void ReadEntries(SnapshotSession session)
     {
-        var (memory, job) = (replicator.ArchiveLoader.MemoryGate, session.Snapshot.CreateReadJob(replicator.ArchiveLoader.Options.StepBytes));
+        var (memory, job) =
+            (replicator.ArchiveLoader.MemoryGate, session.Snapshot.CreateReadJob(replicator.ArchiveLoader.Options.StepBytes));
         memory.RunWithAllowance(job, BackupRun.ConcurrentBuckets, read =>
         {
-            if (read is { IsOutOfMemory: true }) memory.RunWhenMemoryIsFree(job, read.HeldBytes, retried => OnMemoryWaitEnded(session, retried));
+            if (read is { IsOutOfMemory: true })
+                memory.RunWhenMemoryIsFree(job, read.HeldBytes, retried => OnMemoryWaitEnded(session, retried));
             else OnRead(session, read);
         });
     }
@@ -149,7 +157,9 @@ internal sealed class BackupServer(TurnContext turn, CellStore store, Replicator
 
         // A file that has become obsolete since the snapshot isn't damaged. The snapshot is dropped, so that the retry takes a new one.
         if (damaged.Count == 0) Drop(session.Cursor.SnapshotId);
-        SendReply(session, damaged.Count == 0 ? OwnerRejections.NotYet : UnreadableRejection(session.Command.BucketNumber, damaged[0].File.Name));
+        SendReply(session, damaged.Count == 0
+            ? OwnerRejections.NotYet
+            : UnreadableRejection(session.Command.BucketNumber, damaged[0].File.Name));
     }
 
     private void SendReply(SnapshotSession session, Reply reply)
@@ -167,7 +177,8 @@ internal sealed class BackupServer(TurnContext turn, CellStore store, Replicator
     // another file.
     private bool CanSkip(BackupCommand command, List<ArchiveAddress> unreadable) => unreadable.Count == 0
         || (command.SkipsUnreadable && unreadable.TrueForAll(static address => address.IsAlive)
-            && turn.Placement.Map.HomeOwners(command.BucketNumber).ToArray().All(owner => owner == turn.Self || turn.Placement.IsDown(owner)));
+            && turn.Placement.Map.HomeOwners(command.BucketNumber).ToArray()
+                .All(owner => owner == turn.Self || turn.Placement.IsDown(owner)));
 
     // The caller tries the next owner only if the reason is `Unavailable`.
     private Refused UnreadableRejection(int bucket, string file) => new(

@@ -26,7 +26,8 @@ internal sealed class BucketSnapshot
     private int _slicedCells;
 
     /// <summary>
-    /// Takes a snapshot of all cells, or only of those that <see cref="SecondPassFilter"/> selects if <paramref name="sinceMs"/> isn't zero.
+    /// Takes a snapshot of all cells, or only of those that <see cref="SecondPassFilter"/> selects if <paramref name="sinceMs"/> isn't
+    /// zero.
     /// </summary>
     public BucketSnapshot(int number, Bucket? bucket, long sinceMs)
     {
@@ -86,11 +87,13 @@ internal sealed class BucketSnapshot
     public BackupPage NextPage(PageCursor cursor)
     {
         var cells = new List<Cell>();
-        for (var bytes = 0; bytes < DeltaFrame.CellsBytesMax && _pendingCells.Count > 0; bytes += DeltaFrame.BytesOf(cells[^1])) cells.Add(TakeCell());
+        for (var bytes = 0; bytes < DeltaFrame.CellsBytesMax && _pendingCells.Count > 0; bytes += DeltaFrame.BytesOf(cells[^1]))
+            cells.Add(TakeCell());
         if (_pendingCells.Count == 0) MemoryBytes = 0;
         // The second pass copies submissions without their results, so its cells never count as archived, wherever they were read from.
         var isArchived = _isInArchive && _sinceMs == 0;
-        return new BackupPage(cursor, DeltaFrame.Repair(_bucket, cells, null), isArchived, IsLast: _pendingCells.Count == 0 && _pendingEntries.Count == 0);
+        return new BackupPage(
+            cursor, DeltaFrame.Repair(_bucket, cells, null), isArchived, IsLast: _pendingCells.Count == 0 && _pendingEntries.Count == 0);
     }
 
     private void Add(IEnumerable<Cell> cells)

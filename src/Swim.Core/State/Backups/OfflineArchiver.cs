@@ -60,7 +60,8 @@ internal sealed class OfflineArchiver(CellStore store, IDisk disk, long batchByt
         var number = store.History.AllocateNumber();
         var written = new WriteFileJob(number, content).Run(new HistoryDisk(disk, 0));
         var file = store.History.Add(new HistoryFile(number, (HistoryTable?)written.Result ?? throw new DiskException(written.Failure!)));
-        foreach (var (ordinal, (bucket, outline)) in entries.Index()) bucket.MoveToArchive(new ArchiveAddress(bucket.Number, file, ordinal), outline, 0);
+        foreach (var (ordinal, (bucket, outline)) in entries.Index())
+            bucket.MoveToArchive(new ArchiveAddress(bucket.Number, file, ordinal), outline, 0);
     }
 
     // The derived state is dropped at once, because one bucket can contain most of a node's jobs.
@@ -68,7 +69,8 @@ internal sealed class OfflineArchiver(CellStore store, IDisk disk, long batchByt
     {
         bucket.Budget.Reset();
         var run = DerivedRun.Of(cells);
-        var canArchive = ArchivingPolicy.IsArchivable(cells, bucket, long.MaxValue) && !run.NeedsReview && !WinnerChangeHandler.IsDue(cells);
+        var canArchive = ArchivingPolicy.IsArchivable(cells, bucket, long.MaxValue) && !run.NeedsReview
+            && !WinnerChangeHandler.IsDue(cells);
         run.Trim();
         return canArchive;
     }

@@ -88,7 +88,8 @@ internal sealed class Restamper(IDisk disk, NodeId owner, long memoryBytes)
         return [.. timestamps.Where((timestamp, index) => index == 0 || timestamp != timestamps[index - 1])];
     }
 
-    private List<ulong> FutureTimestampsOf(IEnumerable<Cell> cells) => [.. cells.Where(IsInFuture).Select(static cell => cell.Timestamp.Value).Distinct()];
+    private List<ulong> FutureTimestampsOf(IEnumerable<Cell> cells) =>
+        [.. cells.Where(IsInFuture).Select(static cell => cell.Timestamp.Value).Distinct()];
 
     // If archived entries must be restamped next, finished workflows are archived to make space for them.
     private void RestampInMemory(TimestampRewriter rewriter, OfflineArchiver archiver)
@@ -131,7 +132,8 @@ internal sealed class Restamper(IDisk disk, NodeId owner, long memoryBytes)
     // The new timestamps are also slightly later than `_now`, so no cell may be passed to this method twice.
     private void Restamp(Bucket bucket, IEnumerable<WorkflowCells> workflows, IEnumerable<Cell> tombstones, TimestampRewriter rewriter)
     {
-        var trees = workflows.GroupBy(static cells => cells.RootId, static cells => cells.Id).Where(tree => tree.Any(HasFutureCell)).ToList();
+        var trees = workflows.GroupBy(
+            static cells => cells.RootId, static cells => cells.Id).Where(tree => tree.Any(HasFutureCell)).ToList();
         foreach (var tree in trees) Restamp(bucket, tree, rewriter);
         foreach (var tombstone in tombstones.Where(IsInFuture).ToList())
         {
@@ -149,7 +151,8 @@ internal sealed class Restamper(IDisk disk, NodeId owner, long memoryBytes)
         _store.Budget.Reset();
         var tree = ids.Select(id => bucket.Find(id)!);
         var lateFromMs = tree.SelectMany(rewriter.FailedWaitDeadlines).DefaultIfEmpty(long.MaxValue).Min();
-        var restamped = CompactCells.Of(bucket.Number, tree.SelectMany(cells => cells.All.Select(cell => rewriter.Rewrite(cell, cells, lateFromMs))));
+        var restamped = CompactCells.Of(
+            bucket.Number, tree.SelectMany(cells => cells.All.Select(cell => rewriter.Rewrite(cell, cells, lateFromMs))));
         _restampedCells += tree.Sum(cells => (long)cells.All.Count(IsInFuture));
         foreach (var id in ids) bucket.RemoveWorkflow(id);
         foreach (var cell in restamped) bucket.Merge(cell);

@@ -119,15 +119,19 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     private List<Cell> WithoutArchived(Bucket bucket, IReadOnlyList<Cell> cells)
     {
         var newCells = cells.Select(static cell => (cell.Key, cell.Dot)).ToHashSet();
-        foreach (var entry in AffectedPlaces.Of(cells).Where(bucket.MustLoad).SelectMany(place => bucket.Archive!.EntriesAt(place)).Distinct())
-            newCells.ExceptWith(_files.Scan(entry, (all, _) => all.Select(cell => (cell.Key, cell.Dot)).Where(newCells.Contains).ToList()) ?? []);
+        foreach (var entry in AffectedPlaces.Of(cells).Where(bucket.MustLoad).SelectMany(place => bucket.Archive!.EntriesAt(place))
+            .Distinct())
+            newCells.ExceptWith(_files.Scan(entry, (all, _) => all.Select(cell => (cell.Key, cell.Dot)).Where(newCells.Contains).ToList())
+                ?? []);
         return [.. cells.Where(cell => newCells.Contains((cell.Key, cell.Dot)))];
     }
 
-    private static bool DescribesOldMembers(Cell cell) => cell.Key.Kind is CellKind.Votes or CellKind.ClusterOrigin or CellKind.ClustersJoined;
+    private static bool DescribesOldMembers(Cell cell) =>
+        cell.Key.Kind is CellKind.Votes or CellKind.ClusterOrigin or CellKind.ClustersJoined;
 
     // The old cluster's voters no longer exist, so the workflow would wait for their votes indefinitely.
-    private Cell WithLocalVoter(Cell cell) => cell.Key.Kind == CellKind.Definition && CellPayloads.Definition(cell) is { Voters.Count: > 0 } submission
+    private Cell WithLocalVoter(Cell cell) =>
+        cell.Key.Kind == CellKind.Definition && CellPayloads.Definition(cell) is { Voters.Count: > 0 } submission
         ? new Cell(cell.Key, cell.Timestamp, cell.Node, cell.Dot, CellPayloads.Encode(submission with { Voters = [self] }))
         : cell;
 
@@ -151,7 +155,8 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     // Counts the restored workflows and schedules. Returns null if they need more than `bytesMax` of memory.
     private Restored? CountWithin(long bytesMax)
     {
-        var (workflows, open, schedules) = (_store.WorkflowBuckets.Sum(static bucket => (long)(bucket.Archive?.Totals.Workflows ?? 0)), 0L, 0L);
+        var (workflows, open, schedules) =
+            (_store.WorkflowBuckets.Sum(static bucket => (long)(bucket.Archive?.Totals.Workflows ?? 0)), 0L, 0L);
         foreach (var cells in _store.WorkflowBuckets.SelectMany(static bucket => bucket.Workflows))
         {
             if (StoredSchedule.Of(cells) is not null) schedules++;

@@ -19,7 +19,8 @@ public static class RestoreMarks
     /// <summary>Returns true if <see cref="Restore"/> or this class may have written a file with this name.</summary>
     public static bool IsOfRestore(string name) =>
         name is UnfinishedFileName or Segment.TemporaryName or Shards.TemporaryName or IndexSwap.FileName
-        || new[] { FinishedFileName, CheckpointManifest.FileName, LogEnd.FileName }.Any(fileName => name == fileName || name == AtomicFile.TemporaryOf(fileName))
+        || new[] { FinishedFileName, CheckpointManifest.FileName, LogEnd.FileName }
+            .Any(fileName => name == fileName || name == AtomicFile.TemporaryOf(fileName))
         || Segment.TryParseName(name, out _) || Shards.TryParse(name) is not null || HistoryFile.NumberOf(name) is not null;
 
     /// <summary>Marks a restore as unfinished. Call this method before writing anything else.</summary>
@@ -48,8 +49,11 @@ public static class RestoreMarks
     /// <exception cref="DiskException">The restore is unfinished, or was for another cluster.</exception>
     public static void Check(IDisk disk, string cluster)
     {
-        if (disk.List().Contains(UnfinishedFileName)) throw new DiskException("The data directory holds an unfinished restore. Run 'swim restore' again.");
-        if (AtomicFile.TryRead(disk, FinishedFileName) is not { } bytes || Encoding.UTF8.GetString(bytes) is var name && name == cluster) return;
-        throw new DiskException($"The data directory was restored for the cluster '{name}', not '{cluster}'. Start the node with --cluster {name}.");
+        if (disk.List().Contains(UnfinishedFileName))
+            throw new DiskException("The data directory holds an unfinished restore. Run 'swim restore' again.");
+        if (AtomicFile.TryRead(disk, FinishedFileName) is not { } bytes || Encoding.UTF8.GetString(bytes) is var name && name == cluster)
+            return;
+        throw new DiskException(
+            $"The data directory was restored for the cluster '{name}', not '{cluster}'. Start the node with --cluster {name}.");
     }
 }

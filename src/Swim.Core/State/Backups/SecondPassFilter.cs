@@ -16,7 +16,8 @@ internal static class SecondPassFilter
     /// and its signals.
     /// </summary>
     public static bool MayBeIn(HistoryFile file, long sinceMs) => file.Table is not { } table
-        || table.Sections[(int)SectionKind.Succeeded].LastFinishedMs >= sinceMs || table.Sections[(int)SectionKind.Unsuccessful].LastFinishedMs >= sinceMs;
+        || table.Sections[(int)SectionKind.Succeeded].LastFinishedMs >= sinceMs
+        || table.Sections[(int)SectionKind.Unsuccessful].LastFinishedMs >= sinceMs;
 
     /// <summary>Filters a sequence that is sorted by key and contains whole workflows.</summary>
     public static IEnumerable<Cell> Filter(IEnumerable<Cell> cells, long sinceMs) =>

@@ -56,7 +56,8 @@ internal sealed class TimestampRewriter(HlcTimestamp now, List<ulong> futureTime
     public Cell RewriteTombstone(Cell cell)
     {
         var old = CellPayloads.Tombstone(cell);
-        return new Cell(cell.Key, Rewrite(cell.Timestamp), cell.Node, cell.Dot, CellPayloads.Encode(old with { Created = Rewrite(old.Created) }));
+        return new Cell(
+            cell.Key, Rewrite(cell.Timestamp), cell.Node, cell.Dot, CellPayloads.Encode(old with { Created = Rewrite(old.Created) }));
     }
 
     private static TaskDefinition? TaskOf(WorkflowCells cells, Cell status) =>
@@ -100,7 +101,8 @@ internal sealed class TimestampRewriter(HlcTimestamp now, List<ulong> futureTime
 
     // Moves a deadline so that a period that began in the future begins now. A deadline that precedes its own start was set after the clock
     // had been corrected, and stays.
-    private long ShiftDeadline(long deadlineMs, long startedMs) => startedMs > NowMs && deadlineMs >= startedMs - HybridLogicalClock.AcceptAheadMs
+    private long ShiftDeadline(long deadlineMs, long startedMs) =>
+        startedMs > NowMs && deadlineMs >= startedMs - HybridLogicalClock.AcceptAheadMs
         ? NowMs + deadlineMs - startedMs
         : deadlineMs;
 

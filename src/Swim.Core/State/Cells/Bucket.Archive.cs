@@ -61,7 +61,8 @@ public sealed partial class Bucket
     internal bool IsLoaded(LoadedEntry entry) => _loadedByPlace?.GetValueOrDefault(entry.Outline.Places[0]) == entry;
 
     /// <summary>Returns the in-memory workflows that have this placement hash.</summary>
-    internal List<WorkflowCells> WorkflowsAt(ulong place) => _workflowByPlace.TryGetValue(place, out var workflow) ? [.. workflow.AllAtPlace] : [];
+    internal List<WorkflowCells> WorkflowsAt(ulong place) =>
+        _workflowByPlace.TryGetValue(place, out var workflow) ? [.. workflow.AllAtPlace] : [];
 
     /// <summary>Indexes an entry that has been written to a history file, and removes its workflows and tombstones from memory.</summary>
     internal void MoveToArchive(ArchiveAddress address, ArchiveOutline outline, long version)
@@ -124,7 +125,8 @@ public sealed partial class Bucket
     /// <summary>Unarchives the loaded entries whose addresses match the predicate.</summary>
     internal void Unarchive(Func<ArchiveAddress, bool> predicate)
     {
-        foreach (var entry in _loadedByPlace?.Values.Distinct().Where(entry => predicate(entry.Address)).ToList() ?? []) Unarchive(entry.Outline.Places[0]);
+        foreach (var entry in _loadedByPlace?.Values.Distinct().Where(entry => predicate(entry.Address)).ToList() ?? [])
+            Unarchive(entry.Outline.Places[0]);
     }
 
     /// <summary>Replaces the bucket's archive index, for example with the index from a checkpoint.</summary>

@@ -120,7 +120,9 @@ public sealed partial class Bucket
 
     /// <summary>Returns the cells of a workflow, or null if the workflow isn't in memory.</summary>
     public WorkflowCells? Find(WorkflowId workflow) =>
-        !_workflowByPlace.TryGetValue(workflow.Place, out var candidate) ? null : candidate.Id == workflow ? candidate : candidate.FindAtPlace(workflow);
+        !_workflowByPlace.TryGetValue(workflow.Place, out var candidate)
+            ? null
+            : candidate.Id == workflow ? candidate : candidate.FindAtPlace(workflow);
 
     /// <summary>Returns <see cref="CellsAndTombstones"/> without the workflows whose writes are all in the given context.</summary>
     internal IEnumerable<Cell> CellsNotSeenBy(DotContext seen)
@@ -148,7 +150,8 @@ public sealed partial class Bucket
         // The cell is a result that ranks too low to be stored.
         if (ReferenceEquals(removed, cell)) return false;
         UnarchiveAffectedBy(cell);
-        if (replaced is not null && replaced.Key.Kind == CellKind.Status && ResultOrder.ReplacesOutcome(replaced.Status, cell.Status)) OutcomeReplaced?.Invoke(replaced, cell);
+        if (replaced is not null && replaced.Key.Kind == CellKind.Status && ResultOrder.ReplacesOutcome(replaced.Status, cell.Status))
+            OutcomeReplaced?.Invoke(replaced, cell);
         if (cell.Key.Kind == CellKind.Definition) OldestSubmissionMs = Math.Min(OldestSubmissionMs, cell.Timestamp.PhysicalMs);
         if (replaced is null) CellCount++;
         else Digest = unchecked(Digest - replaced.WideDigest);
@@ -164,7 +167,9 @@ public sealed partial class Bucket
     /// </summary>
     public WorkflowId? HolderOf(ulong place, string @namespace, string key)
     {
-        var candidate = _workflowByPlace.GetValueOrDefault(place)?.AllAtPlace.FirstOrDefault(cells => cells.Submission is { } submission && submission.Key == key && submission.Namespace == @namespace);
+        var candidate =
+            _workflowByPlace.GetValueOrDefault(place)?.AllAtPlace.FirstOrDefault(
+                cells => cells.Submission is { } submission && submission.Key == key && submission.Namespace == @namespace);
         return (candidate?.IsReplaced == false ? candidate.SupersededBy : null) ?? candidate?.Id ?? Tombstones.FirstAt(place);
     }
 
@@ -223,7 +228,8 @@ public sealed partial class Bucket
     {
         referenced.Add(cell.Dot.Writer);
         if (cell.Key.Kind == CellKind.Status) referenced.Add(cell.Status.Detail.Result.Writer);
-        if (cell.Key.Kind == CellKind.Inputs) referenced.UnionWith(RunPayloads.Inputs(cell).Inputs.Select(static input => input.Dot.Writer));
+        if (cell.Key.Kind == CellKind.Inputs)
+            referenced.UnionWith(RunPayloads.Inputs(cell).Inputs.Select(static input => input.Dot.Writer));
     }
 
     /// <summary>
@@ -322,6 +328,7 @@ public sealed partial class Bucket
     // Storing the placement hash inline lets nearly every comparison finish without dereferencing the workflow.
     private readonly record struct SortedWorkflow(ulong Place, WorkflowCells Cells) : IComparable<SortedWorkflow>
     {
-        public int CompareTo(SortedWorkflow other) => Place != other.Place ? Place.CompareTo(other.Place) : Cells.Id.CompareTo(other.Cells.Id);
+        public int CompareTo(SortedWorkflow other) =>
+            Place != other.Place ? Place.CompareTo(other.Place) : Cells.Id.CompareTo(other.Cells.Id);
     }
 }

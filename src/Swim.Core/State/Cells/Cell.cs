@@ -30,13 +30,16 @@ public sealed class Cell
         Timestamp = stamp;
         Node = node;
         Dot = dot;
-        _payload = MemoryMarshal.TryGetArray(payload, out var array) && array.Array!.Length == payload.Length ? array.Array : payload.ToArray();
+        _payload = MemoryMarshal.TryGetArray(payload, out var array) && array.Array!.Length == payload.Length
+            ? array.Array
+            : payload.ToArray();
     }
 
     /// <summary>
     /// Recreates a stored cell whose hash is already known. A <paramref name="valueHash"/> of 0 means that it is unknown.
     /// </summary>
-    internal Cell(CellKey key, HlcTimestamp timestamp, NodeId node, Dot dot, byte[] payload, ulong valueHash) : this(key, timestamp, node, dot, payload) =>
+    internal Cell(CellKey key, HlcTimestamp timestamp, NodeId node, Dot dot, byte[] payload, ulong valueHash)
+        : this(key, timestamp, node, dot, payload) =>
         _valueHash = valueHash;
 
     /// <summary>The maximum size of a payload: 64 KiB.</summary>

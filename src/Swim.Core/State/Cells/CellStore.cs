@@ -61,7 +61,8 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
     public IEnumerable<Bucket> Buckets => _buckets.Values;
 
     /// <summary>All buckets except the system bucket, in ascending order.</summary>
-    public IEnumerable<Bucket> WorkflowBuckets => _buckets.Values.Where(static bucket => bucket.Number != Swim.Core.Primitives.Buckets.System);
+    public IEnumerable<Bucket> WorkflowBuckets =>
+        _buckets.Values.Where(static bucket => bucket.Number != Swim.Core.Primitives.Buckets.System);
 
     /// <summary>Called for each workflow before its first cell is stored, except in the system bucket.</summary>
     public Action<WorkflowCells>? WorkflowOpened { get; set; }
@@ -264,11 +265,13 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
         var applied = Apply(bucket, frame.Cells);
         var seenUpTo = bucket.Context.SeenUpTo(frame.Writer);
         // A context stores writes beyond a gap one by one. A very long range is therefore left to repair, which closes the gap.
-        var acceptsRange = frame.Writer != 0 && seenUpTo < frame.SeqTo && (frame.SeqFrom <= seenUpTo + 1 || frame.SeqTo - frame.SeqFrom < RangeBeyondGapMax);
+        var acceptsRange = frame.Writer != 0 && seenUpTo < frame.SeqTo
+            && (frame.SeqFrom <= seenUpTo + 1 || frame.SeqTo - frame.SeqFrom < RangeBeyondGapMax);
         var hasAddedRange = acceptsRange && bucket.Context.AddRange(frame.Writer, frame.SeqFrom, frame.SeqTo);
         var hasMergedContext = frame.Context is not null && bucket.Context.Merge(frame.Context);
         if (Assertions.Enabled)
-            Assertions.Check(bucket.Context.SeenUpTo(frame.Writer) >= seenUpTo, "merging a frame never removes writes from the causal context");
+            Assertions.Check(
+                bucket.Context.SeenUpTo(frame.Writer) >= seenUpTo, "merging a frame never removes writes from the causal context");
         if (applied.Count == 0 && !hasMergedContext && !hasAddedRange) return false;
         _record.AddReceived(applied.Count == frame.Cells.Count ? frame : frame with { Cells = applied });
         _dirtyBuckets.Add(frame.Bucket);
@@ -305,7 +308,8 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
     }
 
     /// <summary>Returns true if a different use of the workflow's ID has been quarantined on this node since startup.</summary>
-    internal bool FollowsQuarantined(WorkflowCells cells) => _quarantinedUses.TryGetValue(cells.Id, out var quarantinedAt) && quarantinedAt != cells.Created;
+    internal bool FollowsQuarantined(WorkflowCells cells) =>
+        _quarantinedUses.TryGetValue(cells.Id, out var quarantinedAt) && quarantinedAt != cells.Created;
 
     /// <summary>Returns true if any use of this ID has been quarantined on this node since startup.</summary>
     internal bool HasQuarantined(WorkflowId id) => _quarantinedUses.ContainsKey(id);
@@ -367,7 +371,8 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
         ArchiveRecovery = new ArchiveRecovery(Resources, null);
         // The entries that the replay has loaded but not changed are about to be unloaded. Until the next checkpoint, another restart would
         // load them again, so they count as freed memory.
-        History.FreedBytes += History.LoadedEntries.Where(entry => Find(entry.Address.Bucket)?.IsLoaded(entry) == true).Sum(static entry => entry.MemoryBytes);
+        History.FreedBytes += History.LoadedEntries.Where(entry => Find(entry.Address.Bucket)?.IsLoaded(entry) == true)
+            .Sum(static entry => entry.MemoryBytes);
     }
 
     /// <summary>
@@ -379,7 +384,8 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
         var fields = reader.ReadArrayHeader();
         SetWriter(reader.ReadUInt64());
         clock.Restore(new HlcTimestamp(reader.ReadUInt64()));
-        for (var remaining = reader.ReadArrayHeader() / 2; remaining > 0; remaining--) _lastLocalWrites.Record(Writer, reader.ReadInt32(), reader.ReadUInt64());
+        for (var remaining = reader.ReadArrayHeader() / 2; remaining > 0; remaining--)
+            _lastLocalWrites.Record(Writer, reader.ReadInt32(), reader.ReadUInt64());
         if (fields > MetaFields - 2) clock.RestoreBound(new HlcTimestamp(reader.ReadUInt64()));
         if (fields > MetaFields - 1) VoterRoll = VoterRoll.Read(ref reader);
     }
@@ -539,10 +545,12 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
         _bucketByNumber[bucketNumber] = null;
         bucket.OnDropped();
         // Quarantined cells aren't handed off to another node, so they must survive the drop.
-        if (bucket.Tombstones.QuarantinedCells.Count > 0) GetOrAddBucket(bucketNumber).Tombstones.Quarantine(bucket.Tombstones.QuarantinedCells);
+        if (bucket.Tombstones.QuarantinedCells.Count > 0)
+            GetOrAddBucket(bucketNumber).Tombstones.Quarantine(bucket.Tombstones.QuarantinedCells);
         _changedWorkflows.RemoveBucket(bucketNumber);
         // A schedule has no observer that would notify the schedule clock of its removal.
-        foreach (var cells in bucket.Workflows.Where(static cells => ScheduleVersions.IsSchedule(cells.Id))) _changedWorkflows.Add(cells.Id);
+        foreach (var cells in bucket.Workflows.Where(static cells => ScheduleVersions.IsSchedule(cells.Id)))
+            _changedWorkflows.Add(cells.Id);
         _lastLocalWrites.Record(Writer, bucketNumber, lastSeq);
         return _lastLocalWrites.Of(Writer, bucketNumber);
     }

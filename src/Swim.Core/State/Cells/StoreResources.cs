@@ -8,7 +8,8 @@ namespace Swim.Core.Cells;
 /// The caches, memory accounting, work budget and history catalog that all buckets of a node share. <c>CellStore</c> has one instance, and
 /// passes it to each bucket.
 /// </summary>
-internal sealed class StoreResources(int level = LanguageLevel.Spoken, long memoryBytes = MemoryShares.Unbounded, IndexLimits? indexLimits = null)
+internal sealed class StoreResources(
+    int level = LanguageLevel.Spoken, long memoryBytes = MemoryShares.Unbounded, IndexLimits? indexLimits = null)
 {
     /// <summary>The node's memory limit, divided into size limits and pressure thresholds.</summary>
     public MemoryShares Shares { get; } = new(memoryBytes);

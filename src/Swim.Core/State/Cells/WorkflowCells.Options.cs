@@ -4,9 +4,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <content>
-/// The part of <c>WorkflowCells</c> that exposes the submission's options (<see cref="SubmissionOptions"/>): its job key, continuation, failure
-/// handler and headers. Frequently needed flags are cached when the definition cell arrives. See docs/internals/jobs.md.
-/// </content>
+/// The part of <c>WorkflowCells</c> that exposes the submission's options (<see cref="SubmissionOptions"/>): its job key, continuation,
+/// failure handler and headers. Frequently needed flags are cached when the definition cell arrives. See docs/internals/jobs.md. </content>
 public sealed partial class WorkflowCells
 {
     /// <summary>

@@ -23,7 +23,9 @@ public sealed partial class WorkflowCells
     /// lineage is invalid.
     /// </summary>
     internal WorkflowCells? Parent =>
-        Lineage is { } lineage && FindRelative(lineage.Parent) is { } parent && LineageValidator.IsValidParent(lineage, parent) ? parent : null;
+        Lineage is { } lineage && FindRelative(lineage.Parent) is { } parent && LineageValidator.IsValidParent(lineage, parent)
+            ? parent
+            : null;
 
     /// <summary>The top-level workflow of the tree, or null while its submission is incomplete on this node.</summary>
     internal WorkflowCells? Root => Lineage is not { } lineage ? this : FindRelative(lineage.Root) is { Lineage: null } root ? root : null;
@@ -59,7 +61,8 @@ public sealed partial class WorkflowCells
     internal bool IsPaused => _extras is not null && Root is { _extras.IsPaused: true, Phase: WorkflowPhase.Active };
 
     // True if the definition is a child's, and the lineage cell hasn't arrived yet.
-    private bool IsMissingLineage => Lineage is null && FirstChunkOf(Submission!.Definition) is { } head && CanonicalWorkflow.IsChild(head.Span);
+    private bool IsMissingLineage =>
+        Lineage is null && FirstChunkOf(Submission!.Definition) is { } head && CanonicalWorkflow.IsChild(head.Span);
 
     // The ID is derived from the lineage, so a different lineage can't be valid. Once the definition has been parsed, the workflow keeps
     // its position in the tree, whatever is merged later.
@@ -84,7 +87,9 @@ public sealed partial class WorkflowCells
             case CellKind.FirmEntry: (_extras ??= new()).HasCommittedEntry = true; break;
             case CellKind.SagaVerdict: (_extras ??= new()).HasSagaVerdicts = true; break;
             case CellKind.Reopened: (_extras ??= new()).HasRetries = true; break;
-            case CellKind.Paused: (_extras ??= new()).IsPaused = CellPayloads.Read(cell, static (ref reader) => reader.ReadBoolean()); break;
+            case CellKind.Paused:
+                (_extras ??= new()).IsPaused =
+                CellPayloads.Read(cell, static (ref reader) => reader.ReadBoolean()); break;
             default: break;
         }
     }

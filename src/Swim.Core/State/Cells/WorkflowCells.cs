@@ -83,7 +83,8 @@ public sealed partial class WorkflowCells
     public bool IsAboveThisNode => Level > Resources.Definitions.Level;
 
     /// <summary>
-    /// True if the workflow's tree is quarantined because it has crashed or hung this node (see <see cref="StoreResources.QuarantinedRoots"/>).
+    /// True if the workflow's tree is quarantined because it has crashed or hung this node (see
+    /// <see cref="StoreResources.QuarantinedRoots"/>).
     /// </summary>
     internal bool IsQuarantined => Resources.QuarantinedRoots.Count > 0 && Resources.QuarantinedRoots.Contains(RootId);
 
@@ -136,7 +137,8 @@ public sealed partial class WorkflowCells
     internal int TemplateSavedBytes => _cells.TemplateSavedBytes;
 
     /// <summary>The estimated memory that the workflow's whole tree uses.</summary>
-    internal long TreeBytes => (Lineage is null ? _memoryBytes : OwningBucket?.Find(RootId)?._memoryBytes ?? 0) + Resources.Memory.DescendantBytesOf(RootId);
+    internal long TreeBytes =>
+        (Lineage is null ? _memoryBytes : OwningBucket?.Find(RootId)?._memoryBytes ?? 0) + Resources.Memory.DescendantBytesOf(RootId);
 
     /// <summary>Adds to the memory that is accounted to the workflow. A negative value releases memory.</summary>
     internal void ChargeMemory(long bytes)
@@ -235,7 +237,8 @@ public sealed partial class WorkflowCells
     public ReadOnlyMemory<byte>? ResultOf(int task) => WinnerOf(task) is { } cell ? BytesOf(RunPayloads.Result(cell).Output) : null;
 
     /// <summary>Returns the length of the value that <see cref="ResultOf"/> would return, without assembling that value.</summary>
-    public int? ResultLengthOf(int task) => WinnerOf(task) is { } cell && RunPayloads.Result(cell).Output is var output && HasAllChunks(output) ? output.Length : null;
+    public int? ResultLengthOf(int task) =>
+        WinnerOf(task) is { } cell && RunPayloads.Result(cell).Output is var output && HasAllChunks(output) ? output.Length : null;
 
     /// <summary>Returns the cell that holds a task's winning result, or null.</summary>
     public Cell? WinnerOf(int task) =>
@@ -250,7 +253,8 @@ public sealed partial class WorkflowCells
         _submission ?? (Find(CellKind.Definition, default) is { } cell ? DecodeSubmission(cell) : null);
 
     // Returns the first part of a blob, which is enough to determine a definition's language level.
-    internal ReadOnlyMemory<byte>? FirstChunkOf(Blob blob) => blob.ChunkCount == 0 ? BytesOf(blob) : Find(CellKind.Chunk, blob.KeyOf(0))?.Payload;
+    internal ReadOnlyMemory<byte>? FirstChunkOf(Blob blob) =>
+        blob.ChunkCount == 0 ? BytesOf(blob) : Find(CellKind.Chunk, blob.KeyOf(0))?.Payload;
 
     // The plan to which the document was compiled. It is null until it has arrived, and for workflows that have none.
     private Blob? Plan => Level > 0 && Find(CellKind.Plan, default) is { } cell ? _extras?.Original?.Plan ?? CellPayloads.Plan(cell) : null;
@@ -298,7 +302,8 @@ public sealed partial class WorkflowCells
 
     /// <summary>Returns true if the attempt is known to have finished without a result.</summary>
     public bool HasEnded(int task, int generation, int attempt) => MayHave(CellKind.AttemptEnd) &&
-        AttemptEndCells(task, generation, attempt).FirstOrDefault()?.Key.Subkey.B == CellPayloads.AttemptEndKey(task, generation, attempt, NodeId.None).B;
+        AttemptEndCells(task, generation, attempt).FirstOrDefault()?.Key.Subkey.B == CellPayloads.AttemptEndKey(
+            task, generation, attempt, NodeId.None).B;
 
     /// <summary>Counts the attempts of a task that have ended with a snooze within a generation.</summary>
     internal int CountSnoozes(int task, int generation) => EndsOf(task, generation).Count(static ended => ended.End.IsSnooze);
@@ -467,7 +472,8 @@ public sealed partial class WorkflowCells
     private int GrowthBy(CellPosition position, Cell cell) => cell.Payload.Length - (_cells.At(position)?.Payload.Length ?? 0);
 
     private bool HasSameKey(WorkflowCells other) =>
-        Submission is { Key.Length: > 0 } submission && other.Submission is { } otherSubmission && otherSubmission.Key == submission.Key && otherSubmission.Namespace == submission.Namespace;
+        Submission is { Key.Length: > 0 } submission && other.Submission is { } otherSubmission && otherSubmission.Key == submission.Key
+            && otherSubmission.Namespace == submission.Namespace;
 
     private sealed record OriginalSubmission(string Namespace, Blob Definition, Blob Input, Blob? Plan);
 }

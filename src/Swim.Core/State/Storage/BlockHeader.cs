@@ -25,7 +25,8 @@ internal readonly record struct BlockHeader(int Bucket, int Length, uint Checksu
     public static bool TryRead(ReadOnlySpan<byte> bytes, uint seed, out BlockHeader header)
     {
         header = new BlockHeader(
-            BinaryPrimitives.ReadInt32LittleEndian(bytes[4..]), BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]), BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]));
+            BinaryPrimitives.ReadInt32LittleEndian(bytes[4..]), BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]),
+            BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]));
         return BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Crc32C.Of(bytes[4..Size], seed);
     }
 }

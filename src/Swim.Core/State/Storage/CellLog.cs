@@ -10,8 +10,8 @@ namespace Swim.Core.Storage;
 /// </summary>
 /// <remarks>
 /// The log consists of preallocated files called segments. Each has a <see cref="SegmentHeader"/>, then records that are each preceded by a
-/// <see cref="RecordHeader"/>, and then zeros. A checkpoint replaces the segments before it, so disk usage is bounded by the size of the state
-/// instead of its history.
+/// <see cref="RecordHeader"/>, and then zeros. A checkpoint replaces the segments before it, so disk usage is bounded by the size of the
+/// state instead of its history.
 /// </remarks>
 public sealed class CellLog : IDisposable
 {
@@ -42,7 +42,8 @@ public sealed class CellLog : IDisposable
     // True if preparing the next segment ran out of disk space. Nothing more is prepared until the log has rolled over.
     private bool _isPreparationAbandoned;
 
-    private CellLog(IDisk disk, CellLogOptions options, Segment segment, RecoveryReport report, CheckpointStore checkpoints, List<(long First, long Bytes)> closedSegments)
+    private CellLog(IDisk disk, CellLogOptions options, Segment segment, RecoveryReport report, CheckpointStore checkpoints,
+        List<(long First, long Bytes)> closedSegments)
     {
         (_disk, _options, _segment, _checkpoints, _closedSegments) = (disk, options, segment, checkpoints, closedSegments);
         Position = DurablePosition = report.LastPosition;
@@ -222,7 +223,8 @@ public sealed class CellLog : IDisposable
     /// Records how far the log is durable. After a graceful shutdown, recovery can then distinguish damage to the last flush from a torn
     /// tail.
     /// </summary>
-    internal void RecordEnd() => RunGuarded(() => new LogEnd(_options.Owner, _segment.FirstPosition, _segment.Length, DurablePosition).Write(_disk));
+    internal void RecordEnd() =>
+        RunGuarded(() => new LogEnd(_options.Owner, _segment.FirstPosition, _segment.Length, DurablePosition).Write(_disk));
 
     /// <summary>Closes the files without flushing. No caller has been told that the unflushed records are durable.</summary>
     public void Dispose()
@@ -240,7 +242,8 @@ public sealed class CellLog : IDisposable
     // never deleted.
     private void DeleteReplacedSegments()
     {
-        while (_closedSegments.Count > 0 && (_closedSegments.Count > 1 ? _closedSegments[1].First : _segment.FirstPosition) <= _checkpoints.Base + 1)
+        while (_closedSegments.Count > 0
+            && (_closedSegments.Count > 1 ? _closedSegments[1].First : _segment.FirstPosition) <= _checkpoints.Base + 1)
         {
             _disk.Delete(Segment.NameOf(_closedSegments[0].First));
             _closedSegments.RemoveAt(0);
@@ -303,7 +306,8 @@ public sealed class CellLog : IDisposable
     private Span<byte> Reserve(int size)
     {
         if (_pending.Length - _pendingLength < size)
-            Array.Resize(ref _pending, (int)Math.Max(_pendingLength + (long)size, Math.Min(2L * _pending.Length, _options.PendingBytesMax)));
+            Array.Resize(
+                ref _pending, (int)Math.Max(_pendingLength + (long)size, Math.Min(2L * _pending.Length, _options.PendingBytesMax)));
         _pendingLength += size;
         return _pending.AsSpan(_pendingLength - size, size);
     }

@@ -69,13 +69,17 @@ internal sealed record CheckpointManifest(
     public static CheckpointManifest? TryRead(IDisk disk)
     {
         if (AtomicFile.TryRead(disk, FileName) is not { } bytes) return null;
-        if (bytes.Length < HeaderBytes || !bytes.AsSpan(0, 8).SequenceEqual(Magic)) throw new CorruptLogException(FileName, 0, "this is not a checkpoint");
+        if (bytes.Length < HeaderBytes || !bytes.AsSpan(0, 8).SequenceEqual(Magic))
+            throw new CorruptLogException(FileName, 0, "this is not a checkpoint");
         // The checksum is verified first, so that a flipped bit isn't mistaken for another format version.
-        if (BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(12)) != ChecksumOf(bytes)) throw new CorruptLogException(FileName, 0, "the checkpoint has a bad checksum");
+        if (BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(12)) != ChecksumOf(bytes))
+            throw new CorruptLogException(FileName, 0, "the checkpoint has a bad checksum");
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(8));
         if (version is not (Version or VersionWithHistory)) throw new LogFormatException(FileName, version, VersionWithHistory);
-        var (count, metaLength) = (BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(40)), BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(44)));
-        if (count is < 0 or > Swim.Core.Storage.Shards.Count || metaLength < 0 || bytes.Length != HeaderBytes + (count * EntryBytes) + (long)metaLength)
+        var (count, metaLength) =
+            (BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(40)), BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(44)));
+        if (count is < 0 or > Swim.Core.Storage.Shards.Count || metaLength < 0
+            || bytes.Length != HeaderBytes + (count * EntryBytes) + (long)metaLength)
             throw new CorruptLogException(FileName, 40, "the checkpoint has a wrong length");
         var shards = new SortedDictionary<int, ShardEntry>();
         for (var i = 0; i < count; i++) shards[ShardEntry.Read(bytes.AsSpan(HeaderBytes + (i * EntryBytes)), out var entry)] = entry;
@@ -110,7 +114,8 @@ internal readonly record struct ShardEntry(long Position, int Blocks, long Bytes
     public static int Read(ReadOnlySpan<byte> bytes, out ShardEntry entry)
     {
         entry = new ShardEntry(
-            BinaryPrimitives.ReadInt64LittleEndian(bytes[8..]), BinaryPrimitives.ReadInt32LittleEndian(bytes[4..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[16..]));
+            BinaryPrimitives.ReadInt64LittleEndian(bytes[8..]), BinaryPrimitives.ReadInt32LittleEndian(bytes[4..]),
+            BinaryPrimitives.ReadInt64LittleEndian(bytes[16..]));
         return BinaryPrimitives.ReadInt32LittleEndian(bytes);
     }
 }

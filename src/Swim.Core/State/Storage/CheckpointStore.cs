@@ -42,7 +42,9 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
     {
         if (!TryReadManifest(onDamage)) RecoverOrphans(receiver);
         if (_manifest is null) return;
-        if (_manifest.Owner != owner) throw new CorruptLogException(CheckpointManifest.FileName, 16, $"the checkpoint was written by node {_manifest.Owner}, this is node {owner}");
+        if (_manifest.Owner != owner)
+            throw new CorruptLogException(
+                CheckpointManifest.FileName, 16, $"the checkpoint was written by node {_manifest.Owner}, this is node {owner}");
         receiver.OnMeta(_manifest.Meta);
         foreach (var (shard, entry) in _manifest.Shards)
         {
@@ -108,7 +110,10 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
         foreach (var (shard, entry) in _manifest?.Shards ?? new Dictionary<int, ShardEntry>()) shards[shard] = entry;
         foreach (var (shard, entry) in _writtenShards) shards[shard] = entry;
         disk.SyncDirectory();
-        var next = new CheckpointManifest(owner, piece.Base, durablePosition, shards, piece.Meta.ToArray()) { UsesHistoryFiles = piece.NamesHistory };
+        var next = new CheckpointManifest(owner, piece.Base, durablePosition, shards, piece.Meta.ToArray())
+        {
+            UsesHistoryFiles = piece.NamesHistory,
+        };
         next.Write(disk);
         PreserveDamaged();
         _manifest = next;
@@ -150,7 +155,8 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
         if (!_hasOrphans) return;
         _hasOrphans = false;
         var listedFiles = FileNamesOf(_manifest);
-        foreach (var name in disk.List().Where(name => Shards.IsShardFileName(name) && !listedFiles.Contains(name))) DamagedFileCopy.Move(disk, name);
+        foreach (var name in disk.List().Where(name => Shards.IsShardFileName(name) && !listedFiles.Contains(name)))
+            DamagedFileCopy.Move(disk, name);
     }
 
     // Damaged files are renamed for manual inspection instead of being deleted, because they may be the only copy of their data.

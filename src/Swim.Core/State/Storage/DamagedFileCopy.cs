@@ -40,7 +40,8 @@ internal static class DamagedFileCopy
         using var source = disk.Open(name);
         using var destination = disk.Create(copy, 0);
         var chunk = new byte[(int)Math.Min(ChunkBytes, Math.Max(1, source.Length))];
-        for (long offset = 0; source.Read(offset, chunk) is > 0 and var read; offset += read) destination.Write(offset, chunk.AsSpan(0, read));
+        for (long offset = 0; source.Read(offset, chunk) is > 0 and var read; offset += read)
+            destination.Write(offset, chunk.AsSpan(0, read));
         destination.SyncData();
     }
 

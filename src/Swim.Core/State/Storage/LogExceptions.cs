@@ -7,7 +7,8 @@ namespace Swim.Core.Storage;
 /// deleted or modified anything.
 /// </summary>
 public sealed class CorruptLogException(string file, long offset, string what)
-    : Exception(string.Create(CultureInfo.InvariantCulture, $"The cell log is corrupt: {what}, in {file} at offset {offset}. Nothing was changed."))
+    : Exception(
+        string.Create(CultureInfo.InvariantCulture, $"The cell log is corrupt: {what}, in {file} at offset {offset}. Nothing was changed."))
 {
     /// <summary>True if <see cref="CellLogOptions.AcceptsDamage"/> would have opened the log without the unreadable data.</summary>
     public bool CanGoOn { get; init; }
@@ -24,7 +25,8 @@ public sealed class CorruptLogException(string file, long offset, string what)
 
 /// <summary>Thrown when a log file was written by another version of Swim, in a format that this version doesn't support.</summary>
 public sealed class LogFormatException(string file, uint found, uint supported)
-    : Exception(string.Create(CultureInfo.InvariantCulture, $"{file} has format version {found}; this program reads and writes version {supported}. Use the version that wrote it."))
+    : Exception(string.Create(CultureInfo.InvariantCulture,
+        $"{file} has format version {found}; this program reads and writes version {supported}. Use the version that wrote it."))
 {
     /// <summary>The file that has the unsupported format.</summary>
     public string File { get; } = file;

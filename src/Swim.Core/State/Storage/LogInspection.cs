@@ -80,7 +80,8 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
     {
         var checkpoint = TryInspect(CheckpointManifest.FileName, InspectCheckpoint);
         var firstPositions = Segment.ListFirstPositions(disk);
-        if (firstPositions.Count > 0 && firstPositions[0] > (_manifest?.Base ?? 0) + 1) AddDamage(Segment.NameOf(firstPositions[0]), $"record {(_manifest?.Base ?? 0) + 1} is missing before this file");
+        if (firstPositions.Count > 0 && firstPositions[0] > (_manifest?.Base ?? 0) + 1)
+            AddDamage(Segment.NameOf(firstPositions[0]), $"record {(_manifest?.Base ?? 0) + 1} is missing before this file");
         foreach (var first in firstPositions.Where(_ => _owner is null)) TryInspect(Segment.NameOf(first), () => ReadOwner(first));
         _owner ??= LogEnd.TryRead(disk)?.Owner;
         _logEnd = LogEnd.TryRead(disk, _owner);
@@ -90,8 +91,10 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
             if (TryInspect(Segment.NameOf(first), () => InspectSegment(first, next)) is { } segment) _segments.Add(segment);
         }
 
-        if (firstPositions.Count == 0 && _logEnd?.IsMissingAfter(0) == true) AddDamage(Segment.NameOf(_logEnd.FirstPosition), "the log is missing");
-        else if (firstPositions.Count == 0 && _manifest is not null) AddDamage(CheckpointManifest.FileName, "the log after the checkpoint is missing");
+        if (firstPositions.Count == 0 && _logEnd?.IsMissingAfter(0) == true)
+            AddDamage(Segment.NameOf(_logEnd.FirstPosition), "the log is missing");
+        else if (firstPositions.Count == 0 && _manifest is not null)
+            AddDamage(CheckpointManifest.FileName, "the log after the checkpoint is missing");
         return new LogInspection(checkpoint, _segments, [.. _faults.Distinct()]) { Owner = _owner };
     }
 
@@ -151,7 +154,9 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
             KnownEnd = _logEnd,
         };
         scanner.Run();
-        return new SegmentLook(file.Name, first, scanner.RecordCount, scanner.EndOffset, file.Length, firstOfNext is null ? scanner.TornBytes : 0);
+        return new SegmentLook(file.Name, first, scanner.RecordCount, scanner.EndOffset, file.Length, firstOfNext is null
+            ? scanner.TornBytes
+            : 0);
     }
 
     // Records that the checkpoint already contains are skipped.

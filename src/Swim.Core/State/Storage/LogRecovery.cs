@@ -27,7 +27,8 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
         checkpoints.Recover(receiver, OnDamage);
         Segment.DeleteUnfinished(disk);
         var firstPositions = Segment.ListFirstPositions(disk);
-        var replaced = firstPositions.Zip(firstPositions.Skip(1)).TakeWhile(pair => pair.Second <= checkpoints.Base + 1).Select(static pair => pair.First).ToList();
+        var replaced = firstPositions.Zip(firstPositions.Skip(1)).TakeWhile(pair => pair.Second <= checkpoints.Base + 1)
+            .Select(static pair => pair.First).ToList();
         firstPositions.RemoveRange(0, replaced.Count);
         CheckForMissingFiles(firstPositions);
         var last = RecoverSegments(firstPositions);
@@ -37,7 +38,8 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
         // The recovered records may be only in the operating system's cache, if the previous process died before it synced them.
         last.File.SyncData();
         disk.SyncDirectory();
-        report = new RecoveryReport(ClosedSegments.Count + 1, _position, _droppedBytes, _tornFile, _tornOffset, ClosedSegments.Sum(static file => file.Bytes) + last.EndOffset)
+        report = new RecoveryReport(ClosedSegments.Count + 1, _position, _droppedBytes, _tornFile, _tornOffset,
+            ClosedSegments.Sum(static file => file.Bytes) + last.EndOffset)
         {
             CheckpointPosition = checkpoints.Base,
             CheckpointBytes = checkpoints.Bytes,
@@ -63,7 +65,9 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
             OnDamage(new LogDamage(Segment.NameOf(start), 0, 0, start, _position, null), "the log after the checkpoint is missing");
         }
 
-        if (firstPositions.Count > 0 && firstPositions[0] > start) OnDamage(new LogDamage(Segment.NameOf(firstPositions[0]), 0, 0, start, firstPositions[0] - 1, null), $"record {start} is missing before this file");
+        if (firstPositions.Count > 0 && firstPositions[0] > start)
+            OnDamage(new LogDamage(Segment.NameOf(firstPositions[0]), 0, 0, start, firstPositions[0] - 1, null),
+                $"record {start} is missing before this file");
     }
 
     private Segment RecoverSegments(List<long> firstPositions)
@@ -92,9 +96,15 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
         {
             var header = new SegmentHeader(options.Owner, first);
             var damageCountBefore = _damageCount;
-            if (!header.IsAtStartOf(file)) OnDamage(new LogDamage(file.Name, 0, SegmentHeader.Size, first, first - 1, []), "the header has a bad checksum");
+            if (!header.IsAtStartOf(file))
+                OnDamage(new LogDamage(file.Name, 0, SegmentHeader.Size, first, first - 1, []), "the header has a bad checksum");
             var reader = new SegmentReader(file, header.Seed);
-            var scanner = new SegmentScanner(reader, first, firstOfNext, checkpoints.Through) { OnRecord = OnRecord, OnDamage = OnDamage, KnownEnd = _logEnd };
+            var scanner = new SegmentScanner(reader, first, firstOfNext, checkpoints.Through)
+            {
+                OnRecord = OnRecord,
+                OnDamage = OnDamage,
+                KnownEnd = _logEnd,
+            };
             scanner.Run();
             _position = scanner.Position;
             isDamaged = _damageCount > damageCountBefore;

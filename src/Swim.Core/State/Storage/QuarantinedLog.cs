@@ -38,7 +38,8 @@ public static class QuarantinedLog
         // The epoch is saved before the first file is renamed, so that a restart after a crash continues with the same prefix.
         if (sinceEpoch <= removedEpoch) WriteEpoch(disk, StateSinceFileName, sinceEpoch = Math.Max(epoch, removedEpoch + 1));
         var prefix = PrefixOf(sinceEpoch);
-        foreach (var name in names.Where(name => !IsMarkerFile(name) && !name.StartsWith(Prefix, StringComparison.Ordinal) && !keep.Any(kept => name == kept || name == AtomicFile.TemporaryOf(kept))))
+        foreach (var name in names.Where(name => !IsMarkerFile(name) && !name.StartsWith(Prefix, StringComparison.Ordinal)
+            && !keep.Any(kept => name == kept || name == AtomicFile.TemporaryOf(kept))))
         {
             disk.Rename(name, prefix + name);
         }
@@ -79,13 +80,16 @@ public static class QuarantinedLog
     }
 
     internal static List<string> Prefixes(IDisk disk) =>
-        [.. disk.List().Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal) && name.Length > PrefixOf(0).Length).Select(static name => name[..PrefixOf(0).Length]).Distinct().Order(StringComparer.Ordinal)];
+        [.. disk.List().Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal) && name.Length > PrefixOf(0).Length)
+            .Select(static name => name[..PrefixOf(0).Length]).Distinct().Order(StringComparer.Ordinal)];
 
-    private static bool IsMarkerFile(string name) => name.StartsWith(MarkerFileName, StringComparison.Ordinal) || name.StartsWith(StateSinceFileName, StringComparison.Ordinal);
+    private static bool IsMarkerFile(string name) =>
+        name.StartsWith(MarkerFileName, StringComparison.Ordinal) || name.StartsWith(StateSinceFileName, StringComparison.Ordinal);
 
     private static string PrefixOf(ulong sinceEpoch) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{sinceEpoch:x16}-");
 
-    private static ulong ReadEpoch(IDisk disk, string name) => AtomicFile.TryRead(disk, name) is { Length: 8 } bytes ? BinaryPrimitives.ReadUInt64BigEndian(bytes) : 0;
+    private static ulong ReadEpoch(IDisk disk, string name) =>
+        AtomicFile.TryRead(disk, name) is { Length: 8 } bytes ? BinaryPrimitives.ReadUInt64BigEndian(bytes) : 0;
 
     private static void WriteEpoch(IDisk disk, string name, ulong value)
     {

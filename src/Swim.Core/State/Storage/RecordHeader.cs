@@ -47,7 +47,8 @@ internal readonly record struct RecordHeader(int Size, uint Length, long Positio
     /// Writes a header and its record to the start of <paramref name="destination"/>, which must be large enough. <paramref name="seed"/>
     /// ties the checksums to one file.
     /// </summary>
-    public static void Write(Span<byte> destination, uint seed, long position, uint unflushedCount, ReadOnlySpan<byte> record, TouchedBuckets buckets)
+    public static void Write(
+        Span<byte> destination, uint seed, long position, uint unflushedCount, ReadOnlySpan<byte> record, TouchedBuckets buckets)
     {
         var size = BucketsOffset + buckets.Size;
         Magic.CopyTo(destination);
@@ -65,7 +66,8 @@ internal readonly record struct RecordHeader(int Size, uint Length, long Positio
     {
         header = default;
         if (bytes.Length < SizeMin || !bytes.StartsWith(Magic)) return false;
-        if (TouchedBuckets.SizeOf(bytes[BucketsOffset..]) is not { } bucketListSize || BucketsOffset + bucketListSize > bytes.Length) return false;
+        if (TouchedBuckets.SizeOf(bytes[BucketsOffset..]) is not { } bucketListSize || BucketsOffset + bucketListSize > bytes.Length)
+            return false;
         var size = BucketsOffset + bucketListSize;
         if (BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]) != Crc32C.Of(bytes[8..size], seed)) return false;
         header = new RecordHeader(

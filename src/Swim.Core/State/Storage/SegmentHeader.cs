@@ -39,8 +39,10 @@ internal readonly record struct SegmentHeader(NodeId Owner, long FirstPosition)
     {
         Span<byte> bytes = stackalloc byte[Size];
         if (TryRead(file, bytes) is not { } actual) return false;
-        if (actual.FirstPosition != FirstPosition) throw new CorruptLogException(file.Name, 0, $"the file starts with record {actual.FirstPosition}");
-        if (actual.Owner != Owner) throw new CorruptLogException(file.Name, 0, $"the file was written by node {actual.Owner}, this is node {Owner}");
+        if (actual.FirstPosition != FirstPosition)
+            throw new CorruptLogException(file.Name, 0, $"the file starts with record {actual.FirstPosition}");
+        if (actual.Owner != Owner)
+            throw new CorruptLogException(file.Name, 0, $"the file was written by node {actual.Owner}, this is node {Owner}");
         return true;
     }
 

@@ -52,7 +52,8 @@ internal sealed class SegmentReader(IDiskFile file, uint seed)
     {
         for (; (offset = FindMagic(offset, end)) < end; offset++)
         {
-            if (TryReadHeader(offset, out var header) && header.Position >= missingPosition && header.Position - missingPosition <= _length) yield return (offset, header);
+            if (TryReadHeader(offset, out var header) && header.Position >= missingPosition && header.Position - missingPosition <= _length)
+                yield return (offset, header);
         }
     }
 

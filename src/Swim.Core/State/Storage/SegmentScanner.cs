@@ -12,7 +12,9 @@ namespace Swim.Core.Storage;
 /// <param name="reader">The reader of the file.</param>
 /// <param name="first">The position of the file's first record.</param>
 /// <param name="firstOfNext">The position of the next file's first record, or null if this is the last file.</param>
-/// <param name="knownDurablePosition">A position up to which the log is known from other sources, such as the checkpoint, to have been durable.</param>
+/// <param name="knownDurablePosition">
+/// A position up to which the log is known from other sources, such as the checkpoint, to have been durable.
+/// </param>
 internal sealed class SegmentScanner(SegmentReader reader, long first, long? firstOfNext, long knownDurablePosition)
 {
     // The position up to which records were durable. It is computed when the first unreadable record is found.
@@ -37,7 +39,9 @@ internal sealed class SegmentScanner(SegmentReader reader, long first, long? fir
     /// <summary>How far the log is known to reach. It applies only to the last file.</summary>
     public LogEnd? KnownEnd { get; init; }
 
-    /// <summary>The number of bytes from <see cref="EndOffset"/> through the last nonzero byte. In the last file, they are a torn tail.</summary>
+    /// <summary>
+    /// The number of bytes from <see cref="EndOffset"/> through the last nonzero byte. In the last file, they are a torn tail.
+    /// </summary>
     public long TornBytes => reader.EndOfData(EndOffset) - EndOffset;
 
     /// <summary>Scans the whole file.</summary>
@@ -90,7 +94,8 @@ internal sealed class SegmentScanner(SegmentReader reader, long first, long? fir
     {
         if (KnownEnd is null || firstOfNext is not null || _hasSkippedLostEnd) return null;
         if (KnownEnd.IsMissingAfter(first)) return $"the next file, {Segment.NameOf(KnownEnd.FirstPosition)}, is missing";
-        if (!KnownEnd.IsTruncated(first, reader.Length) || (EndOffset < reader.Length && TornBytes == 0 && !WasDurable(Position + 1))) return null;
+        if (!KnownEnd.IsTruncated(first, reader.Length) || (EndOffset < reader.Length && TornBytes == 0 && !WasDurable(Position + 1)))
+            return null;
         return FormattableString.Invariant($"the file is cut, and has {reader.Length} of its {KnownEnd.SegmentBytes} bytes");
     }
 
@@ -110,7 +115,10 @@ internal sealed class SegmentScanner(SegmentReader reader, long first, long? fir
         (EndOffset, Position) = (end, last);
     }
 
-    private bool WasDurable(long position) => position <= (_durablePosition ??= firstOfNext is { } next ? next - 1 : Math.Max(KnownDurablePosition, DurablePositionFromHeaders()));
+    private bool WasDurable(long position) =>
+        position <= (_durablePosition ??= firstOfNext is { } next
+            ? next - 1
+            : Math.Max(KnownDurablePosition, DurablePositionFromHeaders()));
 
     private long KnownDurablePosition => Math.Max(knownDurablePosition, KnownEnd?.DurablePosition ?? 0);
 

@@ -41,7 +41,9 @@ internal sealed class ShardReader(IDisk disk, NodeId owner, int shard, ShardEntr
         long offset = ShardHeader.Size;
         while (offset + BlockHeader.Size <= end && file.Read(offset, headerBytes) == headerBytes.Length)
         {
-            if (!BlockHeader.TryRead(headerBytes, seed, out var header) || header.Length < 0 || header.Length > end - offset - headerBytes.Length) return false;
+            if (!BlockHeader.TryRead(headerBytes, seed, out var header) || header.Length < 0
+                || header.Length > end - offset - headerBytes.Length)
+                return false;
             _blockCount++;
             ReadBlock(file, offset + headerBytes.Length, header, seed, onBlock);
             offset += headerBytes.Length + header.Length;

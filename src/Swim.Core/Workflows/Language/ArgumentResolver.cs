@@ -41,7 +41,8 @@ public static class ArgumentResolver
 
     /// <summary>Replaces every reference in the arguments. On an error, returns false and a failure that is never retryable.</summary>
     public static bool TryResolve(
-        JsonObject arguments, ValueLookup lookup, [NotNullWhen(true)] out JsonObject? resolved, [NotNullWhen(false)] out TaskFailure? failure)
+        JsonObject arguments, ValueLookup lookup, [NotNullWhen(true)] out JsonObject? resolved,
+        [NotNullWhen(false)] out TaskFailure? failure)
     {
         var succeeded = TryResolveValue(arguments, lookup, out var value, out failure);
         resolved = value as JsonObject;
@@ -134,7 +135,8 @@ public static class ArgumentResolver
         {
             Work += WorkPerValue;
             if (Failure is not null) return null;
-            if (depth > DocumentLimits.DepthMax) return Fail(TooLarge, $"The arguments nest deeper than {DocumentLimits.DepthMax} levels once outputs are put in.");
+            if (depth > DocumentLimits.DepthMax)
+                return Fail(TooLarge, $"The arguments nest deeper than {DocumentLimits.DepthMax} levels once outputs are put in.");
             return value switch
             {
                 JsonObject members => ResolveObject(members, depth),
@@ -164,7 +166,8 @@ public static class ArgumentResolver
             if (ValueTemplate.Parse(text, out var error) is not { } template)
                 return Fail(Malformed, $"In '{DocumentPath.Shorten(text)}' {error}.");
             if (template.Whole is { } whole) return Insert(ValueOf(whole), depth);
-            var filled = template.Fill(reference => ValueOf(reference) is var value && Failure is null ? CountBytes(value, SizeOf(value)) : null);
+            var filled =
+                template.Fill(reference => ValueOf(reference) is var value && Failure is null ? CountBytes(value, SizeOf(value)) : null);
             return CountBytes(JsonValue.Create(filled), text.Length);
         }
 

@@ -13,7 +13,9 @@ internal static class CanonicalScheduling
     public static JsonNode? Of(Priority priority) => NameUnlessDefault(priority, Priority.Normal);
 
     public static JsonNode? Of(Fairness fairness) =>
-        fairness == Fairness.Default ? null : ObjectWithoutNulls(("key", fairness.Key), ("weight", fairness.Weight == 1 ? null : fairness.Weight));
+        fairness == Fairness.Default
+            ? null
+            : ObjectWithoutNulls(("key", fairness.Key), ("weight", fairness.Weight == 1 ? null : fairness.Weight));
 
     public static JsonNode? Of(PlacementRule rule) => rule == PlacementRule.Default ? null : ObjectWithoutNulls(
         ("affinity", rule.Affinity.Length == 0 ? null : rule.Affinity),

@@ -137,7 +137,8 @@ public static class CanonicalWorkflow
         if (definition.MaxConcurrency > 0) WriteField(buffer, "max_concurrency", definition.MaxConcurrency);
         if (definition.Name != WorkflowDefaults.Name) WriteField(buffer, "name", definition.Name);
         WriteTasks(buffer, definition, "on_failure", Section.OnFailure);
-        WriteField(buffer, "on_partial_failure", CanonicalScheduling.NameUnlessDefault(group?.OnPartialFailure ?? default, PartialFailure.Abort));
+        WriteField(buffer, "on_partial_failure",
+            CanonicalScheduling.NameUnlessDefault(group?.OnPartialFailure ?? default, PartialFailure.Abort));
         WriteField(buffer, "on_winner_change", CanonicalScheduling.NameUnlessDefault(definition.OnWinnerChange, WinnerChangePolicy.Accept));
         if (definition.HasOutput) WriteValue(buffer, "output", definition.Output);
         if (group?.IsSequential == true) WriteField(buffer, "parallelism", "sequential");

@@ -58,14 +58,17 @@ internal static partial class DurationReader
     private static long TicksOf(string name) =>
         name == "M" ? 0 : Array.Find(Units, unit => unit.Names.Contains(name, StringComparer.OrdinalIgnoreCase)).Ticks;
 
-    [GeneratedRegex(@"\G(?<number>[0-9]{1,12}(\.[0-9]{1,9})?)\s*(?<unit>[A-Za-z]+)\s*", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"\G(?<number>[0-9]{1,12}(\.[0-9]{1,9})?)\s*(?<unit>[A-Za-z]+)\s*", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex PartPattern();
 
     // Neither the date part nor the time part accepts months or years.
-    [GeneratedRegex(@"^P(?<date>([0-9.]+[WD])*)(T(?<time>([0-9.]+[HMS])+))?\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"^P(?<date>([0-9.]+[WD])*)(T(?<time>([0-9.]+[HMS])+))?\z",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Iso8601();
 
     // The format of TimeSpan. Hours are limited to 23, because TimeSpan.TryParse would read a larger number as days.
-    [GeneratedRegex(@"^([0-9]{1,8}\.)?([01]?[0-9]|2[0-3]):[0-9]{2}:[0-9]{2}(\.[0-9]{1,7})?\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"^([0-9]{1,8}\.)?([01]?[0-9]|2[0-3]):[0-9]{2}:[0-9]{2}(\.[0-9]{1,7})?\z",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex TimeSpanPattern();
 }

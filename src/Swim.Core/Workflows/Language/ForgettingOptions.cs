@@ -34,8 +34,10 @@ public sealed record ForgettingOptions
     /// <returns>A message for each error. The sequence is empty if the options are valid.</returns>
     public IEnumerable<string> Validate()
     {
-        if (Grace < GraceMin || Grace > RetentionMax) yield return $"--grace {DurationText.Of(Grace)} is out of range: give {DurationText.Of(GraceMin)} to {DurationText.Of(RetentionMax)}.";
-        if (HintTtl <= TimeSpan.Zero || HintTtl >= Grace) yield return $"--hint-ttl {DurationText.Of(HintTtl)} must be more than zero and less than --grace {DurationText.Of(Grace)}: lower it.";
+        if (Grace < GraceMin || Grace > RetentionMax)
+            yield return $"--grace {DurationText.Of(Grace)} is out of range: give {DurationText.Of(GraceMin)} to {DurationText.Of(RetentionMax)}.";
+        if (HintTtl <= TimeSpan.Zero || HintTtl >= Grace)
+            yield return $"--hint-ttl {DurationText.Of(HintTtl)} must be more than zero and less than --grace {DurationText.Of(Grace)}: lower it.";
         if (Retention <= 2 * Grace || Retention > RetentionMax)
             yield return $"--retention {DurationText.Of(Retention)} must be more than twice --grace {DurationText.Of(Grace)} and at most {DurationText.Of(RetentionMax)}: correct one of them.";
         if (FailedRetention is { } failed && (failed < Retention || failed > RetentionMax))

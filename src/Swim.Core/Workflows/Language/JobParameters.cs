@@ -55,7 +55,8 @@ internal sealed class JobParameters
         argument is JsonValue value && value.TryGetValue(out string? text) && ValueTemplate.Parse(text, out _)?.Whole switch
         {
             { IsInput: true, Steps: [var member] } => member == name,
-            { Task: [Variables.ExpressionPrefix, .. var formula] } => !name.AsSpan().ContainsAny('\\', '\'') && formula == $"$INPUT['{name}']",
+            { Task: [Variables.ExpressionPrefix, .. var formula] } =>
+                !name.AsSpan().ContainsAny('\\', '\'') && formula == $"$INPUT['{name}']",
             _ => false,
         };
 

@@ -31,7 +31,8 @@ internal static partial class Rfc3339Text
     public static long? Parse(string text)
     {
         var (parts, invariant) = (Pattern().Match(text.Trim()).Groups, CultureInfo.InvariantCulture);
-        if (!DateOnly.TryParse(parts["date"].Value, invariant, out var date) || !TimeOnly.TryParse(parts["time"].Value, invariant, out var time))
+        if (!DateOnly.TryParse(parts["date"].Value, invariant, out var date)
+            || !TimeOnly.TryParse(parts["time"].Value, invariant, out var time))
             return null;
 
         // The leading zero turns a missing group into 0.

@@ -15,7 +15,8 @@ internal static class SagaWarnings
         if (task.Compensation is not { } compensation) yield break;
         var variables = ValueTemplate.ReferencesIn(compensation.Tasks[0].Arguments).SelectMany(Variables.ReadBy).ToList();
         var usesOutput = variables.Any(variable => variable.Task == task.Id);
-        if (compensation.Group!.IfUnknown == IfUnknown.Run && usesOutput && !variables.Any(static variable => variable.Name == Variables.Undo))
+        if (compensation.Group!.IfUnknown == IfUnknown.Run && usesOutput
+            && !variables.Any(static variable => variable.Name == Variables.Undo))
             yield return "with 'if_unknown: run', its undo also runs where its $OUTPUT is null. Pass $UNDO.key too.";
     }
 }

@@ -8,5 +8,6 @@ public static class TaskId
 
     /// <summary>Returns true if <paramref name="id"/> follows the <see cref="Rule"/>.</summary>
     public static bool IsValid(string id) =>
-        id.Length is > 0 and <= WorkflowLimits.TaskIdLengthMax && id.All(character => char.IsAsciiLetterOrDigit(character) || character is '_' or '-' or '.');
+        id.Length is > 0 and <= WorkflowLimits.TaskIdLengthMax
+            && id.All(character => char.IsAsciiLetterOrDigit(character) || character is '_' or '-' or '.');
 }

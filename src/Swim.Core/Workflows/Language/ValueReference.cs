@@ -48,7 +48,8 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
     public static bool Begins(ReadOnlySpan<char> text, out int markerLength)
     {
         if (text.StartsWith(OutputMarker, StringComparison.Ordinal)) markerLength = OutputMarker.Length;
-        else if (text.StartsWith(InputMarker, StringComparison.Ordinal) && !StartsWithWordCharacter(text[InputMarker.Length..])) markerLength = InputMarker.Length;
+        else if (text.StartsWith(InputMarker, StringComparison.Ordinal) && !StartsWithWordCharacter(text[InputMarker.Length..]))
+            markerLength = InputMarker.Length;
         else markerLength = 0;
         return markerLength > 0;
     }
@@ -80,7 +81,8 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
         {
             if (text[length] == '.' && EndsSentence(text[(length + 1)..])) break;
             var step = text[length] == '.' ? ReadName(text, ref length, asSubmitted) : ReadBracket(text, ref length, asSubmitted);
-            if (step is null) return Fail($"after '{DocumentPath.Shorten(text[..length].ToString())}' a name or an index must follow", out fault);
+            if (step is null)
+                return Fail($"after '{DocumentPath.Shorten(text[..length].ToString())}' a name or an index must follow", out fault);
             if (steps.Count == StepsMax) return Fail($"the path has more than {StepsMax} steps", out fault);
             steps.Add(step);
         }
@@ -109,9 +111,11 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
     internal string Write(bool anyScript) =>
         Variables.Write(Task, anyScript) + string.Concat(Steps.Select(step => WriteStep(step, anyScript)));
 
-    private static bool HasExtendedPrefix(string task) => task is [Variables.VariablePrefix or Variables.SecretPrefix or Variables.ExpressionPrefix, _, ..];
+    private static bool HasExtendedPrefix(string task) =>
+        task is [Variables.VariablePrefix or Variables.SecretPrefix or Variables.ExpressionPrefix, _, ..];
 
-    private static bool TakesPathAfter(string task) => task is not ([Variables.SecretPrefix or Variables.ExpressionPrefix, ..] or "@" + Variables.Index);
+    private static bool TakesPathAfter(string task) =>
+        task is not ([Variables.SecretPrefix or Variables.ExpressionPrefix, ..] or "@" + Variables.Index);
 
     private static string WriteStep(string step, bool anyScript) => step switch
     {
@@ -148,7 +152,8 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
         return step.ToString();
     }
 
-    internal static bool StartsWithWordCharacter(ReadOnlySpan<char> rest) => !rest.IsEmpty && (char.IsAsciiLetterOrDigit(rest[0]) || rest[0] == '_');
+    internal static bool StartsWithWordCharacter(ReadOnlySpan<char> rest) =>
+        !rest.IsEmpty && (char.IsAsciiLetterOrDigit(rest[0]) || rest[0] == '_');
 
     private static int LengthOfName(ReadOnlySpan<char> text, bool anyScript)
     {
@@ -156,7 +161,9 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
         while (length < text.Length)
         {
             if (char.IsAsciiLetterOrDigit(text[length]) || text[length] is '_' or '-') length++;
-            else if (anyScript && Rune.DecodeFromUtf16(text[length..], out var rune, out var units) == OperationStatus.Done && IsNameCharacter(rune)) length += units;
+            else if (anyScript && Rune.DecodeFromUtf16(text[length..], out var rune, out var units) == OperationStatus.Done
+                && IsNameCharacter(rune))
+                length += units;
             else break;
         }
         return length;
@@ -164,7 +171,8 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
 
     // Accepts letters, digits, combining marks, and the joiners that are used within Persian and Indic words.
     private static bool IsNameCharacter(Rune rune) => Rune.IsLetterOrDigit(rune) || rune.Value is 0x200C or 0x200D
-        || Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark or UnicodeCategory.LetterNumber;
+        || Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark
+            or UnicodeCategory.LetterNumber;
 
     private static ValueReference? Fail(string message, out string error)
     {

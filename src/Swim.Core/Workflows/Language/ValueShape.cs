@@ -23,7 +23,8 @@ public sealed class ValueShape
 
     private readonly Func<string, ValueShape?> _step;
 
-    private ValueShape(string kind, IEnumerable<string> names, Func<string, ValueShape?> step) => (Kind, Names, _step) = (kind, names, step);
+    private ValueShape(string kind, IEnumerable<string> names, Func<string, ValueShape?> step) =>
+        (Kind, Names, _step) = (kind, names, step);
 
     /// <summary>The value's type in words, such as "a string". It is empty if the type is unknown.</summary>
     public string Kind { get; }
@@ -41,8 +42,11 @@ public sealed class ValueShape
     /// </summary>
     public static ValueShape Of(JsonNode? value, Func<string, ValueShape> ofText) => value switch
     {
-        JsonObject members => new("an object", members.Select(static member => member.Key), step => members.TryGetPropertyValue(step, out var member) ? Of(member, ofText) : null),
-        JsonArray items => new("a list", [], step => ValueReference.TryIndex(step, items.Count, out var index) ? Of(items[index], ofText) : null),
+        JsonObject members =>
+            new("an object", members.Select(static member => member.Key),
+                step => members.TryGetPropertyValue(step, out var member) ? Of(member, ofText) : null),
+        JsonArray items =>
+            new("a list", [], step => ValueReference.TryIndex(step, items.Count, out var index) ? Of(items[index], ofText) : null),
         not null when value.GetValueKind() == JsonValueKind.String => ofText(value.GetValue<string>()),
         _ => Scalar(KindOf(value)),
     };

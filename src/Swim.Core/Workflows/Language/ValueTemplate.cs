@@ -33,7 +33,8 @@ public sealed class ValueTemplate
     /// plain strings.
     /// </summary>
     public static bool IsIn(string text) =>
-        text.Contains(ValueReference.OutputMarker, StringComparison.Ordinal) || text.Contains(ValueReference.InputMarker, StringComparison.Ordinal);
+        text.Contains(ValueReference.OutputMarker, StringComparison.Ordinal)
+            || text.Contains(ValueReference.InputMarker, StringComparison.Ordinal);
 
     /// <summary>Parses a string. If a reference is malformed, returns null and describes the error in <paramref name="fault"/>.</summary>
     public static ValueTemplate? Parse(string text, out string fault)

@@ -26,7 +26,9 @@ internal sealed class WaitInputValidator(WorkflowDefinition definition)
 
     private static IEnumerable<WaitArgument> ArgumentsIn(WorkflowDefinition definition) => definition.Tasks.SelectMany(static task =>
         // A document that is run as a child has its own input, so its waits are left out.
-        task.Flow.Body is { Group.Kind: not GroupKind.Run } body ? ArgumentsIn(body) : task.Tool == ControlTools.Wait ? ArgumentsIn(task) : []);
+        task.Flow.Body is { Group.Kind: not GroupKind.Run } body
+            ? ArgumentsIn(body)
+            : task.Tool == ControlTools.Wait ? ArgumentsIn(task) : []);
 
     private static IEnumerable<WaitArgument> ArgumentsIn(TaskDefinition wait) =>
         from argument in wait.Arguments

@@ -102,7 +102,8 @@ internal static class WaitWarnings
                 if (task.Flow.Section != section) (atStart, section) = (arrivedSoFar, task.Flow.Section);
                 // It isn't a mistake to wait for the same event again after the first wait has failed.
                 var inherited = task.Flow.Rule == StartRule.AnyFailed ? before : after;
-                before[task.Index] = task.DependsOn.Aggregate(isSequential ? arrivedSoFar : atStart, (arrived, other) => arrived | inherited[other]);
+                before[task.Index] =
+                    task.DependsOn.Aggregate(isSequential ? arrivedSoFar : atStart, (arrived, other) => arrived | inherited[other]);
                 after[task.Index] = Visit(task, scope, before[task.Index]);
                 arrivedSoFar |= after[task.Index];
             }

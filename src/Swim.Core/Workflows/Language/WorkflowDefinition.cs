@@ -67,7 +67,9 @@ public sealed record WorkflowDefinition(
     /// </summary>
     internal WorkflowKind Kind { get; init; }
 
-    /// <summary>True if the task at <see cref="JobConventions.WaitIndex"/> only delays the job or method, and doesn't count as work.</summary>
+    /// <summary>
+    /// True if the task at <see cref="JobConventions.WaitIndex"/> only delays the job or method, and doesn't count as work.
+    /// </summary>
     internal bool IsDelayed { get; init; }
 
     /// <summary>
@@ -107,7 +109,8 @@ public sealed record WorkflowDefinition(
     internal HashSet<string> Secrets => field ??= Shared?.Secrets ??
     [
         .. AllTasks.SelectMany(static task => ValueTemplate.ReferencesIn(task.Arguments))
-            .Where(static reference => reference.Task is [Variables.SecretPrefix, ..]).Select(static secret => secret.Write(anyScript: true)),
+            .Where(static reference => reference.Task is [Variables.SecretPrefix, ..])
+            .Select(static secret => secret.Write(anyScript: true)),
     ];
 
     /// <summary>Returns the stage that contains a task with this ID, or null.</summary>

@@ -49,12 +49,15 @@ public static class WorkflowReader
             0, 0, "$");
 
     /// <summary>
-    /// Reads a document or a stored child workflow. <paramref name="outerDependencies"/> has the same meaning as in <see cref="BodyReader"/>.
+    /// Reads a document or a stored child workflow. <paramref name="outerDependencies"/> has the same meaning as in
+    /// <see cref="BodyReader"/>.
     /// </summary>
     internal static WorkflowDefinition? ReadWorkflow(
-        ReadingContext context, LocatedNode location, List<TaskDependency>? outerDependencies, GroupKind? kind = null, Scheduling? inherited = null)
+        ReadingContext context, LocatedNode location, List<TaskDependency>? outerDependencies, GroupKind? kind = null,
+        Scheduling? inherited = null)
     {
-        if (ObjectFields.Of(context, location, "A workflow", context.Options.IsStored ? StoredFields : Fields) is not { } fields) return null;
+        if (ObjectFields.Of(context, location, "A workflow", context.Options.IsStored ? StoredFields : Fields) is not { } fields)
+            return null;
         if (fields.Integer("$level", 1, int.MaxValue) is >= TaskFlow.Level and <= LanguageLevel.Spoken and var level)
             context.RequireLevel((int)level);
         var (name, onWinnerChange) = (ReadName(context, fields), ReadWinnerChange(context, fields));
@@ -90,7 +93,8 @@ public static class WorkflowReader
     // The compiled form is deeper and larger than the document. It must not be stored if it couldn't be read back.
     private static void CheckCompiledForm(ReadingContext context, LocatedNode location, WorkflowDefinition definition)
     {
-        if (definition.AllTasks.Count() is > WorkflowLimits.TasksMax and var count) TaskGraphBuilder.ReportTooManyTasks(context, location, count);
+        if (definition.AllTasks.Count() is > WorkflowLimits.TasksMax and var count)
+            TaskGraphBuilder.ReportTooManyTasks(context, location, count);
         else if (FromCanonical(CanonicalWorkflow.Write(definition), context.Options.Level).Errors is [var error, ..])
             context.Report(error.Code, location, $"The document exceeds a limit once it is compiled. {error.Message}");
     }
@@ -99,7 +103,9 @@ public static class WorkflowReader
     {
         if (fields.Text("name") is not { } name) return WorkflowDefaults.Name;
         if (name.Length is 0 or > WorkflowLimits.NameLengthMax || name.Any(char.IsControl))
-            context.Invalid(fields.TryGet("name", out var field) ? field : fields.Location, $"'name' must have 1 to {WorkflowLimits.NameLengthMax} characters in one line: shorten or correct it.");
+            context.Invalid(fields.TryGet("name", out var field)
+                ? field
+                : fields.Location, $"'name' must have 1 to {WorkflowLimits.NameLengthMax} characters in one line: shorten or correct it.");
         return name;
     }
 
@@ -108,7 +114,8 @@ public static class WorkflowReader
         if (!fields.TryGet("labels", out var field)) return [];
         var members = field.Node.Members;
         var labels =
-            members.ToDictionary(member => member.Name, member => member.Value.Kind == DocumentKind.Boolean ? member.Value.Describe() : member.Value.Written);
+            members.ToDictionary(member => member.Name,
+                member => member.Value.Kind == DocumentKind.Boolean ? member.Value.Describe() : member.Value.Written);
         if (field.Kind != DocumentKind.Map
             || members.Any(static member => member.Value.Kind is DocumentKind.List or DocumentKind.Map or DocumentKind.Null))
             context.Invalid(field, "'labels' has names with texts: write { team: billing }.");
@@ -143,7 +150,8 @@ public static class WorkflowReader
         var text = fields.Text("consistency");
         if (text is null or "any" || !fields.TryGet("consistency", out var field)) return WorkflowConsistency.Any;
         if (text == "majority") return WorkflowConsistency.Majority;
-        if (text == "quorum") context.Unimplemented(field, "'consistency' quorum", "write 'majority', which needs more than half of the workflow's owners");
+        if (text == "quorum")
+            context.Unimplemented(field, "'consistency' quorum", "write 'majority', which needs more than half of the workflow's owners");
         else context.Invalid(field, $"'{DocumentPath.Shorten(text)}' is not a consistency: write 'any' or 'majority'.");
         return WorkflowConsistency.Any;
     }
@@ -157,7 +165,8 @@ public static class WorkflowReader
             case "fail": return WinnerChangePolicy.Fail;
             case var unknown:
                 fields.TryGet("on_winner_change", out var field);
-                context.Invalid(field, $"'{DocumentPath.Shorten(unknown)}' is not a value of 'on_winner_change': write 'accept', 'rerun' or 'fail'.");
+                context.Invalid(
+                    field, $"'{DocumentPath.Shorten(unknown)}' is not a value of 'on_winner_change': write 'accept', 'rerun' or 'fail'.");
                 return WinnerChangePolicy.Accept;
         }
     }

@@ -22,13 +22,15 @@ public static partial class WorkflowWarnings
 
     /// <summary>Returns the warnings for a definition, including those for waits that will fail with this input.</summary>
     public static IEnumerable<string> Of(WorkflowDefinition definition, ReadOnlyMemory<byte> input) =>
-        WaitWarnings.FindRepeatedEvents(definition).Concat(WaitWarnings.FindInvalidArguments(definition, input)).Concat(OfTasks(definition));
+        WaitWarnings.FindRepeatedEvents(definition).Concat(WaitWarnings.FindInvalidArguments(definition, input))
+            .Concat(OfTasks(definition));
 
     private static IEnumerable<string> OfTasks(WorkflowDefinition definition) => definition.Tasks.SelectMany(task =>
         Of(definition, task).Select(warning => $"Task '{task.Id}': {warning}").Concat(task.Flow.Body is { } body ? OfTasks(body) : []));
 
     private static IEnumerable<string> Of(WorkflowDefinition definition, TaskDefinition task) =>
-        SecretSyntaxWarnings(task).Concat(ItemSyntaxWarnings(task)).Concat(NumberWarnings(task)).Concat(AggregateWarnings(task)).Concat(ExpressionWarnings(task)).Concat(StateTestWarnings(definition, task))
+        SecretSyntaxWarnings(task).Concat(ItemSyntaxWarnings(task)).Concat(NumberWarnings(task)).Concat(AggregateWarnings(task))
+            .Concat(ExpressionWarnings(task)).Concat(StateTestWarnings(definition, task))
             .Concat(SagaWarnings.Of(definition, task));
 
     private static IEnumerable<string> SecretSyntaxWarnings(TaskDefinition task) => Matches(ForeignSecretPattern(), task.Arguments)
@@ -53,7 +55,8 @@ public static partial class WorkflowWarnings
                 + "To keep it as it is, put it in quotes.")
         : [];
 
-    private static IEnumerable<string> AggregateWarnings(TaskDefinition task) => StringsIn(task.Flow.Body?.Group?.Aggregate?.Json as JsonValue)
+    private static IEnumerable<string> AggregateWarnings(TaskDefinition task) =>
+        StringsIn(task.Flow.Body?.Group?.Aggregate?.Json as JsonValue)
         .Where(static text => !ValueTemplate.IsIn(text)).Select(static text =>
             $"'aggregate' gives the text '{DocumentPath.Shorten(text)}'. To compute it, write an expression: ${{{{ sum($RESULTS) }}}}.");
 

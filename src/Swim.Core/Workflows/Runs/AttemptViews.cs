@@ -15,8 +15,8 @@ internal static class AttemptViews
     private const int OverheadBytes = 64;
 
     /// <summary>
-    /// Returns a task's attempts, newest first, as long as they fit into <paramref name="remainingBytes"/>. Their size is subtracted from that
-    /// budget.
+    /// Returns a task's attempts, newest first, as long as they fit into <paramref name="remainingBytes"/>. Their size is subtracted from
+    /// that budget.
     /// </summary>
     public static IReadOnlyList<AttemptView> Of(WorkflowCells cells, int task, ref int remainingBytes)
     {

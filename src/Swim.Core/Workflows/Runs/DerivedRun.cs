@@ -90,7 +90,8 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
     /// </summary>
     public RunFailure? Failure => Summary?.Failure switch
     {
-        { Child: { } id } firstFailure when cells.OwningBucket?.Find(id) is { } child && child.Lineage?.Parent == cells.Id && !LineageValidator.IsTooDeep(child)
+        { Child: { } id } firstFailure
+            when cells.OwningBucket?.Find(id) is { } child && child.Lineage?.Parent == cells.Id && !LineageValidator.IsTooDeep(child)
             && Of(child).Failure is { } inner =>
             inner with { Task = $"{firstFailure.Details.Task}/{inner.Task}" },
         var firstFailure => firstFailure?.Details,
@@ -146,7 +147,8 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
         {
             if (CachedReport is not { } report) return null;
             // This part isn't cached, because another workflow with the same key can arrive without changing this workflow's cells.
-            if (cells is { IsReplaced: false, SupersededBy: { } holder }) report = MergeReports.WithSupersedingWorkflow(report, cells, holder);
+            if (cells is { IsReplaced: false, SupersededBy: { } holder })
+                report = MergeReports.WithSupersedingWorkflow(report, cells, holder);
             return report.IsEmpty ? null : report;
         }
     }
@@ -190,7 +192,8 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
     }
 
     /// <summary>
-    /// Frees the memory of a waiting job. <paramref name="intern"/> interns the value that remains, so that similar jobs share one instance.
+    /// Frees the memory of a waiting job. <paramref name="intern"/> interns the value that remains, so that similar jobs share one
+    /// instance.
     /// </summary>
     public void TrimToIdleJob(Func<IdleJob, IdleJob> intern)
     {
@@ -220,8 +223,10 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
         if (_idleJob is not null) cells.ChargeMemory(-_idleJob.HeldBytes);
         (_summary, _idleJob, _isReviewed) = (null, null, false);
         // The parent's task view includes the progress of this child, so that view is now outdated.
-        if (cells.Lineage is { } lineage && cells.OwningBucket?.Find(lineage.Parent) is { } parent) Of(parent)._state?.ViewCache?.Invalidate(lineage.Task);
-        if (cells.Lineage is { BeginsSaga: true } calledLineage && cells.OwningBucket?.Find(calledLineage.Root) is { } root) Of(root).OnCellOfChild();
+        if (cells.Lineage is { } lineage && cells.OwningBucket?.Find(lineage.Parent) is { } parent)
+            Of(parent)._state?.ViewCache?.Invalidate(lineage.Task);
+        if (cells.Lineage is { BeginsSaga: true } calledLineage && cells.OwningBucket?.Find(calledLineage.Root) is { } root)
+            Of(root).OnCellOfChild();
         if (!MergeReports.StaysEmpty(_merges, cells, key)) _merges = null;
         _table?.MarkDirty(this);
         if (key.Kind == CellKind.Definition) _table?.SetListPosition(this, cells.Created);
@@ -234,7 +239,8 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
         _table?.Remove(this, freedBytes);
     }
 
-    private static long BytesOf(WorkflowDefinition definition) => MemoryAccount.PerRun + ((long)definition.Tasks.Count * MemoryAccount.PerTask);
+    private static long BytesOf(WorkflowDefinition definition) =>
+        MemoryAccount.PerRun + ((long)definition.Tasks.Count * MemoryAccount.PerTask);
 
     // The summary of a successful run counts the stray effects of its child methods, whose journals may be replicated later than the run.
     private void OnCellOfChild()

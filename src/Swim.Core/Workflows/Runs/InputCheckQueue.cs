@@ -18,7 +18,8 @@ internal sealed class InputCheckQueue
     public InputCheckQueue(WorkflowDefinition definition)
     {
         (_definition, _positionByTask) = (definition, new int[definition.Tasks.Count]);
-        for (var position = 0; position < _positionByTask.Length; position++) _positionByTask[definition.TopologicalOrder[position]] = position;
+        for (var position = 0; position < _positionByTask.Length; position++)
+            _positionByTask[definition.TopologicalOrder[position]] = position;
         for (var task = 0; task < _positionByTask.Length; task++) Add(task);
     }
 

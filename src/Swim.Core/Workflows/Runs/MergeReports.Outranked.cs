@@ -35,10 +35,14 @@ internal static partial class MergeReports
         if (status.Rank == 0) current = current with { ErrorCode = Skipped };
         var requestedGeneration = LastRequestedGeneration(cells, run, task);
         var lost = cells.ResultsOf(task).Select(ResultOf).Concat(cells.OfTask(CellKind.Displaced, task).Select(DisplacedOf))
-            .Where(outcome => outcome.Generation >= requestedGeneration && outcome.Generation < status.Generation).OrderByDescending(static outcome => outcome.Generation)
-            .Select(static outcome => outcome.Run.Reported).Where(outcome => !outcome.IsSuccess || outcome.ResultHash != current.ResultHash);
+            .Where(outcome => outcome.Generation >= requestedGeneration && outcome.Generation < status.Generation)
+            .OrderByDescending(static outcome => outcome.Generation)
+            .Select(static outcome => outcome.Run.Reported)
+            .Where(outcome => !outcome.IsSuccess || outcome.ResultHash != current.ResultHash);
         List<TaskRun> reported = [current, .. lost.Take(MergeReport.NamedMax - 1)];
-        return reported.Count < 2 ? null : new(run.Definition.Tasks[task].Id, status.Generation, WinReason.Rank, IsSameResult(reported), reported);
+        return reported.Count < 2
+            ? null
+            : new(run.Definition.Tasks[task].Id, status.Generation, WinReason.Rank, IsSameResult(reported), reported);
     }
 
     // Returns the last generation that a manual retry or `on_winner_change` started. Earlier outcomes are left out here, because the

@@ -28,7 +28,8 @@ internal static partial class MergeReports
             .Concat(FindOutrankedTasks(cells, run)).OrderBy(merge => run.Definition.Find(merge.Task)!.Index).ToList();
         var consumers = cells.OfKind(CellKind.Inputs).Select(cell => FindStaleConsumer(cells, run, cell)).OfType<FedConsumer>().ToList();
         if (tasks.Count == 0 && consumers.Count == 0) return OnlyRetries;
-        var latestMs = tasks.SelectMany(static task => task.Runs).Select(static reported => reported.Timestamp.PhysicalMs).DefaultIfEmpty().Max();
+        var latestMs = tasks.SelectMany(static task => task.Runs).Select(static reported => reported.Timestamp.PhysicalMs).DefaultIfEmpty()
+            .Max();
         return new MergeReport(tasks, consumers, null, latestMs, tasks.Count, consumers.Count).Cut(MergeReport.ShownMax);
     }
 
@@ -50,7 +51,9 @@ internal static partial class MergeReports
     // and no attempt used a replaced result.
     public static bool HasNoConflicts(WorkflowCells cells)
     {
-        if (cells.OfKind(CellKind.Duplicate).Any() || cells.OfKind(CellKind.Displaced).Any() || cells.OfKind(CellKind.AttemptEnd).Any(static cell => !CellPayloads.AttemptEnd(cell).Lost)) return false;
+        if (cells.OfKind(CellKind.Duplicate).Any() || cells.OfKind(CellKind.Displaced).Any()
+            || cells.OfKind(CellKind.AttemptEnd).Any(static cell => !CellPayloads.AttemptEnd(cell).Lost))
+            return false;
         return !cells.HasTaskWithTwoResults;
     }
 
@@ -72,7 +75,8 @@ internal static partial class MergeReports
     }
 
     // Collects all finished executions by task and generation. An execution that two owners stored counts once.
-    private static SortedDictionary<(int Task, int Generation), List<ExecutionRecord>> CollectExecutions(WorkflowCells cells, WorkflowDefinition definition)
+    private static SortedDictionary<(int Task, int Generation), List<ExecutionRecord>> CollectExecutions(
+        WorkflowCells cells, WorkflowDefinition definition)
     {
         var runs = new SortedDictionary<(int, int), List<ExecutionRecord>>();
         foreach (var cell in cells.OfKind(CellKind.AttemptEnd)) Add(cell, FailedAttemptOf(cell));
@@ -93,8 +97,11 @@ internal static partial class MergeReports
             if (!runs.TryGetValue(taskGeneration, out var executions)) runs[taskGeneration] = executions = [];
             // A success that a worker reported through two nodes also counts once.
             var mayRepeat = definition.Tasks[taskGeneration.Item1].Need.IsForWorker && execution.Run.Reported.IsSuccess;
-            if (!mayRepeat || !executions.Exists(other => other.Token == execution.Run.Token && other.Reported.ResultHash == execution.Run.Reported.ResultHash))
-                executions.Add(execution.Run with { Reported = WithHome(cells, taskGeneration.Item1, execution.Generation, execution.Run.Reported) });
+            if (!mayRepeat
+                || !executions.Exists(
+                    other => other.Token == execution.Run.Token && other.Reported.ResultHash == execution.Run.Reported.ResultHash))
+                executions.Add(
+                    execution.Run with { Reported = WithHome(cells, taskGeneration.Item1, execution.Generation, execution.Run.Reported) });
         }
     }
 
@@ -106,27 +113,33 @@ internal static partial class MergeReports
     {
         var end = CellPayloads.AttemptEnd(cell);
         var (generation, attempt) = Attempt(cell);
-        return end.Lost ? null : (generation, new ExecutionRecord(0, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), cell.Node, cell.Timestamp, false, 0, end.Failure.Code)));
+        return end.Lost
+            ? null
+            : (generation, new ExecutionRecord(
+                0, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), cell.Node, cell.Timestamp, false, 0, end.Failure.Code)));
     }
 
     private static (int Generation, ExecutionRecord Run) ResultOf(Cell cell)
     {
         var result = RunPayloads.Result(cell);
-        return (result.Generation, new ExecutionRecord(result.Token, new TaskRun(result.Attempt, result.Executor, cell.Node, cell.Timestamp, true, result.Hash, "")));
+        return (result.Generation, new ExecutionRecord(
+            result.Token, new TaskRun(result.Attempt, result.Executor, cell.Node, cell.Timestamp, true, result.Hash, "")));
     }
 
     private static (int, ExecutionRecord)? DuplicateOf(Cell cell)
     {
         var value = RunPayloads.Duplicate(cell);
         var (generation, attempt) = Attempt(cell);
-        return (generation, new ExecutionRecord(value.Token, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), cell.Node, cell.Timestamp, true, value.Hash, "")));
+        return (generation, new ExecutionRecord(
+            value.Token, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), cell.Node, cell.Timestamp, true, value.Hash, "")));
     }
 
     private static (int Generation, ExecutionRecord Run) DisplacedOf(Cell cell)
     {
         var value = RunPayloads.Displaced(cell);
         var (generation, attempt) = Attempt(cell);
-        return (generation, new ExecutionRecord(0, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), value.CommittedBy, value.Timestamp, false, 0, value.ErrorCode), true));
+        return (generation, new ExecutionRecord(
+            0, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), value.CommittedBy, value.Timestamp, false, 0, value.ErrorCode), true));
     }
 
     // Returns the failure or cancellation that replaced a displaced outcome. A success needs no entry here, because it has a result cell.
@@ -146,14 +159,22 @@ internal static partial class MergeReports
     {
         // One attempt can have two outcomes, if it failed on one side of a partition and was cancelled on the other. It can also have two
         // results, if each side completed a wait with a different event.
-        var formerOutcomes = all.Where(static execution => execution.WasTaskOutcome).Select(static execution => execution.Identity).ToHashSet();
+        var formerOutcomes = all.Where(static execution => execution.WasTaskOutcome).Select(static execution => execution.Identity)
+            .ToHashSet();
         var runs = all.Where(execution => execution.WasTaskOutcome || !formerOutcomes.Contains(execution.Identity))
-            .OrderBy(static execution => execution.Reported.IsSuccess ? 0 : IsSkip(execution.Reported) ? 2 : 1).ThenBy(static execution => execution.Reported.Timestamp)
-            .ThenBy(static execution => execution.Reported.CommittedBy).ThenBy(static execution => execution.Reported.Attempt).ThenBy(static execution => execution.Reported.Executor)
-            .DistinctBy(static execution => (execution.Identity, execution.Reported.ResultHash, execution.WasTaskOutcome ? execution.Reported.Timestamp : default)).ToList();
-        var reported = runs.Where(execution => execution.WasTaskOutcome || execution.Reported.IsSuccess || IsContested(runs, execution)).Select(static execution => execution.Reported).ToList();
+            .OrderBy(static execution => execution.Reported.IsSuccess ? 0 : IsSkip(execution.Reported) ? 2 : 1)
+            .ThenBy(static execution => execution.Reported.Timestamp)
+            .ThenBy(static execution => execution.Reported.CommittedBy).ThenBy(static execution => execution.Reported.Attempt)
+            .ThenBy(static execution => execution.Reported.Executor)
+            .DistinctBy(
+                static execution => (execution.Identity, execution.Reported.ResultHash, execution.WasTaskOutcome
+                    ? execution.Reported.Timestamp
+                    : default)).ToList();
+        var reported = runs.Where(execution => execution.WasTaskOutcome || execution.Reported.IsSuccess || IsContested(runs, execution))
+            .Select(static execution => execution.Reported).ToList();
         if (reported.Count < 2) return null;
-        return new TaskMerge(task, generation, FindWinReason(reported[0], reported[1]), IsSameResult(reported), [.. reported.Take(MergeReport.NamedMax)]);
+        return new TaskMerge(
+            task, generation, FindWinReason(reported[0], reported[1]), IsSameResult(reported), [.. reported.Take(MergeReport.NamedMax)]);
     }
 
     private static bool IsSameResult(List<TaskRun> reported) =>
@@ -162,7 +183,10 @@ internal static partial class MergeReports
     // Failures before the successful attempt are ordinary retries. A failure of the same or a later attempt must have happened on another
     // side of a partition, and so must two failures with the same attempt number.
     private static bool IsContested(List<ExecutionRecord> runs, ExecutionRecord failure) =>
-        runs.Exists(other => other != failure && (other.Reported.IsSuccess ? other.Reported.Attempt <= failure.Reported.Attempt : other.Reported.Attempt == failure.Reported.Attempt));
+        runs.Exists(
+            other => other != failure && (other.Reported.IsSuccess
+                ? other.Reported.Attempt <= failure.Reported.Attempt
+                : other.Reported.Attempt == failure.Reported.Attempt));
 
     private static WinReason FindWinReason(TaskRun winner, TaskRun other) => (winner, other) switch
     {
@@ -179,7 +203,8 @@ internal static partial class MergeReports
         if (cell.Key.Subkey.A >= (ulong)tasks.Count) return null;
         var task = tasks[(int)cell.Key.Subkey.A];
         var value = RunPayloads.Inputs(cell);
-        var stale = value.Inputs.Where(input => StaleInputs.IsStale(cells, run, input)).Select(input => tasks[input.Task].Id).Take(MergeReport.NamedMax).ToList();
+        var stale = value.Inputs.Where(input => StaleInputs.IsStale(cells, run, input)).Select(input => tasks[input.Task].Id)
+            .Take(MergeReport.NamedMax).ToList();
         if (stale.Count == 0) return null;
         var (generation, attempt) = Attempt(cell);
         return new FedConsumer(task.Id, generation, attempt, value.Executor, stale, FindPolicyAction(cells, run, task, generation, value));
@@ -189,8 +214,13 @@ internal static partial class MergeReports
     private static FlipAnswer FindPolicyAction(WorkflowCells cells, RunState run, TaskDefinition task, int generation, InputsValue value)
     {
         var status = cells.StatusOf(task.Index);
-        if (status is not null && status.Generation > generation) return status.Detail.Failure.Code == StaleInputs.Code ? FlipAnswer.Failed : FlipAnswer.Rerun;
-        if (StaleInputs.RecordedInputsOf(cells, task) is not { } current || !current.Inputs.SequenceEqual(value.Inputs) || current.Executor != value.Executor) return FlipAnswer.Discarded;
-        return run.Definition.OnWinnerChange == WinnerChangePolicy.Accept || run.Phase != WorkflowPhase.Active ? FlipAnswer.Accepted : FlipAnswer.Open;
+        if (status is not null && status.Generation > generation)
+            return status.Detail.Failure.Code == StaleInputs.Code ? FlipAnswer.Failed : FlipAnswer.Rerun;
+        if (StaleInputs.RecordedInputsOf(cells, task) is not { } current || !current.Inputs.SequenceEqual(value.Inputs)
+            || current.Executor != value.Executor)
+            return FlipAnswer.Discarded;
+        return run.Definition.OnWinnerChange == WinnerChangePolicy.Accept || run.Phase != WorkflowPhase.Active
+            ? FlipAnswer.Accepted
+            : FlipAnswer.Open;
     }
 }

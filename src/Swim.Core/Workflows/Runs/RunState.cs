@@ -157,7 +157,8 @@ public sealed class RunState
     public int CountOf(TaskState state) => _counts[(int)state];
 
     /// <summary>The number of tasks that have finished, including skipped tasks.</summary>
-    public int EndedCount => CountOf(TaskState.Succeeded) + CountOf(TaskState.Failed) + CountOf(TaskState.Cancelled) + CountOf(TaskState.Skipped);
+    public int EndedCount =>
+        CountOf(TaskState.Succeeded) + CountOf(TaskState.Failed) + CountOf(TaskState.Cancelled) + CountOf(TaskState.Skipped);
 
     /// <summary>Returns true if the task's dependencies and the loops around it allow it to start.</summary>
     public bool IsReady(TaskDefinition task) => IsReadyByOwnCells(task) && !IsHeldByOuterLoop(task);
@@ -291,9 +292,13 @@ public sealed class RunState
         if (Method?.OnCell(key) == true) Touch(Method.Task.Index);
         switch (key.Kind)
         {
-            case CellKind.Status or CellKind.Result or CellKind.AttemptEnd when key.Subkey.A < (ulong)_states.Length: OnTaskChanged((int)key.Subkey.A); break;
+            case CellKind.Status or CellKind.Result or CellKind.AttemptEnd
+                when key.Subkey.A < (ulong)_states.Length:
+                OnTaskChanged((int)key.Subkey.A); break;
             case CellKind.Inputs when key.Subkey.A < (ulong)_states.Length: InputChecks?.Add((int)key.Subkey.A); break;
-            case CellKind.ConditionFalse or CellKind.Reopened when key.Subkey.A < (ulong)_states.Length: OnTaskChanged((int)key.Subkey.A); break;
+            case CellKind.ConditionFalse or CellKind.Reopened
+                when key.Subkey.A < (ulong)_states.Length:
+                OnTaskChanged((int)key.Subkey.A); break;
             case CellKind.Phase or CellKind.PhaseEntered or CellKind.Paused or CellKind.Released: OnPhase(); break;
             case CellKind.Effect or CellKind.SagaVerdict or CellKind.RollbackBegun when Effects is not null: OnEffect(key); break;
             case CellKind.Event: _cache?.OnEvent(key.Subkey.A); break;
@@ -380,7 +385,8 @@ public sealed class RunState
             }
             if (!IsCleanupTask(task)) _firstFailed = null;
             var hasChanged = task == changed || before != after || outcome != Rules[task];
-            if (InputChecks is not null || ViewCache is not null) InvalidateTask(task, hasChanged && (before.IsTerminal() || after.IsTerminal()));
+            if (InputChecks is not null || ViewCache is not null)
+                InvalidateTask(task, hasChanged && (before.IsTerminal() || after.IsTerminal()));
         }
     }
 
@@ -414,7 +420,9 @@ public sealed class RunState
         var status = _cells.StatusOf(task);
         // A success whose result hasn't arrived yet counts as running, so that no client sees it and no dependent starts without the
         // result.
-        var (state, outcome) = IsResultMissing(task, status) ? (TaskState.Running, FlowOutcome.Open) : DeriveFromStatus(Definition.Tasks[task], status);
+        var (state, outcome) = IsResultMissing(task, status)
+            ? (TaskState.Running, FlowOutcome.Open)
+            : DeriveFromStatus(Definition.Tasks[task], status);
         Rules.Set(task, outcome);
         var resumedAt = RetriedElements.ResumedAt(_cells, task, status);
         if (Rules.Elements.Admit(task, state, status?.Generation ?? 0, resumedAt) is not { } element) return state;
@@ -440,7 +448,8 @@ public sealed class RunState
     // When one side of a partition times out, it cancels all of its tasks, even those that the other side skips by a condition. Such a task
     // counts as skipped, because a failure would roll back an order that the other side has completed.
     private bool IsSkippedInSaga(TaskDefinition task) => Definition.IsInSaga
-        && Rules.Evaluate(task) is var ruleResult && (ruleResult == FlowOutcome.SkippedByCondition || (ruleResult == FlowOutcome.Succeeded && IsConditionFalse(task)));
+        && Rules.Evaluate(task) is var ruleResult
+        && (ruleResult == FlowOutcome.SkippedByCondition || (ruleResult == FlowOutcome.Succeeded && IsConditionFalse(task)));
 
     private bool IsConditionFalse(TaskDefinition task) => task.Flow.When is not null
         && _cells.OfTask(CellKind.ConditionFalse, task.Index).Any() && _cells.Find(CellKind.ConditionFalse, ConditionKey(task)) is not null;

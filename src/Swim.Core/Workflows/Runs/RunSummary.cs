@@ -28,7 +28,8 @@ internal sealed record RunSummary(
 
     /// <summary>Builds the summary of the run's current state.</summary>
     public static RunSummary Of(WorkflowCells cells, RunState run) => new(
-        cells.Submission!.Namespace, run.Definition.Name, run.Outcome, run.Open, run.Definition.Tasks.Count, run.EndedCount, run.CountOf(TaskState.Failed),
+        cells.Submission!.Namespace, run.Definition.Name, run.Outcome, run.Open, run.Definition.Tasks.Count, run.EndedCount,
+        run.CountOf(TaskState.Failed),
         run.Outcome.IsTerminal() ? FinishTimeMsOf(cells, run) : 0)
     {
         Facts = FactsOf(cells, run),
@@ -69,7 +70,9 @@ internal sealed record RunSummary(
     }
 
     private static long DelayEndOf(WorkflowCells cells, RunState run) =>
-        run.Definition.IsDelayed && run[JobConventions.WaitIndex].IsTerminal() ? cells.StatusOf(JobConventions.WaitIndex)?.Timestamp.PhysicalMs ?? 0 : 0;
+        run.Definition.IsDelayed && run[JobConventions.WaitIndex].IsTerminal()
+            ? cells.StatusOf(JobConventions.WaitIndex)?.Timestamp.PhysicalMs ?? 0
+            : 0;
 
     private static AddedTaskCount CountAddedTasks(RunState run)
     {

@@ -14,7 +14,8 @@ internal sealed class TaskViewCache(int taskCount)
 
     /// <summary>True while all cached task views together fit within the limits of one workflow view.</summary>
     public bool Fits =>
-        _totalSize.Outputs <= ViewBudget.Full.Outputs && _totalSize.Messages <= ViewBudget.Full.Messages && _totalSize.Attempts <= ViewBudget.Full.Attempts;
+        _totalSize.Outputs <= ViewBudget.Full.Outputs && _totalSize.Messages <= ViewBudget.Full.Messages
+            && _totalSize.Attempts <= ViewBudget.Full.Attempts;
 
     /// <summary>The cached view of a task, or null if that view is outdated.</summary>
     public TaskView? this[int task] => _views[task];

@@ -93,7 +93,9 @@ internal static class WorkflowViews
         if (search.IsAmbiguous) return search.ToRejection();
         var remaining = new ViewBudget(int.MaxValue, int.MaxValue, AttemptView.OfTaskBytesMax);
         var view = Of(cells, run, durable, count: 0) with { Output = default };
-        return new Shown(search.Match is var (taskCells, task) ? view with { Tasks = [TaskOf(taskCells, taskCells.Run!, task, ref remaining)] } : view);
+        return new Shown(search.Match is var (taskCells, task)
+            ? view with { Tasks = [TaskOf(taskCells, taskCells.Run!, task, ref remaining)] }
+            : view);
     }
 
     /// <summary>
@@ -173,7 +175,9 @@ internal static class WorkflowViews
         {
             var values = new FlowValueResolver { NeedsSuccess = true };
             var value = values.Resolve(definition.Output, new ValueScope(cells, 0));
-            run.Output = (cells.OwningBucket.Version, values.Failure is null ? CanonicalJson.Write(value) : default, ToOutputFailure(values.Failure));
+            run.Output = (cells.OwningBucket.Version, values.Failure is null
+                ? CanonicalJson.Write(value)
+                : default, ToOutputFailure(values.Failure));
         }
 
         failure = run.Output.Value.Failure;

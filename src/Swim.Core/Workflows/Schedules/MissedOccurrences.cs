@@ -22,7 +22,8 @@ internal readonly record struct MissedOccurrences(long HandledMs, long CountedTo
     {
         var pending = PendingIn(schedule);
         var afterMs = Math.Max(schedule.HandledUntilMs, pending > 0 ? CountedToMs : 0);
-        var count = schedule.Occurrences?.After(afterMs).TakeWhile(occurrenceMs => occurrenceMs < beforeMs).Take(CountedPerCallMax).Count() ?? 0;
+        var count = schedule.Occurrences?.After(afterMs).TakeWhile(occurrenceMs => occurrenceMs < beforeMs).Take(CountedPerCallMax).Count()
+            ?? 0;
         return new MissedOccurrences(schedule.Progress.TickMs, Math.Max(afterMs, beforeMs - 1), pending + count);
     }
 }

@@ -16,11 +16,12 @@ internal delegate void CommandSender(BucketCommand command, Action<Reply> onRepl
 /// <summary>
 /// Handles one due occurrence of a schedule. It checks whether an earlier run is still open and applies the overlap policy, then submits
 /// the run, and only then records the occurrence in the schedule's progress. Any owner can safely repeat each step, because the run's
-/// idempotency key contains the occurrence's time. <paramref name="onDone"/> is called once, with the reason why the occurrence has to wait,
-/// or with null.
+/// idempotency key contains the occurrence's time. <paramref name="onDone"/> is called once, with the reason why the occurrence has to
+/// wait, or with null.
 /// </summary>
 internal sealed class OccurrenceFiring(
-    TurnContext turn, CellStore store, RunWriter writes, CommandSender send, ScheduleState schedule, DueOccurrence due, Action<string?> onDone)
+    TurnContext turn, CellStore store, RunWriter writes, CommandSender send, ScheduleState schedule, DueOccurrence due,
+    Action<string?> onDone)
 {
     private readonly OverlapPolicy _overlap = schedule.Stored.Timing.Overlap;
     private readonly string _namespace = schedule.Cells.Submission!.Namespace;
@@ -116,7 +117,8 @@ internal sealed class OccurrenceFiring(
     private void IgnoreRun(WorkflowId run, Reply reply)
     {
         var isGone = reply is Refused { Reason: RefusalReason.NotFound } && !TriggeredRuns.MayBeInFlight(turn, schedule.Cells, run);
-        TriggeredRuns.Remove(writes, schedule.Cells, triggered => reply is Shown ? triggered.Place == run.Place : isGone && triggered == run);
+        TriggeredRuns.Remove(
+            writes, schedule.Cells, triggered => reply is Shown ? triggered.Place == run.Place : isGone && triggered == run);
         _version = VersionOf(schedule.Cells);
         CheckNextRun();
     }
@@ -140,7 +142,8 @@ internal sealed class OccurrenceFiring(
         }
     }
 
-    private bool IsOfEarlierVersion(WorkflowId run) => schedule.BuildSubmission(_occurrenceText) is { } submission && submission.Id.Content != run.Content;
+    private bool IsOfEarlierVersion(WorkflowId run) =>
+        schedule.BuildSubmission(_occurrenceText) is { } submission && submission.Id.Content != run.Content;
 
     private void OnOverlap(WorkflowId open, bool mustQueue)
     {
@@ -185,13 +188,15 @@ internal sealed class OccurrenceFiring(
     }
 
     // This rejection is final only if no other owner has the run. If another owner may reply later, the occurrence waits.
-    private static bool IsKeyOfUnreadableRun(Refused rejection) => rejection.Reason == RefusalReason.FailedPrecondition && IsUnreadable(rejection);
+    private static bool IsKeyOfUnreadableRun(Refused rejection) =>
+        rejection.Reason == RefusalReason.FailedPrecondition && IsUnreadable(rejection);
 
     // The run is recorded even after a pause or a new version of the schedule. But it must not overwrite progress that another owner, or a
     // new schedule with the same name, has written in the meantime.
     private void Finish(WorkflowId? run)
     {
-        if (MayWrite() && store.Find(schedule.Cells.Id) is { Submission: not null } cells && ProgressTimestampOf(cells) == _progressTimestamp)
+        if (MayWrite() && store.Find(schedule.Cells.Id) is { Submission: not null } cells
+            && ProgressTimestampOf(cells) == _progressTimestamp)
             Write(schedule.ProgressAfter(due, run) with { Run = run ?? _lastRun });
         onDone(null);
     }

@@ -14,7 +14,8 @@ namespace Swim.Core.Schedules;
 /// and starts an <c>OccurrenceFiring</c> for each one that is due. Schedules that other nodes plan cost no time until this node takes them
 /// over. See docs/internals/execution.md.
 /// </summary>
-internal sealed class ScheduleClock(TurnContext turn, CellStore store, RunWriter writes, PlannerRole plannerRole, SlotOfferTable offers, CommandSender send)
+internal sealed class ScheduleClock(
+    TurnContext turn, CellStore store, RunWriter writes, PlannerRole plannerRole, SlotOfferTable offers, CommandSender send)
 {
     // The limit on occurrences in progress. An occurrence counts once more for every `BytesPerWeight` of its document and input.
     private const int FiringWeightMax = 512;
@@ -109,7 +110,8 @@ internal sealed class ScheduleClock(TurnContext turn, CellStore store, RunWriter
         if (due.AtMs > turn.Now.WallMs) ScheduleCheck(id, entry, due.AtMs).Problem = null;
         // An occurrence that had to wait may wait again, for example for owners that are cut off. Such retries get only half of the
         // capacity.
-        else if (entry.Problem is not null && _firingWeight >= FiringWeightMax / 2) ScheduleCheck(id, entry, turn.Now.WallMs + RetryDelayMs);
+        else if (entry.Problem is not null && _firingWeight >= FiringWeightMax / 2)
+            ScheduleCheck(id, entry, turn.Now.WallMs + RetryDelayMs);
         else Fire(id, entry, schedule, due with { PlannedSinceMs = entry.PlannedSinceMs.Value });
         return missed;
     }

@@ -57,7 +57,8 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
             return new Refused(
                 RefusalReason.FailedPrecondition, "TOO_MANY_TOOLS", $"A schedule can use {ToolsMax} different tools of workers.");
         var timing = command.Timing;
-        var hasSameOccurrences = _existing is not null && TimingOf(_existing) is var old && (old.Cron, old.Zone) == (timing.Cron, timing.Zone);
+        var hasSameOccurrences = _existing is not null && TimingOf(_existing) is var old
+            && (old.Cron, old.Zone) == (timing.Cron, timing.Zone);
         var sinceMs = hasSameOccurrences ? _existing!.Stored.SinceMs : turn.Now.WallMs;
         if (_existing is null) Initialize();
         var timestamp = writes.NextTimestamp();
@@ -129,7 +130,8 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
         == (command.Timing, Blob.FingerprintOf(command.Definition.Span), Blob.FingerprintOf(command.Input.Span))
         && BytesOf(old.Stored.Options).AsSpan().SequenceEqual(BytesOf(command.Options));
 
-    private static byte[] BytesOf(SubmissionOptions? options) => CellPayloads.Write((ref writer) => writer.WriteOptional(options, SubmissionOptions.Write));
+    private static byte[] BytesOf(SubmissionOptions? options) =>
+        CellPayloads.Write((ref writer) => writer.WriteOptional(options, SubmissionOptions.Write));
 
     private Refused AlreadyExists() =>
         new(RefusalReason.AlreadyExists, "SCHEDULE_EXISTS", $"There is another schedule '{command.Name}'. To change it, add --replace.");
@@ -137,7 +139,8 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
     private void WriteHead(HlcTimestamp timestamp) => writes.Write(
         timestamp,
         KeyOf(CellKind.Definition),
-        CellPayloads.Encode(new DefinitionValue(command.Namespace, "", AckLevel.K, Blob.Of(PlaceholderDefinition.ToArray()), Blob.Of(default))));
+        CellPayloads.Encode(
+            new DefinitionValue(command.Namespace, "", AckLevel.K, Blob.Of(PlaceholderDefinition.ToArray()), Blob.Of(default))));
 
     // The other side of a partition may have written any of these cells after the deletion.
     private void ResetState()

@@ -12,7 +12,8 @@ namespace Swim.Core.Schedules;
 /// triggering them. A method that returns null sends its reply later, once the change is durable.
 /// </summary>
 internal sealed class ScheduleServer(
-    TurnContext turn, CellStore store, RunWriter writes, ScheduleClock clock, DurabilityWaitTable waits, CommandRelay relay, PlannerRole plannerRole)
+    TurnContext turn, CellStore store, RunWriter writes, ScheduleClock clock, DurabilityWaitTable waits, CommandRelay relay,
+    PlannerRole plannerRole)
 {
     public Reply? Serve(CommandOrigin caller, ScheduleCommand command)
     {

@@ -63,7 +63,8 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
     public ScheduleTicks? Occurrences => field ??= turn.Settings.TicksOf(stored.Timing.Cron, stored.Timing.Zone);
 
     /// <summary>The time after which occurrences have yet to be handled.</summary>
-    public long HandledUntilMs => Math.Max(Math.Max(ClampToPast(Progress.TickMs), stored.SinceMs), ClampToPast(_pause?.Timestamp.PhysicalMs ?? 0));
+    public long HandledUntilMs =>
+        Math.Max(Math.Max(ClampToPast(Progress.TickMs), stored.SinceMs), ClampToPast(_pause?.Timestamp.PhysicalMs ?? 0));
 
     private long NowMs => turn.Now.WallMs;
 
@@ -140,9 +141,11 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
     /// </summary>
     public IEnumerable<WorkflowId> PossiblyUnrecordedRuns(DueOccurrence due)
     {
-        if (Occurrences!.Next(HandledUntilMs) is { } next && next != due.OccurrenceMs && !IsPaused && JitteredStartOf(next) <= NowMs && RunIdOf(next) is { } regular)
+        if (Occurrences!.Next(HandledUntilMs) is { } next && next != due.OccurrenceMs && !IsPaused && JitteredStartOf(next) <= NowMs
+            && RunIdOf(next) is { } regular)
             yield return regular;
-        if (!due.IsBackfill && Backfill is var backfill && backfill != default && RunIdOf(Occurrences.Next(backfill.AfterMs)!.Value) is { } backfilled)
+        if (!due.IsBackfill && Backfill is var backfill && backfill != default
+            && RunIdOf(Occurrences.Next(backfill.AfterMs)!.Value) is { } backfilled)
             yield return backfilled;
     }
 
@@ -156,13 +159,16 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
         {
             By = stored.By == StoredSchedule.Anonymous ? null : stored.By,
             Zone = ZoneAt(Timetables.OccurrenceOf(key) ?? NowMs),
-            Options = stored.Options is { } options ? new SubmissionOptions { Headers = options.Headers, FailureHandler = options.FailureHandler } : null,
+            Options = stored.Options is { } options
+                ? new SubmissionOptions { Headers = options.Headers, FailureHandler = options.FailureHandler }
+                : null,
         };
     }
 
     private static long FutureThresholdMs(TurnContext turn) => turn.Now.WallMs + HybridLogicalClock.HoldAheadMs;
 
-    private ScheduleProgress ProgressWithSkipped(long count) => Progress with { Skipped = Math.Min(Progress.Skipped + count, Packed.CountMax) };
+    private ScheduleProgress ProgressWithSkipped(long count) =>
+        Progress with { Skipped = Math.Min(Progress.Skipped + count, Packed.CountMax) };
 
     // Only a wrong clock puts an occurrence or a resume in the future. The schedule then continues with the occurrences that don't count as
     // missed.
@@ -180,7 +186,8 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
     {
         var (timing, missedBefore) = (stored.Timing, NowMs - stored.Timing.JitterMs - MissedAfterMs);
         if (FirstInWindow(HandledUntilMs) is not { } occurrenceMs) return null;
-        if (occurrenceMs >= missedBefore || (Progress.IsQueueing && timing.Overlap == OverlapPolicy.Queue)) return OccurrenceAt(occurrenceMs, false);
+        if (occurrenceMs >= missedBefore || (Progress.IsQueueing && timing.Overlap == OverlapPolicy.Queue))
+            return OccurrenceAt(occurrenceMs, false);
         return timing.CatchUp switch
         {
             CatchUpPolicy.All => OccurrenceAt(occurrenceMs, mustQueue: true),
@@ -213,11 +220,13 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
             else upTo = middle;
         }
 
-        return Occurrences!.After(missed).Take(JitterChecksMax).TakeWhile(occurrenceMs => JitteredStartOf(occurrenceMs) <= NowMs).LastOrDefault(missed);
+        return Occurrences!.After(missed).Take(JitterChecksMax).TakeWhile(occurrenceMs => JitteredStartOf(occurrenceMs) <= NowMs)
+            .LastOrDefault(missed);
     }
 
     private DueOccurrence OccurrenceAt(long occurrenceMs, bool mustQueue) => new(occurrenceMs, JitteredStartOf(occurrenceMs), mustQueue);
 
     // Adds the jitter, which is a hash, so that every node computes the same time.
-    private long JitteredStartOf(long occurrenceMs) => occurrenceMs + (long)(StableHash.Of(cells.Id.Place, (ulong)occurrenceMs) % (ulong)(stored.Timing.JitterMs + 1));
+    private long JitteredStartOf(long occurrenceMs) =>
+        occurrenceMs + (long)(StableHash.Of(cells.Id.Place, (ulong)occurrenceMs) % (ulong)(stored.Timing.JitterMs + 1));
 }

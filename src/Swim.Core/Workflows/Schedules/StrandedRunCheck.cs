@@ -33,7 +33,8 @@ internal sealed class StrandedRunCheck(CommandSender send, string @namespace, Pr
 
     private void OnShown(Explained explained, Reply reply)
     {
-        var unservedTasks = explained.Tasks.Where(static task => task.Reason == WaitReason.NoMember).Select(static task => task.Task).ToHashSet();
+        var unservedTasks = explained.Tasks.Where(static task => task.Reason == WaitReason.NoMember).Select(static task => task.Task)
+            .ToHashSet();
         // The run's planner may not know yet about a worker that this node knows.
         if (reply is not Shown { View.Tasks: var tasks }
             || tasks.Any(task => IsActive(task) || (unservedTasks.Contains(task.Id) && isServed(task.Tool))))

@@ -37,7 +37,8 @@ internal static class TriggeredRuns
 
     public static void Remove(RunWriter writes, WorkflowCells schedule, Predicate<WorkflowId> shouldRemove)
     {
-        foreach (var cell in OccupiedCells(schedule).Where(cell => shouldRemove(RunIn(cell))).ToList()) Write(writes, schedule, cell.Key.Subkey, default);
+        foreach (var cell in OccupiedCells(schedule).Where(cell => shouldRemove(RunIn(cell))).ToList())
+            Write(writes, schedule, cell.Key.Subkey, default);
     }
 
     private static IEnumerable<Cell> OccupiedCells(WorkflowCells schedule) =>

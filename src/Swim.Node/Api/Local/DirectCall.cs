@@ -93,7 +93,9 @@ internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions
         if (!_cancellation.IsCancellationRequested) return null;
         if (options.CancellationToken.IsCancellationRequested || invoker.Closed.IsCancellationRequested)
             return new(Status.DefaultCancelled);
-        return isCallerDeadlineFirst && !invoker.Node.Stopping.IsCancellationRequested ? new(new Status(StatusCode.DeadlineExceeded, "")) : null;
+        return isCallerDeadlineFirst && !invoker.Node.Stopping.IsCancellationRequested
+            ? new(new Status(StatusCode.DeadlineExceeded, ""))
+            : null;
     }
 
     private RpcException FailureOf(Exception exception) => exception switch

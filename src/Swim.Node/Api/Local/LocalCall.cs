@@ -43,7 +43,8 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
     {
         using var byCaller = options.CancellationToken.Register(Cancel);
         using var byClient = closed.Register(Cancel);
-        if (options.Deadline is { } deadline && node.HasDeadlines) _cancellation.CancelAfter(Max(deadline - DateTime.UtcNow, TimeSpan.Zero));
+        if (options.Deadline is { } deadline && node.HasDeadlines)
+            _cancellation.CancelAfter(Max(deadline - DateTime.UtcNow, TimeSpan.Zero));
         var bytes = request.ToByteArray();
         var remoteAddress = Visitor is null ? IPAddress.Loopback : Visitor.RemoteAddress;
         // Validating a large document is slow, and the caller may be on a UI thread.
@@ -103,7 +104,8 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
         }
         catch (Exception) when (_cancellation.IsCancellationRequested)
         {
-            var wasCancelled = options.CancellationToken.IsCancellationRequested || closed.IsCancellationRequested || options.Deadline is null;
+            var wasCancelled = options.CancellationToken.IsCancellationRequested || closed.IsCancellationRequested
+                || options.Deadline is null;
             return new RpcException(new Status(wasCancelled ? StatusCode.Cancelled : StatusCode.DeadlineExceeded, ""));
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)

@@ -15,7 +15,9 @@ internal static class DiscoveryAdvice
 
     public static string StoreUnusable(IMemberStore store, Exception exception)
     {
-        var reason = exception is OperationCanceledException ? "no answer in time" : exception.GetBaseException().Message.Split('\n')[0].Trim();
+        var reason = exception is OperationCanceledException
+            ? "no answer in time"
+            : exception.GetBaseException().Message.Split('\n')[0].Trim();
         return $"the table of members cannot be used ({reason}). {store.Advice}";
     }
 

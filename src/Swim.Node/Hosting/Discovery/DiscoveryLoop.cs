@@ -100,7 +100,9 @@ internal sealed class DiscoveryLoop(
             if (isMember) _flag = _guard.BeginRound(hasCopies: ReachesMajority && !isDegraded());
             var exception = await RoundAsync(isMember ? RenewAsync : SearchAsync, RoundTimeout, stopping).ConfigureAwait(false);
             if (exception is not null && !stopping.IsCancellationRequested) OnFailure(exception);
-            var pause = Task.Delay(exception is not null ? _options.WaitTime : isMember ? _options.Period : _options.SearchPeriod, stopping);
+            var pause = Task.Delay(exception is not null
+                ? _options.WaitTime
+                : isMember ? _options.Period : _options.SearchPeriod, stopping);
             await Task.WhenAny(pause, isMember ? _guard.FlagRequested : membership.Joined).ConfigureAwait(false);
         }
 

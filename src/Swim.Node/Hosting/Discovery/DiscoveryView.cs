@@ -7,7 +7,8 @@ namespace Swim.Node.Hosting.Discovery;
 /// knows through the membership protocol. It decides whom to contact and what to write back. The list can contain entries of several
 /// clusters.
 /// </summary>
-internal sealed class DiscoveryView(IReadOnlyList<ListedMember> list, ListedMember localEntry, MembersSnapshot members, RenewalTracker renewals)
+internal sealed class DiscoveryView(
+    IReadOnlyList<ListedMember> list, ListedMember localEntry, MembersSnapshot members, RenewalTracker renewals)
 {
     public IReadOnlyList<ListedMember> All => list;
 
@@ -52,7 +53,8 @@ internal sealed class DiscoveryView(IReadOnlyList<ListedMember> list, ListedMemb
     {
         get
         {
-            var kept = list.Where(entry => IsMember(entry) || !renewals.IsSilent(entry)).Select(entry => IsLocal(entry) ? LocalEntry : entry);
+            var kept = list.Where(entry => IsMember(entry) || !renewals.IsSilent(entry))
+                .Select(entry => IsLocal(entry) ? LocalEntry : entry);
             return IsListed ? [.. kept] : [.. kept, LocalEntry];
         }
     }

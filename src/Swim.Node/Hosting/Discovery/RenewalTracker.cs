@@ -17,7 +17,9 @@ internal sealed class RenewalTracker(TimeSpan silence, TimeProvider clock)
         foreach (var entry in list)
         {
             var last = previous.GetValueOrDefault(entry.Node);
-            _observationsByNode[entry.Node] = last?.Renewed == entry.Renewed ? last : new Observation(entry.Renewed, _readAt, HasChanged: last is not null);
+            _observationsByNode[entry.Node] = last?.Renewed == entry.Renewed
+                ? last
+                : new Observation(entry.Renewed, _readAt, HasChanged: last is not null);
         }
     }
 

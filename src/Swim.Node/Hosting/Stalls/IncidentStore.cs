@@ -83,7 +83,8 @@ internal sealed class IncidentStore
     {
         try
         {
-            var lines = _incidents.Select(static incident => string.Create(CultureInfo.InvariantCulture, $"{incident.Id} {incident.AtMs} {Version}\n"));
+            var lines = _incidents
+                .Select(static incident => string.Create(CultureInfo.InvariantCulture, $"{incident.Id} {incident.AtMs} {Version}\n"));
             AtomicFile.Write(_disk, FileName, Encoding.UTF8.GetBytes(string.Concat(lines)));
         }
         catch (Exception failure) when (failure is DiskException or DiskFullException or IOException)

@@ -17,7 +17,8 @@ internal sealed class StallDetector
     public int StalledSamples { get; private set; }
 
     /// <summary>The workflow or schedule that was being processed in more than half of those samples, or null if there is none.</summary>
-    public Subject? Culprit => _samplesBySubject.Where(entry => 2 * entry.Value > StalledSamples).Select(static entry => (Subject?)entry.Key).FirstOrDefault();
+    public Subject? Culprit =>
+        _samplesBySubject.Where(entry => 2 * entry.Value > StalledSamples).Select(static entry => (Subject?)entry.Key).FirstOrDefault();
 
     /// <summary>
     /// Takes one sample. <paramref name="steps"/> is <see cref="InputLoop.Steps"/>, which is even between inputs. The other arguments come

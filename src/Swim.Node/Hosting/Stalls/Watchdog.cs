@@ -138,7 +138,8 @@ internal sealed class Watchdog : IDisposable
     // Resumes the node. A workflow can be quarantined only by a restart, because state that was derived from it exists throughout the core.
     private void OnStallEnded()
     {
-        if (_isQuarantinePending) throw new NodeStalledException($"{_stall} That was the second time: start the node again to set it aside.");
+        if (_isQuarantinePending)
+            throw new NodeStalledException($"{_stall} That was the second time: start the node again to set it aside.");
         Report(() => _log.Moves());
         _state.Rejection = null;
         _membership.Loop.IsSuspended = false;

@@ -13,7 +13,8 @@ namespace Swim.Node.Security.Access;
 /// limits, authorizes the method, and writes the audit trail. With <c>--tls offer</c>, it admits unauthenticated callers, and only records
 /// their addresses.
 /// </summary>
-internal sealed class AccessGate(NodeOptions options, Counters counters, CallerAuthenticator callers, NodeSecurity security, AuditTrail? audit)
+internal sealed class AccessGate(
+    NodeOptions options, Counters counters, CallerAuthenticator callers, NodeSecurity security, AuditTrail? audit)
 {
     /// <summary>The body size limit for the routes that don't require a user's token.</summary>
     public const int AnonymousBodyBytesMax = 4_096;
@@ -34,7 +35,8 @@ internal sealed class AccessGate(NodeOptions options, Counters counters, CallerA
         // A request for the cluster key always needs a join token, even if TLS is only offered.
         var isEnforced = options.Tls == TlsMode.On || call.Rule.Audience == Audience.Joiners;
         using var permit = isEnforced && call.Token?.Id != security.ApplicationTokenId ? security.Limits.Enter(call) : null;
-        if (isEnforced) call.Denied = permit is { IsAcquired: false } ? security.Limits.DenialOf(call) : CallerAuthenticator.Authorize(call);
+        if (isEnforced)
+            call.Denied = permit is { IsAcquired: false } ? security.Limits.DenialOf(call) : CallerAuthenticator.Authorize(call);
         else call.Grants = Grants.All;
         if (!isEnforced) RecordIfUnauthenticated(call);
         if (call.Rule.Audience is Audience.Probes or Audience.Visitors or Audience.Joiners)

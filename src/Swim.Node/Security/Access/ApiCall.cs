@@ -55,7 +55,8 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
     /// <summary>Returns the security context of a call. It is null on a node without TLS, where every caller has full access.</summary>
     public static ApiCall? Of(ServerCallContext context) => HttpCall.FeatureOf<ApiCall>(context);
 
-    public static string FormatAddress(IPAddress? address) => $"{(address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)}";
+    public static string FormatAddress(IPAddress? address) =>
+        $"{(address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)}";
 
     /// <summary>Records the workflow for the audit trail, and returns the caller's identity to store with that workflow.</summary>
     public Principal ActOn(WorkflowId workflow) => ActOn(workflow.ToString());
@@ -83,7 +84,8 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
     public void RequirePools(IReadOnlyList<string> pools)
     {
         Subject = string.Join(',', pools);
-        if (pools.FirstOrDefault(pool => !Grants.MayServe(pool)) is { } missing) throw Deny(MissingPermission($"the grant serve={missing}"));
+        if (pools.FirstOrDefault(pool => !Grants.MayServe(pool)) is { } missing)
+            throw Deny(MissingPermission($"the grant serve={missing}"));
     }
 
     /// <summary>
@@ -95,7 +97,8 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
         if (!isLocal && Grants.Role < rule.Role) throw Deny(Denial.TokenRequired);
     }
 
-    public Denial MissingPermission(string permission) => Denial.Forbidden($"This needs {permission}, but the token of {Name} allows only '{Grants}'.");
+    public Denial MissingPermission(string permission) =>
+        Denial.Forbidden($"This needs {permission}, but the token of {Name} allows only '{Grants}'.");
 
     /// <summary>Records a denial, and returns the exception to throw.</summary>
     public RpcException Deny(Denial denial) => (Denied = denial).ToException();

@@ -20,7 +20,9 @@ internal sealed class CallLimits : IDisposable
         _perSecond = perSecond;
         _rate = CreateRateLimiter(perSecond);
         (_calls, _watches) = (CreateConcurrencyLimiter(CallsMax, _rate), CreateConcurrencyLimiter(WatchesMax, _rate));
-        (_anonymous, _handshakes) = (CreateConcurrencyLimiter(AnonymousCallsMax, CreateRateLimiter(AnonymousPerSecond)), CreateConcurrencyLimiter(HandshakesMax, CreateRateLimiter(AnonymousPerSecond)));
+        (_anonymous, _handshakes) =
+            (CreateConcurrencyLimiter(AnonymousCallsMax, CreateRateLimiter(AnonymousPerSecond)), CreateConcurrencyLimiter(
+                HandshakesMax, CreateRateLimiter(AnonymousPerSecond)));
     }
 
     /// <summary>

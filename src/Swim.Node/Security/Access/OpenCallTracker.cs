@@ -26,7 +26,8 @@ internal sealed class OpenCallTracker
     /// Aborts the calls whose credentials have become invalid, and returns their number. A client that retries is told the reason.
     /// </summary>
     public int AbortInvalid(Func<ApiCall, bool> isInvalid) =>
-        Snapshot().Count(entry => entry.Call.AuthenticationFailure is null && isInvalid(entry.Call) && ++entry.FailedChecks > GraceChecks && TryAbort(entry));
+        Snapshot().Count(entry =>
+            entry.Call.AuthenticationFailure is null && isInvalid(entry.Call) && ++entry.FailedChecks > GraceChecks && TryAbort(entry));
 
     private Entry[] Snapshot()
     {

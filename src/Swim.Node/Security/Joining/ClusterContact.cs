@@ -32,7 +32,8 @@ internal sealed record ClusterContact(string Cluster, string Addresses, string B
     {
         var remainingBytes = ClusterToken.TextBytesMax + 1;
         return string.Join(
-            ',', addresses.Distinct().Take(AddressesMax).TakeWhile(address => (remainingBytes -= Encoding.UTF8.GetByteCount(address) + 1) >= 0));
+            ',', addresses.Distinct().Take(AddressesMax)
+                .TakeWhile(address => (remainingBytes -= Encoding.UTF8.GetByteCount(address) + 1) >= 0));
     }
 
     /// <summary>Reads a saved file. Returns null if the file doesn't exist.</summary>
@@ -44,7 +45,8 @@ internal sealed record ClusterContact(string Cluster, string Addresses, string B
         }
         catch (JsonException exception)
         {
-            throw new IOException($"{path} is damaged in line {exception.LineNumber + 1}. Delete it, and give its settings as options.", exception);
+            throw new IOException(
+                $"{path} is damaged in line {exception.LineNumber + 1}. Delete it, and give its settings as options.", exception);
         }
     }
 

@@ -68,7 +68,8 @@ internal sealed class JoinClient(string tokenText)
         var call = new CallOptions([new("authorization", $"Bearer {tokenText}")], DateTime.UtcNow + TlsConnector.Timeout, cancel);
         var response = await new V1.Join.JoinClient(channel).FetchKeyAsync(new(), call).ConfigureAwait(false);
         if (response.Key.Length != EncryptionKey.SecretBytes) throw new IOException($"--join failed. {member} did not answer with a key.");
-        return (response.Key.ToByteArray(), new ClusterContact(response.Cluster, ClusterContact.JoinWithinLimit(response.Seeds.Prepend($"{member}")), localAddress));
+        return (response.Key.ToByteArray(), new ClusterContact(
+            response.Cluster, ClusterContact.JoinWithinLimit(response.Seeds.Prepend($"{member}")), localAddress));
 
         async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken timeout)
         {

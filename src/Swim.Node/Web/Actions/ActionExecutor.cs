@@ -24,7 +24,8 @@ internal static class ActionExecutor
         if (PageAction.Find(form["action"]) is not { } action || targets.Count is 0 or > DialogBuilder.TargetsMax)
         {
             throw new HttpRefusal(
-                StatusCodes.Status400BadRequest, "INVALID_ARGUMENT", $"The form needs an action and 1 to {DialogBuilder.TargetsMax} targets.");
+                StatusCodes.Status400BadRequest, "INVALID_ARGUMENT",
+                $"The form needs an action and 1 to {DialogBuilder.TargetsMax} targets.");
         }
 
         var outcomes = new Outcome[targets.Count];

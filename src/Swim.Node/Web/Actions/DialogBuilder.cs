@@ -56,7 +56,8 @@ internal static class DialogBuilder
     {
         var schedule = await visit.Visitor.Schedules.GetScheduleAsync(new() { Namespace = visit.Namespace, Name = name })
             .ConfigureAwait(false);
-        return new Dialog(action, [new(new ActionTarget(schedule.Name), schedule.Name, Look.Of(schedule), $"{schedule.WorkflowName}, {schedule.Description}")]);
+        return new Dialog(action,
+            [new(new ActionTarget(schedule.Name), schedule.Name, Look.Of(schedule), $"{schedule.WorkflowName}, {schedule.Description}")]);
     }
 
     private static async Task<Dialog> ForRunAsync(Visit visit, PageAction action, RunScreen screen, string on)
@@ -92,8 +93,10 @@ internal static class DialogBuilder
             };
         }
 
-        var dryRun = await visit.Visitor.Workflows.RetryWorkflowAsync(PageAction.CreateRetryRequest(visit, target, null)).ConfigureAwait(false);
-        return new Dialog(action, [LineOf(run, target, $"runs again: {DisplayText.SummarizeNames(dryRun.Tasks, dryRun.TaskCount, NamedMax)}")])
+        var dryRun =
+            await visit.Visitor.Workflows.RetryWorkflowAsync(PageAction.CreateRetryRequest(visit, target, null)).ConfigureAwait(false);
+        return new Dialog(
+            action, [LineOf(run, target, $"runs again: {DisplayText.SummarizeNames(dryRun.Tasks, dryRun.TaskCount, NamedMax)}")])
         {
             Effect = on.Length > 0 ? "The task runs again, even if it has succeeded, and keeps its idempotency key." : action.Effect,
             Notes = dryRun.Warnings,
@@ -130,7 +133,8 @@ internal static class DialogBuilder
         {
             var page = await search.PageAsync(PageSize, token).ConfigureAwait(false);
             var applicable = page.Workflows.Where(action.AppliesTo).ToList();
-            lines.AddRange(applicable.SelectMany(run => action.IsForEvent ? LinesForEvents(run, "") : [LineOf(run, new(run.WorkflowId), "")]));
+            lines.AddRange(
+                applicable.SelectMany(run => action.IsForEvent ? LinesForEvents(run, "") : [LineOf(run, new(run.WorkflowId), "")]));
             excluded += page.Workflows.Count - applicable.Count;
             hasUndos |= applicable.Exists(static run => run.Details?.HasUndos == true);
             isIncomplete |= page.Incomplete;

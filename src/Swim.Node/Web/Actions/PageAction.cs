@@ -15,7 +15,8 @@ namespace Swim.Node.Web.Actions;
 /// <param name="Method">The name of the API method. The role that it requires determines who sees the button.</param>
 /// <param name="Effect">The dialog's description of what will happen.</param>
 /// <param name="CallAsync">Performs the action on one target.</param>
-internal sealed record PageAction(string Name, string Label, string Method, string Effect, Func<Visit, ActionTarget, PostedForm, Task> CallAsync)
+internal sealed record PageAction(
+    string Name, string Label, string Method, string Effect, Func<Visit, ActionTarget, PostedForm, Task> CallAsync)
 {
     public static readonly PageAction Retry = new(
         "retry", "Retry", nameof(WorkflowsService.RetryWorkflow),
@@ -77,7 +78,8 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
         "rollback", "Roll back", nameof(WorkflowsService.RollbackWorkflow),
         "Running tasks are stopped, and compensations run in reverse order. Even a successful run becomes cancelled, and it "
         + "cannot be retried.",
-        static (visit, target, form) => visit.Visitor.Workflows.RollbackWorkflowAsync(CreateRollbackRequest(visit, target, form)).ResponseAsync)
+        static (visit, target, form) =>
+            visit.Visitor.Workflows.RollbackWorkflowAsync(CreateRollbackRequest(visit, target, form)).ResponseAsync)
     { AppliesTo = HasUncompensatedEffects, TakesReason = true, IsDestructive = true };
 
     public static readonly PageAction Waive = new(
@@ -204,7 +206,8 @@ internal sealed record PageAction(string Name, string Label, string Method, stri
         RequestId = form.RequestId,
     };
 
-    private static ScheduleRequest ToScheduleRequest(Visit visit, ActionTarget target) => new() { Namespace = visit.Namespace, Name = target.Id };
+    private static ScheduleRequest ToScheduleRequest(Visit visit, ActionTarget target) =>
+        new() { Namespace = visit.Namespace, Name = target.Id };
 
     private static string ApprovalPayload(Visit visit, PostedForm form, bool isApproved) =>
         new JsonObject { ["approved"] = isApproved, ["by"] = visit.Visitor.Name, ["comment"] = form["reason"] }.ToJsonString();

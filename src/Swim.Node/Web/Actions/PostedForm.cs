@@ -16,7 +16,8 @@ internal sealed class PostedForm(IFormCollection fields)
     /// <summary>An idempotency key that is generated when the form is rendered, so that posting the form twice acts only once.</summary>
     public string RequestId => this["request"];
 
-    public IReadOnlyList<ActionTarget> Targets => [.. fields["target"].Concat(PackedTargets).Distinct().Select(text => ParseTarget(text ?? ""))];
+    public IReadOnlyList<ActionTarget> Targets =>
+        [.. fields["target"].Concat(PackedTargets).Distinct().Select(text => ParseTarget(text ?? ""))];
 
     private IEnumerable<string> PackedTargets =>
         this["targets"].Split(' ', DialogBuilder.TargetsMax + 1, StringSplitOptions.RemoveEmptyEntries).Select(Uri.UnescapeDataString);

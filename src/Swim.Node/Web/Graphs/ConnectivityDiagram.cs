@@ -71,7 +71,8 @@ internal sealed class ConnectivityDiagram
         var radius = shown.Count == 1 ? 0 : Radius;
         return
         [
-            .. shown.Select((member, index) => (member, double.SinCosPi(2.0 * index / shown.Count))).Select(point => (point.member, new Point(
+            .. shown.Select((member, index) => (member, double.SinCosPi(2.0 * index / shown.Count)))
+                .Select(point => (point.member, new Point(
                 left + (SideWidth / 2) + (int)(radius * point.Item2.SinPi), (Height / 2) + 8 - (int)(radius * point.Item2.CosPi)))),
         ];
     }

@@ -43,7 +43,12 @@ internal static class RunGraph
         var finished = group.Tasks.Count(static task => task.State >= TaskState.Succeeded);
         var detail = DetailOf(look, group.Tasks.Count, finished, group.Tasks.Count(static task => task.State == TaskState.Failed));
         var link = $"{visit.Address.WithoutDialog.Without("from").With("group", group.Id)}#tasks";
-        return new GraphBox(Graph.TitleOf(group), detail, look, link) { IsCollapsed = true, IsSelected = visit.Address["group"] == group.Id };
+        return new GraphBox(Graph.TitleOf(group), detail, look, link)
+        {
+            IsCollapsed = true,
+            IsSelected =
+            visit.Address["group"] == group.Id
+        };
     }
 
     private static string DetailOf(Look look, int tasks, int finished, int failed)
@@ -61,7 +66,8 @@ internal static class RunGraph
         var firstPage = await ApiResult.CaptureAsync(visit.Visitor.Workflows.GetWorkflowAsync(request)).ConfigureAwait(false);
         if (firstPage.Value is not { } child || await visit.SummaryAsync(id).ConfigureAwait(false) is not { Tasks: > 0 } counts) return box;
         var baseIds = child.Tasks.Select(static task => TaskGroups.BaseIdOf(task.Id)).Distinct().ToList();
-        var isLoop = child.Tasks.Count > 0 && baseIds[0] != child.Tasks[0].Id && (baseIds.Count < SampledTasks || counts.Tasks <= SampledTasks);
+        var isLoop = child.Tasks.Count > 0 && baseIds[0] != child.Tasks[0].Id
+            && (baseIds.Count < SampledTasks || counts.Tasks <= SampledTasks);
         return box with
         {
             Title = isLoop ? $"{DisplayText.Number(counts.Tasks / baseIds.Count)} × {box.Title}" : box.Title,

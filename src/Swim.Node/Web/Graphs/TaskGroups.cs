@@ -21,7 +21,8 @@ internal static class TaskGroups
     public static IReadOnlyList<TaskGroup> Of(IReadOnlyList<V1.Task> tasks)
     {
         var layers = LayersOf(tasks);
-        var grouped = TryGroup(tasks, index => (layers[index], BaseIdOf(tasks[index].Id))) ?? TryGroup(tasks, index => (layers[index], tasks[index].Tool));
+        var grouped = TryGroup(tasks, index => (layers[index], BaseIdOf(tasks[index].Id)))
+            ?? TryGroup(tasks, index => (layers[index], tasks[index].Tool));
         if (grouped is not null) return grouped;
         var layersPerBand = (layers.Max() / BandsMax) + 1;
         var bands = tasks.Index().GroupBy(task => layers[task.Index] / layersPerBand, static task => task.Item)
@@ -68,8 +69,11 @@ internal static class TaskGroups
             foreach (var task in group.Where(task => dependencyIds.Contains(task.Id))) groupIdByTask[task.Id] = first;
         }
 
-        var groups = tasksByKey.Select(group => new TaskGroup(group.First().Id, [.. group], [.. DependenciesOf(group).Distinct()])).ToList();
-        return groups.Sum(static group => group.After.Count) <= ArrowsMax && new LayeredLayout(groups).LayerOf.Count <= VerticesMax ? groups : null;
+        var groups = tasksByKey.Select(group => new TaskGroup(group.First().Id, [.. group], [.. DependenciesOf(group).Distinct()]))
+            .ToList();
+        return groups.Sum(static group => group.After.Count) <= ArrowsMax && new LayeredLayout(groups).LayerOf.Count <= VerticesMax
+            ? groups
+            : null;
 
         IEnumerable<string> DependenciesOf(IEnumerable<V1.Task> group) =>
             group.SelectMany(static task => task.DependsOn).Select(id => groupIdByTask.GetValueOrDefault(id)).OfType<string>();

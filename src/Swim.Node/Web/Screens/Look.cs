@@ -19,7 +19,8 @@ public sealed record Look(string Word, string Tone, string Icon)
     internal static readonly Look Pending = new("Pending", "calm", "ring");
 
     /// <summary>Returns the style for a run. A concern, such as a pending approval, takes precedence over the plain "Running".</summary>
-    internal static Look Of(WorkflowSummary run) => run.Details?.Concerns.Where(static concern => concern != RunConcern.Failed).ToList() switch
+    internal static Look Of(WorkflowSummary run) => run.Details?.Concerns.Where(static concern => concern != RunConcern.Failed)
+        .ToList() switch
     {
         { } concerns when !run.Paused && concerns.Contains(RunConcern.Blocked) => Of(RunConcern.Blocked),
         [var concern, ..] when !run.Paused => Of(concern),

@@ -28,7 +28,8 @@ internal sealed record MethodSteps(ApiResult<ListStepsResponse> Listed, StepDeta
     }
 
     /// <summary>Returns "open", "failed", or an empty string for all steps.</summary>
-    public static string FilterOf(PageAddress address) => address["steps"].ToLowerInvariant() is ("open" or "failed") and var name ? name : "";
+    public static string FilterOf(PageAddress address) =>
+        address["steps"].ToLowerInvariant() is ("open" or "failed") and var name ? name : "";
 
     /// <summary>Returns the URL of the page that shows a step together with its neighbors.</summary>
     public static string LinkTo(PageAddress here, int step)

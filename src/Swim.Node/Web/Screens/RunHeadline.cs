@@ -44,7 +44,8 @@ internal sealed class RunHeadline(Visit visit, Workflow run, WorkflowSummary sum
         _ => await DescribeWaitAsync().ConfigureAwait(false) ?? DescribeProgress(),
     };
 
-    private static string FormatError(string code, string message) => $"{code}: {DisplayText.FirstLine(message, MessageLengthMax)}".TrimEnd(' ', ':');
+    private static string FormatError(string code, string message) =>
+        $"{code}: {DisplayText.FirstLine(message, MessageLengthMax)}".TrimEnd(' ', ':');
 
     // If the method itself is blocked, the page shows the full cause below the headline.
     private static string DescribeBlock(FirstFailure block) => block switch
@@ -56,7 +57,8 @@ internal sealed class RunHeadline(Visit visit, Workflow run, WorkflowSummary sum
 
     private string SubjectOf(string path) => run.Method is null ? DisplayText.TaskName(path) : "The method";
 
-    private string DescribeFailedCompensation() => run.Rollback.Effects.FirstOrDefault(static item => item.State == EffectState.Failed) is { } effect
+    private string DescribeFailedCompensation() =>
+        run.Rollback.Effects.FirstOrDefault(static item => item.State == EffectState.Failed) is { } effect
         ? $"The compensation for {effect.Task} has failed with {FormatError(effect.Error?.Code ?? "", effect.Error?.Message ?? "")}"
         : "A compensation has failed.";
 

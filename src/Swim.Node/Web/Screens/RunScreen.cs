@@ -95,7 +95,9 @@ internal sealed record RunScreen(Workflow Run, WorkflowSummary Summary, IReadOnl
         {
             Graph = await RunGraph.DrawAsync(visit, groups).ConfigureAwait(false),
             Timeline = new Timeline(visit, Run, shown),
-            Task = SelectedTaskPath(visit) is { } path ? await TaskDetails.ReadAsync(visit, Run.WorkflowId, path).ConfigureAwait(false) : null,
+            Task = SelectedTaskPath(visit) is { } path
+                ? await TaskDetails.ReadAsync(visit, Run.WorkflowId, path).ConfigureAwait(false)
+                : null,
         };
     }
 

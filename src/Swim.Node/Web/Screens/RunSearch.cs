@@ -132,7 +132,8 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
     private static async Task<string?> FindIdAsync(Visit visit, string text)
     {
         var api = visit.Visitor.Workflows;
-        var byKey = await ApiResult.CaptureAsync(api.FindWorkflowAsync(new() { Namespace = visit.Namespace, Key = text })).ConfigureAwait(false);
+        var byKey =
+            await ApiResult.CaptureAsync(api.FindWorkflowAsync(new() { Namespace = visit.Namespace, Key = text })).ConfigureAwait(false);
         if (byKey.Value is { } match) return match.WorkflowId;
         var mayBeId = text.Length is >= IdDigitsMin and <= IdDigits && text.All(char.IsAsciiHexDigit);
         return mayBeId && await visit.SummaryAsync(text).ConfigureAwait(false) is not null ? text : null;

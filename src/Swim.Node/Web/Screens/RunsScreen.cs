@@ -18,7 +18,8 @@ internal sealed record RunsScreen(ApiResult<GetOverviewResponse> Overview, ApiRe
     /// <summary>The newest blocked runs. The list is empty if a filter is active.</summary>
     public IReadOnlyList<WorkflowSummary> Blocked { get; private init; } = [];
 
-    public long BlockedCount => Overview.Value?.Concerns.FirstOrDefault(static count => count.Concern == RunConcern.Blocked)?.Workflows ?? 0;
+    public long BlockedCount =>
+        Overview.Value?.Concerns.FirstOrDefault(static count => count.Concern == RunConcern.Blocked)?.Workflows ?? 0;
 
     public static async Task<RunsScreen> ReadAsync(Visit visit)
     {

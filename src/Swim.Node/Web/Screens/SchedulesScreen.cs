@@ -20,16 +20,24 @@ internal sealed record SchedulesScreen(ListSchedulesResponse List, IReadOnlyList
     {
         var (api, namespaceName) = (visit.Visitor.Schedules, visit.Namespace);
         var (search, after) = (visit.Address["q"].Trim(), visit.Address["after"]);
-        var list = await api.ListSchedulesAsync(new() { Namespace = namespaceName, PageSize = PageSize, PageToken = after, NameContains = search })
+        var list = await api.ListSchedulesAsync(
+            new() { Namespace = namespaceName, PageSize = PageSize, PageToken = after, NameContains = search })
             .ConfigureAwait(false);
         if (search.Length > 0 && !list.FilteredByName) throw ApiErrors.Invalid("Searching schedules needs a node of version 0.6 or later.");
         var lastRuns = new List<WorkflowSummary?>();
         // The requests are sequential, because a node limits the number of concurrent list requests.
-        foreach (var id in list.Schedules.Select(static schedule => schedule.LastRunId.Length > 0 ? schedule.LastRunId : schedule.LastWorkflowId))
+        foreach (var id in list.Schedules
+            .Select(static schedule => schedule.LastRunId.Length > 0 ? schedule.LastRunId : schedule.LastWorkflowId))
             lastRuns.Add(id.Length == 0 ? null : await visit.SummaryAsync(id).ConfigureAwait(false));
         var screen = new SchedulesScreen(list, lastRuns);
         if (visit.Address["schedule"] is not [_, ..] name) return screen;
-        var runs = new ListWorkflowsRequest { Namespace = namespaceName, Labels = { $"schedule={name}" }, PageSize = RunsShown, Details = true };
+        var runs = new ListWorkflowsRequest
+        {
+            Namespace = namespaceName,
+            Labels = { $"schedule={name}" },
+            PageSize = RunsShown,
+            Details = true,
+        };
         return screen with
         {
             Selected = await api.GetScheduleAsync(new() { Namespace = namespaceName, Name = name }).ConfigureAwait(false),

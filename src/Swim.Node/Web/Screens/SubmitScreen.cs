@@ -66,7 +66,8 @@ internal sealed record SubmitScreen() : Screen("Submit", "submit")
     private async Task<SubmitScreen> ValidateAsync(Visit visit)
     {
         var request = new ValidateWorkflowRequest { Document = Document, WithPlan = true };
-        var (validation, problem) = await ApiResult.CaptureAsync(visit.Visitor.Workflows.ValidateWorkflowAsync(request)).ConfigureAwait(false);
+        var (validation, problem) =
+            await ApiResult.CaptureAsync(visit.Visitor.Workflows.ValidateWorkflowAsync(request)).ConfigureAwait(false);
         if (validation is null) return this with { ErrorMessage = problem!.Error.Message, Status = problem.Status };
         return validation.Valid
             ? this with { Validation = validation, Plan = PlanGraph.Draw(validation.Plan) }

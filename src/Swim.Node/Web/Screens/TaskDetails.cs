@@ -7,7 +7,8 @@ namespace Swim.Node.Web.Screens;
 /// <param name="Found">The workflow, filtered to this task.</param>
 /// <param name="Arguments">The attempt's arguments, in which secrets appear only by name.</param>
 /// <param name="Log">The attempt's log, which also identifies the attempt.</param>
-internal sealed record TaskDetails(string Path, ApiResult<Workflow> Found, ApiResult<GetInputResponse> Arguments, ApiResult<GetLogsResponse> Log)
+internal sealed record TaskDetails(
+    string Path, ApiResult<Workflow> Found, ApiResult<GetInputResponse> Arguments, ApiResult<GetLogsResponse> Log)
 {
     public V1.Task? Task => Found.Value?.Tasks.FirstOrDefault();
 
@@ -15,8 +16,10 @@ internal sealed record TaskDetails(string Path, ApiResult<Workflow> Found, ApiRe
     {
         var (api, namespaceName, attempt) = (visit.Visitor.Workflows, visit.Namespace, visit.Address.Number("attempt"));
         var found = ApiResult.CaptureAsync(api.GetWorkflowAsync(new() { Namespace = namespaceName, WorkflowId = id, TaskId = path }));
-        var arguments = ApiResult.CaptureAsync(api.GetInputAsync(new() { Namespace = namespaceName, WorkflowId = id, TaskId = path, Attempt = attempt }));
-        var log = ApiResult.CaptureAsync(api.GetLogsAsync(new() { Namespace = namespaceName, WorkflowId = id, TaskId = path, Attempt = attempt }));
+        var arguments = ApiResult.CaptureAsync(
+            api.GetInputAsync(new() { Namespace = namespaceName, WorkflowId = id, TaskId = path, Attempt = attempt }));
+        var log = ApiResult.CaptureAsync(
+            api.GetLogsAsync(new() { Namespace = namespaceName, WorkflowId = id, TaskId = path, Attempt = attempt }));
         return new TaskDetails(
             path, await found.ConfigureAwait(false), await arguments.ConfigureAwait(false), await log.ConfigureAwait(false));
     }

@@ -24,7 +24,8 @@ internal sealed class Timeline
         IEnumerable<V1.Task> ordered = tasks.Count > PageSize ? tasks.OrderBy(TaskGroups.DisplayPriority) : tasks;
         var visible = ordered.Skip(From).Take(PageSize).ToList();
         var dependencyIds = visible.SelectMany(static task => task.DependsOn).ToHashSet(StringComparer.Ordinal);
-        _dependenciesById = run.Tasks.Where(task => dependencyIds.Contains(task.Id)).ToDictionary(static task => task.Id, StringComparer.Ordinal);
+        _dependenciesById =
+            run.Tasks.Where(task => dependencyIds.Contains(task.Id)).ToDictionary(static task => task.Id, StringComparer.Ordinal);
         Rows = [.. visible.Select(task => (task, PartsOf(task)))];
     }
 
@@ -40,10 +41,12 @@ internal sealed class Timeline
     {
         var dependencies = task.DependsOn.Select(id => _dependenciesById.GetValueOrDefault(id)).OfType<V1.Task>().ToList();
         if (task.Attempt == 0 && task.Attempts.Count == 0 && !IsReady(task, dependencies)) return [];
-        var (parts, cursorMs) = (new List<BarPart>(), dependencies.Select(static dependency => dependency.FinishedUnixMs).Append(_run.CreatedUnixMs).Max());
+        var (parts, cursorMs) =
+            (new List<BarPart>(), dependencies.Select(static dependency => dependency.FinishedUnixMs).Append(_run.CreatedUnixMs).Max());
         var hasStarted = task.StartedUnixMs > 0 && task.State is not (TaskState.Pending or TaskState.RetryWait);
         // Only the end time of an earlier attempt is stored, so its segment includes the wait before it.
-        foreach (var past in task.Attempts.Where(attempt => !hasStarted || !IsCurrent(attempt, task)).OrderBy(static attempt => attempt.FinishedUnixMs))
+        foreach (var past in task.Attempts.Where(attempt => !hasStarted || !IsCurrent(attempt, task))
+            .OrderBy(static attempt => attempt.FinishedUnixMs))
             Add("earlier", past.FinishedUnixMs, $"Attempt {past.Attempt} on {_visit.NameOf(past.Executor)}, {past.Error?.Code}");
         var end = task.FinishedUnixMs > 0 ? task.FinishedUnixMs : EndMs;
         if (!hasStarted || task.Tool == ControlTools.Wait)

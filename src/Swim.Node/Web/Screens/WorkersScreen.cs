@@ -13,15 +13,18 @@ internal sealed record WorkersScreen(
     public static async Task<WorkersScreen> ReadAsync(Visit visit)
     {
         var (visitor, namespaceName) = (visit.Visitor, visit.Namespace);
-        var overview = await ApiResult.CaptureAsync(visitor.Workflows.GetOverviewAsync(new() { Namespace = namespaceName })).ConfigureAwait(false);
-        var reports = await ApiResult.CaptureAsync(visitor.Cluster.GetReportsAsync(new() { Namespace = namespaceName })).ConfigureAwait(false);
+        var overview =
+            await ApiResult.CaptureAsync(visitor.Workflows.GetOverviewAsync(new() { Namespace = namespaceName })).ConfigureAwait(false);
+        var reports =
+            await ApiResult.CaptureAsync(visitor.Cluster.GetReportsAsync(new() { Namespace = namespaceName })).ConfigureAwait(false);
         var namespaces = await ApiResult.CaptureAsync(visitor.Namespaces.ListNamespacesAsync(new())).ConfigureAwait(false);
         var groups = (await visitor.Workers.ListWorkersAsync(new()).ConfigureAwait(false)).Groups.ToLookup(static group => group.Pool);
         var tools = (overview.Value?.Tools ?? []).ToLookup(static tool => tool.Tool.Split(':')[0]);
         var pools = groups.Select(static pool => pool.Key).Union(tools.Select(static pool => pool.Key))
             .Select(name => new PoolRow(name, [.. groups[name]], [.. tools[name]]))
             .OrderBy(static pool => pool.Unserved == 0).ThenBy(static pool => pool.Name, StringComparer.Ordinal);
-        return new WorkersScreen([.. pools], overview, reports, namespaces.Value?.Namespaces.FirstOrDefault(status => status.Name == namespaceName));
+        return new WorkersScreen(
+            [.. pools], overview, reports, namespaces.Value?.Namespaces.FirstOrDefault(status => status.Name == namespaceName));
     }
 }
 

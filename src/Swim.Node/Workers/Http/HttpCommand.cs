@@ -10,14 +10,16 @@ namespace Swim.Node.Workers.Http;
 /// One validated request of the <c>http:get</c> or <c>http:post</c> tool. It is created from a task's arguments, or from a redirect of an
 /// earlier request.
 /// </summary>
-internal sealed record HttpCommand(string Tool, HttpMethod Method, Uri Url, IReadOnlyList<KeyValuePair<string, string>> Headers, byte[]? Body, string BodyType)
+internal sealed record HttpCommand(
+    string Tool, HttpMethod Method, Uri Url, IReadOnlyList<KeyValuePair<string, string>> Headers, byte[]? Body, string BodyType)
 {
     public const int UrlCharsMax = 8_192;
     public const int HeadersMax = 64;
     public const int HeaderCharsMax = 8_192;
 
     // These headers frame the message or control the connection. A task that set them could smuggle a second request.
-    private static readonly string[] ReservedHeaders = ["host", "content-length", "transfer-encoding", "connection", "keep-alive", "upgrade", "te", "trailer", "expect"];
+    private static readonly string[] ReservedHeaders =
+        ["host", "content-length", "transfer-encoding", "connection", "keep-alive", "upgrade", "te", "trailer", "expect"];
 
     private const string IdempotencyKey = "Idempotency-Key";
 
@@ -38,13 +40,19 @@ internal sealed record HttpCommand(string Tool, HttpMethod Method, Uri Url, IRea
         var text = arguments["url"]!.GetValue<string>();
         if (text.Length > UrlCharsMax || !Uri.TryCreate(text, UriKind.Absolute, out var url) || ValidateUrl(url) is not null)
             return Reject($"{tool}: 'url' must be an http or https address of at most {UrlCharsMax} characters without user and password: correct '{DocumentPath.Shorten(text)}'.", out failure);
-        var headers = arguments["headers"]?.AsObject().Select(member => KeyValuePair.Create(member.Key, member.Value!.GetValue<string>())).ToList() ?? [];
-        if (headers.Count > HeadersMax) return Reject($"{tool}: {headers.Count} headers; the limit is {HeadersMax}. Send fewer.", out failure);
+        var headers =
+            arguments["headers"]?.AsObject().Select(member => KeyValuePair.Create(member.Key, member.Value!.GetValue<string>())).ToList()
+                ?? [];
+        if (headers.Count > HeadersMax)
+            return Reject($"{tool}: {headers.Count} headers; the limit is {HeadersMax}. Send fewer.", out failure);
         foreach (var (name, value) in headers)
-            if (ValidateHeader(name, value) is { } problem) return Reject($"{tool}: the header '{DocumentPath.Shorten(name)}' {problem}", out failure);
+            if (ValidateHeader(name, value) is { } problem)
+                return Reject($"{tool}: the header '{DocumentPath.Shorten(name)}' {problem}", out failure);
         var method = tool == ToolCatalog.HttpPost ? HttpMethod.Post : HttpMethod.Get;
-        if (method == HttpMethod.Post && !headers.Exists(static header => HasName(header, IdempotencyKey))) headers.Add(KeyValuePair.Create(IdempotencyKey, idempotencyKey));
-        if (!headers.Exists(static header => HasName(header, "User-Agent"))) headers.Add(KeyValuePair.Create("User-Agent", DefaultUserAgent));
+        if (method == HttpMethod.Post && !headers.Exists(static header => HasName(header, IdempotencyKey)))
+            headers.Add(KeyValuePair.Create(IdempotencyKey, idempotencyKey));
+        if (!headers.Exists(static header => HasName(header, "User-Agent")))
+            headers.Add(KeyValuePair.Create("User-Agent", DefaultUserAgent));
         var (body, type) = BodyOf(arguments);
         return new HttpCommand(tool, method, url, headers, body, type);
     }
@@ -55,7 +63,8 @@ internal sealed record HttpCommand(string Tool, HttpMethod Method, Uri Url, IRea
     /// <summary>Creates a new request message to send.</summary>
     public HttpRequestMessage ToRequest()
     {
-        var request = new HttpRequestMessage(Method, Url) { Version = HttpVersion.Version11, VersionPolicy = HttpVersionPolicy.RequestVersionExact };
+        var request =
+            new HttpRequestMessage(Method, Url) { Version = HttpVersion.Version11, VersionPolicy = HttpVersionPolicy.RequestVersionExact };
         if (Body is not null) request.Content = new ByteArrayContent(Body);
         var contentType = Headers.Any(static header => HasName(header, "Content-Type")) ? null : BodyType;
         if (contentType is not null) request.Content?.Headers.TryAddWithoutValidation("Content-Type", contentType);
@@ -74,21 +83,33 @@ internal sealed record HttpCommand(string Tool, HttpMethod Method, Uri Url, IRea
     /// <exception cref="HttpRefusedException">The location is missing, isn't an HTTP address, or leads from HTTPS to HTTP.</exception>
     public HttpCommand Redirected(HttpStatusCode status, Uri? location)
     {
-        if (location is null || !Uri.TryCreate(Url, location, out var next)) throw new HttpRefusedException($"a redirect of '{Url.Host}' leads to no address.");
+        if (location is null || !Uri.TryCreate(Url, location, out var next))
+            throw new HttpRefusedException($"a redirect of '{Url.Host}' leads to no address.");
         if (ValidateUrl(next) is { } error) throw new HttpRefusedException($"a redirect of '{Url.Host}' leads to an address that {error}.");
-        if (Url.Scheme == Uri.UriSchemeHttps && next.Scheme != Uri.UriSchemeHttps) throw new HttpRefusedException($"a redirect of '{Url.Host}' leads from https to http.");
+        if (Url.Scheme == Uri.UriSchemeHttps && next.Scheme != Uri.UriSchemeHttps)
+            throw new HttpRefusedException($"a redirect of '{Url.Host}' leads from https to http.");
         var sameOrigin = (next.Scheme, next.IdnHost, next.Port) == (Url.Scheme, Url.IdnHost, Url.Port);
-        var kept = sameOrigin ? Headers : [.. Headers.Where(static header => CrossOriginHeaders.Contains(header.Key, StringComparer.OrdinalIgnoreCase))];
-        var becomesGet = status == HttpStatusCode.SeeOther || (Method == HttpMethod.Post && status is HttpStatusCode.MovedPermanently or HttpStatusCode.Found);
+        var kept = sameOrigin
+            ? Headers
+            : [.. Headers.Where(static header => CrossOriginHeaders.Contains(header.Key, StringComparer.OrdinalIgnoreCase))];
+        var becomesGet = status == HttpStatusCode.SeeOther
+            || (Method == HttpMethod.Post && status is HttpStatusCode.MovedPermanently or HttpStatusCode.Found);
         return becomesGet
-            ? this with { Url = next, Method = HttpMethod.Get, Body = null, Headers = [.. kept.Where(static header => !HasName(header, "Content-Type") && !HasName(header, IdempotencyKey))] }
+            ? this with
+            {
+                Url = next,
+                Method = HttpMethod.Get,
+                Body = null,
+                Headers = [.. kept.Where(static header => !HasName(header, "Content-Type") && !HasName(header, IdempotencyKey))],
+            }
             : this with { Url = next, Headers = kept };
     }
 
     // .NET stores headers such as Content-Type and Expires on the content, so the request needs a body, even if it is empty.
     private static HttpContent ContentOf(HttpRequestMessage request) => request.Content ??= new ByteArrayContent([]);
 
-    private static bool HasName(KeyValuePair<string, string> header, string name) => header.Key.Equals(name, StringComparison.OrdinalIgnoreCase);
+    private static bool HasName(KeyValuePair<string, string> header, string name) =>
+        header.Key.Equals(name, StringComparison.OrdinalIgnoreCase);
 
     private static string? ValidateUrl(Uri url) =>
         url.Scheme != Uri.UriSchemeHttp && url.Scheme != Uri.UriSchemeHttps ? "is neither http nor https"
@@ -97,12 +118,16 @@ internal sealed record HttpCommand(string Tool, HttpMethod Method, Uri Url, IRea
 
     private static string? ValidateHeader(string name, string value)
     {
-        if (name.Length is 0 or > 256 || !name.All(static c => char.IsAsciiLetterOrDigit(c) || "!#$%&'*+-.^_`|~".Contains(c, StringComparison.Ordinal)))
+        if (name.Length is 0 or > 256
+            || !name.All(static c => char.IsAsciiLetterOrDigit(c) || "!#$%&'*+-.^_`|~".Contains(c, StringComparison.Ordinal)))
             return "has a name that HTTP does not allow: correct it.";
-        if (ReservedHeaders.Contains(name, StringComparer.OrdinalIgnoreCase) || name.StartsWith("proxy-", StringComparison.OrdinalIgnoreCase))
+        if (ReservedHeaders.Contains(name, StringComparer.OrdinalIgnoreCase)
+            || name.StartsWith("proxy-", StringComparison.OrdinalIgnoreCase))
             return "is set by the tool itself: remove it.";
         if (value.Length > HeaderCharsMax) return $"has {value.Length} characters; the limit is {HeaderCharsMax}. Shorten it.";
-        return value.All(static c => c is >= ' ' and <= '~' or '\t') ? null : "has characters other than printable ASCII: remove or encode them.";
+        return value.All(static c => c is >= ' ' and <= '~' or '\t')
+            ? null
+            : "has characters other than printable ASCII: remove or encode them.";
     }
 
     private static (byte[]? Body, string Type) BodyOf(JsonObject arguments)

@@ -21,11 +21,14 @@ internal static class HttpReply
         string tool, HttpResponseMessage response, bool isRepeat, CancellationToken cancellation)
     {
         var isFailure = (int)response.StatusCode >= 400;
-        var (body, isWhole) = await BodyAsync(response, isFailure ? ErrorBodyBytesMax : HttpTool.BodyBytesMax, cancellation).ConfigureAwait(false);
+        var (body, isWhole) =
+            await BodyAsync(response, isFailure ? ErrorBodyBytesMax : HttpTool.BodyBytesMax, cancellation).ConfigureAwait(false);
         if (isFailure) return Failed(tool, response, body, isRepeat);
-        if (!isWhole) return TooLarge($"{tool}: the body has more than {HttpTool.BodyBytesMax} bytes. Request less, or fetch it with a program that stores it elsewhere.");
+        if (!isWhole) return TooLarge(
+            $"{tool}: the body has more than {HttpTool.BodyBytesMax} bytes. Request less, or fetch it with a program that stores it elsewhere.");
         var headers = HeadersOf(response);
-        if (headers.Count > HttpTool.ResponseHeadersMax) return TooLarge($"{tool}: the response has {headers.Count} headers; the limit is {HttpTool.ResponseHeadersMax}.");
+        if (headers.Count > HttpTool.ResponseHeadersMax)
+            return TooLarge($"{tool}: the response has {headers.Count} headers; the limit is {HttpTool.ResponseHeadersMax}.");
         var result = new JsonObject { ["status"] = (int)response.StatusCode, ["headers"] = headers };
         if (!BodyText.IsUtf8(response.Content.Headers)) return InBase64(result, body, BodyText.Decode(response.Content.Headers, body));
         if (Utf8.IsValid(body)) result["body"] = Encoding.UTF8.GetString(body);
@@ -72,7 +75,8 @@ internal static class HttpReply
         return ToolOutcome.Failed(HttpTool.Status, message, retryable, retryAfter ?? default);
     }
 
-    private static async Task<(byte[] Body, bool IsWhole)> BodyAsync(HttpResponseMessage response, int bytesMax, CancellationToken cancellation)
+    private static async Task<(byte[] Body, bool IsWhole)> BodyAsync(
+        HttpResponseMessage response, int bytesMax, CancellationToken cancellation)
     {
         var stream = await response.Content.ReadAsStreamAsync(cancellation).ConfigureAwait(false);
         var buffer = new byte[bytesMax + 1];

@@ -43,7 +43,8 @@ internal sealed class HttpSender : IDisposable
     /// <exception cref="HttpRequestException">
     /// The connection failed, or there was no response. The cause may be an <see cref="HttpRefusedException"/>.
     /// </exception>
-    public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation) => _invoker.SendAsync(request, cancellation);
+    public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation) =>
+        _invoker.SendAsync(request, cancellation);
 
     public void Dispose() => _invoker.Dispose();
 

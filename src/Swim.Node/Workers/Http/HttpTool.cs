@@ -69,7 +69,8 @@ internal sealed class HttpTool(HttpAccess access, Func<string, CancellationToken
     private static ToolOutcome OutcomeOf(string tool, Exception exception) => (exception.GetBaseException(), exception) switch
     {
         (HttpRefusedException refused, _) => ToolOutcome.Failed(AddressRefused, $"{tool}: {refused.Message}"),
-        (_, HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded }) => HttpReply.TooLarge($"{tool}: the headers of the response are too long."),
+        (_, HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded }) =>
+            HttpReply.TooLarge($"{tool}: the headers of the response are too long."),
         _ => ToolOutcome.Failed(Unreachable, $"{tool}: {CauseText.Of(exception)}", retryable: true),
     };
 
@@ -86,6 +87,7 @@ internal sealed class HttpTool(HttpAccess access, Func<string, CancellationToken
                 return await HttpReply.ReadAsync(command.Tool, response, isRepeat, cancellation).ConfigureAwait(false);
             command = command.Redirected(response.StatusCode, response.Headers.Location);
         }
-        return ToolOutcome.Failed(TooManyRedirects, string.Create(CultureInfo.InvariantCulture, $"{command.Tool}: more than {RedirectsMax} redirects: use the address they lead to."));
+        return ToolOutcome.Failed(TooManyRedirects, string.Create(
+            CultureInfo.InvariantCulture, $"{command.Tool}: more than {RedirectsMax} redirects: use the address they lead to."));
     }
 }

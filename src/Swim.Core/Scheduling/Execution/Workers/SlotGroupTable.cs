@@ -91,7 +91,9 @@ internal sealed class SlotGroupTable
         return new(0, pool.Pool, Sorted(handlers.Select(static handler => handler.Tool)), Sorted(hello.Capabilities), hello.IsInProcess)
         {
             Schemas = [.. handlers.Select(static handler => handler.Schema)],
-            Versions = handlers.Exists(static handler => handler.Version > 1) ? [.. handlers.Select(static handler => handler.Version)] : [],
+            Versions = handlers.Exists(static handler => handler.Version > 1)
+                ? [.. handlers.Select(static handler => handler.Version)]
+                : [],
         };
     }
 

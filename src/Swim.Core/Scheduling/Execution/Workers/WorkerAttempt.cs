@@ -90,7 +90,8 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     {
         if (++_reconnects > ReconnectsMax) return;
         var remainingTicks = token.Timeout.Ticks - (Math.Max(0, now.WallMs - token.StartedUnixMs) * Now.TicksPerMs);
-        (_deadlineTicks, _aliveTicks) = (Math.Max(_deadlineTicks, now.Ticks + Math.Max(remainingTicks, WorkerTiming.Silence.Ticks)), now.Ticks);
+        (_deadlineTicks, _aliveTicks) =
+            (Math.Max(_deadlineTicks, now.Ticks + Math.Max(remainingTicks, WorkerTiming.Silence.Ticks)), now.Ticks);
     }
 
     public void Stop(Now now, AttemptOutcomeKind kind, TaskFailure failure) => (StopOutcome, _stoppedTicks) = ((kind, failure), now.Ticks);
@@ -101,7 +102,8 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     /// <summary>
     /// Records the planner's notice that the attempt has a concurrency key. The notice expires unless a planner repeats it.
     /// </summary>
-    public void OnKeyNotice(Now now, bool acceptsLate) => (_keyUntilTicks, AcceptsLateSuccess) = (now.After(WorkerTiming.KeyNotice), acceptsLate);
+    public void OnKeyNotice(Now now, bool acceptsLate) =>
+        (_keyUntilTicks, AcceptsLateSuccess) = (now.After(WorkerTiming.KeyNotice), acceptsLate);
 
     /// <summary>
     /// Returns true while reporting an outcome would give the attempt's key to another task, although its handler may still be running.

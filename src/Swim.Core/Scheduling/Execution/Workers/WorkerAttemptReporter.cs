@@ -22,7 +22,8 @@ internal sealed class WorkerAttemptReporter
         foreach (var plannerAttempts in running.GroupBy(
             attempt => context.PlannerOf(attempt.Id), attempt => new HeldAttempt(attempt.Id, attempt.Progress)))
         {
-            foreach (var batch in plannerAttempts.Chunk(BatchMax)) context.Send(plannerAttempts.Key, new AttemptsHeld(context.Placement.Epoch, batch));
+            foreach (var batch in plannerAttempts.Chunk(BatchMax))
+                context.Send(plannerAttempts.Key, new AttemptsHeld(context.Placement.Epoch, batch));
         }
     }
 

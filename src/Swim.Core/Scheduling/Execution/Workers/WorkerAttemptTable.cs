@@ -95,7 +95,8 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
         foreach (var attempt in _attempts.Values) attempt.ExtendLimitsBy(time);
     }
 
-    public void OnKeyNotice(ExecutorContext context, AttemptHasKey notice) => FindRunning(notice.Attempt)?.OnKeyNotice(context.Now, notice.AcceptsLateSuccess);
+    public void OnKeyNotice(ExecutorContext context, AttemptHasKey notice) =>
+        FindRunning(notice.Attempt)?.OnKeyNotice(context.Now, notice.AcceptsLateSuccess);
 
     public void OnLeases(ExecutorContext context, LeaseExtended extended)
     {
@@ -192,7 +193,8 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
         attempt ??= new WorkerAttempt(token, slots, NodeId.None, context.Now);
         attempt.OnReconnected(context.Now);
         Attach(attempt, slots);
-        if (attempt.StopOutcome is { } stopOutcome) context.Outbox.Add(new CancelAtWorker(worker.Connection, text, stopOutcome.Failure.Code));
+        if (attempt.StopOutcome is { } stopOutcome)
+            context.Outbox.Add(new CancelAtWorker(worker.Connection, text, stopOutcome.Failure.Code));
         if (!attempt.HasEnded) EnforceLimits(context, attempt);
         return true;
     }
@@ -214,7 +216,8 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
         Finish(context, attempt, successCounts ? reported : attempt.StopOutcome ?? reported, result);
     }
 
-    private void Finish(ExecutorContext context, WorkerAttempt attempt, (AttemptOutcomeKind Kind, TaskFailure Failure) ending, ResultInput? result)
+    private void Finish(
+        ExecutorContext context, WorkerAttempt attempt, (AttemptOutcomeKind Kind, TaskFailure Failure) ending, ResultInput? result)
     {
         if (Assertions.Enabled) Assertions.Check(!attempt.HasEnded, "an attempt finishes and frees its slot only once");
         attempt.HasEnded = true;

@@ -44,7 +44,8 @@ internal sealed class WorkerSlotLimit(int totalSlots)
         foreach (var pool in _pools)
         {
             if (pool.Group.Ledger.Preemptibles.Load.IsPreempting) _preempting.Add(pool);
-            context.SendGrants(pool.Group.Ledger.BuildGrants(Math.Min(free, FreeSlotsIn(pool)), allowsReserve: false), pool.Group.Kind.Number);
+            context.SendGrants(
+                pool.Group.Ledger.BuildGrants(Math.Min(free, FreeSlotsIn(pool)), allowsReserve: false), pool.Group.Kind.Number);
         }
     }
 

@@ -54,7 +54,8 @@ namespace Swim.Core.Planning.Claims;
 /// </list>
 /// </remarks>
 internal sealed class ClaimGranter(
-    TurnContext turn, CellStore store, RunWriter writes, ReadyTaskPipeline waiting, ClaimTracker claims, MajorityClaimCoordinator majority, TaskOutcomeWriter outcomes,
+    TurnContext turn, CellStore store, RunWriter writes, ReadyTaskPipeline waiting, ClaimTracker claims, MajorityClaimCoordinator majority,
+    TaskOutcomeWriter outcomes,
     DecisionCoordinator decisions)
 {
     private static readonly TimeSpan MemoryRetryDelay = TimeSpan.FromSeconds(5);
@@ -143,10 +144,13 @@ internal sealed class ClaimGranter(
         if (TryHold(cells, task) || TryHoldLarge(cells, task) || (next.NeedsVotes && !MayRequestVotes(next))) return null;
         var options = new ResolvedTaskOptions(cells, task, turn.Now, store.System.Pause.Pools.ThrottlesOf(cells, task));
         // A task that no worker serves would keep its permit, and block the rest of its pool.
-        if (options.Throttles.Length > 0 && !hasSlot && !waiting.Queue.HasWorkerFor(options)) options = new ResolvedTaskOptions(cells, task, turn.Now);
-        if (options.Failure == FlowCodes.NotHereYet || Generations.IsRetryCellMissing(cells, task, generation)) Defer(cells, task, ReplanQueue.RetryDelay);
+        if (options.Throttles.Length > 0 && !hasSlot && !waiting.Queue.HasWorkerFor(options))
+            options = new ResolvedTaskOptions(cells, task, turn.Now);
+        if (options.Failure == FlowCodes.NotHereYet || Generations.IsRetryCellMissing(cells, task, generation))
+            Defer(cells, task, ReplanQueue.RetryDelay);
         else if (options.Failure is null && !waiting.Breakers.Allows(options, number)) WaitForBreaker(options, number);
-        else if (options.Failure is null && !waiting.LimitGate.TryPass(cells, options, generation, number)) waiting.Queue.Leave(options.Ref);
+        else if (options.Failure is null && !waiting.LimitGate.TryPass(cells, options, generation, number))
+            waiting.Queue.Leave(options.Ref);
         else return options;
         return null;
     }
@@ -164,7 +168,9 @@ internal sealed class ClaimGranter(
     {
         var (cells, task, _, number) = next;
         if (cells.Level < LanguageLevel.OfFailures) return null;
-        var observers = task.Scheduling.Breaker is null ? null : waiting.Breakers.OnClaimed(new ResolvedTaskOptions(cells, task, turn.Now), number);
+        var observers = task.Scheduling.Breaker is null
+            ? null
+            : waiting.Breakers.OnClaimed(new ResolvedTaskOptions(cells, task, turn.Now), number);
         if (task.Scheduling.Limits.Any(static limit => limit.IsAdaptive))
             observers += health => waiting.LimitGate.OnEnded(new TaskRef(cells.Id, task.Index), health);
         if (task.Scheduling.Placement.Strategy != Strategy.Learned) return observers;
@@ -180,7 +186,8 @@ internal sealed class ClaimGranter(
             return !majority.IsInProgress(cells.Id, task.Index, generation, number)
                 && majority.CheckVotersReachable(cells, task.Index, generation, number);
         // The arguments are resolved again, because results may have changed during the vote.
-        if (Resolve(next) is { } arguments) WriteClaimAndDispatch(next, new ClaimParameters(won.Slot, won.Home, new(won.Attempt.Token), 0, arguments));
+        if (Resolve(next) is { } arguments)
+            WriteClaimAndDispatch(next, new ClaimParameters(won.Slot, won.Home, new(won.Attempt.Token), 0, arguments));
         else waiting.Credits.Unreserve(won.Slot);
         return false;
     }
@@ -200,9 +207,12 @@ internal sealed class ClaimGranter(
     private void ClaimSlot(NextAttempt next, SlotSource slot, NodeId? home)
     {
         if (Resolve(next) is not { } arguments || TryHoldLarge(next.Cells, next.Task)) return;
-        if (QuorumClaims.NeedsQuorum(next.Cells, next.Task)) WriteClaimAndDispatch(next, new ClaimParameters(slot, home, writes.NextTimestamp(), 0, arguments));
-        else if (!next.NeedsVotes) WriteClaimAndDispatch(next, new ClaimParameters(slot, home, writes.NextTimestamp(), waiting.Credits.TryUse(slot), arguments));
-        else if (waiting.Credits.TryReserve(slot)) majority.RequestVotes(next.Cells, next.Task.Index, next.Generation, next.Number, slot, home);
+        if (QuorumClaims.NeedsQuorum(next.Cells, next.Task))
+            WriteClaimAndDispatch(next, new ClaimParameters(slot, home, writes.NextTimestamp(), 0, arguments));
+        else if (!next.NeedsVotes)
+            WriteClaimAndDispatch(next, new ClaimParameters(slot, home, writes.NextTimestamp(), waiting.Credits.TryUse(slot), arguments));
+        else if (waiting.Credits.TryReserve(slot))
+            majority.RequestVotes(next.Cells, next.Task.Index, next.Generation, next.Number, slot, home);
     }
 
     // Also called after the arguments are resolved, because only then is the size of a workflow's first task known.
@@ -247,7 +257,8 @@ internal sealed class ClaimGranter(
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                cells.StatusOf(task.Index) is not { } prior || (prior.Rank == 0 && prior.Generation == generation && prior.Attempt <= number),
+                cells.StatusOf(task.Index) is not { } prior
+                    || (prior.Rank == 0 && prior.Generation == generation && prior.Attempt <= number),
                 "a claim never follows an outcome or a later attempt");
         }
         var inputs = StaleInputs.CurrentInputsOf(cells, task);
@@ -258,11 +269,14 @@ internal sealed class ClaimGranter(
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
         writes.WriteInputs(attempt, parameters.Slot.Executor, inputs);
         _effects.OnClaimed(cells, attempt, inputs);
-        if (parameters.Home is { } home && home != parameters.Slot.Executor) RecordSteal(cells, task, attempt, parameters.Slot.Executor, home);
+        if (parameters.Home is { } home && home != parameters.Slot.Executor)
+            RecordSteal(cells, task, attempt, parameters.Slot.Executor, home);
         var claim = claims.Track(attempt, status);
         claim.OutcomeObservers = OutcomeObserversOf(next, parameters.Slot);
         if (Assertions.Enabled) Assertions.Check(cells.StatusOf(task.Index)?.CompareTo(status) >= 0, "a dispatch follows its stored claim");
-        var dispatch = DispatchBuilder.Build(turn, cells, attempt, parameters.Slot, parameters.Arguments) with { CreditsUsed = parameters.CreditsUsed };
+        var dispatch = DispatchBuilder.Build(
+            turn, cells, attempt, parameters.Slot, parameters.Arguments) with
+        { CreditsUsed = parameters.CreditsUsed };
         if (task.IsReplayed) dispatch = decisions.AttachRequest(cells, dispatch);
         claims.Large.Add(claim, cells);
         if (QuorumClaims.NeedsQuorum(cells, task))
@@ -273,7 +287,8 @@ internal sealed class ClaimGranter(
 
         if (claim.Ballot is not null)
         {
-            majority.DispatchWhenDurable(parameters.Slot, dispatch with { LeaseUntilUnixMs = MajorityTiming.ExecutorDeadlineMs(attempt.Token, turn.Settings.Lease) }, dot.Seq);
+            majority.DispatchWhenDurable(parameters.Slot,
+                dispatch with { LeaseUntilUnixMs = MajorityTiming.ExecutorDeadlineMs(attempt.Token, turn.Settings.Lease) }, dot.Seq);
             return;
         }
 
@@ -287,7 +302,8 @@ internal sealed class ClaimGranter(
     {
         turn.Outbox.Notify(new TaskStolen(cells.Id, task.Id, attempt.Attempt, executor, home));
         var key = CellPayloads.AttemptEndKey(task.Index, attempt.Generation, attempt.Attempt, executor);
-        if (cells.Find(CellKind.Stolen, key) is null) writes.Write(new CellKey(cells.Id, CellKind.Stolen, key), StolenAttemptCell.Encode(home));
+        if (cells.Find(CellKind.Stolen, key) is null)
+            writes.Write(new CellKey(cells.Id, CellKind.Stolen, key), StolenAttemptCell.Encode(home));
     }
 
     private CallArguments? Resolve(NextAttempt next)
@@ -295,7 +311,8 @@ internal sealed class ClaimGranter(
         var (cells, task, generation, number) = next;
         if (task.IsReplayed && cells.Method!.Journal.Decisions.Count > 0) return new CallArguments(DecisionCoordinator.NoArguments, null);
         // If there is no memory for the result, fail the task before it has any effect.
-        var arguments = writes.Memory.FindWorkflowLimitFailure(cells, WorkflowLimits.ResultBytesMax) is { } memoryFailure && !cells.IsCleanup(task)
+        var arguments = writes.Memory.FindWorkflowLimitFailure(cells, WorkflowLimits.ResultBytesMax) is { } memoryFailure
+            && !cells.IsCleanup(task)
             && !cells.IsStep
             ? new CallArguments(default, memoryFailure)
             : CallArguments.Of(cells, task, generation, number);
@@ -309,7 +326,8 @@ internal sealed class ClaimGranter(
 
     // Home is the task's preferred node at the time that the slot was chosen. CreditsUsed is 0 if the credit is reserved until the dispatch
     // is sent.
-    private readonly record struct ClaimParameters(SlotSource Slot, NodeId? Home, HlcTimestamp Timestamp, long CreditsUsed, CallArguments Arguments);
+    private readonly record struct ClaimParameters(
+        SlotSource Slot, NodeId? Home, HlcTimestamp Timestamp, long CreditsUsed, CallArguments Arguments);
 }
 
 /// <summary>An attempt that the planner wants to start, and has not claimed yet.</summary>

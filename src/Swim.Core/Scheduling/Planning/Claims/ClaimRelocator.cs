@@ -60,7 +60,8 @@ internal sealed class ClaimRelocator(TurnContext turn, CellStore store, RunWrite
 
     private static bool IsObsolete(WorkflowCells cells, AttemptId attempt, TaskStatus status) => status.Generation != attempt.Generation
         ? status.Generation > attempt.Generation
-        : status.State.IsTerminal() || status.Attempt > attempt.Attempt || cells.HasEnded(attempt.Task, attempt.Generation, attempt.Attempt);
+        : status.State.IsTerminal() || status.Attempt > attempt.Attempt
+            || cells.HasEnded(attempt.Task, attempt.Generation, attempt.Attempt);
 
     private static bool UpdateProgress(RunState run, AttemptId attempt, TaskProgress progress)
     {

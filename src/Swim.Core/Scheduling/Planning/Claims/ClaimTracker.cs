@@ -17,7 +17,8 @@ namespace Swim.Core.Planning.Claims;
 /// Monitors the claimed attempts of the workflows that this node plans. It records heartbeats, resends dispatches and stop requests that go
 /// unanswered, and determines when an attempt is lost. It is only in memory, and a new planner rebuilds it from the cells.
 /// </summary>
-internal sealed class ClaimTracker(TurnContext turn, CellStore store, RunWriter writes, SlotOfferTable offers, DeadlineQueue timers, QuorumClaims quorumClaims)
+internal sealed class ClaimTracker(
+    TurnContext turn, CellStore store, RunWriter writes, SlotOfferTable offers, DeadlineQueue timers, QuorumClaims quorumClaims)
 {
     private readonly Dictionary<AttemptId, TrackedClaim> _claims = [];
     private readonly Dictionary<(WorkflowId Workflow, int Task), AttemptId> _attemptByTask = [];
@@ -67,7 +68,8 @@ internal sealed class ClaimTracker(TurnContext turn, CellStore store, RunWriter 
             LastHeartbeatTicks = turn.Now.Ticks,
             SentTicks = turn.Now.Ticks,
         };
-        if (store.Find(attempt.Workflow)?.Submission is { Voters.Count: > 0 } submission) claim.Ballot = new MajorityBallot(attempt, submission.Voters, turn.Placement);
+        if (store.Find(attempt.Workflow)?.Submission is { Voters.Count: > 0 } submission)
+            claim.Ballot = new MajorityBallot(attempt, submission.Voters, turn.Placement);
         if (Assertions.Enabled)
         {
             Assertions.Check(
@@ -86,9 +88,11 @@ internal sealed class ClaimTracker(TurnContext turn, CellStore store, RunWriter 
     public bool IsLost(TrackedClaim claim)
     {
         if (MayReconnectElsewhere(claim)) return false;
-        var isGone = turn.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch || turn.Placement.HasLeft(claim.Executor) || turn.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch);
+        var isGone = turn.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch || turn.Placement.HasLeft(claim.Executor)
+            || turn.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch);
         isGone |= IsFromBeforeRestore(claim);
-        return isGone || (claim.MayRunAgain && turn.Placement.IsDown(claim.Executor)) || claim.UnansweredProbes * turn.Settings.DispatchResend >= TimeoutOf(claim);
+        return isGone || (claim.MayRunAgain && turn.Placement.IsDown(claim.Executor))
+            || claim.UnansweredProbes * turn.Settings.DispatchResend >= TimeoutOf(claim);
     }
 
     /// <summary>
@@ -102,7 +106,8 @@ internal sealed class ClaimTracker(TurnContext turn, CellStore store, RunWriter 
         claim.MayMove && claim.UnansweredProbes * turn.Settings.DispatchResend < WorkerTiming.Lease;
 
     // An attempt under a majority lease stops by itself when the lease isn't renewed, so the planner needn't wait longer than that.
-    private TimeSpan TimeoutOf(TrackedClaim claim) => claim is { Ballot: not null, MayRunAgain: true } ? turn.Settings.Lease : turn.Settings.AnswerPatience;
+    private TimeSpan TimeoutOf(TrackedClaim claim) =>
+        claim is { Ballot: not null, MayRunAgain: true } ? turn.Settings.Lease : turn.Settings.AnswerPatience;
 
     /// <summary>
     /// Marks an attempt that its executor didn't start, so that it gets another slot. The message is ignored if the attempt has been seen
@@ -110,7 +115,9 @@ internal sealed class ClaimTracker(TurnContext turn, CellStore store, RunWriter 
     /// </summary>
     public void OnHandedBack(AttemptId attempt)
     {
-        if (!_claims.TryGetValue(attempt, out var claim) || store.Find(attempt.Workflow)?.StatusOf(attempt.Task) is { State: TaskState.Running }) return;
+        if (!_claims.TryGetValue(attempt, out var claim)
+            || store.Find(attempt.Workflow)?.StatusOf(attempt.Task) is { State: TaskState.Running })
+            return;
         claim.HandedBack = true;
         Touch(attempt);
     }
@@ -123,7 +130,8 @@ internal sealed class ClaimTracker(TurnContext turn, CellStore store, RunWriter 
             if (!_claims.TryGetValue(attempt, out var claim) || claim.Executor != executor)
             {
                 // The task may have been cancelled while its executor was considered dead.
-                if (store.Find(attempt.Workflow)?.StatusOf(attempt.Task) is { State: TaskState.Cancelled }) turn.Send(executor, new StopAttempt(attempt));
+                if (store.Find(attempt.Workflow)?.StatusOf(attempt.Task) is { State: TaskState.Cancelled })
+                    turn.Send(executor, new StopAttempt(attempt));
                 continue;
             }
 
@@ -171,7 +179,8 @@ internal sealed class ClaimTracker(TurnContext turn, CellStore store, RunWriter 
     /// <summary>Stops tracking the claims in buckets that this node no longer stores.</summary>
     public void OnPlacementChanged()
     {
-        foreach (var attempt in _claims.Keys.Where(attempt => !turn.Placement.Holds(Buckets.BucketOf(attempt.Workflow.Place))).ToList()) Untrack(attempt);
+        foreach (var attempt in _claims.Keys.Where(attempt => !turn.Placement.Holds(Buckets.BucketOf(attempt.Workflow.Place))).ToList())
+            Untrack(attempt);
     }
 
     /// <summary>Stops tracking the task's claim, whichever attempt it belongs to.</summary>
@@ -205,7 +214,13 @@ internal sealed class ClaimTracker(TurnContext turn, CellStore store, RunWriter 
         if (status is not { State: TaskState.Claimed } || ClaimedAttempt.Of(attempt.Workflow, attempt.Task, status) != attempt) return;
         var claim = _claims[attempt];
         var timestamp = writes.NextTimestamp();
-        var running = status with { State = TaskState.Running, Timestamp = timestamp, Node = turn.Self, Detail = status.Detail with { Token = attempt.Token } };
+        var running = status with
+        {
+            State = TaskState.Running,
+            Timestamp = timestamp,
+            Node = turn.Self,
+            Detail = status.Detail with { Token = attempt.Token },
+        };
         writes.WriteStatus(attempt.Workflow, attempt.Task, timestamp, running);
         claim.LastHeartbeatTicks = turn.Now.Ticks;
     }

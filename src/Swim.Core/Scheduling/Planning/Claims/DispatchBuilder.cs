@@ -23,7 +23,8 @@ internal static class DispatchBuilder
         if (Assertions.Enabled) Assertions.Check(arguments.Failure is null, "an attempt is dispatched only with resolved arguments");
         var task = cells.Definition!.Tasks[attempt.Task];
         var key = EffectWriter.KeyOf(cells, attempt);
-        var isPreemptible = LossPolicy.MayBePreempted(cells, task, attempt.Generation) && turn.Placement.LevelOf(slot.Executor) >= Scheduling.Level;
+        var isPreemptible = LossPolicy.MayBePreempted(cells, task, attempt.Generation)
+            && turn.Placement.LevelOf(slot.Executor) >= Scheduling.Level;
         var json = ToolTrace.Concerns(task.Tool) ? ToolTrace.Inject(task.Tool, arguments.Json.ToArray(), TraceOf(cells)) : arguments.Json;
         return new Dispatch(attempt, turn.Placement.Epoch, slot.Epoch, 0, task.Tool, json, task.Timeout)
         {
@@ -58,7 +59,8 @@ internal static class DispatchBuilder
     public static TaskCheckpoint? CheckpointOf(WorkflowCells cells, TaskDefinition task, AttemptId attempt)
     {
         if (!cells.MayHave(CellKind.TaskCheckpoint)) return null;
-        var firstGeneration = Math.Max(Generations.KeyGenerationOf(cells, task.Index, attempt.Generation), Generations.FirstCountedGeneration(cells, task, attempt.Generation));
+        var firstGeneration = Math.Max(Generations.KeyGenerationOf(cells, task.Index, attempt.Generation),
+            Generations.FirstCountedGeneration(cells, task, attempt.Generation));
         // This iterates over cells instead of generations, because the range can span billions of generations.
         return cells.OfTask(CellKind.TaskCheckpoint, task.Index).Select(static cell => (int)cell.Key.Subkey.B).Reverse()
             .Where(generation => generation == attempt.Generation || (generation >= firstGeneration && generation < attempt.Generation))

@@ -115,7 +115,8 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
     private bool IsLeaderActive() => _lastStart is not null
         && _leader is { } leader && turn.Now.Since(_activeTicks) < LeaderIdleTimeout && store.Find(leader) is { IsOpen: true };
 
-    private bool CouldLead(Waiter waiter) => store.Find(waiter.Workflow) is { } first && memory.IsFreedByFinishing(first.Bucket) && MayLead(first);
+    private bool CouldLead(Waiter waiter) =>
+        store.Find(waiter.Workflow) is { } first && memory.IsFreedByFinishing(first.Bucket) && MayLead(first);
 
     // A new leader must wait until the memory that earlier leaders added has been archived. If that doesn't happen, they may be waiting for
     // another workflow, which is then allowed to continue.

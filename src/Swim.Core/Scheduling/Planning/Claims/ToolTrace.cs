@@ -24,9 +24,12 @@ public static class ToolTrace
     {
         var (section, parent, state) =
             tool == ToolCatalog.Shell ? ("env", "TRACEPARENT", "TRACESTATE") : ("headers", "traceparent", "tracestate");
-        if (trace.Length == 0 || !CanonicalJson.TryRead(arguments.Span, out var parsed) || parsed is not JsonObject fields) return arguments;
+        if (trace.Length == 0 || !CanonicalJson.TryRead(arguments.Span, out var parsed) || parsed is not JsonObject fields)
+            return arguments;
         if (!fields.ContainsKey(section)) fields[section] = new JsonObject();
-        if (fields[section] is not JsonObject { Count: <= HeadersMax - 2 } entries || ContainsName(entries, parent) || ContainsName(entries, state)) return arguments;
+        if (fields[section] is not JsonObject { Count: <= HeadersMax - 2 } entries || ContainsName(entries, parent)
+            || ContainsName(entries, state))
+            return arguments;
         var parts = trace.Split(' ', 2);
         entries[parent] = parts[0];
         if (parts is [_, { Length: > 0 } text] && text.All(static character => character is >= ' ' and <= '~')) entries[state] = text;
@@ -34,5 +37,6 @@ public static class ToolTrace
         return traced.Length <= WorkflowLimits.ArgumentsBytesMax ? traced : arguments;
     }
 
-    private static bool ContainsName(JsonObject entries, string name) => entries.Any(entry => entry.Key.Equals(name, StringComparison.OrdinalIgnoreCase));
+    private static bool ContainsName(JsonObject entries, string name) =>
+        entries.Any(entry => entry.Key.Equals(name, StringComparison.OrdinalIgnoreCase));
 }

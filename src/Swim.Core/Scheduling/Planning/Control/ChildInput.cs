@@ -28,7 +28,8 @@ internal sealed record ChildInput(int Elements, byte[] Json, WorkflowId Source =
     {
         if (arguments["replicas"] is { } replicas) return new ChildInput(replicas.GetValue<int>(), []);
         if (arguments["input"] is { } input) return new ChildInput(1, CanonicalJson.Write(values.Resolve(input, scope)));
-        if (arguments["matrix"] is JsonArray axes) return OfMatrix(axes, values.ResolveWithoutCopy(arguments["exclude"], scope), values, scope);
+        if (arguments["matrix"] is JsonArray axes)
+            return OfMatrix(axes, values.ResolveWithoutCopy(arguments["exclude"], scope), values, scope);
         if (arguments["foreach"] is not { } expression) return None;
         var list = ListOf("foreach", expression, values, scope);
         if (list is not LazyResultList<DocumentNode> { Child: var source }) return Of(list);

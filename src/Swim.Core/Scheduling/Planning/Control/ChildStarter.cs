@@ -37,7 +37,9 @@ internal sealed class ChildStarter(CellStore store, RunWriter writes, ReplanQueu
         if (input.Elements * body.Tasks.Sum(static task => (long)task.DependsOn.Count) > WorkflowLimits.EdgesMax)
             return new TaskFailure(FlowCodes.TreeTooLarge, $"The loop has over {WorkflowLimits.EdgesMax} dependencies: split it.", false);
         if (!TryReserveTasks(parent.Root!, tasks)) return TooLarge(tasks);
-        if (writes.Memory.FindStorageFailure(parent, definition.Length + input.Json.Length + (tasks * MemoryAccount.PerTask)) is { } memoryFailure) return memoryFailure;
+        if (writes.Memory.FindStorageFailure(
+            parent, definition.Length + input.Json.Length + (tasks * MemoryAccount.PerTask)) is { } memoryFailure)
+            return memoryFailure;
         var lineage = InSaga(LineageOf(scope, round, input.Source), parent, body).Encode();
         var content = WorkflowId.FromRandom(0, definition, input.Json).Content;
         var id = new WorkflowId(Lineage.PlaceOf(parent.Id, scope.Task.Value, round), StableHash.Of(lineage, content));
@@ -78,7 +80,8 @@ internal sealed class ChildStarter(CellStore store, RunWriter writes, ReplanQueu
         var (cells, task) = (scope.Cells, scope.Task!.Value);
         var inputs = StaleInputs.CurrentInputsOf(cells, cells.Definition!.Tasks[task]).Select(DependencyOutcome.Of);
         return new Lineage(
-            cells.Root!.Id, cells.Id, task, round, scope.Attempt, TaskKeys.Of(cells, task, round), TaskKeys.PathHashOf(cells, task), [.. inputs],
+            cells.Root!.Id, cells.Id, task, round, scope.Attempt, TaskKeys.Of(cells, task, round), TaskKeys.PathHashOf(cells, task),
+            [.. inputs],
             source);
     }
 

@@ -15,7 +15,8 @@ namespace Swim.Core.Planning.Control;
 /// stopped as superseded.
 /// </summary>
 internal sealed class ChildSupervisor(
-    TurnContext turn, CellStore store, RunWriter writes, ReplanQueue replans, ControlTaskWriter controls, TaskOutcomeWriter outcomes, ChildStarter starter)
+    TurnContext turn, CellStore store, RunWriter writes, ReplanQueue replans, ControlTaskWriter controls, TaskOutcomeWriter outcomes,
+    ChildStarter starter)
 {
     /// <summary>Replans the open children of a task, so that they react to a change in its status.</summary>
     public void Wake(RunState run, int task)
@@ -56,12 +57,14 @@ internal sealed class ChildSupervisor(
     {
         // If a user rolls back a loop element after it has succeeded, the enclosing tasks keep their outcomes.
         if (child.Phase == WorkflowPhase.RollingBack) return child.Cause != StopCause.RolledBack || !status.State.IsTerminal();
-        var isStopped = (child.Run!.IsCutShort && child.Cause is not (StopCause.Timeout or StopCause.Failed)) || WasStoppedWithoutMeetingRule(child);
+        var isStopped = (child.Run!.IsCutShort && child.Cause is not (StopCause.Timeout or StopCause.Failed))
+            || WasStoppedWithoutMeetingRule(child);
         return !isStopped || (status.State == TaskState.Succeeded && HasRevokedSuccess(child));
     }
 
     // The task is open, and its child is missing or was stopped.
-    private void OnChildMissingOrStopped(WorkflowCells cells, TaskDefinition task, TaskStatus status, ChildTarget followed, WorkflowCells? child)
+    private void OnChildMissingOrStopped(
+        WorkflowCells cells, TaskDefinition task, TaskStatus status, ChildTarget followed, WorkflowCells? child)
     {
         if (cells.Run!.MustStop(task)) outcomes.Cancel(cells, task.Index, status, null);
         else if (child is null && turn.Now.WallMs - status.Timestamp.PhysicalMs < FlowCodes.LostAfterMs)
@@ -98,7 +101,8 @@ internal sealed class ChildSupervisor(
     private void Restart(WorkflowCells cells, TaskDefinition task, TaskStatus status, int attempt, int round)
     {
         if (task is { Flow.Body: null, AtMostOnce: true })
-            outcomes.Fail(cells.Id, task.Index, status, "LOST", "The workflow that it returned was lost, and the task may run at most once.");
+            outcomes.Fail(
+                cells.Id, task.Index, status, "LOST", "The workflow that it returned was lost, and the task may run at most once.");
         else if (task.Flow.Body is null) RetryHandler(cells, task, status);
         else if (cells.IsPaused) cells.Root!.Run!.Cache.Paused.Add(cells.Id);
         else if (cells.Run!.IsReady(task))
@@ -108,7 +112,8 @@ internal sealed class ChildSupervisor(
     private void RetryHandler(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         var timestamp = writes.NextTimestamp();
-        var retryWait = new TaskStatus(status.Generation, TaskState.RetryWait, status.Attempt, timestamp, turn.Self, TaskStatusDetail.Empty);
+        var retryWait = new TaskStatus(
+            status.Generation, TaskState.RetryWait, status.Attempt, timestamp, turn.Self, TaskStatusDetail.Empty);
         writes.WriteStatus(cells.Id, task.Index, timestamp, retryWait);
     }
 

@@ -68,7 +68,8 @@ internal sealed class ControlFlowPlanner
         else if (run.Definition.Group?.Completion.EndsEarly == true && new ChildEvaluator(cells).IsRuleMet)
             _writes.WriteStop(cells, StopCause.NotNeeded);
         else if (RollbackPlanner.MustStopForRollback(cells, run)) _writes.WriteStop(cells, StopCause.Failed);
-        else if (run.Definition.Timeout is { } timeout && !_store.System.Pause.IsPaused && !cells.AwaitsParent) CheckTimeout(cells, timeout);
+        else if (run.Definition.Timeout is { } timeout && !_store.System.Pause.IsPaused && !cells.AwaitsParent)
+            CheckTimeout(cells, timeout);
         return true;
     }
 
@@ -94,7 +95,8 @@ internal sealed class ControlFlowPlanner
     /// </summary>
     public bool TryReconcile(WorkflowCells cells, RunState run, TaskDefinition task)
     {
-        if (task.Flow.Until is not null || (cells.HasRetries && cells.ChildIdOf(task.Index) is null)) Until.CarrySuccessForward(cells, task);
+        if (task.Flow.Until is not null || (cells.HasRetries && cells.ChildIdOf(task.Index) is null))
+            Until.CarrySuccessForward(cells, task);
         if (run.HasCache && run.Cache.Children.Count > 0) _children.Wake(run, task.Index);
         if (run.HasCache) ReleaseHeld(cells, run, task.Index);
         var status = cells.StatusOf(task.Index);

@@ -16,11 +16,12 @@ namespace Swim.Core.Planning.Control;
 /// after the task has finished, the task is corrected. A success replaces a failure, and a different result is written in a new generation,
 /// to which <c>on_winner_change</c> then applies.
 /// </summary>
-internal sealed class ControlTaskWriter(TurnContext turn, CellStore store, RunWriter writes, ReplanQueue replans, UntilLoop untilLoop, TaskOutcomeWriter outcomes)
+internal sealed class ControlTaskWriter(
+    TurnContext turn, CellStore store, RunWriter writes, ReplanQueue replans, UntilLoop untilLoop, TaskOutcomeWriter outcomes)
 {
     /// <summary>
-    /// Marks the task as running, without an executor or votes. Its recorded inputs are <paramref name="inputs"/>, or by default the current
-    /// results of its dependencies.
+    /// Marks the task as running, without an executor or votes. Its recorded inputs are <paramref name="inputs"/>, or by default the
+    /// current results of its dependencies.
     /// </summary>
     public void Begin(ValueScope scope, ControlTarget follows, IReadOnlyList<TaskInput>? inputs = null)
     {
@@ -30,14 +31,16 @@ internal sealed class ControlTaskWriter(TurnContext turn, CellStore store, RunWr
         var status = new TaskStatus(scope.Generation, TaskState.Running, scope.Attempt, timestamp, turn.Self, detail);
         writes.WriteStatus(cells.Id, task, timestamp, status);
         writes.WriteInputs(
-            ClaimedAttempt.Of(cells.Id, task, status), NodeId.None, inputs ?? StaleInputs.CurrentInputsOf(cells, cells.Definition!.Tasks[task]));
+            ClaimedAttempt.Of(cells.Id, task, status), NodeId.None,
+            inputs ?? StaleInputs.CurrentInputsOf(cells, cells.Definition!.Tasks[task]));
     }
 
     /// <summary>Fails a task that can't start, or retries it later if the values that it needs haven't arrived.</summary>
     public void FailToStart(ValueScope scope, TaskFailure failure)
     {
         if (failure == FlowCodes.NotHereYet) replans.AddDelayed(scope.Cells.Id, scope.Task!.Value);
-        else outcomes.FailUnclaimed(scope.Cells, scope.Cells.Definition!.Tasks[scope.Task!.Value], scope.Generation, scope.Attempt, failure);
+        else outcomes.FailUnclaimed(
+            scope.Cells, scope.Cells.Definition!.Tasks[scope.Task!.Value], scope.Generation, scope.Attempt, failure);
     }
 
     /// <summary>
@@ -69,7 +72,8 @@ internal sealed class ControlTaskWriter(TurnContext turn, CellStore store, RunWr
     }
 
     private bool? IsLast(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome end) =>
-        untilLoop.IsLast(cells, task, status, values => end.NamesChild ? values.Results(cells.ChildOf(task.Index)) : ValueNodes.Of(end.Json));
+        untilLoop.IsLast(
+            cells, task, status, values => end.NamesChild ? values.Results(cells.ChildOf(task.Index)) : ValueNodes.Of(end.Json));
 
     private bool Correct(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome end)
     {

@@ -47,7 +47,8 @@ internal sealed class Matrix
         {
             if (!Array.Exists(excluded, set => set.Value.Contains(KeyOf(set.Key, picks))))
                 yield return ValueNodes.Map(_axes.Select((axis, axisIndex) => (axis.Name, axis.Items[picks[axisIndex]])));
-            for (var axisIndex = picks.Length - 1; axisIndex >= 0 && ++picks[axisIndex] == _axes[axisIndex].Items.Count; axisIndex--) picks[axisIndex] = 0;
+            for (var axisIndex = picks.Length - 1; axisIndex >= 0 && ++picks[axisIndex] == _axes[axisIndex].Items.Count; axisIndex--)
+                picks[axisIndex] = 0;
         }
     }
 

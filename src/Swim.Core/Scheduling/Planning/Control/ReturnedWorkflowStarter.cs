@@ -13,7 +13,8 @@ namespace Swim.Core.Planning.Control;
 /// Validates a workflow that a handler has returned as its result, and starts it as a child. From then on, the handler's task behaves like
 /// a <c>run</c> task, and finishes when the child does.
 /// </summary>
-internal sealed class ReturnedWorkflowStarter(TurnContext turn, CellStore store, RunWriter writes, ChildStarter starter, TaskOutcomeWriter outcomes)
+internal sealed class ReturnedWorkflowStarter(
+    TurnContext turn, CellStore store, RunWriter writes, ChildStarter starter, TaskOutcomeWriter outcomes)
 {
     /// <summary>The maximum nesting depth of child workflows, which bounds recursion.</summary>
     public const int DepthMax = 100;
@@ -62,7 +63,8 @@ internal sealed class ReturnedWorkflowStarter(TurnContext turn, CellStore store,
     private static TaskDefinition Inherit(TaskDefinition task, Priority priority) => task switch
     {
         { Flow.Body: { } body } => task with { Flow = task.Flow with { Body = Inherit(body, priority) } },
-        { IsControl: false, Scheduling: { Priority: Priority.Normal } scheduling } => task with { Scheduling = scheduling with { Priority = priority } },
+        { IsControl: false, Scheduling: { Priority: Priority.Normal } scheduling } =>
+            task with { Scheduling = scheduling with { Priority = priority } },
         _ => task,
     };
 

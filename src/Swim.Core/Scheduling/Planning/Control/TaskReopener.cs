@@ -32,7 +32,8 @@ internal sealed class TaskReopener(TurnContext turn, RunWriter writes)
     /// <summary>Makes a finished workflow active again, in a new generation.</summary>
     public void Activate(WorkflowCells cells)
     {
-        var entry = new PhaseEntry(cells.Generation + 1, WorkflowPhase.Active, StopCause.None) { ParentGeneration = cells.Parent?.Generation ?? 0 };
+        var entry =
+            new PhaseEntry(cells.Generation + 1, WorkflowPhase.Active, StopCause.None) { ParentGeneration = cells.Parent?.Generation ?? 0 };
         writes.Write(new CellKey(cells.Id, CellKind.PhaseEntered, entry.Key), entry.Encode());
     }
 
@@ -41,7 +42,8 @@ internal sealed class TaskReopener(TurnContext turn, RunWriter writes)
     private void Reopen(TaskToReopen reopening)
     {
         var (cells, task) = (reopening.Cells, reopening.Cells.Definition!.Tasks[reopening.Task]);
-        var (status, inputs) = (cells.StatusOf(reopening.Task)!, StaleInputs.RecordedInputsOf(cells, task, evenCancelled: true)?.Inputs ?? []);
+        var (status, inputs) =
+            (cells.StatusOf(reopening.Task)!, StaleInputs.RecordedInputsOf(cells, task, evenCancelled: true)?.Inputs ?? []);
         // The idempotency keys of a workflow method don't depend on its generation.
         if (!task.IsReplayed) WriteRetryRecord(reopening, task, status);
         var timestamp = writes.NextTimestamp();
@@ -64,10 +66,13 @@ internal sealed class TaskReopener(TurnContext turn, RunWriter writes)
     private void WriteRetryRecord(TaskToReopen reopening, TaskDefinition task, TaskStatus ended)
     {
         var (next, hasSucceeded) = (ended.Generation + 1, ended.State == TaskState.Succeeded);
-        var key = reopening.NewKey ? next : Generations.KeyGenerationOf(reopening.Cells, reopening.Task, reopening.Cells.RoundOf(reopening.Task, ended));
+        var key = reopening.NewKey
+            ? next
+            : Generations.KeyGenerationOf(reopening.Cells, reopening.Task, reopening.Cells.RoundOf(reopening.Task, ended));
         var since = reopening.NewKey || hasSucceeded ? next : Generations.FirstCountedGeneration(reopening.Cells, task, ended.Generation);
         var previousOutcome = hasSucceeded ? EnumName.Of(ended.State) : DescribeFailure(reopening, ended);
-        writes.Write(new CellKey(reopening.Cells.Id, CellKind.Reopened, Generations.KeyOf(reopening.Task, next, key, since)), NotePayload.Encode(previousOutcome));
+        writes.Write(new CellKey(reopening.Cells.Id, CellKind.Reopened, Generations.KeyOf(reopening.Task, next, key, since)),
+            NotePayload.Encode(previousOutcome));
     }
 
     // A failure without an attempt is stored only in the status, which the retry replaces. So it is copied to the history, as far as the
@@ -76,7 +81,8 @@ internal sealed class TaskReopener(TurnContext turn, RunWriter writes)
     {
         const int CodeBytesMax = 32, MessageBytesMax = 512;
         var (failure, code) = (ended.Detail.Failure, CellPayloads.Clip(ended.Detail.Failure.Code, CodeBytesMax));
-        return ++_failureCount > DetailedFailuresMax || reopening.Cells.EndsOf(reopening.Task, ended.Generation).Any(end => end.End.Failure == failure)
+        return ++_failureCount > DetailedFailuresMax
+            || reopening.Cells.EndsOf(reopening.Task, ended.Generation).Any(end => end.End.Failure == failure)
             ? code
             : $"{code} at {Rfc3339Text.Format(ended.Timestamp.PhysicalMs)} ({CellPayloads.Clip(failure.Message, MessageBytesMax)})";
     }

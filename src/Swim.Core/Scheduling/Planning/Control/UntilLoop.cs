@@ -31,8 +31,10 @@ internal sealed class UntilLoop(TurnContext turn, RunWriter writes, TaskOutcomeW
         if (values.Failure == FlowCodes.NotHereYet) return null;
         var rounds = round.Generation + 1 - Generations.LastRetry(cells, task.Index, round.Generation);
         var failure = values.Failure ?? (rounds % task.Flow.MaxRounds == 0 ? TooManyRounds(task) : null);
-        if (round.State == TaskState.Succeeded || (failure is null && round.State != TaskState.Cancelled)) StartNextRound(cells, task, round);
-        else if (failure is not null && !round.State.IsTerminal()) outcomes.Fail(cells.Id, task.Index, round, failure.Code, failure.Message);
+        if (round.State == TaskState.Succeeded || (failure is null && round.State != TaskState.Cancelled))
+            StartNextRound(cells, task, round);
+        else if (failure is not null && !round.State.IsTerminal())
+            outcomes.Fail(cells.Id, task.Index, round, failure.Code, failure.Message);
         return false;
     }
 
@@ -47,7 +49,9 @@ internal sealed class UntilLoop(TurnContext turn, RunWriter writes, TaskOutcomeW
         // instead.
         if (task.Flow.Body is not null && !Generations.HasFinalResult(cells, task)) return;
         if (cells.ResultsOf(task.Index).Min(ResultOrder.WinnerFirst) is not { } cell || RunPayloads.Result(cell) is not { } result) return;
-        if (result.Generation >= status.Generation || result.Generation < Generations.FirstCountedGeneration(cells, task, status.Generation)) return;
+        if (result.Generation >= status.Generation
+            || result.Generation < Generations.FirstCountedGeneration(cells, task, status.Generation))
+            return;
         if (cells.BytesOf(result.Output) is not { } json) return;
         writes.CopyInputs(cells, task.Index, result, status.Generation);
         writes.WriteSuccess(cells.Id, task.Index, result with { Generation = status.Generation }, json, TaskStatusDetail.Empty);

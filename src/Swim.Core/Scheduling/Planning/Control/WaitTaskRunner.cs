@@ -16,13 +16,15 @@ namespace Swim.Core.Planning.Control;
 /// Runs <see cref="ControlTools.Wait"/> tasks, which wait for a delay or an event (signal). A wait uses no slot: it costs only its status,
 /// a timer, and an in-memory listener under the event's name.
 /// </summary>
-internal sealed class WaitTaskRunner(TurnContext turn, CellStore store, RunWriter writes, ReplanQueue replans, ControlTaskWriter controls, TaskOutcomeWriter outcomes)
+internal sealed class WaitTaskRunner(
+    TurnContext turn, CellStore store, RunWriter writes, ReplanQueue replans, ControlTaskWriter controls, TaskOutcomeWriter outcomes)
 {
     public void Begin(ValueScope scope)
     {
         var values = new FlowValueResolver();
         var arguments = values.ResolveArguments(scope) ?? [];
-        foreach (var error in arguments.Select(static argument => WaitTerms.ValidateArgument(argument.Key, argument.Value)).OfType<string>())
+        foreach (var error in arguments.Select(static argument => WaitTerms.ValidateArgument(argument.Key, argument.Value))
+            .OfType<string>())
             values.Fail(ToolFailureCode.InvalidArgument, error);
         var after = EventMatcher.LastUsedTimestamp(scope.Cells, scope.Task!.Value, scope.Generation);
         if (values.Failure is { } failure) controls.FailToStart(scope, failure);
@@ -60,7 +62,8 @@ internal sealed class WaitTaskRunner(TurnContext turn, CellStore store, RunWrite
 
     // A debounced job with a maximum delay has a deadline that also ends its initial delay.
     private static long DueByMsOf(ValueScope scope) =>
-        scope.Cells.Submission!.Options is { DueByMs: > 0 and var dueByMs } && scope.Cells.Definition!.Tasks[scope.Task!.Value].IsInitialDelay
+        scope.Cells.Submission!.Options is { DueByMs: > 0 and var dueByMs }
+            && scope.Cells.Definition!.Tasks[scope.Task!.Value].IsInitialDelay
             ? dueByMs
             : long.MaxValue;
 

@@ -47,7 +47,8 @@ internal sealed class ContinuationPlanner(TurnContext turn, CellStore store, Run
         if (loads.MustLoad(parentId.Place)) LoadArchivedParent(cells.Id, parentId);
         else if (store.Find(parentId) is { Run: { } run } parent && parent.Submission!.Namespace == cells.Submission!.Namespace)
             OnParentFound(cells, parent, run.Outcome);
-        else if (cells.OwningBucket!.Tombstones.Find(parentId) is { } tombstone) OnParentDeleted(cells, parentId, CellPayloads.Tombstone(tombstone));
+        else if (cells.OwningBucket!.Tombstones.Find(parentId) is { } tombstone)
+            OnParentDeleted(cells, parentId, CellPayloads.Tombstone(tombstone));
         else OnParentMissing(cells, parentId);
     }
 

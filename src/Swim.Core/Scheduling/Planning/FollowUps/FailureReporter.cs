@@ -32,7 +32,8 @@ internal sealed class FailureReporter(CellStore store, RunWriter writes, ReplanQ
     public void Report(WorkflowCells cells, RunState run)
     {
         if (!FailureReports.IsPending(cells, run)) return;
-        if (cells.Submission!.Options is { } options && WorkerTool.Is(options.FailureHandler)) StoreReport(SubmissionOf(cells, run, options));
+        if (cells.Submission!.Options is { } options && WorkerTool.Is(options.FailureHandler))
+            StoreReport(SubmissionOf(cells, run, options));
         writes.Write(new CellKey(cells.Id, CellKind.FailureReported, FailureReports.KeyOf(cells)), CellPayloads.Empty);
     }
 
@@ -59,7 +60,8 @@ internal sealed class FailureReporter(CellStore store, RunWriter writes, ReplanQ
     private static JsonObject FailureOf(WorkflowCells cells, RunState run)
     {
         var status = (run.FirstFailed() ?? run.FirstFailedHandler()) is { } task ? cells.StatusOf(task) : null;
-        var failure = status?.Detail.Failure ?? FlowText.StopReasonOf(cells) ?? new TaskFailure("FAILED", "The workflow has failed.", false);
+        var failure = status?.Detail.Failure ?? FlowText.StopReasonOf(cells)
+            ?? new TaskFailure("FAILED", "The workflow has failed.", false);
         return new JsonObject
         {
             ["attempts"] = status?.Attempt ?? 0,
@@ -75,7 +77,8 @@ internal sealed class FailureReporter(CellStore store, RunWriter writes, ReplanQ
     private static Limit? LimitOf(SubmissionOptions options, JsonObject failure)
     {
         if (options.Headers.IsEmpty || JsonDocumentReader.Read(options.Headers.Span).Root is not { } headers) return null;
-        var parts = headers.Members.Where(static header => header.Name == LimitHeader).SelectMany(static header => header.Value.Value.Split(' '));
+        var parts = headers.Members.Where(static header => header.Name == LimitHeader)
+            .SelectMany(static header => header.Value.Value.Split(' '));
         if (parts.ToArray() is not [var count, var name, .. var groupBy] || !WorkerTool.Is(name)) return null;
         if (!int.TryParse(count, CultureInfo.InvariantCulture, out var max) || max is < 1 or > Limit.CountMax) return null;
         var suffix = groupBy switch

@@ -51,7 +51,8 @@ internal sealed class Breaker(BreakerRule rule, Action<BreakerState> onTransitio
         if (era != Era || State == BreakerState.Open) return;
         if (State == BreakerState.Closed)
         {
-            _consecutiveCount = health switch { AttemptHealth.Good => 0, AttemptHealth.Bad => _consecutiveCount + 1, _ => _consecutiveCount };
+            _consecutiveCount =
+                health switch { AttemptHealth.Good => 0, AttemptHealth.Bad => _consecutiveCount + 1, _ => _consecutiveCount };
             if (_consecutiveCount >= rule.Failures) Open(now, rule.Reset, rule.Reset);
             return;
         }

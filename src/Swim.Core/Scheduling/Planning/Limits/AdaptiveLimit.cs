@@ -36,6 +36,7 @@ internal sealed class AdaptiveLimit
         }
 
         // The limit grows only while at least half of it is used, because unused capacity says nothing about what the service can handle.
-        if (health == AttemptHealth.Good && 2 * holderCount >= CappedAt(max)) _limit = Math.Min(max, _limit + (_hasFailed ? 1 / _limit : 1));
+        if (health == AttemptHealth.Good && 2 * holderCount >= CappedAt(max))
+            _limit = Math.Min(max, _limit + (_hasFailed ? 1 / _limit : 1));
     }
 }

@@ -68,7 +68,8 @@ internal sealed class KeyedSemaphore<TItem, TLine>(TimeSpan aging)
 
     private void Admit(TItem item, LineState state) => (_admitted[item] = state).Admitted.Add(item);
 
-    private LineState GetOrAddLine(TLine line, int max) => _lines.GetValueOrDefault(line) ?? (_lines[line] = new LineState(line, max, ++_lastNumber));
+    private LineState GetOrAddLine(TLine line, int max) =>
+        _lines.GetValueOrDefault(line) ?? (_lines[line] = new LineState(line, max, ++_lastNumber));
 
     private sealed class LineState(TLine line, int max, long number)
     {

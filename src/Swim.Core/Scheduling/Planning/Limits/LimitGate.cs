@@ -77,12 +77,15 @@ internal sealed class LimitGate(TurnContext turn, CellStore store)
     public IEnumerable<TaskRef> Tasks => _requests.Keys.Concat(_trials.Tasks);
 
     /// <summary>The unstarted attempts that are subject to an operator's rate limit.</summary>
-    public IEnumerable<PermitRequest> ThrottledRequests => _requests.Values.Where(static candidate => !candidate.HasStarted && candidate.Options.Throttles.Length > 0);
+    public IEnumerable<PermitRequest> ThrottledRequests =>
+        _requests.Values.Where(static candidate => !candidate.HasStarted && candidate.Options.Throttles.Length > 0);
 
     /// <summary>The number of tasks that are waiting for limits or holding them.</summary>
     public int Count => _requests.Count + _trials.Tasks.Count;
 
-    /// <summary>Returns true if the attempt may wait for a slot. Otherwise, <see cref="TakeChanged"/> returns its task once it may.</summary>
+    /// <summary>
+    /// Returns true if the attempt may wait for a slot. Otherwise, <see cref="TakeChanged"/> returns its task once it may.
+    /// </summary>
     public bool TryPass(WorkflowCells cells, ResolvedTaskOptions options, int generation, int attempt)
     {
         if (TryPassLimits(cells, options, generation, attempt)) return _trials.TryPass(cells, options, generation, attempt);
@@ -180,7 +183,8 @@ internal sealed class LimitGate(TurnContext turn, CellStore store)
         while (!PostponesRequests && _requestsThisTurn < AwaitingSlotMax && _requesting.TakeAdmitted() is { } requesting)
         {
             _requestsThisTurn++;
-            if (requesting.Permits.Count == 0) _awaitingSlot.Enter(requesting, SlotClassOf(requesting), AwaitingSlotMax, requesting.Options.Precedence);
+            if (requesting.Permits.Count == 0)
+                _awaitingSlot.Enter(requesting, SlotClassOf(requesting), AwaitingSlotMax, requesting.Options.Precedence);
             else _permits.Request(requesting, requesting.AwaitedLimit!);
         }
 
@@ -194,7 +198,8 @@ internal sealed class LimitGate(TurnContext turn, CellStore store)
         _workflowConcurrency.Age(turn.Now.WallMs);
         _throttled.Age(turn.Now.WallMs);
         _trials.OnTick();
-        foreach (var permit in _permits.Renew().Where(permit => ReleaseExpiredPermits(permit.Request))) _changedTasks.Enqueue(permit.Request.Options.Ref);
+        foreach (var permit in _permits.Renew().Where(permit => ReleaseExpiredPermits(permit.Request)))
+            _changedTasks.Enqueue(permit.Request.Options.Ref);
     }
 
     /// <summary>Sends this turn's permit requests and releases.</summary>
@@ -225,7 +230,8 @@ internal sealed class LimitGate(TurnContext turn, CellStore store)
 
     private bool TryPassLimits(WorkflowCells cells, ResolvedTaskOptions options, int generation, int attempt)
     {
-        if (_requests.GetValueOrDefault(options.Ref) is { HasStarted: false } old && !old.Options.Throttles.SequenceEqual(options.Throttles))
+        if (_requests.GetValueOrDefault(options.Ref) is { HasStarted: false } old
+            && !old.Options.Throttles.SequenceEqual(options.Throttles))
             Close(options.Ref, isHandedOver: false);
         if (!IsLimited(cells, options.Task))
         {
@@ -234,7 +240,8 @@ internal sealed class LimitGate(TurnContext turn, CellStore store)
         }
 
         if (Find(options.Ref, generation, attempt) is { } existing)
-            return existing.HasStarted || (!ReleaseExpiredPermits(existing) && existing is { HasPassedMaxConcurrency: true, AwaitedLimit: null });
+            return existing.HasStarted
+                || (!ReleaseExpiredPermits(existing) && existing is { HasPassedMaxConcurrency: true, AwaitedLimit: null });
         var request = Open(cells, options, generation, attempt);
         if (MaxConcurrencyOf(cells) is var (owner, max)) _workflowConcurrency.Enter(request, owner, max, options.Precedence);
         else RequestNextPermit(request);
@@ -253,7 +260,9 @@ internal sealed class LimitGate(TurnContext turn, CellStore store)
     private bool IsHandedOver(TaskRef task) => store.Find(task.Workflow)?.Run?[task.Task].IsTerminal() != true;
 
     private PermitRequest? Find(TaskRef task, int generation, int attempt) =>
-        _requests.TryGetValue(task, out var candidate) && (candidate.Attempt.Generation, candidate.Attempt.Attempt) == (generation, attempt) ? candidate : null;
+        _requests.TryGetValue(task, out var candidate) && (candidate.Attempt.Generation, candidate.Attempt.Attempt) == (generation, attempt)
+            ? candidate
+            : null;
 
     private PermitRequest Open(WorkflowCells cells, ResolvedTaskOptions options, int generation, int attempt)
     {
@@ -292,7 +301,8 @@ internal sealed class LimitGate(TurnContext turn, CellStore store)
         request.HasPassedMaxConcurrency = true;
         var fairness = request.Options.Precedence.Key % FairnessClasses;
         if (request.AwaitedLimit is { } next)
-            _requesting.Enter(request, (request.KeyOf(next), next.OnLimit, SlotClassOf(request), fairness), RequestingMax, request.Options.Precedence);
+            _requesting.Enter(
+                request, (request.KeyOf(next), next.OnLimit, SlotClassOf(request), fairness), RequestingMax, request.Options.Precedence);
         else _changedTasks.Enqueue(request.Options.Ref);
     }
 

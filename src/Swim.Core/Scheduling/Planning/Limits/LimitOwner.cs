@@ -114,7 +114,8 @@ internal sealed class LimitOwner(TurnContext turn)
 
     private OwnedLimit GetOrAddLimit(LimitKey key)
     {
-        if (!_limits.TryGetValue(key, out var limit)) _limits[key] = limit = new OwnedLimit(key) { GrantsFrom = _ownerLease.GrantsFrom(key) };
+        if (!_limits.TryGetValue(key, out var limit))
+            _limits[key] = limit = new OwnedLimit(key) { GrantsFrom = _ownerLease.GrantsFrom(key) };
         _changed.Add(limit);
         return limit;
     }
@@ -148,10 +149,12 @@ internal sealed class LimitOwner(TurnContext turn)
     private void Expire(PermitLease? lease)
     {
         if (lease is not { IsOpen: true }) return;
-        if (lease is { IsChargedToRate: false, IsGranted: true }) lease.UntilTicks = Math.Max(lease.UntilTicks, GraceUntilFor(lease.Planner));
+        if (lease is { IsChargedToRate: false, IsGranted: true })
+            lease.UntilTicks = Math.Max(lease.UntilTicks, GraceUntilFor(lease.Planner));
         if (lease.UntilTicks > turn.Now.Ticks) _expiries.Enqueue(lease.ExpiryHandle, lease.UntilTicks);
         // The attempt may have started without this node hearing of it, so it is charged against the rate limit.
-        else if (lease is { IsChargedToRate: false, IsGranted: true, Limit.Key.Period.Ticks: > 0 }) ChargeRate(lease, lease.Limit.Key.Period);
+        else if (lease is { IsChargedToRate: false, IsGranted: true, Limit.Key.Period.Ticks: > 0 })
+            ChargeRate(lease, lease.Limit.Key.Period);
         else Remove(lease);
     }
 

@@ -14,7 +14,8 @@ internal sealed class OwnedLimit(LimitKey key)
     public LimitKey Key => key;
 
     /// <summary>
-    /// The time from which this node may grant permits, or null if another node owns the limit. See <see cref="LimitOwnerLease.GrantsFrom"/>.
+    /// The time from which this node may grant permits, or null if another node owns the limit. See
+    /// <see cref="LimitOwnerLease.GrantsFrom"/>.
     /// </summary>
     public long? GrantsFrom { get; set; }
 

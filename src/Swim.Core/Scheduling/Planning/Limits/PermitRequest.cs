@@ -40,7 +40,8 @@ internal sealed class PermitRequest(WorkflowCells cells, ResolvedTaskOptions opt
     public TaskFailure? Cancellation { get; set; }
 
     /// <summary>The first limit whose permit hasn't been granted, or null if all are granted.</summary>
-    public Limit? AwaitedLimit => options.Limits.ElementAtOrDefault(Permits is [.., { IsGranted: false }] ? Permits.Count - 1 : Permits.Count);
+    public Limit? AwaitedLimit =>
+        options.Limits.ElementAtOrDefault(Permits is [.., { IsGranted: false }] ? Permits.Count - 1 : Permits.Count);
 
     public LimitKey KeyOf(Limit limit) => new(Namespace, limit.Key, limit.Period);
 

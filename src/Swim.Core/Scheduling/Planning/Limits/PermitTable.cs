@@ -49,7 +49,8 @@ internal sealed class PermitTable(TurnContext turn)
     }
 
     /// <summary>
-    /// Stops renewing a permit. If <paramref name="notifyOwner"/> is false, the owner keeps the lease, so that the next planner can renew it.
+    /// Stops renewing a permit. If <paramref name="notifyOwner"/> is false, the owner keeps the lease, so that the next planner can renew
+    /// it.
     /// </summary>
     public void Release(Permit permit, bool notifyOwner)
     {
@@ -61,7 +62,8 @@ internal sealed class PermitTable(TurnContext turn)
     /// <summary>Records an owner's reply. Returns the permit that it refers to, or null if that permit has been released.</summary>
     public Permit? OnAnswer(NodeId owner, PermitAnswer reply)
     {
-        if (_rateStarts.TryGetValue(reply.Id.Ticket, out var start) && reply.AskedTicks >= start.Ticks) start.ConfirmedBy = InstanceOf(owner);
+        if (_rateStarts.TryGetValue(reply.Id.Ticket, out var start) && reply.AskedTicks >= start.Ticks)
+            start.ConfirmedBy = InstanceOf(owner);
         if (!_permitsByTicket.TryGetValue(reply.Id.Ticket, out var permit) || permit.Ask.Id != reply.Id) return null;
         if (reply.Verdict == PermitVerdict.Waiting) _waitReasons[reply.Id.Key] = (reply.Why, turn.Now.Ticks);
         // The attempt must start within half a lease, which leaves the other half for the owner to learn of the start.
@@ -105,7 +107,8 @@ internal sealed class PermitTable(TurnContext turn)
     {
         var isUnstarted = permit.Ask.Step == PermitStep.Want;
         _unsent.Add(permit.Ask);
-        _renewals.Enqueue(permit.Ask.Id.Ticket, turn.Now.After(isUnstarted && _permitsByTicket.Count > FrequentRenewalsMax ? SlowRenewalFactor * RenewPeriod : RenewPeriod));
+        _renewals.Enqueue(permit.Ask.Id.Ticket,
+            turn.Now.After(isUnstarted && _permitsByTicket.Count > FrequentRenewalsMax ? SlowRenewalFactor * RenewPeriod : RenewPeriod));
     }
 
     // A release is sent twice. If both messages are lost, the lease expires by itself.
@@ -115,7 +118,8 @@ internal sealed class PermitTable(TurnContext turn)
         _unsent.AddRange(_released);
         _released.Clear();
         foreach (var start in _rateStarts.Values) Repeat(start);
-        foreach (var (key, _) in _waitReasons.Where(reported => turn.Now.Since(reported.Value.Ticks) > turn.Settings.Lease)) _waitReasons.Remove(key);
+        foreach (var (key, _) in _waitReasons.Where(reported => turn.Now.Since(reported.Value.Ticks) > turn.Settings.Lease))
+            _waitReasons.Remove(key);
     }
 
     private void Repeat(RateStart start)

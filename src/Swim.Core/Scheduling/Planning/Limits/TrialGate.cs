@@ -29,7 +29,9 @@ internal sealed class TrialGate(TurnContext turn)
     /// <summary>The tasks that are waiting for a trial or are on trial.</summary>
     public IReadOnlyCollection<TaskRef> Tasks => _trials.Keys;
 
-    /// <summary>Returns true if the attempt may wait for a slot. Otherwise, <see cref="TakeChanged"/> returns its task once it may.</summary>
+    /// <summary>
+    /// Returns true if the attempt may wait for a slot. Otherwise, <see cref="TakeChanged"/> returns its task once it may.
+    /// </summary>
     public bool TryPass(WorkflowCells cells, ResolvedTaskOptions options, int generation, int attempt)
     {
         if (!cells.MayHave(CellKind.AttemptEnd)) return true;
@@ -55,7 +57,8 @@ internal sealed class TrialGate(TurnContext turn)
         if (!cells.MayHave(CellKind.AttemptEnd) || cells.StatusOf(task.Index) is not { } status) return;
         var taskRef = new TaskRef(cells.Id, task.Index);
         var record = LossRecord.Of(cells, task.Index, status.Generation);
-        var remaining = record.TrialLeft(new HlcTimestamp(ClaimedAttempt.Of(cells.Id, task.Index, status).Token).PhysicalMs, turn.Now.WallMs);
+        var remaining = record.TrialLeft(
+            new HlcTimestamp(ClaimedAttempt.Of(cells.Id, task.Index, status).Token).PhysicalMs, turn.Now.WallMs);
         if (remaining == TimeSpan.Zero) return;
         var trial = Find(taskRef, status.Generation, status.Attempt)
             ?? Open(cells, new ResolvedTaskOptions(cells, task, turn.Now), status.Generation, status.Attempt, record);
@@ -105,7 +108,8 @@ internal sealed class TrialGate(TurnContext turn)
     public void Flush() => _permits.Flush();
 
     private Trial? Find(TaskRef task, int generation, int attempt) =>
-        _trials.GetValueOrDefault(task) is { Request.Attempt: var known } trial && (known.Generation, known.Attempt) == (generation, attempt)
+        _trials.GetValueOrDefault(task) is { Request.Attempt: var known } trial
+            && (known.Generation, known.Attempt) == (generation, attempt)
             ? trial
             : null;
 
@@ -114,7 +118,8 @@ internal sealed class TrialGate(TurnContext turn)
         Release(options.Ref);
         // A task that has failed a trial goes first. Otherwise, its crashes would cost every task ahead of it another attempt.
         var priority = record.HasFailedTrial ? Priority.Critical : Priority.Normal;
-        var request = new PermitRequest(cells, options, generation, attempt) { Namespace = Namespace, Precedence = new(priority, turn.Now.WallMs) };
+        var request =
+            new PermitRequest(cells, options, generation, attempt) { Namespace = Namespace, Precedence = new(priority, turn.Now.WallMs) };
         _permits.Request(request, OneAtATime);
         return _trials[options.Ref] = new Trial(request);
     }

@@ -44,7 +44,8 @@ internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> vo
     public static int NeededOf(int counted) => (counted / 2) + 1;
 
     /// <summary>Returns the voters that haven't left the cluster.</summary>
-    public static NodeId[] CountedOf(IReadOnlyList<NodeId> voters, Placement placement) => [.. voters.Where(voter => !placement.HasLeft(voter))];
+    public static NodeId[] CountedOf(IReadOnlyList<NodeId> voters, Placement placement) =>
+        [.. voters.Where(voter => !placement.HasLeft(voter))];
 
     /// <summary>Begins a new round, and discards the earlier votes.</summary>
     public void Begin(ulong round, Placement placement, long ticks)
@@ -56,7 +57,8 @@ internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> vo
     }
 
     /// <summary>Creates the request to send to each voter in <see cref="Counted"/>.</summary>
-    public AskedLease CreateRequest(Placement placement, IReadOnlyList<ulong> ended) => new(attempt, ended, voters, MajorityVoter.CountingOf(placement, voters));
+    public AskedLease CreateRequest(Placement placement, IReadOnlyList<ulong> ended) =>
+        new(attempt, ended, voters, MajorityVoter.CountingOf(placement, voters));
 
     /// <summary>Records a vote. Returns true only for the vote that wins the round.</summary>
     public bool RecordVote(NodeId from, ulong round, LeaseVote vote, long ticks)

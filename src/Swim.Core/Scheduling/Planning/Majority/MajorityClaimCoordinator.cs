@@ -41,7 +41,8 @@ namespace Swim.Core.Planning.Majority;
 /// <item>A token is reported as ended only if its attempt can't be running.</item>
 /// </list>
 /// </remarks>
-internal sealed class MajorityClaimCoordinator(TurnContext turn, CellStore store, ReplicationAcks acks, WorkStealingScheduler credits, ClaimTracker claims)
+internal sealed class MajorityClaimCoordinator(
+    TurnContext turn, CellStore store, ReplicationAcks acks, WorkStealingScheduler credits, ClaimTracker claims)
 {
     /// <summary>
     /// The maximum number of pending claims. If a claim is evicted, only its workflow is remembered, and is planned again at the next tick.
@@ -96,7 +97,8 @@ internal sealed class MajorityClaimCoordinator(TurnContext turn, CellStore store
     public bool CheckVotersReachable(WorkflowCells cells, int task, int generation, int number)
     {
         var counted = MajorityBallot.CountedOf(cells.Submission!.Voters, turn.Placement);
-        if (counted.Length > 0 && counted.Count(voter => !turn.Placement.IsDown(voter)) >= MajorityBallot.NeededOf(counted.Length)) return true;
+        if (counted.Length > 0 && counted.Count(voter => !turn.Placement.IsDown(voter)) >= MajorityBallot.NeededOf(counted.Length))
+            return true;
         var claim = GetOrAdd((cells.Id, task), generation, number);
         (claim.Phase, claim.Ballot, claim.RetryTicks) = (MajorityPhase.Waiting, null, turn.Now.After(MajorityTiming.RetryDelayMax));
         return false;
@@ -142,7 +144,8 @@ internal sealed class MajorityClaimCoordinator(TurnContext turn, CellStore store
     public void OnAcked(int bucket)
     {
         if (_awaitingDurability.Count == 0) return;
-        foreach (var attempt in _awaitingDurability.Keys.Where(attempt => Buckets.BucketOf(attempt.Workflow.Place) == bucket).ToList()) SendIfDurable(attempt);
+        foreach (var attempt in _awaitingDurability.Keys.Where(attempt => Buckets.BucketOf(attempt.Workflow.Place) == bucket).ToList())
+            SendIfDurable(attempt);
     }
 
     /// <summary>
@@ -182,7 +185,8 @@ internal sealed class MajorityClaimCoordinator(TurnContext turn, CellStore store
         {
             if (!plans(key.Workflow)) Remove(key, claim);
             else if (claim.Phase == MajorityPhase.Waiting && turn.Now.Ticks >= claim.RetryTicks) Retry(key, touched);
-            else if (claim.Phase != MajorityPhase.Waiting && turn.Now.Since(claim.Ballot!.RequestedTicks) >= MajorityTiming.VoteTimeout) Fail(key, claim, RetryDelayAfter(claim.Ballot));
+            else if (claim.Phase != MajorityPhase.Waiting && turn.Now.Since(claim.Ballot!.RequestedTicks) >= MajorityTiming.VoteTimeout)
+                Fail(key, claim, RetryDelayAfter(claim.Ballot));
         }
 
         foreach (var attempt in _awaitingDurability.Keys.Where(attempt => claims.Find(attempt) is null).ToList()) CancelDispatch(attempt);
@@ -199,7 +203,8 @@ internal sealed class MajorityClaimCoordinator(TurnContext turn, CellStore store
     // A rejection says how long its reason lasts, so the retry happens when the first reason expires.
     private static TimeSpan RetryDelayAfter(MajorityBallot ballot)
     {
-        var waits = ballot.Rejected.Values.Where(static rejection => rejection.Vote.RemainingMs > 0).Select(static rejection => TimeSpan.FromMilliseconds(rejection.Vote.RemainingMs)).ToList();
+        var waits = ballot.Rejected.Values.Where(static rejection => rejection.Vote.RemainingMs > 0)
+            .Select(static rejection => TimeSpan.FromMilliseconds(rejection.Vote.RemainingMs)).ToList();
         var wait = waits.Count == 0 ? MajorityTiming.RetryDelayMax : waits.Min();
         return wait < MajorityTiming.RetryDelayMax ? wait : MajorityTiming.RetryDelayMax;
     }

@@ -10,7 +10,8 @@ namespace Swim.Core.Planning.Majority;
 /// voter for all attempts, and then tells each executor which leases were renewed. If the planner can't win a majority, it sends nothing,
 /// and the executors stop their attempts when the leases expire. <c>MajorityClaimCoordinator</c> describes the protocol.
 /// </summary>
-internal sealed class MajorityLeaseRenewer(TurnContext turn, RunWriter writes, ClaimTracker claims, Func<AttemptId, bool> isAwaitingDurability)
+internal sealed class MajorityLeaseRenewer(
+    TurnContext turn, RunWriter writes, ClaimTracker claims, Func<AttemptId, bool> isAwaitingDurability)
 {
     private long _nextRoundTicks;
 
@@ -46,7 +47,9 @@ internal sealed class MajorityLeaseRenewer(TurnContext turn, RunWriter writes, C
         var renewedByExecutor = new SortedDictionary<NodeId, List<AttemptId>>();
         foreach (var vote in votes.Votes)
         {
-            if (claims.Find(vote.Attempt) is not { Ballot: { } ballot } claim || !ballot.RecordVote(from, votes.Round, vote, turn.Now.Ticks)) continue;
+            if (claims.Find(vote.Attempt) is not { Ballot: { } ballot } claim
+                || !ballot.RecordVote(from, votes.Round, vote, turn.Now.Ticks))
+                continue;
             if (!renewedByExecutor.TryGetValue(claim.Executor, out var list)) renewedByExecutor[claim.Executor] = list = [];
             list.Add(vote.Attempt);
         }
@@ -57,5 +60,6 @@ internal sealed class MajorityLeaseRenewer(TurnContext turn, RunWriter writes, C
 
     // A lease isn't renewed if its executor is silent or has been told to stop, because it would only delay the next attempt.
     private bool ShouldRenew(AttemptId attempt, TrackedClaim claim) =>
-        !claim.StopSent && !claim.HandedBack && !isAwaitingDurability(attempt) && turn.Now.Since(claim.LastHeartbeatTicks) <= MajorityTiming.SilenceMax;
+        !claim.StopSent && !claim.HandedBack && !isAwaitingDurability(attempt)
+            && turn.Now.Since(claim.LastHeartbeatTicks) <= MajorityTiming.SilenceMax;
 }

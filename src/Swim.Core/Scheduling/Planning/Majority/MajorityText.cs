@@ -13,8 +13,11 @@ internal static class MajorityText
     {
         var voters = cells.Submission!.Voters;
         var counted = MajorityBallot.CountedOf(voters, turn.Placement);
-        var departedNote = counted.Length < voters.Count ? $" {voters.Count - counted.Length} of the {voters.Count} original voters have left the cluster." : "";
-        if (counted.Length == 0) return "The workflow cannot continue: all its voters have left the cluster. Cancel it and submit it again.";
+        var departedNote = counted.Length < voters.Count
+            ? $" {voters.Count - counted.Length} of the {voters.Count} original voters have left the cluster."
+            : "";
+        if (counted.Length == 0)
+            return "The workflow cannot continue: all its voters have left the cluster. Cancel it and submit it again.";
         var needed = MajorityBallot.NeededOf(counted.Length);
         var unknown = counted.Where(voter => turn.Placement.Find(voter) is null).ToList();
         if (counted.Length - unknown.Count < needed)
@@ -40,7 +43,8 @@ internal static class MajorityText
 
     private static string DescribeRejection(LeaseVote vote, TimeSpan ago)
     {
-        var remaining = string.Create(CultureInfo.InvariantCulture, $"{Math.Max(0, vote.RemainingMs - ago.TotalMilliseconds) / 1000:0.0} s");
+        var remaining = string.Create(
+            CultureInfo.InvariantCulture, $"{Math.Max(0, vote.RemainingMs - ago.TotalMilliseconds) / 1000:0.0} s");
         return vote.Verdict switch
         {
             VoteVerdict.Held => $"counts an earlier attempt as running for {remaining} more, or longer if its lease is renewed",

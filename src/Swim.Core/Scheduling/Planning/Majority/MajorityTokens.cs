@@ -16,7 +16,9 @@ internal static class MajorityTokens
     public static ulong Next(HybridLogicalClock clock, Now now, NodeId planner, IReadOnlyList<NodeId> voters)
     {
         var voterIndex = voters.TakeWhile(voter => voter != planner).Count();
-        var remainder = voterIndex < Math.Min(voters.Count, VoterRemainders) ? (ulong)voterIndex : VoterRemainders + (planner.Value % (Remainders - VoterRemainders));
+        var remainder = voterIndex < Math.Min(voters.Count, VoterRemainders)
+            ? (ulong)voterIndex
+            : VoterRemainders + (planner.Value % (Remainders - VoterRemainders));
         var token = clock.Tick(now).Value;
         while (token % Remainders != remainder) token = clock.Tick(now).Value;
         return token;

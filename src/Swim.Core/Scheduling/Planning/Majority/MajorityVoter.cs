@@ -36,7 +36,8 @@ internal sealed class MajorityVoter(TurnContext turn, CellStore store, ClockMoni
     private long _nextSweepTicks;
 
     /// <summary>Returns a hash of the voters that count, which are all that haven't left the cluster.</summary>
-    public static ulong CountingOf(Placement placement, IReadOnlyList<NodeId> voters) => HashOf(MajorityBallot.CountedOf(voters, placement));
+    public static ulong CountingOf(Placement placement, IReadOnlyList<NodeId> voters) =>
+        HashOf(MajorityBallot.CountedOf(voters, placement));
 
     private static ulong HashOf(IEnumerable<NodeId> counted)
     {
@@ -57,7 +58,9 @@ internal sealed class MajorityVoter(TurnContext turn, CellStore store, ClockMoni
         var departed = turn.Placement.LeftMembers.ToList();
         if (_isStarted)
         {
-            foreach (var node in departed.Where(node => !_departed.Contains(node)).Concat(_departed.Where(node => !turn.Placement.HasLeft(node)))) _membershipChangeTicks[node] = turn.Now.Ticks;
+            foreach (var node in departed.Where(node => !_departed.Contains(node))
+                .Concat(_departed.Where(node => !turn.Placement.HasLeft(node))))
+                _membershipChangeTicks[node] = turn.Now.Ticks;
         }
         else
         {
@@ -76,7 +79,9 @@ internal sealed class MajorityVoter(TurnContext turn, CellStore store, ClockMoni
     /// <summary>Votes on each lease in a planner's request, and sends the reply.</summary>
     public void OnRequest(NodeId planner, MajorityAsk request)
     {
-        Func<AskedLease, LeaseVote> vote = IsAhead(request.Round) ? static lease => new LeaseVote(lease.Attempt, VoteVerdict.Ahead, 0, 0) : Vote;
+        Func<AskedLease, LeaseVote> vote = IsAhead(request.Round)
+            ? static lease => new LeaseVote(lease.Attempt, VoteVerdict.Ahead, 0, 0)
+            : Vote;
         turn.Send(planner, new MajorityVotes(request.Round, [.. request.Leases.Select(vote)]));
     }
 
@@ -106,7 +111,8 @@ internal sealed class MajorityVoter(TurnContext turn, CellStore store, ClockMoni
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                !_leases.TryGetValue((attempt.Workflow, attempt.Task, attempt.Generation), out var held) || held.Token == attempt.Token || held.UntilTicks <= turn.Now.Ticks || request.Ended.Contains(held.Token),
+                !_leases.TryGetValue((attempt.Workflow, attempt.Task, attempt.Generation), out var held) || held.Token == attempt.Token
+                    || held.UntilTicks <= turn.Now.Ticks || request.Ended.Contains(held.Token),
                 "a voter grants one live lease for each task and generation");
         }
         _leases[(attempt.Workflow, attempt.Task, attempt.Generation)] = (attempt.Token, turn.Now.After(turn.Settings.Lease));
@@ -118,14 +124,19 @@ internal sealed class MajorityVoter(TurnContext turn, CellStore store, ClockMoni
         var attempt = request.Attempt;
         var cells = store.Find(attempt.Workflow);
         var isVoter = request.Voters.Contains(turn.Self);
-        if (!isVoter || IsOtherSubmission(request, cells) || FindUncountedVoters(request) is not { } uncounted) return new LeaseVote(attempt, VoteVerdict.OtherVoters, 0, 0);
-        if (RemainingLeaseMs(Math.Max(LatestChangeTicks(request.Voters), LatestUnknownSinceTicks(uncounted))) is > 0 and var settlingMs) return new LeaseVote(attempt, VoteVerdict.Settling, 0, settlingMs);
-        if (!CannotHaveVotedBefore(cells) && RemainingLeaseMs(_started.Ticks) is > 0 and var restartedMs) return new LeaseVote(attempt, VoteVerdict.Restarted, 0, restartedMs);
+        if (!isVoter || IsOtherSubmission(request, cells) || FindUncountedVoters(request) is not { } uncounted)
+            return new LeaseVote(attempt, VoteVerdict.OtherVoters, 0, 0);
+        if (RemainingLeaseMs(Math.Max(LatestChangeTicks(request.Voters), LatestUnknownSinceTicks(uncounted))) is > 0 and var settlingMs)
+            return new LeaseVote(attempt, VoteVerdict.Settling, 0, settlingMs);
+        if (!CannotHaveVotedBefore(cells) && RemainingLeaseMs(_started.Ticks) is > 0 and var restartedMs)
+            return new LeaseVote(attempt, VoteVerdict.Restarted, 0, restartedMs);
         if (cells is not null && IsOutdated(cells, request)) return new LeaseVote(attempt, VoteVerdict.Outdated, 0, 0);
         var isNew = !_leases.TryGetValue((attempt.Workflow, attempt.Task, attempt.Generation), out var lease);
         if (isNew) return _leases.Count < LeasesMax ? null : new LeaseVote(attempt, VoteVerdict.Full, 0, 0);
         var isFree = lease.Token == attempt.Token || lease.UntilTicks <= turn.Now.Ticks || request.Ended.Contains(lease.Token);
-        return isFree ? null : new LeaseVote(attempt, VoteVerdict.Held, lease.Token, Math.Max(1, (lease.UntilTicks - turn.Now.Ticks) / Now.TicksPerMs));
+        return isFree
+            ? null
+            : new LeaseVote(attempt, VoteVerdict.Held, lease.Token, Math.Max(1, (lease.UntilTicks - turn.Now.Ticks) / Now.TicksPerMs));
     }
 
     private static bool IsOtherSubmission(AskedLease request, WorkflowCells? cells) =>
@@ -138,7 +149,8 @@ internal sealed class MajorityVoter(TurnContext turn, CellStore store, ClockMoni
     private List<NodeId>? FindUncountedVoters(AskedLease request)
     {
         if (CountingOf(turn.Placement, request.Voters) == request.Counting) return [];
-        var absent = request.Voters.Where(voter => turn.Placement.Find(voter) is null or { State: MemberState.Left }).Take(DepartedVotersMax + 1).ToList();
+        var absent = request.Voters.Where(voter => turn.Placement.Find(voter) is null or { State: MemberState.Left })
+            .Take(DepartedVotersMax + 1).ToList();
         for (var subset = 0; absent.Count <= DepartedVotersMax && subset < 1 << absent.Count; subset++)
         {
             var uncounted = absent.Where((_, index) => (subset & (1 << index)) != 0).ToList();
@@ -171,7 +183,9 @@ internal sealed class MajorityVoter(TurnContext turn, CellStore store, ClockMoni
 
     // Returns the milliseconds until one lease has passed since the given time.
     private long RemainingLeaseMs(long sinceTicks) =>
-        sinceTicks == long.MinValue ? 0 : Math.Max(0, (long)Math.Ceiling((turn.Settings.Lease - turn.Now.Since(sinceTicks)).TotalMilliseconds));
+        sinceTicks == long.MinValue
+            ? 0
+            : Math.Max(0, (long)Math.Ceiling((turn.Settings.Lease - turn.Now.Since(sinceTicks)).TotalMilliseconds));
 
     // Returns true if the node has never run before, or the workflow was submitted after it started, allowing for clock skew. The start is
     // measured by the other nodes' clocks, because with a slow local clock every workflow would appear newer.

@@ -20,7 +20,8 @@ namespace Swim.Core.Planning.Methods;
 internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, RunWriter writes, Proposer proposer, SlotOfferTable offers)
 {
     // The approximate memory of a call's child workflow, apart from its values.
-    private const int BytesOfChild = MemoryAccount.PerWorkflow + MemoryAccount.PerRun + MemoryAccount.PerTask + MemoryAccount.PerStep + 1_500;
+    private const int BytesOfChild =
+        MemoryAccount.PerWorkflow + MemoryAccount.PerRun + MemoryAccount.PerTask + MemoryAccount.PerStep + 1_500;
 
     private readonly MethodStatusWriter _statuses = new(turn, writes);
     private readonly StepDefinitionCache _definitions = new();
@@ -37,7 +38,11 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
             Assertions.Check(method.Journal.FinalCommand is null, "a method that has finished is not asked for another decision");
         var previousId = method.Journal.Decisions is [.., var last] ? last.Id : 0;
         var deliveredInputs = inputs.Take(dispatch.Attempt, dispatch.Arguments);
-        var request = new DecisionRequest(IdOf(dispatch.Attempt.Token), previousId, inputs.TimeMs, deliveredInputs) { MinVersion = method.Journal.Needs };
+        var request = new DecisionRequest(IdOf(dispatch.Attempt.Token), previousId, inputs.TimeMs, deliveredInputs)
+        {
+            MinVersion =
+            method.Journal.Needs
+        };
         method.RequestedDecision = new PendingDecision(dispatch.Attempt, proposer.FindOpenTerm(root)?.Term ?? default, request);
         method.WorkersAtLastTry = offers.Directory;
         var bytes = request.Inputs.Sum(static input => input.Json.Length);
@@ -79,7 +84,8 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                leadership.Root.IsForceCancelled || (leadership.Root.Phase != WorkflowPhase.Active && leadership.Root.Method!.Journal.Decisions.Count == 0),
+                leadership.Root.IsForceCancelled
+                    || (leadership.Root.Phase != WorkflowPhase.Active && leadership.Root.Method!.Journal.Decisions.Count == 0),
                 "only a forced cancellation skips the cleanup code of a method that has started");
         }
         var decision = new Decision(IdOf(writes.NextTimestamp().Value), turn.Now.WallMs, [], [new DecisionCommand(CommandKind.Cancelled)]);
@@ -122,9 +128,11 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
     {
         var root = leadership.Root;
         if (bytes > JournalLimits.DecisionBytesMax)
-            return new(DecisionValidator.TooLarge, $"One decision exceeds {JournalLimits.DecisionBytesMax} bytes: start fewer calls at once.", false);
+            return new(DecisionValidator.TooLarge,
+                $"One decision exceeds {JournalLimits.DecisionBytesMax} bytes: start fewer calls at once.", false);
         if (answer is null)
-            return new(DecisionValidator.Invalid, $"{root.Method!.Task.Tool} has answered as a handler does: register it as a workflow method.", false);
+            return new(DecisionValidator.Invalid,
+                $"{root.Method!.Task.Tool} has answered as a handler does: register it as a workflow method.", false);
 
         // A stop that is stored before the final decision ends the whole chain, even if the method ignores it.
         if (root.Phase != WorkflowPhase.Active && answer.ContinuesAsNew)
@@ -132,7 +140,8 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
         var validator = new DecisionValidator(store, _definitions, root, request, answer);
         if (validator.Validate() is { } failure) return failure;
         var body = validator.Stored.Encode();
-        if ((CheckCapacity(root, validator.Stored, body.Length) ?? CheckCapacityToContinue(root, answer)) is { } memoryFailure) return memoryFailure;
+        if ((CheckCapacity(root, validator.Stored, body.Length) ?? CheckCapacityToContinue(root, answer)) is { } memoryFailure)
+            return memoryFailure;
         if (answer.Commands is [.., { EndsRun: true }]) leadership.FinalEntryId = request.Id;
         proposer.Append(leadership, request.Id, writes.WriteChunks(root.Id, body));
         return null;
@@ -140,7 +149,8 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
 
     // A method that continues without ever waiting creates runs in a tight loop, so it has to obey the limits for new work.
     private TaskFailure? CheckCapacityToContinue(WorkflowCells root, DecisionAnswer answer) =>
-        answer.ContinuesAsNew && root.Method!.Journal.Decisions.Count == 0 && writes.Memory.ValidateNewWorkflow(root.Bucket, 0) is { } rejection
+        answer.ContinuesAsNew && root.Method!.Journal.Decisions.Count == 0
+            && writes.Memory.ValidateNewWorkflow(root.Bucket, 0) is { } rejection
             ? new(MemoryShares.NotEnough, rejection.Message, Retryable: false)
             : null;
 
@@ -150,7 +160,8 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
         var commands = stored.Decision.Commands;
         if (bytes <= Blob.BytesMax && commands is [.., { EndsRun: true }]) return null;
         if (bytes > Blob.BytesMax || root.Method!.Journal.Bytes + bytes > root.WithReserve(JournalLimits.BytesMax))
-            return new(DecisionValidator.TooLarge, $"The journal would exceed {JournalLimits.BytesMax >> 20} MiB. {DecisionValidator.TooLargeRemedy}", false);
+            return new(DecisionValidator.TooLarge,
+                $"The journal would exceed {JournalLimits.BytesMax >> 20} MiB. {DecisionValidator.TooLargeRemedy}", false);
         var needed = bytes + commands.Where(static command => command.Kind == CommandKind.Call)
             .Sum(command => (long)BytesOfChild + command.Json.Length + stored.Documents[command.Document].Length);
 

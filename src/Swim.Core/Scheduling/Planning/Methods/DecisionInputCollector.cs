@@ -43,7 +43,8 @@ internal sealed class DecisionInputCollector(WorkflowCells root, Journal journal
         if (journal.Decisions.Count == 0) return [new DecisionInput(InputKind.Started) { Json = arguments, Seed = journal.Key }];
         // A cancellation overtakes the input on which the run is blocked, or on which it would continue as a new run. Otherwise, it would
         // never be delivered.
-        if (root.Method is { IsCancelPending: true } method && method.CancelFirstGeneration == attempt.Generation) return [CancellationInput()];
+        if (root.Method is { IsCancelPending: true } method && method.CancelFirstGeneration == attempt.Generation)
+            return [CancellationInput()];
 
         // A repeated decision gets fewer inputs, because the response to all of them at once may be too large or take too long.
         var count = CountsByAttempt[Math.Min(attempt.Attempt, CountsByAttempt.Length) - 1];
@@ -99,7 +100,8 @@ internal sealed class DecisionInputCollector(WorkflowCells root, Journal journal
     // Results may be large, so each input is created only if it is needed.
     private IEnumerable<(long AtMs, Func<DecisionInput?> Make)> Candidates()
     {
-        foreach (var (atMs, step) in journal.Calls?.Finished.Take(CountMax) ?? []) yield return (atMs, () => OutcomeInput(journal.FindStep(step)!));
+        foreach (var (atMs, step) in journal.Calls?.Finished.Take(CountMax) ?? [])
+            yield return (atMs, () => OutcomeInput(journal.FindStep(step)!));
         foreach (var (wait, cell) in journal.Inbox.HasDeliverable ? journal.Inbox.Deliverable.Take(1) : [])
             yield return (EventValue.ArrivalTimeOf(cell), () => EventInput(wait, cell));
         foreach (var timer in ExpiredTimers())
@@ -144,7 +146,8 @@ internal sealed class DecisionInputCollector(WorkflowCells root, Journal journal
         if (child.Phase != WorkflowPhase.RollingBack && child.ResultOf(0) is { Length: <= WorkflowLimits.ResultBytesMax } result)
             return new(InputKind.Succeeded, step.Number) { Json = result };
         var failure = FailureOf(child);
-        if (child is { IsCalledWorkflow: true, Effects: { } effects } && child.OwnSagas().Any(saga => effects.Find(saga)?.Counts.Failed > 0))
+        if (child is { IsCalledWorkflow: true, Effects: { } effects }
+            && child.OwnSagas().Any(saga => effects.Find(saga)?.Counts.Failed > 0))
             failure = new(RollbackView.FailedCode, $"It has ended with {failure.Code}, and one of its undos has failed.", Retryable: false);
         return new DecisionInput(InputKind.Failed, step.Number) { Code = failure.Code, Message = failure.Message };
     }

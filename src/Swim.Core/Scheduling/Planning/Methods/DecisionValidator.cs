@@ -29,7 +29,11 @@ internal sealed class DecisionValidator(
 
     /// <summary>The decision to store. Read it only after <see cref="Validate"/> has returned null.</summary>
     public StoredDecision Stored => new(
-        new Decision(request.Id, request.TimeMs, request.Inputs, answer.Commands) { Version = answer.Version, MinVersion = answer.MinVersion },
+        new Decision(request.Id, request.TimeMs, request.Inputs, answer.Commands)
+        {
+            Version = answer.Version,
+            MinVersion = answer.MinVersion,
+        },
         _childDefinitions);
 
     /// <summary>Returns the failure for the first invalid command, or null if the decision is valid.</summary>
@@ -42,7 +46,8 @@ internal sealed class DecisionValidator(
             if (command.OpensStep && command.Step > root.WithReserve(JournalLimits.StepsMax))
                 return new(TooLarge, $"The run would exceed {JournalLimits.StepsMax} calls and waits{location}. {TooLargeRemedy}", false);
             if (command.Kind == CommandKind.Continue && root.Lineage is not null)
-                return new("INVALID_STEP", $"ContinueAs{location} is in a child workflow. Return, and let the parent call it again.", false);
+                return new("INVALID_STEP", $"ContinueAs{location} is in a child workflow. Return, and let the parent call it again.",
+                    false);
             if (ValidateCommand(command, commandsAfter: answer.Commands.Count - 1 - index) is { } error)
                 return new(Invalid, $"The {EnumName.Lower(command.Kind)}{location} {error}.", false);
         }
@@ -53,7 +58,8 @@ internal sealed class DecisionValidator(
     // Returns the rest of a sentence that says what is wrong with the command, or null if it is valid.
     private string? ValidateCommand(DecisionCommand command, int commandsAfter)
     {
-        if (command.OpensStep && command.Step != _journal.Steps.Count + ++_openedSteps) return $"must be step {_journal.Steps.Count + _openedSteps}";
+        if (command.OpensStep && command.Step != _journal.Steps.Count + ++_openedSteps)
+            return $"must be step {_journal.Steps.Count + _openedSteps}";
         if (command.EndsRun && commandsAfter > 0) return "must be the last command";
         if (command.Kind == CommandKind.Cancel) _closedSteps.Add(command.Step);
         var bytesMax = command.Kind switch
@@ -64,7 +70,8 @@ internal sealed class DecisionValidator(
         };
         return command.Kind switch
         {
-            _ when command.Json.Length > bytesMax => $"has {command.Json.Length} bytes, and {bytesMax} are allowed: pass large data by reference",
+            _ when command.Json.Length > bytesMax =>
+                $"has {command.Json.Length} bytes, and {bytesMax} are allowed: pass large data by reference",
             CommandKind.Call => ValidateCall(command.Document),
             CommandKind.Wait => ValidateWait(command),
             CommandKind.Return when command.Json.IsEmpty => "has no value",
@@ -101,7 +108,9 @@ internal sealed class DecisionValidator(
         if (wait.Name.Length == 0) return null;
         var earlier = _newWaitsByName.TryGetValue(wait.Name, out var step) ? step : _journal.Inbox.WaitFor(wait.Name)?.Number;
         _newWaitsByName[wait.Name] = wait.Step;
-        return earlier is { } open && !_closedSteps.Contains(open) ? $"is a second one for '{wait.Name}': keep the first, or cancel it" : null;
+        return earlier is { } open && !_closedSteps.Contains(open)
+            ? $"is a second one for '{wait.Name}': keep the first, or cancel it"
+            : null;
     }
 
     private string? ValidateCall(int document)
@@ -112,7 +121,11 @@ internal sealed class DecisionValidator(
         var body = store.ParseDefinition(answer.Documents[document]);
         store.Budget.Spend(TurnBudget.EvaluationCost);
         if (ReturnedWorkflowStarter.Validate(root.Root!, root, task, body) is { } reason) return reason;
-        if (body is not { Tasks: [{ Flow: { When: null, Until: null } } and ({ IsControl: false } or { Flow.Body.Group.Kind: GroupKind.Run })] })
+        if (body is not
+            {
+                Tasks: [{ Flow: { When: null, Until: null } }
+            and ({ IsControl: false } or { Flow.Body.Group.Kind: GroupKind.Run })]
+            })
             return "must run one tool or workflow";
         _childDefinitions[document] = definitions.OfCall(root, answer.Documents[document], body);
         return store.ParseDefinition(_childDefinitions[document]) is null ? "has a document that cannot be run as a step" : null;

@@ -22,8 +22,8 @@ namespace Swim.Core.Planning.Methods;
 /// <list type="number">
 /// <item><c>AdvanceTask</c> finds new inputs (<c>DecisionInputCollector.HasAny</c>), such as a step's outcome, a signal, a timer or a
 /// cancellation. A run without inputs sleeps, and needs no term.</item>
-/// <item><c>TryGetLeadership</c> obtains the run's term from <c>Proposer.EnsureLeadership</c>. The run is planned again when a quorum has confirmed the
-/// term (<c>Wake</c>).</item>
+/// <item><c>TryGetLeadership</c> obtains the run's term from <c>Proposer.EnsureLeadership</c>. The run is planned again when a quorum has
+/// confirmed the term (<c>Wake</c>).</item>
 /// <item><c>MethodStatusWriter.RequestDecision</c> makes the method's task pending in a new generation. <c>Planner</c> then claims it like
 /// any other task, and <c>DecisionCoordinator.AttachRequest</c> adds the inputs to the dispatch.</item>
 /// <item>A worker runs the method. <c>DecisionCoordinator.Commit</c> validates the response and appends it to the journal. A failure blocks
@@ -44,7 +44,8 @@ namespace Swim.Core.Planning.Methods;
 /// </list>
 /// </remarks>
 internal sealed class MethodPlanner(
-    TurnContext turn, CellStore store, RunWriter writes, Proposer proposer, DecisionCoordinator decisions, SlotOfferTable offers, ReplanQueue replans,
+    TurnContext turn, CellStore store, RunWriter writes, Proposer proposer, DecisionCoordinator decisions, SlotOfferTable offers,
+    ReplanQueue replans,
     TaskOutcomeWriter outcomes, HandoverCoordinator handovers)
 {
     private const long ForkRecheckMs = 5_000;
@@ -76,7 +77,9 @@ internal sealed class MethodPlanner(
     public bool AdvanceTask(WorkflowCells root, RunState run, TaskDefinition task)
     {
         // Cancelling the delay before a method finishes the run, so that must wait until a quorum has confirmed the cancellation.
-        if (!task.IsReplayed) return run[task.Index].IsTerminal() || !run.MustStop(task) || root.HasLostKey || proposer.EnsureLeadership(root)?.IsIdle == true;
+        if (!task.IsReplayed)
+            return run[task.Index].IsTerminal() || !run.MustStop(task) || root.HasLostKey
+                || proposer.EnsureLeadership(root)?.IsIdle == true;
 
         var method = run.Method!;
         ReleaseHeld(root, method);
@@ -151,12 +154,15 @@ internal sealed class MethodPlanner(
     {
         if (method.HasReplannedBranches) return;
         method.HasReplannedBranches = true;
-        foreach (var child in root.OwningBucket!.Workflows.Where(workflow => workflow.Lineage?.BeginsSaga == true && workflow.RootId == root.Id)) replans.AddNow(child.Id);
+        foreach (var child in root.OwningBucket!.Workflows
+            .Where(workflow => workflow.Lineage?.BeginsSaga == true && workflow.RootId == root.Id))
+            replans.AddNow(child.Id);
     }
 
     private void ReleaseHeld(WorkflowCells root, MethodRun method)
     {
-        if (method.BlockedWorkflows.Count == 0 || (root.IsOpen && (method.IsCancelPending || proposer.EnsureLeadership(root) is null))) return;
+        if (method.BlockedWorkflows.Count == 0 || (root.IsOpen && (method.IsCancelPending || proposer.EnsureLeadership(root) is null)))
+            return;
         foreach (var id in method.BlockedWorkflows)
         {
             root.FindRelative(id)?.Run!.TouchAll();
@@ -190,14 +196,17 @@ internal sealed class MethodPlanner(
         var work = _children.Reconcile(root, journal);
         if (work.Touched.Count > 0) root.Run!.Touch(method.Task.Index);
         var mustHandOver = journal.Successor is not null && method.Handover?.Stage != HandoverStage.Done;
-        var isDue = journal.FinalCommand is null ? new DecisionInputCollector(root, journal, turn.Now.WallMs).HasAny : work.IsDone || mustHandOver;
+        var isDue = journal.FinalCommand is null
+            ? new DecisionInputCollector(root, journal, turn.Now.WallMs).HasAny
+            : work.IsDone || mustHandOver;
         if (!isDue && MethodStatusWriter.IsWaiting(method, status) && method.Chain.Head == journal.Tail) return NextAction.Sleep;
         if (EndsWithoutCode(root, method)) return NextAction.RewindOrCancel;
         if (TryGetLeadership(root, journal) is not { } leadership) return NextAction.None;
         if (mustHandOver) return NextAction.HandOver;
         if (journal.FinalCommand is null && MethodStatusWriter.IsRequestingDecision(method, status))
         {
-            var mustRepeat = status is not null && (IsOrphaned(leadership, method, status) || _blocked.ShouldRetryEarly(root, method, status));
+            var mustRepeat = status is not null
+                && (IsOrphaned(leadership, method, status) || _blocked.ShouldRetryEarly(root, method, status));
             return mustRepeat ? NextAction.RepeatAttempt : NextAction.RunAttempt;
         }
 
@@ -242,7 +251,8 @@ internal sealed class MethodPlanner(
     // The inputs that were sent to an attempt of another term are no longer known, so its answer couldn't be stored.
     private bool IsOrphaned(Leadership leadership, MethodRun method, TaskStatus status) =>
         status.State is TaskState.Claimed or TaskState.Running
-        && (method.RequestedDecision?.Attempt, method.RequestedDecision?.Term) != (ClaimedAttempt.Of(leadership.Root.Id, method.Task.Index, status), leadership.Term)
+        && (method.RequestedDecision?.Attempt, method.RequestedDecision?.Term) != (ClaimedAttempt.Of(
+            leadership.Root.Id, method.Task.Index, status), leadership.Term)
         && !HasDied(status.Detail.Executor, status.Detail.ExecutorEpoch);
 
     // An attempt whose executor has died must count as lost. Otherwise, a method that crashes its planner's process would be retried

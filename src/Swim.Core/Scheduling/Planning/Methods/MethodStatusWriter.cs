@@ -22,12 +22,14 @@ internal sealed class MethodStatusWriter(TurnContext turn, RunWriter writes)
 
     /// <summary>Returns true if the status already requests the decision that follows the committed ones.</summary>
     public static bool IsRequestingDecision(MethodRun method, TaskStatus? status) =>
-        status?.IsControl != true && (status?.Generation ?? 0) >= DecisionGenerationOf(method) && (status?.Generation ?? 0) != method.DecidedGeneration;
+        status?.IsControl != true && (status?.Generation ?? 0) >= DecisionGenerationOf(method)
+            && (status?.Generation ?? 0) != method.DecidedGeneration;
 
     public static bool IsWaiting(MethodRun method, TaskStatus? status) =>
         status is { IsControl: true } && status.Generation >= DecisionGenerationOf(method) - 1;
 
-    public void RequestDecision(WorkflowCells root) => Write(root, NextGeneration(root, DecisionGenerationOf(root.Method!)), TaskState.Pending, 0, TaskStatusDetail.Empty);
+    public void RequestDecision(WorkflowCells root) =>
+        Write(root, NextGeneration(root, DecisionGenerationOf(root.Method!)), TaskState.Pending, 0, TaskStatusDetail.Empty);
 
     public void MarkWaiting(WorkflowCells root)
     {
@@ -49,7 +51,8 @@ internal sealed class MethodStatusWriter(TurnContext turn, RunWriter writes)
     public TimeSpan Block(WorkflowCells root, int generation, int attempt, TaskFailure reason)
     {
         var waitMs = Math.Min(FirstBackoffMs << Math.Clamp(attempt - 1, 0, DoublingsMax), LongestBackoffMs);
-        var failure = new TaskFailure(reason.Code, CellPayloads.Clip(reason.Message, TaskOutcomeWriter.ErrorMessageBytesMax), Retryable: true);
+        var failure = new TaskFailure(
+            reason.Code, CellPayloads.Clip(reason.Message, TaskOutcomeWriter.ErrorMessageBytesMax), Retryable: true);
         var detail = TaskStatusDetail.Empty with { Failure = failure, RetryAtUnixMs = turn.Now.WallMs + waitMs };
         Write(root, generation, TaskState.RetryWait, attempt, detail);
         turn.Outbox.Notify(new AttemptFailed(root.Method!.Task.Tool, reason.Code));
@@ -77,11 +80,13 @@ internal sealed class MethodStatusWriter(TurnContext turn, RunWriter writes)
     private static int DecisionGenerationOf(MethodRun method) => 2 * method.Journal.Rounds;
 
     // The stored status can be ahead of the journal only after a fork, or if decisions were lost.
-    private static int NextGeneration(WorkflowCells root, int generation) => Math.Max(generation, (root.StatusOf(root.Method!.Task.Index)?.Generation ?? 0) + 1);
+    private static int NextGeneration(WorkflowCells root, int generation) =>
+        Math.Max(generation, (root.StatusOf(root.Method!.Task.Index)?.Generation ?? 0) + 1);
 
     private void Write(WorkflowCells root, int generation, TaskState state, int attempt, TaskStatusDetail detail)
     {
         var timestamp = writes.NextTimestamp();
-        writes.WriteStatus(root.Id, root.Method!.Task.Index, timestamp, new TaskStatus(generation, state, attempt, timestamp, turn.Self, detail));
+        writes.WriteStatus(
+            root.Id, root.Method!.Task.Index, timestamp, new TaskStatus(generation, state, attempt, timestamp, turn.Self, detail));
     }
 }

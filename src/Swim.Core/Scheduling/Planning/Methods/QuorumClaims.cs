@@ -30,7 +30,8 @@ internal sealed class QuorumClaims(TurnContext turn, Proposer proposer, WorkStea
     public bool MustWait(WorkflowCells cells)
     {
         if (cells is not { Lineage: not null, MethodRoot: { IsOpen: true } root }) return false;
-        var cancelling = cells.Parent?.SelfAndAncestors().FirstOrDefault(static ancestor => ancestor is { Method.IsCancelPending: true, IsOpen: true });
+        var cancelling =
+            cells.Parent?.SelfAndAncestors().FirstOrDefault(static ancestor => ancestor is { Method.IsCancelPending: true, IsOpen: true });
         if (cancelling is null && proposer.EnsureLeadership(root) is not null) return false;
         (cancelling ?? root).Method!.BlockedWorkflows.Add(cells.Id);
         return true;

@@ -63,7 +63,8 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
         || Math.Max(child.Lineage.Attempt - 1, child.EnteredPhase?.ParentGeneration ?? 0) > journal.Generation;
 
     private static bool MayNeedWork(WorkflowCells root, Step step) =>
-        step.State is StepState.Open or StepState.Stopped || (step.Child is { } id && root.OwningBucket!.Find(id)?.Lineage?.BeginsSaga == true);
+        step.State is StepState.Open or StepState.Stopped
+            || (step.Child is { } id && root.OwningBucket!.Find(id)?.Lineage?.BeginsSaga == true);
 
     private void ReconcileChild(WorkflowCells root, CallTracker work, Step step, WorkflowCells child)
     {
@@ -114,7 +115,8 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
 
     private void Start(WorkflowCells root, Step step, StoredDecision stored)
     {
-        if (stored.Decision.Commands.ElementAtOrDefault(step.CommandIndex) is not { } command || command.Document >= stored.Documents.Count) return;
+        if (stored.Decision.Commands.ElementAtOrDefault(step.CommandIndex) is not { } command || command.Document >= stored.Documents.Count)
+            return;
         var id = step.Child!.Value;
         var document = stored.Documents[command.Document];
         var lineage = LineageOf(root, step, isWorkflow: store.ParseDefinition(document) is { Tasks: [{ RunsWorkflow: true }] });
@@ -125,7 +127,8 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
 
     private static Lineage LineageOf(WorkflowCells root, Step step, bool isWorkflow)
     {
-        var lineage = new Lineage(root.RootId, root.Id, root.Method!.Task.Index, step.Number, step.Generation + 1, step.Key, step.Key, [], default);
+        var lineage = new Lineage(
+            root.RootId, root.Id, root.Method!.Task.Index, step.Number, step.Generation + 1, step.Key, step.Key, [], default);
         return isWorkflow
             ? lineage with { Saga = Math.Max(1, step.Key) }
             : lineage with { Saga = root.SagaId, SagaChild = root.SagaChild };

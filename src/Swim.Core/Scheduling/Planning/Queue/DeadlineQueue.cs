@@ -46,7 +46,8 @@ internal sealed class DeadlineQueue(TurnContext turn)
     public void Add(TaskRef task, TimeSpan delay, bool isCritical = false)
     {
         Remove(task);
-        if (delay <= TimeSpan.Zero) _immediateCount = (turn.Now.Ticks, _immediateCount.Ticks == turn.Now.Ticks ? _immediateCount.Count + 1 : 1);
+        if (delay <= TimeSpan.Zero)
+            _immediateCount = (turn.Now.Ticks, _immediateCount.Ticks == turn.Now.Ticks ? _immediateCount.Count + 1 : 1);
         var deadline = new ByTime(turn.Now.After(delay) + SkippedTicks(), task);
         _byTask.Put(new ByTask(deadline.Ticks, task));
         (isCritical || (delay <= TimeSpan.Zero && !IsInBurst) ? _urgent : _normal).Put(deadline);

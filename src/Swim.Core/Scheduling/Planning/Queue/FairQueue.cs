@@ -95,7 +95,8 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
     {
         if (Math.Abs(nowMs - _nowMs) < AgingPeriodMs) return;
         _nowMs = nowMs;
-        foreach (var lane in Lines.SelectMany(static line => line.Lanes).Where(lane => AgedPriorityOf(lane.Head) != lane.Order.Priority).ToList())
+        foreach (var lane in Lines.SelectMany(static line => line.Lanes).Where(lane => AgedPriorityOf(lane.Head) != lane.Order.Priority)
+            .ToList())
         {
             Reposition(lane);
             Version++;
@@ -109,7 +110,8 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
     {
         var previousShare = lane.Share;
         if (lane.Entries.Count == 0) lane.Line.RemoveLane(lane);
-        else lane.Line.Reposition(lane, _fairShares.Join(lane.Line.Scope, lane.Head.Precedence with { Priority = AgedPriorityOf(lane.Head) }));
+        else lane.Line.Reposition(
+            lane, _fairShares.Join(lane.Line.Scope, lane.Head.Precedence with { Priority = AgedPriorityOf(lane.Head) }));
         if (previousShare is not null) _fairShares.Leave(previousShare);
     }
 }

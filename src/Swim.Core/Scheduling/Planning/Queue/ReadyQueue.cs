@@ -29,7 +29,8 @@ internal sealed class ReadyQueue(TurnContext turn, CellStore store, SlotOfferTab
         if (options.Task.Scheduling.Placement is { Fallback: not Fallback.Queue } rule) _waitTimeouts.Add(options.Ref, rule.Wait);
     }
 
-    public bool HasWorkerFor(ResolvedTaskOptions options) => offers.RankingFor(PreferenceOf(options)).All.Any(static candidate => candidate.Offer.Group?.Slots > 0);
+    public bool HasWorkerFor(ResolvedTaskOptions options) =>
+        offers.RankingFor(PreferenceOf(options)).All.Any(static candidate => candidate.Offer.Group?.Slots > 0);
 
     /// <summary>Removes a task if it is queued.</summary>
     public void Leave(TaskRef task)
@@ -65,7 +66,9 @@ internal sealed class ReadyQueue(TurnContext turn, CellStore store, SlotOfferTab
     {
         var rule = options.Task.Scheduling.Placement;
         var preference = new SlotPreference(options.Task.Need, rule.Prefer, Strategy: rule.Strategy) { Version = options.Version };
-        return options.Affinity is { } affinity ? preference with { Home = offers.HomeOf(preference, affinity), Locality = rule.Locality } : preference;
+        return options.Affinity is { } affinity
+            ? preference with { Home = offers.HomeOf(preference, affinity), Locality = rule.Locality }
+            : preference;
     }
 
     // This takes one pass over the queue, however many tasks are requested. Each queued task is counted in the gap between two requested

@@ -64,7 +64,8 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
         if (cells.Effects is not { } effects) return cells.Root is not null;
         if (EffectOf(cells, attempt) is not { } id) return false;
         var claim = KnownClaimOf(cells, attempt);
-        if (claim.End != ClaimEndState.Ended && MayCompensateAgain(task, effects.Find(id))) Write(cells.Root!, id, claim with { End = ClaimEndState.Ended });
+        if (claim.End != ClaimEndState.Ended && MayCompensateAgain(task, effects.Find(id)))
+            Write(cells.Root!, id, claim with { End = ClaimEndState.Ended });
         return true;
     }
 
@@ -74,7 +75,8 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
     /// </summary>
     public void RecordCall(WorkflowCells called)
     {
-        if (called is not { Definition.Tasks: [{ Compensation: not null }], ParentStep: var step, Parent: { Effects: { } effects } caller }) return;
+        if (called is not { Definition.Tasks: [{ Compensation: not null }], ParentStep: var step, Parent: { Effects: { } effects } caller })
+            return;
         var isEffect = step?.State switch
         {
             StepState.Succeeded => true,
@@ -85,7 +87,11 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
         if (!isEffect || effects.RollbackCauseOf(called.SagaId) != StopCause.None || effects.Find(id)?.HasSucceeded == true) return;
         var result = called.ResultOf(0) ?? called.ReceivedResultUnless(0) ?? default;
         var output = ReadsOutput(called, called.Definition!.Tasks[0]) ? writes.WriteChunks(caller.RootId, result) : Blob.Of(default);
-        Write(caller.Root!, id, new AttemptFact(EffectFactKind.Succeeded, called.Id, 0, 0, 0) { SagaChild = caller.SagaChild, Output = output });
+        Write(caller.Root!, id, new AttemptFact(EffectFactKind.Succeeded, called.Id, 0, 0, 0)
+        {
+            SagaChild = caller.SagaChild,
+            Output = output,
+        });
     }
 
     /// <summary>Returns true if a task's compensation refers to the task's own output.</summary>
@@ -132,7 +138,8 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
     private static bool MayStillTakeEffect(TaskDefinition task, AttemptEnded ended)
     {
         if (task.Need.IsForWorker && !ended.IsFromWorker) return true;
-        var isCutOff = ended.Outcome is { Kind: AttemptOutcomeKind.Stopped } or { Failure.Code: ToolFailureCode.Timeout or BrokenConnection };
+        var isCutOff =
+            ended.Outcome is { Kind: AttemptOutcomeKind.Stopped } or { Failure.Code: ToolFailureCode.Timeout or BrokenConnection };
         var failure = ended.Outcome.Failure;
         if (task.Tool is ToolCatalog.HttpGet or ToolCatalog.HttpPost)
             return isCutOff || GatewayErrors.Any(prefix => failure.Message.StartsWith($"{task.Tool}: {prefix}", StringComparison.Ordinal));

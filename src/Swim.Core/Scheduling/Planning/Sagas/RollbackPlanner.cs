@@ -77,7 +77,8 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
         var changes = effects.Changes;
         CollectChanges(root, effects);
         if (changes is { Sagas.Count: 0, Effects.Count: 0, Deferred.Count: 0, WaitingSinceMs: 0 }) return;
-        var (verdicts, deferredSagas, deferredEffects) = (new SagaVerdictResolver(turn, writes, root), new List<ulong>(), new List<EffectId>());
+        var (verdicts, deferredSagas, deferredEffects) =
+            (new SagaVerdictResolver(turn, writes, root), new List<ulong>(), new List<EffectId>());
         while (!store.Budget.IsExhausted && (changes.Sagas.Count > 0 || changes.Effects.Count > 0 || TryResume(root, changes)))
         {
             store.Budget.Spend(TurnBudget.ItemCost);
@@ -115,7 +116,8 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
 
     // Deferred sagas resume one at a time. Otherwise, each finished undo would cause a check of all waiting sagas.
     private bool TryResume(WorkflowCells root, EffectChanges changes) =>
-        changes.Deferred.Count > 0 && _undos.MemoryLimiter.HasCapacity(root) && TryTake(changes.Deferred, out var saga) && changes.Sagas.Add(saga);
+        changes.Deferred.Count > 0 && _undos.MemoryLimiter.HasCapacity(root) && TryTake(changes.Deferred, out var saga)
+            && changes.Sagas.Add(saga);
 
     // Starts the undos of a saga that are next in order. Returns false if it must be retried, because cells or budget are missing.
     private bool TryPlan(WorkflowCells root, EffectTracker effects, SagaVerdictResolver verdicts, ulong id)
@@ -166,7 +168,8 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
     // missing one.
     private bool TryReconcile(WorkflowCells root, EffectTracker effects, Effect effect)
     {
-        var undos = effect.AllUndos.Select(root.FindUndo).OfType<WorkflowCells>().Where(undo => UndoRunner.EffectOf(undo) == effect.Id).ToList();
+        var undos = effect.AllUndos.Select(root.FindUndo).OfType<WorkflowCells>().Where(undo => UndoRunner.EffectOf(undo) == effect.Id)
+            .ToList();
         foreach (var undo in undos)
         {
             if (undo.IsOpen)

@@ -58,7 +58,8 @@ internal sealed class SagaVerdictResolver(TurnContext turn, RunWriter writes, Wo
     private bool MayBeReopened(WorkflowCells child) => root is { Generation: > 0, Method: not null } && VerdictOf(child) == SagaVerdict.Due
         && child.SelfAndAncestors().Any(static ancestor => ancestor.Method?.IsRetryPending == true || ancestor.AwaitsReopening);
 
-    private bool HasWaitedEnough() => _effects.Changes.WaitingSinceMs is > 0 and var since && turn.Now.WallMs - since >= FlowCodes.LostAfterMs;
+    private bool HasWaitedEnough() =>
+        _effects.Changes.WaitingSinceMs is > 0 and var since && turn.Now.WallMs - since >= FlowCodes.LostAfterMs;
 
     private Dictionary<ulong, WorkflowCells> FollowedElements()
     {

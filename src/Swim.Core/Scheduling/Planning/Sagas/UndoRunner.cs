@@ -53,7 +53,8 @@ internal sealed class UndoRunner(TurnContext turn, CellStore store, RunWriter wr
         var content = StableHash.Of(lineage, WorkflowId.FromRandom(0, definition, input).Content);
         var id = new WorkflowId(Lineage.PlaceOf(parent.Id, source.Task, source.Generation), content);
         store.Budget.Spend(TurnBudget.EvaluationCost + definition.Length + input.Length);
-        if (root.OwningBucket!.Tombstones.Find(id) is { } tombstone && !TombstoneTable.IsOfEarlierTree(tombstone, root.Created)) return false;
+        if (root.OwningBucket!.Tombstones.Find(id) is { } tombstone && !TombstoneTable.IsOfEarlierTree(tombstone, root.Created))
+            return false;
         writes.DropPreviousChild(id);
         if (root.FindRelative(id) is null) writes.WriteChild(id, parent.Submission!, definition, input, lineage);
         _effects.Write(root, effect.Id, new UndoFact(EffectFactKind.UndoStarted, effect.Covers, effect.UndoNumber, id));
@@ -115,7 +116,8 @@ internal sealed class UndoRunner(TurnContext turn, CellStore store, RunWriter wr
 
     private bool IsShortOfMemory(WorkflowCells root) =>
         root.Effects!.Counts.Pending is > 0 and var pending
-        && (writes.Memory.ValidateAddition(root, (long)pending * BytesAfterDeletion) is not null || writes.Memory.FindWaitReason(root.Bucket) is not null);
+        && (writes.Memory.ValidateAddition(root, (long)pending * BytesAfterDeletion) is not null
+            || writes.Memory.FindWaitReason(root.Bucket) is not null);
 
     private void Record(WorkflowCells root, EffectId id, UndoFact fact, TaskFailure failure)
     {

@@ -185,7 +185,9 @@ internal static class AttemptCodec
     private static AttemptEnded ReadEnd(ref MessagePackReader reader)
     {
         var end = new AttemptEnded(AttemptId.Read(ref reader), OutcomeForm.Read(ref reader));
-        return end.Outcome.Kind == AttemptOutcomeKind.Stopped ? end with { LostWorker = LegacyMessageParser.ParseLostWorker(end.Outcome.Failure) } : end;
+        return end.Outcome.Kind == AttemptOutcomeKind.Stopped
+            ? end with { LostWorker = LegacyMessageParser.ParseLostWorker(end.Outcome.Failure) }
+            : end;
     }
 
     // Adds the optional fields that both message types for an outcome share.

@@ -65,7 +65,10 @@ internal static class DispatchCodec
                 static dispatch => !dispatch.ForWorker!.Headers.IsEmpty,
                 static (ref to, dispatch) => to.Write(dispatch.ForWorker!.Headers.Span),
                 static (ref from, dispatch) =>
-                    dispatch with { ForWorker = dispatch.ForWorker! with { Headers = from.ReadBinary(SubmissionOptions.HeaderJsonBytesMax) } })
+                    dispatch with
+                    {
+                        ForWorker = dispatch.ForWorker! with { Headers = from.ReadBinary(SubmissionOptions.HeaderJsonBytesMax) },
+                    })
             .Then(
                 JournalLimits.Level,
                 static dispatch => dispatch.ForWorker!.Decide is not null,

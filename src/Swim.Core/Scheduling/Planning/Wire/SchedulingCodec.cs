@@ -66,8 +66,10 @@ internal static class SchedulingCodec
 
     public static void AddTo(WireTable<MessageType, PeerMessage> table)
     {
-        table.Add(MessageType.CreditDemand, new WireForm<CreditDemand>(6, WriteDemand, ReadDemand).OnlyIf(0, static message => message.IsPlain));
-        table.Add(MessageType.CreditGrant, new WireForm<CreditGrant>(4, WriteGrant, ReadGrant).OnlyIf(0, static message => message.IsPlain));
+        table.Add(MessageType.CreditDemand,
+            new WireForm<CreditDemand>(6, WriteDemand, ReadDemand).OnlyIf(0, static message => message.IsPlain));
+        table.Add(MessageType.CreditGrant,
+            new WireForm<CreditGrant>(4, WriteGrant, ReadGrant).OnlyIf(0, static message => message.IsPlain));
 
         table.Add(MessageType.CreditDemandWithBids, new WireForm<CreditDemand>(
             8,

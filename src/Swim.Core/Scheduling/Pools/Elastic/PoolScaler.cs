@@ -69,7 +69,8 @@ public sealed class PoolScaler(PoolSettings pool)
     // A process that is still starting doesn't count, so it never displaces a connected one.
     private void ShrinkTo(int size)
     {
-        var busiestFirst = ActiveProcesses.Where(process => size == 0 || process.Load.IsHeard).OrderByDescending(static process => process.Load.Usage);
+        var busiestFirst = ActiveProcesses.Where(process => size == 0 || process.Load.IsHeard)
+            .OrderByDescending(static process => process.Load.Usage);
         foreach (var process in busiestFirst.Skip(size)) process.Dismiss();
     }
 

@@ -30,7 +30,8 @@ internal sealed class EntryReader(ReadingContext context, Func<LocatedNode, stri
     {
         var command = ReadStrings(fields, "command") ?? [];
         if (command is [] or ["", ..]) context.Invalid(fields.Location, "'command' is missing: name the program to start.");
-        return new ProgramSettings([.. command, .. ReadStrings(fields, "args") ?? []], ReadPairs(fields, "env"), ReadString(fields, "cwd") ?? ".");
+        return new ProgramSettings(
+            [.. command, .. ReadStrings(fields, "args") ?? []], ReadPairs(fields, "env"), ReadString(fields, "cwd") ?? ".");
     }
 
     public string? ReadString(ObjectFields fields, string name) => fields.TryGet(name, out var field) ? ReadString(field) : null;
@@ -39,7 +40,9 @@ internal sealed class EntryReader(ReadingContext context, Func<LocatedNode, stri
     public List<string>? ReadStrings(ObjectFields fields, string name)
     {
         if (!fields.TryGet(name, out var field)) return null;
-        return field.Kind == DocumentKind.List ? [.. field.Node.Items.Select((_, index) => ReadString(field.Item(index)))] : [ReadString(field)];
+        return field.Kind == DocumentKind.List
+            ? [.. field.Node.Items.Select((_, index) => ReadString(field.Item(index)))]
+            : [ReadString(field)];
     }
 
     public Dictionary<string, string> ReadPairs(ObjectFields fields, string name)

@@ -17,14 +17,17 @@ namespace Swim.Core.Sealing.Rows;
 /// workflow's cells. Times are in milliseconds.
 /// </summary>
 /// <param name="Kind">The namespace, name, state and whether the workflow is a child. It has no meaning for a tombstone.</param>
-/// <param name="ListPosition">The sort position in lists, which is the submission time and the ID. A tombstone uses its own timestamp.</param>
+/// <param name="ListPosition">
+/// The sort position in lists, which is the submission time and the ID. A tombstone uses its own timestamp.
+/// </param>
 /// <param name="EntryOrdinal">The ordinal of the archive entry that holds the cells.</param>
 /// <param name="FinishedMs">When the workflow finished.</param>
 /// <param name="LastWriteMs">The latest timestamp of the workflow's cells. For a tombstone, it is the start of its grace period.</param>
 /// <param name="RetentionMs">The workflow's own retention period, or <see cref="NoRetention"/> if the node's setting applies.</param>
 /// <param name="Details">The serialized <see cref="RowDetails"/>. The value is empty for a tombstone.</param>
 internal readonly record struct HistoryRow(
-    RunKind Kind, ListPlace ListPosition, int EntryOrdinal, long FinishedMs, long LastWriteMs, long RetentionMs, ReadOnlyMemory<byte> Details)
+    RunKind Kind, ListPlace ListPosition, int EntryOrdinal, long FinishedMs, long LastWriteMs, long RetentionMs,
+    ReadOnlyMemory<byte> Details)
 {
     public const long NoRetention = -1;
 
@@ -68,7 +71,8 @@ internal readonly record struct HistoryRow(
 
     // A job key's record (`KeyRecord`) has a creation time in the future, so that it is kept longer.
     private static HlcTimestamp GraceStartOf(Cell tombstone) =>
-        CancellationRecord.IsStoredIn(tombstone) && CellPayloads.Tombstone(tombstone).Created is var created && created > tombstone.Timestamp
+        CancellationRecord.IsStoredIn(tombstone) && CellPayloads.Tombstone(tombstone).Created is var created
+            && created > tombstone.Timestamp
             ? created
             : tombstone.Timestamp;
 }

@@ -53,7 +53,8 @@ internal static class RowCodec
             var entryOrdinal = reader.ReadInt32();
             var finishedMs = position.Created.PhysicalMs + reader.ReadInt64();
             var lastWriteMs = finishedMs + reader.ReadInt64();
-            rows.Add(new HistoryRow(kind, position, entryOrdinal, finishedMs, lastWriteMs, reader.ReadInt64(), reader.ReadBytes()!.Value.First));
+            rows.Add(new HistoryRow(
+                kind, position, entryOrdinal, finishedMs, lastWriteMs, reader.ReadInt64(), reader.ReadBytes()!.Value.First));
         }
     }
 }

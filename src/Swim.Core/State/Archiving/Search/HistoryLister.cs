@@ -18,7 +18,8 @@ namespace Swim.Core.Sealing.Search;
 /// those that it reports as unavailable.
 /// </remarks>
 internal sealed class HistoryLister(
-    TurnContext turn, CellStore store, WorkflowLister lister, OverviewCache overviews, RunScanner scans, HistoryJobRunner jobs, ArchiveLoader loads)
+    TurnContext turn, CellStore store, WorkflowLister lister, OverviewCache overviews, RunScanner scans, HistoryJobRunner jobs,
+    ArchiveLoader loads)
 {
     private const int QueuedSearchesMax = 64;
 
@@ -41,7 +42,8 @@ internal sealed class HistoryLister(
             return loads.TryLoad(entries, 0, isRead => ListAgain(isRead && IsServed(entries[0].Bucket))) ? null : AllMissingPage(list);
         }
 
-        if (lister.ListById(list, served, missing) is { } byId) return WithArchived(list, served, byId, SnapshotFilesFor(list), onCompleted);
+        if (lister.ListById(list, served, missing) is { } byId)
+            return WithArchived(list, served, byId, SnapshotFilesFor(list), onCompleted);
         var scan = lister.BeginPage(list, served, missing);
         if (scans.TryCompleteNow(scan, list.After)) return WithArchived(list, served, scan.Result, SnapshotFilesFor(list), onCompleted);
         return TryQueue(served, onCompleted, BeginLongScan) ? null : AllMissingPage(list);
@@ -49,7 +51,8 @@ internal sealed class HistoryLister(
         RunScanner.LongScan BeginLongScan()
         {
             var (page, files) = (lister.BeginPage(list, served, missing), SnapshotFilesFor(list));
-            return new(page, list.After, isComplete => Finish(isComplete, served, onCompleted, () => WithArchived(list, served, page.Result, files, onCompleted)))
+            return new(page, list.After,
+                isComplete => Finish(isComplete, served, onCompleted, () => WithArchived(list, served, page.Result, files, onCompleted)))
             {
                 UntilTicks = turn.Now.After(turn.Settings.ListTimeout),
             };
@@ -87,7 +90,9 @@ internal sealed class HistoryLister(
         {
             if (files is null) return CacheOverview(count, 0);
             var job = new CountArchivedJob(overview.Namespace, served, files, count.Tally);
-            return TrySearch(job, result => onCompleted(result?.Rows is { } rows ? CacheOverview(count, rows) : null)) ? null : AllMissingPage(overview);
+            return TrySearch(job, result => onCompleted(result?.Rows is { } rows ? CacheOverview(count, rows) : null))
+                ? null
+                : AllMissingPage(overview);
         }
 
         Overview CacheOverview(OverviewCache.Scan count, long rows) =>
@@ -96,13 +101,17 @@ internal sealed class HistoryLister(
 
     private List<FileSnapshot>? SnapshotFiles() => store.History.HasLiveEntries ? store.History.Snapshot() : null;
 
-    private List<FileSnapshot>? SnapshotFilesFor(ListCommand list) => SearchArchivedJob.SectionsFor(list).Length > 0 ? SnapshotFiles() : null;
+    private List<FileSnapshot>? SnapshotFilesFor(ListCommand list) =>
+        SearchArchivedJob.SectionsFor(list).Length > 0 ? SnapshotFiles() : null;
 
-    private PageReply? WithArchived(ListCommand list, BucketSet served, Listed inMemory, List<FileSnapshot>? files, Action<PageReply?> onCompleted)
+    private PageReply? WithArchived(
+        ListCommand list, BucketSet served, Listed inMemory, List<FileSnapshot>? files, Action<PageReply?> onCompleted)
     {
         if (files is null) return inMemory;
         var job = new SearchArchivedJob(list, served, files);
-        return TrySearch(job, searchResult => onCompleted(searchResult is null ? null : MergeResults(list, served, inMemory, searchResult))) ? null : AllMissingPage(list);
+        return TrySearch(job, searchResult => onCompleted(searchResult is null ? null : MergeResults(list, served, inMemory, searchResult)))
+            ? null
+            : AllMissingPage(list);
     }
 
     private bool TryQueue(BucketSet served, Action<PageReply?> onCompleted, Func<RunScanner.LongScan?> begin) => scans.TryQueue(isCallerWaiting =>
@@ -128,9 +137,11 @@ internal sealed class HistoryLister(
         foreach (var file in searchResult.DamagedFiles) jobs.OnDamaged(file);
         if (searchResult.Workflows is not { } archived) return null;
         var (missing, isFileMissing) = (inMemory.Missing.Clone(), store.History.IsFileMissing);
-        foreach (var bucket in served.Members.Where(candidate => isFileMissing || searchResult.DamagedFiles.Any(file => file.Table!.Buckets.Contains(candidate))))
+        foreach (var bucket in served.Members
+            .Where(candidate => isFileMissing || searchResult.DamagedFiles.Any(file => file.Table!.Buckets.Contains(candidate))))
             missing.Add(bucket);
-        var merged = inMemory.Workflows.Concat(archived).DistinctBy(static workflow => workflow.Place).OrderBy(static workflow => workflow.Place).ToList();
+        var merged = inMemory.Workflows.Concat(archived).DistinctBy(static workflow => workflow.Place)
+            .OrderBy(static workflow => workflow.Place).ToList();
         return new Listed([.. merged.Take(list.Limit)], inMemory.HasMore || merged.Count > list.Limit, missing);
     }
 

@@ -11,7 +11,8 @@ namespace Swim.Core.Sealing.Search;
 /// A background job that finds one page of archived workflows for a list, plus one more workflow to show whether further pages exist. It
 /// reads the sections of the history files newest first, and skips those whose times, buckets, kinds or labels rule out a match.
 /// </summary>
-internal sealed record SearchArchivedJob(ListCommand List, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files) : HistoryJob<ArchiveSearchResult>
+internal sealed record SearchArchivedJob(ListCommand List, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files)
+    : HistoryJob<ArchiveSearchResult>
 {
     /// <summary>A job gives up after this many rows, which take about as long to read as a list's timeout.</summary>
     public const int RowsMax = 6_000_000;
@@ -40,7 +41,8 @@ internal sealed record SearchArchivedJob(ListCommand List, BucketSet ServedBucke
         var newest = untilMs > 0 && untilMs <= List.After.Created.PhysicalMs ? HlcTimestamp.From(untilMs, 0) : List.After.Created;
         var readers = Files.Where(file => file.File.Table!.Buckets.Overlaps(ServedBuckets))
             .SelectMany(_ => SectionsFor(List), (file, kind) => new RowReader(disk, file, kind))
-            .Where(reader => !reader.IsEmpty && reader.Section.Oldest <= newest && reader.Section.LastFinishedMs >= List.Finished.SinceUnixMs)
+            .Where(reader =>
+                !reader.IsEmpty && reader.Section.Oldest <= newest && reader.Section.LastFinishedMs >= List.Finished.SinceUnixMs)
             .OrderByDescending(static reader => reader.Section.NewestByBlock[0]);
         var (matches, damagedFiles, rows) = (new SortedList<ListPlace, WorkflowSummary>(), new List<HistoryFile>(), 0L);
         foreach (var reader in readers.TakeWhile(reader => !IsPastPage(new ListPlace(reader.Section.NewestByBlock[0], default), matches)))
@@ -58,7 +60,8 @@ internal sealed record SearchArchivedJob(ListCommand List, BucketSet ServedBucke
         try
         {
             if (!reader.Kinds.Any(kind => List.Matches(kind)) || !reader.MayHaveLabels(List.Search?.Labels ?? [])) return true;
-            foreach (var row in reader.ReadRows(ServedBuckets, newest).TakeWhile(row => !IsPastPage(row.ListPosition, matches))) AddIfMatch(row, matches);
+            foreach (var row in reader.ReadRows(ServedBuckets, newest).TakeWhile(row => !IsPastPage(row.ListPosition, matches)))
+                AddIfMatch(row, matches);
             return true;
         }
         catch (UnreadableHistoryException)
@@ -69,11 +72,14 @@ internal sealed record SearchArchivedJob(ListCommand List, BucketSet ServedBucke
 
     // Returns true if a position is older than the requested time range, or comes after a page that is already full.
     private bool IsPastPage(ListPlace position, SortedList<ListPlace, WorkflowSummary> matches) =>
-        position.Created.PhysicalMs < List.Search?.SinceUnixMs || (matches.Count > List.Limit && position > matches.GetKeyAtIndex(List.Limit));
+        position.Created.PhysicalMs < List.Search?.SinceUnixMs
+            || (matches.Count > List.Limit && position > matches.GetKeyAtIndex(List.Limit));
 
     private void AddIfMatch(in HistoryRow row, SortedList<ListPlace, WorkflowSummary> matches)
     {
-        if (row.ListPosition <= List.After || !List.Matches(row.Kind) || !List.Matches(row.ListPosition) || !List.Finished.Matches(row.FinishedMs)) return;
+        if (row.ListPosition <= List.After || !List.Matches(row.Kind) || !List.Matches(row.ListPosition)
+            || !List.Finished.Matches(row.FinishedMs))
+            return;
         var (details, concerns) = (row.ReadDetails(), ConcernFinder.OfState(row.Kind.State));
         if (!MatchesDetails(details, concerns) || !List.MatchesKey(row.ListPosition.Id, details.Brief?.Key ?? "")) return;
         var added = new AddedTaskCount(details.AddedTaskCount, details.AddedTaskCount);

@@ -27,7 +27,8 @@ internal sealed class ArchiveIndex(IndexPageStore pageStore)
         for (var page = PageOf(first); page < _pages.Count; page++)
         {
             // The page is read again for each entry, because the caller may read other pages in between, which reuses the buffer.
-            for (var position = PositionOf(first, pageStore.Read(_pages[page])); pageStore.Read(_pages[page]) is var pageEntries && position < pageEntries.Count; position++)
+            for (var position = PositionOf(first, pageStore.Read(_pages[page])); pageStore.Read(_pages[page]) is var pageEntries
+                && position < pageEntries.Count; position++)
                 yield return pageEntries[position];
         }
     }
@@ -77,7 +78,8 @@ internal sealed class ArchiveIndex(IndexPageStore pageStore)
         _pages.Clear();
         Count = entries.Count;
         var size = pageStore.PageEntriesMax - (pageStore.PageEntriesMax / 8);
-        for (var position = 0; position < Count; position += size) _pages.Add(pageStore.Add(entries.GetRange(position, Math.Min(size, Count - position))));
+        for (var position = 0; position < Count; position += size)
+            _pages.Add(pageStore.Add(entries.GetRange(position, Math.Min(size, Count - position))));
     }
 
     private static List<IndexEntry> TakeUpperHalf(List<IndexEntry> entries)

@@ -101,7 +101,8 @@ internal sealed class ArchiveTotals
         var index = 0;
         while (index < _writers.Count && _writers[index].Id < delta.Id) index++;
         if (index == _writers.Count || _writers[index].Id != delta.Id) _writers.Insert(index, new WriterUsage(delta.Id, 0, 0));
-        _writers[index] = new WriterUsage(delta.Id, _writers[index].EntryCount + delta.EntryCount, Math.Max(_writers[index].HighestSeq, delta.HighestSeq));
+        _writers[index] = new WriterUsage(
+            delta.Id, _writers[index].EntryCount + delta.EntryCount, Math.Max(_writers[index].HighestSeq, delta.HighestSeq));
         if (_writers[index].EntryCount <= 0) _writers.RemoveAt(index);
     }
 
@@ -136,7 +137,8 @@ internal sealed class ArchiveTotals
         /// <summary>Returns the totals. Call this method once, after the last cell.</summary>
         public ArchiveTotals Build()
         {
-            _totals._writers.AddRange(_referencedWriters.Order().Select(id => new WriterUsage(id, 1, _highestSeqByWriter.GetValueOrDefault(id))));
+            _totals._writers.AddRange(
+                _referencedWriters.Order().Select(id => new WriterUsage(id, 1, _highestSeqByWriter.GetValueOrDefault(id))));
             return _totals;
         }
     }

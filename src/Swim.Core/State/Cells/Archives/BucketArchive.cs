@@ -96,7 +96,9 @@ internal sealed class BucketArchive(int bucket, StoreResources resources)
         OnChanged();
     }
 
-    /// <summary>Removes entries whose content is unknown. <paramref name="remainingTotals"/> holds the totals of all other entries.</summary>
+    /// <summary>
+    /// Removes entries whose content is unknown. <paramref name="remainingTotals"/> holds the totals of all other entries.
+    /// </summary>
     public void DropUnreadable(IReadOnlySet<ArchiveAddress> unreadable, ArchiveTotals remainingTotals)
     {
         _index.ReplaceAll([.. IndexEntriesFrom(0).Where(entry => !unreadable.Contains(AddressOf(entry)))]);

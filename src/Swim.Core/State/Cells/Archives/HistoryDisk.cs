@@ -88,7 +88,9 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
         try
         {
             return Read(address.File, openFile =>
-                HistoryFormat.IsLarge(openFile, table, blockIndex) ? FromLargeBlock(openFile) : FromBlock(ReadIntoCache(openFile, address.File, blockIndex)));
+                HistoryFormat.IsLarge(openFile, table, blockIndex)
+                    ? FromLargeBlock(openFile)
+                    : FromBlock(ReadIntoCache(openFile, address.File, blockIndex)));
         }
         catch (UnreadableHistoryException)
         {
@@ -109,13 +111,16 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
         T? FromLargeBlock(IDiskFile openFile)
         {
             using var reader = HistoryFormat.OpenLarge(openFile, table, blockIndex, address.File.Number);
-            return reader?.Seek(entriesBefore) is var (header, bytes) && header.Bucket == address.Bucket ? consume(reader.ReadCells(header), bytes) : null;
+            return reader?.Seek(entriesBefore) is var (header, bytes) && header.Bucket == address.Bucket
+                ? consume(reader.ReadCells(header), bytes)
+                : null;
         }
     }
 
     private byte[]? ReadIntoCache(IDiskFile openFile, HistoryFile file, int blockIndex)
     {
-        if (HistoryFormat.Decompress(HistoryFormat.ReadCompressed(openFile, file.Table!, blockIndex), file.Number) is not { } block) return null;
+        if (HistoryFormat.Decompress(HistoryFormat.ReadCompressed(openFile, file.Table!, blockIndex), file.Number) is not { } block)
+            return null;
         _cache[(file, blockIndex)] = block;
         _evictionOrder.Enqueue((file, blockIndex));
         _cachedBytes += block.Length;

@@ -60,10 +60,11 @@ internal static class HistoryFormat
     }
 
     /// <summary>
-    /// Writes a file with the blocks of <paramref name="entryBlocks"/> followed by the blocks of <paramref name="rowBlocks"/>, and makes it durable.
-    /// Returns the table as it would be read from the file.
+    /// Writes a file with the blocks of <paramref name="entryBlocks"/> followed by the blocks of <paramref name="rowBlocks"/>, and makes it
+    /// durable. Returns the table as it would be read from the file.
     /// </summary>
-    public static HistoryTable Write(IDisk disk, int fileNumber, HistoryTable table, IReadOnlyList<EntryBlock> entryBlocks, IReadOnlyList<byte[]> rowBlocks)
+    public static HistoryTable Write(
+        IDisk disk, int fileNumber, HistoryTable table, IReadOnlyList<EntryBlock> entryBlocks, IReadOnlyList<byte[]> rowBlocks)
     {
         var storedTable = Compress(CellPayloads.Write(table.Write), fileNumber);
         var length = new byte[FieldBytes];
@@ -128,7 +129,8 @@ internal static class HistoryFormat
     /// <summary>Reads a whole file. Returns true if every checksum is correct.</summary>
     public static bool IsIntact(IDiskFile file, int fileNumber)
     {
-        if (ReadTable(file, fileNumber, isAtEnd: false) is not { } table || ReadTable(file, fileNumber, isAtEnd: true) is null) return false;
+        if (ReadTable(file, fileNumber, isAtEnd: false) is not { } table || ReadTable(file, fileNumber, isAtEnd: true) is null)
+            return false;
         return Enumerable.Range(0, table.BlockEnds.Count).All(blockIndex => IsIntact(file, table, blockIndex, fileNumber));
     }
 
@@ -175,7 +177,8 @@ internal static class HistoryFormat
         if (size < FileHeaderBytes + FieldBytes) return null;
         var length = BinaryPrimitives.ReadInt32LittleEndian(Read(file, isAtEnd ? size - FieldBytes : Magic.Length, FieldBytes));
         if (length is <= 0 or > TableBytesMax || length > size - FileHeaderBytes) return null;
-        if (Decompress(Read(file, isAtEnd ? size - FieldBytes - length : FileHeaderBytes, length), fileNumber) is not { } bytes) return null;
+        if (Decompress(Read(file, isAtEnd ? size - FieldBytes - length : FileHeaderBytes, length), fileNumber) is not { } bytes)
+            return null;
         var reader = new MessagePackReader(bytes);
         return HistoryTable.Read(ref reader) with { BlocksOffset = FileHeaderBytes + length, FileBytes = size };
     }

@@ -70,7 +70,8 @@ internal enum SectionKind
 /// <param name="EarliestLastWriteMs">The earliest last-write time among the workflows that use the node's retention period.</param>
 /// <param name="EarliestExpiryMs">The earliest expiry time among the workflows that have their own retention period.</param>
 internal sealed record RowSection(
-    int FirstBlock, IReadOnlyList<HlcTimestamp> NewestByBlock, HlcTimestamp Oldest, long LastFinishedMs, long EarliestLastWriteMs, long EarliestExpiryMs)
+    int FirstBlock, IReadOnlyList<HlcTimestamp> NewestByBlock, HlcTimestamp Oldest, long LastFinishedMs, long EarliestLastWriteMs,
+    long EarliestExpiryMs)
 {
     private const int Fields = 6;
 

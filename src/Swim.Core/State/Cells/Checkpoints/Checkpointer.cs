@@ -57,7 +57,13 @@ internal sealed class Checkpointer(CellStore store)
         var shard = _remainingShards.Count > 0 ? _remainingShards.Min : 0;
         var (blocks, endsShard) = _remainingShards.Count > 0 ? TakeBlocks(shard) : ([], false);
         if (endsShard) _remainingShards.Remove(shard);
-        var piece = new CheckpointPiece(_basePosition, position, shard, blocks) { BeginsRound = _isFirstPiece, EndsShard = endsShard, EndsRound = _remainingShards.Count == 0, Meta = _remainingShards.Count == 0 ? store.EncodeMeta() : default };
+        var piece = new CheckpointPiece(_basePosition, position, shard, blocks)
+        {
+            BeginsRound = _isFirstPiece,
+            EndsShard = endsShard,
+            EndsRound = _remainingShards.Count == 0,
+            Meta = _remainingShards.Count == 0 ? store.EncodeMeta() : default,
+        };
         _isFirstPiece = false;
         return piece.EndsRound && store.History.All.Except(_deadFiles).Any() ? piece with { NamesHistory = true } : piece;
     }

@@ -80,7 +80,8 @@ public static class StoredBuckets
         bucket.Number,
         bucket.CellCount,
         bucket.Tombstones.Count,
-        HashOf((ref MessagePackWriter writer) => DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(bucket.Number, [.. bucket.CellsAndTombstones], null))),
+        HashOf((ref MessagePackWriter writer) =>
+            DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(bucket.Number, [.. bucket.CellsAndTombstones], null))),
         HashOf((ref MessagePackWriter writer) => bucket.Context.Write(ref writer)));
 
     private static string HashOf(WriteAction write)

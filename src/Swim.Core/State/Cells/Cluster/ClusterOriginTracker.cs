@@ -38,7 +38,9 @@ internal sealed class ClusterOriginTracker(CellStore store)
     /// <summary>The members of this node's own origin, as passed to <see cref="AddLocalOrigin"/>.</summary>
     public IReadOnlySet<NodeId> LocalMembers => _localMembers;
 
-    /// <summary>True while no origin cell lists any of <see cref="LocalMembers"/>. The local origin counts even before it is written.</summary>
+    /// <summary>
+    /// True while no origin cell lists any of <see cref="LocalMembers"/>. The local origin counts even before it is written.
+    /// </summary>
     public bool IsLocalUnwritten
     {
         get
@@ -67,7 +69,8 @@ internal sealed class ClusterOriginTracker(CellStore store)
     public bool HasJoinAfter(HlcTimestamp time) => IsJoinUnrecorded || time < JoinedAt;
 
     /// <summary>Returns the bucket's low-water mark, or zero while the mark predates a join.</summary>
-    public HlcTimestamp LowWaterMarkOf(Bucket bucket) => HasJoinAfter(bucket.Tombstones.LowWaterMark) ? HlcTimestamp.Zero : bucket.Tombstones.LowWaterMark;
+    public HlcTimestamp LowWaterMarkOf(Bucket bucket) =>
+        HasJoinAfter(bucket.Tombstones.LowWaterMark) ? HlcTimestamp.Zero : bucket.Tombstones.LowWaterMark;
 
     /// <summary>Records that this node has old work from a cluster with these members, for which it knows no origin cell.</summary>
     public void AddLocalOrigin(IEnumerable<NodeId> members)

@@ -20,7 +20,8 @@ internal sealed class NamespaceLimitsCache
         _bucketVersion = bucket.Version;
         _limitsByName.Clear();
         var cells = bucket.Find(SystemCells.Id)?.OfKind(CellKind.NamespaceLimits) ?? [];
-        foreach (var limits in cells.Select(static cell => CellPayloads.Read(cell, NamespaceLimits.Read)).Where(static candidate => candidate.HasAnyLimit))
+        foreach (var limits in cells.Select(static cell => CellPayloads.Read(cell, NamespaceLimits.Read))
+            .Where(static candidate => candidate.HasAnyLimit))
             _limitsByName[limits.Name] = limits;
         return _limitsByName;
     }

@@ -30,7 +30,8 @@ internal sealed class RemovalTable
         if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _bucketVersion) return false;
         _bucketVersion = bucket.Version;
         var isNew = false;
-        foreach (var cell in bucket.Cells.Where(static cell => cell.Key.Kind == CellKind.MemberRemoved)) isNew |= Add(SystemCells.DecodeRemoval(cell));
+        foreach (var cell in bucket.Cells.Where(static cell => cell.Key.Kind == CellKind.MemberRemoved))
+            isNew |= Add(SystemCells.DecodeRemoval(cell));
         return isNew;
     }
 

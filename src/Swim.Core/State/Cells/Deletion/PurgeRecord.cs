@@ -13,7 +13,8 @@ namespace Swim.Core.Cells;
 /// </param>
 /// <param name="DroppedTombstones">The workflows whose tombstones are dropped.</param>
 /// <param name="Quarantined">The workflows that are quarantined, for example because every other home owner rejects them.</param>
-internal sealed record PurgeRecord(int Bucket, HlcTimestamp LowWaterMark, IReadOnlyList<WorkflowId> DroppedTombstones, IReadOnlyList<WorkflowId> Quarantined)
+internal sealed record PurgeRecord(
+    int Bucket, HlcTimestamp LowWaterMark, IReadOnlyList<WorkflowId> DroppedTombstones, IReadOnlyList<WorkflowId> Quarantined)
 {
     /// <summary>
     /// The writer IDs to remove from the causal context, each with the last sequence number that was seen. The default is none.

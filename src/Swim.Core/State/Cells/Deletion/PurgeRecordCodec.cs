@@ -38,7 +38,8 @@ internal static class PurgeRecordCodec
             var fields = reader.ReadArrayHeader();
             if (fields is not (4 or 5))
                 throw new MessagePackSerializationException("This version does not know this form of deletion records.");
-            var purge = new PurgeRecord(Buckets.Read(ref reader), new HlcTimestamp(reader.ReadUInt64()), ReadIds(ref reader), ReadIds(ref reader));
+            var purge = new PurgeRecord(
+                Buckets.Read(ref reader), new HlcTimestamp(reader.ReadUInt64()), ReadIds(ref reader), ReadIds(ref reader));
             purges.Add(fields == 4 ? purge : purge with { RetiredWriters = ReadRetired(ref reader) });
         }
 

@@ -198,7 +198,8 @@ public static class DeltaFrameCodec
     {
         if (frame.Cells.Count == 0) return (0, 0);
         var (seq, hlc) = (ulong.MaxValue, ulong.MaxValue);
-        for (var index = 0; index < frame.Cells.Count; index++) (seq, hlc) = (Math.Min(seq, frame.Cells[index].Dot.Seq), Math.Min(hlc, frame.Cells[index].Timestamp.Value));
+        for (var index = 0; index < frame.Cells.Count; index++)
+            (seq, hlc) = (Math.Min(seq, frame.Cells[index].Dot.Seq), Math.Min(hlc, frame.Cells[index].Timestamp.Value));
         return (seq, hlc);
     }
 

@@ -36,9 +36,12 @@ internal static class ExecutorField
     }
 
     /// <summary>Returns the parts of the payload before and after the executor at <paramref name="offset"/>.</summary>
-    public static (ReadOnlyMemory<byte> Before, ReadOnlyMemory<byte> After) Cut(Cell cell, int offset) => (cell.Payload[..offset], cell.Payload[(offset + ExecutorBytes)..]);
+    public static (ReadOnlyMemory<byte> Before, ReadOnlyMemory<byte> After) Cut(Cell cell, int offset) =>
+        (cell.Payload[..offset], cell.Payload[(offset + ExecutorBytes)..]);
 
-    /// <summary>Restores the original payload. Returns null if <paramref name="withoutExecutor"/> isn't the remainder of a status.</summary>
+    /// <summary>
+    /// Restores the original payload. Returns null if <paramref name="withoutExecutor"/> isn't the remainder of a status.
+    /// </summary>
     public static byte[]? Insert(ReadOnlySpan<byte> withoutExecutor, ulong executor)
     {
         var offset = OffsetIn(withoutExecutor);

@@ -21,7 +21,8 @@ internal sealed record StoredDecision(Decision Decision, IReadOnlyList<byte[]> D
         {
             var reader = new MessagePackReader(root.BytesOf(JournalEntry.Of(root.Find(CellKind.JournalEntry, entry.Key)!).Body) ?? default);
             return reader.ReadFields(
-                Fields, static (ref from) => new StoredDecision(Decision.Read(ref from), from.ReadList(static (ref item) => item.ReadBinary())));
+                Fields,
+                static (ref from) => new StoredDecision(Decision.Read(ref from), from.ReadList(static (ref item) => item.ReadBinary())));
         }
         catch (Exception exception) when (Malformed.IsParseError(exception))
         {

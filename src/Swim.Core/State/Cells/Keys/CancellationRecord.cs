@@ -36,7 +36,8 @@ internal sealed record CancellationRecord(CallId Call, string Namespace)
     /// Returns true if the tombstone holds a cancellation record. Such a record is never archived, because a planner must see it without
     /// reading the disk.
     /// </summary>
-    public static bool StaysInMemory(Cell tombstone) => IsStoredIn(tombstone) && CellPayloads.Tombstone(tombstone).Outcome != KeyRecord.Outcome;
+    public static bool StaysInMemory(Cell tombstone) =>
+        IsStoredIn(tombstone) && CellPayloads.Tombstone(tombstone).Outcome != KeyRecord.Outcome;
 
     public static CancellationRecord? Find(Bucket bucket, ulong keyPlace) =>
         bucket.Tombstones.Find(IdOf(keyPlace)) is { } cell && CellPayloads.Tombstone(cell).Cancellation is { } cancellation

@@ -9,8 +9,8 @@ namespace Swim.Core.Cells;
 /// as they are.
 /// </summary>
 /// <remarks>
-/// The record is stored as the <see cref="CancellationRecord"/> of an unused placement hash in the key's bucket, called its shadow place. A node of
-/// release 0.5 therefore merges, replicates and expires it correctly without knowing its meaning. See docs/internals/jobs.md.
+/// The record is stored as the <see cref="CancellationRecord"/> of an unused placement hash in the key's bucket, called its shadow place. A
+/// node of release 0.5 therefore merges, replicates and expires it correctly without knowing its meaning. See docs/internals/jobs.md.
 /// </remarks>
 internal readonly record struct KeyRecord(string Namespace, ulong ShadowPlace)
 {

@@ -10,8 +10,8 @@ namespace Swim.Core.Cells;
 /// <see cref="DecodedCellCache"/>.
 /// </summary>
 /// <remarks>
-/// The row numbers are split into sorted segments of at most <see cref="SegmentCellsMax"/>, and nearly every workflow has only one segment. A
-/// lookup takes two binary searches. An insertion shifts at most one segment and, about once in a hundred cells, the array of segments.
+/// The row numbers are split into sorted segments of at most <see cref="SegmentCellsMax"/>, and nearly every workflow has only one segment.
+/// A lookup takes two binary searches. An insertion shifts at most one segment and, about once in a hundred cells, the array of segments.
 /// </remarks>
 internal sealed class CellList(WorkflowId workflow, CellPages pages)
 {
@@ -209,7 +209,9 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
         var isAppend = position is { Index: SegmentCellsMax } && position.Segment == _segmentCount - 1;
         var splitIndex = isAppend ? SegmentCellsMax : SegmentCellsMax / 2;
         InsertSegment(position.Segment + 1, Segments[position.Segment].SplitOff(splitIndex));
-        var (segment, index) = position.Index < splitIndex || (position.Index == splitIndex && !isAppend) ? (position.Segment, position.Index) : (position.Segment + 1, position.Index - splitIndex);
+        var (segment, index) = position.Index < splitIndex || (position.Index == splitIndex && !isAppend)
+            ? (position.Segment, position.Index)
+            : (position.Segment + 1, position.Index - splitIndex);
         Segments[segment].Insert(index, row);
     }
 

@@ -35,8 +35,8 @@ internal sealed class CellPages(CellPagePool pool)
     public Cell CellAt(int row, WorkflowId workflow) => this[row].ToCell(workflow, PayloadOf(in this[row]));
 
     /// <summary>
-    /// Stores a cell in a free row, and returns the row's number. If <paramref name="mayUseTemplate"/> is true, the payload may be stored as a
-    /// difference from a template.
+    /// Stores a cell in a free row, and returns the row's number. If <paramref name="mayUseTemplate"/> is true, the payload may be stored
+    /// as a difference from a template.
     /// </summary>
     public int Add(Cell cell, bool mayUseTemplate = false)
     {

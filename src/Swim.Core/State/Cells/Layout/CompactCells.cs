@@ -63,7 +63,9 @@ internal sealed class CompactCells(int bucket) : IReadOnlyList<Cell>
         _openSegment = null;
         var payloadBytes = cells.Sum(static cell => cell.Payload.Length);
         var keepsObjects = payloadBytes >= cells.Count * SmallPayloadBytes;
-        var frame = keepsObjects ? null : CellPayloads.Write((ref writer) => DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(bucket, cells, null)));
+        var frame = keepsObjects
+            ? null
+            : CellPayloads.Write((ref writer) => DeltaFrameCodec.Write(ref writer, DeltaFrame.Repair(bucket, cells, null)));
         _segments.Add(new CellSegment(keepsObjects ? cells : null, frame));
         Bytes += frame?.Length ?? (payloadBytes + (cells.Count * CellOverheadBytes));
     }

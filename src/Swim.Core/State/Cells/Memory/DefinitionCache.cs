@@ -40,7 +40,8 @@ internal sealed class DefinitionCache(int level = LanguageLevel.Spoken, long byt
     public WorkflowDefinition? GetOrParse(ReadOnlyMemory<byte> canonical)
     {
         var hash = StableHash.Of(canonical.Span);
-        if (_byHash.TryGetValue(hash, out var cached) || _variantByHash.TryGetValue(hash, out cached)) return VerifyOrParse(cached, canonical.Span);
+        if (_byHash.TryGetValue(hash, out var cached) || _variantByHash.TryGetValue(hash, out cached))
+            return VerifyOrParse(cached, canonical.Span);
         return ParseVariant(hash, canonical) ?? ParseAndCache(hash, canonical);
     }
 

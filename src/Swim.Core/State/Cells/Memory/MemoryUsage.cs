@@ -2,15 +2,16 @@ namespace Swim.Core.Cells;
 
 /// <summary>
 /// A snapshot of a node's memory usage, with the corrections that archiving requires. <paramref name="TotalBytes"/> is the accounted total.
-/// <paramref name="TransientBytes"/> is the part of it that is used only briefly, such as by loaded archive entries. <paramref name="FreedBytes"/> is the
-/// memory that archiving has freed since the last checkpoint, which a restart would need again.
+/// <paramref name="TransientBytes"/> is the part of it that is used only briefly, such as by loaded archive entries.
+/// <paramref name="FreedBytes"/> is the memory that archiving has freed since the last checkpoint, which a restart would need again.
 /// </summary>
 internal readonly record struct MemoryUsage(MemoryShares Shares, long TotalBytes, long TransientBytes, long FreedBytes)
 {
     /// <summary>
     /// The usage without briefly loaded workflows (up to a limit), so that reading an archived workflow doesn't make a task fail.
     /// </summary>
-    public long LongLivedBytes => TotalBytes - Math.Min(TransientBytes, Shares.ThresholdOf(MemoryPressure.Critical) - Shares.ThresholdOf(MemoryPressure.Severe));
+    public long LongLivedBytes =>
+        TotalBytes - Math.Min(TransientBytes, Shares.ThresholdOf(MemoryPressure.Critical) - Shares.ThresholdOf(MemoryPressure.Severe));
 
     /// <summary>
     /// The archived bytes that a restart would load again. They count only once they have made a checkpoint due, because that checkpoint
@@ -25,5 +26,6 @@ internal readonly record struct MemoryUsage(MemoryShares Shares, long TotalBytes
     /// Returns true if an archived workflow of this size can be loaded. A small workflow can be loaded at any pressure level, because
     /// deleting it requires that.
     /// </summary>
-    public bool CanLoad(long bytes) => TotalBytes + ReplayBytes + bytes <= Shares.ThresholdOf(MemoryPressure.Severe) || TransientBytes + bytes <= Shares.OfBuffer;
+    public bool CanLoad(long bytes) =>
+        TotalBytes + ReplayBytes + bytes <= Shares.ThresholdOf(MemoryPressure.Severe) || TransientBytes + bytes <= Shares.OfBuffer;
 }

@@ -49,14 +49,17 @@ public sealed class Blob
     {
         Invariant.Holds(bytes.Length <= BytesMax, "a blob is no longer than the cap");
         if (bytes.IsEmpty) return Empty;
-        return bytes.Length <= InlineBytesMax ? new Blob(bytes, bytes.Length, 0) : new Blob(default, bytes.Length, StableHash.Of128(bytes.Span));
+        return bytes.Length <= InlineBytesMax
+            ? new Blob(bytes, bytes.Length, 0)
+            : new Blob(default, bytes.Length, StableHash.Of128(bytes.Span));
     }
 
     /// <summary>Returns the subkey of a chunk's cell.</summary>
     public Subkey KeyOf(int chunk) => new((ulong)(_hash >> 64), (ulong)_hash, (ulong)chunk);
 
     /// <summary>Returns one chunk of <paramref name="bytes"/>, which is a blob's whole content.</summary>
-    public static ReadOnlyMemory<byte> ChunkOf(ReadOnlyMemory<byte> bytes, int chunk) => bytes.Slice(chunk * ChunkBytes, Math.Min(ChunkBytes, bytes.Length - (chunk * ChunkBytes)));
+    public static ReadOnlyMemory<byte> ChunkOf(ReadOnlyMemory<byte> bytes, int chunk) =>
+        bytes.Slice(chunk * ChunkBytes, Math.Min(ChunkBytes, bytes.Length - (chunk * ChunkBytes)));
 
     /// <summary>
     /// Returns the whole content, using <paramref name="find"/> to look up each chunk. Returns null if a chunk is missing. Chunks that
@@ -130,7 +133,8 @@ public sealed class Blob
         return new Blob(default, length, new UInt128(reader.ReadUInt64(), reader.ReadUInt64()));
     }
 
-    internal static bool IsValidChunk(Cell cell) => cell.Payload.Length is > 0 and <= ChunkBytes && cell.Key.Subkey.C <= BytesMax / ChunkBytes;
+    internal static bool IsValidChunk(Cell cell) =>
+        cell.Payload.Length is > 0 and <= ChunkBytes && cell.Key.Subkey.C <= BytesMax / ChunkBytes;
 
     private static void Expect(bool condition)
     {

@@ -296,7 +296,9 @@ public static class CellPayloads
         return new DefinitionValue(@namespace, key, ack, Blob.ReadWithoutCopy(ref reader), Blob.ReadWithoutCopy(ref reader))
         {
             Voters = fields > 5 ? ReadVoters(ref reader) : [],
-            Options = fields >= FieldsWithOptions && reader.NextMessagePackType == MessagePackType.Array ? SubmissionOptions.Read(ref reader) : null,
+            Options = fields >= FieldsWithOptions && reader.NextMessagePackType == MessagePackType.Array
+                ? SubmissionOptions.Read(ref reader)
+                : null,
         };
     }
 
@@ -309,7 +311,10 @@ public static class CellPayloads
 
     private static NodeId[] ReadVoters(ref MessagePackReader reader)
     {
-        var voters = new NodeId[reader.ReadArrayHeader() is var count and >= 0 and <= DefinitionValue.VotersMax ? count : throw new MessagePackSerializationException("The list of voters has a wrong length.")];
+        var voters =
+            new NodeId[reader.ReadArrayHeader() is var count and >= 0 and <= DefinitionValue.VotersMax
+                ? count
+                : throw new MessagePackSerializationException("The list of voters has a wrong length.")];
         for (var i = 0; i < voters.Length; i++)
         {
             voters[i] = new NodeId(reader.ReadUInt64());

@@ -26,7 +26,8 @@ internal sealed record EventValue(string Name, string Id, byte[] Payload, string
     {
         var fields = reader.ReadArrayHeader();
         CellPayloads.Expect(fields >= Fields);
-        var signal = new EventValue(reader.ReadText(), reader.ReadText(), reader.ReadBinary(SignalCommand.PayloadBytesMax), reader.ReadText());
+        var signal = new EventValue(
+            reader.ReadText(), reader.ReadText(), reader.ReadBinary(SignalCommand.PayloadBytesMax), reader.ReadText());
         return fields > Fields ? signal with { AtUnixMs = reader.ReadInt64() } : signal;
     }
 

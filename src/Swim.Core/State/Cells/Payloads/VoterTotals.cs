@@ -29,7 +29,8 @@ internal sealed record VoterTotals(IReadOnlyList<VoteTotal> Totals)
         var totals = new VoteTotal[count];
         for (var index = 0; index < count; index++)
         {
-            totals[index] = reader.ReadFields(3, static (ref from) => new VoteTotal(new(from.ReadUInt64()), from.ReadUInt32(), from.ReadUInt32()));
+            totals[index] =
+                reader.ReadFields(3, static (ref from) => new VoteTotal(new(from.ReadUInt64()), from.ReadUInt32(), from.ReadUInt32()));
             var activeVotes = (long)totals[index].Cast - totals[index].Withdrawn;
             Malformed.ThrowUnless(activeVotes == (index == count - 1 ? 1 : 0), "a voter has one vote");
         }

@@ -71,5 +71,6 @@ internal sealed class LocalWriteBatch
         yield return CreateFrame(bucket, writerId, firstSeq, _lastSeq, part);
     }
 
-    private static DeltaFrame CreateFrame(int bucket, ulong writerId, ulong firstSeq, ulong lastSeq, List<Cell> cells) => new(bucket, writerId, firstSeq, lastSeq, [.. cells.OrderBy(static cell => cell.Key)], null);
+    private static DeltaFrame CreateFrame(int bucket, ulong writerId, ulong firstSeq, ulong lastSeq, List<Cell> cells) =>
+        new(bucket, writerId, firstSeq, lastSeq, [.. cells.OrderBy(static cell => cell.Key)], null);
 }

@@ -95,7 +95,9 @@ internal sealed class LogRecordBuilder
     /// </summary>
     public Persist Close(ulong writerId, IReadOnlyList<DeltaFrame> localFrames, HlcTimestamp bound)
     {
-        var record = new Persist(Encode(writerId, localFrames, bound), TouchedBuckets.Of(Sorted(_buckets))) { LocalCellCount = CountCells(localFrames) };
+        var record = new Persist(Encode(
+            writerId, localFrames, bound), TouchedBuckets.Of(Sorted(_buckets)))
+        { LocalCellCount = CountCells(localFrames) };
         Clear();
         return record;
     }

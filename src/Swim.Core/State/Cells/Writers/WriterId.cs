@@ -38,7 +38,8 @@ public static class WriterId
     public static ulong Of(ulong family, ulong birth) => (family << BirthBits) | birth;
 
     /// <summary>Returns the birth of an ID that is taken at the given time. It is at least 1.</summary>
-    public static ulong BirthAt(long unixMs) => unixMs <= EpochUnixMs ? 1 : Math.Clamp((ulong)((unixMs - EpochUnixMs) * BirthsPerSecond / 1000), 1, BirthMax);
+    public static ulong BirthAt(long unixMs) =>
+        unixMs <= EpochUnixMs ? 1 : Math.Clamp((ulong)((unixMs - EpochUnixMs) * BirthsPerSecond / 1000), 1, BirthMax);
 
     /// <summary>Returns the earliest timestamp that is later than everything written before that birth.</summary>
     public static HlcTimestamp TimeOf(ulong birth) => HlcTimestamp.From(EpochUnixMs + ((long)(birth + 1) * 1000 / BirthsPerSecond), 0);

@@ -74,7 +74,8 @@ internal sealed class WriterIdRegistry
     /// Returns when an ID was superseded, which is the birth of the next ID in its family. Returns null if the ID is still in use, as far
     /// as this node knows.
     /// </summary>
-    public HlcTimestamp? SupersededAt(ulong writer) => SuccessorOf(writer) is var next && next == 0 ? null : WriterId.TimeOf(WriterId.BirthOf(next));
+    public HlcTimestamp? SupersededAt(ulong writer) =>
+        SuccessorOf(writer) is var next && next == 0 ? null : WriterId.TimeOf(WriterId.BirthOf(next));
 
     /// <summary>Returns the ID that superseded this one, or 0 if it is still in use.</summary>
     public ulong SuccessorOf(ulong writer)

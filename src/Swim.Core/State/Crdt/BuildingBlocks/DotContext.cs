@@ -221,7 +221,8 @@ public sealed class DotContext
     private ulong ReadVectorEntry(ref MessagePackReader reader, ulong? previousWriter)
     {
         var (writerId, seq) = (reader.ReadUInt64(), reader.ReadUInt64());
-        if (writerId <= previousWriter || seq is 0 or > SeqMax) throw new MessagePackSerializationException("The writers of a context must ascend, and their numbers must be in range.");
+        if (writerId <= previousWriter || seq is 0 or > SeqMax)
+            throw new MessagePackSerializationException("The writers of a context must ascend, and their numbers must be in range.");
         _vector.Add(writerId, seq);
         return writerId;
     }

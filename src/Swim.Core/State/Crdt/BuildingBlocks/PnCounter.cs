@@ -93,12 +93,14 @@ public sealed class PnCounter
     {
         var counter = new PnCounter();
         var fields = reader.ReadArrayHeader();
-        if (fields % FieldsPerWriter != 0) throw new MessagePackSerializationException("A counter must be a list of writers with two totals each.");
+        if (fields % FieldsPerWriter != 0)
+            throw new MessagePackSerializationException("A counter must be a list of writers with two totals each.");
         ulong? previousWriter = null;
         for (var remaining = fields / FieldsPerWriter; remaining > 0; remaining--)
         {
             var (writerId, totals) = (reader.ReadUInt64(), new Totals(reader.ReadUInt64(), reader.ReadUInt64()));
-            if (writerId <= previousWriter || totals == default) throw new MessagePackSerializationException("The writers of a counter must ascend, and each must have counted something.");
+            if (writerId <= previousWriter || totals == default)
+                throw new MessagePackSerializationException("The writers of a counter must ascend, and each must have counted something.");
             counter._totalsByWriter.Add(writerId, totals);
             previousWriter = writerId;
         }

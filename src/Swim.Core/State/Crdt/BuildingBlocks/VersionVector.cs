@@ -107,7 +107,8 @@ public sealed class VersionVector
         for (var remaining = fields / 2; remaining > 0; remaining--)
         {
             var (writerId, seen) = (reader.ReadUInt64(), reader.ReadUInt64());
-            if (writerId <= previousWriter || seen == 0) throw new MessagePackSerializationException("The writers of a version vector must ascend, and each must have a write.");
+            if (writerId <= previousWriter || seen == 0)
+                throw new MessagePackSerializationException("The writers of a version vector must ascend, and each must have a write.");
             vector._seen.Add(writerId, seen);
             previousWriter = writerId;
         }

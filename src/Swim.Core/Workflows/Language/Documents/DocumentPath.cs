@@ -15,7 +15,9 @@ public static partial class DocumentPath
     /// <summary>Replaces control characters, and truncates the text if it is too long to display.</summary>
     public static string Shorten(string text)
     {
-        var truncated = text.Length <= NameLengthMax ? text : text[..(char.IsHighSurrogate(text[NameLengthMax - 1]) ? NameLengthMax - 1 : NameLengthMax)] + "...";
+        var truncated = text.Length <= NameLengthMax
+            ? text
+            : text[..(char.IsHighSurrogate(text[NameLengthMax - 1]) ? NameLengthMax - 1 : NameLengthMax)] + "...";
         return string.Create(truncated.Length, truncated, static (span, from) =>
         {
             for (var i = 0; i < span.Length; i++) span[i] = char.IsControl(from[i]) ? '?' : from[i];

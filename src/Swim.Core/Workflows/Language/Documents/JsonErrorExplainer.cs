@@ -28,7 +28,9 @@ internal readonly ref partial struct JsonErrorExplainer(ReadOnlySpan<byte> utf8,
         var context = JsonParserState.After(_utf8[..start]);
         // If the document ends after a comma, the reader steps back to that comma.
         if (context.OpenBracket >= 0 && start == _utf8.Length - 1 && _utf8[start] == ',') start++;
-        if (start == _utf8.Length) return context.IsEmpty ? "The document is empty." : $"This is not JSON: the document ends here, and the '{(char)_utf8[context.OpenBracket]}' of line {LineOf(context.OpenBracket)} is not closed. Is its end missing?";
+        if (start == _utf8.Length) return context.IsEmpty
+            ? "The document is empty."
+            : $"This is not JSON: the document ends here, and the '{(char)_utf8[context.OpenBracket]}' of line {LineOf(context.OpenBracket)} is not closed. Is its end missing?";
         return context.IsEmpty && YamlStartPattern().IsMatch(WordAt(start, WordLengthMax))
             ? "This is not JSON but looks like YAML: set its format to yaml (--format yaml), or name the file .yaml."
             : $"This is not JSON: {Reason(start, context)}.";
@@ -52,13 +54,15 @@ internal readonly ref partial struct JsonErrorExplainer(ReadOnlySpan<byte> utf8,
         };
     }
 
-    private string ExplainStringError() => _offset >= _utf8.Length ? "the string that starts in this line is not closed. Add \" at its end" : _utf8[_offset] switch
-    {
-        (byte)'\n' or (byte)'\r' => "this string contains a line break. Write \\n, or close the string with \"",
-        (byte)'\t' => "this string contains a tab. Write \\t",
-        < 0x20 => $"this string contains a control character. Write \\u{_utf8[_offset]:x4}, or remove it",
-        _ => "in a string, a backslash starts an escape such as \\n. Write \\\\ for a backslash: \"C:\\\\data\"",
-    };
+    private string ExplainStringError() => _offset >= _utf8.Length
+        ? "the string that starts in this line is not closed. Add \" at its end"
+        : _utf8[_offset] switch
+        {
+            (byte)'\n' or (byte)'\r' => "this string contains a line break. Write \\n, or close the string with \"",
+            (byte)'\t' => "this string contains a tab. Write \\t",
+            < 0x20 => $"this string contains a control character. Write \\u{_utf8[_offset]:x4}, or remove it",
+            _ => "in a string, a backslash starts an escape such as \\n. Write \\\\ for a backslash: \"C:\\\\data\"",
+        };
 
     private static string ExplainMissingValue(char found, JsonParserState context) => context.IsAfterComma && found is ']' or '}'
         ? $"there is a comma before '{found}'. Remove the comma"
@@ -67,14 +71,17 @@ internal readonly ref partial struct JsonErrorExplainer(ReadOnlySpan<byte> utf8,
     private string ExplainBadValue(int start)
     {
         var word = WordAt(start);
-        if (JsonNumber.TryParse(word, out _) || word is "true" or "false" or "null") return ExplainErrorAfterValue((char)_utf8[start + word.Length], JsonParserState.After(_utf8[..(start + word.Length)]));
+        if (JsonNumber.TryParse(word, out _) || word is "true" or "false" or "null")
+            return ExplainErrorAfterValue((char)_utf8[start + word.Length], JsonParserState.After(_utf8[..(start + word.Length)]));
         return word switch
         {
             _ when word.StartsWith('\'') => "a string must be in double quotes. Write \" instead of '",
             _ when word.StartsWith('$') => $"a reference must be in quotes. Write \"{word}\"",
-            "True" or "TRUE" or "False" or "FALSE" or "Null" or "NULL" => $"'{word}' must be in lower case. Write {word.ToLowerInvariant()}",
+            "True" or "TRUE" or "False" or "FALSE" or "Null" or "NULL" =>
+                $"'{word}' must be in lower case. Write {word.ToLowerInvariant()}",
             "None" or "nil" or "undefined" or "NaN" => $"JSON has no '{word}'. Write null, or put it in quotes",
-            _ when word.Length > 0 && (char.IsAsciiDigit(word[0]) || word[0] is '+' or '-' or '.') => $"'{word}' is not a number. Put it in quotes to keep it as text",
+            _ when word.Length > 0 && (char.IsAsciiDigit(word[0]) || word[0] is '+' or '-' or '.') =>
+                $"'{word}' is not a number. Put it in quotes to keep it as text",
             _ => $"a string must be in double quotes. Write \"{word}\"",
         };
     }
@@ -82,7 +89,8 @@ internal readonly ref partial struct JsonErrorExplainer(ReadOnlySpan<byte> utf8,
     private string ExplainErrorAfterValue(char found, JsonParserState context) => context switch
     {
         { OpenBracket: < 0 } => "the document ended before this. Keep one value, and remove the rest",
-        _ when found is ']' or '}' => $"'{found}' does not close the '{(char)_utf8[context.OpenBracket]}' of line {LineOf(context.OpenBracket)}. Write '{(_utf8[context.OpenBracket] == '{' ? '}' : ']')}'",
+        _ when found is ']' or '}' =>
+            $"'{found}' does not close the '{(char)_utf8[context.OpenBracket]}' of line {LineOf(context.OpenBracket)}. Write '{(_utf8[context.OpenBracket] == '{' ? '}' : ']')}'",
         _ => "a comma is missing between two values. Add it",
     };
 
@@ -99,7 +107,8 @@ internal readonly ref partial struct JsonErrorExplainer(ReadOnlySpan<byte> utf8,
         return DocumentPath.Shorten(word);
     }
 
-    private static int LeadingWhiteSpaceLength(ReadOnlySpan<byte> text) => text.IndexOfAnyExcept(" \t\r\n"u8) is >= 0 and var length ? length : text.Length;
+    private static int LeadingWhiteSpaceLength(ReadOnlySpan<byte> text) =>
+        text.IndexOfAnyExcept(" \t\r\n"u8) is >= 0 and var length ? length : text.Length;
 
     [GeneratedRegex(@"^(---\s|%YAML|#|-\s|[\w.-]+\s*:(\s|$))", RegexOptions.CultureInvariant)]
     private static partial Regex YamlStartPattern();

@@ -35,7 +35,9 @@ internal readonly record struct JsonParserState(ExpectedJsonToken Expected, int 
             {
                 (byte)'{' => ExpectedJsonToken.Name,
                 (byte)'[' or (byte)':' => ExpectedJsonToken.Value,
-                (byte)',' => openBrackets.Count > 0 && validPrefix[openBrackets.Peek()] == '{' ? ExpectedJsonToken.Name : ExpectedJsonToken.Value,
+                (byte)',' => openBrackets.Count > 0 && validPrefix[openBrackets.Peek()] == '{'
+                    ? ExpectedJsonToken.Name
+                    : ExpectedJsonToken.Value,
                 (byte)'"' when next == ExpectedJsonToken.Name => ExpectedJsonToken.Colon,
                 _ => ExpectedJsonToken.CommaOrEnd,
             };

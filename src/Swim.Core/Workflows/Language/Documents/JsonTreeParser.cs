@@ -74,7 +74,8 @@ internal ref struct JsonTreeParser
         var offset = (int)_reader.TokenStartIndex;
         var (line, column) = LocationOf(offset);
         if (++_nodeCount > DocumentLimits.JsonNodesMax)
-            return Fail(offset, $"The document has more than {DocumentLimits.JsonNodesMax} values: split it.", DocumentErrorCode.ResourceExhausted);
+            return Fail(
+                offset, $"The document has more than {DocumentLimits.JsonNodesMax} values: split it.", DocumentErrorCode.ResourceExhausted);
         switch (_reader.TokenType)
         {
             case JsonTokenType.Null: return DocumentNode.Null(line, column);
@@ -84,7 +85,8 @@ internal ref struct JsonTreeParser
             case JsonTokenType.String: return ReadText(offset) is { } text ? DocumentNode.Text(text, line, column) : null;
         }
         if (depth == DocumentLimits.DepthMax)
-            return Fail(offset, $"Nested deeper than {DocumentLimits.DepthMax} levels: flatten the document.", DocumentErrorCode.ResourceExhausted);
+            return Fail(
+                offset, $"Nested deeper than {DocumentLimits.DepthMax} levels: flatten the document.", DocumentErrorCode.ResourceExhausted);
         return _reader.TokenType == JsonTokenType.StartArray ? ReadArray(depth, line, column) : ReadObject(depth, line, column);
     }
 

@@ -71,8 +71,10 @@ public static class TextDecoding
 
     private static Encoding? EncodingOf(ReadOnlySpan<byte> bytes) => bytes switch
     {
-        [0xFF, 0xFE, 0, 0, ..] or [not 0, 0, 0, 0, ..] => new UTF32Encoding(bigEndian: false, byteOrderMark: false, throwOnInvalidCharacters: true),
-        [0, 0, 0xFE, 0xFF, ..] or [0, 0, 0, not 0, ..] => new UTF32Encoding(bigEndian: true, byteOrderMark: false, throwOnInvalidCharacters: true),
+        [0xFF, 0xFE, 0, 0, ..] or [not 0, 0, 0, 0, ..] =>
+            new UTF32Encoding(bigEndian: false, byteOrderMark: false, throwOnInvalidCharacters: true),
+        [0, 0, 0xFE, 0xFF, ..] or [0, 0, 0, not 0, ..] =>
+            new UTF32Encoding(bigEndian: true, byteOrderMark: false, throwOnInvalidCharacters: true),
         [0xFF, 0xFE, ..] or [not 0, 0, ..] => new UnicodeEncoding(bigEndian: false, byteOrderMark: false, throwOnInvalidBytes: true),
         [0xFE, 0xFF, ..] or [0, not 0, ..] => new UnicodeEncoding(bigEndian: true, byteOrderMark: false, throwOnInvalidBytes: true),
         _ => null,
@@ -84,7 +86,8 @@ public static class TextDecoding
     {
         var at = FirstInvalid(bytes);
         var line = PlaceOf(bytes, at).Line;
-        if (IsMostlyUtf8(bytes)) return $"is UTF-8 except for a character at byte {at} (line {line}): type that character again, and save as UTF-8";
+        if (IsMostlyUtf8(bytes))
+            return $"is UTF-8 except for a character at byte {at} (line {line}): type that character again, and save as UTF-8";
         var word = WordAround(bytes, at);
         return word.Length <= 2 * word.Count(char.IsAscii)
             ? $"is not UTF-8 at byte {at} but probably Windows-1252 (\"ANSI\"), where line {line} has '{DocumentPath.Shorten(word)}': save it as UTF-8"

@@ -66,7 +66,8 @@ internal sealed class Expression
     /// needed. <c>onSpent</c> receives the number of steps that were used, even after an error.
     /// </summary>
     public DocumentNode? Evaluate(
-        Func<ExpressionVariable, DocumentNode> getVariable, out string error, Action<long>? onSpent = null, Func<long, bool>? canAllocate = null)
+        Func<ExpressionVariable, DocumentNode> getVariable, out string error, Action<long>? onSpent = null,
+        Func<long, bool>? canAllocate = null)
     {
         var evaluation = new EvaluationContext(Variables, getVariable, canAllocate);
         try

@@ -5,10 +5,11 @@ namespace Swim.Core.Workflows.Reading;
 
 /// <summary>
 /// Reads the body of a workflow or of a child workflow (such as a loop or stage) from a document: its lists of tasks and its output.
-/// References to tasks that the body doesn't contain are added to <paramref name="outerDependencies"/>, the dependencies of the task that runs this
-/// child. If that list is null, such references are errors.
+/// References to tasks that the body doesn't contain are added to <paramref name="outerDependencies"/>, the dependencies of the task that
+/// runs this child. If that list is null, such references are errors.
 /// </summary>
-internal sealed class BodyReader(ReadingContext context, TaskDefaults defaults, ObjectFields fields, List<TaskDependency>? outerDependencies)
+internal sealed class BodyReader(
+    ReadingContext context, TaskDefaults defaults, ObjectFields fields, List<TaskDependency>? outerDependencies)
 {
     // These names are in the order of the Section enum.
     private static readonly string[] SectionNames = ["tasks", "on_failure", "finally"];
@@ -26,7 +27,8 @@ internal sealed class BodyReader(ReadingContext context, TaskDefaults defaults, 
         context.RequireLevel(timeout is not null ? TaskFlow.Level : maxConcurrency > 0 ? Scheduling.Level : 0);
         var outerKnown = context.Known;
         if (!context.Options.IsStored)
-            context.Known = new KnownValues(SectionNames.SelectMany(list => fields.LocationOf(list).Node.Items), context.Options.Input, outerKnown);
+            context.Known =
+                new KnownValues(SectionNames.SelectMany(list => fields.LocationOf(list).Node.Items), context.Options.Input, outerKnown);
         var body = context.WithScope(kind == GroupKind.Each ? Scope.Item : Scope.None, () => ReadTasks(group, readSingleTask));
         context.Known = outerKnown;
         return body is null ? null : body with { Group = group, MaxConcurrency = maxConcurrency, Timeout = timeout };
@@ -59,7 +61,8 @@ internal sealed class BodyReader(ReadingContext context, TaskDefaults defaults, 
         if (list == "stages") context.Stages = new StageDependencies(fields.LocationOf(list));
         if (list == "stages") return ReadList(list, new GroupReader(context, defaults).ReadStage);
         if (list == "tasks") return ReadList(list, new TaskReader(context, defaults).Read);
-        context.Invalid(fields.Location, $"The {(outerDependencies is null ? "workflow" : "stage")} has no 'tasks': add a list with at least one task.");
+        context.Invalid(fields.Location,
+            $"The {(outerDependencies is null ? "workflow" : "stage")} has no 'tasks': add a list with at least one task.");
         return null;
     }
 
@@ -87,7 +90,8 @@ internal sealed class BodyReader(ReadingContext context, TaskDefaults defaults, 
         var field = fields.LocationOf(name);
         var (count, found) = (field.Node.Items.Count, field.Kind == DocumentKind.List ? "empty" : field.Node.Describe());
         if (count is > 0 and <= WorkflowLimits.TasksMax)
-            return [.. Enumerable.Range(0, count).TakeWhile(_ => !context.ShouldStop).Select(index => read(field.Item(index))).OfType<TaskDraft>()];
+            return [.. Enumerable.Range(
+                0, count).TakeWhile(_ => !context.ShouldStop).Select(index => read(field.Item(index))).OfType<TaskDraft>()];
         if (count > 0) TaskGraphBuilder.ReportTooManyTasks(context, field, count);
         else context.Invalid(field, $"'{name}' must be a list with at least one task, and this is {found}: add one.");
         return null;

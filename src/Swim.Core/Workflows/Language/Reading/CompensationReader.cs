@@ -20,7 +20,9 @@ internal sealed class CompensationReader(ReadingContext context)
     {
         context.RequireLevel(LanguageLevel.OfFailures);
         var referenced = new List<TaskDependency>();
-        var body = context.Options.IsStored ? WorkflowReader.ReadWorkflow(context, location, referenced) : ReadSubmitted(location, referenced);
+        var body = context.Options.IsStored
+            ? WorkflowReader.ReadWorkflow(context, location, referenced)
+            : ReadSubmitted(location, referenced);
         dependencies.AddRange(referenced.Where(dependency => dependency.Id != task.Id || dependency.IsForState));
         return body;
     }
@@ -29,7 +31,8 @@ internal sealed class CompensationReader(ReadingContext context)
     {
         if (location.Kind != DocumentKind.Map)
         {
-            context.Invalid(location, $"'compensate' is {location.Node.Describe()}: write {{ tool: \"billing:refund\", arguments: {{ ... }} }}.");
+            context.Invalid(
+                location, $"'compensate' is {location.Node.Describe()}: write {{ tool: \"billing:refund\", arguments: {{ ... }} }}.");
             return null;
         }
 

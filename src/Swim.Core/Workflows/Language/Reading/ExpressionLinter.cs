@@ -27,8 +27,10 @@ internal sealed partial class ExpressionLinter(string text)
     /// Returns an error for each comparison whose result is always the same. <c>$STATE[a] != ''</c> is allowed, because it is a way to wait
     /// for a task to finish.
     /// </summary>
-    public IEnumerable<Wording> FindErrors() => StateTests().Select(static test => test.State).Except([.. States, ""]).Select(UnknownStateMessage)
-        .Concat(Comparisons().Where(static comparison => HasVariable(comparison.Left) && comparison.Right.Kind is TokenKind.String or TokenKind.Number)
+    public IEnumerable<Wording> FindErrors() =>
+        StateTests().Select(static test => test.State).Except([.. States, ""]).Select(UnknownStateMessage)
+        .Concat(Comparisons()
+            .Where(static comparison => HasVariable(comparison.Left) && comparison.Right.Kind is TokenKind.String or TokenKind.Number)
             .Select(static comparison => new Wording(QuotedVariableMessage(comparison.Left))));
 
     /// <summary>
@@ -37,8 +39,10 @@ internal sealed partial class ExpressionLinter(string text)
     public IEnumerable<string> FindWarnings() => _tokens.Where(HasVariable).Select(QuotedVariableMessage);
 
     public IEnumerable<StateTest> StateTests() => Comparisons()
-        .Where(static comparison => comparison.Left.Text.StartsWith(StateMarker, StringComparison.Ordinal) && comparison.Right.Kind == TokenKind.String)
-        .Select(static comparison => new StateTest(comparison.Left.Text[StateMarker.Length..^1], comparison.IsEqual, StringLiteral.Read(comparison.Right)));
+        .Where(static comparison =>
+            comparison.Left.Text.StartsWith(StateMarker, StringComparison.Ordinal) && comparison.Right.Kind == TokenKind.String)
+        .Select(static comparison =>
+            new StateTest(comparison.Left.Text[StateMarker.Length..^1], comparison.IsEqual, StringLiteral.Read(comparison.Right)));
 
     // Returns the comparisons between two single tokens, with equality tests in both operand orders. 'x in [...]' counts as one comparison
     // for each item.
@@ -48,7 +52,8 @@ internal sealed partial class ExpressionLinter(string text)
     private IEnumerable<(Token Left, bool IsEqual, Token Right)> ComparisonsAt(int at)
     {
         var (left, sign, right) = (_tokens[at], _tokens[at + 1].Text, _tokens[at + 2]);
-        if (sign is "==" or "!=" && FollowingTokens.Contains(_tokens[at + 3].Text)) return [(left, sign == "==", right), (right, sign == "==", left)];
+        if (sign is "==" or "!=" && FollowingTokens.Contains(_tokens[at + 3].Text))
+            return [(left, sign == "==", right), (right, sign == "==", left)];
         if (sign != "in" || right.Text != "[") return [];
         var list = _tokens.Skip(at + 3).TakeWhile(static token => token.Kind == TokenKind.String || token.Text == ",").ToList();
         var end = at + 3 + list.Count;

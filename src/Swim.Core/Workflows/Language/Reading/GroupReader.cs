@@ -30,7 +30,8 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
         var variables = Expression.Parse(FlowReader.UnwrapCondition(task.LocationOf("when").Node), out _)?.Variables ?? [];
 
         // A 'when' that uses $ITEM or $INDEX applies to each element.
-        if (loop == "replicas" || !variables.Any(static variable => variable.Name is Variables.Item or Variables.Index)) loopFields.Add("when");
+        if (loop == "replicas" || !variables.Any(static variable => variable.Name is Variables.Item or Variables.Index))
+            loopFields.Add("when");
 
         // 'output: json' is an option of shell:exec, and not the loop's output.
         if (!task.LocationOf("output").Node.Value.Equals("json", StringComparison.OrdinalIgnoreCase)) loopFields.Add("output");
@@ -83,14 +84,17 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
     {
         context.RequireLevel(LanguageLevel.OfFailures);
         var dependencies = new List<TaskDependency>();
-        return TaskReader.CreateControlDraft(id, fields, ControlTools.Run, dependencies) with { Flow = ReadBody(GroupKind.Saga, fields, dependencies, readSingleTask) };
+        return TaskReader.CreateControlDraft(
+            id, fields, ControlTools.Run, dependencies) with
+        { Flow = ReadBody(GroupKind.Saga, fields, dependencies, readSingleTask) };
     }
 
     private TaskFlow ReadBody(GroupKind kind, ObjectFields fields, List<TaskDependency> dependencies, Func<TaskDraft>? readSingleTask)
     {
         if (!MayNest(context, fields.Location)) return TaskFlow.Default;
         context.Depth++;
-        var body = context.WithScope(Scope.Expressions, () => new BodyReader(context, defaults, fields, dependencies).Read(kind, readSingleTask));
+        var body = context.WithScope(
+            Scope.Expressions, () => new BodyReader(context, defaults, fields, dependencies).Read(kind, readSingleTask));
         context.Depth--;
         return new TaskFlow { Body = body };
     }

@@ -61,7 +61,8 @@ internal sealed class GroupSettingsReader(ReadingContext context, ObjectFields f
 
     private Completion ReadCounted(ObjectFields rule)
     {
-        if (rule.OneOf(CountedRuleFields) is null) context.Invalid(rule.Location, $"'complete' has no rule: write one of all, first, majority{CountedRuleExamples}.");
+        if (rule.OneOf(CountedRuleFields) is null)
+            context.Invalid(rule.Location, $"'complete' has no rule: write one of all, first, majority{CountedRuleExamples}.");
         if (rule.Integer("at_least", 1, WorkflowLimits.TasksMax) is { } minimum) return new Completion(CompletionRule.AtLeast, minimum);
         if (rule.LocationOf("tolerate").Node.Value is not [.. var digits, '%'])
             return new Completion(CompletionRule.Tolerate, rule.Integer("tolerate", 0, WorkflowLimits.TasksMax) ?? 0);

@@ -73,7 +73,8 @@ internal sealed class KnownValues
             return ToolCatalog.ShellOutputWithJson;
         if (ToolCatalog.Find(Member(task, "tool")?.Value ?? "") is not { } tool) return ValueShape.Unknown;
         if (tool.Output is { } shape) return shape;
-        if (!_valueArguments.TryGetValue(id, out var value)) _valueArguments[id] = value = Member(Member(task, "arguments"), "value")?.ToJsonNode();
+        if (!_valueArguments.TryGetValue(id, out var value))
+            _valueArguments[id] = value = Member(Member(task, "arguments"), "value")?.ToJsonNode();
         return ValueShape.Of(value, text => ShapeOf(text, hops + 1));
     }
 

@@ -35,7 +35,8 @@ internal sealed class LimitReader(ReadingContext context, SchedulingReader keyRe
         context.RequireLevel(LanguageLevel.OfFailures);
         if (!fields.Has("max")) context.Invalid(location, "'adaptive' learns a limit up to 'max': add that.");
         if (limit.OnLimit != OnLimit.Queue)
-            context.Invalid(fields.LocationOf("on_limit"), "An adaptive limit falls, and would then cancel tasks: write 'on_limit: queue'.");
+            context.Invalid(
+                fields.LocationOf("on_limit"), "An adaptive limit falls, and would then cancel tasks: write 'on_limit: queue'.");
         return limit with { IsAdaptive = true };
     }
 

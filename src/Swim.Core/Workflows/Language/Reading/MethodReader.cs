@@ -15,7 +15,8 @@ internal static class MethodReader
     /// Returns true if a task with <c>run</c> or <c>replay</c> may have <c>compensate</c> here. Only the calls that a workflow method makes
     /// can use that.
     /// </summary>
-    public static bool MayCompensateWorkflow(ReadingContext context) => context.Options.IsStored || context is { Options.IsStep: true, Depth: 0 };
+    public static bool MayCompensateWorkflow(ReadingContext context) =>
+        context.Options.IsStored || context is { Options.IsStep: true, Depth: 0 };
 
     public static bool ReadReplay(ReadingContext context, ObjectFields task)
     {

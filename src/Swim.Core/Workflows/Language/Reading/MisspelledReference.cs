@@ -19,7 +19,8 @@ internal sealed partial record MisspelledReference(int Length, string Message)
     public static MisspelledReference? At(string text, int at, KnownValues values)
     {
         if (BarePattern().Match(text, at) is { Success: true } bare) return OfBare(text, bare, values);
-        return BracedPattern().Match(text, at) is { Success: true } braced && IntendedReference(braced.Groups["path"].Value, values) is { } intended
+        return BracedPattern().Match(text, at) is { Success: true } braced
+            && IntendedReference(braced.Groups["path"].Value, values) is { } intended
             ? Of(braced.Value, intended, braced.Length)
             : null;
     }
@@ -44,14 +45,17 @@ internal sealed partial record MisspelledReference(int Length, string Message)
     private static MisspelledReference Of(string wrong, ValueReference intended, int length)
     {
         var asText = wrong[0] == '$' ? $"write ${DocumentPath.Shorten(wrong)}" : "join \"{\" and what follows it with builtin:concat";
-        return new MisspelledReference(length, $"'{DocumentPath.Shorten(wrong)}' is not a valid reference: write {intended.ToShown()}. For the text itself, {asText}.");
+        return new MisspelledReference(length,
+            $"'{DocumentPath.Shorten(wrong)}' is not a valid reference: write {intended.ToShown()}. For the text itself, {asText}.");
     }
 
     private static ValueReference? IntendedReference(string path, KnownValues values)
     {
         if (OutputPathPattern().Match(path) is { Success: true } output) return IntendedOutput(path.AsSpan(output.Length), values, out _);
         if (InputPathPattern().Match(path) is { Success: true } input) return IntendedInput(path.AsSpan(input.Length), values, out _);
-        return TaskOutputPattern().Match(path) is { Success: true } task && values.HasTask(task.Groups["id"].Value) ? new ValueReference(task.Groups["id"].Value, []) : null;
+        return TaskOutputPattern().Match(path) is { Success: true } task && values.HasTask(task.Groups["id"].Value)
+            ? new ValueReference(task.Groups["id"].Value, [])
+            : null;
     }
 
     // Interprets ".a.x", "[a].x" or "['a'].x". IDs can contain dots, so the longest ID that exists is used.
@@ -73,7 +77,8 @@ internal sealed partial record MisspelledReference(int Length, string Message)
     private static ValueReference? IntendedInput(ReadOnlySpan<char> path, KnownValues values, out int length)
     {
         length = 0;
-        return WithPath(ValueReference.InputMarker, path, values, ref length) is { Steps: [var name, ..] } intended && values.InputHasField(name) ? intended : null;
+        return WithPath(ValueReference.InputMarker, path, values, ref length) is { Steps: [var name, ..] } intended
+            && values.InputHasField(name) ? intended : null;
     }
 
     /// <summary>Builds the intended reference from a correct marker and as much of the path as can exist.</summary>
@@ -89,7 +94,9 @@ internal sealed partial record MisspelledReference(int Length, string Message)
     private static int LengthOfId(ReadOnlySpan<char> text)
     {
         var length = 0;
-        while (length < text.Length && length < WorkflowLimits.TaskIdLengthMax && (char.IsAsciiLetterOrDigit(text[length]) || text[length] is '_' or '-' or '.')) length++;
+        while (length < text.Length && length < WorkflowLimits.TaskIdLengthMax
+            && (char.IsAsciiLetterOrDigit(text[length]) || text[length] is '_' or '-' or '.'))
+            length++;
         return length;
     }
 

@@ -23,14 +23,15 @@ internal sealed class ObjectFields
     public LocatedNode Location { get; }
 
     /// <summary>
-    /// Reads the fields of <paramref name="location"/>. If it isn't an object, reports an error and returns null. <paramref name="objectName"/>
-    /// describes the object in messages.
+    /// Reads the fields of <paramref name="location"/>. If it isn't an object, reports an error and returns null.
+    /// <paramref name="objectName"/> describes the object in messages.
     /// </summary>
     public static ObjectFields? Of(ReadingContext context, LocatedNode location, string objectName, IReadOnlyList<string> knownFields)
     {
         if (location.Kind != DocumentKind.Map)
         {
-            context.Invalid(location, $"{objectName} must be an object, and this is {location.Node.Describe()}: {ObjectSyntaxHint(location.Node)}.");
+            context.Invalid(
+                location, $"{objectName} must be an object, and this is {location.Node.Describe()}: {ObjectSyntaxHint(location.Node)}.");
             return null;
         }
         var fields = new ObjectFields(context, location);
@@ -72,7 +73,8 @@ internal sealed class ObjectFields
     }
 
     /// <summary>
-    /// Reports an error for each of the given fields that is present. The message is the field's name followed by <paramref name="reason"/>.
+    /// Reports an error for each of the given fields that is present. The message is the field's name followed by
+    /// <paramref name="reason"/>.
     /// </summary>
     public void Reject(IEnumerable<string> names, Wording reason)
     {
@@ -180,7 +182,9 @@ internal sealed class ObjectFields
     {
         if (!TryGet(name, out var field) || Unquoted(field).Kind != DocumentKind.Text)
             return Integer(name, min, (long)max.TotalMilliseconds) is { } value ? TimeSpan.FromMilliseconds(value) : null;
-        if (DurationText.TryParse(field.Node.Value, out var time) && time.Ticks % TimeSpan.TicksPerMillisecond == 0 && time.TotalMilliseconds >= min && time <= max) return time;
+        if (DurationText.TryParse(field.Node.Value, out var time) && time.Ticks % TimeSpan.TicksPerMillisecond == 0
+            && time.TotalMilliseconds >= min && time <= max)
+            return time;
         _context.Invalid(field, $"'{name}' must be from {min} to {(long)max.TotalMilliseconds} milliseconds, and this is "
             + $"'{DocumentPath.Shorten(field.Node.Value)}': write a whole number, or a time such as 30s.");
         return null;
@@ -209,20 +213,26 @@ internal sealed class ObjectFields
         if (!knownFields.Contains(name) && _context.Options.IsStored) return;
         if (!knownFields.Contains(name))
             _context.Invalid(
-                Location.NameOf(member), $"{objectName} has no field '{DocumentPath.Shorten(member.Name)}'." + Hint(objectName, name, knownFields));
+                Location.NameOf(member),
+                $"{objectName} has no field '{DocumentPath.Shorten(member.Name)}'." + Hint(objectName, name, knownFields));
         else if (!_fields.TryAdd(name, Location.Member(member)))
-            _context.Invalid(Location.NameOf(member), $"'{DocumentPath.Shorten(member.Name)}' is another spelling of '{name}', which is also here: remove one.");
+            _context.Invalid(Location.NameOf(member),
+                $"'{DocumentPath.Shorten(member.Name)}' is another spelling of '{name}', which is also here: remove one.");
     }
 
     private static Wording Hint(string objectName, string unknownName, IReadOnlyList<string> knownFields) =>
         FieldNameHints.Advice(objectName, unknownName)
-        ?? (Wording.Near(unknownName, knownFields) is { IsEmpty: false } suggestion ? suggestion : $" Remove it; the fields are {string.Join(", ", knownFields)}.");
+        ?? (Wording.Near(unknownName, knownFields) is { IsEmpty: false } suggestion
+            ? suggestion
+            : $" Remove it; the fields are {string.Join(", ", knownFields)}.");
 
     // YAML reads "id:a" as a string, and does the same if the space after the colon isn't an ordinary space.
     private static string ObjectSyntaxHint(DocumentNode node)
     {
         var colon = node.Kind == DocumentKind.Text ? node.Value.IndexOf(':', StringComparison.Ordinal) : -1;
-        return colon > 0 && colon + 1 < node.Value.Length && !char.IsAsciiDigit(node.Value[colon + 1]) ? "a space must follow the colon" : "write it as fields";
+        return colon > 0 && colon + 1 < node.Value.Length && !char.IsAsciiDigit(node.Value[colon + 1])
+            ? "a space must follow the colon"
+            : "write it as fields";
     }
 
     private static string ToSnakeCase(string name)

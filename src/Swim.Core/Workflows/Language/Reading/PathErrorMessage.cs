@@ -32,7 +32,8 @@ internal static class PathErrorMessage
 
     // "stdout-1" and "stdout件" are probably an existing name followed by literal text, whereas "stdoutt" is a typo.
     private static bool IsNameWithSuffix(string step, string name) =>
-        name.Length > 0 && step.Length > name.Length && step.StartsWith(name, StringComparison.Ordinal) && !char.IsAsciiLetterOrDigit(step[name.Length]);
+        name.Length > 0 && step.Length > name.Length && step.StartsWith(name, StringComparison.Ordinal)
+            && !char.IsAsciiLetterOrDigit(step[name.Length]);
 
     private static string RemainingPath(ValueReference reference, int steps) => "." + string.Join('.', reference.Steps.Skip(steps));
 

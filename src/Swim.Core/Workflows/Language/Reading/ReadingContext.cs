@@ -95,7 +95,10 @@ internal sealed class ReadingContext(ReaderOptions options)
 
     /// <summary>Reports an error whose message already includes the question about its <paramref name="suggestion"/>.</summary>
     public void Invalid(LocatedNode location, string message, string suggestion) =>
-        Report(new DocumentError(DocumentErrorCode.InvalidArgument, message, location.Line, location.Column, location.Path) { Suggestion = suggestion });
+        Report(new DocumentError(DocumentErrorCode.InvalidArgument, message, location.Line, location.Column, location.Path)
+        {
+            Suggestion = suggestion,
+        });
 
     /// <summary>Reports a feature that this version doesn't implement. <paramref name="instead"/> says what to write instead.</summary>
     public void Unimplemented(LocatedNode location, string what, string instead) =>
@@ -126,5 +129,6 @@ internal readonly record struct LocatedNode(DocumentNode Node, string Path, int 
     public LocatedNode Member(DocumentMember member) => new(member.Value, Path + DocumentPath.Member(member.Name));
 
     /// <summary>Returns a member's value, but with the line and column of the member's name.</summary>
-    public LocatedNode NameOf(DocumentMember member) => new(member.Value, Path + DocumentPath.Member(member.Name), member.Line, member.Column);
+    public LocatedNode NameOf(DocumentMember member) =>
+        new(member.Value, Path + DocumentPath.Member(member.Name), member.Line, member.Column);
 }

@@ -13,8 +13,8 @@ namespace Swim.Core.Workflows.Reading;
 internal static class ReferenceScanner
 {
     /// <summary>
-    /// Returns the value in its stored form, and adds the tasks that it refers to to <paramref name="dependencies"/>. The result is meaningless if
-    /// errors were reported.
+    /// Returns the value in its stored form, and adds the tasks that it refers to to <paramref name="dependencies"/>. The result is
+    /// meaningless if errors were reported.
     /// </summary>
     public static JsonNode? Read(ReadingContext context, LocatedNode location, List<TaskDependency> dependencies)
     {
@@ -24,11 +24,13 @@ internal static class ReferenceScanner
                 return JsonValue.Create(ReadText(context, location, dependencies));
             case DocumentKind.List:
                 var items = new JsonArray();
-                for (var i = 0; i < location.Node.Items.Count && !context.ShouldStop; i++) items.Add(Read(context, location.Item(i), dependencies));
+                for (var i = 0; i < location.Node.Items.Count && !context.ShouldStop; i++)
+                    items.Add(Read(context, location.Item(i), dependencies));
                 return items;
             case DocumentKind.Map:
                 var members = new JsonObject();
-                foreach (var member in location.Node.Members.TakeWhile(_ => !context.ShouldStop)) members.Add(member.Name, Read(context, location.Member(member), dependencies));
+                foreach (var member in location.Node.Members.TakeWhile(_ => !context.ShouldStop))
+                    members.Add(member.Name, Read(context, location.Member(member), dependencies));
                 return members;
             default:
                 return location.Node.ToJsonNode();
@@ -43,25 +45,31 @@ internal static class ReferenceScanner
         if (expression is null) context.Invalid(location, $"In the expression '{DocumentPath.Shorten(text)}': " + error);
         else if (!context.Options.IsStored && new ExpressionLinter(text).FindErrors().FirstOrDefault() is { } mistake)
             context.Invalid(location, $"In the expression '{DocumentPath.Shorten(text)}': " + mistake);
-        if (expression is not null && !context.Options.IsStored && LocalTimeFields.AreNamedIn(text)) context.RequireMembersLevel(RunZone.Level);
-        if (expression is not null && context.Scope.HasFlag(Scope.Undo)) CheckUndo(context, location, VariableFieldScanner.FindFields(text, Variables.Undo));
+        if (expression is not null && !context.Options.IsStored && LocalTimeFields.AreNamedIn(text))
+            context.RequireMembersLevel(RunZone.Level);
+        if (expression is not null && context.Scope.HasFlag(Scope.Undo))
+            CheckUndo(context, location, VariableFieldScanner.FindFields(text, Variables.Undo));
         foreach (var (name, task) in expression?.Variables ?? [])
         {
             if (!context.Options.IsStored && name == Variables.Headers) context.RequireMembersLevel(LanguageLevel.OfJobControl);
             if (!context.Options.IsStored && context.Scope.ValidateVariable(name) is { } scopeError) context.Invalid(location, scopeError);
-            else if (task is not null) dependencies.Add(new TaskDependency(task, location, IsReference: true, IsForState: name == Variables.State));
+            else if (task is not null)
+                dependencies.Add(new TaskDependency(task, location, IsReference: true, IsForState: name == Variables.State));
         }
     }
 
     /// <summary>Reports an expression that was written without <c>${{ }}</c>.</summary>
     public static void RejectBareExpression(ReadingContext context, LocatedNode location, string expression) =>
-        context.Invalid(location, $"This would be text, not an expression: write \"${{{{ {DocumentPath.Shorten(expression.Trim())} }}}}\".");
+        context.Invalid(
+            location, $"This would be text, not an expression: write \"${{{{ {DocumentPath.Shorten(expression.Trim())} }}}}\".");
 
     // Only text with a function call counts as an expression, because "$GROUP.failed/$GROUP.total" may be intended as text.
-    private static bool IsBareCall(string text) => text.Zip(text.Skip(1)).Any(static pair => char.IsLetter(pair.First) && pair.Second == '(')
+    private static bool IsBareCall(string text) =>
+        text.Zip(text.Skip(1)).Any(static pair => char.IsLetter(pair.First) && pair.Second == '(')
         && Expression.Parse(text, out _) is { Variables.Count: > 0 };
 
-    private static void ReadExtended(ReadingContext context, LocatedNode location, ValueReference reference, List<TaskDependency> dependencies)
+    private static void ReadExtended(
+        ReadingContext context, LocatedNode location, ValueReference reference, List<TaskDependency> dependencies)
     {
         context.RequireLevel(TaskFlow.Level);
         if (reference.Task is [Variables.ExpressionPrefix, .. var text]) ReadExpression(context, location, text, dependencies);
@@ -75,7 +83,8 @@ internal static class ReferenceScanner
     {
         string[] fields = ["key", "succeeded"];
         if (!context.Options.IsStored && fieldNames.Except(fields).FirstOrDefault() is { } wrong)
-            context.Invalid(location, $"$UNDO has 'key' and 'succeeded', not '{DocumentPath.Shorten(wrong)}'." + Wording.Near(wrong, fields));
+            context.Invalid(
+                location, $"$UNDO has 'key' and 'succeeded', not '{DocumentPath.Shorten(wrong)}'." + Wording.Near(wrong, fields));
     }
 
     private static string ReadText(ReadingContext context, LocatedNode location, List<TaskDependency> dependencies)
@@ -100,7 +109,8 @@ internal static class ReferenceScanner
         if (!ValueTemplate.IsIn(text)) return text;
         if (ValueTemplate.Parse(text, out var error) is not { } template)
         {
-            context.Invalid(location, $"This is not a valid reference: {error}. Write $OUTPUT[task].name[0] or $INPUT.name[0], with $$ for the text itself.");
+            context.Invalid(location,
+                $"This is not a valid reference: {error}. Write $OUTPUT[task].name[0] or $INPUT.name[0], with $$ for the text itself.");
             return text;
         }
         foreach (var reference in template.References)

@@ -29,7 +29,9 @@ internal static class RetryReader
 
     /// <summary>Returns the fields of a workflow's <c>error_handling</c>, or null if it has none.</summary>
     public static ObjectFields? ErrorHandlingOf(ReadingContext context, ObjectFields workflow) =>
-        workflow.TryGet("error_handling", out var location) ? ObjectFields.Of(context, location, "error_handling", ErrorHandlingFields) : null;
+        workflow.TryGet("error_handling", out var location)
+            ? ObjectFields.Of(context, location, "error_handling", ErrorHandlingFields)
+            : null;
 
     public static RetryDraft ReadErrorHandling(ObjectFields fields)
     {

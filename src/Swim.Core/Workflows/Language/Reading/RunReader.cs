@@ -42,7 +42,8 @@ internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
         // An error in another file is reported at the 'run' field, with its own location in the message.
         foreach (var error in inner.Errors)
         {
-            var inFile = error with { Message = $"In {inner.File}, {error}", Line = location.Line, Column = location.Column, Path = location.Path };
+            var inFile =
+                error with { Message = $"In {inner.File}, {error}", Line = location.Line, Column = location.Column, Path = location.Path };
             context.Report(isFile ? inFile : error);
         }
 
@@ -53,7 +54,8 @@ internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
     {
         if (inner.File.Length > 0 && context.IsReading(inner.File))
         {
-            context.Invalid(location, $"This leads back to '{DocumentPath.Shorten(inner.File)}'. A document cannot run itself: use 'until'.");
+            context.Invalid(
+                location, $"This leads back to '{DocumentPath.Shorten(inner.File)}'. A document cannot run itself: use 'until'.");
             return null;
         }
 

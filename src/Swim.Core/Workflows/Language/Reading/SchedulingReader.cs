@@ -39,7 +39,8 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskDependen
     public Scheduling ReadForTask(ObjectFields fields, Scheduling inherited, TaskDraft task)
     {
         var settings = Read(fields, task.AtMostOnce ? inherited with { IsPreemptible = false } : inherited);
-        if (new LimitReader(context, this, task.Need.Tool).Read(fields) is { Count: > 0 } limits) settings = settings with { Limits = limits };
+        if (new LimitReader(context, this, task.Need.Tool).Read(fields) is { Count: > 0 } limits)
+            settings = settings with { Limits = limits };
         if (fields.Has("circuit_breaker")) settings = settings with { Breaker = ReadBreaker(fields, inherited.Breaker) };
         if (settings.Breaker is not null || settings.Placement.Strategy == Strategy.Learned) context.RequireLevel(LanguageLevel.OfFailures);
         if (settings.IsPreemptible && task.AtMostOnce)
@@ -55,7 +56,8 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskDependen
     {
         var lengthMax = context.Options.IsStored ? int.MaxValue : KeyLengthMax;
         if (location.Node.Written.Length == 0 || location.Node.Written.Length > lengthMax)
-            context.Invalid(location, $"A key must be a text of 1 to {KeyLengthMax} characters, such as \"customer-$INPUT.id\": correct it.");
+            context.Invalid(
+                location, $"A key must be a text of 1 to {KeyLengthMax} characters, such as \"customer-$INPUT.id\": correct it.");
         if (location.Kind != DocumentKind.Text) return location.Node.Value;
         var referred = new List<TaskDependency>();
         var key = ReferenceScanner.Read(context, location, referred)!.GetValue<string>();
@@ -75,7 +77,8 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskDependen
     private BreakerRule? ReadBreaker(ObjectFields parent, BreakerRule? inherited)
     {
         // Release 0.3 treated the string "false" as the Boolean.
-        if (!parent.TryGet("circuit_breaker", out var location) || location.Node is { Kind: DocumentKind.Text, Value: "false" }) return null;
+        if (!parent.TryGet("circuit_breaker", out var location) || location.Node is { Kind: DocumentKind.Text, Value: "false" })
+            return null;
         var defaults = inherited ?? BreakerRule.Default;
         if (location.Kind != DocumentKind.Map) return parent.Boolean("circuit_breaker") == true ? defaults : null;
         var fields = ObjectFields.Of(context, location, "circuit_breaker", BreakerFields)!;
@@ -95,7 +98,8 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskDependen
     {
         if (location.Kind != DocumentKind.Map) return new Fairness(ReadKey(location));
         var fields = ObjectFields.Of(context, location, "fairness", FairnessFields)!;
-        if (fields.TryGet("key", out var key)) return new Fairness(ReadKey(key), (int?)fields.Integer("weight", 1, Fairness.WeightMax) ?? 1);
+        if (fields.TryGet("key", out var key))
+            return new Fairness(ReadKey(key), (int?)fields.Integer("weight", 1, Fairness.WeightMax) ?? 1);
         context.Invalid(location, "'fairness' has no 'key': add one, such as \"$INPUT.tenant\".");
         return Fairness.Default;
     }

@@ -19,14 +19,16 @@ internal sealed class StageDependencies
         if (!stages.Node.Items.SelectMany(static stage => TasksOf(stage).Append(stage)).Any(IsLenient)) return;
         foreach (var stage in Enumerable.Range(0, stages.Node.Items.Count).Select(stages.Item))
         {
-            foreach (var task in TasksOf(stage.Node).Where(task => IdOf(task) != IdOf(stage.Node))) _stagePathByTaskId[IdOf(task)] = stage.Path;
+            foreach (var task in TasksOf(stage.Node).Where(task => IdOf(task) != IdOf(stage.Node)))
+                _stagePathByTaskId[IdOf(task)] = stage.Path;
         }
     }
 
     /// <summary>Returns the expression that applies a start rule to the dependencies in other stages, or null if none is needed.</summary>
     public string? ConditionOf(StartRule rule, LocatedNode dependsOn)
     {
-        var states = dependsOn.Node.Items.Where(item => IsInOtherStage(item.Value, dependsOn)).Select(static item => $"$STATE[{item.Value}]");
+        var states = dependsOn.Node.Items.Where(item => IsInOtherStage(item.Value, dependsOn))
+            .Select(static item => $"$STATE[{item.Value}]");
         return string.Join(", ", states) is not [_, ..] list ? null : rule switch
         {
             StartRule.AllSucceeded => $"[{list}].all(s, s == 'SUCCEEDED')",
@@ -41,7 +43,8 @@ internal sealed class StageDependencies
 
     private static string IdOf(DocumentNode node) => FieldOf(node, "id")?.Value ?? "";
 
-    private static DocumentNode? FieldOf(DocumentNode node, string name) => node.Members.FirstOrDefault(member => member.Name == name)?.Value;
+    private static DocumentNode? FieldOf(DocumentNode node, string name) =>
+        node.Members.FirstOrDefault(member => member.Name == name)?.Value;
 
     private bool IsInOtherStage(string task, LocatedNode from) =>
         _stagePathByTaskId.TryGetValue(task, out var stage) && !from.Path.StartsWith(stage, StringComparison.Ordinal);

@@ -87,7 +87,8 @@ internal sealed partial class SubmittedTextConverter
         // A malformed reference is copied, and reported when the stored form is parsed. If only the shorter name exists, the rest is
         // literal text, as in "$INPUT.sum円".
         if (reference is null || length == shortLength) return Take(shortReference is null ? Rest.Length : shortLength);
-        if (shortReference is not null && _values.Follow(shortReference).CanExist && !_values.Follow(reference).CanExist) return Take(shortLength);
+        if (shortReference is not null && _values.Follow(shortReference).CanExist && !_values.Follow(reference).CanExist)
+            return Take(shortLength);
         return Put(reference, length);
     }
 
@@ -113,7 +114,8 @@ internal sealed partial class SubmittedTextConverter
     }
 
     private string? VariableAt(int at) => Array.Find(ScopeRules.ScopedVariables, name =>
-        IsAt(at, "$" + name) && _scope.ValidateVariable(name) is null && !ValueReference.StartsWithWordCharacter(_text.AsSpan(at + 1 + name.Length)));
+        IsAt(at, "$" + name) && _scope.ValidateVariable(name) is null
+            && !ValueReference.StartsWithWordCharacter(_text.AsSpan(at + 1 + name.Length)));
 
     // A variable's path has the same syntax as a path into the input.
     private string? TakeVariable(string name)
@@ -159,7 +161,8 @@ internal sealed partial class SubmittedTextConverter
     // The result is cached, so that the text is searched only once, however many braces it has.
     private int NextVariable(int from)
     {
-        if (_nextVariable < from) _nextVariable = VariablePattern().Match(_text, from) is { Success: true } found ? found.Index : int.MaxValue;
+        if (_nextVariable < from)
+            _nextVariable = VariablePattern().Match(_text, from) is { Success: true } found ? found.Index : int.MaxValue;
         return _nextVariable;
     }
 

@@ -15,11 +15,12 @@ internal sealed class TaskGraphBuilder(ReadingContext context, List<TaskDraft> d
     private readonly TaskLinker _linker = new(context, drafts, outerDependencies);
 
     public static void ReportTooManyTasks(ReadingContext context, LocatedNode location, int count) => context.Report(
-        DocumentErrorCode.ResourceExhausted, location, $"The workflow has {count} tasks; the limit is {WorkflowLimits.TasksMax}. Split it.");
+        DocumentErrorCode.ResourceExhausted, location,
+        $"The workflow has {count} tasks; the limit is {WorkflowLimits.TasksMax}. Split it.");
 
     /// <summary>
-    /// Builds the definition, or returns null if errors or a cycle leave no valid graph. <paramref name="outputDependencies"/> lists the tasks that the
-    /// workflow's output refers to.
+    /// Builds the definition, or returns null if errors or a cycle leave no valid graph. <paramref name="outputDependencies"/> lists the
+    /// tasks that the workflow's output refers to.
     /// </summary>
     public WorkflowDefinition? Build(List<TaskDependency> outputDependencies, TaskGroup? group)
     {
@@ -57,7 +58,8 @@ internal sealed class TaskGraphBuilder(ReadingContext context, List<TaskDraft> d
     // up after. Tasks in 'depends_on' are excluded.
     private int[] WatchedBy(TaskDraft draft, IReadOnlyList<int> links) =>
     [
-        .. DependencyIndexes(draft, static dependency => dependency.IsForState).Union(links.Where(task => drafts[task].Flow.Section < draft.Flow.Section))
+        .. DependencyIndexes(
+            draft, static dependency => dependency.IsForState).Union(links.Where(task => drafts[task].Flow.Section < draft.Flow.Section))
             .Except(DependencyIndexes(draft, static dependency => !dependency.IsReference)).Order(),
     ];
 
@@ -68,7 +70,8 @@ internal sealed class TaskGraphBuilder(ReadingContext context, List<TaskDraft> d
     {
         var (location, counted) = (drafts[task.Index].Location, task.DependsOn.Count - task.Flow.Watched.Count);
         if (task.Inputs.Count > WorkflowLimits.InputsMax)
-            context.Report(DocumentErrorCode.ResourceExhausted, location, $"The arguments refer to the outputs of {task.Inputs.Count} tasks; "
+            context.Report(DocumentErrorCode.ResourceExhausted, location,
+                $"The arguments refer to the outputs of {task.Inputs.Count} tasks; "
                 + $"the limit is {WorkflowLimits.InputsMax}. Combine the outputs in intermediate tasks.");
         if (task.Flow.Rule != StartRule.AllSucceeded && counted < task.Flow.AtLeast)
             context.Invalid(

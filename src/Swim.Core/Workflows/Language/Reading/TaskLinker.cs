@@ -24,7 +24,8 @@ internal sealed class TaskLinker
         {
             var draft = drafts[i];
             if (draft.Id is null || _indexById.TryAdd(draft.Id, i)) continue;
-            context.Invalid(draft.IdLocation, $"The id '{draft.Id}' is taken by the task at line {drafts[_indexById[draft.Id]].IdLocation.Line}: rename one of them.");
+            context.Invalid(draft.IdLocation,
+                $"The id '{draft.Id}' is taken by the task at line {drafts[_indexById[draft.Id]].IdLocation.Line}: rename one of them.");
         }
 
         for (var i = 0; i < drafts.Count; i++) AddTasksOfStage(i);
@@ -47,7 +48,8 @@ internal sealed class TaskLinker
             links.Add([.. indexes]);
             edges += indexes.Count;
             if (edges <= WorkflowLimits.EdgesMax) continue;
-            _context.Report(DocumentErrorCode.ResourceExhausted, _drafts[i].Location, $"The workflow has more than {WorkflowLimits.EdgesMax} dependencies: split it.");
+            _context.Report(DocumentErrorCode.ResourceExhausted, _drafts[i].Location,
+                $"The workflow has more than {WorkflowLimits.EdgesMax} dependencies: split it.");
             break;
         }
         return links;
@@ -60,7 +62,8 @@ internal sealed class TaskLinker
     }
 
     /// <summary>Returns the index of the task with this ID, or of the stage that contains it. Returns null if there is neither.</summary>
-    public int? IndexOf(TaskDependency dependency) => _indexById.TryGetValue(dependency.Id, out var at) || _stageByTaskId.TryGetValue(dependency.Id, out at) ? at : null;
+    public int? IndexOf(TaskDependency dependency) =>
+        _indexById.TryGetValue(dependency.Id, out var at) || _stageByTaskId.TryGetValue(dependency.Id, out at) ? at : null;
 
     // IDs must be unique across stages, except that a stage may have the same ID as one of its own tasks.
     private void AddTasksOfStage(int stage)
@@ -93,11 +96,15 @@ internal sealed class TaskLinker
             : null;
 
     private Wording Advice(
-        TaskDependency dependency) => Wording.Asking((dependency.IsReference ? SuggestPathOutsideBrackets(dependency.Id) : null) ?? dependency.SimilarId ?? Nearest(dependency.Id));
+        TaskDependency dependency) =>
+        Wording.Asking((dependency.IsReference ? SuggestPathOutsideBrackets(dependency.Id) : null) ?? dependency.SimilarId
+            ?? Nearest(dependency.Id));
 
     // The result is cached, because a string can name the same unknown task a million times and still be only one error.
     private string? Nearest(string id) =>
-        _suggestionById.TryGetValue(id, out var suggestion) ? suggestion : _suggestionById[id] = NearestName.Of(id, _indexById.Keys.Concat(_stageByTaskId.Keys));
+        _suggestionById.TryGetValue(id, out var suggestion)
+            ? suggestion
+            : _suggestionById[id] = NearestName.Of(id, _indexById.Keys.Concat(_stageByTaskId.Keys));
 
     // Suggests "$OUTPUT[a].x" for "$OUTPUT[a.x]".
     private string? SuggestPathOutsideBrackets(string id)
@@ -112,7 +119,8 @@ internal sealed class TaskLinker
     private bool IsSelfDependency(int task, int other, TaskDependency dependency)
     {
         if (task != other) return false;
-        _context.Invalid(dependency.Location, $"The task '{dependency.Id}' waits for itself: {(dependency.IsReference ? "refer to another task's output" : "remove it from its own depends_on")}.");
+        _context.Invalid(dependency.Location,
+            $"The task '{dependency.Id}' waits for itself: {(dependency.IsReference ? "refer to another task's output" : "remove it from its own depends_on")}.");
         return true;
     }
 }

@@ -54,18 +54,20 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
         var trialContext = new ReadingContext(context.Options) { Known = context.Known };
         var fields = ObjectFields.Of(trialContext, location, "defaults", Settings)!;
         var reader = new TaskReader(trialContext, defaults);
-        trialContext.WithScope(Scope.Item | Scope.Error, () => reader.ReadSettings(CreateControlDraft(null, fields, "", []), "", fields, []));
+        trialContext.WithScope(
+            Scope.Item | Scope.Error, () => reader.ReadSettings(CreateControlDraft(null, fields, "", []), "", fields, []));
         // Errors for the object as a whole are about combinations of fields, which can be judged only for a real task.
         foreach (var error in trialContext.Errors.Where(error => error.Path != location.Path))
             context.Report(error);
     }
 
     /// <summary>
-    /// Creates the draft of a control task without arguments. The draft keeps the list <paramref name="dependencies"/>, so later additions apply
-    /// too.
+    /// Creates the draft of a control task without arguments. The draft keeps the list <paramref name="dependencies"/>, so later additions
+    /// apply too.
     /// </summary>
     public static TaskDraft CreateControlDraft(string? id, ObjectFields fields, string tool, List<TaskDependency> dependencies) => new(
-        id, fields.Location, fields.LocationOf("id"), new TaskNeed(tool), [], dependencies, WorkflowDefaults.NoRetry, WorkflowDefaults.Timeout,
+        id, fields.Location, fields.LocationOf("id"), new TaskNeed(tool), [], dependencies, WorkflowDefaults.NoRetry,
+        WorkflowDefaults.Timeout,
         AtMostOnce: false, StrictFencing: false);
 
     /// <summary>Reads a task that may have only a tool and its settings, such as a compensation.</summary>
@@ -79,7 +81,8 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
     {
         var dependencies = new List<TaskDependency>();
         var (action, loop) = (fields.OneOf(ActionFields), fields.OneOf(GroupReader.Loops));
-        var draft = CreateControlDraft(id, fields, ControlTools.Run, dependencies) with { IsReplayed = MethodReader.ReadReplay(context, fields) };
+        var draft =
+            CreateControlDraft(id, fields, ControlTools.Run, dependencies) with { IsReplayed = MethodReader.ReadReplay(context, fields) };
         if (loop is null) fields.Reject(["rollback"], "goes with a loop. A workflow rolls back by itself if a task has 'compensate'.");
         if (loop is not null && action != "tasks")
         {
@@ -136,7 +139,9 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
     /// <summary>Reads a control task in its stored form, in which <c>run</c>, loops and waits have already been compiled.</summary>
     private TaskDraft ReadStored(TaskDraft draft, ObjectFields fields, List<TaskDependency> dependencies)
     {
-        var arguments = fields.TryGet("arguments", out var field) ? ReferenceScanner.Read(context, field, dependencies) as JsonObject : null;
+        var arguments = fields.TryGet("arguments", out var field)
+            ? ReferenceScanner.Read(context, field, dependencies) as JsonObject
+            : null;
         draft = draft with { Need = new TaskNeed(fields.Text("tool")!), Arguments = arguments ?? [] };
         if (draft.Need.Tool == ControlTools.Wait) return draft;
         return draft with { Flow = new TaskFlow { Body = WorkflowReader.ReadWorkflow(context, fields.LocationOf("$body"), dependencies) } };
@@ -171,6 +176,8 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
     {
         // For a worker's tool, 0 attempts means that the handler's own setting applies.
         var inherited = need.IsForWorker ? defaults.Retry with { MaxAttempts = defaults.Retry.MaxAttempts ?? 0 } : defaults.Retry;
-        return fields.TryGet("retry", out var field) ? RetryReader.ReadRetry(context, field, inherited) : default(RetryDraft).WithDefaults(inherited);
+        return fields.TryGet("retry", out var field)
+            ? RetryReader.ReadRetry(context, field, inherited)
+            : default(RetryDraft).WithDefaults(inherited);
     }
 }

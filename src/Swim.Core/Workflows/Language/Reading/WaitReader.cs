@@ -26,7 +26,8 @@ internal static class WaitReader
 
         var fields = ObjectFields.Of(context, location, "wait_for", [.. Fields, WaitTerms.Approval])!;
         Check(context, fields);
-        var arguments = new JsonObject(Fields.Where(fields.Has).Select(name => KeyValuePair.Create(name, Read(context, fields, name, dependencies))));
+        var arguments =
+            new JsonObject(Fields.Where(fields.Has).Select(name => KeyValuePair.Create(name, Read(context, fields, name, dependencies))));
         if (fields.Boolean(WaitTerms.Approval) is not { } isApproval) return arguments;
         context.RequireLevel(WaitTerms.ApprovalLevel);
         arguments[WaitTerms.Approval] = isApproval;

@@ -70,7 +70,8 @@ internal static class ArgumentTypeChecker
     public static ArgumentFault? Check(ToolParameter parameter, JsonNode? value, bool allowReferences, JsonNode? written = null)
     {
         if (allowReferences && IsReference(value)) return null;
-        JsonNode? ForDisplay(JsonNode? found) => allowReferences && IsText(found) ? ValueTemplate.ToShown(found!.GetValue<string>()) : found;
+        JsonNode? ForDisplay(JsonNode? found) =>
+            allowReferences && IsText(found) ? ValueTemplate.ToShown(found!.GetValue<string>()) : found;
         if (!Fits(parameter.Type, value))
             return new ArgumentFault(parameter.Name, null, Message(parameter.Name, parameter.Type, ForDisplay(value), written));
         if (ElementTypeOf(parameter.Type) is not { } type) return null;
@@ -90,24 +91,33 @@ internal static class ArgumentTypeChecker
     /// </summary>
     public static string? ValidateAddress(JsonNode? value)
     {
-        if (!IsText(value) || ValueTemplate.Parse(value!.GetValue<string>(), out _) is not { Parts: [var (text, reference), ..] parts } || reference is not null) return null;
+        if (!IsText(value) || ValueTemplate.Parse(value!.GetValue<string>(), out _) is not { Parts: [var (text, reference), ..] parts }
+            || reference is not null)
+            return null;
         text = text.TrimStart();
-        if (StartsWith(text, "http:") || StartsWith(text, "https:") || (parts.Count > 1 && (StartsWith("http:", text) || StartsWith("https:", text)))) return null;
-        return text.Contains("://", StringComparison.Ordinal) ? "must be an http or https address, and this is of another kind: correct it." : $"must begin with http:// or https://: write http://{DocumentPath.Shorten(text)}.";
+        if (StartsWith(text, "http:") || StartsWith(text, "https:")
+            || (parts.Count > 1 && (StartsWith("http:", text) || StartsWith("https:", text))))
+            return null;
+        return text.Contains("://", StringComparison.Ordinal)
+            ? "must be an http or https address, and this is of another kind: correct it."
+            : $"must begin with http:// or https://: write http://{DocumentPath.Shorten(text)}.";
     }
 
     /// <summary>
     /// Converts numbers and Booleans to strings in place, wherever the parameter expects a string. <paramref name="textOf"/> formats them.
     /// </summary>
-    public static void ToText(JsonObject arguments, ToolParameter parameter, Func<JsonNode, string> textOf) => Replace(arguments, parameter, (type, value) =>
-        type is ArgumentType.Text or ArgumentType.Address && value?.GetValueKind() is JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False ? textOf(value) : null);
+    public static void ToText(JsonObject arguments, ToolParameter parameter, Func<JsonNode, string> textOf) => Replace(arguments, parameter,
+        (type, value) =>
+        type is ArgumentType.Text or ArgumentType.Address
+            && value?.GetValueKind() is JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False ? textOf(value) : null);
 
     /// <summary>
     /// Converts numeric strings to numbers in place, wherever the parameter expects a number. Surrounding white space, as in a program's
     /// output, is ignored.
     /// </summary>
     public static void ToNumbers(JsonObject arguments, ToolParameter parameter) => Replace(arguments, parameter, static (type, value) =>
-        type is ArgumentType.Number or ArgumentType.Milliseconds && IsText(value) && value!.GetValue<string>().Trim() is var text && JsonNumber.TryParse(text, out _) ? JsonNode.Parse(text) : null);
+        type is ArgumentType.Number or ArgumentType.Milliseconds && IsText(value) && value!.GetValue<string>().Trim() is var text
+            && JsonNumber.TryParse(text, out _) ? JsonNode.Parse(text) : null);
 
     /// <summary>Converts "true" and "false" to Booleans in place, wherever the parameter expects a Boolean.</summary>
     public static void ToBooleans(JsonObject arguments, ToolParameter parameter) => Replace(arguments, parameter, static (type, value) =>
@@ -116,7 +126,8 @@ internal static class ArgumentTypeChecker
     public static bool TryMilliseconds(JsonNode? value, out long milliseconds)
     {
         milliseconds = 0;
-        return TryNumber(value, out var number) && number.TryGetInt64(out milliseconds) && milliseconds >= 0 && milliseconds <= MillisecondsMax;
+        return TryNumber(value, out var number) && number.TryGetInt64(out milliseconds) && milliseconds >= 0
+            && milliseconds <= MillisecondsMax;
     }
 
     public static bool TryNumber(JsonNode? value, out JsonNumber number)
@@ -185,7 +196,8 @@ internal static class ArgumentTypeChecker
 
     // Text around a reference always produces a string, so only a whole reference can stand for another type.
     private static bool IsReference(JsonNode? value) =>
-        IsText(value) && ValueTemplate.IsIn(value!.GetValue<string>()) && ValueTemplate.Parse(value.GetValue<string>(), out _) is null or { Whole: not null };
+        IsText(value) && ValueTemplate.IsIn(value!.GetValue<string>())
+            && ValueTemplate.Parse(value.GetValue<string>(), out _) is null or { Whole: not null };
 
     private static bool IsText(JsonNode? value) => value?.GetValueKind() == JsonValueKind.String;
 

@@ -46,9 +46,11 @@ public static class ToolCatalog
     /// </summary>
     public const string HttpCapability = "http";
 
-    private static readonly ToolParameter[] HttpParameters = [new("url", ArgumentType.Address, true), new("headers", ArgumentType.TextMap, false), new("body", ArgumentType.Any, false)];
+    private static readonly ToolParameter[] HttpParameters =
+        [new("url", ArgumentType.Address, true), new("headers", ArgumentType.TextMap, false), new("body", ArgumentType.Any, false)];
 
-    private static readonly ValueShape ShellOutput = ValueShape.WithMembers(("exit_code", ValueShape.Number), ("stdout", ValueShape.Text), ("stderr", ValueShape.Text), ("stdout_base64", ValueShape.Text), ("stderr_base64", ValueShape.Text));
+    private static readonly ValueShape ShellOutput = ValueShape.WithMembers(("exit_code", ValueShape.Number), ("stdout", ValueShape.Text),
+        ("stderr", ValueShape.Text), ("stdout_base64", ValueShape.Text), ("stderr_base64", ValueShape.Text));
 
     private static readonly ValueShape HttpOutput = ValueShape.WithMembers(
         ("status", ValueShape.Number), ("headers", ValueShape.Headers), ("body", ValueShape.Text), ("body_base64", ValueShape.Text),
@@ -62,7 +64,8 @@ public static class ToolCatalog
     [
         new(Echo, [new("value", ArgumentType.Any, true)]) { Output = null },
         new(Delay, [new("ms", ArgumentType.Milliseconds, true), new("value", ArgumentType.Any, false)]) { Output = null },
-        new(Fail, [new("message", ArgumentType.Text, true), new("code", ArgumentType.Text, false), new("retryable", ArgumentType.Boolean, false)]),
+        new(Fail, [new("message", ArgumentType.Text, true), new("code", ArgumentType.Text, false),
+            new("retryable", ArgumentType.Boolean, false)]),
         new(Sum, [new("values", ArgumentType.NumberList, true)]) { Output = ValueShape.Number },
         new(Concat, [new("values", ArgumentType.List, true), new("separator", ArgumentType.Text, false)]) { Output = ValueShape.Text },
         new(Shell, [

@@ -70,11 +70,13 @@ public sealed record ToolOutcome
     /// Creates a failure. The code and message are truncated to <see cref="CodeLengthMax"/> and <see cref="MessageLengthMax"/> characters.
     /// </summary>
     public static ToolOutcome Failed(string code, string message, bool retryable = false, TimeSpan retryAfter = default) =>
-        new(default, null, default, new TaskFailure(Truncate(code, CodeLengthMax), Truncate(message, MessageLengthMax), retryable, retryAfter));
+        new(default, null, default,
+            new TaskFailure(Truncate(code, CodeLengthMax), Truncate(message, MessageLengthMax), retryable, retryAfter));
 
     /// <summary>Creates the outcome of a handler that has postponed its work for the given time.</summary>
     internal static ToolOutcome Snoozed(string message, TimeSpan time) =>
-        new(default, null, default, new TaskFailure("SNOOZED", Truncate(message, MessageLengthMax), Retryable: true, time) { IsSnooze = true });
+        new(default, null, default,
+            new TaskFailure("SNOOZED", Truncate(message, MessageLengthMax), Retryable: true, time) { IsSnooze = true });
 
     private static string Truncate(string text, int lengthMax)
     {

@@ -90,12 +90,14 @@ public sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Par
         {
             var parameter = Parameters.FirstOrDefault(parameter => parameter.Name == name);
             if (parameter is null) yield return UnknownArgumentError(name);
-            else if (ArgumentTypeChecker.Check(parameter, value, allowReferences, written?[name]) is { } error) yield return error with { Message = $"{Tool}: {error.Message}" };
+            else if (ArgumentTypeChecker.Check(parameter, value, allowReferences, written?[name]) is { } error)
+                yield return error with { Message = $"{Tool}: {error.Message}" };
         }
         foreach (var parameter in Parameters)
         {
             if (parameter.IsRequired && !arguments.ContainsKey(parameter.Name))
-                yield return new ArgumentFault(null, null, $"{Tool} needs the argument '{parameter.Name}', {ArgumentTypeChecker.Describe(parameter.Type)}: add it.");
+                yield return new ArgumentFault(
+                    null, null, $"{Tool} needs the argument '{parameter.Name}', {ArgumentTypeChecker.Describe(parameter.Type)}: add it.");
         }
     }
 

@@ -39,7 +39,8 @@ internal sealed class ChildEvaluator(WorkflowCells child)
         || (_group.Completion.IsMet(_elements.Count, _elements.All.Succeeded, _elements.All.Failed)
             && (_group.Completion.Rule != CompletionRule.Majority || FindMajorityElement() is not null));
 
-    private IEnumerable<int> Successes => Enumerable.Range(0, _elements.Count).Where(element => _elements[element] == FlowOutcome.Succeeded);
+    private IEnumerable<int> Successes =>
+        Enumerable.Range(0, _elements.Count).Where(element => _elements[element] == FlowOutcome.Succeeded);
 
     /// <summary>Returns the control task's outcome. The child must have finished.</summary>
     public ControlOutcome Evaluate()
@@ -70,9 +71,11 @@ internal sealed class ChildEvaluator(WorkflowCells child)
         var all = json is null ? null : FromJson(json);
         var isTooLarge = all?.Failure?.Code is ArgumentResolver.TooLarge or ToolFailureCode.ResultTooLarge or MemoryShares.NotEnough;
         if (all is not null && !isTooLarge) return all;
-        var hash = _definition.Tasks.Aggregate(0UL, (sum, task) => StableHash.Of(StaleInputs.CurrentOutcomeOf(child, child.Run!, task.Index).Hash, sum));
+        var hash = _definition.Tasks.Aggregate(
+            0UL, (sum, task) => StableHash.Of(StaleInputs.CurrentOutcomeOf(child, child.Run!, task.Index).Hash, sum));
         var childReference =
-            ValueNodes.Map(("child", ValueNodes.Of($"{child.Id}")), ("count", ValueNodes.Of(_elements.Count)), ("hash", ValueNodes.Of($"{hash:x16}")));
+            ValueNodes.Map(
+                ("child", ValueNodes.Of($"{child.Id}")), ("count", ValueNodes.Of(_elements.Count)), ("hash", ValueNodes.Of($"{hash:x16}")));
         return new ControlOutcome(CanonicalJson.Write(childReference), NamesChild: true);
     }
 

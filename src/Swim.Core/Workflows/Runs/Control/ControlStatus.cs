@@ -67,7 +67,8 @@ internal static class ControlStatus
         /// <summary>Returns the IDs of the current or latest child of each task, and of a method's calls that weren't stopped.</summary>
         public IEnumerable<WorkflowId> ChildIds() =>
             (cells.Definition?.Tasks ?? []).Select(task => cells.ChildIdOf(task.Index))
-                .Concat(cells.Method?.Journal.Steps.Where(static step => step.State != StepState.Stopped).Select(static step => step.Child) ?? [])
+                .Concat(cells.Method?.Journal.Steps.Where(static step => step.State != StepState.Stopped).Select(static step => step.Child)
+                    ?? [])
                 .OfType<WorkflowId>();
 
         /// <summary>

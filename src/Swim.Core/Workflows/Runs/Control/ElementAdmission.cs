@@ -103,7 +103,8 @@ internal sealed class ElementAdmission
         _ => (3, 0, element),
     };
 
-    private ulong FirstResumedAt(int element) => new ArraySegment<ulong?>(_resumedAt!, element * _tasksPerElement, _tasksPerElement).Min()!.Value;
+    private ulong FirstResumedAt(int element) =>
+        new ArraySegment<ulong?>(_resumedAt!, element * _tasksPerElement, _tasksPerElement).Min()!.Value;
 
     private record struct StageCounts(int Reopened, int Resumed, int Active, int Done, int Ended)
     {

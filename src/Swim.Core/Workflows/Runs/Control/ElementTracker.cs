@@ -16,7 +16,8 @@ internal sealed class ElementTracker
 
     public ElementTracker(WorkflowDefinition definition)
     {
-        (_tasksPerElement, _taskCountsByElement) = (definition.TasksPerElement, new OutcomeCounts[definition.Tasks.Count / definition.TasksPerElement]);
+        (_tasksPerElement, _taskCountsByElement) =
+            (definition.TasksPerElement, new OutcomeCounts[definition.Tasks.Count / definition.TasksPerElement]);
         var maxConcurrency = definition.Template?.MaxConcurrency ?? 0;
         if (maxConcurrency > 0) _admission = new ElementAdmission(Count, _tasksPerElement, maxConcurrency);
     }

@@ -25,7 +25,8 @@ internal static class FlowText
             return new TaskFailure("DEPENDENCY_FAILED", $"Dependency {failed?.Id} failed", false);
         }
 
-        if (rules.Elements[task.Index / run.Definition.TasksPerElement] == FlowOutcome.NotNeeded || rules[task.Index] == FlowOutcome.NotNeeded)
+        if (rules.Elements[task.Index / run.Definition.TasksPerElement] == FlowOutcome.NotNeeded
+            || rules[task.Index] == FlowOutcome.NotNeeded)
             return NotNeeded;
         return new TaskFailure(FlowCodes.Condition, DescribeConditionalSkip(run, task), false);
     }

@@ -42,7 +42,8 @@ internal sealed partial class FlowValueResolver
         if (elements[element] == FlowOutcome.Failed && definition.Group!.OnPartialFailure == PartialFailure.Collect)
             return ValueNodes.Map(("error", ErrorOf(child, element)));
         if (elements[element] != FlowOutcome.Succeeded || Failure is not null) return ValueNodes.Null;
-        if (definition is { Template: not null, HasOutput: true }) return EvaluateElementOutput(new ValueScope(child, element * definition.TasksPerElement));
+        if (definition is { Template: not null, HasOutput: true })
+            return EvaluateElementOutput(new ValueScope(child, element * definition.TasksPerElement));
         return definition.TasksPerElement == 1
             ? ReadTaskOutput(child, element)
             : ValueNodes.Map(elements.TasksOf(element).Select(task => (definition.WrittenIdOf(task), ReadTaskOutput(child, task))));
@@ -52,7 +53,8 @@ internal sealed partial class FlowValueResolver
     public ulong HashOf(WorkflowCells child, int element)
     {
         var isSingleResult = child.Definition is { TasksPerElement: 1, HasOutput: false };
-        if (isSingleResult && child.WinnerOf(element) is { } cell && RunPayloads.Result(cell) is { RefersToChild: false } result) return result.Hash;
+        if (isSingleResult && child.WinnerOf(element) is { } cell && RunPayloads.Result(cell) is { RefersToChild: false } result)
+            return result.Hash;
 
         // Each element gets a fresh allowance, until all elements together reach the total limit.
         if ((_totalBytes += _elementBytes) < TotalBytesMax) _elementBytes = 0;

@@ -57,7 +57,9 @@ internal sealed partial class FlowValueResolver
 
     // An output at the maximum nesting depth can only be parsed without the list around it.
     private DocumentNode? DeepOutputOf(WorkflowCells undo) =>
-        Failure is null && undo.BytesOf(undo.Submission!.Input) is { Length: > 2 } list ? JsonDocumentReader.Read(list.Span[1..^1]).Root : null;
+        Failure is null && undo.BytesOf(undo.Submission!.Input) is { Length: > 2 } list
+            ? JsonDocumentReader.Read(list.Span[1..^1]).Root
+            : null;
 
     // Returns the state or output of a task. A task in a stage is stored in the stage's child workflow, so it is reached through the
     // stage's task.
@@ -73,7 +75,9 @@ internal sealed partial class FlowValueResolver
         if (variable.Name == Variables.State) return ValueNodes.Of(EnumName.Of(state));
         if (state == TaskState.Succeeded && outcome.State != state) return OutputInFailedStage(cells.ChildOf(task)!, id);
         var output = stage is null ? OutputOf(cells, outcome) : OutputOf(cells, outcome).At(id) ?? ValueNodes.Null;
-        _lastReadState = cells.Run!.Rules[task] == FlowOutcome.Failed ? TaskState.Failed : state == outcome.State ? state : TaskState.Skipped;
+        _lastReadState = cells.Run!.Rules[task] == FlowOutcome.Failed
+            ? TaskState.Failed
+            : state == outcome.State ? state : TaskState.Skipped;
         return output;
     }
 
@@ -92,7 +96,8 @@ internal sealed partial class FlowValueResolver
         return null;
     }
 
-    private static DependencyOutcome CurrentOutcomeOf(WorkflowCells cells, int task) => DependencyOutcome.Of(StaleInputs.CurrentOutcomeOf(cells, cells.Run!, task));
+    private static DependencyOutcome CurrentOutcomeOf(WorkflowCells cells, int task) =>
+        DependencyOutcome.Of(StaleInputs.CurrentOutcomeOf(cells, cells.Run!, task));
 
     private DocumentNode OutputOf(WorkflowCells cells, DependencyOutcome outcome)
     {
@@ -124,7 +129,8 @@ internal sealed partial class FlowValueResolver
         [
             ("id", ValueNodes.Of(root.Id.ToString())), ("namespace", ValueNodes.Of(root.Submission.Namespace)),
             ("attempt", ValueNodes.Of(scope.Attempt)), ("round", ValueNodes.Of(scope.Round)),
-            ("scheduled_time", ValueNodes.Of(Rfc3339Text.Format(scheduledMs))), .. local.Select(static localField => (localField.Name, ValueNodes.Of(localField.Value))),
+            ("scheduled_time", ValueNodes.Of(Rfc3339Text.Format(scheduledMs))),
+            .. local.Select(static localField => (localField.Name, ValueNodes.Of(localField.Value))),
         ]);
     }
 
@@ -145,6 +151,7 @@ internal sealed partial class FlowValueResolver
     {
         var task = cells.Definition!.Tasks[index];
         var failure = cells.Run![index] == TaskState.Skipped ? FlowText.SkipReasonOf(cells, task) : cells.StatusOf(index)!.Detail.Failure;
-        return ValueNodes.Map(("task", ValueNodes.Of(task.Id)), ("code", ValueNodes.Of(failure.Code)), ("message", ValueNodes.Of(failure.Message)));
+        return ValueNodes.Map(
+            ("task", ValueNodes.Of(task.Id)), ("code", ValueNodes.Of(failure.Code)), ("message", ValueNodes.Of(failure.Message)));
     }
 }

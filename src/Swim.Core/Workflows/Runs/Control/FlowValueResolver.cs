@@ -87,7 +87,8 @@ internal sealed partial class FlowValueResolver
         if (reference.Task is [Variables.SecretPrefix, .. var name]) return Secret(name);
         _lastReadState = TaskState.Succeeded;
         var root = FindVariable(Variables.ReadBy(reference)[0], scope);
-        if (_lastReadState is TaskState.Failed or TaskState.Cancelled && NeedsSuccess) return Fail(ArgumentResolver.UnavailableFailure(reference));
+        if (_lastReadState is TaskState.Failed or TaskState.Cancelled && NeedsSuccess)
+            return Fail(ArgumentResolver.UnavailableFailure(reference));
         // Any path into the output of a task that didn't succeed resolves to null.
         if (_lastReadState != TaskState.Succeeded) return root.At(reference.Steps) ?? ValueNodes.Null;
         if (root.At(reference.Steps) is { } value) return value;
@@ -117,7 +118,8 @@ internal sealed partial class FlowValueResolver
     private DocumentNode Evaluate(string text, ValueScope scope)
     {
         if (_expressionSteps > ExpressionLimits.AllStepsMax)
-            Fail(FlowCodes.ExpressionFailed, $"Its expressions need over {ExpressionLimits.AllStepsMax} steps in all; do this work in a task.");
+            Fail(FlowCodes.ExpressionFailed,
+                $"Its expressions need over {ExpressionLimits.AllStepsMax} steps in all; do this work in a task.");
         return Failure is not null ? ValueNodes.Null
             : Expression.Parse(text, out var error)?.Evaluate(variable => FindVariable(variable, scope), out error, ChargeSteps, MayBuild)
             ?? Fail(FlowCodes.ExpressionFailed, $"In the expression '{DocumentPath.Shorten(text)}': {error}");

@@ -33,7 +33,8 @@ internal static class Generations
     /// Returns true if only a manual retry can have created the generation, but the retry's cell hasn't arrived from its writer yet.
     /// </summary>
     public static bool IsRetryCellMissing(WorkflowCells cells, TaskDefinition task, int generation) =>
-        generation > 0 && task is { Flow.Until: null, IsReplayed: false } && !MayBeRerun(cells, task) && FindRetryKey(cells, task.Index, generation) is null;
+        generation > 0 && task is { Flow.Until: null, IsReplayed: false } && !MayBeRerun(cells, task)
+            && FindRetryKey(cells, task.Index, generation) is null;
 
     /// <summary>Returns the first generation whose success completes the task, however late that success arrives.</summary>
     public static int FirstCountedGeneration(WorkflowCells cells, TaskDefinition task, int generation)
@@ -58,13 +59,15 @@ internal static class Generations
 
     /// <summary>Returns the round of <c>until</c>, starting at 1. A manual retry repeats its round instead of starting a new one.</summary>
     public static int RoundOf(WorkflowCells cells, int task, int generation) => generation + 1 - (!cells.HasRetries ? 0
-        : cells.OfTask(CellKind.Reopened, task).Select(static cell => cell.Key.Subkey.B).Distinct().Count(retried => retried <= (ulong)generation));
+        : cells.OfTask(
+            CellKind.Reopened, task).Select(static cell => cell.Key.Subkey.B).Distinct().Count(retried => retried <= (ulong)generation));
 
     /// <summary>
     /// Returns true if the task can get a new generation automatically, through another round or the planner's correction of a control
     /// task. That includes a worker's task, because its handler may return a child workflow.
     /// </summary>
-    public static bool MayAdvanceAutomatically(TaskDefinition task) => task.Flow.Until is not null || task.IsControl || task.Need.IsForWorker;
+    public static bool MayAdvanceAutomatically(TaskDefinition task) =>
+        task.Flow.Until is not null || task.IsControl || task.Need.IsForWorker;
 
     // Returns true if `on_winner_change` may have replaced the task's success on purpose.
     private static bool MayBeRerun(WorkflowCells cells, TaskDefinition task) =>

@@ -40,7 +40,8 @@ internal sealed class RetrySelection(WorkflowCells target, RetryCommand command)
     /// </summary>
     public IEnumerable<string> SucceededFailureTasks => Tasks
         .Where(static selected => selected.Cells.Definition!.Tasks[selected.Task].Flow.Section == Section.OnFailure)
-        .Where(static selected => selected.Cells.Run![selected.Task] == TaskState.Succeeded).Select(static selected => selected.Cells.PathOf(selected.Task));
+        .Where(static selected => selected.Cells.Run![selected.Task] == TaskState.Succeeded)
+        .Select(static selected => selected.Cells.PathOf(selected.Task));
 
     public IEnumerable<TaskToReopen> Tasks => _selected.Values;
 
@@ -54,7 +55,8 @@ internal sealed class RetrySelection(WorkflowCells target, RetryCommand command)
         if (_selected.Count == 0 && _rejection is null)
             Reject("NOTHING_TO_RETRY", command.Task.Length == 0 ? DescribeNothingFailed() : "The task has not run.");
         // A task that keeps its child needs a copy of its recorded inputs, and all copies must fit into one log record.
-        var copiedInputs = Tasks.Where(static selected => selected.KeepsChild).Sum(static selected => selected.Cells.Definition!.Tasks[selected.Task].Inputs.Count);
+        var copiedInputs = Tasks.Where(static selected => selected.KeepsChild)
+            .Sum(static selected => selected.Cells.Definition!.Tasks[selected.Task].Inputs.Count);
         if (copiedInputs > WorkflowLimits.TasksMax) Reject("RETRY_TOO_LARGE", "This is too much for one retry: name a task or a child.");
         return _rejection;
     }
@@ -74,10 +76,12 @@ internal sealed class RetrySelection(WorkflowCells target, RetryCommand command)
         {
             var (cells, all) = (tasks.Key, tasks.Key.Definition!.Tasks);
             if (cells.Cause != StopCause.KeepEffects && !tasks.Any(selected => all[selected.Task].Flow.Section == Section.Tasks)) continue;
-            var remainingFailure = all.FirstOrDefault(task => task.Flow.Section == Section.Tasks && !_selected.ContainsKey((cells.Id, task.Index))
+            var remainingFailure = all.FirstOrDefault(task => task.Flow.Section == Section.Tasks
+                && !_selected.ContainsKey((cells.Id, task.Index))
                 && cells.Run![task.Index] is TaskState.Failed or TaskState.Cancelled && !IsRolledBack(cells, task.Index));
             if (remainingFailure is not null)
-                Reject("RETRY_ALL", $"'{cells.PathOf(remainingFailure.Index)}' would stay failed, and start a rollback: use swim retry {cells.RootId}");
+                Reject("RETRY_ALL",
+                    $"'{cells.PathOf(remainingFailure.Index)}' would stay failed, and start a rollback: use swim retry {cells.RootId}");
         }
     }
 
@@ -160,7 +164,8 @@ internal sealed class RetrySelection(WorkflowCells target, RetryCommand command)
     {
         if (cells.Effects is not { } effects || cells.IsCleanup(cells.Definition!.Tasks[task])) return false;
         var taskSaga = cells.ChildOf(task) is { IsSagaElement: true } element ? element.SagaId : cells.SagaId;
-        var hasRollbackStarted = effects.RollbackCauseOf(cells.SagaId) != StopCause.None || effects.RollbackCauseOf(taskSaga) != StopCause.None;
+        var hasRollbackStarted = effects.RollbackCauseOf(cells.SagaId) != StopCause.None
+            || effects.RollbackCauseOf(taskSaga) != StopCause.None;
         if (!hasRollbackStarted) return false;
         _rolledBackCount++;
         return true;

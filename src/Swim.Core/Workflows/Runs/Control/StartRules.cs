@@ -8,10 +8,11 @@ namespace Swim.Core.Runs.Control;
 
 /// <summary>
 /// Decides whether a task may start, must wait or is skipped, based on the outcomes of the other tasks in its workflow. It keeps counts for
-/// each task, so that a finished task costs one step per dependent. It calls <paramref name="onMayHaveChanged"/> for each task whose decision may
-/// have changed. Each <c>RunState</c> has one instance.
+/// each task, so that a finished task costs one step per dependent. It calls <paramref name="onMayHaveChanged"/> for each task whose
+/// decision may have changed. Each <c>RunState</c> has one instance.
 /// </summary>
-internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definition, DependentsIndex dependents, Action<int> onMayHaveChanged)
+internal sealed class StartRules(
+    WorkflowCells cells, WorkflowDefinition definition, DependentsIndex dependents, Action<int> onMayHaveChanged)
 {
     private readonly FlowOutcome[] _outcomes = new FlowOutcome[definition.Tasks.Count];
 
@@ -65,7 +66,8 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                Main.Ended <= _mainCount && _sectionCounts[(int)section].Ended >= _sectionCounts[(int)section].Succeeded + _sectionCounts[(int)section].Failed,
+                Main.Ended <= _mainCount
+                    && _sectionCounts[(int)section].Ended >= _sectionCounts[(int)section].Succeeded + _sectionCounts[(int)section].Failed,
                 "each task is counted with one outcome");
         }
         if (hadEnded || HasEnded(section)) ReevaluateCleanupTasks();
@@ -92,7 +94,9 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
     private FlowOutcome EvaluatePosition(TaskDefinition task) => task.Flow.Section switch
     {
         Section.Tasks =>
-            definition.Group is { IsSequential: true } stage && task.Index > 0 ? EvaluatePredecessor(task.Index - 1, stage) : FlowOutcome.Succeeded,
+            definition.Group is { IsSequential: true } stage && task.Index > 0
+                ? EvaluatePredecessor(task.Index - 1, stage)
+                : FlowOutcome.Succeeded,
         var section when !HasEnded(section - 1) => FlowOutcome.Open,
         _ when Effects?.IsBusy == true => FlowOutcome.Open,
         Section.OnFailure when Main.Failed == 0 && cells.Phase != WorkflowPhase.RollingBack => FlowOutcome.SkippedByCondition,
@@ -118,6 +122,7 @@ internal sealed class StartRules(WorkflowCells cells, WorkflowDefinition definit
         var previous = (Result: Evaluate(dependent), AreInputsFinished(dependent));
         if (!dependent.Flow.Watched.ContainsSorted(task)) _dependencyCounts[dependent.Index].Move(before, after);
         if (dependent.Inputs.ContainsSorted(task)) _inputCounts[dependent.Index].Move(before, after);
-        if (previous.Result != FlowOutcome.Open || previous != (Evaluate(dependent), AreInputsFinished(dependent))) onMayHaveChanged(dependent.Index);
+        if (previous.Result != FlowOutcome.Open || previous != (Evaluate(dependent), AreInputsFinished(dependent)))
+            onMayHaveChanged(dependent.Index);
     }
 }

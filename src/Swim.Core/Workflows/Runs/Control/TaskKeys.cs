@@ -40,7 +40,8 @@ internal static class TaskKeys
         var countByHash = new Dictionary<ulong, ulong>();
         foreach (var item in ValueNodes.Of(scope.Cells.Input ?? default).Items)
         {
-            var hash = scope.Cells.Lineage!.Source != default && ulong.TryParse(item.Value, CultureInfo.InvariantCulture, out var storedHash)
+            var hash = scope.Cells.Lineage!.Source != default
+                && ulong.TryParse(item.Value, CultureInfo.InvariantCulture, out var storedHash)
                 ? storedHash
                 : FlowValueResolver.HashOf(item);
             yield return StableHash.Of(hash, countByHash[hash] = countByHash.GetValueOrDefault(hash) + 1);

@@ -46,7 +46,8 @@ internal sealed class TaskSearch
 
     /// <summary>Returns the rejection that explains why <see cref="Match"/> is null.</summary>
     public Refused ToRejection() => IsAmbiguous
-        ? new(RefusalReason.FailedPrecondition, "TASK_AMBIGUOUS", $"'{_path}' does not say which task. Name one of: {DescribeCandidates()}.")
+        ? new(RefusalReason.FailedPrecondition, "TASK_AMBIGUOUS",
+            $"'{_path}' does not say which task. Name one of: {DescribeCandidates()}.")
         : new(RefusalReason.NotFound, "TASK_NOT_FOUND", $"The workflow has no task '{_path}'.{BuildHint()}");
 
     private FoundTask? ResolveFullPath()
@@ -65,7 +66,8 @@ internal sealed class TaskSearch
     private static FoundTask? Find(WorkflowCells? cells, string id)
     {
         if (cells is null) return null;
-        if (MethodRunText.FindStep(cells, id)?.Child is { } step && cells.Child(step) is { } child) return new(child, child.Definition!.Tasks[0]);
+        if (MethodRunText.FindStep(cells, id)?.Child is { } step && cells.Child(step) is { } child)
+            return new(child, child.Definition!.Tasks[0]);
         return cells.Definition!.Find(id) is { } task ? new(cells, task) : null;
     }
 
@@ -73,7 +75,8 @@ internal sealed class TaskSearch
         cells.Definition!.Find(_id) is { } task && IsOnPath(cells) ? [new(cells, task)] : [];
 
     // Returns the copies of a loop's task in all elements. The document gives them one ID, without an element number.
-    private IEnumerable<FoundTask> FindInElements(WorkflowCells cells) => cells.Definition!.Template?.Find(_id) is not null && IsOnPath(cells)
+    private IEnumerable<FoundTask> FindInElements(WorkflowCells cells) =>
+        cells.Definition!.Template?.Find(_id) is not null && IsOnPath(cells)
         ? cells.Definition.Tasks.Where(task => cells.Definition.WrittenIdOf(task.Index) == _id).Select(task => new FoundTask(cells, task))
         : [];
 
@@ -81,13 +84,18 @@ internal sealed class TaskSearch
         $"/{cells.Parent?.PathOf(cells.Lineage!.Task)}/{_id}".EndsWith($"/{_path}", StringComparison.Ordinal);
 
     private string DescribeCandidates() =>
-        string.Join(", ", _candidates.Take(CandidatesMax).Select(static candidate => candidate.Path)) + (_candidates.Count > CandidatesMax ? " and more" : "");
+        string.Join(", ", _candidates.Take(CandidatesMax).Select(static candidate => candidate.Path)) + (_candidates.Count > CandidatesMax
+            ? " and more"
+            : "");
 
     private string BuildHint()
     {
-        if (MethodRunText.FindStep(_workflow, _path) is not null) return " That step is a wait, or has not started. 'swim explain' shows it.";
+        if (MethodRunText.FindStep(_workflow, _path) is not null)
+            return " That step is a wait, or has not started. 'swim explain' shows it.";
         var ids = _workflow.Definition!.AllTasks.Select(static task => task.Id);
         if (ids.Contains(_path)) return " The loop, group or stage around it has not started it.";
-        return !ids.Contains(_id) && NearestName.Suggest(_id, ids) is [_, ..] suggestion ? suggestion : " 'swim history' shows the paths of tasks.";
+        return !ids.Contains(_id) && NearestName.Suggest(_id, ids) is [_, ..] suggestion
+            ? suggestion
+            : " 'swim history' shows the paths of tasks.";
     }
 }

@@ -41,7 +41,8 @@ internal readonly struct CellHistory(WorkflowCells cells, Cell cell)
         CellKind.Phase => !cells.CellsFrom(CellKind.PhaseEntered, default).Any(),
         CellKind.PhaseEntered => cell.Key.Subkey.B != (ulong)WorkflowPhase.Active,
         CellKind.Status =>
-            BelongsToTask && cell.Status is { Rank: 1 } status && !cells.EndsOf(Task, status.Generation).Any(end => ReportsSameFailure(end.End, status)),
+            BelongsToTask && cell.Status is { Rank: 1 } status
+                && !cells.EndsOf(Task, status.Generation).Any(end => ReportsSameFailure(end.End, status)),
         CellKind.Result or CellKind.AttemptEnd or CellKind.Duplicate or CellKind.Inputs or CellKind.ConditionFalse or CellKind.Reopened
             or CellKind.AttemptPassed or CellKind.Displaced => BelongsToTask,
         _ => false,
@@ -64,7 +65,8 @@ internal readonly struct CellHistory(WorkflowCells cells, Cell cell)
 
     private HistoryEntry? WorkflowEntry() => cell.Key.Kind switch
     {
-        CellKind.Definition when cells.IsUndo => NewWorkflowEntry(HistoryKind.Submitted, $"undo {cells.Id} of key {cells.Lineage!.Key:x16}", null),
+        CellKind.Definition when cells.IsUndo =>
+            NewWorkflowEntry(HistoryKind.Submitted, $"undo {cells.Id} of key {cells.Lineage!.Key:x16}", null),
         CellKind.Definition when cells.ParentStep is { } step =>
             NewWorkflowEntry(HistoryKind.Submitted, $"{step.Name}{MethodRunText.SourceSuffixOf(step)}, child {cells.Id}", null),
         CellKind.Definition when cells.Lineage is not null => NewWorkflowEntry(HistoryKind.Submitted, $"child {cells.Id}", null),
@@ -77,7 +79,8 @@ internal readonly struct CellHistory(WorkflowCells cells, Cell cell)
         CellKind.Event when CellPayloads.Read(cell, EventValue.Read) is var sent =>
             NewWorkflowEntry(HistoryKind.Event, $"{sent.Name}: {Encoding.UTF8.GetString(sent.Payload)}", sent.By),
         CellKind.JournalEntry => OfDecision(StoredDecision.Of(cells, JournalEntry.Of(cell).Entry)),
-        CellKind.Intervention when CellPayloads.Read(cell, Intervention.Read) is var intervention => NewWorkflowEntry(intervention.Kind, intervention.Reason, intervention.By),
+        CellKind.Intervention when CellPayloads.Read(cell, Intervention.Read) is var intervention =>
+            NewWorkflowEntry(intervention.Kind, intervention.Reason, intervention.By),
         _ => null,
     };
 
@@ -140,7 +143,11 @@ internal readonly struct CellHistory(WorkflowCells cells, Cell cell)
     };
 
     private HistoryEntry NewWorkflowEntry(HistoryKind kind, string text, string? by) =>
-        NewEntry(kind, text) with { By = by ?? "", Task = cells.IsStep ? cells.PathOf(0) : cells.Parent?.PathOf(cells.Lineage!.Task) ?? "" };
+        NewEntry(kind, text) with
+        {
+            By = by ?? "",
+            Task = cells.IsStep ? cells.PathOf(0) : cells.Parent?.PathOf(cells.Lineage!.Task) ?? "",
+        };
 
     // Restamping can move a cell's timestamp back but leaves its token unchanged. The minimum keeps the start from following the outcome.
     private HlcTimestamp StartTimestamp => new(Math.Min(Token, cell.Timestamp.Value));

@@ -41,7 +41,8 @@ internal sealed class CallTracker
     public SortedSet<(int ClosedIn, int Step)> AwaitedStops { get; } = [];
 
     /// <summary>Returns a stopped call that prevents this call from starting, or null.</summary>
-    public int? FindBlocker(Step call) => AwaitedStops.Count > 0 && AwaitedStops.Min.ClosedIn <= call.OpenedBy.Number ? AwaitedStops.Min.Step : null;
+    public int? FindBlocker(Step call) =>
+        AwaitedStops.Count > 0 && AwaitedStops.Min.ClosedIn <= call.OpenedBy.Number ? AwaitedStops.Min.Step : null;
 
     /// <summary>The open calls that haven't started because of <see cref="AwaitedStops"/>.</summary>
     public SortedDictionary<int, Step> Blocked { get; } = [];

@@ -92,7 +92,8 @@ internal sealed class EntryChain
         var marker = MarkerAt(key);
         _unresolvedMarkers.Add(key);
         Term = Term.Max(Term, marker.Rank.Term);
-        if (_highestMarker is not { } highest || (marker.Rank, marker.Id).CompareTo((highest.Rank, highest.Id)) > 0) _highestMarker = marker;
+        if (_highestMarker is not { } highest || (marker.Rank, marker.Id).CompareTo((highest.Rank, highest.Id)) > 0)
+            _highestMarker = marker;
     }
 
     // Makes `last` the end of the committed branch, and records the entries that other markers have committed as lost.
@@ -114,7 +115,8 @@ internal sealed class EntryChain
         {
             if (Find(MarkerAt(key).EntryKey) is not { } marked) continue;
             _unresolvedMarkers.Remove(key);
-            foreach (var entry in WalkToCommitted(marked).TakeWhile(entry => _lost.TryAdd(entry.Key, entry))) HasForked |= IsIrrevocable(entry);
+            foreach (var entry in WalkToCommitted(marked).TakeWhile(entry => _lost.TryAdd(entry.Key, entry)))
+                HasForked |= IsIrrevocable(entry);
         }
     }
 

@@ -44,7 +44,8 @@ internal sealed class EventInbox(WorkflowCells run)
 
     /// <summary>The waits that can receive an event now, each with that event, oldest first.</summary>
     public IEnumerable<(Step Wait, Cell Event)> Deliverable =>
-        _matchedInOrder.Where(matched => IsDeliverable(matched.Name)).Select(matched => (_waitsByName[matched.Name], CellOf(matched.Name, _unreceivedByName[matched.Name].Min)));
+        _matchedInOrder.Where(matched => IsDeliverable(matched.Name))
+            .Select(matched => (_waitsByName[matched.Name], CellOf(matched.Name, _unreceivedByName[matched.Name].Min)));
 
     public bool HasDeliverable => _matched.Count > 0 && (_late.Count == 0 || _matchedInOrder.Any(matched => IsDeliverable(matched.Name)));
 
@@ -68,7 +69,9 @@ internal sealed class EventInbox(WorkflowCells run)
     public void Add(Subkey key)
     {
         var (name, id, timestamp) = key;
-        if (_receiverByEvent.ContainsKey((name, id)) || (_unreceivedTimestamps.TryGetValue((name, id), out var knownTimestamp) && knownTimestamp <= timestamp)) return;
+        if (_receiverByEvent.ContainsKey((name, id))
+            || (_unreceivedTimestamps.TryGetValue((name, id), out var knownTimestamp) && knownTimestamp <= timestamp))
+            return;
         Remove(name, id);
         _unreceivedTimestamps[(name, id)] = timestamp;
         UnreceivedBytes += BytesOf(name, (timestamp, id));
@@ -105,7 +108,8 @@ internal sealed class EventInbox(WorkflowCells run)
         UpdateMatch(name);
     }
 
-    private Cell CellOf(ulong name, (ulong Timestamp, ulong Id) sent) => run.Find(CellKind.Event, new Subkey(name, sent.Id, sent.Timestamp))!;
+    private Cell CellOf(ulong name, (ulong Timestamp, ulong Id) sent) =>
+        run.Find(CellKind.Event, new Subkey(name, sent.Id, sent.Timestamp))!;
 
     private long BytesOf(ulong name, (ulong Timestamp, ulong Id) sent) => MemoryAccount.PerJournalEvent + CellOf(name, sent).Payload.Length;
 

@@ -41,7 +41,8 @@ internal static class Forks
     public static Subkey ForcedCancelKeyOf(WorkflowCells run) => new((ulong)run.Generation, run.HasFork ? 1UL : 0);
 
     /// <summary>Returns the key of the cell in the top-level workflow which records that this child has forked.</summary>
-    public static CellKey MarkerKeyOf(WorkflowCells child) => new(child.RootId, CellKind.ChildForked, new Subkey(child.Id.Place, child.Id.Content));
+    public static CellKey MarkerKeyOf(WorkflowCells child) =>
+        new(child.RootId, CellKind.ChildForked, new Subkey(child.Id.Place, child.Id.Content));
 
     /// <summary>Returns true for a forked child whose fork isn't recorded in its top-level workflow yet.</summary>
     public static bool IsUnreported(WorkflowCells child) =>

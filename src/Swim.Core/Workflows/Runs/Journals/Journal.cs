@@ -55,7 +55,9 @@ internal sealed class Journal
     /// <summary>The number of the last entry that started a call or sent a reply, or 0. A manual retry continues from that entry.</summary>
     public int LastCallEntry { get; private set; }
 
-    /// <summary>The number of the last entry that sent a reply, or 0. Unlike <see cref="LastCallEntry"/>, it can be the final entry.</summary>
+    /// <summary>
+    /// The number of the last entry that sent a reply, or 0. Unlike <see cref="LastCallEntry"/>, it can be the final entry.
+    /// </summary>
     public int LastReplyEntry { get; private set; }
 
     /// <summary>The number of the entry in which the method received a cancellation, or null.</summary>
@@ -105,7 +107,8 @@ internal sealed class Journal
     /// </summary>
     public CallTracker? Calls { get; set; }
 
-    public long HeldBytes => _stepBytes + Status.Length + (FinalCommand?.Json.Length ?? 0) + ((long)_run.EventCount * MemoryAccount.PerJournalEvent);
+    public long HeldBytes =>
+        _stepBytes + Status.Length + (FinalCommand?.Json.Length ?? 0) + ((long)_run.EventCount * MemoryAccount.PerJournalEvent);
 
     public Step? FindStep(int number) => number > 0 && number <= _steps.Count ? _steps[number - 1] : null;
 
@@ -259,7 +262,8 @@ internal sealed class Journal
 
     private void CloseStep(Step step, StepState state)
     {
-        if (Assertions.Enabled) Assertions.Check(step.State == StepState.Open && _openSteps.Contains(step.Number), "a step is closed only once");
+        if (Assertions.Enabled)
+            Assertions.Check(step.State == StepState.Open && _openSteps.Contains(step.Number), "a step is closed only once");
         step.State = state;
         step.ClosedIn = Tail!.Number;
         _openSteps.Remove(step.Number);

@@ -89,7 +89,9 @@ internal static class JournalViews
             from saga in effects.Sagas
             where saga is { Counts.Pending: > 0, Decision: SagaVerdict.Kept } && !effects.IsDue(saga)
             from child in saga.Children.Select(root.FindRelative)
-            let through = child?.Method is null ? null : child.SelfAndAncestors().FirstOrDefault(ancestor => ancestor.Parent == root)?.ParentStep
+            let through = child?.Method is null
+                ? null
+                : child.SelfAndAncestors().FirstOrDefault(ancestor => ancestor.Parent == root)?.ParentStep
             where through is not null
             from stray in DirectStrayEffectsOf(child, effects)
             select (child, stray.Step, through, stray.Effect);
@@ -99,7 +101,8 @@ internal static class JournalViews
     private static IEnumerable<(Step Step, Effect Effect)> DirectStrayEffectsOf(WorkflowCells root, EffectTracker effects)
     {
         if (effects.Find(root.SagaId) is not { Counts.Pending: > 0 } saga) yield break;
-        var abandonedSteps = root.Method!.Journal.Steps.Where(static step => step is { Child: not null, State: StepState.Stopped or StepState.Failed })
+        var abandonedSteps = root.Method!.Journal.Steps
+            .Where(static step => step is { Child: not null, State: StepState.Stopped or StepState.Failed })
             .ToDictionary(static step => step.Child!.Value);
         if (abandonedSteps.Count == 0) yield break;
         foreach (var effect in saga.Effects.Where(static effect => effect is { HasSucceeded: true, Status: EffectStanding.Owed }))

@@ -24,7 +24,8 @@ internal static class MethodRetry
         { Run.Outcome: WorkflowState.Succeeded } => Reject("NOTHING_TO_RETRY", "The run has succeeded."),
         _ when command.NewKey || (command.Task.Length > 0 && command.Task != cells.Method!.Task.Id) =>
             Reject("RETRY_ALL", $"A workflow method is retried as a whole, and with the same keys: swim retry {cells.Id}"),
-        { Method.Journal.IsBehind: true } => new(RefusalReason.Unavailable, "INCOMPLETE", "This node lacks a part of the journal. Try again."),
+        { Method.Journal.IsBehind: true } =>
+            new(RefusalReason.Unavailable, "INCOMPLETE", "This node lacks a part of the journal. Try again."),
         _ => ValidateRewind(cells),
     };
 
@@ -37,13 +38,15 @@ internal static class MethodRetry
         if (run.Effects?.RollbackCauseOf(run.SagaId) != StopCause.None) return RetrySelection.RolledBack;
         if (journal.FinalCommand?.Kind == CommandKind.Return) return Reject("NOTHING_TO_RETRY", "The method has returned.");
         if (journal.LastReplyEntry > journal.LastCallEntry)
-            return Reject("RETRY_TOO_LATE", $"{run.Method!.Task.Tool} replied to a request as it finished, which can't be undone. {NewRunAdvice}");
+            return Reject(
+                "RETRY_TOO_LATE", $"{run.Method!.Task.Tool} replied to a request as it finished, which can't be undone. {NewRunAdvice}");
         if (journal.CancelEntry <= journal.LastCallEntry) return TooLate(run, "after it was told to stop");
         if (journal.FindStep(journal.FinalCommand?.Step ?? 0) is { } fatalStep)
         {
             var stepName = $"{MethodRunText.PathOf(fatalStep.Number)}{MethodRunText.SourceSuffixOf(fatalStep)}";
             if (fatalStep.ClosedIn <= journal.LastCallEntry) return TooLate(run, $"after {stepName} had failed");
-            if (fatalStep.Child is null && fatalStep.OpenedBy.Number <= journal.LastCallEntry) return TooLate(run, $"during the expired wait {stepName}");
+            if (fatalStep.Child is null && fatalStep.OpenedBy.Number <= journal.LastCallEntry)
+                return TooLate(run, $"during the expired wait {stepName}");
         }
 
         return ChildrenToReopen(run).Select(static child => child.Method is null ? SelectionFor(child).Select() : ValidateRewind(child))

@@ -60,7 +60,8 @@ internal sealed class MethodRun(WorkflowCells run, TaskDefinition task)
     public Handover? Handover { get; set; }
 
     /// <summary>True from a cancellation or the run's timeout until the method has received it.</summary>
-    public bool IsCancelPending => run.Phase != WorkflowPhase.Active && Journal is { IsCancelled: false, FinalCommand: null } && !HasTaskEnded;
+    public bool IsCancelPending =>
+        run.Phase != WorkflowPhase.Active && Journal is { IsCancelled: false, FinalCommand: null } && !HasTaskEnded;
 
     /// <summary>
     /// The decision that this planner last requested from a worker. Null once the worker's response can no longer be stored.

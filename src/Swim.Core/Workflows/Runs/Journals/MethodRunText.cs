@@ -70,7 +70,9 @@ internal static class MethodRunText
     public static string Describe(Decision decision)
     {
         var (inputs, commands) = (decision.Inputs, decision.Commands);
-        var actions = commands.Count == 0 ? "goes on waiting" : JoinTruncated(commands.Select(Describe), commands.Count, ListedPerDecisionMax);
+        var actions = commands.Count == 0
+            ? "goes on waiting"
+            : JoinTruncated(commands.Select(Describe), commands.Count, ListedPerDecisionMax);
         return inputs.Count == 0 ? actions : $"on {JoinTruncated(inputs.Select(Describe), inputs.Count, ListedPerDecisionMax)}: {actions}";
     }
 

@@ -34,7 +34,9 @@ internal static class MethodTree
         /// The workflow that stores this workflow's events: the nearest called workflow from here upward, or else the top-level workflow.
         /// </summary>
         public WorkflowCells? Mailbox =>
-            cells.MethodRoot is null ? cells.Root : cells.SelfAndAncestors().FirstOrDefault(static workflow => workflow.IsCalledWorkflow) ?? cells.Root;
+            cells.MethodRoot is null
+                ? cells.Root
+                : cells.SelfAndAncestors().FirstOrDefault(static workflow => workflow.IsCalledWorkflow) ?? cells.Root;
 
         /// <summary>The nearest run of a workflow method from here upward, or null.</summary>
         public WorkflowCells? NearestRun =>
@@ -48,7 +50,9 @@ internal static class MethodTree
 
         /// <summary>Returns the saga of a called method, or the sagas of a called flow and its loop elements.</summary>
         public IEnumerable<ulong> OwnSagas() =>
-            cells.Method is null ? cells.Tree().Where(static workflow => workflow.IsSagaElement).Select(static workflow => workflow.SagaId) : [cells.SagaId];
+            cells.Method is null
+                ? cells.Tree().Where(static workflow => workflow.IsSagaElement).Select(static workflow => workflow.SagaId)
+                : [cells.SagaId];
 
         public IEnumerable<WorkflowCells> SelfAndAncestors()
         {
@@ -57,7 +61,9 @@ internal static class MethodTree
 
         /// <summary>The step that this child runs. Null while no committed decision on this node refers to the child.</summary>
         public Step? ParentStep =>
-            cells.IsStep && cells.Parent!.Method!.Journal.FindStep(cells.Lineage!.Round) is { } step && step.Child == cells.Id ? step : null;
+            cells.IsStep && cells.Parent!.Method!.Journal.FindStep(cells.Lineage!.Round) is { } step && step.Child == cells.Id
+                ? step
+                : null;
 
         /// <summary>True for a run that can never start, because another run with the same key has a committed entry.</summary>
         public bool HasLostKey => cells.Rivals.Any(static rival => rival.HasCommittedEntry) && !cells.HasCommittedEntry;
@@ -67,7 +73,8 @@ internal static class MethodTree
         /// that it can clean up.
         /// </summary>
         public long WithReserve(long limit) =>
-            cells.MethodRoot is not null && cells.SelfAndAncestors().Any(static workflow => workflow is { Method: not null, Phase: not WorkflowPhase.Active })
+            cells.MethodRoot is not null
+                && cells.SelfAndAncestors().Any(static workflow => workflow is { Method: not null, Phase: not WorkflowPhase.Active })
                 ? limit + (limit / 2)
                 : limit;
 

@@ -28,7 +28,11 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
     {
         var row = step.Child is { } id
             ? OfCall(step, run.Child(id))
-            : new StepRow(step.View, step.AwaitsEvent ? StepRowKind.Event : StepRowKind.Delay, StepRowState.Waiting) { DueMs = step.DeadlineMs };
+            : new StepRow(step.View, step.AwaitsEvent ? StepRowKind.Event : StepRowKind.Delay, StepRowState.Waiting)
+            {
+                DueMs =
+                step.DeadlineMs
+            };
         if (step.State != StepState.Open) row = WithOutcome(row, step, run.Method!.Chain.Committed[step.ClosedIn - 1]);
         if (step.ReplyEntry > 0) row = WithReply(row, step, run.Method!.Chain.Committed[step.ReplyEntry - 1]);
         row = row with
@@ -43,7 +47,10 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
     private StepRow OfCall(Step step, WorkflowCells? child)
     {
         var call = DecisionOf(step.OpenedBy).Commands.ElementAtOrDefault(step.CommandIndex);
-        var row = new StepRow(step.View, StepRowKind.Task, StepRowState.Queued) { Arguments = ToShownValue(StepArgumentJson.Of(call?.Json ?? default)) };
+        var row = new StepRow(step.View, StepRowKind.Task, StepRowState.Queued)
+        {
+            Arguments = ToShownValue(StepArgumentJson.Of(call?.Json ?? default)),
+        };
         if (child is null) return row;
         _readBytes += child.Submission!.Definition.Length;
         var isOpen = step.State == StepState.Open;
@@ -66,7 +73,8 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
         {
             TaskState.Pending => row,
             TaskState.Claimed or TaskState.Running => row with { State = StepRowState.Running },
-            TaskState.RetryWait when status.Attempt == 0 || child.IsSnoozed(0, status) => row with { State = StepRowState.Waiting, DueMs = dueMs },
+            TaskState.RetryWait when status.Attempt == 0 || child.IsSnoozed(0, status) =>
+                row with { State = StepRowState.Waiting, DueMs = dueMs },
             TaskState.RetryWait => WithFailure(row, StepRowState.Retrying, status.Detail.Failure) with { DueMs = dueMs },
             TaskState.Succeeded => row with { State = StepRowState.Ended, Result = ResultOf(child) },
             _ => WithFailure(row, StepRowState.Ended, status.Detail.Failure),
@@ -78,7 +86,9 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
     {
         var summary = DerivedRun.Of(child).Summary!;
         if (!summary.Outcome.IsTerminal())
-            return child.Method?.BlockReason is { } block ? WithFailure(row, StepRowState.Blocked, block) : row with { State = StepRowState.Running };
+            return child.Method?.BlockReason is { } block
+                ? WithFailure(row, StepRowState.Blocked, block)
+                : row with { State = StepRowState.Running };
         row = row with { State = StepRowState.Ended, FinishedMs = summary.FinishedMs, Result = ResultOf(child) };
         return summary.Failure?.Details is { } failure ? row with { Code = failure.Code, Message = failure.Message } : row;
     }
@@ -100,7 +110,8 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
     private StepRow WithReply(StepRow row, Step wait, JournalEntry entry)
     {
         var decision = DecisionOf(entry);
-        if (decision.Commands.FirstOrDefault(command => command.Kind == CommandKind.Reply && command.Step == wait.Number) is not { } reply) return row;
+        if (decision.Commands.FirstOrDefault(command => command.Kind == CommandKind.Reply && command.Step == wait.Number) is not { } reply)
+            return row;
         var payload = row.Result ?? ToShownValue(decision.Inputs.FirstOrDefault(input => input.Step == wait.Number)?.Json ?? default);
         return wait.HasErrorReply
             ? row with { Result = payload, State = StepRowState.Failed, Code = reply.Code, Message = reply.Message }
@@ -119,7 +130,9 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
 
     // Returns a value for display. A large value is represented only by its length and a summary, unless whole values were requested.
     private StepValueView? ToShownValue(ReadOnlyMemory<byte> json) =>
-        json.IsEmpty ? null : new(withWholeValues || json.Length <= ValueBytesMax ? json : default, json.Length, InputSummary.Of(json.Span));
+        json.IsEmpty
+            ? null
+            : new(withWholeValues || json.Length <= ValueBytesMax ? json : default, json.Length, InputSummary.Of(json.Span));
 
     private long TimeOf(JournalEntry entry) => run.Find(CellKind.JournalEntry, entry.Key)!.Timestamp.PhysicalMs;
 

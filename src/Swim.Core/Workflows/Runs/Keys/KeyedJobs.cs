@@ -109,17 +109,20 @@ internal static class KeyedJobs
             && cells.OfKind(CellKind.Status).Any(static cell => cell.Status is { State: TaskState.RetryWait, Attempt: > 0 });
 
         /// <summary>The workflow with the same key that must finish before this one starts, or null.</summary>
-        public WorkflowCells? Predecessor => cells.HasReusableKey && cells.OwningBucket?.ReusableKeys?.HasOnly(cells) != true && !cells.HasStarted
+        public WorkflowCells? Predecessor =>
+            cells.HasReusableKey && cells.OwningBucket?.ReusableKeys?.HasOnly(cells) != true && !cells.HasStarted
             ? cells.OthersWithKey().Find(static other => other.HasStarted)
             : null;
 
         /// <summary>Returns the other open workflows with the same key.</summary>
-        public List<WorkflowCells> OthersWithKey() => cells.OwningBucket?.ReusableKeys?.Contains(cells.KeyPlace) == true || cells.HasReusableKey
+        public List<WorkflowCells> OthersWithKey() =>
+            cells.OwningBucket?.ReusableKeys?.Contains(cells.KeyPlace) == true || cells.HasReusableKey
             ? OpenWorkflowsOf(cells.OwningBucket, cells.Submission!.Namespace, cells.KeyPlace).FindAll(other => other != cells)
             : [];
 
         /// <summary>Returns true if the workflow was requested before this cancellation of its key.</summary>
-        public bool IsCancelledBy(CancellationRecord cancellation) => cells.Submission!.Namespace == cancellation.Namespace && cells.LatestRequest < cancellation.Call
+        public bool IsCancelledBy(CancellationRecord cancellation) =>
+            cells.Submission!.Namespace == cancellation.Namespace && cells.LatestRequest < cancellation.Call
             && cells.RequestedWithoutCallAt < cancellation.Timestamp && UnixUsOf(cells.RequestedWithoutCallAt) <= cancellation.Call.UnixUs;
     }
 }

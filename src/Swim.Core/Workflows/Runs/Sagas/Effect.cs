@@ -98,12 +98,14 @@ internal sealed class Effect
     public bool HasFact(UndoFact fact) =>
         _undoFacts.Exists(undo => (undo.Kind, undo.Covers, undo.Number, undo.Child) == (fact.Kind, fact.Covers, fact.Number, fact.Child));
 
-    private IEnumerable<UndoFact> CurrentFactsOf(EffectFactKind kind) => _undoFacts.Where(undo => undo.Kind == kind && undo.Covers == Covers);
+    private IEnumerable<UndoFact> CurrentFactsOf(EffectFactKind kind) =>
+        _undoFacts.Where(undo => undo.Kind == kind && undo.Covers == Covers);
 
     // An attempt that was abandoned or lost may still charge after the undo has found nothing.
     private bool MayStillHappen()
     {
-        var ended = Attempts.Where(static fact => fact.End == ClaimEndState.Ended).Select(static fact => (fact.Workflow, fact.Token)).ToHashSet();
+        var ended = Attempts.Where(static fact => fact.End == ClaimEndState.Ended).Select(static fact => (fact.Workflow, fact.Token))
+            .ToHashSet();
         return Attempts.Any(fact => fact.End == ClaimEndState.Awaited && !ended.Contains((fact.Workflow, fact.Token)));
     }
 

@@ -106,13 +106,15 @@ internal sealed class EffectTracker
         var saga = Find(id) ?? (_sagas[id] = new Saga(id));
         UpdateTotals(saga, -1);
         if (key.Kind == CellKind.Effect) RebuildEffect(saga, new EffectId(id, key.Subkey.B));
-        else if (key.Kind == CellKind.SagaVerdict) saga.Decision = CellPayloads.Read(_root.Find(key.Kind, key.Subkey)!, SagaVerdictCodec.Read);
+        else if (key.Kind == CellKind.SagaVerdict)
+            saga.Decision = CellPayloads.Read(_root.Find(key.Kind, key.Subkey)!, SagaVerdictCodec.Read);
         else saga.RollbackCause = (StopCause)Math.Max((byte)saga.RollbackCause, Math.Clamp(key.Subkey.B, 1, byte.MaxValue));
         UpdateTotals(saga, 1);
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                _startedElements.Pending >= 0 && _dueElements.Pending >= 0 && _startedElements.Pending + _dueElements.Pending <= _allElements.Pending,
+                _startedElements.Pending >= 0 && _dueElements.Pending >= 0
+                    && _startedElements.Pending + _dueElements.Pending <= _allElements.Pending,
                 "a pending compensation is counted in at most one total");
         }
         Changes.Sagas.Add(id);

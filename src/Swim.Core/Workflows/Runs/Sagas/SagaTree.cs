@@ -33,7 +33,8 @@ internal static class SagaTree
         /// True if the workflow is in the current <c>Tree()</c> of its top-level workflow, and neither it nor an ancestor was superseded.
         /// </summary>
         public bool IsInCurrentTree => cells.Lineage is not { } lineage || (cells.Cause != StopCause.Superseded
-            && cells.Parent is { } parent && (parent.ChildIdOf(lineage.Task) == cells.Id || cells.ParentStep is not null) && parent.IsInCurrentTree);
+            && cells.Parent is { } parent && (parent.ChildIdOf(lineage.Task) == cells.Id || cells.ParentStep is not null)
+            && parent.IsInCurrentTree);
 
         /// <summary>Returns the path of the task that had the effect, or an empty string while that task's workflow is missing.</summary>
         public string PathOf(Effect effect) => effect.Source is { Task: var task } source

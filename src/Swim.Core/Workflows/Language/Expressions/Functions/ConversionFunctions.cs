@@ -18,12 +18,15 @@ internal static class ConversionFunctions
     public static readonly Function[] All =
     [
         new("int", [ValueKinds.Number | ValueKinds.Text | ValueKinds.Timestamp], call => ToInt(call[0])),
-        new("double", [ValueKinds.Number | ValueKinds.Text], call => call[0] is TextValue text ? ToDouble(text.Text) : call.Real(0)) { Steps = 8 },
+        new("double", [ValueKinds.Number | ValueKinds.Text], call => call[0] is TextValue text
+            ? ToDouble(text.Text)
+            : call.Real(0)) { Steps = 8 },
         new("bool", [ValueKinds.Bool | ValueKinds.Text], call => call[0] is TextValue text ? ToBool(text.Text) : call[0]),
         new("string", [ValueKinds.Ordered], call => ToText(call[0], call.Budget)),
         new("dyn", [ValueKinds.Any], call => call[0]),
         new("text", [ValueKinds.Any], call => ToText(call[0], call.Budget)),
-        new("number", [ValueKinds.Number | ValueKinds.Text], call => call[0] is TextValue text ? ToNumber(text.Text.Trim(), call.Budget) : call[0]),
+        new("number", [ValueKinds.Number | ValueKinds.Text],
+            call => call[0] is TextValue text ? ToNumber(text.Text.Trim(), call.Budget) : call[0]),
         new("json", [ValueKinds.Text], call => ReadJson(call.Text(0), call.Budget)) { Steps = 20 },
     ];
 
@@ -87,7 +90,8 @@ internal static class ConversionFunctions
             budget.ChargeElements(1);
             var piece = text[range].Trim(" \t\r\n]}");
             if (piece is not ['-' or (>= '0' and <= '9'), ..] || piece.Length > JsonNumber.DigitsMax) continue;
-            if (piece.Length >= JsonNumber.MagnitudeMax || piece.ContainsAny('e', 'E')) NumberText.ChargeExactParse(piece.ToString(), budget);
+            if (piece.Length >= JsonNumber.MagnitudeMax || piece.ContainsAny('e', 'E'))
+                NumberText.ChargeExactParse(piece.ToString(), budget);
         }
     }
 }

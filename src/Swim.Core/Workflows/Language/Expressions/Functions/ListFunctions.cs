@@ -58,7 +58,10 @@ internal static class ListFunctions
 
     /// <summary>Creates a function that returns the minimum if <c>sign</c> is -1, or the maximum if it is 1.</summary>
     private static Function Extreme(string name, ValueKinds kinds, int sign) =>
-        new(name, [ValueKinds.List | ValueKinds.Number], call => call[0] is ListValue ? FindExtreme(name, kinds, sign, call) : call[0]) { IsVariadic = true };
+        new(name, [ValueKinds.List | ValueKinds.Number], call => call[0] is ListValue
+            ? FindExtreme(name, kinds, sign, call)
+            : call[0])
+        { IsVariadic = true };
 
     private static Value FindExtreme(string name, ValueKinds kinds, int sign, FunctionCall call)
     {
@@ -82,14 +85,16 @@ internal static class ListFunctions
         var order = Enumerable.Range(0, items.Length).ToArray();
         MergeSort.Sort(order, (a, b) => ValueOrder.Compare(items[a], items[b], call.Budget));
         var isDuplicate = new bool[items.Length];
-        for (var i = 1; i < order.Length; i++) isDuplicate[order[i]] = ValueOrder.AreEqual(items[order[i - 1]], items[order[i]], call.Budget);
+        for (var i = 1; i < order.Length; i++)
+            isDuplicate[order[i]] = ValueOrder.AreEqual(items[order[i - 1]], items[order[i]], call.Budget);
         return new ListValue([.. items.Where((_, index) => !isDuplicate[index])], call.Budget);
     }
 
     private static Value Sort(FunctionCall call)
     {
         var items = Copy(call);
-        if (Array.Find(items, item => !CanOrder(items[0], item)) is { } incomparable) return CannotCompareError("sort", items[0], incomparable);
+        if (Array.Find(items, item => !CanOrder(items[0], item)) is { } incomparable)
+            return CannotCompareError("sort", items[0], incomparable);
         MergeSort.Sort(items, (a, b) => ValueOrder.Compare(a, b, call.Budget));
         return new ListValue(items, call.Budget);
     }

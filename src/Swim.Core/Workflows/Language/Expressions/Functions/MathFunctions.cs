@@ -34,7 +34,8 @@ internal static class MathFunctions
     private static Function NumericFunction(string name, Func<long, Value> ofInt, Func<double, double> ofDouble) =>
         new(name, [ValueKinds.Number], call => call[0] is IntValue number ? ofInt(number.Integer) : ofDouble(call.Real(0)));
 
-    private static Function Shift(string name, Func<long, int, long> shift) => new(name, [ValueKinds.Int, ValueKinds.Int], call => call.Int(1) switch
+    private static Function Shift(string name, Func<long, int, long> shift) => new(name, [ValueKinds.Int, ValueKinds.Int],
+        call => call.Int(1) switch
     {
         < 0 => new ErrorValue("A shift needs a count of 0 or more"),
         >= IntBits => new IntValue(0),

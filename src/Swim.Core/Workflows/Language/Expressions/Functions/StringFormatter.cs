@@ -35,7 +35,8 @@ internal sealed class StringFormatter(StepBudget budget)
         budget.Spend(ClauseSteps);
         var precision = ReadPrecision(format, ref at);
         if (precision > PrecisionMax) return new ErrorValue($"format() writes at most {PrecisionMax} digits after the point");
-        if (at == format.Length || !"sdfeboxX".Contains(format[at])) return new ErrorValue("format() knows only %s %d %f %e %b %o %x %X %%");
+        if (at == format.Length || !"sdfeboxX".Contains(format[at]))
+            return new ErrorValue("format() knows only %s %d %f %e %b %o %x %X %%");
         var verb = format[at];
         if (verb == 's') AppendValue(value, 0);
         else if (Convert(verb, precision, value) is { } text) Append(text);

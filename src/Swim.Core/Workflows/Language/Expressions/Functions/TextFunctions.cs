@@ -50,7 +50,8 @@ internal static class TextFunctions
     {
         var (text, part) = (call.Text(0), call.Text(1));
         call.Budget.ChargeSearch(text, part);
-        if ((last && call.Count == 2 ? text.Length : CodePoints.Offset(text, call.Int(2))) is not { } from) return IndexOutOfRangeError(text);
+        if ((last && call.Count == 2 ? text.Length : CodePoints.Offset(text, call.Int(2))) is not { } from)
+            return IndexOutOfRangeError(text);
         var at = last ? text.AsSpan(0, Math.Min(text.Length, from + part.Length)).LastIndexOf(part) : text.IndexOf(part, from, Ordinal);
         return at < 0 ? -1 : CodePoints.Count(text.AsSpan(0, at));
     }
@@ -63,7 +64,8 @@ internal static class TextFunctions
         return start <= end ? call.ChargeResult(text[start..end]) : new ErrorValue("The substring ends before it starts");
     }
 
-    private static ErrorValue IndexOutOfRangeError(string text) => new(() => $"The index is outside a string of {CodePoints.Count(text)} characters");
+    private static ErrorValue IndexOutOfRangeError(string text) =>
+        new(() => $"The index is outside a string of {CodePoints.Count(text)} characters");
 
     private static string SwitchCase(string text, Func<char, bool> shouldSwitch) => string.Create(text.Length, text, (to, from) =>
     {

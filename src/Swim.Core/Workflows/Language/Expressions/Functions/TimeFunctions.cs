@@ -23,7 +23,8 @@ internal static class TimeFunctions
         PartFunction("getHours", timestamp => timestamp.Time.Hour, nanos => nanos / DurationValue.Hour),
         PartFunction("getMinutes", timestamp => timestamp.Time.Minute, nanos => nanos / DurationValue.Minute),
         PartFunction("getSeconds", timestamp => timestamp.Time.Second, nanos => nanos / DurationValue.Second),
-        PartFunction("getMilliseconds", timestamp => timestamp.Time.Millisecond, nanos => nanos % DurationValue.Second / DurationValue.Millisecond),
+        PartFunction(
+            "getMilliseconds", timestamp => timestamp.Time.Millisecond, nanos => nanos % DurationValue.Second / DurationValue.Millisecond),
     ];
 
     private static Value ToTimestamp(Value value) => value switch
@@ -43,7 +44,12 @@ internal static class TimeFunctions
     /// <summary>Creates a function that extracts one part of a timestamp or, if <c>ofDuration</c> is given, of a duration.</summary>
     private static Function PartFunction(string name, Func<TimestampValue, long> ofTimestamp, Func<long, long>? ofDuration = null)
     {
-        return new(name, [ofDuration is null ? ValueKinds.Timestamp : ValueKinds.Time, ValueKinds.Text], Read) { OptionalCount = 1, Steps = 12 };
+        return new(name, [ofDuration is null ? ValueKinds.Timestamp : ValueKinds.Time, ValueKinds.Text], Read)
+        {
+            OptionalCount = 1,
+            Steps =
+            12
+        };
 
         Value Read(FunctionCall call) => (call.Count == 2 ? InZone(call[0], call.Text(1)) : call[0]) switch
         {
@@ -59,6 +65,7 @@ internal static class TimeFunctions
         if (zone == "UTC") return time;
         return TimestampValue.ReadOffset(zone) is { } offset
             ? TimestampValue.Checked(time.Nanos + offset)
-            : ErrorValue.IsNot(zone, "'UTC' or an offset like '+02:00'; named time zones are left out, as nodes may disagree on their rules");
+            : ErrorValue.IsNot(
+                zone, "'UTC' or an offset like '+02:00'; named time zones are left out, as nodes may disagree on their rules");
     }
 }

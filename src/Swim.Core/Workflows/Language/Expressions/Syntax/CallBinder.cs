@@ -13,7 +13,8 @@ internal static class CallBinder
 
     public static void CheckKnown(Token name)
     {
-        if (!KnownNames.Contains(name.Text)) throw name.Error($"The function {name.DisplayText} is unknown", SyntaxHints.ForFunction(name.Text, KnownNames));
+        if (!KnownNames.Contains(name.Text))
+            throw name.Error($"The function {name.DisplayText} is unknown", SyntaxHints.ForFunction(name.Text, KnownNames));
     }
 
     /// <summary>Binds a call of the form <c>f(x, y)</c>. The name must be known.</summary>

@@ -4,8 +4,8 @@ using Swim.Core.Workflows.Expressions.Values;
 namespace Swim.Core.Workflows.Expressions.Syntax;
 
 /// <summary>
-/// One operation in a <see cref="ChainTerm"/> of an expression, such as <c>+ 2</c>, <c>[0]</c> or <c>.size()</c>. It is applied to the value
-/// that the chain has produced so far. <c>At</c> is its index in the expression's text, for error messages.
+/// One operation in a <see cref="ChainTerm"/> of an expression, such as <c>+ 2</c>, <c>[0]</c> or <c>.size()</c>. It is applied to the
+/// value that the chain has produced so far. <c>At</c> is its index in the expression's text, for error messages.
 /// </summary>
 internal abstract record ChainLink(int At)
 {

@@ -11,7 +11,8 @@ internal sealed record LoopLink(int At, LoopMacro Macro, int Slot, bool HasKey, 
 {
     public override Value Apply(Value value, EvaluationContext evaluation)
     {
-        if (!value.Is(ValueKinds.List | ValueKinds.Map)) return ErrorValue.WrongType(Macro.DisplayName, ValueKinds.List | ValueKinds.Map, value);
+        if (!value.Is(ValueKinds.List | ValueKinds.Map))
+            return ErrorValue.WrongType(Macro.DisplayName, ValueKinds.List | ValueKinds.Map, value);
         evaluation.Budget.ChargeElements(1);
         var results = Results(value, evaluation);
         return Macro.Kind switch

@@ -30,5 +30,6 @@ internal sealed class TokenReader(List<Token> tokens)
     public Token ExpectWord(string expected) => Next.Kind == TokenKind.Word ? Take() : throw Unexpected(expected);
 
     public ExpressionException Unexpected(string expected) =>
-        Next.Error($"Expected {expected}{(_position > 0 ? " after " + Peek(-1).DisplayText : "")}, but found {Next.DisplayText}", SyntaxHints.For(Next.Text));
+        Next.Error($"Expected {expected}{(_position > 0 ? " after " + Peek(-1).DisplayText : "")}, but found {Next.DisplayText}",
+            SyntaxHints.For(Next.Text));
 }

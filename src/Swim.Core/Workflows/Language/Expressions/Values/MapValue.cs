@@ -37,7 +37,8 @@ internal sealed class MapValue : Value
         return new MapValue(entries, budget);
     }
 
-    public static ErrorValue DuplicateKeyError(Value key) => new(() => $"The key '{DocumentPath.Shorten(ScalarText.Of(key))}' stands twice in a map");
+    public static ErrorValue DuplicateKeyError(Value key) =>
+        new(() => $"The key '{DocumentPath.Shorten(ScalarText.Of(key))}' stands twice in a map");
 
     /// <summary>Returns the value for a key, or null if the map doesn't contain it.</summary>
     public Value? Find(Value key)

@@ -92,7 +92,8 @@ internal sealed class NodeWriter(StepBudget budget, bool forText = false)
         ChargeForEscapes(name);
     }
 
-    private void ChargeForEscapes(string text) => budget.Spend(TextSteps * (1L + text.Count(character => character is < ' ' or '"' or '\\')));
+    private void ChargeForEscapes(string text) =>
+        budget.Spend(TextSteps * (1L + text.Count(character => character is < ' ' or '"' or '\\')));
 
     private DocumentNode? Fail(ErrorValue error)
     {

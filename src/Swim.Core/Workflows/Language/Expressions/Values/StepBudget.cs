@@ -4,8 +4,8 @@ namespace Swim.Core.Workflows.Expressions.Values;
 
 /// <summary>
 /// Limits the time and memory of one evaluation of an expression. Every operation charges a deterministic number of steps before it does
-/// its work. An exhausted budget throws, so unlike an <c>ErrorValue</c>, no operator can ignore it. <paramref name="canAllocate"/> is called
-/// with the estimated bytes allocated so far, because a small node may have less memory than the steps allow.
+/// its work. An exhausted budget throws, so unlike an <c>ErrorValue</c>, no operator can ignore it. <paramref name="canAllocate"/> is
+/// called with the estimated bytes allocated so far, because a small node may have less memory than the steps allow.
 /// </summary>
 internal sealed class StepBudget(Func<long, bool>? canAllocate = null)
 {
@@ -53,7 +53,8 @@ internal sealed class StepBudget(Func<long, bool>? canAllocate = null)
     {
         Spend(steps);
         _allocatedBytes += steps * BytesPerBuildStep;
-        if (canAllocate?.Invoke(_allocatedBytes) == false) throw new ExpressionException("The expression needs more memory than this node has.");
+        if (canAllocate?.Invoke(_allocatedBytes) == false)
+            throw new ExpressionException("The expression needs more memory than this node has.");
     }
 
     private static ExpressionException Exhausted() =>

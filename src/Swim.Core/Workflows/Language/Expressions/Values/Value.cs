@@ -65,7 +65,9 @@ internal sealed class IntValue(long integer) : NumberValue
 
     /// <summary>Returns an int, or an error if the number doesn't fit in 64 bits.</summary>
     public static Value Checked(Int128 integer) =>
-        integer >= long.MinValue && integer <= long.MaxValue ? new IntValue((long)integer) : new ErrorValue("The number is too large for an int");
+        integer >= long.MinValue && integer <= long.MaxValue
+            ? new IntValue((long)integer)
+            : new ErrorValue("The number is too large for an int");
 }
 
 internal sealed class DoubleValue(double real) : NumberValue

@@ -27,5 +27,6 @@ internal static class ValueKindNames
     private static readonly string[] ByBit =
         ["null", "a bool", "an int", "a double", "a string", "a list", "a map", "a timestamp", "a duration"];
 
-    public static string Describe(this ValueKinds kinds) => string.Join(" or ", ByBit.Where((_, bit) => kinds.HasFlag((ValueKinds)(1 << bit))));
+    public static string Describe(this ValueKinds kinds) =>
+        string.Join(" or ", ByBit.Where((_, bit) => kinds.HasFlag((ValueKinds)(1 << bit))));
 }

@@ -20,7 +20,9 @@ internal static class ValueOrder
     /// </summary>
     public static int Compare(Value left, Value right, StepBudget budget, int depth = 0)
     {
-        budget.ChargeTextScan(left is TextValue leftText && right is TextValue rightText ? Math.Min(leftText.Text.Length, rightText.Text.Length) / 4 : 0);
+        budget.ChargeTextScan(left is TextValue leftText && right is TextValue rightText
+            ? Math.Min(leftText.Text.Length, rightText.Text.Length) / 4
+            : 0);
         return (left, right) switch
         {
             (IntValue a, IntValue b) => a.Integer.CompareTo(b.Integer),
