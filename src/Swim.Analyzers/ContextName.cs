@@ -14,8 +14,8 @@ internal static class ContextName
     public static string? At(IOperation use)
     {
         var model = use.SemanticModel!;
-        var visible = model.LookupSymbols(use.Syntax.SpanStart).Where(IsContext).OrderBy(
-            static symbol => symbol.Name, StringComparer.Ordinal).ToList();
+        var visible = model.LookupSymbols(use.Syntax.SpanStart).Where(IsContext)
+            .OrderBy(static symbol => symbol.Name, StringComparer.Ordinal).ToList();
         var found = Candidates(model.GetEnclosingSymbol(use.Syntax.SpanStart), visible, use.Syntax).FirstOrDefault();
         if (found is null) return null;
         return SyntaxFacts.GetKeywordKind(found.Name) == SyntaxKind.None ? found.Name : "@" + found.Name;

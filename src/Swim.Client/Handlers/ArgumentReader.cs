@@ -34,8 +34,8 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
     {
         if (task.ArgumentsJson.LastIndexOf('{') <= 0) return;
         var topLevelOwner = handler.Inputs.RecordFor(json.Options) is { } record ? NameOf(record) : handler.Declared.Name;
-        var nested = UnreadArguments.Find(
-            handler, arguments, json).Where(member => member.Owner != topLevelOwner || Find(arguments, member.Name) is null);
+        var nested = UnreadArguments.Find(handler, arguments, json)
+            .Where(member => member.Owner != topLevelOwner || Find(arguments, member.Name) is null);
         json.Unread.Warn(nested, $"the arguments of {task.Tool}");
     }
 

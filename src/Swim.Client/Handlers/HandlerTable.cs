@@ -181,8 +181,8 @@ internal sealed class HandlerTable
     }
 
     private IEnumerable<string> FindErrors(Handler handler) =>
-        HandlerValidator.FindErrors(
-            handler, Json, type => _container?.IsService(type) == true).Concat(WorkflowMethodValidator.FindErrors(handler));
+        HandlerValidator.FindErrors(handler, Json, type => _container?.IsService(type) == true)
+            .Concat(WorkflowMethodValidator.FindErrors(handler));
 
     private IEnumerable<string> FindErrors(IGrouping<string, Handler> sameName) =>
         sameName.SelectMany(FindErrors).Append(DescribeConflict(sameName.Key, sameName)).OfType<string>();
@@ -222,8 +222,8 @@ internal sealed class HandlerTable
         try
         {
             var scope = _scopes.CreateAsyncScope();
-            await using (scope.ConfigureAwait(
-                false)) _serviceClasses.Record(registration.Type, scope.ServiceProvider.GetRequiredService(registration.Type));
+            await using (scope.ConfigureAwait(false)) _serviceClasses.Record(
+                registration.Type, scope.ServiceProvider.GetRequiredService(registration.Type));
             return null;
         }
         catch (Exception error) when (error is not OutOfMemoryException)

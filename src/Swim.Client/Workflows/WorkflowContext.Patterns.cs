@@ -101,8 +101,8 @@ public sealed partial class WorkflowContext
         ArgumentNullException.ThrowIfNull(body);
         var indexed = items.Index().ToList();
         var results = new TOut[indexed.Count];
-        await ForEachAsync(
-            indexed, limit, async entry => results[entry.Index] = await body(entry.Item).ConfigureAwait(true)).ConfigureAwait(true);
+        await ForEachAsync(indexed, limit,
+            async entry => results[entry.Index] = await body(entry.Item).ConfigureAwait(true)).ConfigureAwait(true);
         return results;
     }
 

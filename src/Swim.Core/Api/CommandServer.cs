@@ -12,8 +12,7 @@ namespace Swim.Core.Api;
 /// </summary>
 internal sealed class CommandServer(
     TurnContext turn, CellStore store, Readiness readiness, InitialSync initialSync, CrashQuarantine quarantine,
-    ArchiveLoadGate archiveGate,
-    Func<CommandOrigin, BucketCommand, Reply?> serve)
+    ArchiveLoadGate archiveGate, Func<CommandOrigin, BucketCommand, Reply?> serve)
 {
     private List<(CommandOrigin Caller, BucketCommand Command)> _deferred = [];
 

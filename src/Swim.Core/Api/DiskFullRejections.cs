@@ -12,12 +12,12 @@ internal static class DiskFullRejections
     private const string Code = "DISK_FULL";
 
     /// <summary>The reply to a client that asked this node to write.</summary>
-    public static readonly Refused WritesRejected = new(
-        RefusalReason.ResourceExhausted, Code, "This node's disk is full; it accepts no writes. Free some space, or use another node.");
+    public static readonly Refused WritesRejected = new(RefusalReason.ResourceExhausted, Code,
+        "This node's disk is full; it accepts no writes. Free some space, or use another node.");
 
     /// <summary>The reply to a node that forwarded a write. Its reason makes that node try the next owner.</summary>
-    public static readonly Refused TryAnotherOwner = new(
-        RefusalReason.Unavailable, Code, "This node's disk is full; it accepts no writes. Free some space, or use another node.");
+    public static readonly Refused TryAnotherOwner = new(RefusalReason.Unavailable, Code,
+        "This node's disk is full; it accepts no writes. Free some space, or use another node.");
 
     /// <summary>The reply to a read of data that has changes which aren't in the log.</summary>
     public static readonly Refused StateUnknown = new(RefusalReason.Unavailable, Code,

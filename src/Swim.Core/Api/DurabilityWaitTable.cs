@@ -66,6 +66,7 @@ internal sealed class DurabilityWaitTable(TurnContext turn, CellStore store, Rep
                 wait.Level != AckLevel.None && wait.Writes.Length > 0,
                 "a durability wait has a level and at least one write to wait for");
         }
+
         wait.QuarantinedBefore = store.QuarantinedCount;
         if (!TryReply(wait)) _waits.Add(wait.Id, wait);
         return null;
@@ -112,6 +113,7 @@ internal sealed class DurabilityWaitTable(TurnContext turn, CellStore store, Rep
                 level >= wait.Level || turn.Now.Ticks >= wait.Deadline || turn.Placement.LiveMembers != turn.Placement.Map.Members.Length,
                 "a write is acknowledged with too few copies only after a timeout or while a member is down");
         }
+
         SendReply(wait, isStillStored ? wait.ReplyAt(level) : OwnerRejections.NotOwner);
         return true;
     }

@@ -88,8 +88,7 @@ internal sealed partial class Explainer(
                 Event = cells.OwningBucket!.Budget.IsExhausted ? "" : EventMatcher.NameOf(cells, task, status) ?? "",
             }
             : NewExplanation(task, TaskState.Running, WaitReason.Child,
-                $"Runs a child: {progress}. More: swim explain {cells.ChildIdOf(task.Index)}",
-                sinceMs);
+                $"Runs a child: {progress}. More: swim explain {cells.ChildIdOf(task.Index)}", sinceMs);
     }
 
     private static string DescribeSkip(WorkflowCells cells, RunState run, TaskDefinition task) =>
@@ -128,8 +127,7 @@ internal sealed partial class Explainer(
                 task, state, WaitReason.Limit, $"Ready; waits for the end of workflow {earlier.Id}, which has the same key.");
         if (status is { State: TaskState.RetryWait, Attempt: 0, Detail.RetryAtUnixMs: var dueMs } && dueMs > turn.Now.WallMs)
             return NewExplanation(task, state, WaitReason.Retry,
-                $"'until' was false. The next round starts in {FormatSeconds(dueMs - turn.Now.WallMs)}.", 0,
-                dueMs);
+                $"'until' was false. The next round starts in {FormatSeconds(dueMs - turn.Now.WallMs)}.", 0, dueMs);
         if (state == TaskState.RetryWait && status!.Detail.RetryAtUnixMs > turn.Now.WallMs)
         {
             var retryAtMs = status.Detail.RetryAtUnixMs;

@@ -16,8 +16,7 @@ namespace Swim.Core.Api;
 /// </summary>
 internal sealed class JobKeyServer(
     TurnContext turn, CellStore store, RunWriter writes, JobKeyEnforcer keyRules, PlannerRole plannerRole, DurabilityWaitTable waits,
-    WriterCap writerCap,
-    KeyHistory history, ClockMonitor clock)
+    WriterCap writerCap, KeyHistory history, ClockMonitor clock)
 {
     /// <summary>The error code of the rejection that gives the caller a new call ID to retry with.</summary>
     public const string OutOfOrder = "CALL_OUT_OF_ORDER";
@@ -112,6 +111,7 @@ internal sealed class JobKeyServer(
                 MarkOf(cancel.Place)?.Call >= cancel.Call,
                 "the cancellation record of a key covers every accepted cancellation");
         }
+
         history.Write(KeyRecord.OfCancellation(cancel.Namespace, cancel.Place), cancel.Call);
         var cancelled = keyRules.Cancel(jobs, MarkOf(cancel.Place)!, cancel.By);
         var reply =

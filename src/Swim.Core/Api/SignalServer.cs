@@ -88,6 +88,7 @@ internal sealed class SignalServer(
                 turn.Placement.Acts(cells.Bucket) && (run is null || quorum.KnowsWhetherFinished(run)),
                 "only an owner stores a signal, and for a method only in an open term");
         }
+
         var mailbox = cells.Mailbox!;
         var signalEvent = new EventValue(signal.Name, signal.EventId, signal.Payload.ToArray(), signal.By?.Name ?? "");
         var isKnown = SignalStore.IsKnown(mailbox, signalEvent)

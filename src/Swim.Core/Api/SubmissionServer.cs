@@ -76,6 +76,7 @@ internal sealed class SubmissionServer(
                     turn.Placement.Acts(submit.Bucket) && !turn.IsDiskFull,
                     "only an acting owner with disk space stores a submission");
             }
+
             writes.WriteDefinition(submit.Options is null ? submit : submit with { Options = JobKeys.OptionsToStore(submit) });
             JobKeys.OnStored(submit);
             Plans.PlanNow(submit.Id);
@@ -87,6 +88,7 @@ internal sealed class SubmissionServer(
                 store.Find(submit.Id)?.MayHave(CellKind.Definition) == true,
                 "a submission is acknowledged only after its definition is stored");
         }
+
         return waits.Add(waits.CreateWait(caller, store.Find(submit.Id)!, submit.Ack) with { Existing = isStored && hasPlainKey });
     }
 

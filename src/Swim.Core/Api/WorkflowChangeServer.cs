@@ -16,8 +16,7 @@ namespace Swim.Core.Api;
 /// </summary>
 internal sealed class WorkflowChangeServer(
     TurnContext turn, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, PlanningWorklist plans, PlannerRole plannerRole,
-    QuorumChanges quorum,
-    KeyHistory keyHistory, RunRedirector redirector)
+    QuorumChanges quorum, KeyHistory keyHistory, RunRedirector redirector)
 {
     public Reply? Cancel(CommandOrigin caller, CancelCommand cancel)
     {

@@ -49,8 +49,12 @@ internal sealed class AdmissionController(long bytesMax = AdmissionController.By
         _waiting.Remove(ticket);
         _waitingBytes -= ticket.Value.Bytes;
         if (Assertions.Enabled)
+        {
             Assertions.Check(
-                _waitingBytes >= 0 && (_waiting.Count > 0 || _waitingBytes == 0), "the waiting bytes are those of the waiting submissions");
+                _waitingBytes >= 0 && (_waiting.Count > 0 || _waitingBytes == 0),
+                "the waiting bytes are those of the waiting submissions");
+        }
+
         AdvanceTo(now.Ticks / SlotTicks);
         if (isAnswered) _repliesBySlot[_currentSlot % SlotCount]++;
     }

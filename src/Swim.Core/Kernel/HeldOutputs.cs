@@ -54,6 +54,7 @@ public sealed class HeldOutputs
                 _held.Count == 0 || _held.Peek().Position >= next.Position,
                 "held outputs are released in the order of the log");
         }
+
         return true;
     }
 }

@@ -341,6 +341,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
                     mustHold || output is not Persist,
                     "a log record comes only from the replica, and never while the disk is full");
             }
+
             if (output is Persist persist) TrackRecord(++Appended, persist.Buckets);
             if (NeverWaits(output)) _readyOutputs.Enqueue(output);
         }
@@ -356,6 +357,7 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
                     mustHold ? !replica.HasOpenTurn : replica.StandsStill || output is not Answer,
                     "a reply waits for the log record of its turn unless the disk is full");
             }
+
             if (mustHold) _held.Hold(Appended, output);
             else Emit(output);
         }

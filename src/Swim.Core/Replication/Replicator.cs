@@ -427,6 +427,7 @@ internal sealed class Replicator
                 !isComplete || (exchange.IsOnSameRing && exchange.Pending.Count == 0 && exchange.Queue.Count == 0),
                 "the horizon advances only with an exchange that fetched every bucket on one ring");
         }
+
         if (isComplete) Collector.OnRepairCompleted(peer, exchange.Ring, exchange.AsOfMs);
         if (isComplete && !exchange.IsPartial) RolloutReadiness.OnRepairCompleted(peer, exchange.Ring);
         if (isComplete && !exchange.IsPartial) RepairedPeers.OnRepairCompleted(peer, exchange.Ring);

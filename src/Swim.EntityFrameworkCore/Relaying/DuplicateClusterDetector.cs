@@ -40,8 +40,11 @@ internal sealed class DuplicateClusterDetector(OutboxSetup setup, string outboxN
         foreach (var group in expired) await table.WithdrawAsync(group.Tag!, cancel).ConfigureAwait(false);
         var isDue = view.IsCurrent && _announceAtMs <= now;
         if (isDue) await AnnounceAsync(table, view, cancel).ConfigureAwait(false);
-        DueMs = _unknownNodes.Values
-            .SelectMany(sighting => new long?[] { sighting.FirstMs + GossipGraceMs, sighting.LastMs + SightingLifetimeMs })
+        DueMs = _unknownNodes.Values.SelectMany(sighting => new long?[]
+        {
+            sighting.FirstMs + GossipGraceMs,
+            sighting.LastMs + SightingLifetimeMs,
+        })
             .Concat(announcements.Select(static group => (long?)group.RenewedMs)).Append(_announceAtMs).Where(due => due > now).Min();
         return isDue || expired.Count > 0;
     }
@@ -80,8 +83,8 @@ internal sealed class DuplicateClusterDetector(OutboxSetup setup, string outboxN
         _announceAtMs = HasUnknownNodes ? table.NowMs + AnnouncementLifetimeMs + RepetitionMs : null;
         try
         {
-            await table.AnnounceAsync(
-                view.Tag with { Kind = RowKind.Announcement }, table.NowMs + AnnouncementLifetimeMs, cancel).ConfigureAwait(false);
+            await table.AnnounceAsync(view.Tag with { Kind = RowKind.Announcement }, table.NowMs + AnnouncementLifetimeMs,
+                cancel).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is not (OutOfMemoryException or OperationCanceledException))
         {

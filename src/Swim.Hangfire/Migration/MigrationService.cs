@@ -12,8 +12,7 @@ namespace Swim.Hangfire.Migration;
 /// </summary>
 internal sealed class MigrationService(
     SwimStorage storage, MigrationPlan plan, StartupGate startup, JobImport jobs, RecurringImport recurring,
-    ReverseMigration reverseMigration,
-    ILoggerFactory loggers) : PeriodicService
+    ReverseMigration reverseMigration, ILoggerFactory loggers) : PeriodicService
 {
     private const int LoggedJobsMax = 100;
 

@@ -21,8 +21,10 @@ internal sealed class PoolFiles
         var pools = Read("--pools", poolsFile, PoolsReader.Read);
         var servers = Read("--mcp-servers", serversFile, root => McpServersReader.Read(root, Environment.GetEnvironmentVariable));
         Pools = [.. pools.Select(pool => pool with { Program = ResolveDirectory(poolsFile!, pool.Program) })];
-        Servers = [.. servers
-            .Select(server => server.Program is null ? server : server with { Program = ResolveDirectory(serversFile!, server.Program) })];
+        Servers = [.. servers.Select(server => server.Program is null ? server : server with
+        {
+            Program = ResolveDirectory(serversFile!, server.Program),
+        })];
     }
 
     public IReadOnlyList<PoolSettings> Pools { get; }

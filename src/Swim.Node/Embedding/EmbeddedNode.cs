@@ -358,8 +358,8 @@ internal sealed class EmbeddedNode(
     // server until the ShutdownTimeout, and leave no time to hand over the data.
     private async Task StopInTimeAsync(CancellationToken cancel)
     {
-        await _otherServicesStopped.Task.WaitAsync(
-            worker.Value.DrainTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _otherServicesStopped.Task.WaitAsync(worker.Value.DrainTimeout,
+            cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await StopNodeAsync(cancel).ConfigureAwait(false);
     }
 
@@ -367,8 +367,8 @@ internal sealed class EmbeddedNode(
     // until it is killed, and that should count as a graceful shutdown instead of a crash.
     private async Task BeginDrainInTimeAsync(CancellationToken cancel)
     {
-        await _otherServicesStopped.Task.WaitAsync(
-            worker.Value.DrainTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _otherServicesStopped.Task.WaitAsync(worker.Value.DrainTimeout,
+            cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_otherServicesStopped.Task.IsCompleted || Running is not { } node) return;
         if ((await node.Parts.State.GetSnapshotAsync().ConfigureAwait(false)).WorkerAttempts > 0) new NodeDrain(node.Parts).Begin();
     }

@@ -31,8 +31,8 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
     private static readonly TimeSpan HandlerPollPeriod = TimeSpan.FromMilliseconds(100);
 
     // An instance field, because a type initializer that runs out of memory fails permanently.
-    private readonly Refused _restartingReply = new(
-        RefusalReason.Unavailable, "NOT_READY", "This node is restarting. Try again, or use another.");
+    private readonly Refused _restartingReply = new(RefusalReason.Unavailable, "NOT_READY",
+        "This node is restarting. Try again, or use another.");
     private readonly RestartLog _log = NodeLogging.OfRestarts(loggers, first.Id);
 
     // Clients and peers know the ports, even if the system has chosen them.
@@ -111,8 +111,8 @@ internal sealed class NodeSupervisor(NodeHost first, ILoggerFactory loggers, Act
         _log.Restarting(++_failedRestarts, FailedRestartsMax);
         try
         {
-            await NodeHost.StartAsync(
-                _options, loggers, stopping, node => SwitchTo(node, stopping), failed.Disk.Fence).ConfigureAwait(false);
+            await NodeHost.StartAsync(_options, loggers, stopping, node => SwitchTo(node, stopping),
+                failed.Disk.Fence).ConfigureAwait(false);
         }
         catch (Exception failure)
         {

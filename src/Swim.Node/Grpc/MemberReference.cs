@@ -15,8 +15,8 @@ internal static class MemberReference
     {
         if (reference.Length == 0) throw ApiErrors.Invalid("member is empty. Give a name, a node ID or its first digits, or HOST:PORT.");
         var all = members.ToList();
-        var exact = all.Where(
-            member => member.Meta.Name == reference || member.Meta.GrpcAddress == reference || member.Id.ToString() == reference).ToList();
+        var exact = all.Where(member =>
+            member.Meta.Name == reference || member.Meta.GrpcAddress == reference || member.Id.ToString() == reference).ToList();
         var matches = exact.Count > 0
             ? exact
             : all.Where(member => member.Id.ToString().StartsWith(reference, StringComparison.OrdinalIgnoreCase)).ToList();

@@ -23,9 +23,10 @@ internal static class MergeMapping
                 $"page_size {request.PageSize} is out of range: give 1 to {ListCommand.MergedLimitMax}, or 0 for {PageSizeDefault}.");
         if (request.SinceUnixMs < 0) throw ApiErrors.Invalid($"since_unix_ms {request.SinceUnixMs} is out of range: give 0 or more.");
         var limit = request.PageSize == 0 ? PageSizeDefault : request.PageSize;
-        return new ListCommand(@namespace, ListMapping.ParsePageToken(request.PageToken), limit, 0, "", "", BucketSet
-            .All())
-        { MergedSinceUnixMs = request.SinceUnixMs };
+        return new ListCommand(@namespace, ListMapping.ParsePageToken(request.PageToken), limit, 0, "", "", BucketSet.All())
+        {
+            MergedSinceUnixMs = request.SinceUnixMs,
+        };
     }
 
     public static ListMergesResponse ToProto(Listed listed, string @namespace)

@@ -69,8 +69,8 @@ internal sealed class PoolPauseCalls(IApiNode node, ServerCallContext context)
 
     private async Task<V1.PoolChangeResponse> StoreAsync(PoolPause change)
     {
-        var previousState = await _core.SendAsync<PoolPausesShown>(
-            new PoolPausesCommand(change.Namespace, change), context).ConfigureAwait(false);
+        var previousState = await _core.SendAsync<PoolPausesShown>(new PoolPausesCommand(change.Namespace, change),
+            context).ConfigureAwait(false);
         var previous = previousState.Active.FirstOrDefault(pause => pause.Name == change.Name);
         return new V1.PoolChangeResponse
         {

@@ -110,8 +110,8 @@ internal sealed class WorkerStream : IAsyncDisposable
         {
             await foreach (var (token, after) in _journalReads.Reader.ReadAllAsync(_closing.Token).ConfigureAwait(false))
             {
-                var page = await _decisions.ReadJournalAsync(
-                    token, new V1.ReadJournal { After = after }, _closing.Token).ConfigureAwait(false);
+                var page = await _decisions.ReadJournalAsync(token, new V1.ReadJournal { After = after },
+                    _closing.Token).ConfigureAwait(false);
                 await WriteAsync(page).ConfigureAwait(false);
             }
         }

@@ -105,8 +105,8 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
             var stream = new WorkerStream(node, call, hello, write, closing);
             await using var disposal = stream.ConfigureAwait(false);
             var inputs = stream.InputsAsync(messages);
-            var dismissal = await NodeParts.Of(node).State.Connections.ServeAsync(
-                hello, inputs, stream.WriteAsync, closing).ConfigureAwait(false);
+            var dismissal = await NodeParts.Of(node).State.Connections.ServeAsync(hello, inputs, stream.WriteAsync,
+                closing).ConfigureAwait(false);
             if (dismissal is not null) throw ApiErrors.Of(dismissal);
         }
         catch (Exception exception) when (exception is OperationCanceledException or IOException)

@@ -136,11 +136,8 @@ internal sealed class MembershipLoop : IDisposable
         HandleRequestAsync((now, request) => _core.OnStreamPing(now, body, request, _outbox));
 
     /// <summary>Reports that the connection to a member has broken. Any thread can call this.</summary>
-    public void OnConnectionLost(NodeId id) => CountIfDropped(_loop.TryPost(now =>
-    {
-        _core.OnConnectionLost(now, id, _outbox);
-        ProcessOutputs();
-    }));
+    public void OnConnectionLost(NodeId id) =>
+        CountIfDropped(_loop.TryPost(now => { _core.OnConnectionLost(now, id, _outbox); ProcessOutputs(); }));
 
     /// <inheritdoc cref="MembershipCore.OnDiscovered"/>
     public void OnDiscovered(IReadOnlyList<string> addresses) => CountIfDropped(_loop.TryPost(now =>

@@ -169,11 +169,12 @@ internal sealed class OpenApi
             ? ProblemOf(ReasonPhrases.GetReasonPhrase(status))
             : SuccessOf(route, status, "Not ready.");
         if (status is StatusCodes.Status429TooManyRequests or StatusCodes.Status503ServiceUnavailable)
-            response["headers"] = new JsonObject
-            {
-                ["Retry-After"] =
-                    new JsonObject { ["description"] = "Seconds to wait.", ["schema"] = new JsonObject { ["type"] = "integer" } },
-            };
+            response["headers"] =
+                new JsonObject
+                {
+                    ["Retry-After"] =
+                        new JsonObject { ["description"] = "Seconds to wait.", ["schema"] = new JsonObject { ["type"] = "integer" } },
+                };
         return response;
     }
 

@@ -35,12 +35,13 @@ internal sealed record Problem(int Status, V1.Error Error)
 
     /// <summary>Creates a problem for a request that was rejected at the HTTP level.</summary>
     public static Problem Of(int status, string code, string message) =>
-        new(status, new V1.Error
-        {
-            Code = code,
-            Message = message,
-            Retryable = status is StatusCodes.Status408RequestTimeout or StatusCodes.Status503ServiceUnavailable,
-        });
+        new(status,
+            new V1.Error
+            {
+                Code = code,
+                Message = message,
+                Retryable = status is StatusCodes.Status408RequestTimeout or StatusCodes.Status503ServiceUnavailable,
+            });
 
     /// <summary>
     /// Maps a gRPC status to an HTTP status. <c>ResourceExhausted</c> becomes 429 if a retry may succeed, and 413 if the request is simply

@@ -39,8 +39,8 @@ internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog
         {
             _offered = null;
             var connection = new McpConnection(server, log);
-            await using (connection.ConfigureAwait(
-                false)) await ConnectAndServeAsync(connection, skipsDiscovery, stopping).ConfigureAwait(false);
+            await using (connection.ConfigureAwait(false)) await ConnectAndServeAsync(connection, skipsDiscovery,
+                stopping).ConfigureAwait(false);
             await Task.Delay(backoff.Next(hadConnected: _offered is not null), stopping).ConfigureAwait(false);
             await Task.Delay(connection.RetryAfter, stopping).ConfigureAwait(false);
         }

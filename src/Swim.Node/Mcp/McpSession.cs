@@ -54,7 +54,7 @@ internal sealed class McpSession(McpClient client)
     {
         using var timeout = new CancellationTokenSource(CancelTimeout);
         var notification = new CancelledNotificationParams { RequestId = id };
-        await client.SendNotificationAsync(
-            NotificationMethods.CancelledNotification, notification, null, timeout.Token).ConfigureAwait(false);
+        await client.SendNotificationAsync(NotificationMethods.CancelledNotification, notification, null,
+            timeout.Token).ConfigureAwait(false);
     }
 }

@@ -41,11 +41,12 @@ internal sealed class ShellGuard
 
     private ShellGuard()
     {
-        var start = new ProcessStartInfo("/bin/sh", ["-c", Script, "swim-guard", $"{Variable}={_value}", ProcessMark.Prefix])
-        {
-            RedirectStandardInput = true,
-            WorkingDirectory = "/",
-        };
+        var start =
+            new ProcessStartInfo("/bin/sh", ["-c", Script, "swim-guard", $"{Variable}={_value}", ProcessMark.Prefix])
+            {
+                RedirectStandardInput = true,
+                WorkingDirectory = "/",
+            };
         // The guard must not inherit this process's open files, because other processes may be waiting for them to close.
         ProgramStart.Prepare();
         try

@@ -17,8 +17,8 @@ internal sealed partial class WindowsProgram : IRunningProgram
 {
     private const int CTRL_BREAK_EVENT = 1;
 
-    private static readonly Lazy<JobObject> SharedJob = new(
-        static () => new JobObject(killsOnClose: true), LazyThreadSafetyMode.PublicationOnly);
+    private static readonly Lazy<JobObject> SharedJob = new(static () => new JobObject(killsOnClose: true),
+        LazyThreadSafetyMode.PublicationOnly);
 
     private JobObject? _job;
 

@@ -41,8 +41,8 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
         try
         {
             var request = new PeerBody { Body = UnsafeByteOperations.UnsafeWrap(body) };
-            return (await new Peer.PeerClient(channels.To(address)).PingAsync(
-                request, identity, DateTime.UtcNow + deadline).ConfigureAwait(false)).Body.Memory;
+            return (await new Peer.PeerClient(channels.To(address)).PingAsync(request, identity,
+                DateTime.UtcNow + deadline).ConfigureAwait(false)).Body.Memory;
         }
         catch (RpcException)
         {

@@ -62,8 +62,8 @@ internal sealed record ShellCommand(ProcessStartInfo Start, string Input)
         var argument = argv.FindIndex(static text => Encoding.UTF8.GetByteCount(text) > TextBytesMax);
         if (argument >= 0)
             return $"shell:exec: 'argv[{argument}]' has {Encoding.UTF8.GetByteCount(argv[argument])} bytes; the system allows {TextBytesMax} per argument. Pass it in 'stdin', or write it to a file.";
-        var variable = environment.FirstOrDefault(
-            static pair => Encoding.UTF8.GetByteCount(pair.Key) + 1 + Encoding.UTF8.GetByteCount(pair.Value) > TextBytesMax).Key;
+        var variable = environment.FirstOrDefault(static pair =>
+            Encoding.UTF8.GetByteCount(pair.Key) + 1 + Encoding.UTF8.GetByteCount(pair.Value) > TextBytesMax).Key;
         return variable is null
             ? null
             : $"shell:exec: 'env.{DocumentPath.Shorten(variable)}' has more than the {TextBytesMax} bytes that the system allows per variable. Pass it in 'stdin', or write it to a file.";

@@ -150,8 +150,8 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
         {
             void OnLines(string stream, string text) => OnOutput?.Invoke(task.Attempt, stream, text);
             return allowShell
-                ? await ShellTool.RunAsync(
-                    AddAttemptVariables(fields, task), mask, onOutputTail, OnLines, cancellation).ConfigureAwait(false)
+                ? await ShellTool.RunAsync(AddAttemptVariables(fields, task), mask, onOutputTail, OnLines,
+                    cancellation).ConfigureAwait(false)
                 : ToolOutcome.Failed(
                     ToolFailureCode.ToolUnavailable, "shell:exec is disabled on this node. Start the node with --allow-shell.");
         }

@@ -230,8 +230,7 @@ internal sealed class MembershipHost
         var to = NodeSetup.IndexOf(ping.Address);
         Invariant.Holds(to >= 0, "every address of a simulated cluster is a node's");
         _world.Network.Call(_setup.Index, to, ping.Body, reply => RunCore((now, outbox) => _core.OnStreamPong(now, reply, outbox)),
-            static () => { }, EventKind.StreamPing,
-            () => RunCore((now, outbox) => _core.OnStreamRefused(now, ping.Seq, outbox)));
+            static () => { }, EventKind.StreamPing, () => RunCore((now, outbox) => _core.OnStreamRefused(now, ping.Seq, outbox)));
     }
 
     private Action<ReadOnlyMemory<byte>?> TakeReplyCallback(long call)

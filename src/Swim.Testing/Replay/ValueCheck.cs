@@ -64,8 +64,10 @@ internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollect
 
     /// <summary>Returns the accepted names of each required argument.</summary>
     private IEnumerable<IEnumerable<string>> RequiredBy(Handler handler) => handler.Inputs.RecordFor(options) is { } record
-        ? _json.ReadingContractOf(record).Properties.Where(static property => property.IsRequired)
-            .Select(static property => new[] { property.Name })
+        ? _json.ReadingContractOf(record).Properties.Where(static property => property.IsRequired).Select(static property => new[]
+        {
+            property.Name,
+        })
         : handler.Inputs.All.Where(static parameter => !UnreadArguments.IsOptional(parameter))
             .Select(parameter => handler.Inputs.NamesOf(parameter, options));
 

@@ -60,8 +60,8 @@ internal sealed class SystemTimerTracker
         .Entry?.Location;
 
     public SourceLine? FindDueBetween(DateTimeOffset from, DateTimeOffset to) =>
-        _pending.Find(
-            pending => from < pending.Entry.Due && pending.Entry.Due <= to && RuntimeInternals.IsPending(pending.Timer)).Entry?.Location;
+        _pending.Find(pending =>
+            from < pending.Entry.Due && pending.Entry.Due <= to && RuntimeInternals.IsPending(pending.Timer)).Entry?.Location;
 
     private sealed record Entry(DateTimeOffset Due, long DueTickCount, SourceLine Location, ExecutionContext? Context);
 }

@@ -102,8 +102,8 @@ internal static class DecisionMatcher
         return Difference(replayed.Json, last.Json) is { } difference ? $"its result has {difference}" : null;
     }
 
-    private static string? Difference(string replayed, string stored) => JsonMatcher.FindDifference(
-        JsonMatcher.Parse(replayed), JsonMatcher.Parse(stored)) switch
+    private static string? Difference(string replayed, string stored) => JsonMatcher.FindDifference(JsonMatcher.Parse(replayed),
+        JsonMatcher.Parse(stored)) switch
     {
         null => null,
         "" => "another value",

@@ -41,8 +41,8 @@ internal sealed class WorkflowEnvironment(HandlerTable handlers, ILoggerFactory 
     {
         try
         {
-            return new ArgumentReader(
-                method, new V1.Assignment { Tool = method.Declared.Name, ArgumentsJson = json }, Json).Read(_ignoredArguments);
+            return new ArgumentReader(method, new V1.Assignment { Tool = method.Declared.Name, ArgumentsJson = json },
+                Json).Read(_ignoredArguments);
         }
         catch (TaskFailedException mismatch)
         {

@@ -240,6 +240,7 @@ internal sealed class FailureDetector(Roster roster, PacketBuilder packets, Grpc
                 probe.Purpose == ProbePurpose.Check && probe.RepeatSeq != 0,
                 "only a check that has also probed indirectly can lead to a suspicion");
         }
+
         // A refused connection is a response from the network, so this node is neither isolated nor slow. But if the member has sent a
         // packet too, it is just starting.
         if (probe.IsRefused && !roster.LastHeard.WasHeardSince(probe.Target, probe.StartedTicks))
@@ -254,8 +255,8 @@ internal sealed class FailureDetector(Roster roster, PacketBuilder packets, Grpc
         if (probe.IsNackMissing && !isSuspectedByOthers) roster.Health.Worsen();
         if (roster.IsolationDetector.IsIsolated(now))
             outbox.Notify(new VoteWithheld(probe.Target, roster.Table.Find(probe.Target)?.Meta.Name ?? "", DoubtReason.HearsNobody));
-        else if (_localFaultCheck.OnProbeFailed(
-            probe, isSuspectedByOthers, roster.LastHeard.WasHeardSince(probe.Target, probe.StartedTicks)) is { } reason)
+        else if (_localFaultCheck.OnProbeFailed(probe, isSuspectedByOthers,
+            roster.LastHeard.WasHeardSince(probe.Target, probe.StartedTicks)) is { } reason)
             ProbeAgain(probe, reason, now, outbox);
         else if (roster.Suspect(probe.Target, now, outbox)) NotifySuspect(probe.Target, now, outbox);
     }

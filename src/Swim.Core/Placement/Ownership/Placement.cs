@@ -133,12 +133,14 @@ public sealed class Placement
     /// rank behind the home owners that have a complete copy.
     /// </summary>
     internal Placement WithMissingBuckets(IReadOnlyDictionary<NodeId, BucketSet> missingBuckets) =>
-        ReferenceEquals(missingBuckets, _missingBucketsByMember) ? this : new(Self, _members, Map)
-        {
-            _readOnlyMembers = _readOnlyMembers,
-            _flapping = _flapping,
-            _missingBucketsByMember = missingBuckets,
-        };
+        ReferenceEquals(missingBuckets, _missingBucketsByMember)
+            ? this
+            : new(Self, _members, Map)
+            {
+                _readOnlyMembers = _readOnlyMembers,
+                _flapping = _flapping,
+                _missingBucketsByMember = missingBuckets,
+            };
 
     private Placement Copy(SortedSet<NodeId> off, SortedSet<NodeId> flapping) =>
         new(Self, _members, Map) { _readOnlyMembers = off, _flapping = flapping, _missingBucketsByMember = _missingBucketsByMember };

@@ -34,12 +34,13 @@ internal sealed class CellSupplier(TurnContext turn, CellStore store)
 
         var frame = DeltaFrame.Repair(bucket.Number, cells, bucket.Context.Clone());
         var lowWaterMark = bucket.Tombstones.LowWaterMark;
-        turn.Send(to, new RepairCells(0, frame, bucket.Digest, true)
-        {
-            Since = remoteContext,
-            Pause = store.System.Pause.Frame,
-            LowWaterMark = lowWaterMark,
-        });
+        turn.Send(to,
+            new RepairCells(0, frame, bucket.Digest, true)
+            {
+                Since = remoteContext,
+                Pause = store.System.Pause.Frame,
+                LowWaterMark = lowWaterMark,
+            });
         return true;
     }
 }

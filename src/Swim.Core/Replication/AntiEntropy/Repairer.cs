@@ -88,13 +88,14 @@ internal sealed class Repairer(
     public void Reopen(NodeId peer)
     {
         if (_exchangesByPeer.TryGetValue(peer, out var current)) Abandon(peer, current);
-        var exchange = new RepairExchange(++_lastRequestNumber, SharedBuckets.RootOf(_shared.CommonWith(peer)))
-        {
-            ProgressTicks = turn.Now.Ticks,
-            Ring = turn.Placement.Map.Fingerprint,
-            AsOfMs = turn.Now.WallMs,
-            RequestedBuckets = initialSync.BucketsAwaitedFrom(peer),
-        };
+        var exchange =
+            new RepairExchange(++_lastRequestNumber, SharedBuckets.RootOf(_shared.CommonWith(peer)))
+            {
+                ProgressTicks = turn.Now.Ticks,
+                Ring = turn.Placement.Map.Fingerprint,
+                AsOfMs = turn.Now.WallMs,
+                RequestedBuckets = initialSync.BucketsAwaitedFrom(peer),
+            };
         _exchangesByPeer[peer] = exchange;
         SendOpen(peer, exchange);
     }
@@ -420,13 +421,15 @@ internal sealed class Repairer(
                 _exchangesByPeer.GetValueOrDefault(peer)?.Pending.GetValueOrDefault(repair.Bucket) == repair && !repair.IsWaiting,
                 "a page is requested only for an active bucket of the open exchange");
         }
+
         repair.Request = ++_lastRequestNumber;
         var localContext = repair.FetchesEverything ? null : store.Find(repair.Bucket)?.Context.Clone();
         var oldWorkflows = repair.After is null ? refusalTracker.OldWorkflowsToCheck(repair.Bucket) : [];
         var after = repair.Detours?.After ?? repair.After;
-        turn.Send(peer, new RepairAsk(repair.Request, repair.Bucket, localContext
-            ?? new DotContext(), after, repair.RemoteOnlyDigests)
-        { OldWorkflows = oldWorkflows });
+        turn.Send(peer, new RepairAsk(repair.Request, repair.Bucket, localContext ?? new DotContext(), after, repair.RemoteOnlyDigests)
+        {
+            OldWorkflows = oldWorkflows,
+        });
     }
 
     private void ResumeWaitingBuckets(NodeId peer, RepairExchange exchange)
@@ -521,6 +524,7 @@ internal sealed class Repairer(
                 exchange.HasDigests && _exchangesByPeer.GetValueOrDefault(peer) == exchange,
                 "only the open exchange completes, and only after its digests have arrived");
         }
+
         _exchangesByPeer.Remove(peer);
         _timeouts.OnCompleted(peer);
         _finished.Enqueue(new FinishedExchange(peer, exchange, HasAll: exchange.IsOnSameRing));

@@ -201,6 +201,7 @@ internal sealed class Proposer(
                     : leadership.PendingTailSerial > leadership.CommittedSerial,
                 "an entry stays pending exactly until its serial is confirmed");
         }
+
         if (leadership.Stage >= LeadershipStage.Opening) AdvanceCommit(leadership, voteCollector.HighestConfirmedSerial(leadership));
     }
 
@@ -222,6 +223,7 @@ internal sealed class Proposer(
                 leadership.Votes.Count == 0 && leadership.Tail is null && leadership.PendingTailSerial is null,
                 "a new term starts without the votes or entries of an earlier term");
         }
+
         leadership.Stage = LeadershipStage.Preparing;
         leadership.Term = new Term(round + 1, turn.Self);
         leadership.TermBasis = (catchUp.RingGeneration, store.Writer);
@@ -262,6 +264,7 @@ internal sealed class Proposer(
                 leadership.Stage >= LeadershipStage.Opening && leadership.Term.Planner == turn.Self,
                 "an entry is written only in a term that this node has prepared");
         }
+
         var entry = new JournalEntry(id, new EntryRank(leadership.Term, (previous?.Number ?? 0) + 1), previous?.Id ?? 0, body.Length)
         {
             RewindsTo = rewindsTo,
@@ -309,10 +312,11 @@ internal sealed class Proposer(
                 1 + leadership.Votes.Values.Count(received => received.Vote.Serial >= leadership.PendingTailSerial) >= quorums.SizeOf(
                     leadership.Root.Bucket),
                 "an entry is committed only with a quorum of votes");
-        }
-        if (Assertions.Enabled)
-            Assertions.Check(leadership.Tail is not null && leadership.Tail.Rank.Term == leadership.Term,
+            Assertions.Check(
+                leadership.Tail is not null && leadership.Tail.Rank.Term == leadership.Term,
                 "a planner commits only an entry of its own term");
+        }
+
         // Each term has its own register, so that if the journal ever forks, both branches can be detected.
         writes.Write(new CellKey(leadership.Root.Id, CellKind.FirmEntry, leadership.Term.Key with { C = store.Writer }),
             CommittedEntry.Encode(leadership.Tail!));

@@ -48,8 +48,12 @@ internal sealed class VoteCollector(
         foreach (var ownerRequests in requestsByOwner)
         {
             if (Assertions.Enabled)
+            {
                 Assertions.Check(
-                    ownerRequests.All(request => request.Tail.Term.Planner == turn.Self), "a planner requests votes only for its own term");
+                    ownerRequests.All(request => request.Tail.Term.Planner == turn.Self),
+                    "a planner requests votes only for its own term");
+            }
+
             foreach (var chunk in ownerRequests.Chunk(TermAsks.CountMax))
                 turn.Send(ownerRequests.Key, new TermAsks(turn.Placement.Map.Fingerprint, chunk));
         }
@@ -79,6 +83,7 @@ internal sealed class VoteCollector(
                 2 * quorumSize > serials.Count || turn.Placement.Partner is not null,
                 "a quorum is a majority of the owners, except in a cluster of two");
         }
+
         return quorumSize > serials.Count ? 0 : Math.Min(serials[^quorumSize], highestOfCaughtUp);
     }
 

@@ -52,6 +52,7 @@ internal sealed class Voter(TurnContext turn, CellStore store, VoterCatchUp catc
                 catchUp.MayVote && turn.Placement.Map.IsHomeOwner(root.Bucket, turn.Self),
                 "only a home owner that is allowed to vote confirms a request");
         }
+
         return new TermVote(request.Run, term, request.Serial, replica.Head, hasEntry ? [] : replica.SeenWrites(store.Writer));
     }
 }

@@ -151,6 +151,7 @@ internal sealed class GarbageCollector(
                 horizon == HlcTimestamp.Zero || horizon.PhysicalMs <= _horizon.SlowestMs,
                 "the horizon never passes the time of the oldest repair with any member");
         }
+
         UpdateLag(horizon);
         origins.OnTick();
         if (store.System.Pause.IsPaused) return;
@@ -231,8 +232,12 @@ internal sealed class GarbageCollector(
     private int Collect(Bucket bucket, HlcTimestamp horizon, int limit)
     {
         if (Assertions.Enabled)
+        {
             Assertions.Check(
-                readiness.IsReady && !store.System.Pause.IsPaused, "only a ready node of a running cluster collects workflows");
+                readiness.IsReady && !store.System.Pause.IsPaused,
+                "only a ready node of a running cluster collects workflows");
+        }
+
         var due = bucket.Workflows.Where(cells => turn.Plans(cells) && IsDue(cells, horizon)).Take(limit).ToList();
         if (Assertions.Enabled)
         {
@@ -241,6 +246,7 @@ internal sealed class GarbageCollector(
                     static cells => cells.Lineage is not null || ScheduleVersions.IsSchedule(cells.Id) || cells.Run!.Outcome.IsTerminal()),
                 "a collected run has finished");
         }
+
         foreach (var cells in due)
         {
             if (ScheduleVersions.IsSchedule(cells.Id)) CollectSchedule(cells);
@@ -263,13 +269,11 @@ internal sealed class GarbageCollector(
             Assertions.Check(
                 cells.Lineage is not null || cells.Created < store.Writers.Horizon,
                 "a collected top-level workflow is older than the horizon");
-        }
-        if (Assertions.Enabled)
-        {
             Assertions.Check(
                 cells.Lineage is not null || acks.IsEverywhere(cells.Bucket, cells.Version),
                 "every home owner has all cells of a collected top-level workflow");
         }
+
         var outcome = cells.Run?.Outcome is { } finalState && finalState.IsTerminal() ? finalState : WorkflowState.Cancelled;
         writes.Write(new CellKey(cells.Id, CellKind.Tombstone, default), CellPayloads.Encode(new TombstoneValue(cells.Created, outcome)));
         turn.Outbox.Notify(new WorkflowCollected(cells.Id, outcome));

@@ -112,6 +112,7 @@ internal sealed class RefusalTracker(TurnContext turn, CellStore store, InitialS
                 !IsJoining && OtherOwners(bucket).TrueForAll(hasRepairedWith),
                 "a rejected workflow is quarantined only after a repair with every other owner has shown no join");
         }
+
         // Children are quarantined with their root. Finished children are never checked, and would be mistaken for children of a later use
         // of the key.
         var roots = refused.ToHashSet();

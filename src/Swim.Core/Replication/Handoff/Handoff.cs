@@ -130,6 +130,7 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
                 turn.Placement.Map.IsHomeOwner(answer.Bucket, from),
                 "a response counts only for an offer that was made on the current ring");
         }
+
         progress.Request = 0;
         if (!answer.IsHome || turn.Placement.Holds(answer.Bucket)) return;
         if (!OwnerHasEverything(answer, bucket, progress.HasSentCells)) SendMissingCells(from, bucket, answer, progress);
@@ -213,15 +214,16 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
     private bool TryDrop(Bucket bucket)
     {
         if (!store.CanDrop(bucket.Number) || !IsOnAllOwners(bucket)) return false;
-        if (Assertions.Enabled) Assertions.Check(!turn.Placement.Holds(bucket.Number), "a node never drops a bucket that it should store");
         if (Assertions.Enabled)
         {
+            Assertions.Check(!turn.Placement.Holds(bucket.Number), "a node never drops a bucket that it should store");
             Assertions.Check(
                 IsEmpty(bucket)
-                    || _transfersByBucket[bucket.Number].Owners.Values.Count(
-                        ack => ack.AckedSignature == bucket.Signature()) == turn.Placement.Map.Replicas,
+                    || _transfersByBucket[bucket.Number].Owners.Values.Count(ack =>
+                        ack.AckedSignature == bucket.Signature()) == turn.Placement.Map.Replicas,
                 "a handoff drops data only after every home owner has it");
         }
+
         _transfersByBucket.Remove(bucket.Number);
         DroppedCount++;
         store.Drop(bucket.Number);

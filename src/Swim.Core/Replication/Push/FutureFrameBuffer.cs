@@ -64,8 +64,12 @@ internal sealed class FutureFrameBuffer
         _bytes -= buffered.Bytes;
         foreach (var cell in buffered.Frame.Cells) ReleaseCell(cell.Digest);
         if (Assertions.Enabled)
-            Assertions.Check(_framesByDueTime.Count > 0 || (_bytes == 0 && _countsByCellDigest.Count == 0),
+        {
+            Assertions.Check(
+                _framesByDueTime.Count > 0 || (_bytes == 0 && _countsByCellDigest.Count == 0),
                 "an empty frame buffer counts no bytes and no cells");
+        }
+
         (from, message) = (buffered.From, buffered.Message);
         return true;
     }

@@ -71,6 +71,7 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
                         progress.Sent <= frame.SeqTo,
                         "the writes of a bucket are pushed in the order of their sequence numbers");
                 }
+
                 progress.Sent = frame.SeqTo;
                 UpdateUnanswered(frame.Bucket, peer, progress);
             }
@@ -144,6 +145,7 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
                 !IsReplicatedTo(peer, bucket.Number, bucket.Version + 1),
                 "recorded progress never refers to a later version of a bucket than this node has");
         }
+
         ProgressOf(bucket.Number, peer).EqualAt = bucket.Version;
         OnAck(peer, bucket.Number, store.Writer, bucket.Context.SeenUpTo(store.Writer));
     }

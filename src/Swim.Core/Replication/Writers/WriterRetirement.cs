@@ -86,6 +86,7 @@ internal sealed class WriterRetirement(TurnContext turn, CellStore store, Replic
                 retirable.TrueForAll(entry => entry.Writer != store.Writer && store.Writers.IsSuperseded(entry.Writer)),
                 "only a superseded writer ID is retired, and never the current one");
         }
+
         store.Purge(new PurgeRecord(bucket.Number, HlcTimestamp.Zero, [], []) { RetiredWriters = retirable });
         RetiredCount += retirable.Count;
         _candidatesByBucket.Remove(bucket.Number);

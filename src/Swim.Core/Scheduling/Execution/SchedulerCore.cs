@@ -248,9 +248,9 @@ public sealed class SchedulerCore
                 !_running.ContainsKey(dispatch.Attempt) && !_workers.Attempts.IsRunning(dispatch.Attempt)
                     && !_outcomes.Has(dispatch.Attempt),
                 "an attempt that is running or has an outcome is not started again");
-        }
-        if (Assertions.Enabled)
             Assertions.Check(dispatch.ExecutorEpoch == context.Placement.Epoch, "an attempt starts only in the epoch that its claim names");
+        }
+
         var isExpired = dispatch.LeaseUntilUnixMs > 0 && context.Now.WallMs >= dispatch.LeaseUntilUnixMs;
         var mayStart = !isExpired && !IsDraining && !_leases.WasHandedBack(dispatch.Attempt);
         if (mayStart

@@ -105,6 +105,7 @@ public sealed class SlotLedger(int slots)
                 IsClosed || idle > slots || Math.Min(slots, Outstanding) + free == idle,
                 "each idle slot is either free or granted to exactly one planner");
         }
+
         return BuildGrants(free, allowsReserve: true);
     }
 

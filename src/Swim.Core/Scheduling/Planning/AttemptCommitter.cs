@@ -24,11 +24,11 @@ namespace Swim.Core.Planning;
 /// </summary>
 internal sealed class AttemptCommitter(
     TurnContext turn, CellStore store, RunWriter writes, ClaimTracker claims, MajorityClaimCoordinator majority, TaskOutcomeWriter outcomes,
-    ClaimRelocator relocator,
-    AttemptNotesWriter notes, ControlFlowPlanner flow, ToolDurationTracker durations, DecisionCoordinator decisions)
+    ClaimRelocator relocator, AttemptNotesWriter notes, ControlFlowPlanner flow, ToolDurationTracker durations,
+    DecisionCoordinator decisions)
 {
-    private static readonly TaskFailure UnexpectedDecision = new(
-        DecisionValidator.Invalid, "Only a task with 'replay' takes a decision.", false);
+    private static readonly TaskFailure UnexpectedDecision = new(DecisionValidator.Invalid, "Only a task with 'replay' takes a decision.",
+        false);
 
     /// <summary>Stores an attempt's outcome. Returns false if that isn't possible here yet, so the executor must send it again.</summary>
     public bool Commit(NodeId executor, AttemptEnded ended)
@@ -174,6 +174,7 @@ internal sealed class AttemptCommitter(
                 status is null || status.Generation == attempt.Generation,
                 "a success is stored only against the status of its own generation");
         }
+
         var detail = TaskStatusDetail.Empty with { StartedUnixMs = outcome.StartedUnixMs };
         cells.Run!.LastResultBytes = outcome.Output.Length;
         if (writes.Memory.FindResultFailure(cells, outcome.Output.Length) is not { } memoryFailure)
@@ -214,6 +215,7 @@ internal sealed class AttemptCommitter(
                 cells.StatusOf(task.Index) is not { Rank: > 0 } current || current.Generation < attempt.Generation,
                 "a finished task gets no further failure in the same generation");
         }
+
         outcomes.FailAttempt(executor, cells, task, report);
     }
 

@@ -410,6 +410,7 @@ internal sealed class Planner
                 cells.HasEnded(task.Index, status.Generation, status.Attempt),
                 "a lost attempt is recorded before its task fails or is retried");
         }
+
         Claims.UntrackTask(cells.Id, task.Index);
         if (task.AtMostOnce)
             _outcomes.Fail(cells.Id, task.Index, status, "LOST", "The executor was lost, and the task may run at most once.");

@@ -126,8 +126,8 @@ internal sealed class BacklogAdvertiser(TurnContext turn, CellStore store, SlotO
         var (node, _, group) = offer.Source;
         var reserve = turn.Now.Ticks < offer.Reserve.UntilTicks ? Math.Min(Math.Min(ReserveMax, offer.Slots), offer.Reserve.Count) : 0;
         var need = new CreditNeed(offer.WaitingCount, reserve, BidsFor(offer));
-        if (offer.Account.Reconcile(
-            turn.Now, turn.Placement.Epoch, need, Math.Min(RefreshFactorMax, 1 + (_asked.Count / EagerOffersMax))) is { } demand)
+        if (offer.Account.Reconcile(turn.Now, turn.Placement.Epoch, need,
+            Math.Min(RefreshFactorMax, 1 + (_asked.Count / EagerOffersMax))) is { } demand)
             turn.Send(node, demand with { Group = group });
         _hasPendingUpdates |= offer.Account.HasDeferredUpdate;
     }

@@ -99,6 +99,7 @@ internal sealed class CreditAccount(ulong epoch)
                 Reserved >= 0 && Used + _returned + Reserved <= _granted,
                 "a planner never spends or returns more credits than it was granted");
         }
+
         // The executor counts reserved credits against the first bid, so that bid is increased to make up for them.
         if (bids is [var first, ..]) bids[0] = first with { Count = first.Count + Reserved };
         var demand = new CreditDemand(plannerEpoch, epoch, waiting + Reserved, reserve, Used, _returned) { Bids = bids };

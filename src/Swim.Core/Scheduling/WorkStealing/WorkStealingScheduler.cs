@@ -73,6 +73,7 @@ internal sealed class WorkStealingScheduler(TurnContext turn, SlotOfferTable off
                 chosen.Account.Available > 0 && candidates.TierOf(chosen) is not null,
                 "a task gets only a promised slot that can run it");
         }
+
         chosen.LastPlacement = ++_placementCount;
         if (preference.Strategy == Strategy.Learned) offers.OnLearnedPlacement(preference, _placementCount);
         return chosen.Source;

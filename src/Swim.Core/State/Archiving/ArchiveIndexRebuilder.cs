@@ -32,8 +32,8 @@ internal sealed class ArchiveIndexRebuilder(CellStore store, HistoryDisk disk)
         {
             try
             {
-                addresses.UnionWith(new RowReader(
-                    disk, snapshot, kind).ReadRows(buckets).Select(row => new ArchiveAddress(row.Bucket, file, row.EntryOrdinal)));
+                addresses.UnionWith(new RowReader(disk, snapshot, kind).ReadRows(buckets)
+                    .Select(row => new ArchiveAddress(row.Bucket, file, row.EntryOrdinal)));
             }
             catch (UnreadableHistoryException)
             {

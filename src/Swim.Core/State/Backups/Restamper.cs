@@ -132,8 +132,8 @@ internal sealed class Restamper(IDisk disk, NodeId owner, long memoryBytes)
     // The new timestamps are also slightly later than `_now`, so no cell may be passed to this method twice.
     private void Restamp(Bucket bucket, IEnumerable<WorkflowCells> workflows, IEnumerable<Cell> tombstones, TimestampRewriter rewriter)
     {
-        var trees = workflows.GroupBy(
-            static cells => cells.RootId, static cells => cells.Id).Where(tree => tree.Any(HasFutureCell)).ToList();
+        var trees = workflows.GroupBy(static cells => cells.RootId, static cells => cells.Id).Where(tree => tree.Any(HasFutureCell))
+            .ToList();
         foreach (var tree in trees) Restamp(bucket, tree, rewriter);
         foreach (var tombstone in tombstones.Where(IsInFuture).ToList())
         {

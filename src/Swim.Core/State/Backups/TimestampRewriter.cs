@@ -56,8 +56,10 @@ internal sealed class TimestampRewriter(HlcTimestamp now, List<ulong> futureTime
     public Cell RewriteTombstone(Cell cell)
     {
         var old = CellPayloads.Tombstone(cell);
-        return new Cell(
-            cell.Key, Rewrite(cell.Timestamp), cell.Node, cell.Dot, CellPayloads.Encode(old with { Created = Rewrite(old.Created) }));
+        return new Cell(cell.Key, Rewrite(cell.Timestamp), cell.Node, cell.Dot, CellPayloads.Encode(old with
+        {
+            Created = Rewrite(old.Created),
+        }));
     }
 
     private static TaskDefinition? TaskOf(WorkflowCells cells, Cell status) =>

@@ -73,6 +73,7 @@ public sealed partial class Bucket
                 !outline.Places.Any(place => IsLoaded(place)),
                 "cells that belong to a loaded entry are not archived a second time");
         }
+
         Archive ??= new BucketArchive(Number, Resources);
         Archive.Add(address, outline);
         Archive.Version = Math.Max(Archive.Version, version);

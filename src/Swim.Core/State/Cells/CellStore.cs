@@ -270,8 +270,12 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
         var hasAddedRange = acceptsRange && bucket.Context.AddRange(frame.Writer, frame.SeqFrom, frame.SeqTo);
         var hasMergedContext = frame.Context is not null && bucket.Context.Merge(frame.Context);
         if (Assertions.Enabled)
+        {
             Assertions.Check(
-                bucket.Context.SeenUpTo(frame.Writer) >= seenUpTo, "merging a frame never removes writes from the causal context");
+                bucket.Context.SeenUpTo(frame.Writer) >= seenUpTo,
+                "merging a frame never removes writes from the causal context");
+        }
+
         if (applied.Count == 0 && !hasMergedContext && !hasAddedRange) return false;
         _record.AddReceived(applied.Count == frame.Cells.Count ? frame : frame with { Cells = applied });
         _dirtyBuckets.Add(frame.Bucket);

@@ -75,6 +75,7 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
                 Last >= wall && Last <= Bound,
                 "a new timestamp lies between the wall clock and the bound that the log stores");
         }
+
         return Last;
     }
 
@@ -92,6 +93,7 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
                 verdict != SkewVerdict.Accept || Last.Next() > remote,
                 "the next timestamp is later than every timestamp that the clock has accepted");
         }
+
         return verdict;
     }
 

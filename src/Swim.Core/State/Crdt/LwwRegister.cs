@@ -42,6 +42,7 @@ internal readonly struct LwwRegister(CellList cells, CellKind kind, Subkey subke
                 current is null || Math.Sign(Compare(current, write)) == -Math.Sign(Compare(write, current)),
                 "the same write wins whichever of the two arrives first");
         }
+
         return current is not null && Compare(current, write) >= 0 ? null : new CellChange(position, current);
     }
 

@@ -145,6 +145,7 @@ public sealed class CellLog : IDisposable
                 DurablePosition < Position && _segment.HasSpaceFor(_pendingLength),
                 "a flush writes only new records, and stays within the preallocated segment");
         }
+
         RunGuarded(() =>
         {
             _segment.File.Write(_segment.EndOffset, _pending.AsSpan(0, _pendingLength));

@@ -166,10 +166,9 @@ internal static partial class MergeReports
             .ThenBy(static execution => execution.Reported.Timestamp)
             .ThenBy(static execution => execution.Reported.CommittedBy).ThenBy(static execution => execution.Reported.Attempt)
             .ThenBy(static execution => execution.Reported.Executor)
-            .DistinctBy(
-                static execution => (execution.Identity, execution.Reported.ResultHash, execution.WasTaskOutcome
-                    ? execution.Reported.Timestamp
-                    : default)).ToList();
+            .DistinctBy(static execution => (execution.Identity, execution.Reported.ResultHash, execution.WasTaskOutcome
+                ? execution.Reported.Timestamp
+                : default)).ToList();
         var reported = runs.Where(execution => execution.WasTaskOutcome || execution.Reported.IsSuccess || IsContested(runs, execution))
             .Select(static execution => execution.Reported).ToList();
         if (reported.Count < 2) return null;

@@ -383,6 +383,7 @@ public sealed class RunState
                     after.IsTerminal() == (Rules[task] != FlowOutcome.Open),
                     "dependents see a task as finished exactly when its state is final");
             }
+
             if (!IsCleanupTask(task)) _firstFailed = null;
             var hasChanged = task == changed || before != after || outcome != Rules[task];
             if (InputChecks is not null || ViewCache is not null)

@@ -29,8 +29,7 @@ internal sealed record RunSummary(
     /// <summary>Builds the summary of the run's current state.</summary>
     public static RunSummary Of(WorkflowCells cells, RunState run) => new(
         cells.Submission!.Namespace, run.Definition.Name, run.Outcome, run.Open, run.Definition.Tasks.Count, run.EndedCount,
-        run.CountOf(TaskState.Failed),
-        run.Outcome.IsTerminal() ? FinishTimeMsOf(cells, run) : 0)
+        run.CountOf(TaskState.Failed), run.Outcome.IsTerminal() ? FinishTimeMsOf(cells, run) : 0)
     {
         Facts = FactsOf(cells, run),
         Failure = run.Outcome is WorkflowState.Failed or WorkflowState.Partial ? FailureOf(cells, run) : null,

@@ -12,8 +12,8 @@ namespace Swim.Core.Runs;
 internal record struct ViewBudget(long Outputs, long Messages, long Attempts)
 {
     /// <summary>The space of a whole view.</summary>
-    public static readonly ViewBudget Full = new(
-        WorkflowViews.OutputsBytesMax, WorkflowViews.MessagesLengthMax, AttemptView.InViewBytesMax);
+    public static readonly ViewBudget Full = new(WorkflowViews.OutputsBytesMax, WorkflowViews.MessagesLengthMax,
+        AttemptView.InViewBytesMax);
 
     /// <summary>Adds two amounts.</summary>
     public static ViewBudget operator +(ViewBudget left, ViewBudget right) =>

@@ -133,6 +133,7 @@ internal sealed class ScheduleClock(
                 !entry.IsFiring && (due.IsBackfill || due.OccurrenceMs > schedule.HandledUntilMs),
                 "a schedule fires one occurrence at a time, and none that it has handled");
         }
+
         var weight = 1 + ((schedule.Stored.Definition.Length + schedule.Stored.Input.Length) / BytesPerWeight);
         (entry.IsFiring, _firingWeight) = (true, _firingWeight + weight);
         if (entry.Problem is null || due.IsBackfill) entry.TriedSinceMs = turn.Now.WallMs;

@@ -135,8 +135,7 @@ internal sealed class NodeGauges
         meter.CreateObservableCounter("swim_history_reads_total", () => FromSnapshot(static snapshot => snapshot.History.PacksRead),
             description: "Workflows and tombstones that were read from history files.");
         meter.CreateObservableCounter("swim_history_damaged_files_total",
-            () => FromSnapshot(static snapshot => snapshot.History.DamagedFiles),
-            description: "History files that were found damaged.");
+            () => FromSnapshot(static snapshot => snapshot.History.DamagedFiles), description: "History files that were found damaged.");
         AddStateGauge(meter, "swim_disk_short", static snapshot => snapshot.IsDiskLow ? 1 : 0,
             "1 while new workflows are refused for want of space.");
         AddStateGauge(meter, "swim_disk_free_bytes", static snapshot => snapshot.DiskFreeBytes ?? -1,

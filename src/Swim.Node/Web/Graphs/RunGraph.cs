@@ -46,8 +46,7 @@ internal static class RunGraph
         return new GraphBox(Graph.TitleOf(group), detail, look, link)
         {
             IsCollapsed = true,
-            IsSelected =
-            visit.Address["group"] == group.Id
+            IsSelected = visit.Address["group"] == group.Id,
         };
     }
 

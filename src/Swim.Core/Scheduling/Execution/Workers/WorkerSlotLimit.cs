@@ -36,6 +36,7 @@ internal sealed class WorkerSlotLimit(int totalSlots)
                     _pools.Sum(SlotsInUseBy) <= totalSlots,
                     "running attempts and credits together never exceed the total slots of a worker");
             }
+
             _preempting.Remove(next);
             _pools.Remove(next);
             _pools.Add(next);

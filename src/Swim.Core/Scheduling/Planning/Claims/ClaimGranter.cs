@@ -55,8 +55,7 @@ namespace Swim.Core.Planning.Claims;
 /// </remarks>
 internal sealed class ClaimGranter(
     TurnContext turn, CellStore store, RunWriter writes, ReadyTaskPipeline waiting, ClaimTracker claims, MajorityClaimCoordinator majority,
-    TaskOutcomeWriter outcomes,
-    DecisionCoordinator decisions)
+    TaskOutcomeWriter outcomes, DecisionCoordinator decisions)
 {
     private static readonly TimeSpan MemoryRetryDelay = TimeSpan.FromSeconds(5);
 
@@ -83,6 +82,7 @@ internal sealed class ClaimGranter(
                 options.Failure is not null || waiting.LimitGate.DescribeWait(options.Ref) is null,
                 "a task gets a slot only after all its limits have admitted it");
         }
+
         LowMemory.OnStart(next);
 
         // A task without a slot preference has left the queue because it waited too long for a slot.
@@ -245,22 +245,19 @@ internal sealed class ClaimGranter(
     private void WriteClaimAndDispatch(NextAttempt next, ClaimParameters parameters)
     {
         var (cells, task, generation, number) = next;
-        if (Assertions.Enabled) Assertions.Check(cells.Run!.IsReady(task), "a task is claimed only when its dependencies allow it");
         if (Assertions.Enabled)
         {
+            Assertions.Check(cells.Run!.IsReady(task), "a task is claimed only when its dependencies allow it");
             Assertions.Check(
                 !cells.IsPaused && !store.System.Pause.IsPaused && store.System.Pause.Pools.PauseOf(cells, task) is null,
                 "a paused workflow, pool or handler is not claimed");
-        }
-        if (Assertions.Enabled)
             Assertions.Check(number > 1 || !cells.Run!.MustStop(task), "a task does not start after its workflow was stopped");
-        if (Assertions.Enabled)
-        {
             Assertions.Check(
                 cells.StatusOf(task.Index) is not { } prior
                     || (prior.Rank == 0 && prior.Generation == generation && prior.Attempt <= number),
                 "a claim never follows an outcome or a later attempt");
         }
+
         var inputs = StaleInputs.CurrentInputsOf(cells, task);
         var detail = TaskStatusDetail.Empty with { Executor = parameters.Slot.Executor, ExecutorEpoch = parameters.Slot.Epoch };
         var status = new TaskStatus(generation, TaskState.Claimed, number, parameters.Timestamp, turn.Self, detail);
@@ -274,9 +271,10 @@ internal sealed class ClaimGranter(
         var claim = claims.Track(attempt, status);
         claim.OutcomeObservers = OutcomeObserversOf(next, parameters.Slot);
         if (Assertions.Enabled) Assertions.Check(cells.StatusOf(task.Index)?.CompareTo(status) >= 0, "a dispatch follows its stored claim");
-        var dispatch = DispatchBuilder.Build(
-            turn, cells, attempt, parameters.Slot, parameters.Arguments) with
-        { CreditsUsed = parameters.CreditsUsed };
+        var dispatch = DispatchBuilder.Build(turn, cells, attempt, parameters.Slot, parameters.Arguments) with
+        {
+            CreditsUsed = parameters.CreditsUsed,
+        };
         if (task.IsReplayed) dispatch = decisions.AttachRequest(cells, dispatch);
         claims.Large.Add(claim, cells);
         if (QuorumClaims.NeedsQuorum(cells, task))

@@ -76,6 +76,7 @@ internal sealed class ClaimTracker(
                 _claims.Count == _attemptByTask.Count && !_attemptByTask.ContainsKey((attempt.Workflow, attempt.Task)),
                 "a task has at most one tracked claim");
         }
+
         _attemptByTask[(attempt.Workflow, attempt.Task)] = attempt;
         return _claims[attempt] = claim;
     }
@@ -214,13 +215,14 @@ internal sealed class ClaimTracker(
         if (status is not { State: TaskState.Claimed } || ClaimedAttempt.Of(attempt.Workflow, attempt.Task, status) != attempt) return;
         var claim = _claims[attempt];
         var timestamp = writes.NextTimestamp();
-        var running = status with
-        {
-            State = TaskState.Running,
-            Timestamp = timestamp,
-            Node = turn.Self,
-            Detail = status.Detail with { Token = attempt.Token },
-        };
+        var running =
+            status with
+            {
+                State = TaskState.Running,
+                Timestamp = timestamp,
+                Node = turn.Self,
+                Detail = status.Detail with { Token = attempt.Token },
+            };
         writes.WriteStatus(attempt.Workflow, attempt.Task, timestamp, running);
         claim.LastHeartbeatTicks = turn.Now.Ticks;
     }

@@ -37,8 +37,8 @@ internal sealed class ChildStarter(CellStore store, RunWriter writes, ReplanQueu
         if (input.Elements * body.Tasks.Sum(static task => (long)task.DependsOn.Count) > WorkflowLimits.EdgesMax)
             return new TaskFailure(FlowCodes.TreeTooLarge, $"The loop has over {WorkflowLimits.EdgesMax} dependencies: split it.", false);
         if (!TryReserveTasks(parent.Root!, tasks)) return TooLarge(tasks);
-        if (writes.Memory.FindStorageFailure(
-            parent, definition.Length + input.Json.Length + (tasks * MemoryAccount.PerTask)) is { } memoryFailure)
+        if (writes.Memory.FindStorageFailure(parent,
+            definition.Length + input.Json.Length + (tasks * MemoryAccount.PerTask)) is { } memoryFailure)
             return memoryFailure;
         var lineage = InSaga(LineageOf(scope, round, input.Source), parent, body).Encode();
         var content = WorkflowId.FromRandom(0, definition, input.Json).Content;
@@ -81,8 +81,7 @@ internal sealed class ChildStarter(CellStore store, RunWriter writes, ReplanQueu
         var inputs = StaleInputs.CurrentInputsOf(cells, cells.Definition!.Tasks[task]).Select(DependencyOutcome.Of);
         return new Lineage(
             cells.Root!.Id, cells.Id, task, round, scope.Attempt, TaskKeys.Of(cells, task, round), TaskKeys.PathHashOf(cells, task),
-            [.. inputs],
-            source);
+            [.. inputs], source);
     }
 
     // Enforces the limit on the tasks in a whole tree. The cached count can be too high, so the tree is recounted before a child is

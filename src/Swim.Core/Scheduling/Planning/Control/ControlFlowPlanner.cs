@@ -145,6 +145,7 @@ internal sealed class ControlFlowPlanner
                 cells.Run!.IsReady(task) && !cells.IsPaused,
                 "a control task starts only when it is ready and its workflow is not paused");
         }
+
         _store.Budget.Spend(TurnBudget.EvaluationCost);
         var scope = new ValueScope(cells, task.Index) { Generation = generation };
         if (task.Tool == ControlTools.Run) _starter.Begin(scope, task, generation);

@@ -328,6 +328,7 @@ internal sealed class LimitGate(TurnContext turn, CellStore store)
                 request.Permits.TrueForAll(static requested => requested.IsGranted),
                 "a task acquires its permits one at a time");
         }
+
         _requesting.Leave(request);
         // A task that waits for another limit must not count as waiting for a slot. It would block tasks that may be ahead of it in that
         // limit's queue.

@@ -171,6 +171,7 @@ internal sealed class LimitOwner(TurnContext turn)
                 limit.Holders.Count + limit.CancellingRequests.Count <= limit.Leases.Count,
                 "every holder and every waiting request has its own lease");
         }
+
         if (turn.Now.Ticks >= limit.GrantsFrom) GrantWaiting(limit);
         else if (limit.GrantsFrom is not null && _waiting.FirstOf(limit) is not null) _awaitingOwnership.Add(limit);
         if (limit.Leases.Count == 0 && _limits.GetValueOrDefault(limit.Key) == limit) _limits.Remove(limit.Key);

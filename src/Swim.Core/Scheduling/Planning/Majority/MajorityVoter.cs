@@ -115,6 +115,7 @@ internal sealed class MajorityVoter(TurnContext turn, CellStore store, ClockMoni
                     || held.UntilTicks <= turn.Now.Ticks || request.Ended.Contains(held.Token),
                 "a voter grants one live lease for each task and generation");
         }
+
         _leases[(attempt.Workflow, attempt.Task, attempt.Generation)] = (attempt.Token, turn.Now.After(turn.Settings.Lease));
         return new LeaseVote(attempt, VoteVerdict.Granted, 0, 0);
     }

@@ -40,8 +40,7 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
         var deliveredInputs = inputs.Take(dispatch.Attempt, dispatch.Arguments);
         var request = new DecisionRequest(IdOf(dispatch.Attempt.Token), previousId, inputs.TimeMs, deliveredInputs)
         {
-            MinVersion =
-            method.Journal.Needs
+            MinVersion = method.Journal.Needs,
         };
         method.RequestedDecision = new PendingDecision(dispatch.Attempt, proposer.FindOpenTerm(root)?.Term ?? default, request);
         method.WorkersAtLastTry = offers.Directory;
@@ -88,6 +87,7 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
                     || (leadership.Root.Phase != WorkflowPhase.Active && leadership.Root.Method!.Journal.Decisions.Count == 0),
                 "only a forced cancellation skips the cleanup code of a method that has started");
         }
+
         var decision = new Decision(IdOf(writes.NextTimestamp().Value), turn.Now.WallMs, [], [new DecisionCommand(CommandKind.Cancelled)]);
         proposer.Append(leadership, decision.Id, Blob.Of(new StoredDecision(decision, []).Encode()));
     }

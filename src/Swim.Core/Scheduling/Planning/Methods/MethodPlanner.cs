@@ -45,8 +45,7 @@ namespace Swim.Core.Planning.Methods;
 /// </remarks>
 internal sealed class MethodPlanner(
     TurnContext turn, CellStore store, RunWriter writes, Proposer proposer, DecisionCoordinator decisions, SlotOfferTable offers,
-    ReplanQueue replans,
-    TaskOutcomeWriter outcomes, HandoverCoordinator handovers)
+    ReplanQueue replans, TaskOutcomeWriter outcomes, HandoverCoordinator handovers)
 {
     private const long ForkRecheckMs = 5_000;
 
@@ -251,8 +250,8 @@ internal sealed class MethodPlanner(
     // The inputs that were sent to an attempt of another term are no longer known, so its answer couldn't be stored.
     private bool IsOrphaned(Leadership leadership, MethodRun method, TaskStatus status) =>
         status.State is TaskState.Claimed or TaskState.Running
-        && (method.RequestedDecision?.Attempt, method.RequestedDecision?.Term) != (ClaimedAttempt.Of(
-            leadership.Root.Id, method.Task.Index, status), leadership.Term)
+        && (method.RequestedDecision?.Attempt, method.RequestedDecision?.Term) != (ClaimedAttempt.Of(leadership.Root.Id, method.Task.Index,
+            status), leadership.Term)
         && !HasDied(status.Detail.Executor, status.Detail.ExecutorEpoch);
 
     // An attempt whose executor has died must count as lost. Otherwise, a method that crashes its planner's process would be retried

@@ -62,6 +62,7 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
                 (Count == 0) == (_lines.Count == 0) && entry.Line.Count >= entry.Lane.Entries.Count,
                 "the lines count exactly the items that wait");
         }
+
         Reposition(entry.Lane);
     }
 
@@ -110,8 +111,10 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
     {
         var previousShare = lane.Share;
         if (lane.Entries.Count == 0) lane.Line.RemoveLane(lane);
-        else lane.Line.Reposition(
-            lane, _fairShares.Join(lane.Line.Scope, lane.Head.Precedence with { Priority = AgedPriorityOf(lane.Head) }));
+        else lane.Line.Reposition(lane, _fairShares.Join(lane.Line.Scope, lane.Head.Precedence with
+        {
+            Priority = AgedPriorityOf(lane.Head),
+        }));
         if (previousShare is not null) _fairShares.Leave(previousShare);
     }
 }

@@ -87,11 +87,8 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
         if (!isEffect || effects.RollbackCauseOf(called.SagaId) != StopCause.None || effects.Find(id)?.HasSucceeded == true) return;
         var result = called.ResultOf(0) ?? called.ReceivedResultUnless(0) ?? default;
         var output = ReadsOutput(called, called.Definition!.Tasks[0]) ? writes.WriteChunks(caller.RootId, result) : Blob.Of(default);
-        Write(caller.Root!, id, new AttemptFact(EffectFactKind.Succeeded, called.Id, 0, 0, 0)
-        {
-            SagaChild = caller.SagaChild,
-            Output = output,
-        });
+        Write(caller.Root!, id,
+            new AttemptFact(EffectFactKind.Succeeded, called.Id, 0, 0, 0) { SagaChild = caller.SagaChild, Output = output });
     }
 
     /// <summary>Returns true if a task's compensation refers to the task's own output.</summary>

@@ -191,9 +191,12 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
 
     private bool TryStart(WorkflowCells root, EffectTracker effects, Effect effect)
     {
-        if (Assertions.Enabled) Assertions.Check(effect.Status == EffectStanding.Owed, "only a pending compensation is started");
         if (Assertions.Enabled)
+        {
+            Assertions.Check(effect.Status == EffectStanding.Owed, "only a pending compensation is started");
             Assertions.Check(effects.IsDue(effects.Find(effect.Id.Saga)!), "a compensation starts only while its saga must roll back");
+        }
+
         if (_undos.TryStart(root, effect)) return true;
         if (effects.Changes.WaitingSinceMs == 0 || turn.Now.WallMs - effects.Changes.WaitingSinceMs < FlowCodes.LostAfterMs) return false;
         _undos.GiveUp(root, effect);

@@ -18,8 +18,7 @@ namespace Swim.Core.Cells;
 /// <param name="Source">The child whose results are the loop's elements, if the input has only their hashes. Otherwise, it is zero.</param>
 internal sealed record Lineage(
     WorkflowId Root, WorkflowId Parent, int Task, int Round, int Attempt, ulong Key, ulong Path,
-    IReadOnlyList<DependencyOutcome> InputOutcomes,
-    WorkflowId Source)
+    IReadOnlyList<DependencyOutcome> InputOutcomes, WorkflowId Source)
 {
     private const int Fields = 9;
     private const int SagaFields = 3;

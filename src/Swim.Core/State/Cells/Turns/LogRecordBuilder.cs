@@ -95,9 +95,10 @@ internal sealed class LogRecordBuilder
     /// </summary>
     public Persist Close(ulong writerId, IReadOnlyList<DeltaFrame> localFrames, HlcTimestamp bound)
     {
-        var record = new Persist(Encode(
-            writerId, localFrames, bound), TouchedBuckets.Of(Sorted(_buckets)))
-        { LocalCellCount = CountCells(localFrames) };
+        var record = new Persist(Encode(writerId, localFrames, bound), TouchedBuckets.Of(Sorted(_buckets)))
+        {
+            LocalCellCount = CountCells(localFrames),
+        };
         Clear();
         return record;
     }

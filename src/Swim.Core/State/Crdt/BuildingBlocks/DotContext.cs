@@ -146,6 +146,7 @@ public sealed class DotContext
                 !_cloud.Contains(new Dot(writerId, SeenUpTo(writerId) + 1)),
                 "a write moves from the cloud to the vector when its gap closes");
         }
+
         return hasChanged;
     }
 

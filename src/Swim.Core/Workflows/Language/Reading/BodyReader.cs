@@ -90,8 +90,8 @@ internal sealed class BodyReader(
         var field = fields.LocationOf(name);
         var (count, found) = (field.Node.Items.Count, field.Kind == DocumentKind.List ? "empty" : field.Node.Describe());
         if (count is > 0 and <= WorkflowLimits.TasksMax)
-            return [.. Enumerable.Range(
-                0, count).TakeWhile(_ => !context.ShouldStop).Select(index => read(field.Item(index))).OfType<TaskDraft>()];
+            return [.. Enumerable.Range(0, count).TakeWhile(_ => !context.ShouldStop).Select(index => read(field.Item(index)))
+                .OfType<TaskDraft>()];
         if (count > 0) TaskGraphBuilder.ReportTooManyTasks(context, field, count);
         else context.Invalid(field, $"'{name}' must be a list with at least one task, and this is {found}: add one.");
         return null;

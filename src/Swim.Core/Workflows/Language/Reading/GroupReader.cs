@@ -84,9 +84,10 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
     {
         context.RequireLevel(LanguageLevel.OfFailures);
         var dependencies = new List<TaskDependency>();
-        return TaskReader.CreateControlDraft(
-            id, fields, ControlTools.Run, dependencies) with
-        { Flow = ReadBody(GroupKind.Saga, fields, dependencies, readSingleTask) };
+        return TaskReader.CreateControlDraft(id, fields, ControlTools.Run, dependencies) with
+        {
+            Flow = ReadBody(GroupKind.Saga, fields, dependencies, readSingleTask),
+        };
     }
 
     private TaskFlow ReadBody(GroupKind kind, ObjectFields fields, List<TaskDependency> dependencies, Func<TaskDraft>? readSingleTask)

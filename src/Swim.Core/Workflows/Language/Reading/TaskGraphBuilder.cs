@@ -58,8 +58,8 @@ internal sealed class TaskGraphBuilder(ReadingContext context, List<TaskDraft> d
     // up after. Tasks in 'depends_on' are excluded.
     private int[] WatchedBy(TaskDraft draft, IReadOnlyList<int> links) =>
     [
-        .. DependencyIndexes(
-            draft, static dependency => dependency.IsForState).Union(links.Where(task => drafts[task].Flow.Section < draft.Flow.Section))
+        .. DependencyIndexes(draft, static dependency => dependency.IsForState)
+            .Union(links.Where(task => drafts[task].Flow.Section < draft.Flow.Section))
             .Except(DependencyIndexes(draft, static dependency => !dependency.IsReference)).Order(),
     ];
 

@@ -67,8 +67,7 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
     /// </summary>
     public static TaskDraft CreateControlDraft(string? id, ObjectFields fields, string tool, List<TaskDependency> dependencies) => new(
         id, fields.Location, fields.LocationOf("id"), new TaskNeed(tool), [], dependencies, WorkflowDefaults.NoRetry,
-        WorkflowDefaults.Timeout,
-        AtMostOnce: false, StrictFencing: false);
+        WorkflowDefaults.Timeout, AtMostOnce: false, StrictFencing: false);
 
     /// <summary>Reads a task that may have only a tool and its settings, such as a compensation.</summary>
     public TaskDraft ReadTool(string id, ObjectFields fields)

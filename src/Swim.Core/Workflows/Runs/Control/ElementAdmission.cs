@@ -65,6 +65,7 @@ internal sealed class ElementAdmission
                 _admitted.Count <= _maxConcurrency && (_waiting.Count == 0 || _admitted.Count == _maxConcurrency),
                 "a loop stays within its concurrency limit, and elements wait only at that limit");
         }
+
         return wasAdmitted && next == element ? null : next;
     }
 

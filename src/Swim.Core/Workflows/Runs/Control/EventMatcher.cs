@@ -21,8 +21,11 @@ internal static class EventMatcher
     {
         if (task.Arguments["event"] is not { } nameTemplate) return null;
         var recordedInputs = StaleInputs.RecordedInputsOf(cells, task)?.Inputs.Select(DependencyOutcome.Of).ToList() ?? [];
-        var name = new FlowValueResolver().Resolve(
-            nameTemplate, new ValueScope(cells, task.Index) { Given = recordedInputs, Generation = status.Generation });
+        var name = new FlowValueResolver().Resolve(nameTemplate, new ValueScope(cells, task.Index)
+        {
+            Given = recordedInputs,
+            Generation = status.Generation,
+        });
         return name is null ? null : ValueTemplate.TextOf(name);
     }
 
@@ -44,8 +47,8 @@ internal static class EventMatcher
     public static ulong LastUsedTimestamp(WorkflowCells cells, int task, int generation)
     {
         var currentUse = UsageKeyOf(cells, task, generation, default);
-        var used = cells.Mailbox!.CellsFrom(
-            CellKind.EventUsed, new Subkey(currentUse.A)).FirstOrDefault(cell => cell.Key.Subkey.C != currentUse.C);
+        var used = cells.Mailbox!.CellsFrom(CellKind.EventUsed, new Subkey(currentUse.A))
+            .FirstOrDefault(cell => cell.Key.Subkey.C != currentUse.C);
         return used is null ? 0 : ~used.Key.Subkey.B;
     }
 

@@ -59,8 +59,8 @@ internal static class Generations
 
     /// <summary>Returns the round of <c>until</c>, starting at 1. A manual retry repeats its round instead of starting a new one.</summary>
     public static int RoundOf(WorkflowCells cells, int task, int generation) => generation + 1 - (!cells.HasRetries ? 0
-        : cells.OfTask(
-            CellKind.Reopened, task).Select(static cell => cell.Key.Subkey.B).Distinct().Count(retried => retried <= (ulong)generation));
+        : cells.OfTask(CellKind.Reopened, task).Select(static cell => cell.Key.Subkey.B).Distinct()
+            .Count(retried => retried <= (ulong)generation));
 
     /// <summary>
     /// Returns true if the task can get a new generation automatically, through another round or the planner's correction of a control

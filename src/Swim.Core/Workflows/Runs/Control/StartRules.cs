@@ -70,6 +70,7 @@ internal sealed class StartRules(
                     && _sectionCounts[(int)section].Ended >= _sectionCounts[(int)section].Succeeded + _sectionCounts[(int)section].Failed,
                 "each task is counted with one outcome");
         }
+
         if (hadEnded || HasEnded(section)) ReevaluateCleanupTasks();
     }
 

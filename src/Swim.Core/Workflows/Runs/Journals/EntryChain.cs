@@ -111,6 +111,7 @@ internal sealed class EntryChain
                 _committed.Count == last.Number && _committed[^1] == last,
                 "the committed branch has no gap and ends at the highest commit marker");
         }
+
         foreach (var key in _unresolvedMarkers.ToList())
         {
             if (Find(MarkerAt(key).EntryKey) is not { } marked) continue;

@@ -143,6 +143,7 @@ internal sealed class EventInbox(WorkflowCells run)
                 _matched.Count == _matchedInOrder.Count && _late.Count == _lateInOrder.Count,
                 "the ordered indexes of signals match their dictionaries");
         }
+
         if (!_waitsByName.TryGetValue(name, out var wait) || !_unreceivedByName.TryGetValue(name, out var events)) return;
         var isLate = wait.DeadlineMs != 0 && EventValue.ArrivalTimeOf(CellOf(name, events.Min)) >= wait.DeadlineMs - AheadMs;
         if (isLate && !wait.IsPoll)

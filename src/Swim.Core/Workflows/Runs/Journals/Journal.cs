@@ -157,6 +157,7 @@ internal sealed class Journal
                     chain.IsCommitted(entry) && entry.Number == (Tail?.Number ?? 0) + 1,
                     "only committed entries are applied, in order and without gaps");
             }
+
             Tail = entry;
             if (entry.IsDecision) Rounds++;
             if (entry.IsDecision && !isVoid && FinalCommand is null) ApplyDecision(entry);

@@ -30,8 +30,7 @@ internal sealed class StepRowReader(WorkflowCells run, bool withWholeValues)
             ? OfCall(step, run.Child(id))
             : new StepRow(step.View, step.AwaitsEvent ? StepRowKind.Event : StepRowKind.Delay, StepRowState.Waiting)
             {
-                DueMs =
-                step.DeadlineMs
+                DueMs = step.DeadlineMs,
             };
         if (step.State != StepState.Open) row = WithOutcome(row, step, run.Method!.Chain.Committed[step.ClosedIn - 1]);
         if (step.ReplyEntry > 0) row = WithReply(row, step, run.Method!.Chain.Committed[step.ReplyEntry - 1]);

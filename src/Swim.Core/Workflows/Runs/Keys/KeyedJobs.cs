@@ -36,6 +36,7 @@ internal static class KeyedJobs
                 jobs.Skip(plainCount).All(job => job.KeyPlace == keyPlace),
                 "the key index lists a workflow only under its own key");
         }
+
         jobs.Sort(plainCount, jobs.Count - plainCount, Comparer<WorkflowCells>.Create(Compare));
         jobs.RemoveAll(cells => cells.Submission!.Namespace != @namespace);
         return jobs;

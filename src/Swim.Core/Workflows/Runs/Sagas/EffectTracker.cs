@@ -117,6 +117,7 @@ internal sealed class EffectTracker
                     && _startedElements.Pending + _dueElements.Pending <= _allElements.Pending,
                 "a pending compensation is counted in at most one total");
         }
+
         Changes.Sagas.Add(id);
     }
 

@@ -61,6 +61,7 @@ internal sealed class Saga(ulong id)
                 _pending.Count == _counts.Pending && _unstarted.Count <= _pending.Count,
                 "the index of pending compensations matches their count");
         }
+
         if (_effects.Remove(key, out var old))
         {
             _blocking.Remove((old.FirstClaim, key));
@@ -77,6 +78,7 @@ internal sealed class Saga(ulong id)
                 _counts.Undone + _counts.Pending + _counts.Failed + _counts.Unknown == _effects.Count,
                 "each effect of a saga is counted in one status");
         }
+
         Children.UnionWith(effect.Attempts.Select(static attempt => attempt.SagaChild).Where(static child => child != default));
         if (effect.BlocksEarlierUndos) _blocking.Add((effect.FirstClaim, key));
         if (effect.Status != EffectStanding.Owed) return;

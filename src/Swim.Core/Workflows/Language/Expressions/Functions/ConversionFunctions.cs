@@ -18,9 +18,10 @@ internal static class ConversionFunctions
     public static readonly Function[] All =
     [
         new("int", [ValueKinds.Number | ValueKinds.Text | ValueKinds.Timestamp], call => ToInt(call[0])),
-        new("double", [ValueKinds.Number | ValueKinds.Text], call => call[0] is TextValue text
-            ? ToDouble(text.Text)
-            : call.Real(0)) { Steps = 8 },
+        new("double", [ValueKinds.Number | ValueKinds.Text], call => call[0] is TextValue text ? ToDouble(text.Text) : call.Real(0))
+        {
+            Steps = 8,
+        },
         new("bool", [ValueKinds.Bool | ValueKinds.Text], call => call[0] is TextValue text ? ToBool(text.Text) : call[0]),
         new("string", [ValueKinds.Ordered], call => ToText(call[0], call.Budget)),
         new("dyn", [ValueKinds.Any], call => call[0]),

@@ -58,10 +58,10 @@ internal static class ListFunctions
 
     /// <summary>Creates a function that returns the minimum if <c>sign</c> is -1, or the maximum if it is 1.</summary>
     private static Function Extreme(string name, ValueKinds kinds, int sign) =>
-        new(name, [ValueKinds.List | ValueKinds.Number], call => call[0] is ListValue
-            ? FindExtreme(name, kinds, sign, call)
-            : call[0])
-        { IsVariadic = true };
+        new(name, [ValueKinds.List | ValueKinds.Number], call => call[0] is ListValue ? FindExtreme(name, kinds, sign, call) : call[0])
+        {
+            IsVariadic = true,
+        };
 
     private static Value FindExtreme(string name, ValueKinds kinds, int sign, FunctionCall call)
     {

@@ -47,8 +47,7 @@ internal static class TimeFunctions
         return new(name, [ofDuration is null ? ValueKinds.Timestamp : ValueKinds.Time, ValueKinds.Text], Read)
         {
             OptionalCount = 1,
-            Steps =
-            12
+            Steps = 12,
         };
 
         Value Read(FunctionCall call) => (call.Count == 2 ? InZone(call[0], call.Text(1)) : call[0]) switch
