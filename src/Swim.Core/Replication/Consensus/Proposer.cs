@@ -304,14 +304,16 @@ internal sealed class Proposer(
         }
     }
 
+    // Counts the votes independently of `VoteCollector`, for an assertion. The planner's own vote is the 1.
+    private bool HasQuorumForTail(Leadership leadership) =>
+        1 + leadership.Votes.Values.Count(received => received.Vote.Serial >= leadership.PendingTailSerial)
+        >= quorums.SizeOf(leadership.Root.Bucket);
+
     private void CommitTail(Leadership leadership)
     {
         if (Assertions.Enabled)
         {
-            Assertions.Check(
-                1 + leadership.Votes.Values.Count(received => received.Vote.Serial >= leadership.PendingTailSerial) >= quorums.SizeOf(
-                    leadership.Root.Bucket),
-                "an entry is committed only with a quorum of votes");
+            Assertions.Check(HasQuorumForTail(leadership), "an entry is committed only with a quorum of votes");
             Assertions.Check(
                 leadership.Tail is not null && leadership.Tail.Rank.Term == leadership.Term,
                 "a planner commits only an entry of its own term");

@@ -211,6 +211,9 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
         turn.Send(to, new HandoffOffer(progress.Request, bucket.Number));
     }
 
+    private int CountAcknowledgments(Bucket bucket) =>
+        _transfersByBucket[bucket.Number].Owners.Values.Count(ack => ack.AckedSignature == bucket.Signature());
+
     private bool TryDrop(Bucket bucket)
     {
         if (!store.CanDrop(bucket.Number) || !IsOnAllOwners(bucket)) return false;
@@ -218,9 +221,7 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
         {
             Assertions.Check(!turn.Placement.Holds(bucket.Number), "a node never drops a bucket that it should store");
             Assertions.Check(
-                IsEmpty(bucket)
-                    || _transfersByBucket[bucket.Number].Owners.Values.Count(ack =>
-                        ack.AckedSignature == bucket.Signature()) == turn.Placement.Map.Replicas,
+                IsEmpty(bucket) || CountAcknowledgments(bucket) == turn.Placement.Map.Replicas,
                 "a handoff drops data only after every home owner has it");
         }
 

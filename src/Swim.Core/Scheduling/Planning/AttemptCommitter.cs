@@ -62,37 +62,11 @@ internal sealed class AttemptCommitter(
         var mayStillRun = task.Need.IsForWorker && !ended.IsFromWorker;
         if (mayStillRun && HasMovedToOtherExecutor(executor, attempt, status)) return true;
         if (ended.IsFromWorker) relocator.CopyInputs(cells, attempt, executor);
-        switch (ended.Outcome.Kind)
-        {
-            case AttemptOutcomeKind.Succeeded when task.IsReplayed:
-                decisions.Commit(cells, ended);
-                break;
-
-            // The cases with an empty body discard an outcome that is outdated.
-            case not AttemptOutcomeKind.Succeeded when task.IsReplayed && ClaimTracker.StatusOf(cells, attempt) is null: break;
-            case AttemptOutcomeKind.Succeeded when task.StrictFencing && IsFenced(attempt, status): break;
-            case AttemptOutcomeKind.Succeeded when ReturnedWorkflow.IsEncodedIn(ended.Outcome.Output):
-                if (!flow.ReturnedWorkflows.TryCommit(executor, cells, ended, status)) return false;
-                break;
-            case AttemptOutcomeKind.Succeeded:
-                if (IsLastRound(executor, cells, ended, status) is not { } isLast) return false;
-                if (isLast) CommitSuccess(executor, cells, attempt, ended.Outcome, status);
-                break;
-            case not AttemptOutcomeKind.Succeeded when status?.IsControl == true: break;
-            case AttemptOutcomeKind.Failed: CommitFailure(executor, cells, task, ended, status); break;
-            default: CommitStop(executor, cells, ended, status); break;
-        }
+        if (task.IsReplayed) CommitDecision(executor, cells, task, ended, status);
+        else if (!CommitTask(executor, cells, task, ended, status)) return false;
 
         if (definition.Consistency == WorkflowConsistency.Majority && !mayStillRun) majority.RecordEnded(attempt);
-        if (claims.Find(attempt) is { } claim)
-        {
-            claim.OutcomeObservers?.Invoke(AttemptHealths.Of(ended.Outcome));
-            var tookMs = ended.Outcome.FinishedUnixMs - ended.Outcome.StartedUnixMs;
-            if (ended.IsFromWorker) durations.Record(task.Tool, tookMs);
-            SpanReporter.ReportAttempt(turn, cells, executor, ended);
-        }
-
-        claims.Untrack(attempt);
+        CloseClaim(executor, cells, task, ended);
         return true;
     }
 
@@ -106,6 +80,51 @@ internal sealed class AttemptCommitter(
     public void OnHandedBack(AttemptId attempt)
     {
         if (TaskOf(attempt)?.HasUndoableAttempts == true) flow.Rollbacks.Effects.TryRecordEnd(store.Find(attempt.Workflow)!, attempt);
+    }
+
+    // Stores the outcome of a workflow method's decision. A successful attempt adds to the journal instead of finishing the task. A failure
+    // or stop counts only while its attempt is the one that is claimed.
+    private void CommitDecision(NodeId executor, WorkflowCells cells, TaskDefinition task, AttemptEnded ended, TaskStatus? status)
+    {
+        if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) decisions.Commit(cells, ended);
+        else if (ClaimTracker.StatusOf(cells, ended.Attempt) is not null) CommitFailureOrStop(executor, cells, task, ended, status);
+    }
+
+    // Stores the outcome of any other task. Returns false if that needs data that this node doesn't have yet.
+    private bool CommitTask(NodeId executor, WorkflowCells cells, TaskDefinition task, AttemptEnded ended, TaskStatus? status)
+    {
+        if (ended.Outcome.Kind != AttemptOutcomeKind.Succeeded)
+        {
+            CommitFailureOrStop(executor, cells, task, ended, status);
+            return true;
+        }
+
+        if (task.StrictFencing && IsFenced(ended.Attempt, status)) return true;
+        if (ReturnedWorkflow.IsEncodedIn(ended.Outcome.Output)) return flow.ReturnedWorkflows.TryCommit(executor, cells, ended, status);
+        if (IsLastRound(executor, cells, ended, status) is not { } isLast) return false;
+        if (isLast) CommitSuccess(executor, cells, ended.Attempt, ended.Outcome, status);
+        return true;
+    }
+
+    private void CommitFailureOrStop(NodeId executor, WorkflowCells cells, TaskDefinition task, AttemptEnded ended, TaskStatus? status)
+    {
+        // The task has moved on to waiting for a child workflow or a timer, so this outcome is outdated.
+        if (status?.IsControl == true) return;
+        if (ended.Outcome.Kind == AttemptOutcomeKind.Failed) CommitFailure(executor, cells, task, ended, status);
+        else CommitStop(executor, cells, ended, status);
+    }
+
+    // Reports the outcome to the components that learn from it, such as circuit breakers, and stops waiting for the attempt's heartbeats.
+    private void CloseClaim(NodeId executor, WorkflowCells cells, TaskDefinition task, AttemptEnded ended)
+    {
+        if (claims.Find(ended.Attempt) is { } claim)
+        {
+            claim.OutcomeObservers?.Invoke(AttemptHealths.Of(ended.Outcome));
+            if (ended.IsFromWorker) durations.Record(task.Tool, ended.Outcome.FinishedUnixMs - ended.Outcome.StartedUnixMs);
+            SpanReporter.ReportAttempt(turn, cells, executor, ended);
+        }
+
+        claims.Untrack(ended.Attempt);
     }
 
     private TaskDefinition? TaskOf(AttemptId attempt) => store.Find(attempt.Workflow)?.Definition?.Tasks.ElementAtOrDefault(attempt.Task);

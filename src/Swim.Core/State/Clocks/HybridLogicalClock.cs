@@ -67,10 +67,12 @@ public sealed class HybridLogicalClock(HlcTimestamp last = default)
     public HlcTimestamp Tick(Now now)
     {
         var wall = HlcTimestamp.From(now.WallMs, 0);
+        var previous = Last;
         Last = wall > Last ? wall : Last.Next();
         if (Last > Bound) Bound = HlcTimestamp.From(Last.PhysicalMs + BoundAheadMs, 0);
         if (Assertions.Enabled)
         {
+            Assertions.Check(Last > previous, "a new timestamp is later than all earlier timestamps");
             Assertions.Check(
                 Last >= wall && Last <= Bound,
                 "a new timestamp lies between the wall clock and the bound that the log stores");

@@ -32,10 +32,11 @@ namespace Swim.Core.Planning.Claims;
 /// concurrency and rate limits (<c>LimitGate.TryPass</c>). The component that blocks a task has it planned again later.</item>
 /// <item>Queue. The task waits in <c>ReadyQueue</c>, while <c>BacklogAdvertiser.Flush</c> asks executors for credits.
 /// <c>ReadyQueue.TakeNext</c> removes the first task for which a credit has arrived.</item>
-/// <item>Claim. The planner checks the task again and calls <c>Claim</c>, which repeats <c>Admit</c>, chooses the slot
-/// (<c>WorkStealingScheduler.Choose</c>) and resolves the arguments. <c>WriteClaimAndDispatch</c> then writes the CLAIMED status, whose
-/// timestamp is the attempt's fencing token. A <c>majority</c> task first needs the votes of <c>MajorityClaimCoordinator</c>.</item>
-/// <item>Dispatch. <c>DispatchBuilder.Build</c> creates the message, which leaves once the turn's log record is on disk.
+/// <item>Claim. The planner checks the task again and calls <c>Claim</c>, which repeats <c>Admit</c>. <c>ClaimTask</c>, or
+/// <c>ClaimDecision</c> for a workflow method, chooses the slot (<c>WorkStealingScheduler.Choose</c>) and resolves the arguments.
+/// <c>ClaimWriter.Write</c> then writes the CLAIMED status, whose timestamp is the attempt's fencing token. A <c>majority</c> task first
+/// needs the votes of <c>MajorityClaimCoordinator</c>.</item>
+/// <item>Dispatch. <c>ClaimWriter.Send</c> sends the message, which leaves once the turn's log record is on disk.
 /// <c>SchedulerCore.OnDispatch</c> starts the attempt, or hands it back, which returns it to step 1 with the same number.</item>
 /// <item>Heartbeat. The executor reports the attempt every second, and <c>ClaimTracker.OnHeartbeat</c> marks it RUNNING. After a silence,
 /// <c>ClaimTracker.OnTick</c> resends the dispatch.</item>
@@ -62,7 +63,7 @@ internal sealed class ClaimGranter(
     // When a job finishes, it wakes the jobs that wait for its key. This delay only matters if the job disappears without finishing.
     private static readonly TimeSpan PredecessorRetryDelay = TimeSpan.FromMinutes(1);
 
-    private readonly EffectWriter _effects = new(turn, writes);
+    private readonly ClaimWriter _writer = new(turn, store, writes, waiting, claims, majority);
 
     public LowMemoryGate LowMemory { get; } = new(turn, store, writes.Memory, claims, waiting.Timers);
 
@@ -86,9 +87,10 @@ internal sealed class ClaimGranter(
         LowMemory.OnStart(next);
 
         // A task without a slot preference has left the queue because it waited too long for a slot.
-        if (options.Failure is null && dequeued.Preference is { } preference)
-            ClaimSlot(next, ChooseSlot(next, preference, dequeued), preference.Home);
-        else FailUnstarted(next, options.Failure ?? NoSlot(next.Task));
+        if (options.Failure is not null || dequeued.Preference is not { } preference)
+            FailUnstarted(next, options.Failure ?? NoSlot(next.Task));
+        else if (next.Task.IsReplayed) ClaimDecision(next, preference, dequeued.Priority);
+        else ClaimTask(next, preference, dequeued.Priority);
     }
 
     /// <summary>Releases the task's limits, and plans the task again after the delay.</summary>
@@ -163,21 +165,6 @@ internal sealed class ClaimGranter(
         waiting.Breakers.Block(options, attempt);
     }
 
-    // Returns the callbacks that report the outcome to the breaker, adaptive limits and learned placement, or null if none applies.
-    private Action<AttemptHealth>? OutcomeObserversOf(NextAttempt next, SlotSource slot)
-    {
-        var (cells, task, _, number) = next;
-        if (cells.Level < LanguageLevel.OfFailures) return null;
-        var observers = task.Scheduling.Breaker is null
-            ? null
-            : waiting.Breakers.OnClaimed(new ResolvedTaskOptions(cells, task, turn.Now), number);
-        if (task.Scheduling.Limits.Any(static limit => limit.IsAdaptive))
-            observers += health => waiting.LimitGate.OnEnded(new TaskRef(cells.Id, task.Index), health);
-        if (task.Scheduling.Placement.Strategy != Strategy.Learned) return observers;
-        var claimedTicks = turn.Now.Ticks;
-        return observers + (health => waiting.Offers.Find(slot)?.Costs.Learn(task.Tool, health, turn.Now.Since(claimedTicks)));
-    }
-
     // If the vote has already been won, this claims the attempt and returns false.
     private bool MayRequestVotes(NextAttempt next)
     {
@@ -187,32 +174,50 @@ internal sealed class ClaimGranter(
                 && majority.CheckVotersReachable(cells, task.Index, generation, number);
         // The arguments are resolved again, because results may have changed during the vote.
         if (Resolve(next) is { } arguments)
-            WriteClaimAndDispatch(next, new ClaimParameters(won.Slot, won.Home, new(won.Attempt.Token), 0, arguments));
+            _writer.Send(next, _writer.Write(next, new ClaimParameters(won.Slot, won.Home, new(won.Attempt.Token), 0, arguments)));
         else waiting.Credits.Unreserve(won.Slot);
         return false;
     }
 
-    // A workflow method's decision goes to the same workers as its last one, which saves a replay. A decision that has failed there may do
-    // better elsewhere.
-    private SlotSource ChooseSlot(NextAttempt next, SlotPreference preference, DequeuedTask dequeued)
+    private void ClaimTask(NextAttempt next, SlotPreference preference, Priority priority)
     {
-        var method = next.Task.IsReplayed ? next.Cells.Method : null;
-        var slot = waiting.Credits.Choose(HashOf(next), preference, dequeued.Priority, next.Number == 1 ? method?.LastSentTo : null);
-        method?.LastSentTo = (slot.Executor, slot.Group);
-        return slot;
+        var slot = waiting.Credits.Choose(HashOf(next), preference, priority, null);
+        if (Resolve(next) is not { } arguments || TryHoldLarge(next.Cells, next.Task)) return;
+        if (!next.NeedsVotes || QuorumClaims.NeedsQuorum(next.Cells, next.Task))
+        {
+            _writer.Send(next, _writer.Write(next, TakeSlot(next, slot, preference.Home, arguments)));
+        }
+        else if (waiting.Credits.TryReserve(slot))
+        {
+            // The task is planned again when the votes arrive, and `MayRequestVotes` then writes its claim.
+            majority.RequestVotes(next.Cells, next.Task.Index, next.Generation, next.Number, slot, preference.Home);
+        }
     }
 
-    // If the dispatch must wait for votes or a quorum, the credit is reserved instead of spent. A task that needs votes is planned again
-    // when they arrive.
-    private void ClaimSlot(NextAttempt next, SlotSource slot, NodeId? home)
+    // Claims an attempt of a workflow method, and adds the request for its next decision to the dispatch.
+    private void ClaimDecision(NextAttempt next, SlotPreference preference, Priority priority)
     {
-        if (Resolve(next) is not { } arguments || TryHoldLarge(next.Cells, next.Task)) return;
-        if (QuorumClaims.NeedsQuorum(next.Cells, next.Task))
-            WriteClaimAndDispatch(next, new ClaimParameters(slot, home, writes.NextTimestamp(), 0, arguments));
-        else if (!next.NeedsVotes)
-            WriteClaimAndDispatch(next, new ClaimParameters(slot, home, writes.NextTimestamp(), waiting.Credits.TryUse(slot), arguments));
-        else if (waiting.Credits.TryReserve(slot))
-            majority.RequestVotes(next.Cells, next.Task.Index, next.Generation, next.Number, slot, home);
+        var method = next.Cells.Method!;
+        if (Assertions.Enabled) Assertions.Check(!next.NeedsVotes, "a workflow method relies on its term, never on a majority lease");
+
+        // A decision goes to the same workers as the previous one, which saves a replay. A decision that has failed there may do better
+        // elsewhere.
+        var slot = waiting.Credits.Choose(HashOf(next), preference, priority, next.Number == 1 ? method.LastSentTo : null);
+        method.LastSentTo = (slot.Executor, slot.Group);
+
+        // Only the first decision needs the method's arguments. Later ones replay them from the journal.
+        var resolved = method.Journal.Decisions.Count > 0 ? new CallArguments(DecisionCoordinator.NoArguments, null) : Resolve(next);
+        if (resolved is not { } arguments || TryHoldLarge(next.Cells, next.Task)) return;
+        var written = _writer.Write(next, TakeSlot(next, slot, preference.Home, arguments));
+        _writer.Send(next, written with { Dispatch = decisions.AttachRequest(next.Cells, written.Dispatch) });
+    }
+
+    // Spends the slot's credit, unless the dispatch must wait for a quorum. In that case, `QuorumClaims` reserves the credit instead.
+    private ClaimParameters TakeSlot(NextAttempt next, SlotSource slot, NodeId? home, CallArguments arguments)
+    {
+        var timestamp = writes.NextTimestamp();
+        var creditsUsed = QuorumClaims.NeedsQuorum(next.Cells, next.Task) ? 0 : waiting.Credits.TryUse(slot);
+        return new ClaimParameters(slot, home, timestamp, creditsUsed, arguments);
     }
 
     // Also called after the arguments are resolved, because only then is the size of a workflow's first task known.
@@ -242,72 +247,10 @@ internal sealed class ClaimGranter(
     private static ulong HashOf(NextAttempt next) =>
         StableHash.Of(StableHash.Of(next.Cells.Id.Place, next.Cells.Id.Content), (ulong)next.Task.Index, (ulong)next.Number >> 1);
 
-    private void WriteClaimAndDispatch(NextAttempt next, ClaimParameters parameters)
-    {
-        var (cells, task, generation, number) = next;
-        if (Assertions.Enabled)
-        {
-            Assertions.Check(cells.Run!.IsReady(task), "a task is claimed only when its dependencies allow it");
-            Assertions.Check(
-                !cells.IsPaused && !store.System.Pause.IsPaused && store.System.Pause.Pools.PauseOf(cells, task) is null,
-                "a paused workflow, pool or handler is not claimed");
-            Assertions.Check(number > 1 || !cells.Run!.MustStop(task), "a task does not start after its workflow was stopped");
-            Assertions.Check(
-                cells.StatusOf(task.Index) is not { } prior
-                    || (prior.Rank == 0 && prior.Generation == generation && prior.Attempt <= number),
-                "a claim never follows an outcome or a later attempt");
-        }
-
-        var inputs = StaleInputs.CurrentInputsOf(cells, task);
-        var detail = TaskStatusDetail.Empty with { Executor = parameters.Slot.Executor, ExecutorEpoch = parameters.Slot.Epoch };
-        var status = new TaskStatus(generation, TaskState.Claimed, number, parameters.Timestamp, turn.Self, detail);
-        turn.Outbox.Notify(new TaskClaimed(cells.Id, task.Id, number, parameters.Slot.Executor, cells.QueueTimeOf(task, turn.Now)));
-        var dot = writes.WriteStatus(cells.Id, task.Index, parameters.Timestamp, status);
-        var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
-        writes.WriteInputs(attempt, parameters.Slot.Executor, inputs);
-        _effects.OnClaimed(cells, attempt, inputs);
-        if (parameters.Home is { } home && home != parameters.Slot.Executor)
-            RecordSteal(cells, task, attempt, parameters.Slot.Executor, home);
-        var claim = claims.Track(attempt, status);
-        claim.OutcomeObservers = OutcomeObserversOf(next, parameters.Slot);
-        if (Assertions.Enabled) Assertions.Check(cells.StatusOf(task.Index)?.CompareTo(status) >= 0, "a dispatch follows its stored claim");
-        var dispatch = DispatchBuilder.Build(turn, cells, attempt, parameters.Slot, parameters.Arguments) with
-        {
-            CreditsUsed = parameters.CreditsUsed,
-        };
-        if (task.IsReplayed) dispatch = decisions.AttachRequest(cells, dispatch);
-        claims.Large.Add(claim, cells);
-        if (QuorumClaims.NeedsQuorum(cells, task))
-        {
-            claims.Quorum.DispatchWhenCommitted(cells, claim, dispatch, parameters.Slot);
-            return;
-        }
-
-        if (claim.Ballot is not null)
-        {
-            majority.DispatchWhenDurable(parameters.Slot,
-                dispatch with { LeaseUntilUnixMs = MajorityTiming.ExecutorDeadlineMs(attempt.Token, turn.Settings.Lease) }, dot.Seq);
-            return;
-        }
-
-        if (Assertions.Enabled) Assertions.Check(!next.NeedsVotes, "a majority task is not dispatched before most owners have its claim");
-        claim.Dispatch = dispatch;
-        turn.Send(parameters.Slot.Executor, dispatch);
-    }
-
-    // A task counts as stolen if it runs on a node other than its home, the node that its affinity key prefers.
-    private void RecordSteal(WorkflowCells cells, TaskDefinition task, AttemptId attempt, NodeId executor, NodeId home)
-    {
-        turn.Outbox.Notify(new TaskStolen(cells.Id, task.Id, attempt.Attempt, executor, home));
-        var key = CellPayloads.AttemptEndKey(task.Index, attempt.Generation, attempt.Attempt, executor);
-        if (cells.Find(CellKind.Stolen, key) is null)
-            writes.Write(new CellKey(cells.Id, CellKind.Stolen, key), StolenAttemptCell.Encode(home));
-    }
-
     private CallArguments? Resolve(NextAttempt next)
     {
         var (cells, task, generation, number) = next;
-        if (task.IsReplayed && cells.Method!.Journal.Decisions.Count > 0) return new CallArguments(DecisionCoordinator.NoArguments, null);
+
         // If there is no memory for the result, fail the task before it has any effect.
         var arguments = writes.Memory.FindWorkflowLimitFailure(cells, WorkflowLimits.ResultBytesMax) is { } memoryFailure
             && !cells.IsCleanup(task)
@@ -321,11 +264,6 @@ internal sealed class ClaimGranter(
         else outcomes.FailUnclaimed(cells, task, generation, number, arguments.Failure);
         return arguments.Failure is null ? arguments : null;
     }
-
-    // Home is the task's preferred node at the time that the slot was chosen. CreditsUsed is 0 if the credit is reserved until the dispatch
-    // is sent.
-    private readonly record struct ClaimParameters(
-        SlotSource Slot, NodeId? Home, HlcTimestamp Timestamp, long CreditsUsed, CallArguments Arguments);
 }
 
 /// <summary>An attempt that the planner wants to start, and has not claimed yet.</summary>

@@ -60,18 +60,27 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
         var attempt = ended.Attempt;
         root.Run!.Touch(attempt.Task);
         var answer = DecisionAnswer.Decode(ended.Outcome.Output);
-        if (method.RequestedDecision is { } asked && asked.Attempt == attempt && !MissesEvent(method.Journal, asked.Request, answer)
-            && !TryOvertakeWithCancel(method, attempt, answer) && proposer.FindOpenTerm(root) is { PendingTailSerial: null } leadership
-            && leadership.Term == asked.Term)
+        if (method.RequestedDecision is not { } pending || pending.Attempt != attempt
+            || MissesEvent(method.Journal, pending.Request, answer))
+        {
+            RequestAgain(root, attempt);
+        }
+        else if (IsOvertakenByCancellation(method, attempt, answer))
+        {
+            // The next request delivers only the cancellation, so that the method can clean up.
+            method.CancelFirstGeneration = attempt.Generation;
+            RequestAgain(root, attempt);
+        }
+        else if (proposer.FindOpenTerm(root) is not { PendingTailSerial: null } leadership || leadership.Term != pending.Term)
+        {
+            RequestAgain(root, attempt);
+        }
+        else
         {
             method.RequestedDecision = null;
-            var failure = TryAppend(leadership, asked.Request, answer, ended.Outcome.Output.Length);
+            var failure = TryAppend(leadership, pending.Request, answer, ended.Outcome.Output.Length);
             if (failure is not null) _statuses.Block(root, attempt.Generation, attempt.Attempt, failure);
             else method.DecidedGeneration = attempt.Generation;
-        }
-        else if (method.DecidedGeneration != attempt.Generation && ClaimTracker.StatusOf(root, attempt) is { } status)
-        {
-            _statuses.RetryNow(root, status);
         }
     }
 
@@ -112,14 +121,16 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
         answer?.Commands is [.., { EndsRun: true }] && request.Inputs.Any(input =>
             input.Kind == InputKind.Due && journal.FindStep(input.Step) is { } wait && journal.Inbox.HasEventFor(wait));
 
-    // Returns true if the method wants to continue as a new run, but was cancelled first. It is then asked again with only the
-    // cancellation, so that it can clean up.
-    private static bool TryOvertakeWithCancel(MethodRun method, AttemptId attempt, DecisionAnswer? answer)
+    // Returns true if the method wants to continue as a new run, but was cancelled first. This happens at most once per generation.
+    private static bool IsOvertakenByCancellation(MethodRun method, AttemptId attempt, DecisionAnswer? answer) =>
+        answer?.ContinuesAsNew == true && method.IsCancelPending && method.Journal.Decisions.Count > 0
+        && method.CancelFirstGeneration != attempt.Generation;
+
+    // Discards the attempt's response. Nothing is requested if the generation already has its decision, or a newer attempt is claimed.
+    private void RequestAgain(WorkflowCells root, AttemptId attempt)
     {
-        if (answer?.ContinuesAsNew != true || !method.IsCancelPending || method.Journal.Decisions.Count == 0) return false;
-        if (method.CancelFirstGeneration == attempt.Generation) return false;
-        method.CancelFirstGeneration = attempt.Generation;
-        return true;
+        if (root.Method!.DecidedGeneration != attempt.Generation && ClaimTracker.StatusOf(root, attempt) is { } status)
+            _statuses.RetryNow(root, status);
     }
 
     private ulong IdOf(ulong token) => Math.Max(1, StableHash.Of(token, turn.Self.Value));

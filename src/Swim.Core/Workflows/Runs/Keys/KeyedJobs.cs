@@ -26,15 +26,9 @@ internal static class KeyedJobs
         foreach (var id in bucket.ReusableKeys?.Of(keyPlace) ?? [])
         {
             if (bucket.Find(id) is not { } cells || DerivedRun.Of(cells).Summary is not { } summary) continue;
+            if (Assertions.Enabled) Assertions.Check(cells.KeyPlace == keyPlace, "the key index lists a workflow only under its own key");
             if (summary.Outcome.IsTerminal()) bucket.ReusableKeys!.Remove(keyPlace, id);
             else jobs.Add(cells);
-        }
-
-        if (Assertions.Enabled)
-        {
-            Assertions.Check(
-                jobs.Skip(plainCount).All(job => job.KeyPlace == keyPlace),
-                "the key index lists a workflow only under its own key");
         }
 
         jobs.Sort(plainCount, jobs.Count - plainCount, Comparer<WorkflowCells>.Create(Compare));
