@@ -28,7 +28,7 @@ fault_disk_short() {
   more_acks $((2 * RATE))
   free_mib="$(df --output=avail -m "$WORK/$SHORT" | tail -n 1)"
   head -c "$((free_mib - SHORT_LEFT_MIB))M" /dev/zero >"$WORK/$SHORT/ballast"
-  until_holds "$SHORT says that it refuses new workflows" status_says "refused until there is more"
+  until_holds "$SHORT says that it refuses new workflows" status_says "rejected until you free some space"
   until_holds "a submission is refused" refuses_for_room
   fault_begins "the disk of $SHORT is nearly full"
   reads "$server" "$kept" || return 1

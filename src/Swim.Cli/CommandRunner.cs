@@ -135,7 +135,7 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {
-            var message = $"Not done after {timeout.TotalSeconds} s. Increase --timeout, or check again later.";
+            var message = $"The command timed out after {timeout.TotalSeconds} s. Increase --timeout, or check again later.";
             return ReportError(run.IsJson ? JsonText.Error("DEADLINE_EXCEEDED", message) : $"swim: TIMEOUT: {message}", ExitCode.TimedOut);
         }
     }

@@ -149,9 +149,9 @@ public sealed class ConnectionOptions(Func<string, string?> environment)
     {
         if (ServerAddress.TryParseList(SettingText.Clean(text), out var servers, out var invalidAddress)) return servers;
         if (string.IsNullOrWhiteSpace(text))
-            throw new BadInputException($"{source} is empty: write HOST or HOST:PORT, and commas between several.");
+            throw new BadInputException($"{source} is empty: write HOST or HOST:PORT. Separate multiple addresses with commas.");
         throw new BadInputException(invalidAddress.StartsWith("https:", StringComparison.OrdinalIgnoreCase)
-            ? $"{source}: '{invalidAddress}' asks for TLS, which comes with a token: write HOST:PORT, and use 'swim login'."
-            : $"{source}: '{invalidAddress}' is not an address: write HOST or HOST:PORT, and commas between several.");
+            ? $"{source}: '{invalidAddress}' is a URL: write HOST:PORT. To use TLS, save a token with 'swim login'."
+            : $"{source}: '{invalidAddress}' is not an address: write HOST or HOST:PORT. Separate multiple addresses with commas.");
     }
 }

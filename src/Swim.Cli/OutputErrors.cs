@@ -15,5 +15,5 @@ internal static class OutputErrors
     public static string Describe(Exception exception) =>
         HostPlatform.Current.IsDiskFull(exception)
             ? "The output cannot be written: the disk is full."
-            : "The output cannot be written. Check where it goes.";
+            : "The output cannot be written. Check the file or pipe that it is redirected to.";
 }

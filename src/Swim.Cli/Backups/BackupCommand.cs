@@ -40,7 +40,7 @@ internal static class BackupCommand
     private static async Task WriteToOutputAsync(CommandRun run, bool skipUnreadable, CancellationToken deadline)
     {
         if (run.Terminal.OutScreen is not null)
-            throw new BadInputException("A backup is not text. Name a file, or redirect standard output.");
+            throw new BadInputException("A backup is binary data. Specify a file, or redirect standard output.");
         await using var output = run.Terminal.OutBytes();
         // The console stream silently discards writes to a closed pipe, so the closure has to be detected separately.
         var closed = run.Terminal.OutClosed();
@@ -53,14 +53,14 @@ internal static class BackupCommand
         }
         catch (OperationCanceledException cancellation) when (!deadline.IsCancellationRequested)
         {
-            throw new IOException("The reader of standard output has ended.", cancellation);
+            throw new IOException("The program that reads standard output closed the pipe.", cancellation);
         }
     }
 
     private static async Task<BackupResult> WriteToFileAsync(CommandRun run, string path, bool skipUnreadable, CancellationToken deadline)
     {
         if (path.Length == 0 || Directory.Exists(path))
-            throw new BadInputException($"'{path}' is not a file. Name one, such as shop.swimb.");
+            throw new BadInputException($"'{path}' is not a file. Specify a file, such as shop.swimb.");
         // Renaming the finished file would replace the device.
         if (Path.GetDirectoryName(Path.GetFullPath(path)) is "/dev" or "/dev/fd")
             throw new BadInputException($"{path} is a device. Give - to write to standard output.");
@@ -99,7 +99,7 @@ internal static class BackupCommand
             : (await run.Client.BackupAsync(output, bar, deadline).ConfigureAwait(false), 0);
     }
 
-    private static string SkippedMessage(long count) => FormattableString.Invariant($"{count} unreadable workflows were left out.");
+    private static string SkippedMessage(long count) => FormattableString.Invariant($"{count} unreadable workflows were skipped.");
 
     private static BackupFile ReadBack(string path, Terminal terminal, CancellationToken deadline)
     {

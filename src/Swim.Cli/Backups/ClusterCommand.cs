@@ -21,6 +21,7 @@ internal static class ClusterCommand
     private static void Write(TextWriter writer, ResumeClusterResponse response)
     {
         writer.WriteLine(response.WasPaused ? "The cluster is resumed." : "The cluster is not paused.");
-        if (!response.Durable) writer.WriteLine("Only one node has stored that so far. The others follow when they can be reached.");
+        if (!response.Durable)
+            writer.WriteLine("Only one node has stored this change so far. It is replicated when the other nodes can be reached.");
     }
 }

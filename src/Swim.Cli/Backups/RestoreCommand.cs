@@ -154,7 +154,7 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
         json["schedules"] = restored.Schedules;
         table.Add("workflows", FormattableString.Invariant($"{restored.Workflows}, {restored.Open} of them open"));
         table.Add("schedules", FormattableString.Invariant($"{restored.Schedules}"));
-        table.Add("next", $"start 'swim node --data {node.DataDirectory} --cluster {node.Cluster}', and let empty nodes join it");
-        table.Add("then", "'swim cluster resume', once the old cluster is off: until then nothing runs");
+        table.Add("next", $"start 'swim node --data {node.DataDirectory} --cluster {node.Cluster}', then add empty nodes");
+        table.Add("then", "stop the old cluster, then run 'swim cluster resume'; no task starts before that");
     }
 }

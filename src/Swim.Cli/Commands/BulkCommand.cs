@@ -69,7 +69,7 @@ internal sealed class BulkCommand(WorkflowFilter filter)
         if (action == "run-now" && request.Activities.Count == 0) request.Activities.Add(Delayed);
         var response = await run.WaitForReplyAsync(WorkflowPages.ReadAsync(run.Client, request, CountMax, cancel)).ConfigureAwait(false);
         if (response.NextPageToken.Length > 0)
-            throw new BadInputException($"More than {CountMax} workflows match: narrow it with --since and --until.");
+            throw new BadInputException($"More than {CountMax} workflows match: narrow the filter with --since and --until.");
         if (response.Incomplete)
             await run.Terminal.Error.WriteLineAsync($"swim: {ListText.DescribeUnreachable(response)}").ConfigureAwait(false);
         return [.. response.Workflows.Where(workflow => IsApplicable(action, workflow))];
@@ -95,8 +95,9 @@ internal sealed class BulkCommand(WorkflowFilter filter)
     private static List<WorkflowSummary> Confirm(BulkPreviews previews, string code, List<WorkflowSummary> matches, TextWriter error)
     {
         var (confirmed, noLongerMatching) = previews.Confirm(code, matches);
-        if (matches.Count > confirmed.Count) error.WriteLine($"swim: left out {matches.Count - confirmed.Count} not in the preview");
-        if (noLongerMatching > 0) error.WriteLine($"swim: left out {noLongerMatching} no longer matching");
+        if (matches.Count > confirmed.Count)
+            error.WriteLine($"swim: skipped workflows that were not in the preview: {matches.Count - confirmed.Count}");
+        if (noLongerMatching > 0) error.WriteLine($"swim: skipped workflows that no longer match: {noLongerMatching}");
         return confirmed;
     }
 

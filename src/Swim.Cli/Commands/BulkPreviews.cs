@@ -43,14 +43,14 @@ internal sealed class BulkPreviews(string action, Func<string, string?> environm
 
         if (code.Length <= HashDigits || !code.All(char.IsAsciiHexDigit)
             || !int.TryParse(code.AsSpan(HashDigits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var count))
-            throw new BadInputException($"'{code}' is not a confirmation code, so nothing was done. List it again without --confirm.");
+            throw new BadInputException($"'{code}' is not a confirmation code, so nothing was done. To get one, omit --confirm.");
 
         // Without the cached file, the earliest matches are the best guess at the preview. The hash then verifies the guess.
         var ids = Load(code)
             ?? IdsOf(matches.OrderBy(static workflow => Math.Max(workflow.CreatedUnixMs, workflow.FinishedUnixMs)).Take(count));
         if (CodeOf(ids) != code)
             throw new BadInputException(
-                "The list has changed or the code is for another action, so nothing was done. List it again without --confirm.");
+                "The list has changed or the code is for another action, so nothing was done. To get a new code, omit --confirm.");
         var confirmed = matches.IntersectBy(ids, static workflow => workflow.WorkflowId).ToList();
         return (confirmed, count - confirmed.Count);
     }

@@ -14,7 +14,8 @@ internal sealed class DeadLettersCommand(SwimClient client, string namespaceName
 {
     private const int DefaultLimit = 100, LimitMax = 100_000, PageSize = 200;
 
-    private const string HowToReplay = "'swim retry ID' replays failed undos, and the tasks of a workflow that was not rolled back.";
+    private const string HowToReplay =
+        "'swim retry ID' retries failed compensations, and the tasks of a workflow that was not rolled back.";
 
     private readonly DeadLetters _result = new();
     private readonly HashSet<(string Workflow, string Task)> _tasksWithUnknownEffect = [];
@@ -51,7 +52,7 @@ internal sealed class DeadLettersCommand(SwimClient client, string namespaceName
         if (deadLetters.Letters.Count > 0) table.WriteTo(writer);
         writer.WriteLine(deadLetters.Letters.Count == 0 ? "No dead letters." : HowToReplay);
         if (deadLetters.Incomplete)
-            writer.WriteLine("There may be more: see --limit, nodes that are down, and 'swim get' for large rollbacks.");
+            writer.WriteLine("There may be more. Increase --limit, start any nodes that are down, or use 'swim get' for large rollbacks.");
     }
 
     // A run that succeeded has dead letters only if it has a stray effect: a step that succeeded after its workflow method had stopped

@@ -52,7 +52,7 @@ internal sealed class DocumentFile
             if (documents.ContainsKey(path) || !IsDocument(file)) continue;
             var text = documents[path] = await ReadFileAsync(file, cancel).ConfigureAwait(false);
             if ((totalLength += text.Length) > BytesMax)
-                throw new BadInputException($"The documents that 'run' names have more than {BytesMax} bytes, the limit of every node.");
+                throw new BadInputException($"The documents that are included with 'run' exceed the limit of {BytesMax} bytes in total.");
             foreach (var next in WorkflowDocument.PathsIn(text, WorkflowDocument.FormatOf(path)))
                 pendingPaths.Enqueue(IncludedPath.Of(path, next));
         }
@@ -99,7 +99,7 @@ internal sealed class DocumentFile
         {
             bytes.Write(buffer, 0, read);
             if (bytes.Length > BytesMax)
-                throw new BadInputException($"{name} has more than {BytesMax} bytes, the limit of every node. Split it.");
+                throw new BadInputException($"{name} exceeds the size limit of {BytesMax} bytes. Split it.");
         }
 
         return TextDecoding.Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length), out var error)

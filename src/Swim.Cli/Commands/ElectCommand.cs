@@ -10,7 +10,7 @@ internal static class ElectCommand
     {
         var command = new Command(
             "elect",
-            "Recommends a node as the central scheduler: each member votes for its nearest. Changes nothing.");
+            "Recommends a node as the central scheduler: each member votes for the node nearest to it. Changes nothing.");
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
             run.Print(await run.WaitForReplyAsync(run.Client.ElectAsync(deadline)).ConfigureAwait(false), ElectionText.Write);

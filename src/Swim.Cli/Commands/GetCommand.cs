@@ -48,11 +48,11 @@ internal sealed class GetCommand
     private string? FindUsageError(bool hasId, Func<Option, bool> has) =>
         hasId == has(_key) ? "Give the ID of a workflow or --key, but not both."
         : has(_wait) && has(_task) ? "--wait and --task cannot be combined. Wait first, then get the task."
-        : has(_wait) && has(_input) ? "--wait and --input cannot be combined: the input is known from the start."
+        : has(_wait) && has(_input) ? "--wait and --input cannot be combined: the input is available without waiting."
         : has(_attempt) && !(has(_input) && has(_task)) ? "--attempt needs --input and --task."
         : has(_steps.SingleStep) && (has(_wait) || has(_task) || has(_input)) ? "--step cannot be combined with --wait, --task or --input."
         : _steps.ListOptions.FirstOrDefault(has) is { } listOption && (has(_steps.SingleStep) || has(_task) || has(_input))
-            ? $"{listOption.Name} chooses from the list of steps, which --step, --task and --input do not show."
+            ? $"{listOption.Name} filters the list of steps, so it cannot be combined with --step, --task or --input."
         : null;
 
     private async Task<int> ShowAsync(CommandRun run, ParseResult parsed, CancellationToken deadline)

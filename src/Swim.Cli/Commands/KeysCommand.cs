@@ -99,7 +99,7 @@ internal sealed class KeysCommand(CommandRunner runner, Terminal terminal)
     {
         if (string.IsNullOrEmpty(keysFile))
             throw new BadInputException(
-                $"Name the members' current keys file with --keys-file or {FileVariable}. Its first key encrypts the new one on the way.");
+                $"Give the members' current keys file in --keys-file or {FileVariable}. Its first key encrypts the new key in transit.");
         var errors = new List<string>();
         return KeyParcel.Pack(newKeyFile, keysFile, errors) ?? throw new BadInputException(string.Join(' ', errors));
     }

@@ -45,7 +45,7 @@ internal sealed class LeaveCommand
         var response = await run.WaitForReplyAsync(node.LeaveAsync(new LeaveRequest { Cancel = isCancel }, cancel)).ConfigureAwait(false);
         if (!isCancel) response = await WaitAsync(run, node, response, cancel).ConfigureAwait(false);
         run.Print(response, static (writer, result) =>
-            writer.WriteLine(result.Left ? "left: its data was moved, and it exits" : "stays, and accepts tasks"));
+            writer.WriteLine(result.Left ? "left: the node has moved its data and is exiting" : "stays in the cluster and accepts tasks"));
         return ExitCode.Ok;
     }
 
@@ -74,7 +74,8 @@ internal sealed class LeaveCommand
 
     private static string DescribeRemainingWork(LeaveResponse response)
     {
-        if (response is { TasksRunning: 0, Buckets: 0 }) return "its data was moved, but no other member has confirmed yet that it leaves";
+        if (response is { TasksRunning: 0, Buckets: 0 })
+            return "its data was moved, but no other member has acknowledged its departure yet";
         var waits = response.Waits.Select(static wait => string.Create(
             CultureInfo.InvariantCulture,
             $"{wait.Buckets} for {Printable.Line(wait.Name.Length > 0 ? wait.Name : wait.NodeId)} ({EnumText.Of(wait.State)})"));

@@ -73,11 +73,11 @@ internal static class LogsCommand
     private static bool IsMissing(GetLogsResponse logs) => logs.Attempt > logs.LatestAttempt && logs is { Next: 0, Error: null };
 
     private static BadInputException NoSuchAttempt(GetLogsResponse logs) =>
-        new($"There is no attempt {logs.Attempt}: the task has had {logs.LatestAttempt}.");
+        new($"There is no attempt {logs.Attempt}: the task's attempt count is {logs.LatestAttempt}.");
 
     private static void Write(TextWriter writer, GetLogsResponse logs)
     {
-        if (logs.Dropped > 0) writer.WriteLine($"({logs.Dropped} earlier entries are not kept)");
+        if (logs.Dropped > 0) writer.WriteLine($"({logs.Dropped} earlier entries were discarded)");
         foreach (var entry in logs.Entries)
         {
             var prefix = $"{UtcTimestamp.Text(entry.UnixMs)} {Printable.Line(entry.Level),-6}";

@@ -26,7 +26,7 @@ internal static class NewCommand
     }
 
     private static string NextSteps(string directory) => $"""
-        Wrote {directory}. Run each of these in a terminal of its own:
+        Wrote {directory}. Run each of these commands in a separate terminal:
           swim dev
           dotnet run --project "{directory}"
           swim run "{Path.Combine(directory, "workflow.yaml")}"
@@ -37,7 +37,7 @@ internal static class NewCommand
         try
         {
             if (File.Exists(directory) || Directory.CreateDirectory(directory).EnumerateFileSystemInfos().Any())
-                throw new BadInputException($"{directory} exists and is not an empty directory. Name another.");
+                throw new BadInputException($"{directory} exists and is not an empty directory. Specify a new or empty directory.");
             foreach (var name in Files) File.WriteAllText(Path.Combine(directory, name), ReadTemplate(name));
         }
         catch (Exception exception) when (FileErrors.IsFileError(exception))

@@ -47,6 +47,6 @@ internal sealed class NodeArgument
         if (member.State is MemberState.Alive or MemberState.Suspect) return member;
         var argument = ShellText.Argument(nameOrId) == nameOrId ? nameOrId : member.NodeId;
         throw new BadInputException(
-            $"Member {nameOrId} is {EnumText.Of(member.State)}. Start it again, or take it out with 'swim remove {argument}'.");
+            $"Member {nameOrId} is {EnumText.Of(member.State)}. Start it again, or remove it with 'swim remove {argument}'.");
     }
 }

@@ -93,7 +93,7 @@ internal static class NodeCommand
         var error = (failure as SocketException ?? failure.InnerException as SocketException
             ?? failure.InnerException?.InnerException as SocketException)?.SocketErrorCode;
         if (error == SocketError.AddressNotAvailable)
-            return $"--bind {options.Bind} is not an address of this machine: use one that is, or 0.0.0.0 for all.";
+            return $"--bind {options.Bind} is not an address of this machine: use a local address, or 0.0.0.0 for all interfaces.";
         // A bare SocketException comes from the UDP membership socket. The web server wraps its exception, and names the address in the
         // message.
         var (option, port) = failure is SocketException ? ("--udp-port", options.UdpPort)
@@ -177,7 +177,8 @@ internal static class NodeCommand
     {
         if (terminal.ErrorScreen is not null && node.Parts is { Options: { Tls: TlsMode.On, Seeds: [] }, Security: { } security })
             terminal.Error.WriteLine(
-                $"For an hour, others join with (later: swim token join)\n  swim node --join {security.NewJoinToken()}");
+                $"To add a node, run this command within an hour. After that, create a new token with 'swim token join'.\n"
+                + $"  swim node --join {security.NewJoinToken()}");
     }
 
     private static async Task PrintReadyAsync(NodeHost node, NodeOptions options, TextWriter output)

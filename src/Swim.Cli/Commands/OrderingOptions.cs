@@ -82,7 +82,7 @@ internal sealed class OrderingOptions
     private static IfKeyExists ParseRule(string? text) =>
         text is null ? IfKeyExists.Unspecified
         : Rules.FirstOrDefault(rule => NormalizeRuleName(rule.Key) == NormalizeRuleName(text)) is { Key: not null } match ? match.Value
-        : throw new BadInputException($"--if-key-exists '{text}' is no rule: use {string.Join(", ", Rules.Keys)}.");
+        : throw new BadInputException($"--if-key-exists '{text}' is not a valid rule: use {string.Join(", ", Rules.Keys)}.");
 
     private static long ParseMilliseconds(string text) => DurationText.TryParse(text, out var delay) && delay.TotalMilliseconds >= 1
         ? (long)delay.TotalMilliseconds

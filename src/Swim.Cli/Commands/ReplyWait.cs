@@ -68,7 +68,7 @@ internal static class ReplyWait
         run.Print(response, (writer, _) =>
         {
             if (response.WorkflowId != requestedId)
-                run.Terminal.Error.WriteLine(Printable.Line($"swim: A later run, {response.WorkflowId}, took the request."));
+                run.Terminal.Error.WriteLine(Printable.Line($"swim: A later run, {response.WorkflowId}, received the request."));
             if (response.Reply.Error is { } error) run.Terminal.Error.WriteLine(Printable.Line($"swim: {error.Code}: {error.Message}"));
             else writer.WriteLine(ControlCharacters.Escape(response.Reply.Json));
         });

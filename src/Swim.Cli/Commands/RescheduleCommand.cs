@@ -27,7 +27,7 @@ internal static class RescheduleCommand
                 Reason = parsed.GetValue(reason) ?? "",
             };
             if (request.AtUnixMs > (TimeProvider.System.GetUtcNow() + WorkflowLimits.WaitMax).ToUnixTimeMilliseconds())
-                throw new BadInputException($"A workflow can be moved at most {WorkflowLimits.WaitMax.Days} days ahead.");
+                throw new BadInputException($"A workflow can be rescheduled at most {WorkflowLimits.WaitMax.Days} days ahead.");
             var response = await run.WaitForReplyAsync(run.Client.RescheduleAsync(request, deadline)).ConfigureAwait(false);
             run.Print(response, (writer, _) => writer.WriteLine($"{request.WorkflowId}  {DescribeOutcome(request, response)}"));
             return response.Moved ? ExitCode.Ok : ExitCode.Failed;
@@ -36,8 +36,8 @@ internal static class RescheduleCommand
     }
 
     private static string DescribeOutcome(RescheduleWorkflowRequest request, RescheduleWorkflowResponse response) =>
-        !response.Moved ? "waits for no delay and no retry, so nothing has changed. "
-            + "A delay inside a workflow method can't be moved: let the method use TryWaitForAsync, and send it a signal"
+        !response.Moved ? "is not waiting for a delay or a retry, so nothing has changed. "
+            + "A delay inside a workflow method can't be rescheduled: use TryWaitForAsync in the method, and send it a signal"
         : request.AtUnixMs <= TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds() ? "is due now"
         : $"is due at {UtcTimestamp.Text(request.AtUnixMs)}";
 

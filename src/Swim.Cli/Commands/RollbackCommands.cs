@@ -43,7 +43,7 @@ internal static class RollbackCommands
         {
             // An unset shell variable must not roll back the whole workflow.
             if (taskOf(parsed) is { } taskId && string.IsNullOrWhiteSpace(taskId))
-                throw new BadInputException("The task is empty, so nothing was done.");
+                throw new BadInputException("The task argument is empty, so nothing was done. 'swim get' shows the tasks.");
             var request = new RollbackWorkflowRequest
             {
                 Namespace = id.Namespace(parsed),

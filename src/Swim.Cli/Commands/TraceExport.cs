@@ -23,7 +23,7 @@ internal static class TraceExport
 
         // The SDK would fall back to its default address. This is only a warning, because a variable that is meant for other programs must
         // not keep a node from starting.
-        warnings.WriteLine($"swim node: no traces are sent, because {variable} is no address such as http://collector:4317.");
+        warnings.WriteLine($"swim node: no traces are sent, because {variable} is not a URL such as http://collector:4317.");
         return null;
     }
 

@@ -37,7 +37,7 @@ internal sealed class UiInvoker(SwimClient client, bool allowChanges, Cancellati
         where TResponse : class
     {
         if (!allowChanges && ApiMethods.RoleOf(method.Name) > Role.Read)
-            throw ApiErrors.Of(StatusCode.PermissionDenied, "PERMISSION_DENIED", "'swim ui' only reads. Start it with --allow-changes.");
+            throw ApiErrors.Of(StatusCode.PermissionDenied, "PERMISSION_DENIED", "'swim ui' is read-only. Start it with --allow-changes.");
         try
         {
             return await client.Caller

@@ -28,7 +28,7 @@ internal static class WorkersCommand
         foreach (var group in response.Groups)
             table.Add(group.Pool, group.NodeName, $"{group.Slots}", WorkersOf(group), ListOf(group.Capabilities), ListOf(group.Tasks));
         if (response.Groups.Count > 0) table.WriteTo(writer);
-        else writer.WriteLine("No workers. 'swim new worker' writes a project for one.");
+        else writer.WriteLine("No workers. 'swim new worker' creates a worker project.");
     }
 
     private static string WorkersOf(WorkerGroup group) => group switch

@@ -53,7 +53,7 @@ internal sealed class WorkflowFilter
     public static WorkflowState ParseState(string text) => States.TryGetValue(text.ToUpperInvariant(), out var state)
         ? state
         : throw new BadInputException(
-            $"--state '{text}' is not a state of a workflow: use {string.Join(", ", States.Keys)}.{NearestName.Suggest(text, States.Keys)}");
+            $"--state '{text}' is not a workflow state: use {string.Join(", ", States.Keys)}.{NearestName.Suggest(text, States.Keys)}");
 
     /// <summary>Throws if an option has an empty value, so that an unset shell variable doesn't select all workflows.</summary>
     public void RejectEmptyOptions(ParseResult parsed)
@@ -99,7 +99,8 @@ internal sealed class WorkflowFilter
     private static WorkflowActivity ParseActivity(string text) => Activities.TryGetValue(text.ToUpperInvariant(), out var activity)
         ? activity
         : throw new BadInputException(
-            $"--activity '{text}' is no activity: use {string.Join(", ", Activities.Keys)}.{NearestName.Suggest(text, Activities.Keys)}");
+            $"--activity '{text}' is not an activity: use {string.Join(", ", Activities.Keys)}."
+            + NearestName.Suggest(text, Activities.Keys));
 
     private static WorkflowState ParseStateOrSuggestActivity(string text) =>
         !States.ContainsKey(text.ToUpperInvariant()) && Activities.ContainsKey(text.ToUpperInvariant())

@@ -62,7 +62,7 @@ internal sealed class WorkflowIdArgument
         if (matches.Workflows.Count == 0 || (requireCertainty && matches.Incomplete)) throw NotFound(text, matches);
         if (matches.Incomplete)
             await run.Terminal.Error.WriteLineAsync(
-                $"swim: {DescribeUnreachable(matches)}; {text} may mean another workflow there").ConfigureAwait(false);
+                $"swim: {DescribeUnreachable(matches)}; {text} may also match a workflow in those buckets").ConfigureAwait(false);
         return matches.Workflows[0].WorkflowId;
     }
 
@@ -71,7 +71,7 @@ internal sealed class WorkflowIdArgument
         var description = text == Latest ? "workflow" : $"workflow whose ID starts with '{text}'";
         if (matches.Incomplete)
             return new SwimException(
-                StatusCode.Unavailable, "INCOMPLETE", $"{DescribeUnreachable(matches)}: try again later, or give the whole ID.", true);
+                StatusCode.Unavailable, "INCOMPLETE", $"{DescribeUnreachable(matches)}: try again later, or give the full ID.", true);
         return new SwimException(
             StatusCode.NotFound, "WORKFLOW_NOT_FOUND", $"This namespace has no {description}. 'swim list' shows its workflows.", false);
     }

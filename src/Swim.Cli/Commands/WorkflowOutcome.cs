@@ -24,7 +24,7 @@ internal static class WorkflowOutcome
     public static Task<Workflow> WaitUntilFinishedAsync(CommandRun run, string workflowId, string @namespace, CancellationToken cancel) =>
         WithWatchHintAsync(run, workflowId, @namespace, () =>
         {
-            var label = $"Waiting for the end of {ShortId.OfWorkflow(workflowId)}; Ctrl-C leaves it running";
+            var label = $"Waiting for {ShortId.OfWorkflow(workflowId)} to finish; Ctrl-C leaves it running";
             return WaitIndicator.ShowAsync(run.Terminal, label, run.Client.WaitAsync(workflowId, @namespace, cancel));
         });
 

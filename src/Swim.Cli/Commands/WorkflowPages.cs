@@ -23,7 +23,7 @@ internal static class WorkflowPages
             request.PageSize = Math.Min(limit - all.Workflows.Count, PageSizeMax);
             var page = await client.ListAsync(request, cancel).ConfigureAwait(false);
             if (!page.Workflows.All(workflow => IsMatch(request, workflow)))
-                throw new BadInputException("--activity and --key need a node of version 0.5 or later. The node that answered is older.");
+                throw new BadInputException("--activity and --key need a node of version 0.5 or later. Upgrade the connected node.");
             all.Workflows.AddRange(page.Workflows.Take(request.PageSize));
             all.NextPageToken = page.NextPageToken;
             all.FilteredByTime = page.FilteredByTime;

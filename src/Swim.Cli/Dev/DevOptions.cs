@@ -55,7 +55,7 @@ internal sealed record DevOptions(int? Nodes, int Port, string? Data, bool Allow
         var last = PortOf(nodes - 1) + PortsPerNode - 1;
         if (Port < 0 || last > ushort.MaxValue)
             throw Invalid(
-                $"--port {Port} is out of range: {nodes} nodes need 1 to {ushort.MaxValue - last + Port}, or 0 for any free ones.");
+                $"--port {Port} is out of range: {nodes} nodes need 1 to {ushort.MaxValue - last + Port}, or 0 for any free ports.");
         return [.. Enumerable.Range(0, nodes).SelectMany(node => Enumerable.Range(PortOf(node), PortsPerNode))];
     }
 

@@ -27,7 +27,8 @@ internal static class DevText
         var lines = new List<string>
         {
             string.Create(CultureInfo.InvariantCulture,
-                $"ready: {nodes.Count} {(nodes.Count == 1 ? "node" : "nodes")} after {startupTime.TotalSeconds:0.0} s, data in {directory.Path}{(directory.IsTemporary ? " until the end" : "")}"),
+                $"ready: {nodes.Count} {(nodes.Count == 1 ? "node" : "nodes")} after {startupTime.TotalSeconds:0.0} s, ")
+                + $"data in {directory.Path}{(directory.IsTemporary ? " (deleted on exit)" : "")}",
         };
         lines.AddRange(nodes.Select(static node => $"  {node.Name,-4} grpc {Address(node.GrpcPort),-16} http {Address(node.HttpPort)}"));
         lines.Add($"in a browser: {DashboardUrl(nodes[0])}");

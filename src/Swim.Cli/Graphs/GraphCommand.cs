@@ -67,6 +67,6 @@ internal sealed class GraphCommand
         (null or "text", _) => TextGraph.Write,
         ("dot", _) => DotGraph.Write,
         ("svg", _) => SvgGraph.Write,
-        _ => throw new BadInputException($"--as '{kind}' is not a kind of drawing: use text, dot or svg."),
+        _ => throw new BadInputException($"--as '{kind}' is not a graph format: use text, dot or svg."),
     };
 }

@@ -12,7 +12,7 @@ internal sealed class LayoutBudget
     public void Charge(int vertices, int arrows)
     {
         if ((_vertices += vertices) > VerticesMax || (_arrows += arrows) > ArrowsMax)
-            throw new BadInputException($"An SVG has room for {VerticesMax} tasks and {ArrowsMax} arrows; a long arrow counts as a task "
-                + "in each step that it passes. Use --as dot or --as text.");
+            throw new BadInputException($"An SVG is limited to {VerticesMax} tasks and {ArrowsMax} arrows; a long arrow counts as a task "
+                + "in each layer that it crosses. Use --as dot or --as text.");
     }
 }

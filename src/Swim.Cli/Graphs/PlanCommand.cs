@@ -54,6 +54,6 @@ internal static class PlanCommand
 
         PlanText.Write(run.Terminal.Out, plan);
         if (clusterError is not null)
-            run.Terminal.Error.WriteLine(Printable.Line($"swim: The plan does not say who would run it. {clusterError}"));
+            run.Terminal.Error.WriteLine(Printable.Line($"swim: Cannot determine which nodes could run the tasks. {clusterError}"));
     }
 }

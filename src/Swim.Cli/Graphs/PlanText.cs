@@ -66,7 +66,7 @@ internal static class PlanText
     private static string DescribeExecutors(JsonNode runsOn)
     {
         var (count, workers) = ((int)runsOn["node_count"]!, PlanJson.ReadStrings(runsOn["workers"]));
-        if (count == 0) return $"nobody now; it needs {runsOn["missing"]}";
+        if (count == 0) return $"no node is available; the task needs {runsOn["missing"]}";
         var nodes = count > NamedMax ? $"{count} nodes" : string.Join(", ", PlanJson.ReadStrings(runsOn["nodes"]));
         return $"{nodes} (slots: {runsOn["slots"]}){(workers.Count == 0 ? "" : "; workers ")}{string.Join(", ", workers)}";
     }

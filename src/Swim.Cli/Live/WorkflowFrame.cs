@@ -176,7 +176,7 @@ public static class WorkflowFrame
             .AddIfFits(Invariant($" {done}/{total}"), columns)
             .AddIfFits(failed == 0 ? "" : Invariant($"  {failed} failed"), columns, Tint.Bad)
             .AddIfFits(FormatCount(workflow, TaskState.Running, "running"), columns, Tint.Busy)
-            .AddIfFits(FormatCount(workflow, TaskState.RetryWait, "to be tried again"), columns, Tint.Warn);
+            .AddIfFits(FormatCount(workflow, TaskState.RetryWait, "waiting to retry"), columns, Tint.Warn);
     }
 
     private static string FormatCount(Workflow workflow, TaskState state, string label) =>

@@ -35,7 +35,7 @@ internal sealed class DropUnreadableCommand(CommandRunner runner, Terminal termi
             var workflows = Drop(parsed.GetRequiredValue(directory), parsed.GetValue(onlyOwner));
             terminal.Out.WriteLine(isJson
                 ? new JsonObject { ["workflows"] = workflows }.ToJsonString()
-                : FormattableString.Invariant($"{workflows} unreadable workflows were given up. All that is left can be read."));
+                : FormattableString.Invariant($"{workflows} unreadable workflows were discarded. All remaining workflows are readable."));
             return ExitCode.Ok;
         }));
         return command;
@@ -45,14 +45,15 @@ internal sealed class DropUnreadableCommand(CommandRunner runner, Terminal termi
     {
         if (inspect(directory) is not { Faults: [], Owner: { } owner })
             throw new BadInputException(
-                $"The log or checkpoint in {directory} is damaged; 'swim log verify' shows where. Let the node mend it first.");
+                $"The log or checkpoint in {directory} is damaged; 'swim log verify' shows where. Start the node to repair it first.");
         try
         {
             using var disk = LinuxDisk.OpenDirectory(directory);
             if (isOnlyOwner || !NodeIdentity.KnowsOthers(disk))
                 return UnreadableEntryRemover.Run(disk, owner, new NodeOptions().Memory.Bytes);
             throw new BadInputException(
-                "This node has other members. Start it: it copies what it cannot read from the other owners. With --replicas 1, add --only-owner.");
+                "This node has other members. Start it, and it restores the unreadable workflows from the other owners. "
+                + "With --replicas 1, add --only-owner.");
         }
         catch (Exception failure) when (failure is DiskException or CorruptLogException)
         {

@@ -47,7 +47,7 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
             var workflows = Unarchive(parsed.GetRequiredValue(directory));
             terminal.Out.WriteLine(isJson
                 ? new JsonObject { ["workflows"] = workflows }.ToJsonString()
-                : FormattableString.Invariant($"{workflows} ended workflows were moved into the checkpoint. No history file is left."));
+                : FormattableString.Invariant($"{workflows} finished workflows were moved into the checkpoint. No history files remain."));
             return ExitCode.Ok;
         }));
         return command;
@@ -57,7 +57,7 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
     {
         var inspection = Inspect(directory, StoredBuckets.Verify);
         if (inspection is not { Faults: [], Owner: { } owner })
-            throw new BadInputException($"{directory} is damaged; 'swim log verify' shows where. Let the node mend it first.");
+            throw new BadInputException($"{directory} is damaged; 'swim log verify' shows where. Start the node to repair it first.");
         try
         {
             using var disk = LinuxDisk.OpenDirectory(directory);

@@ -33,7 +33,8 @@ internal static class LogText
     {
         WriteErrors(writer, inspection);
         var torn = inspection.Segments.Sum(static file => file.TornBytes);
-        if (torn > 0) writer.WriteLine($"the next start removes {FormatNumber(torn)} bytes of a write that a crash interrupted");
+        if (torn > 0)
+            writer.WriteLine($"the next startup removes {FormatNumber(torn)} bytes of a write that a crash interrupted");
         if (inspection.Faults.Count == 0)
             writer.WriteLine($"ok: records {FormatNumber(inspection.Segments.Sum(static file => file.Records))}, buckets of the checkpoint {FormatNumber(inspection.Checkpoint?.Parts.Sum(static part => part.Buckets) ?? 0)}");
     }

@@ -31,14 +31,14 @@ internal sealed class RestampCommand(CommandRunner runner, Terminal terminal, Fu
     }
 
     private static string Text(Restamped result) => result.AheadMs == 0
-        ? "No timestamp lies in the future. Nothing was changed."
+        ? "No timestamps are in the future. Nothing was changed."
         : FormattableString.Invariant(
-            $"Timestamps were up to {result.AheadMs / 1_000} s in the future. {result.Cells} cells were stamped anew.");
+            $"Timestamps were up to {result.AheadMs / 1_000} s in the future. {result.Cells} cells were given new timestamps.");
 
     private Restamped Restamp(string directory)
     {
         if (verify(directory) is not { Faults: [], Owner: { } owner })
-            throw new BadInputException($"{directory} is damaged; 'swim log verify' shows where. Let the node mend it first.");
+            throw new BadInputException($"{directory} is damaged; 'swim log verify' shows where. Start the node to repair it first.");
         try
         {
             using var disk = LinuxDisk.OpenDirectory(directory);

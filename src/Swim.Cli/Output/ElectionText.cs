@@ -16,7 +16,8 @@ internal static class ElectionText
         foreach (var nonVoters in election.Voters.Where(static voter => voter.Problem.Length > 0).GroupBy(static voter => voter.Problem))
             TableNote.Write(writer, nonVoters.Select(static voter => voter.Name), $"no new vote. {Printable.Line(nonVoters.Key)}");
         writer.WriteLine(election.Candidates is [var leader, ..]
-            ? $"{Printable.Line(leader.Name)} leads. To make it the centre, restart it with --orchestrator centralized."
-            : "No member that is up has a vote. Try again.");
+            ? $"{Printable.Line(leader.Name)} has the most votes. "
+                + "To make it the central scheduler, restart it with --orchestrator centralized."
+            : "No running member has voted. Try again.");
     }
 }

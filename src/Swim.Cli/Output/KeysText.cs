@@ -29,6 +29,6 @@ public static class KeysText
         var failedCount = response.Members.Count(static member => !member.Done);
         if (failedCount > 0)
             writer.WriteLine(
-                $"{failedCount} of {response.Members.Count} members did not answer as expected. Repeat the command when they can.");
+                $"{failedCount} of {response.Members.Count} members failed or did not respond. Fix the errors above, then try again.");
     }
 }

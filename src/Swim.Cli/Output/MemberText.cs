@@ -10,13 +10,13 @@ public static class MemberText
     public static void Write(TextWriter writer, Member member)
     {
         var table = new TextTable(
-            "node", $"{Printable.Line(member.Name)} ({Printable.Line(member.NodeId)}){(member.Self ? ", the answering node" : "")}");
+            "node", $"{Printable.Line(member.Name)} ({Printable.Line(member.NodeId)}){(member.Self ? ", the connected node" : "")}");
         table.Add("state", EnumText.Of(member.State) + (member.Leaving ? ", leaving" : member.Draining ? ", accepts no new tasks" : "")
             + (member.Flapping ? $", {TableNote.Flapping}" : ""));
         table.Add("addresses", $"{member.Host}, gRPC {FormatNumber(member.GrpcPort)}, HTTP {FormatNumber(member.HttpPort)}, UDP {FormatNumber(member.UdpPort)}");
         table.Add("zone", member.Zone.Length == 0 ? "-" : member.Zone);
         table.Add("weight", FormatNumber(member.Weight));
-        if (member.CentreShare > 0) table.Add("centre", $"asks to plan {FormatNumber(member.CentreShare)} % of all workflows");
+        if (member.CentreShare > 0) table.Add("centre", $"configured to plan {FormatNumber(member.CentreShare)} % of all workflows");
         if (member.Ephemeral) table.Add("disk", "ephemeral: leaves when it stops");
         table.Add("slots", FormatNumber(member.Slots));
         table.Add("can also run", member.Capabilities.Count == 0 ? "-" : string.Join(", ", member.Capabilities));

@@ -35,7 +35,7 @@ internal static class MethodText
     }
 
     public static string CountsOf(GetWorkflowStatusResponse status) =>
-        Invariant($"{status.StepCount - status.OpenStepCount} of {status.StepCount} steps ended");
+        Invariant($"{status.StepCount - status.OpenStepCount} of {status.StepCount} steps finished");
 
     private static void WriteTable(TextWriter writer, IReadOnlyList<StepDetails> steps, string namespaceName)
     {

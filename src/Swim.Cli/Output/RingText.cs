@@ -27,7 +27,7 @@ public static class RingText
         var overloaded = ring.Members.Where(static member => member.BucketsEvenBound > 0 && member.BucketsHeld > member.BucketsEvenBound);
         if (ring.Centre.Length == 0)
             WriteNote(writer, overloaded,
-                "more than 1.10 times an even share, because replicas are spread over zones and no node stores one twice");
+                "more than 1.10 times an even share, because replicas are spread over zones and no node stores a bucket twice");
         WriteNote(writer, ring.Members.Where(static member => member.Flapping), TableNote.Flapping);
         WriteNote(writer, ring.Members.Where(member => ring.OnOtherRings.Contains(member.NodeId)), "last reported a different ring");
         if (ring.Changing) writer.WriteLine("members joined or left: the ring is about to change");
@@ -35,11 +35,12 @@ public static class RingText
 
     private static string DescribeCentralRole(GetRingResponse ring, RingMember member)
     {
-        if (ring.Centre == member.NodeId) return $"the centre, first owner of {FormatNumber(member.CentreShare)} % of the buckets";
-        if (ring.Changing) return "asks to be the centre";
+        if (ring.Centre == member.NodeId)
+            return $"the central scheduler, first owner of {FormatNumber(member.CentreShare)} % of the buckets";
+        if (ring.Changing) return "configured as the central scheduler";
         return ring.Centre.Length > 0
-            ? "asks to be the centre, but a member with a lower ID does too"
-            : "asks to be the centre, but a member is older than 0.4: upgrade or remove it";
+            ? "configured as the central scheduler, but a member with a lower ID takes precedence"
+            : "configured as the central scheduler, but a member is older than 0.4: upgrade or remove it";
     }
 
     private static void WriteNote(TextWriter writer, IEnumerable<RingMember> members, string note) =>

@@ -19,7 +19,7 @@ internal static class RollbackText
         writer.WriteLine(CountsOf(rollback));
         if (rollback.Failed == 0) return;
         var command = Printable.Line($"swim retry {workflow.WorkflowId}{ShellText.NamespaceOption(workflow.Namespace)}");
-        writer.WriteLine($"ROLLBACK_FAILED: try again with '{command}', or settle it by hand and use 'swim waive'");
+        writer.WriteLine($"ROLLBACK_FAILED: try again with '{command}', or reverse the effect manually and use 'swim waive'");
     }
 
     public static string CountsOf(Rollback? rollback) => rollback is null

@@ -24,7 +24,7 @@ internal sealed class CreateScheduleCommand(Command command)
     private readonly Option<string> _overlap =
         AddStringOption(command, "--overlap", "POLICY", "Overlap policy: skip (default), queue, cancel_running or allow.");
     private readonly Option<string> _catchUp =
-        AddStringOption(command, "--catch-up", "TICKS", "Missed occurrences to run: latest (default), all or none.");
+        AddStringOption(command, "--catch-up", "POLICY", "Missed occurrences to run: latest (default), all or none.");
     private readonly Option<string> _window = AddStringOption(
         command, "--catch-up-window", "TIME", "Maximum age of a missed occurrence to run.");
     private readonly HandlerOptions _handlers = new(command);

@@ -74,7 +74,7 @@ internal sealed class ScheduleCommand(CommandRunner runner)
             To = parsed.GetValue(to),
             DryRun = parsed.GetValue(dryRun),
         }, cancel), static (writer, result) =>
-            writer.WriteLine(Printable.Line($"{result.Name}  {result.BackfillLeft} ticks in that time")));
+            writer.WriteLine(Printable.Line($"{result.Name}  {result.BackfillLeft} occurrences in that period")));
     }
 
     private Command List()

@@ -31,7 +31,8 @@ internal sealed class LocalKeys(ParseResult parsed, Func<string, string?> enviro
         ({ } path, _) => KeysFile.Read(path),
         (_, { } keys) => KeysFile.ParseList(KeysVariable, keys),
         _ => throw new BadInputException(
-            $"There are no keys at {Files.Keys}. Run this beside a node with TLS, as its user, or give {DataOption} or {FileOption}."),
+            $"There are no keys at {Files.Keys}. Run this command on the machine of a node that uses TLS, as the node's user, "
+                + $"or give {DataOption} or {FileOption}."),
     });
 
     /// <summary>The cluster's name and addresses as the local node last saved them, or null if there is no such file.</summary>

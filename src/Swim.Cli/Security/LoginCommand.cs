@@ -50,7 +50,7 @@ internal sealed class LoginCommand(CommandRunner runner, ConnectionOptions conne
         file.Write(contexts);
         var json =
             new JsonObject { ["context"] = name, ["name"] = token.Name, ["grants"] = token.Grants, ["expires"] = $"{token.Expires:s}Z" };
-        var text = Printable.Line($"using {name} as {token.Name}, who may '{token.Grants}' until {token.Expires:u}");
+        var text = Printable.Line($"using {name} as {token.Name}, with the grants '{token.Grants}' until {token.Expires:u}");
         await terminal.Out.WriteLineAsync(run.IsJson ? json.ToJsonString() : text).ConfigureAwait(false);
         return ExitCode.Ok;
     }

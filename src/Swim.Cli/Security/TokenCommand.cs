@@ -54,7 +54,8 @@ internal sealed class TokenCommand(CommandRunner runner, ConnectionOptions conne
         {
             var argument = ClusterToken.Clean(parsed.GetRequiredValue(idArgument));
             var id = ClusterToken.TryParseId(argument, out _) ? argument
-                : ClusterToken.Read(argument)?.IdText ?? throw new BadInputException("ID must be 16 hexadecimal digits, or a whole token.");
+                : ClusterToken.Read(argument)?.IdText
+                    ?? throw new BadInputException("ID must be 16 hexadecimal digits, or the token itself.");
             var response = await run.WaitForReplyAsync(run.Client.RevokeTokenAsync(id, deadline)).ConfigureAwait(false);
             run.Print(response,
                 (writer, _) => writer.WriteLine(response.Durable ? $"revoked {id}" : $"revoked {id}, so far on one node only"));
@@ -102,7 +103,7 @@ internal sealed class TokenCommand(CommandRunner runner, ConnectionOptions conne
     {
         var grants = Grants.Read(SettingText.Clean(text), out var error) ?? throw new BadInputException($"--may: {error}");
         if (grants.Role != Role.Admin && grants.MayUse(ToolCatalog.Shell))
-            terminal.Error.WriteLine("swim: shell:exec is as good as admin: its programs can read the cluster's keys");
+            terminal.Error.WriteLine("swim: shell:exec is equivalent to admin: its programs can read the cluster's keys");
         return ValidateText("--may", grants.ToString());
     }
 
@@ -115,6 +116,7 @@ internal sealed class TokenCommand(CommandRunner runner, ConnectionOptions conne
     {
         var json = new JsonObject { ["token"] = text, ["id"] = token.IdText, ["expires"] = $"{token.Expires:s}Z" };
         terminal.Out.WriteLine(isJson ? json.ToJsonString() : text);
-        if (!isJson) terminal.Error.WriteLine($"swim: holds until {token.Expires:u}; to end it sooner: swim token revoke {token.IdText}");
+        if (!isJson)
+            terminal.Error.WriteLine($"swim: the token is valid until {token.Expires:u}; to revoke it: swim token revoke {token.IdText}");
     }
 }

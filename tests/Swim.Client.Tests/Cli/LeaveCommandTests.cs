@@ -37,7 +37,8 @@ public sealed class LeaveCommandTests : IAsyncLifetime
     public async Task Leave_waits_until_the_node_has_left()
     {
         var run = await CliRun.OfAsync(["leave", "alpha", "-s", Server]);
-        Assert.Equal((0, $"left: its data was moved, and it exits{Environment.NewLine}", ""), (run.ExitCode, run.Out, run.Error));
+        Assert.Equal(
+            (0, $"left: the node has moved its data and is exiting{Environment.NewLine}", ""), (run.ExitCode, run.Out, run.Error));
         Assert.Equal(3, _asked.Count);
         Assert.All(_asked, static request => Assert.False(request.Cancel));
     }
@@ -69,7 +70,9 @@ public sealed class LeaveCommandTests : IAsyncLifetime
     [Fact]
     public async Task Leave_can_be_taken_back()
     {
-        Assert.Equal($"stays, and accepts tasks{Environment.NewLine}", (await CliRun.OfAsync(["leave", "--cancel", "-s", Server])).Out);
+        Assert.Equal(
+            $"stays in the cluster and accepts tasks{Environment.NewLine}",
+            (await CliRun.OfAsync(["leave", "--cancel", "-s", Server])).Out);
         Assert.True(Assert.Single(_asked).Cancel);
     }
 }

@@ -77,7 +77,7 @@ public sealed class LogCommandTests : IDisposable
 
         var verify = await CliRun.OfAsync(["log", "verify", Dir]);
         Assert.Equal(0, verify.ExitCode);
-        Assert.Contains("the next start removes", verify.Out, StringComparison.Ordinal);
+        Assert.Contains("the next startup removes", verify.Out, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -61,7 +61,7 @@ public sealed class LookTests : IAsyncLifetime
     public async Task Members_shows_all_that_is_known_of_one()
     {
         var lines = (await CliRun.OfAsync("", "members", "alpha", "-s", Server)).Out.Split(Environment.NewLine);
-        Assert.Matches(@"^node +alpha \(00000000000000aa\), the answering node$", lines[0]);
+        Assert.Matches(@"^node +alpha \(00000000000000aa\), the connected node$", lines[0]);
         Assert.Contains(lines, static line => Regex.IsMatch(line, "^protocol +1 to 2$"));
         Assert.Equal(["tag owner=a=b", "tag rack=r7"], lines.Where(static line => line.StartsWith("tag", StringComparison.Ordinal)).Select(static line => string.Join(' ', line.Split(' ', StringSplitOptions.RemoveEmptyEntries))));
         Assert.DoesNotContain(lines, static line => line.Contains("beta", StringComparison.Ordinal));
@@ -83,7 +83,8 @@ public sealed class LookTests : IAsyncLifetime
     public async Task Ring_says_what_is_odd_about_whom()
     {
         var lines = (await CliRun.OfAsync("", "ring", "-s", Server)).Out.Split(Environment.NewLine);
-        Assert.Contains("alpha: more than 1.10 times an even share, because replicas are spread over zones and no node stores one twice", lines);
+        Assert.Contains(
+            "alpha: more than 1.10 times an even share, because replicas are spread over zones and no node stores a bucket twice", lines);
         Assert.Contains("beta: flapping, no new tasks until 5 minutes after it was last dead", lines);
         Assert.Contains("beta: last reported a different ring", lines);
     }

@@ -53,7 +53,7 @@ public sealed class TraceExportTests : IDisposable
         var (exit, error) = await node.EndAsync("TERM");
 
         Assert.Equal(0, exit);
-        Assert.Contains("OTEL_EXPORTER_OTLP_ENDPOINT is no address", error);
+        Assert.Contains("OTEL_EXPORTER_OTLP_ENDPOINT is not a URL", error);
     }
 
     private DevProcess Start(string endpoint) => DevProcess.Start(

@@ -58,7 +58,7 @@ public sealed partial class BulkActionTests(TwoNodes nodes) : IDisposable
         var unseen = await FailAsync();
 
         Assert.Contains("nothing was done", await SwimAsync($"bulk retry --confirm {code}"));
-        Assert.Matches("(?s)left out 1 not in the preview.*delete: 1 done", await SwimAsync($"bulk delete --confirm {code}"));
+        Assert.Matches("(?s)not in the preview: 1.*delete: 1 done", await SwimAsync($"bulk delete --confirm {code}"));
         Assert.Equal([unseen.WorkflowId], IdsIn(await SwimAsync("list")));
     }
 

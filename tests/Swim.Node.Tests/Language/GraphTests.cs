@@ -66,7 +66,7 @@ public sealed class GraphTests(TwoNodes nodes)
     }
 
     [Theory]
-    [InlineData("--as svg", "room for 4000 tasks")]
+    [InlineData("--as svg", "limited to 4000 tasks")]
     [InlineData("--as png", "use text, dot or svg")]
     [InlineData("--as dot -o json", "cannot be combined")]
     [InlineData("--elements -1", "--elements")]

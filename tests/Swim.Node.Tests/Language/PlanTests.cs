@@ -48,7 +48,7 @@ public sealed class PlanTests(TwoNodes nodes)
           end  mail:send
             after_end_of: each
             when: $STATE[each] == 'FAILED'
-            runs_on: nobody now; it needs a worker for mail:send
+            runs_on: no node is available; the task needs a worker for mail:send
 
         """, await nodes.PrintAsync("plan", _file));
 
@@ -72,7 +72,7 @@ public sealed class PlanTests(TwoNodes nodes)
         closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var (code, printed, error) = await TwoNodes.SwimAtAsync($"{closed.LocalEndPoint}", "plan", _file);
         Assert.Equal((0, true, false), (code, printed.Contains("each  shell:exec"), printed.Contains("runs_on")));
-        Assert.Contains("does not say who would run it", error);
+        Assert.Contains("Cannot determine which nodes could run", error);
     }
 
     [Fact]

@@ -83,7 +83,7 @@ public sealed class MethodStreamTests(TwoNodes nodes)
         await worker.DecideAsync(Wait(2, "approval"), new() { Kind = Kind.Status, Json = "\"charged\"" }, Call(3));
         await worker.NextAssignmentAsync();
 
-        Assert.Contains("RUNNING: 1 of 3 steps ended", await PrintAsync(worker, "get", worker.Run));
+        Assert.Contains("RUNNING: 1 of 3 steps finished", await PrintAsync(worker, "get", worker.Run));
         Assert.Contains("4711", await PrintAsync(worker, "get", worker.Run, "--task", "step-1"));
         Assert.Contains("card accepted", await PrintAsync(worker, "logs", worker.Run, "step-1"));
         Assert.Contains("step-2  RUNNING: It waits for the event 'approval' (Shop.cs:17).", await PrintAsync(worker, "explain", worker.Run));

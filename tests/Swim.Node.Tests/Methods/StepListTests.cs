@@ -22,7 +22,7 @@ public sealed class StepListTests(TwoNodes nodes)
         await worker.DecideAsync(Wait(2, "approval"), new() { Kind = Kind.Status, Json = "\"charged\"" });
         await nodes.PrintAsync("signal", worker.Run, "aproval", "--namespace", worker.Name);
 
-        var text = await UntilAsync(worker, "1 of 2 steps ended");
+        var text = await UntilAsync(worker, "1 of 2 steps finished");
         Assert.Matches(@"\n1 +SUCCEEDED +1 +\S+Z .*Shop.cs:9 +charge\(n: 1\) -> ""x+…\n2 +WAITING .* event 'approval'\n", text);
         Assert.Contains("status \"charged\"\nwaits for step 2: event 'approval' (Shop.cs:17)\nsignals not received: 'aproval'\n", text);
         Assert.DoesNotContain('\e', text);
@@ -34,7 +34,7 @@ public sealed class StepListTests(TwoNodes nodes)
 
         await nodes.PrintAsync("signal", worker.Run, "approval", "--namespace", worker.Name);
         await worker.DecideAsync(new DecisionCommand { Kind = Kind.Return });
-        Assert.Contains("2 of 2 steps ended", await GetAsync(worker, "--wait"));
+        Assert.Contains("2 of 2 steps finished", await GetAsync(worker, "--wait"));
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class StepListTests(TwoNodes nodes)
     [InlineData("--step 0", "--step must be 1 or more")]
     [InlineData("--limit all", "is not a whole number")]
     [InlineData("--step 1 --wait", "--step cannot be combined")]
-    [InlineData("--open --input", "--open chooses from the list")]
+    [InlineData("--open --input", "--open filters the list")]
     [InlineData("--failed", "not the run of a workflow method")]
     public async Task Options_that_do_not_fit_are_refused_with_the_cause(string options, string cause)
     {

@@ -23,7 +23,7 @@ public sealed class WorkflowFrameTests
             │     └─ » tell                                              SKIPPED
             ├─ ◌ wait                     a-node-with-a-…  #1
             └─ ⊘ off                                                     CANCELLED
-            ██████████████░░░░░░░░░░░░ 5/9  1 failed  1 running  1 to be tried again
+            ██████████████░░░░░░░░░░░░ 5/9  1 failed  1 running  1 waiting to retry
             """,
             FrameSamples.Mixed(), FrameSamples.Setting(80));
     }
@@ -63,7 +63,7 @@ public sealed class WorkflowFrameTests
             |     `- > tell                                                       SKIPPED
             |- o wait                      a-node-with-a-long-name  #1
             `- / off                                                              CANCELLED
-            ################.............. 5/9  1 failed  1 running  1 to be tried again
+            ################.............. 5/9  1 failed  1 running  1 waiting to retry
             """,
             FrameSamples.Mixed(), FrameSamples.Setting(120, glyphs: Glyphs.Ascii));
     }
@@ -79,7 +79,7 @@ public sealed class WorkflowFrameTests
             ✗ send  alpha            #1    130 ms  TASK_FAILED: 550 �[2Jmailbox full
             ◌ wait  a-node-with-a-…  #1
             … 5 more: 1 PENDING, 2 SUCCEEDED, 1 CANCELLED, 1 SKIPPED
-            ██████████████░░░░░░░░░░░░ 5/9  1 failed  1 running  1 to be tried again
+            ██████████████░░░░░░░░░░░░ 5/9  1 failed  1 running  1 waiting to retry
             """,
             FrameSamples.Mixed(), FrameSamples.Setting(80, rows: 8));
     }

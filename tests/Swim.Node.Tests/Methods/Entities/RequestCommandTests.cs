@@ -19,7 +19,7 @@ public sealed class RequestCommandTests(TallyNode node)
         var repeated = V1.SignalWorkflowResponse.Parser.ParseJson(await node.PrintAsync([.. words, "-o", "json"]));
 
         Assert.Equal((ExitCode.Ok, "10"), (first.ExitCode, first.Out.TrimEnd()));
-        Assert.Equal($"swim: A later run, {runs[1]}, took the request.", first.Error.TrimEnd());
+        Assert.Equal($"swim: A later run, {runs[1]}, received the request.", first.Error.TrimEnd());
         Assert.Equal(("10", true, runs[1]), (repeated.Reply.Json, repeated.Existing, repeated.WorkflowId));
     }
 
