@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
@@ -10,9 +11,11 @@ namespace Swim.Core.Api;
 /// A workflow or schedule that this node has quarantined, because it repeatedly crashed or hung the node. The namespace and the schedule's
 /// name are empty if the node doesn't store it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Offender(WorkflowId Id, string Namespace, string Schedule);
 
 /// <summary>Reports that a quarantined workflow or schedule was deleted, which ends its quarantine.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OffenderDeleted(WorkflowId Id) : Notice;
 
 /// <summary>

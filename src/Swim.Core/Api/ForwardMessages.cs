@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -7,6 +8,7 @@ namespace Swim.Core.Api;
 /// A message that forwards a command to an owner of its bucket. The owner replies with a <c>ForwardAnswer</c> that has the same request
 /// number.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Forward(long Request, Command Command) : PeerMessage
 {
     /// <summary>The lowest request number. Owners up to release 0.3 omit past attempts from their replies to lower numbers.</summary>
@@ -22,6 +24,7 @@ public sealed record Forward(long Request, Command Command) : PeerMessage
 }
 
 /// <summary>The owner's reply to a <see cref="Forward"/> message.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ForwardAnswer(long Request, Reply Reply) : PeerMessage
 {
     internal override bool JoinsTurn => true;
@@ -31,6 +34,7 @@ public sealed record ForwardAnswer(long Request, Reply Reply) : PeerMessage
 /// Reports that an owner is still searching its history files for its part of a list, so that the requesting node doesn't try another
 /// owner.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ListUnderWay(long Request) : PeerMessage
 {
     /// <summary>The language level from which nodes understand this message.</summary>

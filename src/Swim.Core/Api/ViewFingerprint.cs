@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 
 namespace Swim.Core.Api;
@@ -6,6 +7,7 @@ namespace Swim.Core.Api;
 /// Computes a hash of a workflow's view. A watching client sends back the fingerprint of its last view, so that the node can wait until the
 /// view differs.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ViewFingerprint
 {
     /// <summary>

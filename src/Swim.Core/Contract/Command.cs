@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -6,6 +7,7 @@ namespace Swim.Core.Contract;
 /// The base type of the API requests that the core serves. A command comes from a client, or from another node that forwards it on a
 /// client's behalf. Every command gets exactly one <c>Reply</c>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Command
 {
     /// <summary>
@@ -30,6 +32,7 @@ public abstract record Command
 }
 
 /// <summary>A command that is forwarded to one owner of a bucket (a partition of the stored workflows), and served there.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record BucketCommand : Command
 {
     internal abstract int Bucket { get; }
@@ -53,6 +56,7 @@ public abstract record BucketCommand : Command
 /// <summary>A command that applies to one workflow.</summary>
 /// <param name="Namespace">The namespace to which the workflow was submitted.</param>
 /// <param name="Id">The workflow's ID, which determines its bucket and therefore its owners.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record WorkflowCommand(string Namespace, WorkflowId Id) : BucketCommand
 {
     internal override int Bucket => Buckets.BucketOf(Id.Place);
@@ -63,17 +67,20 @@ public abstract record WorkflowCommand(string Namespace, WorkflowId Id) : Bucket
 /// <summary>
 /// A command that applies to the cluster itself. It is served by an owner of the system bucket, which stores cluster-wide state.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record SystemCommand : BucketCommand
 {
     internal override int Bucket => Buckets.System;
 }
 
 /// <summary>The base type of the responses to a <see cref="Command"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Reply;
 
 /// <summary>
 /// Tells the host to deliver a reply to the caller whose command was passed to the core with <paramref name="CommandId"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Answer(long CommandId, Reply Reply) : Output
 {
     /// <summary>
@@ -84,6 +91,7 @@ public sealed record Answer(long CommandId, Reply Reply) : Output
 }
 
 /// <summary>How durable a write was when it was acknowledged. Each level includes the levels before it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum AckLevel : byte
 {
     /// <summary>No level was reached.</summary>

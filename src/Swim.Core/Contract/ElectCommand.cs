@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
@@ -6,15 +7,18 @@ namespace Swim.Core.Contract;
 /// <summary>
 /// One member's vote for the node that should be the centre, the optional central scheduler that plans workflows for the other nodes.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Ballot(NodeId Voter, NodeId Candidate);
 
 /// <summary>The number of votes that a live member has received from live members.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct VoteCount(NodeId Candidate, int Votes);
 
 /// <summary>
 /// Replaces the earlier vote of each listed voter, and then counts all votes for the central scheduler. The result is only a
 /// recommendation, and doesn't change which node is the central scheduler. The reply is <c>VotesCounted</c>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ElectCommand(IReadOnlyList<Ballot> Ballots) : SystemCommand
 {
     internal override bool IsRead => false;
@@ -35,6 +39,7 @@ public sealed record ElectCommand(IReadOnlyList<Ballot> Ballots) : SystemCommand
 }
 
 /// <summary>The reply to an <c>ElectCommand</c>. It lists the members that have votes, with the most votes first.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record VotesCounted(IReadOnlyList<VoteCount> Counts) : Reply
 {
     internal static WireForm<VotesCounted> Form => new(

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Contract;
 
 /// <summary>
 /// The base type of the actions that a core asks its host to perform, such as sending a message or setting a timer. Each area of the core
 /// declares its own outputs, and the host dispatches on the type.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Output;
 
 /// <summary>
@@ -11,6 +14,7 @@ public abstract record Output;
 /// passes an empty outbox with every input, performs the actions in order after the call, and clears the outbox. An outbox belongs to one
 /// loop, and isn't thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Outbox
 {
     private readonly List<Output> _items = [];

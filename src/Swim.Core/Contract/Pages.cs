@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -10,6 +11,7 @@ namespace Swim.Core.Contract;
 /// <param name="After">The position at which the previous page ended.</param>
 /// <param name="Limit">The maximum number of entries.</param>
 /// <param name="Buckets">The buckets to search.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record PageCommand(string Namespace, ListPlace After, int Limit, BucketSet Buckets) : Command
 {
     internal override bool IsRead => true;
@@ -21,6 +23,7 @@ public abstract record PageCommand(string Namespace, ListPlace After, int Limit,
 /// <summary>The base type of the replies to a <c>PageCommand</c>.</summary>
 /// <param name="HasMore">True if more entries follow this page.</param>
 /// <param name="Missing">The buckets that the page doesn't cover, because no node that has their data replied.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record PageReply(bool HasMore, BucketSet Missing) : Reply
 {
     /// <summary>The position after which the next page starts, or null if there is no next page.</summary>
@@ -30,4 +33,5 @@ public abstract record PageReply(bool HasMore, BucketSet Missing) : Reply
 }
 
 /// <summary>The base type of the items in a list, such as workflows and schedules. <c>Place</c> is the item's sort position.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record ListEntry(ListPlace Place);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -6,6 +7,7 @@ namespace Swim.Core.Contract;
 /// <summary>The caller of a command, as authenticated by the node that received the command.</summary>
 /// <param name="Name">The caller's display name. It is empty if no authentication was required.</param>
 /// <param name="GrantsText">The caller's permissions, in the text format of <see cref="Primitives.Grants"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Principal(string Name, string GrantsText)
 {
     /// <summary>
@@ -28,6 +30,7 @@ public sealed record Principal(string Name, string GrantsText)
 /// <summary>
 /// Revokes the access token with the given ID, so that every member rejects it from now on. The reply is <c>TokenRevoked</c>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RevokeTokenCommand(ulong Token) : SystemCommand
 {
     internal override bool IsRead => false;
@@ -41,6 +44,7 @@ public sealed record RevokeTokenCommand(ulong Token) : SystemCommand
 }
 
 /// <summary>The reply to a <c>RevokeTokenCommand</c>. <paramref name="Acked"/> says how durable the revocation is.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TokenRevoked(AckLevel Acked) : Reply
 {
     internal static WireForm<TokenRevoked> Form => new(

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
@@ -6,6 +7,7 @@ namespace Swim.Core.Contract;
 /// <summary>
 /// Resumes a cluster that was restored from a backup. Such a cluster starts in a paused state. The reply is <c>ClusterResumed</c>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ResumeClusterCommand : SystemCommand
 {
     internal override bool IsRead => false;
@@ -19,6 +21,7 @@ public sealed record ResumeClusterCommand : SystemCommand
 /// <summary>The reply to a <c>ResumeClusterCommand</c>, which confirms that the cluster isn't paused.</summary>
 /// <param name="WasPaused">False if the cluster wasn't paused, so that the command changed nothing.</param>
 /// <param name="Acked">How durable the change is.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterResumed(bool WasPaused, AckLevel Acked) : Reply
 {
     internal static WireForm<ClusterResumed> Form => new(
@@ -32,4 +35,5 @@ public sealed record ClusterResumed(bool WasPaused, AckLevel Acked) : Reply
 }
 
 /// <summary>Reports that this node has learned that its cluster is paused, or has been resumed.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterPauseChanged(bool IsPaused) : Notice;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 
 namespace Swim.Core.Contract;
 
@@ -7,6 +8,7 @@ namespace Swim.Core.Contract;
 /// place of the attempt's output. They consist of a zero byte (which no JSON starts with), the length of the canonical definition as a
 /// big-endian 32-bit integer, the definition, and the input.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReturnedWorkflow
 {
     /// <summary>The error code of a task whose returned workflow can't be run.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -6,6 +7,7 @@ namespace Swim.Core.Contract;
 /// Shows the progress of a workflow's rollback. It counts the effects of all sagas that must roll back, by their <c>EffectStanding</c>:
 /// compensated (<c>Undone</c>), pending (<c>Owed</c>), failed and unknown.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RollbackView(int Undone, int Owed, int Failed, int Unknown)
 {
     /// <summary>The error code of a workflow in which a compensation has failed.</summary>
@@ -46,6 +48,7 @@ public sealed record RollbackView(int Undone, int Owed, int Failed, int Unknown)
 /// <param name="Undo">The child workflow that runs or ran the compensation, or zero if there is none.</param>
 /// <param name="Code">The error code of the failed compensation, or the reason why the task didn't succeed. It is empty otherwise.</param>
 /// <param name="Message">The message that belongs to <c>Code</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EffectView(string Task, ulong Key, EffectStanding Standing, WorkflowId Undo, string Code, string Message)
 {
     internal static WireForm<EffectView> Form { get; } = new(
@@ -64,6 +67,7 @@ public sealed record EffectView(string Task, ulong Key, EffectStanding Standing,
 }
 
 /// <summary>The status of an effect once its saga must roll back. The statuses that need an operator come first.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum EffectStanding : byte
 {
     /// <summary>The compensation has failed, and has no attempts left.</summary>

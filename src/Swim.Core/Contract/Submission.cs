@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
@@ -15,6 +16,7 @@ namespace Swim.Core.Contract;
 /// <param name="Definition">The definition in canonical form, at most <c>WorkflowLimits.DefinitionBytesMax</c> bytes.</param>
 /// <param name="Input">A JSON value in UTF-8. It is empty if there is no input.</param>
 /// <param name="Ack">The durability to wait for. If it isn't reached within a second, the reply reports the level that was reached.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SubmitCommand(
     WorkflowId Id, string Namespace, string Key, ReadOnlyMemory<byte> Definition, ReadOnlyMemory<byte> Input, AckLevel Ack)
     : WorkflowCommand(Namespace, Id)
@@ -133,6 +135,7 @@ public sealed record SubmitCommand(
 /// The reply to a submission, a signal or a schedule trigger. It confirms that the item is stored, and <c>Existing</c> is true if it
 /// already was.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Submitted(WorkflowId Id, AckLevel Acked, bool Existing) : Reply
 {
     /// <summary>

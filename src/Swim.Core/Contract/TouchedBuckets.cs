@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -8,6 +9,7 @@ namespace Swim.Core.Contract;
 /// knows which buckets may have lost data if the record is damaged. The default value is <see cref="Every"/>, because a record without a
 /// list could affect any bucket.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct TouchedBuckets
 {
     /// <summary>

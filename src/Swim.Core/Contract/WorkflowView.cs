@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
@@ -11,6 +12,7 @@ namespace Swim.Core.Contract;
 /// <param name="Known">
 /// The fingerprint of the view that the caller already has, or 0. If set, the wait also ends as soon as the view differs.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait, ulong Known = 0) : WorkflowCommand(Namespace, Id)
 {
     /// <summary>The only task to return, with its complete output of any size. If empty, all tasks are returned.</summary>
@@ -37,6 +39,7 @@ public sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait, 
 }
 
 /// <summary>The reply to a <c>GetCommand</c>: the current view of a workflow.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Shown(WorkflowView View) : Reply
 {
     /// <summary>If the view has only a page of the tasks, the index of its first task and the workflow's total number of tasks.</summary>
@@ -50,6 +53,7 @@ public sealed record Shown(WorkflowView View) : Reply
 /// Describes a workflow to clients. It is a snapshot that is derived from one replica's state at one moment. If two workflows were
 /// submitted with the same idempotency key during a partition, <c>SupersededBy</c> is the one that kept the key.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WorkflowView(
     WorkflowId Id,
     string Namespace,
@@ -101,6 +105,7 @@ public sealed record WorkflowView(
 /// <param name="FinishedUnixMs">
 /// The time at which the task finished, by the clock of the owner that stored the outcome. It is 0 if the task hasn't finished.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TaskView(
     string Id,
     string Tool,

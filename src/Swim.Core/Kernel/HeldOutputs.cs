@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -8,6 +9,7 @@ namespace Swim.Core.Kernel;
 /// Otherwise a crash could undo a write that a client or a peer already knows about. The outputs of a turn that wrote nothing are held too,
 /// because they may reveal an earlier write that isn't durable yet.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HeldOutputs
 {
     private readonly Queue<(long Position, Output Output)> _held = new();

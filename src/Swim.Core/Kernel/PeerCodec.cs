@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Api;
 using Swim.Core.Backups;
@@ -18,6 +19,7 @@ namespace Swim.Core.Kernel;
 /// newer versions can add some. Decoding never throws: any other input that isn't a message of this version is rejected, and the caller
 /// counts it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PeerCodec
 {
     /// <summary>

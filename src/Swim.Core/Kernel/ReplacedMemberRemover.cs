@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Membership;
@@ -111,4 +112,5 @@ internal sealed class ReplacedMemberRemover(TurnContext turn, CellStore store, R
 /// Warns that the member list is nearly full: <paramref name="Members"/> of <paramref name="Most"/> entries are in use, and
 /// <paramref name="Dead"/> of them are dead members.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MembersCrowded(int Members, int Dead, int Most) : Notice;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
@@ -14,6 +15,7 @@ namespace Swim.Core.Kernel;
 /// synchronous and deterministic, and each turn (a batch of inputs) ends with a log record. <c>StateKernel</c> drives it, and holds its
 /// outputs until that record is durable.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReplicaCore : ReplicaView
 {
     private readonly ReplicaInputs _inputs;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Api;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
@@ -17,6 +18,7 @@ namespace Swim.Core.Kernel;
 /// The read-only view of the state core, for metrics, health checks, the API and the simulator's checkers. Nothing here changes the core's
 /// state.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class ReplicaView
 {
     private readonly Func<Bucket, Bucket> _withArchived;

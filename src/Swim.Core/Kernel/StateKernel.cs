@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Api;
 using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
@@ -44,6 +45,7 @@ namespace Swim.Core.Kernel;
 /// <item>The kernel isn't thread-safe, so a single loop must own it.</item>
 /// </list>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore scheduler)
 {
     private Placement? _schedulerPlacement;

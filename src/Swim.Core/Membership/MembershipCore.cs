@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -38,6 +39,7 @@ namespace Swim.Core.Membership;
 /// <item>Input from other nodes never throws. Input that can't be used is dropped and counted.</item>
 /// </list>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class MembershipCore
 {
     // If a stable cluster needs an update to measure gossip latency, some member creates one about this often, whatever the cluster's size.

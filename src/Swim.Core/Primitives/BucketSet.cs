@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 
 namespace Swim.Core.Primitives;
@@ -5,6 +6,7 @@ namespace Swim.Core.Primitives;
 /// <summary>
 /// A set of bucket numbers, stored as a bitmap that always takes 512 bytes. It can't hold the system bucket, and isn't thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BucketSet
 {
     /// <summary>The size of the bitmap in bytes.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Primitives;
 
 /// <summary>Specifies which API methods a caller may use. Each role includes the permissions of the roles before it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Role
 {
     /// <summary>The caller may use no methods.</summary>
@@ -23,6 +26,7 @@ public enum Role
 /// The permissions of an access token: a role, the namespaces in which it applies, the tools that it may use, and the worker pools that it
 /// may serve. The text form is <c>[ROLE[@NAMESPACE,...]] [TOOL...] [serve=POOL...]</c>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Grants
 {
     /// <summary>The grant for HTTP requests to the private addresses that a node allows.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Swim.Core.Primitives;
@@ -5,6 +6,7 @@ namespace Swim.Core.Primitives;
 /// <summary>
 /// A rule that only a mistake in this program can break; on in Release too. The host's loop ends the process when one breaks.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Invariant
 {
     /// <summary>
@@ -17,4 +19,5 @@ public static class Invariant
 }
 
 /// <summary>An <see cref="Invariant"/> was broken: a bug in this program, never a consequence of input.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class InvariantException(string rule) : Exception($"Invariant broken: {rule}.");

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Primitives;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Swim.Core.Primitives;
 /// Monotonic time in units of 100 ns since an arbitrary starting point. It never decreases. Timers and timeouts use only this value.
 /// </param>
 /// <param name="WallMs">Wall-clock time in milliseconds since 1970-01-01 UTC. It can jump, and is meant for timestamps and dates.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Now(long Ticks, long WallMs)
 {
     /// <summary>

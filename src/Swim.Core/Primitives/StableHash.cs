@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.IO.Hashing;
 using System.Text;
 
@@ -8,6 +9,7 @@ namespace Swim.Core.Primitives;
 /// Computes seeded XxHash64 hashes that are the same on every machine and in every run. Use it for any hash that is stored, sent, or used
 /// to place data on the ring. <see cref="object.GetHashCode"/> is unsuitable for that, because it is seeded per process.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class StableHash
 {
     /// <summary>Returns the 64-bit hash of <paramref name="bytes"/>.</summary>

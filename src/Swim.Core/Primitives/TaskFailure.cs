@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Primitives;
 
 /// <summary>
@@ -12,6 +14,7 @@ namespace Swim.Core.Primitives;
 /// <param name="RetryAfter">
 /// The minimum delay before the next attempt, or zero to leave the delay to the retry policy. It isn't stored.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TaskFailure(string Code, string Message, bool Retryable, TimeSpan RetryAfter = default)
 {
     /// <summary>The value that stands for no failure.</summary>

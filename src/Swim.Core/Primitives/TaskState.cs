@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Primitives;
 
 /// <summary>The state of a task. SKIPPED is never stored, because it is derived from the task's dependencies.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum TaskState : byte
 {
     /// <summary>The task is waiting for its dependencies or for a slot.</summary>
@@ -29,6 +32,7 @@ public enum TaskState : byte
 }
 
 /// <summary>The state of a workflow. A final state is derived from the workflow's tasks instead of being stored.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum WorkflowState : byte
 {
     /// <summary>Some task may still run.</summary>
@@ -54,6 +58,7 @@ public enum WorkflowState : byte
 }
 
 /// <summary>Extension methods for task and workflow states.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class States
 {
     /// <summary>

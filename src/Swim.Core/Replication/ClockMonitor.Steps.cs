@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 
@@ -125,6 +126,7 @@ internal sealed partial class ClockMonitor
 /// <summary>
 /// Tells the host that the wall clock's step forward is correct, and that its <see cref="PhysicalClock"/> must follow it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FollowClockStep : Output;
 
 /// <summary>

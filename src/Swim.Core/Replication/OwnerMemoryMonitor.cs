@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -10,6 +11,7 @@ namespace Swim.Core.Replication;
 /// Reports the sender's memory usage to the nodes that push writes to it. The sender may use <paramref name="Bytes"/> of memory, of which
 /// its workflows take <paramref name="HeldBytes"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
 {
     /// <summary>The lowest language level of nodes that understand this message.</summary>
@@ -44,6 +46,7 @@ public sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
 }
 
 /// <summary>Reports that this node has started or stopped rejecting new work, because its workflows take too much memory.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemoryFull(bool IsFull, long HeldBytes, long Bytes) : Notice;
 
 /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
@@ -12,6 +13,7 @@ namespace Swim.Core.Replication;
 /// order in a single turn, so it writes one log record for all of them and responds with one batch.
 /// </summary>
 /// <param name="Messages">From 2 to <see cref="CountMax"/> messages, for each of which <see cref="IsPart"/> is true.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PeerBatch(IReadOnlyList<PeerMessage> Messages) : PeerMessage
 {
     /// <summary>The maximum number of messages in a batch.</summary>

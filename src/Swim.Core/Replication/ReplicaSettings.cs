@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Membership;
 using Swim.Core.Ownership;
@@ -12,6 +13,7 @@ namespace Swim.Core.Replication;
 /// <param name="Self">The ID of this node.</param>
 /// <param name="ClusterId">The cluster ID, which seeds the ring.</param>
 /// <param name="Replicas">The number of home owners of each bucket. It must be at least 1, or <see cref="AllMembers"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas = 3)
 {
     /// <summary>The maximum number of owners to which writes are pushed directly. With more owners, writes spread by gossip.</summary>

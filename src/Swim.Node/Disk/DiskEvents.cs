@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Storage;
 
 namespace Swim.Node.Disk;
@@ -14,6 +15,7 @@ namespace Swim.Node.Disk;
 /// The callback that receives <see langword="true"/> when the disk becomes full, and <see langword="false"/> when writes succeed again.
 /// Records stay queued in between.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DiskEvents(Action<long> OnPersisted, Action<Exception> OnFatal, Action<bool> OnFullChanged)
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.Win32.SafeHandles;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
@@ -9,6 +10,7 @@ namespace Swim.Node.Disk;
 /// <remarks>
 /// The directory stays locked until this instance is disposed. File system errors are reported as <see cref="DiskException"/>.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LinuxDisk : IDisk, IDisposable
 {
     private const string LockName = "lock";

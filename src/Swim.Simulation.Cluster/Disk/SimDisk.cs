@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
 
@@ -9,6 +10,7 @@ namespace Swim.Simulation.Disk;
 /// <para>Unlike on some real disks, directory changes survive in order, as with a journaling file system, and synced data is never
 /// corrupted spontaneously. As on Windows, an open file can't be renamed, replaced or deleted.</para>
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SimDisk : IDisk
 {
     private readonly SortedDictionary<string, SimFileContent> _files = new(StringComparer.Ordinal);
@@ -211,4 +213,5 @@ public sealed class SimDisk : IDisk
 /// <summary>
 /// The exception that a <c>SimDisk</c> throws while its power is off. The caller must then crash the node that used the disk.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PowerFailedException() : Exception("The power failed.");

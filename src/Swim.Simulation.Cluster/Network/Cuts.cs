@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Swim.Simulation.Network;
 
 /// <summary>
 /// Tracks which links of the simulated network are cut, to simulate partitions. Each direction is separate. Overlapping cuts are counted,
 /// so a link works again only when all its cuts have been repaired.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Cuts(int nodes)
 {
     private readonly int[] _cutCounts = new int[nodes * nodes];

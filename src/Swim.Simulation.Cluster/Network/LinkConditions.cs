@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Simulation.Network;
@@ -13,6 +14,7 @@ namespace Swim.Simulation.Network;
 /// <param name="DelayMin">The minimum delay.</param>
 /// <param name="DelayMax">The maximum delay. Delays are uniformly distributed, which also reorders packets.</param>
 /// <param name="LateMax">The maximum extra delay of a late packet.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LinkConditions(
     int LostPerMille, int DoubledPerMille, int LatePerMille, TimeSpan DelayMin, TimeSpan DelayMax, TimeSpan LateMax)
 {
@@ -28,6 +30,7 @@ public readonly record struct LinkConditions(
 }
 
 /// <summary>Specifies how the simulated streams between nodes behave when the network fails.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum StreamManner : byte
 {
     /// <summary>Like TCP with short timeouts. Frames arrive in order, and a cut loses the frames in flight.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Simulation.Time;
@@ -8,6 +9,7 @@ namespace Swim.Simulation.Network;
 /// The network between simulated nodes. It carries only bytes, and uses its own random number generator to delay, drop and duplicate them.
 /// A sender isn't told about a loss, except that a call, such as a push-pull, fails.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SimNetwork
 {
     // A call over a cut link fails only after this timeout. A call to a running machine without the process fails at once.
@@ -151,6 +153,7 @@ public sealed class SimNetwork
 }
 
 /// <summary>The traffic statistics of a <c>SimNetwork</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NetworkCounters
 {
     /// <summary>The number of UDP packets sent.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 
 namespace Swim.Simulation.Nodes;
@@ -6,6 +7,7 @@ namespace Swim.Simulation.Nodes;
 /// Counts the notices (diagnostic events) that the nodes of a simulated cluster report, by type. Scenarios use the counts to check that
 /// something has happened.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NoticeCounts
 {
     private readonly SortedDictionary<string, long> _counts = new(StringComparer.Ordinal);

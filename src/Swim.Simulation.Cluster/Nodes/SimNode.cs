@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Execution;
@@ -15,6 +16,7 @@ namespace Swim.Simulation.Nodes;
 /// A simulated machine, with a disk and clocks that persist, and a node process that can be started, paused and crashed. Scenarios use it
 /// to inject faults, send commands and inspect the node's state.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SimNode : IReceiver
 {
     private readonly SimDisk _disk = new();

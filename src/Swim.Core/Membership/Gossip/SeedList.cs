@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 
 namespace Swim.Core.Membership;
@@ -6,6 +7,7 @@ namespace Swim.Core.Membership;
 /// Tells the host to resolve the seed names without contacting them, and to pass the result to <see cref="MembershipCore.OnSeedsListed"/>
 /// once.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ListSeeds : Output;
 
 /// <summary>
@@ -17,4 +19,5 @@ public sealed record ListSeeds : Output;
 /// no platform keeps it current.
 /// </param>
 /// <param name="IsOnlySelf">True if every seed, whether a name or an address, leads to this node and to no other.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SeedList(IReadOnlySet<string> Addresses, bool IsOnlySelf);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -6,6 +7,7 @@ namespace Swim.Core.Membership;
 /// <summary>
 /// Tells the host to remove this dead member, as <c>swim remove --force</c> does. The output is repeated until the member is removed.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RemoveDropped(NodeId Id, string Name) : Output;
 
 /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Swim.Core.Ring;
 
@@ -14,6 +15,7 @@ namespace Swim.Core.Membership;
 /// <param name="UdpPort">The UDP port of the membership protocol.</param>
 /// <param name="Zone">The failure domain. Replicas are spread over zones. It may be empty.</param>
 /// <param name="Slots">The number of tasks that the member can run at once. It may be 0.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemberMeta(string Name, string Host, int GrpcPort, int HttpPort, int UdpPort, string Zone, int Slots)
 {
     /// <summary>The maximum length of a string, in UTF-8 bytes.</summary>

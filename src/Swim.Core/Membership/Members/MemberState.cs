@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Membership;
 
 /// <summary>
 /// Specifies what a node believes about a member (SWIM, Das et al. 2002, sections 3.2 and 4.2). Within one incarnation, a later value
 /// overrides an earlier value.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum MemberState : byte
 {
     /// <summary>The member responds, or no node has reported otherwise.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Core.Ring;
 
@@ -8,6 +9,7 @@ namespace Swim.Core.Membership;
 /// commutative and associative, and two nodes that have received the same records in any order have equal tables. Only members that have
 /// left are ever deleted. The table must be used by one thread only, but its <see cref="Snapshot"/> can be shared.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MemberTable
 {
     private MembersSnapshot _snapshot = MembersSnapshot.Empty;

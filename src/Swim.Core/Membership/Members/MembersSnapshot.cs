@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Core.Ring;
 
@@ -13,6 +14,7 @@ namespace Swim.Core.Membership;
 /// <param name="Fingerprint">
 /// A hash that, barring a 64-bit collision, is equal on two nodes exactly if they have the same records for the members that haven't left.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MembersSnapshot(long Version, ImmutableSortedDictionary<NodeId, MemberRecord> Members, ulong Fingerprint)
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Membership;
@@ -5,6 +6,7 @@ namespace Swim.Core.Membership;
 /// <summary>
 /// Specifies the kinds of membership packets. They are the messages of SWIM (sections 3.1 and 4.1), and Lifeguard's nack (section IV.A).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum SwimMessageKind : byte
 {
     /// <summary>

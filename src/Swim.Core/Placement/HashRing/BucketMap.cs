@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Ring;
@@ -10,6 +11,7 @@ namespace Swim.Core.Ring;
 /// With R replicas, the home owners are the first R distinct nodes after the bucket's position on the ring, spread over zones, except that
 /// no node gets more than 1.10 times its share (<see cref="FairShares"/>). A dead member stays on the ring, so a crash moves no data.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BucketMap
 {
     // This version is part of the fingerprint. Raise it whenever the same inputs would produce different owners.

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Ring;
@@ -6,6 +7,7 @@ namespace Swim.Core.Ring;
 /// Adjusts the ring for a central scheduler, the "centre": one member that is made the first owner, and so the planner, of a configured
 /// share of all buckets. See docs/internals/state.md.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Centre
 {
     /// <summary>The share, in percent, of a centre that plans all buckets.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Ring;
@@ -10,6 +11,7 @@ namespace Swim.Core.Ring;
 /// <param name="Weight">
 /// The member's share relative to other members. The value is clamped to the range from 1 to <see cref="WeightMax"/>.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RingMember(NodeId Id, string Zone, int Weight = 1)
 {
     /// <summary>The maximum effective weight. Weights come from other nodes, so this limit bounds the size of the ring.</summary>

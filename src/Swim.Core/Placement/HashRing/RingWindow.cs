@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Ring;
@@ -10,6 +11,7 @@ namespace Swim.Core.Ring;
 /// <param name="quiet">The time without a further change after which an agreed ring is applied. Zero applies it immediately.</param>
 /// <param name="longest">The time since the first change after which an agreed ring is applied, even if changes continue.</param>
 /// <param name="alone">The time since the first change after which the ring is applied, even if other nodes don't agree.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RingWindow(TimeSpan quiet, TimeSpan longest, TimeSpan alone)
 {
     private RingMember[]? _inUse;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -7,9 +8,11 @@ namespace Swim.Core.Ownership;
 /// Reports that a member is flapping: it has repeatedly died and returned. This node gives it new tasks only if no other member can run
 /// them.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemberFlaps(NodeId Id, string Name) : Notice;
 
 /// <summary>Reports that a flapping member has been stable for long enough to get new tasks again.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemberSteady(NodeId Id, string Name) : Notice;
 
 /// <summary>Notifies the operator when a member starts or stops flapping.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Ring;
@@ -15,6 +16,7 @@ namespace Swim.Core.Ownership;
 /// A bucket's home owners are the members that the ring assigns to it. Its acting owners are the home owners that are up, plus stand-ins if
 /// too few are. The first acting owner is the planner. An instance is immutable except for its caches, and must be used by one thread only.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Placement
 {
     private readonly NodeId[]?[] _actingOwnersCache = new NodeId[]?[Buckets.CountOfAll];

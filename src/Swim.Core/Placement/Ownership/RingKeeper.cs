@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Membership;
 using Swim.Core.Primitives;
 using Swim.Core.Ring;
@@ -12,6 +13,7 @@ namespace Swim.Core.Ownership;
 /// <param name="clusterId">The cluster ID, which seeds the ring.</param>
 /// <param name="replicas">The number of home owners of each bucket.</param>
 /// <param name="settings">The delays for ring changes, and the thresholds for flapping.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RingKeeper(NodeId self, ulong clusterId, int replicas, RingSettings settings)
 {
     private readonly RingWindow _window = new(settings.Quiet, settings.WaitMax, settings.AloneAfter);

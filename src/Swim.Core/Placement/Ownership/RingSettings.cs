@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Ownership;
 
 /// <summary>Specifies how long changes to the hash ring are delayed, and when a member counts as flapping.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RingSettings
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
@@ -7,6 +8,7 @@ namespace Swim.Core.Replication.Repair;
 /// <summary>
 /// Announces the buckets that the sender owns but hasn't finished copying, so that the next owner plans them. It is sent every second.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BucketsLacked(BucketSet Buckets) : PeerMessage
 {
     /// <summary>The lowest language level of nodes that understand this message.</summary>

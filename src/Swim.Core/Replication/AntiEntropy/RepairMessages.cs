@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
@@ -11,6 +12,7 @@ namespace Swim.Core.Replication.Repair;
 /// Opens a repair exchange over the buckets that both nodes store. <paramref name="Root"/> is a hash over all of them, and a receiver with
 /// the same hash responds that nothing differs.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairOpen(long Exchange, ulong Root) : PeerMessage
 {
     /// <summary>
@@ -39,6 +41,7 @@ public sealed record RepairOpen(long Exchange, ulong Root) : PeerMessage
 /// <param name="Digests">The digests of all groups in ascending order, as computed by <see cref="BucketGroups.DigestsOf"/>.</param>
 /// <param name="Ring">The fingerprint of the ring by which the sender determined the shared buckets.</param>
 /// <param name="WallMs">The sender's wall-clock time.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairGroups(long Exchange, IReadOnlyList<ulong> Digests, ulong Ring, long WallMs) : PeerMessage
 {
     /// <summary>Gets the opener's newest writer ID that the sender knows, or 0 if it knows none.</summary>
@@ -53,6 +56,7 @@ public sealed record RepairGroups(long Exchange, IReadOnlyList<ulong> Digests, u
 /// <param name="Buckets">The digests, ordered by bucket. The list is empty if nothing differs.</param>
 /// <param name="Ring">The fingerprint of the ring by which the sender determined the shared buckets.</param>
 /// <param name="WallMs">The sender's wall-clock time.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairDigests(long Exchange, bool Equal, IReadOnlyList<BucketDigest> Buckets, ulong Ring = 0, long WallMs = 0)
     : PeerMessage
 {
@@ -61,6 +65,7 @@ public sealed record RepairDigests(long Exchange, bool Equal, IReadOnlyList<Buck
 }
 
 /// <summary>A hash of one bucket's cells and causal context. If it is equal on two nodes, the bucket needs no repair.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct BucketDigest(int Bucket, ulong Digest);
 
 /// <summary>
@@ -72,6 +77,7 @@ public readonly record struct BucketDigest(int Bucket, ulong Digest);
 /// <param name="Context">All writes that the sender has seen. An empty context requests every cell.</param>
 /// <param name="After">The last key of the previous page, or null for the first page.</param>
 /// <param name="Wants">The digests of cells that the sender is missing although it has seen their writes.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairAsk(long Request, int Bucket, DotContext Context, CellKey? After, IReadOnlyList<ulong> Wants) : PeerMessage
 {
     /// <summary>The sender's old open workflows. Before it responds, the receiver rejects those that it has already purged.</summary>
@@ -94,6 +100,7 @@ public sealed record RepairAsk(long Request, int Bucket, DotContext Context, Cel
 /// </param>
 /// <param name="Digest">The digest of all cells that the sender has in the bucket.</param>
 /// <param name="Last">False if more pages follow.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairCells(long Request, DeltaFrame Frame, UInt128 Digest, bool Last) : PeerMessage
 {
     /// <summary>
@@ -123,12 +130,14 @@ public sealed record RepairCells(long Request, DeltaFrame Frame, UInt128 Digest,
 /// </param>
 /// <param name="From">The number of symbols that the sender already has.</param>
 /// <param name="Count">The number of further symbols that it requests, up to <see cref="RepairSymbols.CountMax"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairSketchAsk(long Request, int Bucket, long Snapshot, int From, int Count) : PeerMessage;
 
 /// <summary>
 /// Responds to a <c>RepairSketchAsk</c> with coded symbols. If the requested snapshot no longer exists, the symbols start at index 0 of a
 /// new snapshot.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairSymbols(long Request, int Bucket, long Snapshot, int From, IReadOnlyList<CodedSymbol> Symbols) : PeerMessage
 {
     /// <summary>The maximum number of symbols in one message, and in the whole repair of one bucket.</summary>
@@ -139,4 +148,5 @@ public sealed record RepairSymbols(long Request, int Bucket, long Snapshot, int 
 /// Tells the receiver to repair a bucket with the sender, which has more for it than one unrequested message can carry. If
 /// <paramref name="Whole"/> is true, the receiver must request every cell.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairNudge(int Bucket, bool Whole) : PeerMessage;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 
 namespace Swim.Core.Replication.Repair;
 
@@ -7,6 +8,7 @@ namespace Swim.Core.Replication.Repair;
 /// both little endian, followed by the count as a zigzag LEB128 number. The count is usually short, because counts shrink as the index
 /// grows.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SymbolCodec
 {
     private const int FixedBytes = 12;

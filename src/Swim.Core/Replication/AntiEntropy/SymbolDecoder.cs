@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
@@ -10,6 +12,7 @@ namespace Swim.Core.Replication.Repair;
 /// 1.7 symbols per difference are enough. Decoding terminates for any input, because it never peels more items than there are symbols,
 /// which is the most that a valid table can reveal.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SymbolDecoder(IEnumerable<ulong> mine)
 {
     private readonly SymbolEncoder _localEncoder = new(mine);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Cells.Packs;
 
@@ -7,6 +8,7 @@ namespace Swim.Core.Replication.Packs;
 /// Specifies when finished workflows are archived ("sealed") from memory to history files, and how those files are maintained. See
 /// docs/internals/history.md.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SealingOptions
 {
     private const long DefaultBeginBytes = 256 << 20;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 
@@ -8,6 +9,7 @@ namespace Swim.Core.Replication.Handoff;
 /// </summary>
 /// <param name="Request">The number of the offer, which the response echoes.</param>
 /// <param name="Bucket">The number of the bucket.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HandoffOffer(long Request, int Bucket) : PeerMessage;
 
 /// <summary>Responds to a <c>HandoffOffer</c> with a summary of what the sender has on disk for the bucket.</summary>
@@ -18,4 +20,5 @@ public sealed record HandoffOffer(long Request, int Bucket) : PeerMessage;
 /// </param>
 /// <param name="Digest">The digest of all cells that the sender has in the bucket.</param>
 /// <param name="Context">All writes that the sender has seen in the bucket.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HandoffAnswer(long Request, int Bucket, bool IsHome, UInt128 Digest, DotContext Context) : PeerMessage;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
@@ -7,6 +8,7 @@ namespace Swim.Core.Replication.Push;
 /// <summary>
 /// Carries a node's new writes to another owner, with one or more frames for each bucket. See <c>ReplicationAcks</c> for the push protocol.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PushCells(IReadOnlyList<DeltaFrame> Frames) : PeerMessage
 {
     internal override bool JoinsTurn => true;
@@ -16,6 +18,7 @@ public sealed record PushCells(IReadOnlyList<DeltaFrame> Frames) : PeerMessage
 /// Acknowledges that all writes of <paramref name="Writer"/> in the bucket, up to sequence number <paramref name="SeenUpTo"/>, are on the
 /// sender's disk.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PushAck(int Bucket, ulong Writer, ulong SeenUpTo) : PeerMessage
 {
     /// <summary>The lowest language level of nodes that understand <see cref="BeyondGap"/>.</summary>

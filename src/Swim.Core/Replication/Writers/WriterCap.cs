@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
@@ -10,6 +11,7 @@ namespace Swim.Core.Replication.Writers;
 /// </summary>
 /// <param name="Bucket">The number of the bucket.</param>
 /// <param name="Writers">The number of writer IDs.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ManyWriters(int Bucket, int Writers) : Notice;
 
 /// <summary>

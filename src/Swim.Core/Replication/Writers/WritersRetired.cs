@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 
 namespace Swim.Core.Replication.Writers;
@@ -9,6 +10,7 @@ namespace Swim.Core.Replication.Writers;
 /// <param name="Bucket">The number of the bucket.</param>
 /// <param name="Writers">The retired IDs, in ascending order.</param>
 /// <param name="Nexts">For each retired ID, the next ID of the same node, which superseded it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WritersRetired(int Bucket, IReadOnlyList<ulong> Writers, IReadOnlyList<ulong> Nexts) : PeerMessage
 {
     /// <summary>The maximum number of IDs in one message. Any further IDs are reported in the next exchange.</summary>

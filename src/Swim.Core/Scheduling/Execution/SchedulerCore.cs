@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Execution.Workers;
 using Swim.Core.Ownership;
@@ -35,6 +36,7 @@ namespace Swim.Core.Execution;
 /// <item>A dispatch for another epoch of this node never starts an attempt, because an earlier process may already have started it.</item>
 /// </list>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SchedulerCore
 {
     /// <summary>The number of finished attempts that are remembered, so that a delayed dispatch doesn't run one again.</summary>

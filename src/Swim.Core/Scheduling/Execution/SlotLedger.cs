@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Ownership;
 using Swim.Core.Planning;
@@ -12,6 +13,7 @@ namespace Swim.Core.Execution;
 /// first, and unused credits are recalled for them. Both sides exchange running totals of the credits granted, used and returned, so a
 /// lost, repeated or late message is corrected by the next one.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SlotLedger(int slots)
 {
     /// <summary>A planner that hasn't answered a recall after this many calls of <see cref="RecallAgain"/> loses its credits.</summary>

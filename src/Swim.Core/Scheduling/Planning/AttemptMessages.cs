@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Workflows;
@@ -18,6 +19,7 @@ namespace Swim.Core.Planning;
 /// <param name="Tool">The tool's name.</param>
 /// <param name="Arguments">A JSON object in UTF-8, with all references resolved.</param>
 /// <param name="Timeout">How long the attempt may run.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Dispatch(
     AttemptId Attempt, ulong PlannerEpoch, ulong ExecutorEpoch, long CreditsUsed, string Tool, ReadOnlyMemory<byte> Arguments,
     TimeSpan Timeout) : PeerMessage
@@ -62,6 +64,7 @@ public sealed record Dispatch(
 /// <summary>
 /// Tells an executor to stop an attempt. The executor reports the outcome as usual, and reports an unknown attempt as stopped.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StopAttempt(AttemptId Attempt) : PeerMessage
 {
     /// <summary>
@@ -78,6 +81,7 @@ public sealed record StopAttempt(AttemptId Attempt) : PeerMessage
 }
 
 /// <summary>Tells the planner that the executor did not start a dispatched attempt, for example because it had no free slot.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AttemptHandedBack(AttemptId Attempt) : PeerMessage
 {
     /// <inheritdoc/>
@@ -87,6 +91,7 @@ public sealed record AttemptHandedBack(AttemptId Attempt) : PeerMessage
 /// <summary>
 /// An executor's heartbeat. It lists the attempts that are running on the sender and belong to buckets that the receiver plans.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AttemptsRunning(ulong ExecutorEpoch, IReadOnlyList<AttemptId> Attempts) : PeerMessage
 {
     /// <inheritdoc/>
@@ -94,6 +99,7 @@ public sealed record AttemptsRunning(ulong ExecutorEpoch, IReadOnlyList<AttemptI
 }
 
 /// <summary>Reports the outcome of an attempt. The executor resends it until an owner has committed it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AttemptEnded(AttemptId Attempt, AttemptOutcome Outcome) : PeerMessage
 {
     internal override bool JoinsTurn => true;
@@ -128,6 +134,7 @@ public sealed record AttemptEnded(AttemptId Attempt, AttemptOutcome Outcome) : P
 }
 
 /// <summary>Tells an executor to stop resending an outcome, because an owner has it on disk or it can never matter.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AttemptEndedAck(AttemptId Attempt) : PeerMessage
 {
     /// <summary>

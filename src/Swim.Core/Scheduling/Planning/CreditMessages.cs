@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Workflows;
@@ -14,6 +15,7 @@ namespace Swim.Core.Planning;
 /// <param name="Reserve">The number of additional credits that the planner would like to keep while no other planner needs them.</param>
 /// <param name="Used">The total number of credits spent on dispatches.</param>
 /// <param name="Returned">The total number of credits returned unused.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CreditDemand(ulong PlannerEpoch, ulong ExecutorEpoch, int Demand, int Reserve, long Used, long Returned) : PeerMessage
 {
     /// <summary>The worker group whose slots are requested, or 0 for the executor's own slots.</summary>
@@ -41,6 +43,7 @@ public sealed record CreditDemand(ulong PlannerEpoch, ulong ExecutorEpoch, int D
 /// <param name="Recall">
 /// True if the planner should return the credits that it doesn't need now, usually because other planners have waiting tasks.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CreditGrant(ulong ExecutorEpoch, ulong PlannerEpoch, long Granted, bool Recall) : PeerMessage
 {
     internal override bool JoinsTurn => true;
@@ -72,6 +75,7 @@ public sealed record CreditGrant(ulong ExecutorEpoch, ulong PlannerEpoch, long G
 /// The highest priority that is still waiting for these slots, or null. The planner must not spend a credit on a lower priority.
 /// </param>
 /// <param name="IsPreempting">True while a preempted attempt has not stopped yet.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct SlotLoad(int Spare, Priority Lowest, int Preemptible, Priority? Waiting = null, bool IsPreempting = false)
 {
     /// <summary>Returns true if a running attempt can be preempted for a task with the given priority.</summary>
@@ -81,6 +85,7 @@ public readonly record struct SlotLoad(int Spare, Priority Lowest, int Preemptib
 /// <summary>
 /// Tells an executor to stop one preemptible attempt in a slot group, to free a slot for a task with the given, higher priority.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Preempt(ulong ExecutorEpoch, long Group, Priority Priority) : PeerMessage
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 
@@ -9,6 +10,7 @@ namespace Swim.Core.Planning;
 /// <param name="Namespace">The workflow's namespace.</param>
 /// <param name="Trace">The submitter's trace context, as in <see cref="SubmitCommand.Trace"/>.</param>
 /// <param name="Checkpoint">The JSON that an earlier attempt saved, or empty if there is none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WorkerTerms(long Group, string Capabilities, string Namespace, string Trace, ReadOnlyMemory<byte> Checkpoint)
 {
     /// <summary>The headers of the top-level workflow, as in <see cref="SubmissionOptions.Headers"/>.</summary>
@@ -29,12 +31,14 @@ public sealed record WorkerTerms(long Group, string Capabilities, string Namespa
 }
 
 /// <summary>An attempt that a worker is running, and its latest progress.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct HeldAttempt(AttemptId Attempt, TaskProgress? Progress);
 
 /// <summary>
 /// The heartbeat for attempts that run on the sender's connected workers. If a claim names another node, the planner moves it to the
 /// sender.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AttemptsHeld(ulong ExecutorEpoch, IReadOnlyList<HeldAttempt> Attempts) : PeerMessage
 {
     /// <inheritdoc/>
@@ -46,6 +50,7 @@ public sealed record AttemptsHeld(ulong ExecutorEpoch, IReadOnlyList<HeldAttempt
 /// executor waits for a handler that keeps running after it was told to stop. The message is repeated every second, so it also reaches a
 /// node that the worker has moved to.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AttemptHasKey(AttemptId Attempt) : PeerMessage
 {
     /// <summary>The language level that introduced this message.</summary>
@@ -72,6 +77,7 @@ public sealed record AttemptHasKey(AttemptId Attempt) : PeerMessage
 /// <param name="Entries">The log entries, oldest first.</param>
 /// <param name="Version">The checkpoint's version, or 0 if the message has no checkpoint.</param>
 /// <param name="Checkpoint">The checkpoint as JSON.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AttemptNotes(
     AttemptId Attempt, ulong Source, long First, IReadOnlyList<LogEntry> Entries, long Version,
     ReadOnlyMemory<byte> Checkpoint) : PeerMessage
@@ -89,6 +95,7 @@ public sealed record AttemptNotes(
 /// True if the workflow only has space left for the logs of failed attempts. The executor then keeps the entries until the attempt
 /// finishes.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AttemptNotesAck(AttemptId Attempt, ulong Source, long Next, long Version, bool IsLogFull) : PeerMessage
 {
     /// <inheritdoc/>

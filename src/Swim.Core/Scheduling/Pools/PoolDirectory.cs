@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Swim.Core.Ownership;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
@@ -9,6 +10,7 @@ namespace Swim.Core.Pools;
 /// The latest catalog of workers from each member of the cluster. Planners use it to find the workers for a task. It is immutable, so any
 /// thread may read it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PoolDirectory
 {
     /// <summary>A directory without any workers.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
@@ -8,6 +9,7 @@ namespace Swim.Core.Pools;
 /// Builds the messages that explain why no worker can run a task, such as a missing pool, handler, capability or MCP server. Where
 /// possible, they suggest a similar name.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PoolWords
 {
     private const int NamedMax = 16;

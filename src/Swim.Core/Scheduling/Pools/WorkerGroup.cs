@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 
@@ -12,6 +13,7 @@ namespace Swim.Core.Pools;
 /// <param name="Tools">The full names of the handlers, in ordinal order.</param>
 /// <param name="Capabilities">The workers' capabilities, in ordinal order.</param>
 /// <param name="IsInProcess">True for handlers in the node's own process, whose attempts end when the node does.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WorkerGroup(long Number, string Pool, string[] Tools, string[] Capabilities, bool IsInProcess)
 {
     /// <summary>The maximum number of entries in <see cref="WorkerIds"/>.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Pools;
 
 /// <summary>The intervals and timeouts that workers, their nodes and planners must agree on.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class WorkerTiming
 {
     /// <summary>How often a node pings each worker.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Replication;
 
@@ -66,6 +67,7 @@ internal sealed class HistoryMaintenance
 /// <param name="Files">The number of files.</param>
 /// <param name="Bytes">The total size of the files.</param>
 /// <param name="Workflows">The number of finished workflows in the files.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HistoryLook(int Files, long Bytes, long Workflows)
 {
     /// <summary>The number of archive entries (workflow trees) that have been loaded into memory since startup.</summary>

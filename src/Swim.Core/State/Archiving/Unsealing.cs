@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Cells.Packs;
 using Swim.Core.Clocks;
@@ -12,6 +13,7 @@ namespace Swim.Core.Sealing;
 /// release 0.3 can read the directory. It needs as much memory as a node of that release would. After a crash, the directory is either
 /// unchanged, or converted with some obsolete files left over.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Unsealing
 {
     /// <summary>

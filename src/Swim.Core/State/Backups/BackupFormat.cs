@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
 
@@ -31,6 +32,7 @@ internal enum BackupBlock : byte
 /// When the backup began, in milliseconds since 1970. The backup contains everything that was acknowledged before then.
 /// </param>
 /// <param name="Members">The cluster's members, each with its epoch (its startup counter).</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BackupHead(string Cluster, long BegunMs, IReadOnlyList<(NodeId Id, ulong Epoch)> Members);
 
 /// <summary>
@@ -40,6 +42,7 @@ public sealed record BackupHead(string Cluster, long BegunMs, IReadOnlyList<(Nod
 internal sealed record BackupCells(DeltaFrame Frame, bool IsArchived);
 
 /// <summary>Thrown when a backup can't be restored. The message is a complete sentence that explains why.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BackupException(string message) : Exception(message)
 {
     internal bool NeedsMoreMemory { get; init; }

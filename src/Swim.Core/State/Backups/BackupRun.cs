@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
@@ -16,6 +17,7 @@ namespace Swim.Core.Backups;
 /// another is missing the job that the handler submitted. The second pass therefore adds everything that was submitted since the backup
 /// began.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BackupRun
 {
     /// <summary>The number of buckets that are read at the same time.</summary>

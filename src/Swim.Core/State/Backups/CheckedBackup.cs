@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Backups;
 
 /// <summary>Describes a backup file that has been read to its end and found intact.</summary>
@@ -6,6 +8,7 @@ namespace Swim.Core.Backups;
 /// The latest time in the file. That is when the backup finished, or the timestamp of a node whose clock was ahead.
 /// </param>
 /// <param name="Bytes">The file's size.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CheckedBackup(BackupHead Head, long LatestMs, long Bytes)
 {
     /// <summary>When the backup finished, by the clock of the node that made it.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Cells.Packs;
 using Swim.Core.Clocks;
@@ -14,6 +15,7 @@ namespace Swim.Core.Backups;
 /// <param name="Workflows">The number of restored workflows, including children.</param>
 /// <param name="Open">The number of top-level workflows that haven't finished.</param>
 /// <param name="Schedules">The number of schedules that aren't deleted.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Restored(long Workflows, long Open, long Schedules);
 
 /// <summary>
@@ -24,6 +26,7 @@ public sealed record Restored(long Workflows, long Open, long Schedules);
 /// <param name="disk">The empty data directory.</param>
 /// <param name="self">The node that will start from the directory.</param>
 /// <param name="memoryBytes">The memory that the node may use.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
 {
     // The first log file can be small, because the node sizes the next file by its own options.

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Swim.Core.Cells.Packs;
 using Swim.Core.Storage;
@@ -8,6 +9,7 @@ namespace Swim.Core.Backups;
 /// Manages the two marker files of a restore. <c>restoring</c> prevents a node from starting on an unfinished restore. <c>restored</c>
 /// holds the new cluster's name, so that the node can't start under the old cluster's name.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RestoreMarks
 {
     private const string UnfinishedFileName = "restoring";

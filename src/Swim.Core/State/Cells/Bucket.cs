@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
@@ -12,6 +13,7 @@ namespace Swim.Core.Cells;
 /// Of two cells with the same key, the greater one stays. A tombstone replaces all cells of its workflow, and counts in neither the digest
 /// nor the cell count. A bucket only changes memory: <c>CellStore</c> writes the changes to the log.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class Bucket
 {
     private const int PlaceCapacityMin = 8;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using MessagePack;
 using Swim.Core.Clocks;
@@ -11,6 +12,7 @@ namespace Swim.Core.Cells;
 /// <see cref="CellKey"/>, a payload, and the timestamp, node and dot (unique write ID) of its last write. When two cells have the same key,
 /// the greater one according to <see cref="CompareTo"/> wins the merge, so the cells of a key form a join-semilattice.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Cell
 {
     private const ulong WideSeed = 0x9E3779B97F4A7C15;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 
@@ -12,6 +13,7 @@ namespace Swim.Core.Cells;
 /// counts. A set element records a fact, and sets merge by union. The subkey distinguishes several cells of the same kind in one workflow.
 /// The system bucket holds cluster-wide state. For the payload formats, see docs/internals/protocol.md.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CellKind : byte
 {
     /// <summary>
@@ -281,6 +283,7 @@ public enum CellKind : byte
 }
 
 /// <summary>Specifies how two values of the same cell are merged.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CellMerge : byte
 {
     /// <summary>The value with the later timestamp wins.</summary>
@@ -297,6 +300,7 @@ public enum CellMerge : byte
 /// Distinguishes the cells of one kind within a workflow. Each <see cref="CellKind"/> defines the meaning of the three numbers, and unused
 /// numbers are zero.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Subkey(ulong A, ulong B = 0, ulong C = 0) : IComparable<Subkey>
 {
     /// <summary>Orders by A, B, C.</summary>
@@ -321,6 +325,7 @@ public readonly record struct Subkey(ulong A, ulong B = 0, ulong C = 0) : ICompa
 }
 
 /// <summary>Identifies a cell by its workflow, kind and subkey. The workflow's ID also determines the cell's bucket.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct CellKey(WorkflowId Workflow, CellKind Kind, Subkey Subkey) : IComparable<CellKey>
 {
     /// <summary>The rule by which two values under this key are merged.</summary>

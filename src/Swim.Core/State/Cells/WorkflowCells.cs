@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
@@ -11,6 +12,7 @@ namespace Swim.Core.Cells;
 /// statuses and results. The definition is parsed on first use and then cached. <c>Bucket</c> owns the instances and applies all changes,
 /// and the rest of the core reads workflows through this class.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class WorkflowCells
 {
     private const int UnknownLevel = -1;

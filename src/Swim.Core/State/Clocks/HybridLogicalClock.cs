@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Clocks;
@@ -5,6 +6,7 @@ namespace Swim.Core.Clocks;
 /// <summary>
 /// Specifies how a node treats a message from another node, depending on how far the message's timestamp is ahead of the local wall clock.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum SkewVerdict : byte
 {
     /// <summary>The timestamp is within the allowed clock skew, so the clock advances to it.</summary>
@@ -43,6 +45,7 @@ public enum SkewVerdict : byte
 /// <item>Bounded drift: a faulty remote clock can move this clock at most <c>AcceptAheadMs</c> ahead of the wall clock.</item>
 /// </list>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HybridLogicalClock(HlcTimestamp last = default)
 {
     /// <summary>How far a remote timestamp can be ahead of the wall clock and still be accepted: 500 ms.</summary>

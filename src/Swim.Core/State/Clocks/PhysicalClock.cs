@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Clocks;
@@ -12,6 +13,7 @@ namespace Swim.Core.Clocks;
 /// </remarks>
 /// <param name="wallMs">The wall-clock time at startup.</param>
 /// <param name="bootMs">The time since boot at startup.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PhysicalClock(long wallMs, long bootMs)
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -13,6 +14,7 @@ namespace Swim.Core.Storage;
 /// <see cref="RecordHeader"/>, and then zeros. A checkpoint replaces the segments before it, so disk usage is bounded by the size of the
 /// state instead of its history.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CellLog : IDisposable
 {
     /// <summary>The maximum size of a record: 24 MiB, which is enough for the largest submission.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Storage;
 
 /// <summary>Configures the files of a <see cref="CellLog"/>, which is a node's write-ahead log.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CellLogOptions
 {
     /// <summary>The largest <see cref="SegmentBytes"/>: 1 GiB.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Storage;
 
 /// <summary>
@@ -9,6 +11,7 @@ namespace Swim.Core.Storage;
 /// <param name="Through">The latest log position. No block in the piece contains anything from a later record.</param>
 /// <param name="Shard">The shard to which the blocks belong. It has no meaning if there are no blocks and no shard ends.</param>
 /// <param name="Blocks">The state of whole buckets, in ascending order.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CheckpointPiece(long Base, long Through, int Shard, IReadOnlyList<CheckpointBlock> Blocks)
 {
     /// <summary>True for the first piece of a round. Anything that an earlier round left unfinished is discarded.</summary>
@@ -33,6 +36,7 @@ public sealed record CheckpointPiece(long Base, long Through, int Shard, IReadOn
 /// <summary>The state of one bucket at one log position, or a part of that state that further blocks complete.</summary>
 /// <param name="Bucket">The bucket's number.</param>
 /// <param name="Bytes">The state, in a format that is opaque to the log.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct CheckpointBlock(int Bucket, ReadOnlyMemory<byte> Bytes)
 {
     /// <summary>The minimum size of a block that isn't the last block of its bucket.</summary>
@@ -40,6 +44,7 @@ public readonly record struct CheckpointBlock(int Bucket, ReadOnlyMemory<byte> B
 }
 
 /// <summary>The result of writing a checkpoint piece.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CheckpointStep
 {
     /// <summary>The piece was written, and the next piece can follow.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Storage;
 
 /// <summary>
@@ -14,6 +16,7 @@ namespace Swim.Core.Storage;
 /// <item>A file must be closed before it is renamed, replaced or deleted, because Windows requires that.</item>
 /// </list>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IDisk
 {
     /// <summary>Returns the names of all files, in ordinal order.</summary>
@@ -39,6 +42,7 @@ public interface IDisk
 }
 
 /// <summary>One open file of an <see cref="IDisk"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IDiskFile : IDisposable
 {
     /// <summary>The file's name at the time when it was opened.</summary>

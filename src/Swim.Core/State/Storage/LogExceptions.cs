@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Swim.Core.Storage;
@@ -6,6 +7,7 @@ namespace Swim.Core.Storage;
 /// Thrown when the log contains bytes that no crash can explain, because data that was durable has changed or is missing. Recovery hasn't
 /// deleted or modified anything.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CorruptLogException(string file, long offset, string what)
     : Exception(
         string.Create(CultureInfo.InvariantCulture, $"The cell log is corrupt: {what}, in {file} at offset {offset}. Nothing was changed."))
@@ -24,6 +26,7 @@ public sealed class CorruptLogException(string file, long offset, string what)
 }
 
 /// <summary>Thrown when a log file was written by another version of Swim, in a format that this version doesn't support.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogFormatException(string file, uint found, uint supported)
     : Exception(string.Create(CultureInfo.InvariantCulture,
         $"{file} has format version {found}; this program reads and writes version {supported}. Use the version that wrote it."))

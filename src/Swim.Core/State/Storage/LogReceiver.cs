@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Storage;
@@ -8,6 +9,7 @@ namespace Swim.Core.Storage;
 /// reported when it is found, so everything received before it was intact.
 /// </summary>
 /// <param name="OnRecord">Receives a record's position and content.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LogReceiver(Action<long, ReadOnlyMemory<byte>> OnRecord)
 {
     /// <summary>Receives the checkpoint's node-wide state.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Storage;
 
 /// <summary>
 /// Presents the files whose names have a common prefix as a separate directory, in which the names don't have that prefix. It is used to
 /// open a quarantined log.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PrefixedDisk(IDisk disk, string prefix) : IDisk
 {
     /// <inheritdoc/>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Swim.Core.Storage;
@@ -12,6 +13,7 @@ namespace Swim.Core.Storage;
 /// prefix <c>aside-EPOCH-</c>. A crash at any moment therefore leaves each file intact under one name or the other. An epoch is a node's
 /// startup counter.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class QuarantinedLog
 {
     private const string MarkerFileName = "removed";

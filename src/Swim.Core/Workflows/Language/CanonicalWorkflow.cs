@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
@@ -13,6 +14,7 @@ namespace Swim.Core.Workflows;
 /// documents produce equal bytes, and tasks keep their order. Because fields are sorted, this class can also read a few of them without
 /// parsing the whole definition.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CanonicalWorkflow
 {
     // This field sorts before all others, so it can be read without parsing the rest. A submitted document must not contain it.

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Workflows;
 
 /// <summary>
@@ -9,6 +11,7 @@ namespace Swim.Core.Workflows;
 /// The task indexes along one cycle, starting with the lowest. Each task depends on the next, and the last depends on the first. The list
 /// is empty if there is no cycle.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DependencyOrder(IReadOnlyList<int> Order, int Layers, IReadOnlyList<int> Cycle)
 {
     /// <summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Swim.Core.Workflows;
 
 /// <summary>Parses and formats durations as they appear in documents, settings and command-line options.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DurationText
 {
     /// <summary>Describes the accepted formats, for the end of an error message.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Workflows;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Swim.Core.Workflows;
 /// commands that nodes of the previous level can't handle. Each member announces the highest level that it supports, and each document
 /// records the level that it needs. See docs/internals/network-and-upgrades.md.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LanguageLevel
 {
     /// <summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Workflows;
 
 /// <summary>A task's <c>placement</c> settings, which choose among the nodes that are able to run it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PlacementRule
 {
     /// <summary>The settings that allow any node.</summary>
@@ -31,6 +34,7 @@ public sealed record PlacementRule
 }
 
 /// <summary>The distance between two nodes, from nearest to farthest.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Locality : byte
 {
     /// <summary>The same node.</summary>
@@ -47,6 +51,7 @@ public enum Locality : byte
 }
 
 /// <summary>The ways to choose among slots that are equally near.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Strategy : byte
 {
     /// <summary>Chooses by a hash of the task, in proportion to the nodes' weights.</summary>
@@ -69,6 +74,7 @@ public enum Strategy : byte
 }
 
 /// <summary>What happens to a task that finds no slot.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Fallback : byte
 {
     /// <summary>The task keeps waiting.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows.Control;
@@ -9,6 +10,7 @@ namespace Swim.Core.Workflows;
 /// Validates and converts a workflow's labels, the names and values by which users search for it. A definition stores them as a list of
 /// <c>name=value</c> strings in ordinal order.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RunLabels
 {
     /// <summary>The maximum number of labels of a workflow.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -7,6 +8,7 @@ namespace Swim.Core.Workflows;
 /// The time zone of a scheduled run, and the zone's offset from UTC at the scheduled time. It is stored with the run, so that neither
 /// another owner's time zone rules nor a later change to the schedule can alter it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunZone(string Name, int OffsetMinutes)
 {
     /// <summary>The language level from which runs have a time zone.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Swim.Core.Workflows;
@@ -6,6 +7,7 @@ namespace Swim.Core.Workflows;
 /// A task's scheduling settings, which determine when and where it gets a slot (the capacity to run one task). Keys are stored as written,
 /// so they may contain unresolved references.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Scheduling
 {
     /// <summary>The language level that introduced scheduling settings.</summary>
@@ -34,6 +36,7 @@ public sealed record Scheduling
 }
 
 /// <summary>The urgency of a task. Lower values run first.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Priority : byte
 {
     /// <summary>The highest priority. A task never reaches it by waiting.</summary>
@@ -53,6 +56,7 @@ public enum Priority : byte
 }
 
 /// <summary>A task's fairness key and weight. Within one priority, the keys take turns in proportion to their weights.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Fairness(string Key, int Weight = 1)
 {
     /// <summary>The maximum weight.</summary>
@@ -67,6 +71,7 @@ public sealed record Fairness(string Key, int Weight = 1)
 /// <param name="Max">The number of attempts that may run at once or, for a rate limit, start within the period.</param>
 /// <param name="Period">The period of a rate limit, or zero for a concurrency limit.</param>
 /// <param name="OnLimit">What happens to a task that would exceed the limit.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Limit(string Key, int Max, TimeSpan Period, OnLimit OnLimit)
 {
     /// <summary>The maximum value of <see cref="Max"/>.</summary>
@@ -101,6 +106,7 @@ public sealed record Limit(string Key, int Max, TimeSpan Period, OnLimit OnLimit
 }
 
 /// <summary>What happens to a task if its limit has been reached.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum OnLimit : byte
 {
     /// <summary>The task waits.</summary>

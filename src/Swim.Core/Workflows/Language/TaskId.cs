@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Workflows;
 
 /// <summary>Validates task IDs, the names that identify tasks within a workflow.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TaskId
 {
     /// <summary>Describes a valid ID, for error messages.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows.Control;
 
@@ -15,6 +16,7 @@ namespace Swim.Core.Workflows;
 /// <param name="Output">
 /// The workflow's result, as a JSON value that may contain <c>$OUTPUT[...]</c> references. It is null if the document defines none.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WorkflowDefinition(
     string Name,
     IReadOnlyList<TaskDefinition> Tasks,
@@ -157,6 +159,7 @@ internal enum WorkflowKind : byte
 }
 
 /// <summary>What happens to a task that received another task's result, if a merge after a partition replaces that result.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum WinnerChangePolicy : byte
 {
     /// <summary>The task's own result stays valid, and is flagged and reported.</summary>
@@ -170,6 +173,7 @@ public enum WinnerChangePolicy : byte
 }
 
 /// <summary>The agreement that an attempt needs before it starts, which determines the behavior in a network partition.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum WorkflowConsistency : byte
 {
     /// <summary>Only the planner must have stored the attempt. Both sides of a partition continue, and one result wins afterward.</summary>
@@ -194,6 +198,7 @@ public enum WorkflowConsistency : byte
 /// <param name="Retry">The retry policy for failures that the tool reports.</param>
 /// <param name="Timeout">The time limit for one attempt. The default is 30 seconds, and zero uses the handler's own setting.</param>
 /// <param name="AtMostOnce">True to fail the task, instead of running it again, if an attempt is lost together with its executor.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TaskDefinition(
     int Index,
     string Id,

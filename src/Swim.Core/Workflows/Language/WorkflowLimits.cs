@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Workflows;
 
 /// <summary>The limits for a workflow definition, and for the data that its tasks exchange.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class WorkflowLimits
 {
     /// <summary>The size limit for a canonical definition together with the run's input, in bytes.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Replication;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
@@ -10,6 +11,7 @@ namespace Swim.Core.Workflows;
 /// the workflow runs, and rejects features that this version wouldn't honor. Each error has a location and says how to fix it. Invalid
 /// input never causes an exception.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class WorkflowReader
 {
     internal static readonly string[] Fields =

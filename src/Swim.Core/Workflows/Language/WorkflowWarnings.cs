@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -12,6 +13,7 @@ namespace Swim.Core.Workflows;
 /// Finds constructs in a valid document that the author probably didn't intend, such as another tool's syntax for secrets. They are
 /// reported as warnings, and don't prevent a submission.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class WorkflowWarnings
 {
     /// <summary>

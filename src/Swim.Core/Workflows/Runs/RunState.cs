@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
@@ -38,6 +39,7 @@ namespace Swim.Core.Runs;
 /// <item>A task counts as succeeded only once its whole result is on this node. Until then, it counts as running.</item>
 /// </list>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RunState
 {
     private static readonly int StateCount = (int)Enum.GetValues<TaskState>().Max() + 1;

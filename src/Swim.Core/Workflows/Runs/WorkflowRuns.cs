@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -8,6 +9,7 @@ namespace Swim.Core.Runs;
 /// Extension properties that expose the derived state of a workflow on its cells (its replicated values). They are shortcuts to the
 /// workflow's <c>DerivedRun</c>, which caches that state.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class WorkflowRuns
 {
     extension(WorkflowCells cells)

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
@@ -8,6 +9,7 @@ namespace Swim.Core.Execution.Workers;
 /// <summary>
 /// Validates a <c>WorkerHello</c>, the first message of a worker. The host checks it before it passes the message to <c>SchedulerCore</c>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class HelloRules
 {
     /// <summary>The maximum number of pools that one worker serves.</summary>

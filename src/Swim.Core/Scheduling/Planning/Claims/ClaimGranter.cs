@@ -1,13 +1,9 @@
 using Swim.Core.Cells;
-using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Crdt;
 using Swim.Core.Planning.Control;
-using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Planning.Methods;
 using Swim.Core.Planning.Queue;
-using Swim.Core.Planning.Sagas;
 using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;

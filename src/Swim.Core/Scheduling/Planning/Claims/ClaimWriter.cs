@@ -2,7 +2,6 @@ using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
-using Swim.Core.Planning.Control;
 using Swim.Core.Planning.Health;
 using Swim.Core.Planning.Majority;
 using Swim.Core.Planning.Methods;
@@ -12,9 +11,6 @@ using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs;
-using Swim.Core.Runs.Control;
-using Swim.Core.Runs.Journals;
-using Swim.Core.Runs.Sagas;
 using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Claims;

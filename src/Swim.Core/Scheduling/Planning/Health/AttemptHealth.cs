@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 
 namespace Swim.Core.Planning.Health;
@@ -6,6 +7,7 @@ namespace Swim.Core.Planning.Health;
 /// What an attempt's outcome indicates about the health of the service that its tool calls. Circuit breakers, adaptive limits and learned
 /// routing use it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum AttemptHealth : byte
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Ownership;
 using Swim.Core.Planning.Health;
@@ -8,6 +9,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Limits;
 
 /// <summary>Identifies a concurrency or rate limit in the whole cluster. The period is zero for a concurrency key.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LimitKey(string Namespace, string Name, TimeSpan Period)
 {
     /// <summary>Returns the node that grants the limit's permits, which is the planner of the bucket that its name hashes to.</summary>
@@ -19,9 +21,11 @@ public sealed record LimitKey(string Namespace, string Name, TimeSpan Period)
 /// <param name="Key">The limit.</param>
 /// <param name="Attempt">The attempt that needs the permit. Its token is 0, because it may not have been claimed yet.</param>
 /// <param name="Ticket">A number that increases with each request of a planner, also across its restarts.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct PermitId(LimitKey Key, AttemptId Attempt, ulong Ticket);
 
 /// <summary>The state of a permit, as its planner reports it to the limit's owner.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum PermitStep : byte
 {
     /// <summary>The attempt hasn't started. This requests a permit, or renews one that was granted.</summary>
@@ -35,6 +39,7 @@ public enum PermitStep : byte
 }
 
 /// <summary>The decision of a limit's owner on a request for a permit.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum PermitVerdict : byte
 {
     /// <summary>The request is queued.</summary>
@@ -62,6 +67,7 @@ public enum PermitVerdict : byte
 /// <param name="Submitted">The timestamp at which the workflow was submitted.</param>
 /// <param name="Task">The task's name, for messages.</param>
 /// <param name="Left">How much longer a started attempt counts against a rate limit.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PermitAsk(
     PermitId Id, PermitStep Step, int Max = 1, OnLimit OnLimit = default, Precedence Precedence = default, ulong Submitted = 0,
     string Task = "", TimeSpan Left = default)
@@ -83,11 +89,13 @@ public sealed record PermitAsk(
 /// The send time of the latest request that the owner has received. The planner counts the lease from this time.
 /// </param>
 /// <param name="Why">A sentence for users that says which tasks are blocking the request.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PermitAnswer(PermitId Id, PermitVerdict Verdict, long AskedTicks, string Why);
 
 /// <summary>
 /// A batch of permit requests from a planner to the owner of their limits. <c>SentTicks</c> is the time on the planner's monotonic clock.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PermitAsks(long SentTicks, IReadOnlyList<PermitAsk> Asks) : PeerMessage
 {
     /// <summary>The maximum number of requests or replies in one message.</summary>
@@ -98,6 +106,7 @@ public sealed record PermitAsks(long SentTicks, IReadOnlyList<PermitAsk> Asks) :
 }
 
 /// <summary>A batch of replies from the owner of limits to a planner.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PermitAnswers(IReadOnlyList<PermitAnswer> Answers) : PeerMessage
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -11,6 +12,7 @@ namespace Swim.Core.Planning.Majority;
 /// A timestamp that the planner takes before it sends the request. The executor counts its lease from this time.
 /// </param>
 /// <param name="Leases">The requested leases, at most <see cref="LeasesMax"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MajorityAsk(ulong Round, IReadOnlyList<AskedLease> Leases) : PeerMessage
 {
     /// <summary>The maximum number of leases in one message.</summary>
@@ -22,6 +24,7 @@ public sealed record MajorityAsk(ulong Round, IReadOnlyList<AskedLease> Leases) 
 /// <param name="Ended">The tokens of the task's earlier claims that the planner knows no executor is running or will ever run.</param>
 /// <param name="Voters">The workflow's voters in ascending order, as stored in its definition.</param>
 /// <param name="Counting">A hash of the voters that the planner counts (see <see cref="MajorityVoter.CountingOf"/>).</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AskedLease(AttemptId Attempt, IReadOnlyList<ulong> Ended, IReadOnlyList<NodeId> Voters, ulong Counting)
 {
     /// <summary>The maximum number of tokens in <see cref="Ended"/>.</summary>
@@ -29,6 +32,7 @@ public sealed record AskedLease(AttemptId Attempt, IReadOnlyList<ulong> Ended, I
 }
 
 /// <summary>A voter's reply to a <see cref="MajorityAsk"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MajorityVotes(ulong Round, IReadOnlyList<LeaseVote> Votes) : PeerMessage;
 
 /// <summary>A voter's decision on one lease.</summary>
@@ -36,9 +40,11 @@ public sealed record MajorityVotes(ulong Round, IReadOnlyList<LeaseVote> Votes) 
 /// <param name="Verdict">Whether the lease was granted, or the reason why it wasn't.</param>
 /// <param name="Holder">The token that holds the lease if the verdict is <see cref="VoteVerdict.Held"/>, and otherwise 0.</param>
 /// <param name="RemainingMs">How many more milliseconds the reason for a rejection applies, or 0 if that is unknown.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LeaseVote(AttemptId Attempt, VoteVerdict Verdict, ulong Holder, long RemainingMs);
 
 /// <summary>A voter's decision on a request for a lease. Every value except <c>Granted</c> is a rejection.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum VoteVerdict : byte
 {
     /// <summary>The lease is granted. For one lease period from now, the voter rejects other claims on the task.</summary>
@@ -75,6 +81,7 @@ public enum VoteVerdict : byte
 /// The new expiry time by the executor's wall clock. The allowance for clock skew has already been subtracted.
 /// </param>
 /// <param name="Attempts">The attempts whose leases were renewed.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeaseExtended(long UntilUnixMs, IReadOnlyList<AttemptId> Attempts) : PeerMessage
 {
     /// <inheritdoc/>

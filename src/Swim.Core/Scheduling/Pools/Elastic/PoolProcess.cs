@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Pools.Elastic;
 
 /// <summary>An action that the host must perform on a worker process of an elastic pool.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ProcessAction
 {
     /// <summary>Start the process.</summary>
@@ -17,6 +20,7 @@ public enum ProcessAction
 }
 
 /// <summary>The reason why a worker process of an elastic pool has exited.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ExitReason
 {
     /// <summary>The process exited by itself, or could not be started.</summary>

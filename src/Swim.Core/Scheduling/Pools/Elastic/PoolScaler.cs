@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Pools.Files;
 
 namespace Swim.Core.Pools.Elastic;
@@ -6,6 +7,7 @@ namespace Swim.Core.Pools.Elastic;
 /// Decides how many worker processes an elastic pool runs. The pool keeps as many as it needed at once within its idle timeout, and grows
 /// when tasks are waiting. Time is counted in ticks, so a node that stalled doesn't blame its processes for the silence.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PoolScaler(PoolSettings pool)
 {
     /// <summary>The time between two calls of <see cref="Tick"/>.</summary>

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Pools.Elastic;
 
 /// <summary>
 /// The exponential backoff before a program that failed is started again. The delay doubles with each consecutive failure.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RestartPause
 {
     private static readonly TimeSpan First = TimeSpan.FromMilliseconds(200);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
@@ -9,6 +10,7 @@ namespace Swim.Core.Pools.Files;
 /// Reads a configuration file with an <c>mcpServers</c> object into the settings of a node's MCP servers. Other MCP clients read the same
 /// file, so unknown fields are ignored.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class McpServersReader
 {
     private const int SlotsDefault = 8;

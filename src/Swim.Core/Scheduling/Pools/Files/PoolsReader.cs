@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Reading;
@@ -7,6 +8,7 @@ namespace Swim.Core.Pools.Files;
 /// <summary>
 /// Reads the configuration file that defines a node's elastic pools, which are worker processes that the node starts and stops.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PoolsReader
 {
     private const int ProcessesMax = 1_000;

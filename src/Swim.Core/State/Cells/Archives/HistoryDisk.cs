@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using MessagePack;
 using Swim.Core.Storage;
@@ -10,6 +11,7 @@ namespace Swim.Core.Cells.Packs;
 /// </summary>
 /// <param name="disk">The data directory. Other threads can use its other files at the same time.</param>
 /// <param name="cacheBytes">The maximum size of the cache of decompressed blocks.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HistoryDisk(IDisk disk, long cacheBytes)
 {
     private readonly Dictionary<(HistoryFile File, int Index), byte[]> _cache = [];

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Security.Cryptography;
 using MessagePack;
 using Swim.Core.Cells.Packs;
@@ -17,12 +18,14 @@ namespace Swim.Core.Cells;
 /// cells.
 /// </param>
 /// <param name="ContextSha256">The SHA-256 hash of the canonical bytes of the causal context, which is the set of writes seen.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StoredBucket(int Number, int Cells, int Tombstones, string CellsSha256, string ContextSha256);
 
 /// <summary>
 /// Inspects a node's data directory offline. It recovers the buckets in the same way as a starting node, but changes nothing on disk, so
 /// that tools can verify a directory or compare replicas.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class StoredBuckets
 {
     /// <summary>

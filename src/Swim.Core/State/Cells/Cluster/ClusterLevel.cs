@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -6,6 +7,7 @@ namespace Swim.Core.Cells;
 /// <summary>
 /// Tells the membership protocol that the cluster now uses a higher language level, and that this fact is durable on this node.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LevelRaised(int Level) : Output;
 
 /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 
@@ -7,6 +8,7 @@ namespace Swim.Core.Cells;
 /// Tells the membership protocol that the set of removed members has changed. It lists all removals that are durable on this node, sorted
 /// by node ID.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RemovalsChanged(IReadOnlyList<Removal> Removals) : Output;
 
 /// <summary>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -11,6 +12,7 @@ namespace Swim.Core.Cells;
 /// </param>
 /// <param name="By">The node that wrote the removal.</param>
 /// <param name="AtUnixMs">When the removal was written, by the writing node's clock.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Removal(NodeId Node, ulong Epoch, NodeId By, long AtUnixMs);
 
 /// <summary>

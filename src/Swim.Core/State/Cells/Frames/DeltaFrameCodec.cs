@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
@@ -17,6 +18,7 @@ namespace Swim.Core.Cells;
 /// executor in a task status, which is removed from the payload and replaced by an index in a ninth field (see
 /// <see cref="ExecutorField"/>).</para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DeltaFrameCodec
 {
     /// <summary>The format version that is written. The reader rejects higher versions.</summary>

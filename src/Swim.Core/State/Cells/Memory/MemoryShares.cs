@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using Swim.Core.Workflows;
 
@@ -8,6 +9,7 @@ namespace Swim.Core.Cells;
 /// docs/internals/state.md.
 /// </summary>
 /// <param name="Bytes">The total memory that the node may use.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MemoryShares(long Bytes)
 {
     /// <summary>A limit that is larger than any machine's memory.</summary>

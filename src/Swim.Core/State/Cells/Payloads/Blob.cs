@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
@@ -10,6 +11,7 @@ namespace Swim.Core.Cells;
 /// the length and a 128-bit hash, which identify the chunk cells (<see cref="CellKind.Chunk"/>) of the same workflow that hold the bytes.
 /// Equal bytes have equal chunks, whichever node wrote them.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Blob
 {
     /// <summary>The maximum length of a blob that is stored inline.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Text;
 using System.Text.Unicode;
 using MessagePack;
@@ -15,6 +16,7 @@ namespace Swim.Core.Cells;
 /// The payload of a definition cell, which holds a workflow's submission: its namespace, idempotency key, durability level, canonical
 /// definition and input.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DefinitionValue(string Namespace, string Key, AckLevel Ack, Blob Definition, Blob Input)
 {
     /// <summary>
@@ -37,6 +39,7 @@ public sealed record DefinitionValue(string Namespace, string Key, AckLevel Ack,
 }
 
 /// <summary>The stored phases of a workflow, in ascending order of precedence.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum WorkflowPhase : byte
 {
     /// <summary>Tasks are claimed as they become ready.</summary>
@@ -52,6 +55,7 @@ public enum WorkflowPhase : byte
 }
 
 /// <summary>The payload of an attempt-end cell, which records why an attempt finished without a result.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
 {
     /// <summary>The ID of the worker that was lost, or an empty string if none was.</summary>
@@ -65,6 +69,7 @@ public sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
 }
 
 /// <summary>The payload of a tombstone, which records when the deleted workflow was submitted and how it finished.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome)
 {
     /// <summary>The cancellation of a job key, if the tombstone stores one instead of a deleted workflow.</summary>
@@ -77,6 +82,7 @@ public sealed record TombstoneValue(HlcTimestamp Created, WorkflowState Outcome)
 /// release rejects extra fields, so the payloads that it reads must not grow while one of its nodes is a member. See
 /// docs/internals/network-and-upgrades.md.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CellPayloads
 {
     private const int BufferBytes = 1_024;

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Contract;
 
 namespace Swim.Core.Cells;
 
 /// <summary>Reads the cells that record who submitted a workflow and who cancelled it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PrincipalCells
 {
     extension(WorkflowCells cells)

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Clocks;
 using Swim.Core.Crdt;
@@ -14,6 +15,7 @@ namespace Swim.Core.Cells;
 /// <param name="Executor">The node that ran the attempt.</param>
 /// <param name="Token">The attempt's fencing token, which is the timestamp of its claim.</param>
 /// <param name="Output">The output, as canonical JSON.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ResultValue(int Generation, int Attempt, NodeId Executor, ulong Token, Blob Output)
 {
     /// <summary>The maximum number of results that are kept for one task. The results that rank best in a merge stay.</summary>
@@ -32,6 +34,7 @@ public sealed record ResultValue(int Generation, int Attempt, NodeId Executor, u
 /// The write that stored the result. It is zero if the task finished without a result, and the hash then holds the task's state.
 /// </param>
 /// <param name="Hash">The result's <see cref="ResultValue.Hash"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TaskInput(int Task, Dot Dot, ulong Hash);
 
 /// <summary>
@@ -40,11 +43,13 @@ public readonly record struct TaskInput(int Task, Dot Dot, ulong Hash);
 /// </summary>
 /// <param name="Executor">The node that was to run the attempt, or none if the attempt's arguments couldn't be computed.</param>
 /// <param name="Inputs">The inputs, sorted by task.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InputsValue(NodeId Executor, IReadOnlyList<TaskInput> Inputs);
 
 /// <summary>The payload of a duplicate cell, which records an attempt that succeeded when its task had already succeeded.</summary>
 /// <param name="Token">The attempt's fencing token, which is the timestamp of its claim.</param>
 /// <param name="Hash">The <see cref="ResultValue.Hash"/> of the attempt's output.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DuplicateValue(ulong Token, ulong Hash);
 
 /// <summary>
@@ -53,12 +58,14 @@ public sealed record DuplicateValue(ulong Token, ulong Hash);
 /// <param name="Timestamp">When the outcome was written.</param>
 /// <param name="CommittedBy">The owner that wrote it.</param>
 /// <param name="ErrorCode">Why the task didn't succeed.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DisplacedValue(HlcTimestamp Timestamp, NodeId CommittedBy, string ErrorCode);
 
 /// <summary>
 /// Encodes and decodes the canonical payloads of the cells that describe a task's attempts: results, inputs, duplicates and replaced
 /// outcomes.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RunPayloads
 {
     // This attempt number marks a result that refers to a child workflow.

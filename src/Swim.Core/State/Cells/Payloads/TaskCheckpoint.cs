@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -12,6 +13,7 @@ namespace Swim.Core.Cells;
 /// <param name="Source">Identifies the sender, which is one period that the attempt spent on one node.</param>
 /// <param name="Version">The checkpoint's number among those of that sender.</param>
 /// <param name="Json">The value that the handler saved. It has at most <see cref="BytesMax"/> bytes.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TaskCheckpoint(int Attempt, ulong Source, long Version, ReadOnlyMemory<byte> Json)
 {
     /// <summary>The maximum size of a checkpoint.</summary>

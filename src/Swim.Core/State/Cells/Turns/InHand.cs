@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells;
 
 /// <summary>Identifies what the core is working on: a top-level workflow, or a schedule with its name.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Subject(WorkflowId Id, string? Schedule = null)
 {
     /// <summary>Returns the description that appears in log messages.</summary>
@@ -12,6 +14,7 @@ public readonly record struct Subject(WorkflowId Id, string? Schedule = null)
 /// <summary>
 /// Tracks the workflow or schedule that the core is currently working on, so that the host can name the cause if the core hangs or throws.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class InHand
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
@@ -12,6 +13,7 @@ namespace Swim.Core.Cells;
 /// node took the ID, in sixteenths of a second since 2020. Two IDs alone therefore show that a node has replaced one with the other. A
 /// random ID has a family of its own. Two nodes can share a family, but never an ID.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class WriterId
 {
     private const int BirthBits = 36;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Swim.Core.Crdt;
@@ -7,6 +8,7 @@ namespace Swim.Core.Crdt;
 /// <paramref name="Writer"/> and a sequence number, which counts from 1 without gaps for each bucket and writer. A dot doesn't store its
 /// bucket, because that is known from the dot's cell or context.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Dot(ulong Writer, ulong Seq) : IComparable<Dot>
 {
     /// <summary>Orders by writer, then number.</summary>

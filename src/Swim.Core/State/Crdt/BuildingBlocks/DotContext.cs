@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
 
@@ -13,6 +14,7 @@ namespace Swim.Core.Crdt;
 /// <para>Merging is set union, except that the cloud holds at most <see cref="CloudMax"/> dots. A write that doesn't fit counts as unseen
 /// until its gap closes. That is always safe, because an unseen write is merely sent again.</para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DotContext
 {
     /// <summary>The maximum number of writes beyond gaps. That many take about 300 KiB when serialized.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using MessagePack;
 
 namespace Swim.Core.Crdt;
@@ -11,6 +12,7 @@ namespace Swim.Core.Crdt;
 /// sums. A merge takes the maximum of each total, which is commutative, associative and idempotent. Two replicas must never share a writer
 /// ID, because the maximum would lose updates.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PnCounter
 {
     private const int FieldsPerWriter = 3;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Clocks;
 using Swim.Core.Primitives;
 
@@ -27,6 +28,7 @@ namespace Swim.Core.Crdt;
 /// <param name="Detail">
 /// The executor, and the result or failure. It affects the order only through the cell's final comparison of bytes.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TaskStatus(int Generation, TaskState State, int Attempt, HlcTimestamp Timestamp, NodeId Node, TaskStatusDetail Detail)
     : IComparable<TaskStatus>
 {
@@ -89,6 +91,7 @@ public sealed record TaskStatus(int Generation, TaskState State, int Attempt, Hl
 /// <param name="Failure">Why the task failed or is waiting for a retry, or <see cref="TaskFailure.None"/>.</param>
 /// <param name="RetryAtUnixMs">In the state RETRY_WAIT, the earliest wall-clock time of the next attempt.</param>
 /// <param name="StartedUnixMs">When the attempt started, by the executor's clock. It is for display.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TaskStatusDetail(
     NodeId Executor,
     ulong ExecutorEpoch,

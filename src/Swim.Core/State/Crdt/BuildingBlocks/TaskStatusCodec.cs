@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Clocks;
 using Swim.Core.Primitives;
@@ -13,6 +14,7 @@ namespace Swim.Core.Crdt;
 /// retryable, retry at, started at]</c>. Trailing default values after <c>attempt</c> are omitted, so equal statuses have equal bytes. The
 /// reader ignores any further fields, which a later version may add.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TaskStatusCodec
 {
     private const int RequiredFields = 3;

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using MessagePack;
 
 namespace Swim.Core.Crdt;
 
 /// <summary>Describes how the histories of two version vectors are related.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Causality : byte
 {
     /// <summary>Both histories have the same events.</summary>
@@ -23,6 +25,7 @@ public enum Causality : byte
 /// A merge takes the maximum for each writer. An instance is mutable and belongs to one replica, and a delta is also a vector. For a
 /// history that can have gaps, use <see cref="DotContext"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class VersionVector
 {
     private readonly SortedDictionary<ulong, ulong> _seen = [];

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Crdt;
 
 /// <summary>
 /// An inclusive range of the sequence numbers of one writer's writes to a bucket. Sequence numbers start at 1, so the default value is the
 /// empty range.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct WriteRange(ulong First, ulong Last)
 {
     /// <summary>Returns true if this range contains all of <paramref name="other"/>, which must not be empty.</summary>

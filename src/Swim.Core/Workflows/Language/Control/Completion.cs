@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Workflows.Control;
 
 /// <summary>
 /// The <c>complete</c> setting of a loop or group, which decides when it succeeds. <paramref name="Number"/> is the count or percentage for
 /// the rules that need one.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Completion(CompletionRule Rule, decimal Number = 0)
 {
     /// <summary>True if the remaining elements are stopped as soon as the rule is met.</summary>
@@ -24,6 +27,7 @@ public readonly record struct Completion(CompletionRule Rule, decimal Number = 0
 }
 
 /// <summary>The rules that a <see cref="Completion"/> can use.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum CompletionRule
 {
     /// <summary>No element may fail.</summary>

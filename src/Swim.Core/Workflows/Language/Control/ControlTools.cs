@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Workflows.Control;
 
 /// <summary>
 /// The names of the tools that implement control flow. The planner completes tasks with these tools itself, so they need no slot on an
 /// executor.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ControlTools
 {
     /// <summary>

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Workflows.Control;
 
 /// <summary>
 /// A task's control flow settings: when it starts, whether it repeats, and which child workflow it runs. See docs/internals/execution.md.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TaskFlow
 {
     /// <summary>The language level that introduced control flow.</summary>
@@ -42,6 +45,7 @@ public sealed record TaskFlow
 }
 
 /// <summary>The values of <c>run_if</c>, which specify the outcomes of its dependencies that let a task start.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum StartRule
 {
     /// <summary>Every dependency must succeed.</summary>
@@ -61,6 +65,7 @@ public enum StartRule
 }
 
 /// <summary>The lists of tasks in a document. Each list starts after the previous lists have finished.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Section
 {
     /// <summary>The main tasks.</summary>

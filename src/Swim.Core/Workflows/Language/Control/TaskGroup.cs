@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 
 namespace Swim.Core.Workflows.Control;
@@ -6,6 +7,7 @@ namespace Swim.Core.Workflows.Control;
 /// The settings that only a child workflow has, such as a loop, group or stage. They determine when the child is complete, and which result
 /// its parent's task receives.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TaskGroup(GroupKind Kind)
 {
     /// <summary>The rule for how many elements must succeed.</summary>
@@ -31,9 +33,11 @@ public sealed record TaskGroup(GroupKind Kind)
 }
 
 /// <summary>Wraps a JSON value from a document, so that a JSON null can be distinguished from a missing setting.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GroupValue(JsonNode? Json);
 
 /// <summary>The construct in the document that a child workflow was compiled from.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum GroupKind
 {
     /// <summary>A group, which is <c>tasks</c> inside a task.</summary>
@@ -61,6 +65,7 @@ public enum GroupKind
 /// <summary>
 /// What a rollback does if a task was assigned to an executor but has no successful result, so that its effect is unknown.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum IfUnknown
 {
     /// <summary>The rollback skips the compensation, and reports the task.</summary>
@@ -71,6 +76,7 @@ public enum IfUnknown
 }
 
 /// <summary>What a stage does if some of its tasks fail.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum PartialFailure
 {
     /// <summary>The stage fails.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows.Documents;
@@ -8,6 +9,7 @@ namespace Swim.Core.Workflows.Control;
 /// Validates and interprets the arguments of a <see cref="ControlTools.Wait"/> task. Literal arguments are validated at submission, and
 /// arguments with references are validated when the wait starts.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class WaitTerms
 {
     /// <summary>Describes a valid event name, for the end of an error message.</summary>

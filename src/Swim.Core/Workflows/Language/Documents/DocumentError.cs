@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Workflows.Documents;
 
 /// <summary>Describes why a document was rejected, and where the problem is.</summary>
@@ -6,6 +8,7 @@ namespace Swim.Core.Workflows.Documents;
 /// <param name="Line">The line number, starting at 1, or 0 if the error applies to the whole document.</param>
 /// <param name="Column">The column in characters, starting at 1, or 0 if the error applies to the whole document.</param>
 /// <param name="Path">The JSON path from the root, such as <c>$.tasks[2].timeout_ms</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DocumentError(string Code, string Message, int Line, int Column, string Path)
 {
     /// <summary>The name that the author probably meant, or an empty string if no name is similar.</summary>
@@ -16,6 +19,7 @@ public sealed record DocumentError(string Code, string Message, int Line, int Co
 }
 
 /// <summary>The values of <c>Code</c> in a <see cref="DocumentError"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DocumentErrorCode
 {
     /// <summary>The document is invalid, and must be corrected.</summary>

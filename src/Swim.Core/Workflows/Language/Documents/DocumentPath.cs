@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 
 namespace Swim.Core.Workflows.Documents;
@@ -5,6 +6,7 @@ namespace Swim.Core.Workflows.Documents;
 /// <summary>
 /// Formats paths and names from a document for error messages. The text comes from users, so it is kept short and on one line.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class DocumentPath
 {
     private const int NameLengthMax = 64;

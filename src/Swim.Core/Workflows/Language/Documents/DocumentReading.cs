@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Swim.Core.Workflows.Documents;
 
 /// <summary>The result of parsing a JSON or YAML document: either the tree, or the first error. Exactly one of the two is set.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DocumentReading
 {
     /// <summary>Creates the result for a document that was parsed successfully.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Workflows.Documents;
 
 /// <summary>
 /// Resolves the path in a <c>run</c> field, which refers to another document. The result is relative to the directory of the submitted
 /// document, and is the name under which the client sends the referenced document.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class IncludedPath
 {
     /// <summary>

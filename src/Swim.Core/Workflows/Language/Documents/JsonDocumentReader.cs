@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
@@ -8,6 +9,7 @@ namespace Swim.Core.Workflows.Documents;
 /// Parses RFC 8259 JSON into a <see cref="DocumentNode"/> tree, within the limits of <see cref="DocumentLimits"/>. It rejects comments,
 /// trailing commas, duplicate names and unpaired surrogates. Invalid input never causes an exception.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class JsonDocumentReader
 {
     /// <summary>Returns the tree, or the first error with its location.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 
 namespace Swim.Core.Workflows.Documents;
 
@@ -6,6 +7,7 @@ namespace Swim.Core.Workflows.Documents;
 /// Estimates how much memory JSON will take once it is parsed, without parsing it. The length alone is misleading, because a list of small
 /// numbers grows fiftyfold.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class JsonSize
 {
     /// <summary>The memory that one value or name takes in a tree, in addition to its characters.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Workflows.Documents;
 
 /// <summary>Finds the name that the author of a typo probably meant, by Levenshtein distance, for "Did you mean" suggestions.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NearestName
 {
     private const string Opening = " Did you mean '";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 
 namespace Swim.Core.Workflows.Documents;
@@ -6,6 +7,7 @@ namespace Swim.Core.Workflows.Documents;
 /// Recognizes Unicode characters that look like spaces or quotes, but aren't valid in JSON or YAML syntax. They come from text that was
 /// copied from web pages and word processors.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class OddCharacter
 {
     /// <summary>Returns true for a space that neither JSON nor YAML treats as white space, and for zero-width characters.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Text;
 using System.Text.Unicode;
 
@@ -9,6 +10,7 @@ namespace Swim.Core.Workflows.Documents;
 /// order mark. Without one, the positions of the zero bytes decide (YAML 1.2.2, section 5.2), because JSON and YAML start with an ASCII
 /// character.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TextDecoding
 {
     private static readonly SearchValues<byte> WordEnds = SearchValues.Create(" \t\r\n\"',;:"u8);

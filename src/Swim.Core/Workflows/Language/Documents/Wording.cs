@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Swim.Core.Workflows.Documents;
 
 /// <summary>
@@ -6,6 +8,7 @@ namespace Swim.Core.Workflows.Documents;
 /// </summary>
 /// <param name="Text">The message without the suggestion.</param>
 /// <param name="Meant">The suggested name, or an empty string if there is none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Wording(string Text, string Meant = "")
 {
     /// <summary>True if there is neither text nor a suggestion.</summary>

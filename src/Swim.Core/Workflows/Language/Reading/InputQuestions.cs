@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows.Documents;
 
@@ -8,6 +9,7 @@ namespace Swim.Core.Workflows.Reading;
 /// the same types at those paths produces the same definition, so a cached definition can be reused for it. An instance is thread-safe once
 /// validation has finished.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class InputQuestions
 {
     // For each path, the number of steps that exist in the input, and the type of the value that they lead to.

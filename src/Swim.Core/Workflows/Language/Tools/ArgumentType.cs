@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -8,6 +9,7 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Tools;
 
 /// <summary>The type that an argument of a built-in tool must have.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ArgumentType
 {
     /// <summary>Any JSON value.</summary>

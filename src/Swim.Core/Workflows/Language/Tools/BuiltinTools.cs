@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Swim.Core.Primitives;
@@ -10,6 +11,7 @@ namespace Swim.Core.Workflows.Tools;
 /// every node and in the simulator. A delay is returned as part of the outcome, and the host does the waiting. Invalid arguments never
 /// cause an exception.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BuiltinTools
 {
     /// <summary>The error code of <c>builtin:fail</c> if its arguments specify none.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 
@@ -7,6 +8,7 @@ namespace Swim.Core.Workflows.Tools;
 /// Lists the tools that are built into the nodes, with their parameters and the shapes of their outputs. Documents are validated against
 /// this list, which is the same on every node of a version.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ToolCatalog
 {
     /// <summary>Returns <c>value</c>.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Swim.Core.Primitives;
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows.Documents;
@@ -5,6 +6,7 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Tools;
 
 /// <summary>The error codes that an attempt of any tool can fail with.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ToolFailureCode
 {
     /// <summary>The arguments don't match the tool's parameters after their references are resolved.</summary>
@@ -27,6 +29,7 @@ public static class ToolFailureCode
 /// The result of running a tool: an output or a failure, which the host reports after <see cref="Delay"/>. Because the delay is data, a
 /// real node can wait on a clock and the simulator in virtual time. An output never exceeds <see cref="WorkflowLimits.ResultBytesMax"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ToolOutcome
 {
     /// <summary>The maximum length of a failure's code.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using Swim.Core.Workflows.Documents;
 
@@ -7,12 +8,14 @@ namespace Swim.Core.Workflows.Tools;
 /// <param name="Name">The parameter's name in <c>arguments</c>.</param>
 /// <param name="Type">The type that the argument must have.</param>
 /// <param name="IsRequired">True if the argument must be present.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ToolParameter(string Name, ArgumentType Type, bool IsRequired);
 
 /// <summary>Describes an invalid or missing argument of a built-in tool.</summary>
 /// <param name="Parameter">The argument's name, or null if the error is a missing argument.</param>
 /// <param name="Inner">The index or name of the invalid element within the argument, or null if the argument itself is invalid.</param>
 /// <param name="Message">A message that says what is wrong and how to fix it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ArgumentFault(string? Parameter, string? Inner, string Message)
 {
     /// <summary>The name that <see cref="Message"/> suggests at its end, or an empty string if no name is similar.</summary>
@@ -25,6 +28,7 @@ public sealed record ArgumentFault(string? Parameter, string? Inner, string Mess
 /// </summary>
 /// <param name="Tool">The tool's full name, such as <c>builtin:echo</c>.</param>
 /// <param name="Parameters">The parameters, in the order of the documentation.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Parameters)
 {
     /// <summary>
