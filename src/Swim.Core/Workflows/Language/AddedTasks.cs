@@ -15,6 +15,7 @@ internal static partial class AddedTasks
     /// <summary>Returns the indexes of the helper tasks, in ascending order. The result never includes all tasks.</summary>
     public static IReadOnlyList<int> FindIndexes<T>(IReadOnlyList<T> tasks, Func<T, (string Id, string Tool)> nameOf)
     {
+        // A delayed job consists of exactly two tasks: the wait, and then the job's handler.
         if (tasks is [var first, var second] && nameOf(first).Tool == ControlTools.Wait && nameOf(second).Id == JobConventions.TaskId)
             return [JobConventions.WaitIndex];
         var added = new List<int>();

@@ -145,6 +145,7 @@ public static class ArgumentResolver
                 JsonObject members => ResolveObject(members, depth),
                 JsonArray items => ResolveArray(items, depth),
                 not null when value.GetValueKind() == JsonValueKind.String => ResolveText(value.GetValue<string>(), depth),
+                // A number, Boolean or null is counted as 8 bytes, which is only an estimate.
                 _ => CountBytes(value?.DeepClone(), 8),
             };
         }
@@ -168,6 +169,8 @@ public static class ArgumentResolver
             Work += text.Length;
             if (ValueTemplate.Parse(text, out var error) is not { } template)
                 return Fail(Malformed, $"In '{DocumentPath.Shorten(text)}' {error}.");
+
+            // A string that is a single reference is replaced by the value itself, with its JSON type. Other values are inserted as text.
             if (template.Whole is { } whole) return Insert(ValueOf(whole), depth);
             var filled =
                 template.Fill(reference => ValueOf(reference) is var value && Failure is null ? CountBytes(value, SizeOf(value)) : null);

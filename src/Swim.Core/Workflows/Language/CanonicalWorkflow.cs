@@ -10,9 +10,8 @@ namespace Swim.Core.Workflows;
 
 /// <summary>
 /// Writes the canonical form of a workflow definition, which nodes store and hash to compute the workflow's ID. It is canonical JSON in the
-/// document language itself, with aliases resolved, and without defaults or dependencies that the arguments imply. Equivalent YAML and JSON
-/// documents produce equal bytes, and tasks keep their order. Because fields are sorted, this class can also read a few of them without
-/// parsing the whole definition.
+/// document language itself, with aliases resolved and default values omitted. Equivalent YAML and JSON documents produce equal bytes, and
+/// tasks keep their order. Because fields are sorted, this class can also read a few of them without parsing the whole definition.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class CanonicalWorkflow
@@ -214,8 +213,9 @@ public static class CanonicalWorkflow
         buffer.Close('}');
     }
 
-    // Omits the dependencies that the task's references imply. With control flow, a reference may only require that the other task has
-    // finished (TaskFlow.Watched), so only those dependencies are omitted.
+    // Omits some of the dependencies that the task's references imply. Without control flow, those are the tasks whose outputs it uses.
+    // With control flow, only the dependencies that merely have to finish (`TaskFlow.Watched`) are omitted, because listing them in
+    // `depends_on` would make their outcomes matter.
     private static void WriteDependsOn(CanonicalBuffer buffer, WorkflowDefinition definition, TaskDefinition task) => WriteList(buffer,
         "depends_on",
             [.. task.DependsOn.Except(definition.Level >= TaskFlow.Level ? task.Flow.Watched : task.Inputs)

@@ -17,9 +17,9 @@ public static class GuardedTools
         .Where(static task => task.Tool == ToolCatalog.Shell || task.Need.IsForWorker).Select(static task => task.Tool).Distinct();
 
     /// <summary>
-    /// Returns the grants that a worker is missing to return this definition as a child workflow. It needs no grant for the pools that it
-    /// may serve. Every HTTP request needs the grant for private addresses, because the address is computed at run time, when only the
-    /// submitter's grants are checked.
+    /// Returns the grants that a worker is missing to return this definition as a child workflow. The worker needs no grant for the pools
+    /// that it may serve. Any HTTP task needs the grant for private addresses, because its address may be computed at run time, when only
+    /// the submitter's grants are checked.
     /// </summary>
     public static IEnumerable<string> LackedByWorker(Grants worker, WorkflowDefinition definition) => Of(definition)
         .Where(tool => tool == ToolCatalog.Shell || !worker.MayServe(WorkerTool.PoolOf(tool)))

@@ -18,7 +18,9 @@ internal static class InputSummary
     private const string Ellipsis = "…";
     private const string InternalPrefix = "swim-";
 
-    /// <summary>Summarizes canonical JSON, which may be truncated. Returns an empty string if the JSON is malformed.</summary>
+    /// <summary>
+    /// Summarizes canonical JSON, which may be truncated. Returns an empty string for a JSON null, and for a malformed object.
+    /// </summary>
     public static string Of(ReadOnlySpan<byte> json)
     {
         if (json is not [(byte)'{', ..]) return json.SequenceEqual("null"u8) ? "" : Truncate(json, LengthMax);
@@ -66,6 +68,8 @@ internal static class InputSummary
             var name = Truncate(reader.ValueSpan, ValueLengthMax);
             var start = (int)reader.BytesConsumed;
             var isComplete = reader.Read() && reader.TrySkip();
+
+            // If the client supplied a display text, that text replaces the whole summary.
             if (name == JobConventions.CallMember && isComplete && reader.TokenType == JsonTokenType.String)
                 return string.Concat(reader.GetString()!.Select(static unit => char.IsControl(unit) ? ' ' : unit));
             var value = isComplete ? json[start..(int)reader.BytesConsumed] : json[start..];

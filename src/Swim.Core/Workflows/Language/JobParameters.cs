@@ -24,7 +24,7 @@ internal sealed class JobParameters
             _names = [.. task.Arguments.Select(static argument => argument.Key).Order(Utf8Order.Instance).Select(Encoding.UTF8.GetBytes)];
     }
 
-    /// <summary>True if the fast path applies to the task.</summary>
+    /// <summary>True if the fast path applies to the task, because each of its arguments is the input's member of the same name.</summary>
     public bool AreInputMembers => _names is { Length: > 0 };
 
     /// <summary>
@@ -50,7 +50,8 @@ internal sealed class JobParameters
         }
     }
 
-    // Clients use an expression for a name with any character other than ASCII letters.
+    // Returns true if the argument is exactly `$INPUT.name`, or the expression `$INPUT['name']`. Clients use the expression for a name with
+    // any character other than ASCII letters.
     private static bool RefersToMember(JsonNode? argument, string name) =>
         argument is JsonValue value && value.TryGetValue(out string? text) && ValueTemplate.Parse(text, out _)?.Whole switch
         {

@@ -39,7 +39,10 @@ public static class LanguageLevel
     /// <summary>From this level on, a node skips unknown fields at the end of a message.</summary>
     internal const int SkipsFields = 3;
 
-    /// <summary>From this level on, a node supports the messages and cells that release 0.5 added.</summary>
+    /// <summary>
+    /// From this level on, a node supports the peer messages and cells (units of replicated state) that release 0.5 added. Despite its
+    /// name, this level isn't limited to one feature.
+    /// </summary>
     internal const int OfLongOperation = 4;
 
     /// <summary>From this level on, a node supports schedules without occurrences, and colons in schedule names.</summary>

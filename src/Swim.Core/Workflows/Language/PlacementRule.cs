@@ -10,7 +10,7 @@ public sealed record PlacementRule
     public static readonly PlacementRule Default = new();
 
     /// <summary>
-    /// A key that gives all tasks that share it the same preferred node, called their home. It is empty if there is none.
+    /// A key that gives all tasks that share it the same preferred node, called their home node. It is empty if there is none.
     /// </summary>
     public string Affinity { get; init; } = "";
 

@@ -55,7 +55,8 @@ public sealed record ReaderOptions
     public bool IsStored { get; init; }
 
     /// <summary>
-    /// True if the document is a call made by a workflow method, in which a whole child workflow may have a compensation.
+    /// True if the document is a step, that is, a call made by a workflow method (a workflow written as C# code). Only a step may have a
+    /// compensation for a whole child workflow.
     /// </summary>
     internal bool IsStep { get; init; }
 

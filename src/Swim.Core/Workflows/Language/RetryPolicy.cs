@@ -28,9 +28,9 @@ public sealed record RetryPolicy(int MaxAttempts, TimeSpan Backoff, TimeSpan Max
     public bool IsFinal(string code) => FinalCodes.Length > 0 && FinalCodes.Split('\n').Contains(code, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
-    /// Returns the retry delay after the given number of failures. If <c>retryAfterMs</c>, a delay that the tool was asked to observe, is
-    /// longer than the policy's own delay, it applies instead, up to <c>MaxBackoff</c>. The jitter is a hash of <paramref name="key"/> and
-    /// the number of failures, so every planner computes the same delay.
+    /// Returns the retry delay after the given number of failures. <c>retryAfterMs</c> is a delay that a server requested, as with a
+    /// Retry-After header. If it is longer than the policy's own delay, it applies instead, up to <c>MaxBackoff</c>. The jitter is a hash
+    /// of <paramref name="key"/> and the number of failures, so every node computes the same delay.
     /// </summary>
     public TimeSpan WaitAfter(int failures, long retryAfterMs, ulong key = 0)
     {

@@ -5,8 +5,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Workflows;
 
 /// <summary>
-/// The time zone of a scheduled run, and the zone's offset from UTC at the scheduled time. It is stored with the run, so that neither
-/// another owner's time zone rules nor a later change to the schedule can alter it.
+/// The time zone of a scheduled run, and the zone's offset from UTC at the scheduled time. It is stored with the run, so that neither the
+/// time zone rules of another node nor a later change to the schedule can alter it.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunZone(string Name, int OffsetMinutes)

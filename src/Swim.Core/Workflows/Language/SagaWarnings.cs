@@ -10,6 +10,7 @@ internal static class SagaWarnings
 {
     public static IEnumerable<string> Of(WorkflowDefinition definition, TaskDefinition task)
     {
+        // A saga is a workflow whose finished tasks are compensated (undone) after a failure.
         if (definition.IsInSaga && task.Flow is { Rule: StartRule.AnyFailed, Section: Section.Tasks })
             yield return "a failure stops this task too, since the workflow has 'compensate'. Move it to 'on_failure'.";
         if (task.Compensation is not { } compensation) yield break;

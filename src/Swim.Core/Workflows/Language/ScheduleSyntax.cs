@@ -22,6 +22,7 @@ internal static class ScheduleSyntax
 
     public const string Quartz = "quartz";
 
+    // A schedule's name follows the rule for a worker's task, but may also contain colons.
     public static bool IsName(string name) => WorkerTool.IsName(name.Replace(':', '-'));
 
     public static bool IsNever(string cron) => cron.Equals(Never, StringComparison.OrdinalIgnoreCase);

@@ -15,7 +15,7 @@ public sealed record TaskNeed(string Tool, string Capabilities = "")
     /// <summary>True if a worker runs the tool, and false if it is built into the nodes.</summary>
     public bool IsForWorker { get; } = WorkerTool.Is(Tool);
 
-    /// <summary>True where the user's own code runs the task, and not a built-in tool or an MCP server.</summary>
+    /// <summary>True if the user's own code runs the task, rather than a built-in tool or an MCP server.</summary>
     internal bool IsForHandler => IsForWorker && !WorkerTool.IsMcp(Tool);
 
     /// <summary>The language level that the task's node must support, in addition to the level of the tool.</summary>

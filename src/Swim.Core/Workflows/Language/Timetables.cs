@@ -43,6 +43,8 @@ public static class Timetables
     /// <summary>Returns true if the key belongs to a scheduled run, including a run that was triggered manually.</summary>
     internal static bool IsRunKey(string key) => key.StartsWith(KeyPrefix, StringComparison.Ordinal);
 
-    /// <summary>Returns the occurrence time in the key of a scheduled run, or null for any other key.</summary>
+    /// <summary>
+    /// Returns the occurrence time in the key of a scheduled run. Returns null for a manually triggered run, and for any other key.
+    /// </summary>
     internal static long? OccurrenceOf(string key) => IsRunKey(key) ? Rfc3339Text.Parse(key.Split('/')[^1]) : null;
 }

@@ -73,6 +73,9 @@ public sealed record ValueReference(string Task, IReadOnlyList<string> Steps)
             if (!TaskId.IsValid(task) && (asSubmitted || !HasExtendedPrefix(task)))
                 return Fail($"'{DocumentPath.Shorten(task)}' is not a task id", out fault);
             length += close + 1;
+
+            // A stored expression has the form `$OUTPUT[=length]expression`. This call consumes the expression, and advances `length` past
+            // it.
             if (task[0] == Variables.ExpressionPrefix && !Variables.TryReadExpression(ref task, text, ref length))
                 return Fail($"'{DocumentPath.Shorten(task)}' is not a task id", out fault);
             if (!TakesPathAfter(task)) return new ValueReference(task, []);

@@ -47,6 +47,8 @@ public sealed class ValueTemplate
         for (var at = 0; at < text.Length;)
         {
             var rest = text.AsSpan(at);
+
+            // A doubled dollar sign escapes the marker that follows, so the marker is copied as literal text.
             if (rest[0] == '$' && ValueReference.Begins(rest[1..], out var escaped))
             {
                 literal.Append(rest.Slice(1, escaped));

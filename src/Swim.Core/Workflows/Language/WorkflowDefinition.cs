@@ -31,8 +31,9 @@ public sealed record WorkflowDefinition(
     public int Level { get; init; }
 
     /// <summary>
-    /// A language level that all members must support for the workflow's expressions to have values, or 0. It isn't part of the canonical
-    /// form, so that every version computes the same ID. It is set only for a document that has just been submitted.
+    /// A language level that all cluster members must support, because an older node would accept the workflow's expressions but lack a
+    /// variable that they read. It is 0 if there is no such requirement. It isn't part of the canonical form, so that every version
+    /// computes the same ID. It is set only for a document that has just been submitted.
     /// </summary>
     public int MembersLevel { get; init; }
 
@@ -60,7 +61,10 @@ public sealed record WorkflowDefinition(
     /// <summary>The settings of a child workflow, or null for a top-level workflow.</summary>
     public TaskGroup? Group { get; init; }
 
-    /// <summary>True for a workflow that uses <c>compensate</c>, and for its children other than those that clean up.</summary>
+    /// <summary>
+    /// True if the workflow is part of a saga, whose tasks are compensated together after a failure. That applies to a workflow that uses
+    /// <c>compensate</c> or is a workflow method, and to its children other than those that clean up.
+    /// </summary>
     public bool IsInSaga { get; init; }
 
     /// <summary>
@@ -75,8 +79,8 @@ public sealed record WorkflowDefinition(
     internal bool IsDelayed { get; init; }
 
     /// <summary>
-    /// A definition that differs from this one only in its labels and one concurrency key, or null. To save memory, derived data such as
-    /// indexes is then computed only for that definition.
+    /// The definition that this one was copied from, which differs only in its labels and one concurrency key. It is null if this
+    /// definition isn't such a copy. To save memory, derived data such as indexes is computed only once, in the shared definition.
     /// </summary>
     internal WorkflowDefinition? Shared { get; init; }
 
@@ -107,7 +111,7 @@ public sealed record WorkflowDefinition(
         ? Shared.EventNames
         : (field ??= new(AllTasks.Select(EventOf).OfType<string>(), StringComparer.Ordinal)).Contains("") ? null : field;
 
-    /// <summary>The secrets that the tasks use, each written as its reference.</summary>
+    /// <summary>The secrets that the tasks use, each in the form <c>$SECRET[name]</c>.</summary>
     internal HashSet<string> Secrets => field ??= Shared?.Secrets ??
     [
         .. AllTasks.SelectMany(static task => ValueTemplate.ReferencesIn(task.Arguments))
@@ -148,8 +152,8 @@ public sealed record WorkflowDefinition(
 }
 
 /// <summary>
-/// Classifies a definition. A job or a workflow method has a single task that an executor runs, which may follow a delay. Any other
-/// workflow is a graph.
+/// Classifies a definition. A job has a single task that runs a tool, and a method has a single task that runs a workflow method (a
+/// workflow written as C# code). In both, the task may follow a delay. Any other workflow is a graph.
 /// </summary>
 internal enum WorkflowKind : byte
 {
@@ -165,7 +169,7 @@ public enum WinnerChangePolicy : byte
     /// <summary>The task's own result stays valid, and is flagged and reported.</summary>
     Accept = 0,
 
-    /// <summary>The task runs again in a new generation. If its result changes, so do the tasks that received that result.</summary>
+    /// <summary>The task runs again. If its result changes, the tasks that received that result run again too.</summary>
     Rerun = 1,
 
     /// <summary>The task fails with WINNER_CHANGED.</summary>
@@ -176,12 +180,15 @@ public enum WinnerChangePolicy : byte
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum WorkflowConsistency : byte
 {
-    /// <summary>Only the planner must have stored the attempt. Both sides of a partition continue, and one result wins afterward.</summary>
+    /// <summary>
+    /// Only the planner, the node that schedules the workflow's tasks, must have stored the attempt. Both sides of a partition continue,
+    /// and one result wins afterward.
+    /// </summary>
     Any = 0,
 
     /// <summary>
-    /// A majority of the workflow's home owners must agree. No two attempts of a task run at once, and the smaller side of a partition
-    /// waits.
+    /// A majority of the workflow's home owners, the nodes assigned to store it, must agree. No two attempts of a task run at once, and the
+    /// smaller side of a partition waits.
     /// </summary>
     Majority = 1,
 }
@@ -217,7 +224,10 @@ public sealed record TaskDefinition(
     /// <summary>True to reject an attempt's successful result if a newer attempt is known to have replaced it.</summary>
     public bool StrictFencing { get; init; }
 
-    /// <summary>True if the tool is a workflow method. Each of its attempts is one decision in its journal.</summary>
+    /// <summary>
+    /// True if the tool is a workflow method, which is replayed from a journal. Each attempt resumes the method once, and adds one entry to
+    /// that journal.
+    /// </summary>
     internal bool IsReplayed { get; init; }
 
     /// <summary>The settings that determine when and where the task gets a slot.</summary>

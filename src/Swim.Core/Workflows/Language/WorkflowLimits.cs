@@ -24,13 +24,14 @@ public static class WorkflowLimits
     public const int EdgesMax = 1_000_000;
 
     /// <summary>
-    /// The maximum number of tasks whose outputs one task's arguments may refer to. The inputs of an attempt must be recorded in a single
-    /// cell.
+    /// The maximum number of tasks whose outputs one task's arguments may refer to. The inputs of an attempt must fit into a single cell
+    /// (one unit of replicated state).
     /// </summary>
     public const int InputsMax = 2_000;
 
     /// <summary>
-    /// The maximum number of distinct combinations of tool and capabilities in a definition. A planner keeps a queue for each.
+    /// The maximum number of distinct combinations of tool and capabilities in a definition. The node that schedules the workflow keeps a
+    /// queue for each.
     /// </summary>
     public const int NeedsMax = 1_000;
 

@@ -51,8 +51,8 @@ public static class WorkflowReader
             0, 0, "$");
 
     /// <summary>
-    /// Reads a document or a stored child workflow. <paramref name="outerDependencies"/> has the same meaning as in
-    /// <see cref="BodyReader"/>.
+    /// Reads a document or a stored child workflow. References to tasks that it doesn't contain are added to
+    /// <paramref name="outerDependencies"/>, or are errors if that list is null. Returns null if errors leave no usable definition.
     /// </summary>
     internal static WorkflowDefinition? ReadWorkflow(
         ReadingContext context, LocatedNode location, List<TaskDependency>? outerDependencies, GroupKind? kind = null,
@@ -60,6 +60,9 @@ public static class WorkflowReader
     {
         if (ObjectFields.Of(context, location, "A workflow", context.Options.IsStored ? StoredFields : Fields) is not { } fields)
             return null;
+
+        // Only the stored form has fields that start with $. `$level` is the language level, `$type` is the kind of a child workflow, and
+        // `$of` is a child's number of elements.
         if (fields.Integer("$level", 1, int.MaxValue) is >= TaskFlow.Level and <= LanguageLevel.Spoken and var level)
             context.RequireLevel((int)level);
         var (name, onWinnerChange) = (ReadName(context, fields), ReadWinnerChange(context, fields));

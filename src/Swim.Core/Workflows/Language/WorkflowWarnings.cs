@@ -66,7 +66,8 @@ public static partial class WorkflowWarnings
         .Select(static reference => reference.Task is [Variables.ExpressionPrefix, .. var text] ? text : null)
         .Concat([task.Flow.When, task.Flow.Until]).OfType<string>().SelectMany(static text => new ExpressionLinter(text).FindWarnings());
 
-    // Warns about a test of $STATE in 'when' that can never be true, because the start rule skips the task first.
+    // Warns about a test of $STATE in 'when' that can never be true, because the task's `run_if` rule skips the task before 'when' is
+    // evaluated.
     private static IEnumerable<string> StateTestWarnings(WorkflowDefinition definition, TaskDefinition task) =>
         from test in task.Flow.When is { } condition ? new ExpressionLinter(condition).StateTests() : []
         where IsRuledOut(test, task.Flow.Rule) && definition.Find(test.Task) is { } other && !task.Flow.Watched.Contains(other.Index)

@@ -6,9 +6,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Schedules;
 
 /// <summary>
-/// Reads and writes a schedule's newest run, which is only used for display. An occurrence that starts a run needs no write here, because
-/// the progress cell already names that run and has its time. The cell is needed for manually triggered runs, and to keep the time when the
-/// progress changes without a new run.
+/// Reads and writes the cell (one unit of replicated state) that names a schedule's newest run, which is only used for display. A regular
+/// occurrence needs no write here, because the schedule's progress cell names its run, and that cell's timestamp is the run's time. This
+/// cell is needed for manually triggered runs, and to preserve the time when the progress cell is rewritten without a new run.
 /// </summary>
 internal static class LastRunCell
 {
@@ -18,7 +18,8 @@ internal static class LastRunCell
         var stored = Stored(cells);
         if (scheduled == default || scheduled == stored.Scheduled) return stored;
 
-        // After a partition, the stored run can be newer than an occurrence that its side didn't know about.
+        // An occurrence has started a run that the stored value doesn't know about. That run is normally the newer one. But after a
+        // partition, a run that was triggered on the other side can be newer still.
         var progressMs = cells.Find(CellKind.ScheduleProgress, default)?.Timestamp.PhysicalMs ?? 0;
         return stored.UnixMs > progressMs ? stored with { Scheduled = scheduled } : new LastRun(scheduled, progressMs, scheduled);
     }

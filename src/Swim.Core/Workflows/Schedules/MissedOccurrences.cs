@@ -2,8 +2,8 @@ namespace Swim.Core.Schedules;
 
 /// <summary>
 /// Counts the occurrences that a schedule has missed since the last one that it handled. The count is kept in memory, and stored with the
-/// next handled occurrence. Storing it earlier would mean advancing the progress, which would hide a run that a crashed owner submitted but
-/// never recorded.
+/// next handled occurrence. Storing it earlier would mean advancing the schedule's progress. If another node had submitted a run and
+/// crashed before recording it, that run would then be overlooked.
 /// </summary>
 /// <param name="HandledMs">
 /// The last handled occurrence at the time of counting. Once the schedule's progress moves on, the count is obsolete.
@@ -12,9 +12,10 @@ namespace Swim.Core.Schedules;
 /// <param name="Count">The number of those occurrences.</param>
 internal readonly record struct MissedOccurrences(long HandledMs, long CountedToMs, long Count)
 {
-    // Occurrences are enumerated one by one, and a long outage can cover millions.
+    // Occurrences are enumerated one by one, and a long outage can cover millions. Any beyond this limit are never counted.
     private const int CountedPerCallMax = 1_000;
 
+    /// <summary>Returns the count that has yet to be stored, or 0 if the schedule has handled another occurrence since.</summary>
     public long PendingIn(ScheduleState schedule) => schedule.Progress.TickMs == HandledMs ? Count : 0;
 
     /// <summary>Returns the count after adding the uncounted occurrences before the given time.</summary>

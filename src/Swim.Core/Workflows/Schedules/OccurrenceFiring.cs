@@ -10,15 +10,19 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Schedules;
 
-/// <summary>Sends a command to the owners of its bucket, as a client would, and passes the reply to the callback.</summary>
+/// <summary>Sends a command to the nodes that store its target, as a client would, and passes the reply to the callback.</summary>
 internal delegate void CommandSender(BucketCommand command, Action<Reply> onReply);
 
 /// <summary>
-/// Handles one due occurrence of a schedule. It checks whether an earlier run is still open and applies the overlap policy, then submits
-/// the run, and only then records the occurrence in the schedule's progress. Any owner can safely repeat each step, because the run's
-/// idempotency key contains the occurrence's time. <paramref name="onDone"/> is called once, with the reason why the occurrence has to
-/// wait, or with null.
+/// Handles one due occurrence of a schedule. It checks whether an earlier run is still open (unfinished) and applies the overlap policy,
+/// then submits the run, and only then records the occurrence in the schedule's progress. Any owner (a node that stores the schedule) can
+/// safely repeat each step, because the run's idempotency key contains the occurrence's time. <paramref name="onDone"/> is called once,
+/// with the reason why the occurrence has to wait, or with null.
 /// </summary>
+/// <remarks>
+/// A run's ID has two halves. <c>Place</c> is a hash of its namespace and idempotency key, so all runs for one occurrence share it.
+/// <c>Content</c> depends on its document and input, so it differs between versions of the schedule.
+/// </remarks>
 internal sealed class OccurrenceFiring(
     TurnContext turn, CellStore store, RunWriter writes, CommandSender send, ScheduleState schedule, DueOccurrence due,
     Action<string?> onDone)
@@ -32,10 +36,20 @@ internal sealed class OccurrenceFiring(
 
     // The earlier runs that remain to be checked for an overlap.
     private readonly Queue<WorkflowId> _runsToCheck = [];
+
+    // The manually triggered runs that count for the overlap policy.
     private readonly List<WorkflowId> _triggered = [.. TriggeredRuns.Of(schedule.Cells)];
+
+    // Identifies the latest write to each of the schedule's cells. If any of them differs later, the schedule has changed.
     private Dot[] _version = VersionOf(schedule.Cells);
+
+    // The run to record in the progress if this occurrence starts none. It is the default value if there is no such run.
     private WorkflowId _lastRun = schedule.Progress.Run;
+
+    // The first run that this firing asked to cancel, or null. The occurrence then has to wait for that run to finish.
     private WorkflowId? _firstCancelled;
+
+    // The runs that `TryFollowHolder` has already followed, or null if there are none.
     private HashSet<WorkflowId>? _followedHolders;
 
     /// <summary>Returns false for a tool that needs a worker and has none.</summary>
@@ -74,7 +88,8 @@ internal sealed class OccurrenceFiring(
 
     private static HlcTimestamp? ProgressTimestampOf(WorkflowCells cells) => cells.Find(CellKind.ScheduleProgress, default)?.Timestamp;
 
-    // Only a majority of a run's owners, or one node in a cluster of two, can report that the run doesn't exist.
+    // Returns true if enough of the run's owners are up to report that the run doesn't exist. That takes a majority of them, or one node in
+    // a cluster of two (where `Partner` is set).
     private bool CanReachMajority(WorkflowId run)
     {
         var homes = turn.Placement.Map.HomeOwners(Buckets.BucketOf(run.Place)).ToArray();
@@ -89,6 +104,7 @@ internal sealed class OccurrenceFiring(
     }
 
     private void CheckRun(WorkflowId run) =>
+        // The empty page requests the run's state without any of its tasks.
         send(new GetCommand(_namespace, run, TimeSpan.Zero) { Page = (0, 0) }, reply => OnRunRead(run, reply));
 
     // If the last recorded run can't be read, the occurrence waits. Unrecorded and manually triggered runs are rare, so the occurrence
@@ -100,32 +116,38 @@ internal sealed class OccurrenceFiring(
         else if (reply is Refused { Reason: not RefusalReason.NotFound } rejection && (run.Place == _lastRun.Place || turn.IsDiskFull))
             onDone($"The last run cannot be seen. {rejection.Message}");
         else if (reply is Shown { View: var view } shown && !view.State.IsTerminal()) OnRunOpen(run, shown);
+
+        // The run lost its idempotency key to another run (the holder), which may still be open, so that run is checked instead.
         else if (reply is Shown { View.SupersededBy: { } holder } && (holder < run || TryFollowHolder(run, holder))) CheckRun(holder);
         else IgnoreRun(run, reply);
     }
 
-    // A run normally loses its key only to a lower ID, but a workflow method that has started keeps it against one. Each such holder is
-    // followed only once, so that the search terminates.
+    // If two runs have the same key, the lower ID normally wins, so following holders to lower IDs always ends. The exception is a workflow
+    // method that has already started, which keeps its key even against a lower ID. Such a holder is followed only once, so that the search
+    // terminates.
     private bool TryFollowHolder(WorkflowId run, WorkflowId holder) => holder.Place == run.Place && (_followedHolders ??= []).Add(holder);
 
-    // Only finished workflows are in history files, so an unreadable run can't overlap.
+    // Returns true if the run is in a damaged history file. Only finished workflows are in history files, so such a run can't overlap.
     private static bool IsUnreadable(Reply reply) => reply is Refused { Code: "HISTORY_UNREADABLE" };
 
     private bool IsTriggered(WorkflowId run) => _triggered.Exists(triggered => triggered.Place == run.Place);
 
-    // A triggered run that has finished is removed from the list, so that later occurrences don't check it again.
+    // Continues with the next run, because this run doesn't overlap. If it was triggered manually and has finished, is stranded or no
+    // longer exists, it is also removed from the stored list, so that later occurrences don't check it again.
     private void IgnoreRun(WorkflowId run, Reply reply)
     {
         var isGone = reply is Refused { Reason: RefusalReason.NotFound } && !TriggeredRuns.MayBeInFlight(turn, schedule.Cells, run);
         TriggeredRuns.Remove(
             writes, schedule.Cells, triggered => reply is Shown ? triggered.Place == run.Place : isGone && triggered == run);
+
+        // The removal is this firing's own write, so it must not count as a change of the schedule.
         _version = VersionOf(schedule.Cells);
         CheckNextRun();
     }
 
-    // A run of an earlier version of the schedule may wait for a handler that was removed with that version. Such a run isn't cancelled,
-    // but must not block the schedule forever. If the current version has no workers either, they may all be restarting, so the run still
-    // counts.
+    // A run of an earlier version of the schedule may be stranded: it waits for a handler that was removed with that version. Such a run
+    // isn't cancelled, but must not block the schedule forever. If the current version has no workers either, they may all be restarting,
+    // so the run still counts.
     private void OnRunOpen(WorkflowId run, Shown shown)
     {
         var mustQueue = due.MustQueue || (!IsTriggered(run) && schedule.IsCatchingUp(due, shown.View.CreatedUnixMs));
@@ -168,6 +190,7 @@ internal sealed class OccurrenceFiring(
 
     private void WaitFor(WorkflowId open)
     {
+        // `IsQueueing` records that occurrences are late because they wait for a run, so that they don't count as missed.
         if (_overlap == OverlapPolicy.Queue && !due.IsBackfill && !schedule.Progress.IsQueueing)
             Write(schedule.Progress with { IsQueueing = true });
         onDone($"Waits for the end of {open}.");
@@ -191,8 +214,8 @@ internal sealed class OccurrenceFiring(
     private static bool IsKeyOfUnreadableRun(Refused rejection) =>
         rejection.Reason == RefusalReason.FailedPrecondition && IsUnreadable(rejection);
 
-    // The run is recorded even after a pause or a new version of the schedule. But it must not overwrite progress that another owner, or a
-    // new schedule with the same name, has written in the meantime.
+    // Records the occurrence as handled, with `run` as null if it was skipped. This happens even after a pause or a new version of the
+    // schedule. But it must not overwrite progress that another owner, or a new schedule with the same name, has written in the meantime.
     private void Finish(WorkflowId? run)
     {
         if (MayWrite() && store.Find(schedule.Cells.Id) is { Submission: not null } cells

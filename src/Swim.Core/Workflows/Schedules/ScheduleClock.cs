@@ -10,14 +10,15 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Schedules;
 
 /// <summary>
-/// Fires the occurrences of the schedules (recurring jobs) that this node plans. It orders the schedules by the time of their next check,
-/// and starts an <c>OccurrenceFiring</c> for each one that is due. Schedules that other nodes plan cost no time until this node takes them
-/// over. See docs/internals/execution.md.
+/// Fires the occurrences of the schedules (recurring jobs) that this node plans. Several nodes store each schedule, but only one of them,
+/// its planner, fires it. This class orders the schedules by the time of their next check, and starts an <c>OccurrenceFiring</c> for each
+/// one that is due. Schedules that other nodes plan cost no time until this node takes them over. See docs/internals/execution.md.
 /// </summary>
 internal sealed class ScheduleClock(
     TurnContext turn, CellStore store, RunWriter writes, PlannerRole plannerRole, SlotOfferTable offers, CommandSender send)
 {
-    // The limit on occurrences in progress. An occurrence counts once more for every `BytesPerWeight` of its document and input.
+    // The limit on the total weight of the occurrences in progress. An occurrence weighs 1, plus 1 for every `BytesPerWeight` of its
+    // document and input.
     private const int FiringWeightMax = 512;
     private const int BytesPerWeight = 16 * 1024;
     private const int ChecksPerTurnMax = 1_024;
@@ -38,7 +39,7 @@ internal sealed class ScheduleClock(
     /// <summary>The time of the next check of any schedule, in Unix milliseconds, or <c>long.MaxValue</c> if there is none.</summary>
     public long NextMs => _byNextCheck.Count == 0 ? long.MaxValue : _byNextCheck.Min.AtMs;
 
-    /// <summary>Like <c>NextMs</c>, but without the occurrences that are already due and are waiting.</summary>
+    /// <summary>Like <c>NextMs</c>, but ignores schedules whose due occurrence is blocked and is only being retried.</summary>
     public long NextOccurrenceMs => _byNextCheck.Where(check => _entries[check.Id].Problem is null).Select(static check => check.AtMs)
         .FirstOrDefault(long.MaxValue);
 
@@ -66,15 +67,19 @@ internal sealed class ScheduleClock(
         _entries.GetValueOrDefault(schedule.Cells.Id)?.Missed.PendingIn(schedule) ?? 0);
 
     /// <summary>
-    /// Checks the schedules that are due. It runs in every turn, so it also continues a schedule whose firing has just finished.
+    /// Checks the schedules that are due. It runs in every turn (one pass of the node's event loop), so it also continues a schedule whose
+    /// firing has just finished.
     /// </summary>
     public void FireDue()
     {
-        // If the clock was set back, the next occurrences were computed from a time that is still in the future.
+        // If the clock was set back by more than the tolerated error (`HoldAheadMs`), the next occurrences were computed from a time that
+        // is still in the future. All schedules are then checked again.
         if (_jumps.TakeJumpMs(turn.Now) < -HybridLogicalClock.HoldAheadMs) _entries.Keys.ToList().ForEach(OnChanged);
         for (var checks = 0; checks < ChecksPerTurnMax && _firingWeight < FiringWeightMax && TakeDue() is { } id; checks++)
         {
             if (IsPlannedElsewhere(id)) MarkPlannedElsewhere(id);
+
+            // `Check` fires or requeues the schedule. A schedule without a state, for example a deleted one, is dropped instead.
             else if (ScheduleState.Of(turn, store, id) is { } schedule) checks += Check(id, _entries[id], schedule) / MissedPerCheck;
             else if (_entries.Remove(id)) Index.Remove(id);
         }
@@ -103,6 +108,8 @@ internal sealed class ScheduleClock(
     private int Check(WorkflowId id, Entry entry, ScheduleState schedule)
     {
         using var subjectScope = store.CurrentWork.BeginScope(new Subject(id, schedule.Stored.Name));
+
+        // Without a next occurrence, the schedule is queued for a time that never comes.
         var due = schedule.Next() ?? new DueOccurrence(long.MaxValue, long.MaxValue, false);
         var missed = due.IsBackfill || schedule.IsPaused ? 0 : CountMissed(entry, schedule, Math.Min(due.OccurrenceMs, turn.Now.WallMs));
         if (!due.IsBackfill) due = due with { Missed = entry.Missed.PendingIn(schedule) };
@@ -136,6 +143,8 @@ internal sealed class ScheduleClock(
 
         var weight = 1 + ((schedule.Stored.Definition.Length + schedule.Stored.Input.Length) / BytesPerWeight);
         (entry.IsFiring, _firingWeight) = (true, _firingWeight + weight);
+
+        // A first try, or any try of a backfill, restarts the timer. An occurrence that has been blocked for over an hour is reported.
         if (entry.Problem is null || due.IsBackfill) entry.TriedSinceMs = turn.Now.WallMs;
         else if (turn.Now.WallMs - entry.TriedSinceMs > BlockedNoticeAfterMs && turn.Now.WallMs - due.PlannedSinceMs > BlockedNoticeAfterMs)
             turn.Outbox.Notify(new TickHeld(schedule.Namespace, schedule.Stored.Name, turn.Now.WallMs, entry.Problem));
@@ -147,8 +156,8 @@ internal sealed class ScheduleClock(
         {
             if (Assertions.Enabled) Assertions.Check(entry.IsFiring && _firingWeight >= weight, "each firing completes only once");
             (entry.IsFiring, entry.Problem, _firingWeight) = (false, problem, _firingWeight - weight);
-            // The longer an occurrence has been tried, the less often it is retried. Its age must not count instead, or a schedule with a
-            // short period would never catch up.
+            // The longer an occurrence has been tried, the less often it is retried. The delay doesn't depend on how overdue the occurrence
+            // is, because a schedule with a short period would then never catch up.
             var retryDelayMs = Math.Clamp((turn.Now.WallMs - entry.TriedSinceMs) / 10, RetryDelayMs / 2, 10 * RetryDelayMs);
             ScheduleCheck(id, entry, problem is null ? 0 : turn.Now.WallMs + retryDelayMs);
         }
@@ -163,9 +172,12 @@ internal sealed class ScheduleClock(
 
     private sealed class Entry
     {
+        /// <summary>The time under which the schedule was last queued in <c>_byNextCheck</c>. Zero means immediately.</summary>
         public long NextCheckMs { get; set; }
 
-        /// <summary>The time since which this node has planned the schedule without interruption, or null.</summary>
+        /// <summary>
+        /// The time since which this node has planned the schedule without interruption, or null if it doesn't plan the schedule.
+        /// </summary>
         public long? PlannedSinceMs { get; set; }
 
         /// <summary>The time at which the current occurrence was first tried.</summary>

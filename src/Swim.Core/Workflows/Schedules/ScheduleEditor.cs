@@ -10,15 +10,15 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Schedules;
 
 /// <summary>
-/// Applies one <c>ScheduleCommand</c>, such as saving, pausing or deleting a schedule, by writing the schedule's cells. Each save or
-/// deletion writes the <c>Schedule</c> cell, which is the schedule's version. A schedule also has a placeholder definition cell, called its
-/// head. <c>ScheduleServer</c> creates an instance for each command.
+/// Applies one <c>ScheduleCommand</c>, such as saving, pausing or deleting a schedule, by writing the schedule's cells (units of replicated
+/// state). Each save or deletion writes the <c>Schedule</c> cell, which is the schedule's version. A schedule is stored like a workflow, so
+/// it also has a placeholder definition cell, called its head. <c>ScheduleServer</c> creates an instance for each command.
 /// </summary>
 internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWriter writes, ScheduleCommand command)
 {
     private readonly ScheduleState? _existing = ScheduleState.Of(turn, store, command.Id);
 
-    // The head's content. Every release uses definition cells to determine the age of a bucket's contents. None runs this definition,
+    // The head's content. Every release uses definition cells to determine the age of a bucket's contents. No release runs this definition,
     // because it has no compiled plan.
     private static ReadOnlySpan<byte> PlaceholderDefinition => """{"$level":2,"$schedule":true}"""u8;
 
@@ -26,6 +26,8 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
     public Refused? Apply()
     {
         if (command.Action is ScheduleAction.Create or ScheduleAction.Replace) return Save();
+
+        // Deleting a schedule that is already deleted succeeds for as long as its head remains.
         if (_existing is null)
             return command.Action == ScheduleAction.Delete && store.Find(command.Id)?.Submission is not null ? null : NotFound();
         if (CheckGrants(_existing.Stored) is { } rejection) return rejection;
@@ -59,6 +61,8 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
         var timing = command.Timing;
         var hasSameOccurrences = _existing is not null && TimingOf(_existing) is var old
             && (old.Cron, old.Zone) == (timing.Cron, timing.Zone);
+
+        // Occurrences count from `sinceMs`, so a changed cron expression or time zone doesn't run any occurrences in the past.
         var sinceMs = hasSameOccurrences ? _existing!.Stored.SinceMs : turn.Now.WallMs;
         if (_existing is null) Initialize();
         var timestamp = writes.NextTimestamp();
@@ -90,7 +94,8 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
         return null;
     }
 
-    // Chunks that this node has are written again, because another owner may have freed them after a concurrent change.
+    // Stores the bytes in chunks. Even chunks that this node already has are written again, because another owner may have freed them after
+    // a concurrent change.
     private Blob WriteChunks(HlcTimestamp timestamp, ReadOnlyMemory<byte> bytes)
     {
         var blob = Blob.Of(bytes);
@@ -107,10 +112,12 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
         var head = store.Find(command.Id)?.Find(CellKind.Definition, default);
         if (hasTombstone) store.DropReusedTombstones(command.Bucket, [command.Id]);
 
-        // Another owner may just have garbage-collected the old head, so it is written again. Of two heads, the earlier one wins.
+        // Another owner may just have garbage-collected the old head, so it is written again. Of two heads, the earlier one wins, so the
+        // new head gets a timestamp just before the old one.
         WriteHead(head is { Timestamp.Value: > 0 } ? new HlcTimestamp(head.Timestamp.Value - 1) : writes.NextTimestamp());
         if (hasTombstone || head is not null) ResetState();
-        // An old copy of a data directory may still have a purged schedule of this name, which is then older than the low-water mark.
+        // An old copy of a data directory may still have a purged schedule of this name. Its cells are older than the low-water mark (the
+        // time before which an unknown workflow counts as deleted), so writing at that mark overrides its pause and backfill.
         else if (bucket is { HasLowWaterMark: true }) EndPauseAndBackfill(bucket.Tombstones.LowWaterMark);
     }
 
@@ -120,7 +127,8 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
         writes.Write(timestamp, KeyOf(CellKind.Backfill), CellPayloads.Write(default(TickRange).Write));
     }
 
-    // An earlier version may have stored a different name for the same time zone, such as its Windows name.
+    // Returns the old timing for comparison with the command. If both name the same time zone differently, such as by its Windows name, the
+    // result uses the command's name.
     private ScheduleTiming TimingOf(ScheduleState old) =>
         old.Occurrences?.Zone is { } zone && zone == turn.Settings.TicksOf(command.Timing.Cron, command.Timing.Zone)?.Zone
             ? old.Stored.Timing with { Zone = command.Timing.Zone }
@@ -142,7 +150,7 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
         CellPayloads.Encode(
             new DefinitionValue(command.Namespace, "", AckLevel.K, Blob.Of(PlaceholderDefinition.ToArray()), Blob.Of(default))));
 
-    // The other side of a partition may have written any of these cells after the deletion.
+    // Deletion isn't enough to clear these cells, because the other side of a partition may have written them after the deletion.
     private void ResetState()
     {
         EndPauseAndBackfill(writes.NextTimestamp());

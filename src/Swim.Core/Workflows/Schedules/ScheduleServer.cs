@@ -8,13 +8,14 @@ using Swim.Core.Replication;
 namespace Swim.Core.Schedules;
 
 /// <summary>
-/// Serves the commands about schedules (recurring jobs) on an owner of the schedule's bucket: reading, listing, changing and manually
-/// triggering them. A method that returns null sends its reply later, once the change is durable.
+/// Serves the commands about schedules (recurring jobs) on a node that stores the schedule: reading, listing, changing and manually
+/// triggering them.
 /// </summary>
 internal sealed class ScheduleServer(
     TurnContext turn, CellStore store, RunWriter writes, ScheduleClock clock, DurabilityWaitTable waits, CommandRelay relay,
     PlannerRole plannerRole)
 {
+    /// <summary>Returns the reply, or null if the reply is sent later, for example once a change is durable.</summary>
     public Reply? Serve(CommandOrigin caller, ScheduleCommand command)
     {
         if (!turn.Placement.Acts(command.Bucket)) return turn.IsDiskFull ? DiskFullRejections.StateUnknown : OwnerRejections.NotOwner;
@@ -36,7 +37,9 @@ internal sealed class ScheduleServer(
             : new Refused(RefusalReason.FailedPrecondition, "IMPOSSIBLE_STATE", "The schedule's data is damaged. Use another name.");
     }
 
-    /// <summary>Returns the page of schedules in the buckets that are <paramref name="served"/> here.</summary>
+    /// <summary>
+    /// Returns one page of the schedules in the buckets (partitions of the ID space) that are <paramref name="served"/> here.
+    /// </summary>
     public SchedulesListed List(ListSchedulesCommand list, BucketSet served, BucketSet missing)
     {
         var schedules = clock.Index.After(list.Namespace, list.After, list.NamePart)

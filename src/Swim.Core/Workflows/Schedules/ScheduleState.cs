@@ -10,13 +10,14 @@ namespace Swim.Core.Schedules;
 
 /// <summary>
 /// The next occurrence of a schedule. <c>OccurrenceMs</c> is its nominal time, and <c>AtMs</c> is the time to handle it, which includes
-/// jitter. If <c>MustQueue</c> is true, it waits for the previous run regardless of the overlap policy.
+/// jitter. If <c>MustQueue</c> is true, it waits for the previous run regardless of the overlap policy. <c>IsBackfill</c> is true if it
+/// belongs to a backfill, a request to run a range of past occurrences.
 /// </summary>
 internal readonly record struct DueOccurrence(long OccurrenceMs, long AtMs, bool MustQueue, bool IsBackfill = false)
 {
     /// <summary>
-    /// The time since which this node has planned the schedule without interruption. An earlier occurrence fell into an outage or a
-    /// takeover.
+    /// The time since which this node has been responsible for firing the schedule, without interruption. An occurrence before this time
+    /// was due during an outage, or before this node took over from another.
     /// </summary>
     public long PlannedSinceMs { get; init; }
 
@@ -30,7 +31,10 @@ internal readonly record struct DueOccurrence(long OccurrenceMs, long AtMs, bool
 /// </summary>
 internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, StoredSchedule stored)
 {
-    /// <summary>An occurrence counts as missed if it is this late after its maximum jitter. A takeover by another node is faster.</summary>
+    /// <summary>
+    /// An occurrence counts as missed if it is this late after its maximum jitter. Failover to another node takes less time, so it causes
+    /// no missed occurrences.
+    /// </summary>
     public const long MissedAfterMs = 30_000;
 
     // An occurrence that doesn't have to wait starts its run within this time after its jitter.
@@ -62,7 +66,10 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
     /// </summary>
     public ScheduleTicks? Occurrences => field ??= turn.Settings.TicksOf(stored.Timing.Cron, stored.Timing.Zone);
 
-    /// <summary>The time after which occurrences have yet to be handled.</summary>
+    /// <summary>
+    /// The time after which occurrences have yet to be handled. It is the latest of the last handled occurrence, the time at which the
+    /// timing was set, and the last pause or resume.
+    /// </summary>
     public long HandledUntilMs =>
         Math.Max(Math.Max(ClampToPast(Progress.TickMs), stored.SinceMs), ClampToPast(_pause?.Timestamp.PhysicalMs ?? 0));
 
@@ -106,9 +113,9 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
     }
 
     /// <summary>
-    /// Returns true if the occurrence should wait for the open run instead of applying the overlap policy. That requires the catch-up
-    /// policy <c>all</c>, and an overlap that may be due only to an outage. The occurrences from that outage wait for each other. Any other
-    /// delayed run gets only a short time to finish, so that the policy still applies to a run that is slow or hangs.
+    /// Returns true if the occurrence should wait for the open (unfinished) run instead of applying the overlap policy. That requires the
+    /// catch-up policy <c>all</c>, and an overlap that may be due only to an outage. The occurrences from that outage wait for each other.
+    /// Any other delayed run gets only a short time to finish, so that the policy still applies to a run that is slow or hangs.
     /// </summary>
     public bool IsCatchingUp(DueOccurrence due, long runCreatedMs)
     {
@@ -119,7 +126,12 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
         // missed too. So the overlap policy applies just before that point.
         var isNearlyMissed = NowMs - due.OccurrenceMs - stored.Timing.JitterMs >= MissedAfterMs - (3 * PromptMs);
         if (isNearlyMissed && NowMs - runCreatedMs >= (cancels ? periodMs / 2 : periodMs * 3 / 4)) return false;
+
+        // The occurrence was due during an outage. It waits for a run that was created after that due time, and only briefly for an older
+        // run.
         if (due.AtMs < due.PlannedSinceMs) return runCreatedMs >= due.AtMs || NowMs - due.PlannedSinceMs < DelayedRunGraceMs;
+
+        // Otherwise, the occurrence waits only for a run that started late, and only for a limited time.
         var beganLate = runCreatedMs - Progress.TickMs - stored.Timing.JitterMs >= PromptMs;
         // If each run that hangs got a whole period, the occurrences that cancel those runs would stay late forever.
         var graceMs = periodMs / (cancels ? 2 : 1);
@@ -136,8 +148,8 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
     }
 
     /// <summary>
-    /// Returns the IDs that the runs of other occurrences would have, if those were next in turn. An owner may have submitted such a run,
-    /// and crashed before recording it.
+    /// Returns the IDs that the runs of the next unhandled regular occurrence and the next backfill occurrence would have, apart from
+    /// <c>due</c> itself. Another node may have submitted such a run, and crashed before recording it.
     /// </summary>
     public IEnumerable<WorkflowId> PossiblyUnrecordedRuns(DueOccurrence due)
     {
@@ -165,6 +177,7 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
         };
     }
 
+    // Any stored time beyond this threshold is further ahead than the tolerated clock error.
     private static long FutureThresholdMs(TurnContext turn) => turn.Now.WallMs + HybridLogicalClock.HoldAheadMs;
 
     private ScheduleProgress ProgressWithSkipped(long count) =>
@@ -174,7 +187,7 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
     // missed.
     private long ClampToPast(long ms) => ms > FutureThresholdMs(turn) ? NowMs - stored.Timing.JitterMs - MissedAfterMs : ms;
 
-    // The zone is omitted while an older member would plan the run without it, because a run must read the same values on every owner.
+    // The zone is omitted while any member is too old to support it, because a run must read the same values on every node that stores it.
     private RunZone? ZoneAt(long unixMs) => Occurrences is { } occurrences && LevelRequirements.CheckMembers(turn, RunZone.Level) is null
         ? new RunZone(occurrences.Zone, occurrences.OffsetMinutesAt(unixMs))
         : null;

@@ -4,9 +4,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Schedules;
 
 /// <summary>
-/// Determines whether a schedule's run is stranded: nothing is running in it or its children, and all remaining tasks wait for handlers
-/// that no worker has. A stranded run doesn't block later occurrences. The check sends commands like a client, because the run may be
-/// stored on other nodes. In case of any doubt, <paramref name="onResult"/> receives false.
+/// Determines whether a schedule's run is stranded: nothing is running in it or its children, and its remaining tasks wait, directly or
+/// through their dependencies, for handlers that no worker has. A stranded run doesn't block later occurrences. The check sends commands
+/// like a client, because the run may be stored on other nodes. If the check is inconclusive, <paramref name="onResult"/> receives false.
 /// </summary>
 internal sealed class StrandedRunCheck(CommandSender send, string @namespace, Predicate<string> isServed, Action<bool> onResult)
 {
@@ -18,6 +18,7 @@ internal sealed class StrandedRunCheck(CommandSender send, string @namespace, Pr
 
     public void Check(WorkflowId workflow) => send(new ExplainCommand(@namespace, workflow, ""), OnExplained);
 
+    // `NoMember` means that no node can currently run the task's tool.
     private static bool IsBlocked(TaskExplanation task) =>
         task.Reason is WaitReason.NoMember or WaitReason.Dependencies or WaitReason.Child;
 
@@ -35,7 +36,7 @@ internal sealed class StrandedRunCheck(CommandSender send, string @namespace, Pr
     {
         var unservedTasks = explained.Tasks.Where(static task => task.Reason == WaitReason.NoMember).Select(static task => task.Task)
             .ToHashSet();
-        // The run's planner may not know yet about a worker that this node knows.
+        // The node that explained the run may not know yet about a worker that this node knows, so each unserved tool is checked here too.
         if (reply is not Shown { View.Tasks: var tasks }
             || tasks.Any(task => IsActive(task) || (unservedTasks.Contains(task.Id) && isServed(task.Tool))))
         {

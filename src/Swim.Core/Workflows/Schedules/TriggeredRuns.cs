@@ -6,8 +6,9 @@ using Swim.Core.Replication;
 namespace Swim.Core.Schedules;
 
 /// <summary>
-/// Records a schedule's manually triggered runs that count for its overlap policy. Cells stay as long as the schedule, so instead of adding
-/// a cell for each run, the runs share a fixed number of registers. See docs/internals/execution.md.
+/// Records a schedule's manually triggered runs that count for its overlap policy. A schedule's cells (units of replicated state) stay for
+/// as long as the schedule exists. So instead of adding a cell for each run, the runs share a fixed number of cells, called registers. A
+/// free register holds the default ID. See docs/internals/execution.md.
 /// </summary>
 internal static class TriggeredRuns
 {

@@ -3,8 +3,8 @@ using System.ComponentModel;
 namespace Swim.Core.Workflows.Control;
 
 /// <summary>
-/// The names of the tools that implement control flow. The planner completes tasks with these tools itself, so they need no slot on an
-/// executor.
+/// The names of the tools that implement control flow. A task with one of these tools is called a control task. The planner (the node that
+/// schedules the workflow's tasks) completes it directly, so it needs no slot on an executor.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ControlTools

@@ -19,8 +19,8 @@ internal static class Variables
     public const string Item = "ITEM", Index = "INDEX", Error = "ERROR", Results = "RESULTS", Group = "GROUP", Undo = "UNDO";
 
     /// <summary>
-    /// The variable that clients use in the keys of limits. Unlike the other variables, it doesn't by itself make <c>${{ }}</c> an
-    /// expression.
+    /// The headers of the submission, which clients use in the keys of concurrency and rate limits. Unlike <c>$INPUT</c> or <c>$RUN</c>,
+    /// this variable isn't enough to make <c>${{ }}</c> an expression where it would otherwise be literal text.
     /// </summary>
     public const string Headers = "HEADERS";
 

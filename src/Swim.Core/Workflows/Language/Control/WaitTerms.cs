@@ -49,6 +49,8 @@ public static class WaitTerms
     {
         if (arguments["time"] is { } time) return Math.Max(1, Rfc3339Text.Parse(ValueTemplate.TextOf(time))!.Value);
         var length = ParseDuration(ValueTemplate.TextOf(arguments["delay"] ?? arguments["timeout"]));
+
+        // Without a delay or timeout, the sum is null and the result is 0.
         return nowMs + (long?)length?.TotalMilliseconds ?? 0;
     }
 

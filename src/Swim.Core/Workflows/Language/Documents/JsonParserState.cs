@@ -24,6 +24,8 @@ internal readonly record struct JsonParserState(ExpectedJsonToken Expected, int 
     {
         var openBrackets = new Stack<int>();
         var (next, last) = (ExpectedJsonToken.Value, (byte)0);
+
+        // The scan tracks only brackets, strings and separators. Any other character belongs to a number or literal.
         for (var at = 0; at < validPrefix.Length; at++)
         {
             if (validPrefix[at] is (byte)' ' or (byte)'\t' or (byte)'\r' or (byte)'\n') continue;

@@ -55,6 +55,8 @@ internal sealed class Expression
             if (inComment || text[at..] is ['/', '/', ..]) inComment = text[at] != '\n';
             else if (text[at] == '{') braceDepth++;
             else if (text[at] == '}' && braceDepth > 0) braceDepth--;
+
+            // For an unterminated string, `End` returns -1, which ends the loop below.
             else if (StringLiteral.Begins(text, at)) at = StringLiteral.End(text, at) - 1;
             if (at < 0) break;
         }
@@ -63,7 +65,8 @@ internal sealed class Expression
 
     /// <summary>
     /// Evaluates the expression. On an error, returns null and a message. Each variable is requested at most once, and only if its value is
-    /// needed. <c>onSpent</c> receives the number of steps that were used, even after an error.
+    /// needed. <c>onSpent</c> receives the cost in steps (see <c>ExpressionLimits</c>), even after an error. <c>canAllocate</c> receives
+    /// the estimated bytes allocated so far, and can return false to abort the evaluation.
     /// </summary>
     public DocumentNode? Evaluate(
         Func<ExpressionVariable, DocumentNode> getVariable, out string error, Action<long>? onSpent = null,

@@ -23,6 +23,8 @@ internal sealed class CompensationReader(ReadingContext context)
         var body = context.Options.IsStored
             ? WorkflowReader.ReadWorkflow(context, location, referenced)
             : ReadSubmitted(location, referenced);
+
+        // A compensation may use the output of the task that it reverses. That must not make the task depend on itself.
         dependencies.AddRange(referenced.Where(dependency => dependency.Id != task.Id || dependency.IsForState));
         return body;
     }
@@ -40,6 +42,8 @@ internal sealed class CompensationReader(ReadingContext context)
         if (fields.LocationOf("tool").Node.Value == ControlTools.Fail)
             context.Invalid(fields.LocationOf("tool"), $"{ControlTools.Fail} undoes nothing: name the tool that does.");
         fields.Reject(["circuit_breaker"], "would hold a refund back: remove it. An undo ignores breakers.");
+
+        // `Split` moves `if_unknown` out of `fields`, because it is a setting of the child workflow and not of its task.
         var bodyFields = fields.Split(["if_unknown"]);
         var defaults = new TaskDefaults(new RetryDraft(DefaultAttempts, null, null), Scheduling.Default, null);
         var reader = new BodyReader(context, defaults, bodyFields, referenced);

@@ -37,7 +37,10 @@ internal sealed class FlowReader(ReadingContext context, ObjectFields fields, Li
         return flow with { Rule = StartRule.AnySucceeded, AtLeast = (int?)rule.Integer("at_least", 1, WorkflowLimits.TasksMax) ?? 1 };
     }
 
-    /// <summary>Adds a condition for dependencies in other stages. <c>StageDependencies</c> explains why it is needed.</summary>
+    /// <summary>
+    /// If <c>depends_on</c> names a task in another stage, adds a test of that task's state to <c>when</c>. Such a dependency waits for the
+    /// whole stage, which may succeed even though the task didn't.
+    /// </summary>
     private TaskFlow AddCrossStageCondition(TaskFlow flow)
     {
         if (context.Errors.Count > 0 || !fields.TryGet("depends_on", out var field)) return flow;

@@ -5,8 +5,8 @@ using Swim.Core.Workflows.Expressions;
 namespace Swim.Core.Workflows.Reading;
 
 /// <summary>
-/// Reads the loops, groups and stages of a document. Each is compiled to a single control task that runs a child workflow, so that the
-/// tasks of a workflow never change at run time.
+/// Reads the loops, groups and stages of a document. Each is compiled to a single control task (a task that the engine completes itself)
+/// that runs a child workflow, so that the tasks of a workflow never change at run time.
 /// </summary>
 internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
 {
@@ -55,6 +55,7 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
         var kind = loop switch { null => GroupKind.Tasks, "replicas" => GroupKind.Replicas, _ => GroupKind.Each };
         if (loop is not null && fields.Choice<LoopRollback>("rollback") == LoopRollback.Each)
         {
+            // `Split` moves the fields that describe one element out of `fields`.
             var elementFields = fields.Split(["tasks", "output"]);
             return task with { Flow = ReadBody(kind, fields, dependencies, () => ReadSaga(task.Id, elementFields, readSingleTask)) };
         }

@@ -14,6 +14,8 @@ public sealed class InputQuestions
 {
     // For each path, the number of steps that exist in the input, and the type of the value that they lead to.
     private readonly List<(IReadOnlyList<string> Path, int Steps, string Kind)> _lookups = [];
+
+    // True if the input was reached through a task's output, so that `_lookups` is incomplete.
     private bool _isIndirect;
 
     internal int Count => _lookups.Count;

@@ -41,6 +41,7 @@ internal sealed class KnownValues
     /// <summary>Returns true if the input is known and has a member with this name.</summary>
     public bool InputHasField(string name)
     {
+        // The answer depends on the input, so both lookups are recorded. A cached definition is then reused only for similar inputs.
         _input?.Questions?.Record(_input, []);
         _input?.Questions?.Record(_input, [name]);
         return _input?.Value is JsonObject members && members.ContainsKey(name);

@@ -4,8 +4,8 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Reading;
 
 /// <summary>
-/// Reads <c>foreach</c>, <c>matrix</c> or <c>replicas</c>, and converts it to the arguments of the control task that runs the loop. Tasks
-/// that the lists refer to are added to <c>dependencies</c>.
+/// Reads <c>foreach</c>, <c>matrix</c> or <c>replicas</c>, and converts it to the arguments of the <c>flow:run</c> task that runs the loop.
+/// Tasks that the lists refer to are added to <c>dependencies</c>.
 /// </summary>
 internal sealed class LoopReader(ReadingContext context, List<TaskDependency> dependencies)
 {

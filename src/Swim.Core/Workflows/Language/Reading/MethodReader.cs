@@ -12,8 +12,8 @@ internal static class MethodReader
         ["id", "tool", "arguments", "depends_on", "timeout_ms", "priority", "fairness", "capabilities", "placement", "replay"];
 
     /// <summary>
-    /// Returns true if a task with <c>run</c> or <c>replay</c> may have <c>compensate</c> here. Only the calls that a workflow method makes
-    /// can use that.
+    /// Returns true if a task that runs a whole workflow (with <c>run</c> or <c>replay</c>) may have <c>compensate</c> here. That is
+    /// allowed only in a step, the document of a call that a workflow method makes, and in a stored document, which was already validated.
     /// </summary>
     public static bool MayCompensateWorkflow(ReadingContext context) =>
         context.Options.IsStored || context is { Options.IsStep: true, Depth: 0 };
@@ -28,8 +28,8 @@ internal static class MethodReader
     }
 
     /// <summary>
-    /// If the body has a task with <c>replay</c>, validates the body and marks it as a workflow method. Such a run is always a saga,
-    /// because any step may have a compensation.
+    /// If the body has a task with <c>replay</c>, validates the body and marks it as a workflow method. Otherwise, returns the body
+    /// unchanged. A method's run is always a saga (its steps are compensated after a failure), because any step may have a compensation.
     /// </summary>
     public static WorkflowDefinition Complete(ReadingContext context, LocatedNode location, WorkflowDefinition body)
     {

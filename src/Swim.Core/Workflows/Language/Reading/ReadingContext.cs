@@ -27,6 +27,7 @@ internal sealed class ReadingContext(ReaderOptions options)
     /// <summary>The number of child workflows that enclose the part being read.</summary>
     public int Depth { get; set; }
 
+    /// <summary>The dependencies between stages, or null if the document has no <c>stages</c>.</summary>
     public StageDependencies? Stages { get; set; }
 
     public bool HasStages => Stages is not null;
@@ -65,7 +66,8 @@ internal sealed class ReadingContext(ReaderOptions options)
     public int MembersLevel { get; private set; }
 
     /// <summary>
-    /// Records that the document uses something that every level accepts, but that has a value only from the given level on.
+    /// Records that all cluster members must support the given level. This is for a variable or field that older nodes accept in an
+    /// expression, but have no value for.
     /// </summary>
     public void RequireMembersLevel(int level)
     {
@@ -82,7 +84,9 @@ internal sealed class ReadingContext(ReaderOptions options)
     /// </summary>
     public bool MaySuggest() => ++_suggestionCount <= Options.ErrorsMax;
 
-    /// <summary>Returns true if there is budget left. Otherwise, reports that the document is too expensive to read.</summary>
+    /// <summary>
+    /// Returns true if there is budget left. Otherwise, reports that the document is too expensive to read, and returns false.
+    /// </summary>
     public bool CheckBudget(LocatedNode location)
     {
         if (!Budget.IsExhausted) return true;
@@ -93,7 +97,7 @@ internal sealed class ReadingContext(ReaderOptions options)
 
     public void Invalid(LocatedNode location, Wording message) => Report(DocumentErrorCode.InvalidArgument, location, message);
 
-    /// <summary>Reports an error whose message already includes the question about its <paramref name="suggestion"/>.</summary>
+    /// <summary>Reports an error whose message already ends with "Did you mean" and the <paramref name="suggestion"/>.</summary>
     public void Invalid(LocatedNode location, string message, string suggestion) =>
         Report(new DocumentError(DocumentErrorCode.InvalidArgument, message, location.Line, location.Column, location.Path)
         {

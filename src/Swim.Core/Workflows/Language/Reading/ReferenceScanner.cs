@@ -13,8 +13,8 @@ namespace Swim.Core.Workflows.Reading;
 internal static class ReferenceScanner
 {
     /// <summary>
-    /// Returns the value in its stored form, and adds the tasks that it refers to to <paramref name="dependencies"/>. The result is
-    /// meaningless if errors were reported.
+    /// Returns the value in its stored form, and adds each referenced task to <paramref name="dependencies"/>. The result is meaningless if
+    /// errors were reported.
     /// </summary>
     public static JsonNode? Read(ReadingContext context, LocatedNode location, List<TaskDependency> dependencies)
     {
@@ -68,6 +68,7 @@ internal static class ReferenceScanner
         text.Zip(text.Skip(1)).Any(static pair => char.IsLetter(pair.First) && pair.Second == '(')
         && Expression.Parse(text, out _) is { Variables.Count: > 0 };
 
+    // Validates a reference to a variable, a secret or an expression.
     private static void ReadExtended(
         ReadingContext context, LocatedNode location, ValueReference reference, List<TaskDependency> dependencies)
     {
@@ -78,7 +79,7 @@ internal static class ReferenceScanner
             context.Invalid(location, $"{reference.ToShown()} would be stored from here: use it only in the arguments of a tool.");
     }
 
-    // A misspelled field must be an error. A refund that didn't get the key would find nothing to refund, and would succeed.
+    // Rejects unknown fields of $UNDO. With a misspelled `$UNDO.key`, a refund would find nothing to refund, and would still succeed.
     private static void CheckUndo(ReadingContext context, LocatedNode location, IEnumerable<string> fieldNames)
     {
         string[] fields = ["key", "succeeded"];

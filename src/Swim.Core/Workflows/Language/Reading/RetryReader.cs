@@ -55,7 +55,7 @@ internal static class RetryReader
             FinalCodes = fields.TryGet("non_retryable", out var codes) ? ReadCodes(context, codes) : "",
         };
 
-        // The settings above need a higher language level only if they are used.
+        // `policy`, `jitter` and `non_retryable` need a higher language level, so that level is required only if they have an effect.
         if (policy == basicPolicy || basicPolicy.MaxAttempts == 1) return basicPolicy;
         context.RequireLevel(LanguageLevel.OfFailures);
         return policy;

@@ -22,8 +22,9 @@ internal enum Scope
     Secrets = 8,
 
     /// <summary>
-    /// <c>${{ }}</c> is an expression even if it contains no variable. Elsewhere it is then literal text, as it is at lower language
-    /// levels.
+    /// Every <c>${{ }}</c> is an expression. This applies inside loops, groups, stages, waits, compensations and cleanup tasks, and in the
+    /// input of <c>run</c>. Without this flag, <c>${{ }}</c> is an expression only if it contains a variable such as <c>$INPUT</c>, and is
+    /// literal text otherwise, as it is at lower language levels.
     /// </summary>
     Expressions = 16,
 
@@ -34,13 +35,16 @@ internal enum Scope
 /// <summary>Determines which variables are available in a <c>Scope</c>.</summary>
 internal static class ScopeRules
 {
-    /// <summary>The variables whose names are literal text outside their scope.</summary>
+    /// <summary>
+    /// The variables that exist only in some scopes. Outside its scope, such a name is an error in an expression, and literal text in an
+    /// ordinary string.
+    /// </summary>
     public static readonly string[] ScopedVariables =
         [Variables.Item, Variables.Index, Variables.Error, Variables.Results, Variables.Group, Variables.Undo];
 
     private static readonly string[] GlobalVariables = [Variables.Input, Variables.Output, Variables.State, Variables.Run];
 
-    /// <summary>Returns an error message if the variable can't be used in this scope, or null if it can.</summary>
+    /// <summary>Returns an error message if an expression can't use the variable in this scope, or null if it can.</summary>
     public static Wording? ValidateVariable(this Scope scope, string name) => name switch
     {
         Variables.Item or Variables.Index => scope.HasFlag(Scope.Item) ? null
@@ -51,6 +55,7 @@ internal static class ScopeRules
             : new($"${name} has a value only in 'aggregate' and 'fallback': use $OUTPUT[task]."),
         Variables.Undo => scope.HasFlag(Scope.Undo) ? null : new("$UNDO has a value only in 'compensate': move it there."),
         "SECRET" => "An expression cannot read a secret: write $SECRET[name] outside ${{ }}, in the arguments of a tool.",
+        // $HEADERS is valid everywhere. It isn't in `GlobalVariables`, so it is never suggested for a misspelled name.
         Variables.Headers => null,
         _ when GlobalVariables.Contains(name) => null,
         _ => $"There is no variable ${DocumentPath.Shorten(name)}."

@@ -57,6 +57,8 @@ internal sealed partial class SubmittedTextConverter
         if (literalLength != 0) return Take(literalLength < 0 ? Rest.Length : literalLength);
         if (Rest[0] == '{' && !Rest.StartsWith("{{", StringComparison.Ordinal)) return Take(1);
         if (ValueReference.Begins(Rest, out _)) return TakeReference();
+
+        // $$OUTPUT[ and $$INPUT are escapes in the stored syntax too, so they are copied unchanged. Other escapes lose one dollar sign.
         if (Rest[0] == '$' && ValueReference.Begins(Rest[1..], out var marker)) return Take(1 + marker);
         if (Rest.StartsWith("$$", StringComparison.Ordinal) && LengthOfEscaped() is > 0 and var escaped)
         {
@@ -82,6 +84,8 @@ internal sealed partial class SubmittedTextConverter
         // The stored syntax allows only ASCII names, so it may match a shorter reference than the submitted syntax.
         var shortReference = ValueReference.Parse(Rest, out var shortLength, out _);
         var reference = ValueReference.Parse(Rest, out var length, out var error, asSubmitted: true);
+
+        // The stored form of a variable, secret or expression, such as $OUTPUT[@ITEM], must not appear in a submitted document.
         if (shortReference is { IsExtended: true }) return $"This is not a valid reference: {error}.";
         if (reference is null && MisspelledReference.InMarker(_text, _position, _values) is { } misspelled) return misspelled.Message;
         // A malformed reference is copied, and reported when the stored form is parsed. If only the shorter name exists, the rest is

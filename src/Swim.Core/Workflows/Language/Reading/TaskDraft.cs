@@ -44,7 +44,10 @@ internal sealed record TaskDraft(
 /// <summary>One dependency of a task as it appears in a document, before its ID is resolved.</summary>
 /// <param name="Id">The ID of the other task.</param>
 /// <param name="Location">The place in the document that names the other task.</param>
-/// <param name="IsReference">True for a reference such as <c>$OUTPUT[...]</c>, and false for <c>depends_on</c>.</param>
+/// <param name="IsReference">
+/// True for a reference such as <c>$OUTPUT[...]</c>. It is false for <c>depends_on</c>, and for a reference in a scheduling key, whose
+/// value doesn't count as an input of the task.
+/// </param>
 /// <param name="IsForState">True for a <c>$STATE[...]</c> reference.</param>
 internal readonly record struct TaskDependency(string Id, LocatedNode Location, bool IsReference, bool IsForState = false)
 {

@@ -68,6 +68,7 @@ internal sealed class TaskGraphBuilder(ReadingContext context, List<TaskDraft> d
 
     private void Check(TaskDefinition task, TaskGroup? group)
     {
+        // `run_if` evaluates only the dependencies whose outcomes matter, which excludes those that only have to finish.
         var (location, counted) = (drafts[task.Index].Location, task.DependsOn.Count - task.Flow.Watched.Count);
         if (task.Inputs.Count > WorkflowLimits.InputsMax)
             context.Report(DocumentErrorCode.ResourceExhausted, location,

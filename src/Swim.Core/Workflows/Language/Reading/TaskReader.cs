@@ -62,8 +62,9 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
     }
 
     /// <summary>
-    /// Creates the draft of a control task without arguments. The draft keeps the list <paramref name="dependencies"/>, so later additions
-    /// apply too.
+    /// Creates a draft without arguments and with default settings. That is complete for a control task, which the engine runs itself. For
+    /// an ordinary tool, the caller fills in the rest. The draft keeps the list <paramref name="dependencies"/>, so later additions apply
+    /// too.
     /// </summary>
     public static TaskDraft CreateControlDraft(string? id, ObjectFields fields, string tool, List<TaskDependency> dependencies) => new(
         id, fields.Location, fields.LocationOf("id"), new TaskNeed(tool), [], dependencies, WorkflowDefaults.NoRetry,
@@ -80,12 +81,15 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
     {
         var dependencies = new List<TaskDependency>();
         var (action, loop) = (fields.OneOf(ActionFields), fields.OneOf(GroupReader.Loops));
+
+        // The tool starts as `flow:run`, which is correct for loops, groups and `run`. Reading a tool or a wait replaces it.
         var draft =
             CreateControlDraft(id, fields, ControlTools.Run, dependencies) with { IsReplayed = MethodReader.ReadReplay(context, fields) };
         if (loop is null) fields.Reject(["rollback"], "goes with a loop. A workflow rolls back by itself if a task has 'compensate'.");
         if (loop is not null && action != "tasks")
         {
-            // The task has no 'tasks' list, so the task itself, without the loop's fields, is the loop's body.
+            // The task has no 'tasks' list, so the task itself is the loop's body. `Split` moves the loop's fields out of `inner`, which
+            // keeps only the fields of the body.
             var inner = fields;
             fields = inner.Split(GroupReader.FieldsOfLoop(inner, loop));
             draft = _groups.Read(draft, fields, dependencies, () => Read(inner, id));
@@ -97,6 +101,8 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
 
     private TaskDraft ReadAction(TaskDraft draft, string? action, ObjectFields fields, List<TaskDependency> dependencies)
     {
+        // In the stored form, a task that runs a child workflow has that child in `$body`. Such a task can have a compensation only if a
+        // workflow method started it, which is why `MethodReader` decides.
         var runsWorkflow = action == "run" || fields.Has("$body");
         if (runsWorkflow && MethodReader.MayCompensateWorkflow(context) && fields.TryGet("compensate", out var compensation))
             draft = draft with { Compensation = new CompensationReader(context).Read(draft, compensation, dependencies) };
@@ -112,10 +118,14 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
         };
     }
 
+    // Reports the fields that don't apply to the task's action (`tool`, `tasks`, `run` or `wait_for`, or null if it has none). Each message
+    // follows the field's name. The second argument of a `Wording` is the field to suggest instead.
     private void RejectMisplacedFields(string? action, ObjectFields fields)
     {
         if (action != "run") fields.Reject(["input"], new Wording("goes with 'run'.", "arguments"));
         if (action is "run" or "wait_for") fields.Reject(["output"], "goes with 'tasks', or with a loop: remove it.");
+
+        // Groups, child workflows, waits and `flow:fail` have no attempts on an executor, so they take no settings for attempts.
         if (action is not (null or "tool") || fields.LocationOf("tool").Node.Value == ControlTools.Fail)
         {
             fields.Reject(Settings, "is for tasks that run in a slot: move it to those, or to 'defaults'.");

@@ -5,8 +5,8 @@ using Swim.Core.Workflows.Reading;
 namespace Swim.Core.Workflows.Sharing;
 
 /// <summary>
-/// Locates the parts of a JSON workflow document that vary among the jobs of one handler: the labels, and the last literal concurrency key.
-/// With placeholders for these parts, one parsed definition can serve all those jobs.
+/// Locates the parts of a JSON workflow document that vary among the jobs of one handler: the labels, and one literal concurrency key (the
+/// last, if there are several). With placeholders for these parts, one parsed definition can serve all those jobs.
 /// </summary>
 internal struct VaryingParts
 {
@@ -19,7 +19,10 @@ internal struct VaryingParts
     /// <summary>Gets the byte range of the <c>labels</c> object, or null if there is none.</summary>
     public Range? LabelsRange { get; private set; }
 
-    /// <summary>Gets the concurrency key, or null if there is none that every reader would accept unchanged.</summary>
+    /// <summary>
+    /// Gets the concurrency key, or null if the document has none that can be substituted. A key with references or an invalid length
+    /// doesn't qualify, because the workflow reader would rewrite or reject it.
+    /// </summary>
     public string? Key { get; private set; }
 
     /// <summary>Gets the byte range of the key, including its quotes.</summary>
@@ -115,6 +118,8 @@ internal struct VaryingParts
         reader.Skip();
         if (reader.TokenType != JsonTokenType.String) return;
         var key = reader.GetString();
+
+        // A key that consists only of digits is valid in `{ key: "4" }`, but the workflow reader rejects it as `concurrency: "4"`.
         if (!IsLiteral(key) || !(mayBeNumeric || key.AsSpan().ContainsAnyExceptInRange('0', '9'))) return;
         Key = key;
         KeyRange = (int)reader.TokenStartIndex..(int)reader.BytesConsumed;

@@ -44,10 +44,12 @@ public static class ToolCatalog
     public const string ShellCapability = "shell";
 
     /// <summary>
-    /// The capability that a node announces if it runs <see cref="HttpGet"/> and <see cref="HttpPost"/>. Nodes of earlier versions don't.
+    /// The capability that a node announces if it runs <see cref="HttpGet"/> and <see cref="HttpPost"/>. Nodes of earlier versions don't
+    /// announce it.
     /// </summary>
     public const string HttpCapability = "http";
 
+    // In the parameter lists below, the Boolean is true for a required argument. An `Output` of null means that the tool returns `value`.
     private static readonly ToolParameter[] HttpParameters =
         [new("url", ArgumentType.Address, true), new("headers", ArgumentType.TextMap, false), new("body", ArgumentType.Any, false)];
 

@@ -67,6 +67,8 @@ internal static class Operators
         if (!ValueOrder.CanOrder(left, right)) return null;
         if (ValueOrder.IsNaN(left) || ValueOrder.IsNaN(right)) return false;
         var order = ValueOrder.Compare(left, right, budget);
+
+        // The symbol is <, <=, > or >=. Equal values satisfy the two that end with '='. Otherwise, the first character decides.
         return order == 0 ? symbol[^1] == '=' : symbol[0] == (order < 0 ? '<' : '>');
     }
 

@@ -50,6 +50,8 @@ internal static class TextFunctions
     {
         var (text, part) = (call.Text(0), call.Text(1));
         call.Budget.ChargeSearch(text, part);
+
+        // Without a start index, lastIndexOf searches from the end of the text, and indexOf from 0.
         if ((last && call.Count == 2 ? text.Length : CodePoints.Offset(text, call.Int(2))) is not { } from)
             return IndexOutOfRangeError(text);
         var at = last ? text.AsSpan(0, Math.Min(text.Length, from + part.Length)).LastIndexOf(part) : text.IndexOf(part, from, Ordinal);
@@ -86,6 +88,7 @@ internal static class TextFunctions
 
     private static Value Replace(FunctionCall call)
     {
+        // The optional last argument limits the number of replacements. A negative count means no limit.
         var (text, old, replacement, remaining) = (call.Text(0), call.Text(1), call.Text(2), call.Int(3, defaultValue: -1));
         var (result, consumed) = (new StringBuilder(), 0);
         call.Budget.ChargeNewText(text.Length);
@@ -101,6 +104,7 @@ internal static class TextFunctions
 
     private static IEnumerable<Value> Split(FunctionCall call)
     {
+        // The optional last argument limits the number of parts. A negative count means no limit.
         var (text, separator, remaining, consumed) = (call.Text(0), call.Text(1), call.Int(2, defaultValue: -1), 0);
         if (remaining == 0 || text.Length + separator.Length == 0) yield break;
         foreach (var at in Occurrences(text, separator, call.Budget))

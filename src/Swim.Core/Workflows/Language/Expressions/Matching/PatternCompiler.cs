@@ -28,6 +28,7 @@ internal sealed class PatternCompiler(PatternReader reader, StepBudget budget)
         var branch = ReadSequence(depth);
         for (; reader.TryTake("|"); branch = ReadSequence(depth))
         {
+            // The `default` state is a placeholder for the jump, whose distance isn't known yet.
             Append(states, [PatternState.Fork(1, branch.Count + 2), .. branch, default]);
             exits.Add(states.Count - 1);
         }
@@ -79,6 +80,8 @@ internal sealed class PatternCompiler(PatternReader reader, StepBudget budget)
         {
             ReadFlags(on: true);
             if (reader.TryTake("-")) ReadFlags(on: false);
+
+            // A group with only flags, such as (?i), leaves them in effect for the rest of the enclosing group.
             if (reader.TryTake(")")) return [];
             if (!reader.TryTake(":")) reader.Fail("a lookahead or an unknown flag");
         }

@@ -20,6 +20,7 @@ internal static class CallBinder
     /// <summary>Binds a call of the form <c>f(x, y)</c>. The name must be known.</summary>
     public static Term BindGlobal(Token name, Term[] arguments)
     {
+        // In has(a.b), the last lookup is replaced by a test of whether the field exists.
         if (name.Text == "has" && arguments is [ChainTerm { Links: [.. var path, IndexLink last] } chain])
             return new ChainTerm(chain.First, [.. path, new HasLink(last.At, last.Key)]);
         var link = Bind(name, [.. arguments.Skip(1)], arguments.Length, receiverCount: 0);

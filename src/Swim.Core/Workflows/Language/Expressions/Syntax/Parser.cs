@@ -53,6 +53,8 @@ internal sealed class Parser(TokenReader tokens, NameResolver names)
             prefixOperators.Push(new UnaryLink(tokens.Next.At, tokens.Take().Text));
         var (first, links) = (ReadPrimary(), new List<ChainLink>());
         while (tokens.Next.Text is "." or "[") links.Add(tokens.TryTake(".") ? ReadMember() : ReadIndex());
+
+        // The links apply in order: first the member accesses, and then the prefix operators, from the innermost to the outermost.
         return ChainTerm.Of(first, [.. links, .. prefixOperators]);
     }
 
@@ -79,6 +81,8 @@ internal sealed class Parser(TokenReader tokens, NameResolver names)
         var terms = ReadMany(ReadExpression, ")");
         if (terms.Length == 0 || terms.Length > macro.TermsMax) throw macro.UsageError(name);
         names.EndScope(slot);
+
+        // filter(x, p) is evaluated like map(x, p, x).
         return macro.Kind == LoopKind.Filter
             ? new LoopLink(name.At, macro, slot, HasKey: false, terms[0], new LocalTerm(slot))
             : new LoopLink(name.At, macro, slot, HasKey: count == 2, terms.Length == 2 ? terms[0] : null, terms[^1]);

@@ -55,6 +55,8 @@ internal sealed class DurationValue(long nanos) : Value
             _ => (0L, 0),
         };
         rest = rest[(digits + letters)..];
+
+        // The whole and fractional parts are multiplied separately, so that a huge count can't overflow the decimal.
         return unit == 0 ? null : (Int128)Math.Min(count, ulong.MaxValue) * unit + (Int128)(count % 1 * unit);
     }
 }

@@ -43,6 +43,7 @@ internal sealed class MapValue : Value
     /// <summary>Returns the value for a key, or null if the map doesn't contain it.</summary>
     public Value? Find(Value key)
     {
+        // The first lookups search the document node directly. Later ones use binary search on the sorted entries.
         if (_entries is null && _scans++ < ScansMax) return key is TextValue name ? Scan(name.Text) : null;
         var entries = Entries;
         for (var (low, high) = (0, entries.Length); low < high;)

@@ -3,9 +3,10 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Workflows.Expressions.Values;
 
 /// <summary>
-/// Limits the time and memory of one evaluation of an expression. Every operation charges a deterministic number of steps before it does
-/// its work. An exhausted budget throws, so unlike an <c>ErrorValue</c>, no operator can ignore it. <paramref name="canAllocate"/> is
-/// called with the estimated bytes allocated so far, because a small node may have less memory than the steps allow.
+/// Limits the time and memory of one evaluation of an expression. Every operation charges a deterministic number of steps, and does so in
+/// advance if its work could be large. An exhausted budget throws, so unlike an <c>ErrorValue</c>, no operator can ignore it.
+/// <paramref name="canAllocate"/> is called with the estimated bytes allocated so far, because a small node may have less memory than the
+/// steps allow.
 /// </summary>
 internal sealed class StepBudget(Func<long, bool>? canAllocate = null)
 {

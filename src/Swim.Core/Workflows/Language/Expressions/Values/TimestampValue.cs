@@ -54,6 +54,8 @@ internal sealed class TimestampValue(Int128 nanos) : Value
         var zone = rest.IndexOfAny("Zz+-");
         if (zone < 0) return null;
         var offset = rest[zone..] is "Z" or "z" ? 0 : ReadOffset(rest[zone..]);
+
+        // If any part is invalid, it is null, which makes the whole sum null.
         return (Int128)date.DayNumber * Day + (ReadTime(text[11..19], "HH:mm:ss") + ReadFraction(rest[..zone]) - offset);
     }
 
