@@ -11,7 +11,10 @@ public sealed partial class MembershipCore
     private int _savedDepartureCount;
     private HashSet<NodeId> _savedMembers = [];
 
-    /// <summary>Records the cluster's language level. Nodes that don't support this level can no longer join.</summary>
+    /// <summary>
+    /// Records the cluster's language level, which is the version of the workflow features that its data uses. Nodes that don't support
+    /// this level can no longer join.
+    /// </summary>
     public void OnLevelRaised(int level) => _roster.Level = level;
 
     /// <summary>
@@ -24,8 +27,8 @@ public sealed partial class MembershipCore
         FinishInput(now, outbox);
     }
 
-    // Departures are saved immediately in a small cluster. A member that has left doesn't announce that again, and after a crash there may
-    // be no other node to report it.
+    // In a small cluster, a member's departure is saved immediately. A member that has left doesn't announce that again, so if this node
+    // crashed first, there might be no other node to report it.
     private void SaveDepartures(Outbox outbox)
     {
         if (!IsReady || _roster.Live.Count >= _options.FarewellPeers) return;
@@ -34,8 +37,9 @@ public sealed partial class MembershipCore
         _savedDepartureCount = departures;
     }
 
-    // In a small cluster, new members are saved before the state core learns of them. A node that forgot its first peer in a crash would
-    // acknowledge durability level K with a single disk. A node that forgot most members would count a minority as a quorum.
+    // In a small cluster, new members are saved before the state core learns of them. If a crash made this node forget its first peer, it
+    // would believe that it is alone, and acknowledge writes that are on only one disk. If it forgot most members, it would count a
+    // minority as a quorum.
     private void SaveArrivals(Outbox outbox)
     {
         var isLarge = Math.Min(_savedMembers.Count, _roster.Live.Count) >= ImmediateSaveMembersMax;

@@ -50,6 +50,8 @@ public sealed partial class MembershipCore
     // one.
     private void ListSeedsIfNeeded(Now now, Outbox outbox)
     {
+        // A ready node resolves the seeds to find dead members that can be removed. A node that isn't ready resolves them to learn whether
+        // it may start serving.
         if (_isListingSeeds || !(IsReady ? _droppedMembers.TryStartListing(now) : _joiner.MayServeAlone || _foundingGuard.IsWaiting))
             return;
         _isListingSeeds = true;

@@ -195,8 +195,8 @@ public sealed partial class MembershipCore
     }
 
     /// <summary>
-    /// Handles another node's ping over gRPC. The call outputs exactly one <see cref="AnswerPushPull"/> or <see cref="RefusePushPull"/>
-    /// with <paramref name="requestId"/>. The buffer isn't retained.
+    /// Handles another node's ping over gRPC, which released names call "stream". The call outputs exactly one <see cref="AnswerPushPull"/>
+    /// or <see cref="RefusePushPull"/> with <paramref name="requestId"/>. The buffer isn't retained.
     /// </summary>
     public void OnStreamPing(Now now, ReadOnlyMemory<byte> body, long requestId, Outbox outbox)
     {
@@ -262,8 +262,8 @@ public sealed partial class MembershipCore
     }
 
     /// <summary>
-    /// Sets the members that were removed, each with the last epoch that its removal covers. Each call must list all known removals. A
-    /// removed member counts as left, whatever other nodes report, until it returns with new state that began after that epoch
+    /// Sets the members that were removed from the cluster, each with the last epoch that its removal covers. Each call must list all known
+    /// removals. A removed member counts as left, whatever other nodes report, until it returns with an empty data store in a later epoch
     /// (<see cref="MemberMeta.StateSince"/>).
     /// </summary>
     public void OnRemovals(Now now, IEnumerable<KeyValuePair<NodeId, ulong>> removals, Outbox outbox)
@@ -411,7 +411,11 @@ public sealed partial class MembershipCore
         {
             case MembershipTimer.Period:
                 ArmPeriod(now.After(_options.ProtocolPeriod), outbox);
+
+                // After an isolation, a push-pull fetches the updates that this node has missed.
                 if (_roster.IsolationDetector.OnPeriod(now)) PushPullWithRandomPeers(1, now, outbox);
+
+                // Gossip latency can be measured only while an update spreads, so in a quiet cluster a random member creates one.
                 if (_gossipLatency.NeedsSyntheticUpdate(LiveCount, now) && _prng.Next(SyntheticUpdatePeriods * LiveCount) == 0)
                     _roster.RaiseIncarnation(now);
                 _detector.OnPeriod(now, outbox);

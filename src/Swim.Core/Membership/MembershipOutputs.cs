@@ -12,8 +12,9 @@ namespace Swim.Core.Membership;
 public sealed record SendDatagram(string Host, int UdpPort, ReadOnlyMemory<byte> Packet) : Output;
 
 /// <summary>
-/// Tells the host to call the push-pull method at <paramref name="Address"/>. The host must pass the response to
-/// <see cref="MembershipCore.OnPushPullReply"/>, or a failure to <see cref="MembershipCore.OnPushPullFailed"/>, with the same address.
+/// Tells the host to start a push-pull (an exchange of member lists over gRPC) with <paramref name="Address"/>. The host must pass the
+/// response to <see cref="MembershipCore.OnPushPullReply"/>, or a failure to <see cref="MembershipCore.OnPushPullFailed"/>, with the same
+/// address.
 /// </summary>
 /// <param name="Address">
 /// The host name and gRPC port of a member or seed. The name is resolved for each call, and all of its addresses may be tried.
@@ -45,7 +46,8 @@ public sealed record MembersChanged(MembersSnapshot Snapshot) : Output;
 public sealed record PersistKnown(MembersSnapshot Snapshot) : Output;
 
 /// <summary>
-/// Tells the host to save this value as the node's epoch, because the peers knew a higher epoch than the data directory had.
+/// Tells the host to save this value as the node's epoch (its startup counter), because the peers knew a higher epoch than the data
+/// directory had, or believed that the node had left.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PersistEpoch(ulong Epoch) : Output;
@@ -79,7 +81,8 @@ public sealed record MemberSuspected(NodeId Id, string Name, ulong Incarnation) 
 public sealed record MemberDied(NodeId Id, string Name, ulong Incarnation) : Notice;
 
 /// <summary>
-/// Reports that a member has refuted its state <paramref name="Was"/>, which is suspect or dead, with a higher incarnation.
+/// Reports that a member that was considered suspect or dead (<paramref name="Was"/>) has shown that it is up, by raising its incarnation,
+/// which is the version of its record.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemberRefuted(NodeId Id, string Name, ulong Incarnation, MemberState Was) : Notice;

@@ -46,8 +46,8 @@ public sealed record MembershipSetup
     public int InitialMembers { get; init; }
 
     /// <summary>
-    /// Gets the time for which a dead ephemeral member must be absent from the seeds' addresses before an ephemeral node removes it. The
-    /// default is 2 minutes.
+    /// Gets the time for which a dead ephemeral member (one whose disk doesn't outlive its process) must be absent from the seeds'
+    /// addresses before an ephemeral node removes it. The default is 2 minutes.
     /// </summary>
     public TimeSpan RemoveDeadAfter { get; init; } = UsualRemoveDeadAfter;
 

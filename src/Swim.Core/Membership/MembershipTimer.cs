@@ -4,7 +4,7 @@ namespace Swim.Core.Membership;
 
 /// <summary>
 /// The kinds of <see cref="NodeTimer"/> that <c>MembershipCore</c> sets. A timer's token is its due time, by which an outdated timer is
-/// recognized.
+/// recognized. Its subject is the probe's sequence number or the suspect's ID, or 0 for the other kinds.
 /// </summary>
 internal enum MembershipTimer
 {

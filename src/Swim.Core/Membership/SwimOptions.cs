@@ -264,7 +264,8 @@ public sealed record SwimOptions
     public int RetransmitBudget(int members) =>
         Math.Max(RetransmitMin, RetransmitFactor * (32 - int.LeadingZeroCount(members)));
 
-    // This many member records of the maximum size still fit in one push-pull message. No other count comes close to this limit.
+    // This many member records of the maximum size still fit in one push-pull message. The same limit serves for the other counts, which
+    // are far smaller in practice.
     private const int CountMax = 5_000;
 
     private IEnumerable<(string Name, TimeSpan Duration)> Durations() =>

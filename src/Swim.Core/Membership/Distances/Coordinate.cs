@@ -49,6 +49,9 @@ public sealed class Coordinate
     /// <summary>The latency of the node's access link, in milliseconds. It is always positive.</summary>
     internal double HeightMs { get; }
 
+    /// <summary>
+    /// A correction, in milliseconds, that is added to each predicted round-trip time to or from this node. It can be negative.
+    /// </summary>
     internal double AdjustmentMs { get; }
 
     internal ReadOnlySpan<double> Components => _components.AsSpan();

@@ -90,6 +90,7 @@ internal sealed class Vivaldi(Prng prng)
         return Math.Sqrt(sum);
     }
 
+    // Returns half the mean error of the recent predictions. Each of the two nodes in a round trip corrects its half.
     private double UpdateAdjustment(Coordinate other, double roundTripMs)
     {
         _recentErrorsMs.Enqueue(roundTripMs - Current.UnadjustedMsTo(other));

@@ -5,7 +5,8 @@ namespace Swim.Core.Membership;
 
 /// <summary>
 /// SWIM's failure detector (section 3.1), which finds unresponsive members by probing them. It also probes on behalf of other nodes.
-/// <c>MembershipCore</c> passes it the probe messages and timers, and it reports failures to the <c>Roster</c>.
+/// <c>MembershipCore</c> passes it the probe messages and timers, and it reports failures to the <c>Roster</c>, which holds the member
+/// table. A "check" is an ordinary probe of a live member, and is the only kind of probe that can lead to a suspicion.
 /// </summary>
 /// <remarks>
 /// A probe has these steps:
@@ -37,7 +38,8 @@ internal sealed class FailureDetector(Roster roster, PacketBuilder packets, Grpc
     private int _periodsSinceProbe;
 
     /// <summary>
-    /// Probes the next member at the end of a protocol period. A node with a poor health score skips that many periods between probes.
+    /// Probes the next member at the end of a protocol period. A node with a health score of n (0 is healthy) skips n periods between
+    /// probes.
     /// </summary>
     public void OnPeriod(Now now, Outbox outbox)
     {
@@ -251,6 +253,8 @@ internal sealed class FailureDetector(Roster roster, PacketBuilder packets, Grpc
 
         roster.IsolationDetector.OnProbeFailed(probe, now, outbox);
         var isSuspectedByOthers = options.DoubtsItself && roster.IsSuspectedByOthers(probe.Target);
+
+        // Lifeguard: a failed probe and a silent helper each suggest that this node is slow, unless other nodes see the same failure.
         if (!probe.IsRetry && !isSuspectedByOthers) roster.Health.Worsen();
         if (probe.IsNackMissing && !isSuspectedByOthers) roster.Health.Worsen();
         if (roster.IsolationDetector.IsIsolated(now))

@@ -106,10 +106,13 @@ internal sealed class GrpcProber(Roster roster, PacketBuilder packets)
 
     private sealed class PeerState
     {
+        /// <summary>The route by which the member last answered.</summary>
         public ReachWay Way { get; set; }
 
+        /// <summary>The number of consecutive probes that were answered only through a helper or over gRPC.</summary>
         public int MissedUdpAcks { get; set; }
 
+        /// <summary>The monotonic time of the last answer by any route, or null if the member has never answered.</summary>
         public long? HeardTicks { get; set; }
 
         /// <summary>The sequence number of the latest ping over gRPC, or 0 if there was none.</summary>

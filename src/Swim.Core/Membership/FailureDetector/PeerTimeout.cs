@@ -21,8 +21,14 @@ internal sealed class PeerTimeout(SwimOptions options)
 
     private readonly List<long> _samples = [];
     private int _oldestIndex;
+
+    /// <summary>The number of times that the peer was suspected although it was up.</summary>
     private long _falseSuspicions;
+
+    /// <summary>The part of the penalty that late acks have shown to be necessary. It never decays.</summary>
     private TimeSpan _latenessFloor;
+
+    /// <summary>The decaying part of the penalty, as it was at <c>_doubledAtTicks</c>.</summary>
     private TimeSpan _doubledPenalty;
     private long _doubledTicks;
     private long _lastLateAckTicks = long.MinValue;
@@ -80,6 +86,8 @@ internal sealed class PeerTimeout(SwimOptions options)
         var (halvings, remainder) = Math.DivRem(now.Since(_doubledTicks).Ticks, options.PenaltyHalfLife.Ticks);
         if (halvings >= 62) return TimeSpan.Zero;
         var halved = _doubledPenalty / (1L << (int)halvings);
+
+        // Between two halvings, the decay is approximated by a straight line.
         return halved - halved * (0.5 * remainder / options.PenaltyHalfLife.Ticks);
     }
 

@@ -23,14 +23,18 @@ internal sealed class SuspicionTracker(SwimOptions options, LoopStallDetector st
 
         public required TimeSpan Penalty { get; init; }
 
+        /// <summary>True once the suspicion has been extended because several members were suspected at once.</summary>
         public bool WasExtended { get; set; }
 
+        /// <summary>True once the suspicion has been restarted because the local loop stalled.</summary>
         public bool WasInterrupted { get; set; }
 
+        /// <summary>True if the member's machine has refused a connection, which shortens the suspicion.</summary>
         public bool IsRefused { get; set; }
 
         public long StartedTicks { get; set; }
 
+        /// <summary>The due time of the current timer. A timer with any other due time is stale.</summary>
         public long DueTicks { get; set; }
     }
 

@@ -4,9 +4,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Joins the cluster by contacting the seeds and, until some node responds, the members saved before a restart. The contacts never stop. A
-/// node that is alone retries often, and a node with peers contacts a seed occasionally, which heals a partition whose sides no longer know
-/// each other.
+/// Joins the cluster by starting push-pulls (exchanges of member lists) with the seeds and, while it is still looking for peers, with some
+/// known members. The contacts never stop. A node that is alone retries often, and a node with peers contacts a seed occasionally, which
+/// heals a partition whose sides no longer know each other.
 /// </summary>
 internal sealed class ClusterJoiner(Roster roster, PushPullExchange pushPull, MembershipSetup setup, SwimOptions options, Prng prng)
 {

@@ -25,10 +25,12 @@ internal sealed class DisseminationQueue
     {
         public NodeId Subject { get; } = subject;
 
+        /// <summary>True if <c>Bytes</c> leaves out the member's metadata.</summary>
         public required bool IsShort { get; init; }
 
         public byte[] Bytes { get; } = bytes;
 
+        /// <summary>A sequence number, which is higher for newer updates.</summary>
         public long Number { get; } = number;
 
         public int SendCount { get; set; }

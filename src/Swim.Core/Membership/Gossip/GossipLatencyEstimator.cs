@@ -63,6 +63,7 @@ internal sealed class GossipLatencyEstimator(SwimOptions options, LossMeter loss
     /// </summary>
     public TimeSpan LowerBound(int liveCount)
     {
+        // The number of gossip rounds is ceil(log2(liveCount + 1)), plus the missed round.
         var (lowerBound, configured) =
             (RefutationTime((33 - int.LeadingZeroCount(liveCount)) * options.GossipPeriod), options.SuspicionTimeout(liveCount));
         var pauseAllowance = MinimumPeriods * options.ProtocolPeriod;

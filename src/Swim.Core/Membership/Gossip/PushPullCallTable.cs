@@ -3,9 +3,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Tracks the outgoing push-pull calls, so that there is at most one for each address and their total is bounded. A call whose result the
-/// host never reports expires after the timeout. An address may resolve to many nodes, including this one, so every response within the
-/// timeout is accepted.
+/// Tracks the outgoing push-pull calls (exchanges of member lists), so that there is at most one for each address and their total is
+/// bounded. A call whose result the host never reports expires after the timeout. An address may resolve to many nodes, including this one,
+/// so every response within the timeout is accepted.
 /// </summary>
 internal sealed class PushPullCallTable(TimeSpan timeout)
 {

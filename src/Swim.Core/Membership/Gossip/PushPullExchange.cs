@@ -57,6 +57,9 @@ internal sealed class PushPullExchange(Roster roster, MembershipSetup setup, Swi
         if (FindOutdatedJoiner(head.From) is { } outdatedVersions)
         {
             roster.Reject(RejectReason.OtherVersion, outbox);
+
+            // A response can't name a language level, so it names a packet version that the caller doesn't support, and the caller gives
+            // up.
             outbox.Add(new AnswerPushPull(requestId, PacketHeader.CreateVersionsResponse(outdatedVersions.Beyond, setup.ClusterId)));
             return;
         }
@@ -70,8 +73,9 @@ internal sealed class PushPullExchange(Roster roster, MembershipSetup setup, Swi
         outbox.Add(new AnswerPushPull(requestId, response));
     }
 
-    // Returns the caller's protocol versions if it isn't a member yet and its language level is too low to read the cluster's data. A node
-    // that has already joined on the other side of a partition is reported by other members, and stays a member.
+    // Returns the caller's protocol versions if it isn't a member yet and its language level (the workflow features that its release
+    // supports) is too low to read the cluster's data. The first record of a message is always the sender's own. A node that has already
+    // joined on the other side of a partition is reported by other members, and stays a member.
     private PacketVersions? FindOutdatedJoiner(NodeId caller)
     {
         if (roster.Level == 0 || roster.Table.Find(caller) is { State: not MemberState.Left }) return null;
@@ -142,7 +146,7 @@ internal sealed class PushPullExchange(Roster roster, MembershipSetup setup, Swi
     }
 
     // Returns the local records in these groups that are newer than those just received, and whether the same is true of this node's own
-    // record.
+    // record. `Standing` is a record's version: its epoch, incarnation and state.
     private (List<MemberRecord> Missing, bool IsLocalRecordNewer) FindMissingAtSender(ReadOnlySpan<byte> groups)
     {
         var received = new Dictionary<NodeId, Standing>(_records.Count);

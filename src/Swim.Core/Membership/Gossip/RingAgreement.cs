@@ -15,6 +15,8 @@ internal sealed class RingAgreement(Roster roster)
     public const int RequiredPeers = 3;
 
     private readonly List<NodeId> _agreeingPeers = new(RequiredPeers);
+
+    /// <summary>The ring hash on which <c>_agreeingPeers</c> agree.</summary>
     private uint _ring;
 
     /// <summary>

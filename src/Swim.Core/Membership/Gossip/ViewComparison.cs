@@ -4,9 +4,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Compares this node's member table with the fingerprints in the acks that it receives. Gossip can miss a node, and a fingerprint that
-/// stays different reveals that before the next periodic push-pull does. The class then starts a push-pull early. It is used only by the
-/// membership loop.
+/// Compares this node's member table with the fingerprints (hashes of the sender's table) in the acks that it receives. Gossip can miss a
+/// node, and a fingerprint that stays different reveals that. The class then starts a push-pull, which is a full exchange of member lists,
+/// without waiting for the periodic one. It is used only by the membership loop.
 /// </summary>
 internal sealed class ViewComparison(Roster roster, PushPullExchange pushPull, SwimOptions options)
 {

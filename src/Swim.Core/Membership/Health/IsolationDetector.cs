@@ -6,15 +6,15 @@ namespace Swim.Core.Membership;
 /// <summary>
 /// Detects that this node is probably isolated from the network. If it receives nothing from several live members, that is more likely a
 /// local fault than all of them failing at once. While it is isolated, the node suspects no member and declares none dead. It also keeps
-/// raising its incarnation, because it can't hear whether it is suspected. This lasts a limited time, so that a node that really is alone
-/// eventually reports the failures.
+/// raising its incarnation (the version of its record), which refutes any suspicion that it can't hear about. This lasts at most
+/// <c>DeafnessMax</c>, so that a node that really is alone eventually reports the failures.
 /// </summary>
 internal sealed class IsolationDetector(Roster roster, SwimOptions options, LoopStallDetector stallDetector)
 {
     private const int SilentPeriods = 2;
 
-    // This is the time of the last packet before the isolation began. Any newer packet makes it differ from the latest time, which ends the
-    // isolation.
+    // The time of the last packet before the isolation began, or null if no isolation has been detected. Once a newer packet arrives, it
+    // differs from `LastHeard.LatestTicks`, which ends the isolation.
     private long? _isolatedSinceTicks;
     private long _lastGrpcAckTicks;
     private long _lastAnnouncementTicks;
@@ -58,6 +58,8 @@ internal sealed class IsolationDetector(Roster roster, SwimOptions options, Loop
     {
         _isolatedSinceTicks = null;
         if (ticks < 2 * SilentPeriods * options.ProtocolPeriod.Ticks) return false;
+
+        // The isolation counts as a stall, so that the probes and suspicions from that time aren't held against other members.
         stallDetector.Interrupt(now);
         return true;
     }

@@ -11,9 +11,10 @@ namespace Swim.Core.Membership;
 public sealed record RemoveDropped(NodeId Id, string Name) : Output;
 
 /// <summary>
-/// Finds dead ephemeral members that can be removed automatically, because the hosting platform has dropped them too: the seed names
-/// haven't resolved to them for a while. Being dead isn't enough, because each side of a partition may grow into a majority. Only an
-/// ephemeral node makes this decision, because another node's seeds may never have listed those members.
+/// Finds dead ephemeral members (those whose disk doesn't outlive their process) that can be removed automatically, because the hosting
+/// platform has dropped them too: the seed names haven't resolved to them for a while. Being dead isn't enough, because each side of a
+/// partition may grow into a majority. Only an ephemeral node makes this decision, because another node's seeds may never have listed those
+/// members.
 /// </summary>
 internal sealed class DroppedMemberDetector(Roster roster, MembershipSetup setup)
 {
@@ -22,6 +23,7 @@ internal sealed class DroppedMemberDetector(Roster roster, MembershipSetup setup
     // After a longer gap between two lookups, the platform may have listed a member in between, so the waits start over.
     private static readonly TimeSpan GapMax = TimeSpan.FromSeconds(30);
 
+    // The key identifies one death, so that the wait starts over if the member returns and dies again.
     private SortedDictionary<(NodeId Id, ulong Epoch, ulong Incarnation), long> _missingSinceTicks = [];
     private long _nextListTicks;
     private long _lastListTicks;

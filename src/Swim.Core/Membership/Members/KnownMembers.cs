@@ -27,6 +27,7 @@ public static class KnownMembers
         writer.WriteArrayHeader(snapshot.Members.Count);
         foreach (var record in snapshot.Members.Values)
         {
+            // The reporter list holds node IDs, so each epoch is stored as if it were an ID.
             var stopped = snapshot.StoppedEpochs.Of(record.Id).Select(static epoch => new NodeId(epoch)).ToArray();
             writer.WriteRaw(RecordCodec.Encode(record, stopped));
         }

@@ -3,8 +3,9 @@ using Swim.Core.Contract;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// Holds this node's own member record, and creates the record that refutes what other nodes report about it. Only a member itself raises
-/// its incarnation (SWIM section 4.2).
+/// Holds this node's own member record, and creates the record that refutes what other nodes report about it. A record's version
+/// (<c>Standing</c>) consists of the epoch, which increases at each start, the incarnation, which counts within an epoch, and the state.
+/// Only a member itself raises its incarnation (SWIM section 4.2).
 /// </summary>
 internal sealed class LocalMember
 {

@@ -5,8 +5,9 @@ using Swim.Core.Ring;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// The metadata that a member announces about itself, such as its addresses and capacity. It belongs to one epoch and incarnation, so the
-/// member raises its incarnation to change it.
+/// The metadata that a member announces about itself, such as its addresses and capacity. It belongs to one version of the member's record,
+/// which is identified by an epoch (a startup counter) and an incarnation (a counter within the epoch). The member raises its incarnation
+/// to change it.
 /// </summary>
 /// <param name="Name">The display name. It must not be empty, and needn't be unique.</param>
 /// <param name="Host">The host name or address at which other members reach it. It must not be empty.</param>

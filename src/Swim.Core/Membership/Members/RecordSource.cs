@@ -13,7 +13,8 @@ internal enum RecordSource : byte
     Subject,
 
     /// <summary>
-    /// A push-pull with another node. One node's view can't declare a live member dead, so such a record only makes the member suspect.
+    /// A push-pull (an exchange of member lists) with another node. One node's view can't declare a live member dead, so such a record only
+    /// makes the member suspect.
     /// </summary>
     PushPull,
 

@@ -8,6 +8,11 @@ namespace Swim.Core.Membership;
 /// members to probe, which updates to gossip and which suspicions are running. Every change to the table goes through this class, which
 /// filters received records first and notifies the operator afterward.
 /// </summary>
+/// <remarks>
+/// Each record has a version (<c>Standing</c>), and the higher version wins. It consists of the epoch, which a member raises at each start,
+/// the incarnation, which a member raises to refute a suspicion, and the state. A suspicion's reporters are the nodes whose own probes of
+/// the member have failed.
+/// </remarks>
 internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng prng, LoopStallDetector stallDetector,
     GossipLatencyEstimator gossipLatency, RejectCounts rejects)
 {
@@ -16,6 +21,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     private const ulong JumpMax = 1UL << 32;
 
     private readonly SuspicionTracker _suspicions = new(options, stallDetector, gossipLatency);
+
+    // For each member that was removed from the cluster, the last epoch that the removal covers.
     private readonly SortedDictionary<NodeId, ulong> _removedEpochByMember = [];
     private readonly IdentityConflictMonitor _conflicts = new(options);
     private readonly DepartedMemberList _departed = new();
@@ -98,7 +105,9 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         }
     }
 
-    /// <summary>The cluster's language level. A node below this level can't join.</summary>
+    /// <summary>
+    /// The cluster's language level, which is the version of the workflow features that its data uses. A node below this level can't join.
+    /// </summary>
     public int Level { get; set; }
 
     /// <summary>
@@ -268,12 +277,14 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
         return relation;
     }
 
+    // `StateSince` is the epoch in which this node last started with an empty store. An earlier removal doesn't affect that store.
     private void ReportIfRemoved(ulong epoch, Outbox outbox)
     {
         if (epoch >= Local.Record.Meta.StateSince) outbox.Add(new DeclaredLeft(epoch));
     }
 
-    // A record counts as left if its epoch was removed, or if it is from a later epoch that still uses the removed state.
+    // A record counts as left if its epoch was removed, or if the member has restarted since but still has its data from before the
+    // removal.
     private MemberRecord ApplyRemoval(MemberRecord record)
     {
         var isRemoved = record.State != MemberState.Left && _removedEpochByMember.TryGetValue(record.Id, out var epoch)
@@ -373,6 +384,8 @@ internal sealed class Roster(MembershipSetup setup, SwimOptions options, Prng pr
     private void OnSuspect(NodeId id, ReadOnlySpan<NodeId> reporters, Now now, Outbox outbox)
     {
         _suspicions.Start(id, CredibleReporters(id, reporters), LiveCount, Timeouts.PenaltyOf(id, now), now, outbox);
+
+        // About `SuspicionChecks` random nodes of the cluster probe the suspect immediately, so that confirmations arrive quickly.
         if (options.SuspicionChecks > 0 && !reporters.Contains(Local.Record.Id) && prng.Next(LiveCount) < options.SuspicionChecks)
             PendingChecks.Add(id);
     }

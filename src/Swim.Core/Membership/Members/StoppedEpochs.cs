@@ -4,9 +4,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// An immutable record of the latest epochs in which each member shut down gracefully. It lets a planner tell whether an attempt was
-/// interrupted by a shutdown or by a crash. Several epochs are kept, because the planner first waits for the worker's lease, and the
-/// executor can restart more than once in that time.
+/// An immutable record of the latest epochs (runs of a node's process) in which each member shut down gracefully. It lets a planner tell
+/// whether an attempt was interrupted by a shutdown or by a crash. Several epochs are kept, because the planner first waits for the
+/// worker's lease to expire, and the node that ran the attempt can restart more than once in that time.
 /// </summary>
 internal sealed class StoppedEpochs
 {

@@ -85,6 +85,7 @@ internal sealed class PacketBuilder(Roster roster, SwimOptions options, Membersh
 
     private bool MustTellAccused(MemberRecord to) => options.TellsSuspectFirst && to.State != MemberState.Alive;
 
+    // Fills `_records` for one packet, and returns the number of pending updates that it includes.
     private int SelectRecords(MemberRecord to, bool includeLocalRecord, bool includeReceiverRecord, int reservedBytes = 0)
     {
         _records.Clear();

@@ -6,8 +6,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Membership;
 
 /// <summary>
-/// A member record within a received message. Its metadata stays encoded, because it is needed only if the record is new. The view is valid
-/// only as long as the message's buffer is.
+/// A member record within a received message. <c>Standing</c> is its epoch, incarnation and state. Its metadata stays encoded, because it
+/// is needed only if the record is new. The view is valid only as long as the message's buffer is.
 /// </summary>
 internal readonly record struct RecordView(NodeId Id, Standing Standing, ReadOnlyMemory<byte> Meta)
 {
@@ -18,7 +18,11 @@ internal readonly record struct RecordView(NodeId Id, Standing Standing, ReadOnl
     public ReadOnlyMemory<NodeId> Reporters { get; init; }
 }
 
-/// <summary>Encodes and decodes member records for membership packets, push-pull messages and the saved member list.</summary>
+/// <summary>
+/// Encodes and decodes member records for membership packets, push-pull messages and the saved member list. A record's epoch counts the
+/// member's starts, and its incarnation counts the record's versions within one epoch. Reporters are the nodes whose probes of a suspect
+/// have failed.
+/// </summary>
 /// <remarks>
 /// A record is the MessagePack array <c>[id, epoch, incarnation, state, metadata]</c>. An update about a suspect can have <c>[reporter,
 /// …]</c> as a sixth field.
@@ -34,6 +38,8 @@ internal static class RecordCodec
 
     private const int RecordFields = 5;
     private const int MetaFieldsMin = 7;
+
+    // Each of these constants is the number of metadata fields up to and including the named field.
     private const int MetaFieldsToCapabilities = 8;
     private const int MetaFieldsToDraining = 9;
     private const int MetaFieldsToLeaving = 10;
@@ -120,6 +126,8 @@ internal static class RecordCodec
     }
 
     // Trailing fields with default values are left out, so a node that uses no newer feature has the same encoding as in earlier releases.
+    // `PacketVersions.Unsaid` is the default for a node that announces no versions. `CentreShare` is the percentage of buckets that the
+    // node asks to plan as an optional central scheduler.
     private static int CountFields(MemberMeta meta) =>
         meta.IsEphemeral || meta.Unknown.Count > 0 ? MetaFields
         : meta.CentreShare > 0 ? MetaFieldsToCentreShare

@@ -18,6 +18,8 @@ internal sealed class SwimCodec(ulong clusterId, IPacketSeal? encryption = null,
     public const int CoordinateFieldBytes = 2 + Coordinate.EncodedBytes;
 
     private const int Fields = 7;
+
+    // The array header, the kind, four 64-bit numbers, the ring hash and the header of the record list, each at its largest encoded size.
     private const int FixedBytesMax = 1 + 1 + 4 * 9 + 5 + 3;
     // This leaves space for a future coordinate format. This node would drop such a coordinate, but still accept the ack.
     private const int CoordinateBytesMax = 64;

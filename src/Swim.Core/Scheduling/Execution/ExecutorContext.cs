@@ -9,7 +9,9 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Execution;
 
 /// <summary>
-/// The context in which <c>SchedulerCore</c> handles one input: the current time, the view of the cluster, and the outbox for its actions.
+/// The context in which <c>SchedulerCore</c>, the side of a node that runs tasks, handles one input: the current time, the view of the
+/// cluster, and the outbox for its actions. A credit is a free slot that is promised to a planner, and a turn is a batch of inputs that are
+/// handled together.
 /// </summary>
 internal readonly record struct ExecutorContext(Now Now, Placement Placement, Outbox Outbox)
 {
@@ -22,7 +24,10 @@ internal readonly record struct ExecutorContext(Now Now, Placement Placement, Ou
         if (to != NodeId.None) Outbox.Add(new SendToPeer(to, message));
     }
 
-    /// <summary>Sends the credit grants of a slot group, without the fields that a planner's version can't read.</summary>
+    /// <summary>
+    /// Sends credit grants, without the fields that a planner's release can't read. <c>group</c> is the number of a worker group, or 0 for
+    /// the node's own slots.
+    /// </summary>
     public void SendGrants(IEnumerable<(NodeId Planner, CreditGrant SendGrants)> grants, long group = 0)
     {
         foreach (var (planner, grant) in grants)
@@ -33,7 +38,8 @@ internal readonly record struct ExecutorContext(Now Now, Placement Placement, Ou
     }
 
     /// <summary>
-    /// Returns the first acting owner of the attempt's workflow whose version supports workers and logs, or <c>NodeId.None</c>.
+    /// Returns the planner of the attempt's workflow: its first available owner whose release supports workers and logs, or
+    /// <c>NodeId.None</c>.
     /// </summary>
     public NodeId PlannerOf(AttemptId attempt) => Placement.PlannerOf(Buckets.BucketOf(attempt.Workflow.Place), WorkerTool.Level);
 }

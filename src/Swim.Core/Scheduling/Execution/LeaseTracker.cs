@@ -6,12 +6,14 @@ namespace Swim.Core.Execution;
 
 /// <summary>
 /// Tracks the leases of an executor's attempts with <c>consistency: majority</c>, by the monotonic clock. An attempt whose lease isn't
-/// renewed in time must be stopped, because another attempt may then start. It also remembers the attempts that were handed back unstarted,
-/// which must never start here later.
+/// renewed in time must be stopped, because another attempt may then start. It also remembers the attempts that were handed back, which
+/// means that the executor told the planner that it won't start them. A delayed copy of their dispatch must not start them later.
 /// </summary>
 internal sealed class LeaseTracker
 {
-    /// <summary>The number of handed-back attempts that are remembered. Older ones are no longer dispatched.</summary>
+    /// <summary>
+    /// The number of handed-back attempts that are remembered. By the time that one is dropped, its dispatch is no longer being resent.
+    /// </summary>
     public const int HandedBackMax = 4_096;
 
     // A lease is capped whatever the planner sends, so that a wrong clock can't make it endless.

@@ -6,8 +6,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Execution;
 
 /// <summary>
-/// Buffers one attempt's log entries and latest checkpoint on its executor, and resends them to the planner until an owner has stored them.
-/// If the log grows too long, its oldest entries are dropped.
+/// Buffers one attempt's notes (its log entries and latest checkpoint) on the node that runs it, and resends them to the planner until an
+/// owner has stored them. If the log grows too long, its oldest entries are dropped. <c>source</c> identifies this buffer, because the
+/// numbering starts over if the attempt moves to another node.
 /// </summary>
 internal sealed class NoteBuffer(AttemptId attempt, ulong source, Now created)
 {
@@ -16,10 +17,16 @@ internal sealed class NoteBuffer(AttemptId attempt, ulong source, Now created)
     private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(2);
 
     private readonly Queue<LogEntry> _entries = new();
+
+    // The sequence number of the first entry in `_entries`.
     private long _firstNumber;
     private int _bytes;
+
+    // True if the workflow has space left only for the logs of failed attempts. The entries are then kept until the attempt finishes.
     private bool _isLogFull;
     private ReadOnlyMemory<byte> _checkpoint;
+
+    // The version of `_checkpoint`, or 0 if there is none, and the latest version that an owner has stored.
     private long _version;
     private long _storedVersion;
     private long _nextCheckpointTicks;

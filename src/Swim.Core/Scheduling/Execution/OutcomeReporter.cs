@@ -20,6 +20,8 @@ internal sealed class OutcomeReporter
     private static readonly TimeSpan ResendMax = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<AttemptId, PendingOutcome> _pending = [];
+
+    /// <summary>The pending outcomes that belong to workers' attempts instead of built-in tools.</summary>
     private readonly HashSet<AttemptId> _fromWorkers = [];
     private readonly HashSet<AttemptId> _done = [];
     private readonly Queue<AttemptId> _doneOrder = new();
@@ -41,8 +43,9 @@ internal sealed class OutcomeReporter
     }
 
     /// <summary>
-    /// Reports a worker's outcome. The planner is None for an attempt that was adopted from a reconnecting worker. These outcomes don't
-    /// count toward the limit, because a worker gets new tasks only from planners that can acknowledge them.
+    /// Reports a worker's outcome. The planner is <c>NodeId.None</c> for a late outcome, and for an attempt that was adopted from a
+    /// reconnecting worker. These outcomes don't count toward <c>UnackedMax</c>, because a worker gets new tasks only from planners that
+    /// can acknowledge them.
     /// </summary>
     public void AddFromWorker(ExecutorContext context, AttemptEnded end, NodeId planner)
     {
@@ -66,7 +69,8 @@ internal sealed class OutcomeReporter
 
     public void OnAck(AttemptEndedAck ack)
     {
-        // This is a repeated acknowledgment of the attempt's first outcome. The handler's late outcome is still unacknowledged.
+        // A late outcome is the result that a handler reports after its attempt was abandoned. This message only repeats the acknowledgment
+        // of the attempt's first outcome, so the late outcome must stay pending.
         if (ack.AwaitsHandler && _pending.GetValueOrDefault(ack.Attempt)?.End.IsLate == true) return;
         if (Withdraw(ack.Attempt)) MarkDone(ack.Attempt);
     }
@@ -92,6 +96,8 @@ internal sealed class OutcomeReporter
     private static void Report(ExecutorContext context, PendingOutcome pending)
     {
         var owner = NextOwner(context.Placement, pending);
+
+        // An owner of the first release can't read the newer fields. It gets the bare outcome, and the logs go to a newer owner.
         var canDecode = pending.End.IsPlain || context.Placement.LevelOf(owner) >= WorkerTool.Level;
         if (!canDecode && pending.End.Notes is { } notes) context.Send(context.PlannerOf(notes.Attempt), notes);
         // An owner of an older release would mistake a late outcome for the task's result.

@@ -5,12 +5,13 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Execution;
 
 /// <summary>
-/// An executor's view of the tasks that are waiting at one planner: the planner's bids, less the credits granted since it sent them. A bid
-/// is a count of tasks with the same priority and fairness key. <c>SlotLedger</c> compares the bids of all planners to decide which gets
-/// the next free slot.
+/// An executor's view of the tasks that are waiting at one planner: the planner's bids, less the credits (promised free slots) granted
+/// since it sent them. A bid is a count of tasks with the same priority and fairness key, which identifies a group of tasks that gets a
+/// fair share of the slots. <c>SlotLedger</c> compares the bids of all planners to decide which gets the next free slot.
 /// </summary>
 internal sealed class PlannerBids(NodeId planner, FairShareClock fairShares)
 {
+    // `Share` tracks how much the bid's key has been served, and `Left` is the number of its tasks that have no credit yet.
     private (Precedence Precedence, FairShareClock.Share Share, long Left)[] _bids = [];
     private List<ulong>? _servedKeys;
 

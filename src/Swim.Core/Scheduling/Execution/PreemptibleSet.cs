@@ -11,7 +11,7 @@ namespace Swim.Core.Execution;
 /// </summary>
 internal sealed class PreemptibleSet
 {
-    // Tokens are timestamps, so the youngest attempt comes last. Stopping that one loses the least work.
+    // An attempt's token is the timestamp of its assignment, so the youngest attempt comes last. Stopping that one loses the least work.
     private readonly SortedList<Priority, SortedSet<(ulong Token, AttemptId Id)>> _runningByPriority = [];
     private readonly Dictionary<AttemptId, Priority> _priorities = [];
     private readonly HashSet<AttemptId> _stopping = [];
@@ -46,6 +46,8 @@ internal sealed class PreemptibleSet
     {
         if (!Load.YieldsTo(priority)) return null;
         var attempt = _runningByPriority.Values[^1].Max.Id;
+
+        // A higher `Priority` value means a lower priority.
         if (Assertions.Enabled) Assertions.Check(_priorities[attempt] > priority, "only an attempt with a lower priority is preempted");
         Remove(attempt);
         _stopping.Add(attempt);

@@ -10,9 +10,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Execution;
 
 /// <summary>
-/// The executor: the side of a node that runs tasks. It grants its free slots to planners as credits, starts the attempts that they
-/// dispatch, sends heartbeats, and resends each outcome until an owner has it on disk. It stores nothing, so a crash loses only the running
-/// attempts, which planners retry.
+/// The executor: the side of a node that runs tasks. It promises its free slots to planners (the nodes that decide what a workflow runs
+/// next) as credits, starts the attempts that they dispatch, sends heartbeats, and resends each outcome until an owner has it on disk. It
+/// stores nothing, so a crash loses only the running attempts, which planners retry.
 /// </summary>
 /// <remarks>
 /// This is a state machine without I/O: each method takes an input, and adds the host's actions to an outbox. An attempt goes through these
@@ -43,7 +43,7 @@ public sealed class SchedulerCore
     public const int RememberedMax = 4_096;
 
     /// <summary>
-    /// The maximum number of unacknowledged outcomes of built-in tools. Beyond it, the oldest is dropped, and its task runs again.
+    /// The maximum number of unacknowledged outcomes of built-in tools. Beyond it, one of them is dropped, and its task runs again.
     /// </summary>
     public const int UnackedMax = 10_000;
 
@@ -61,16 +61,24 @@ public sealed class SchedulerCore
 
     // The running attempts of built-in tools, each with the planner that dispatched it. Attempts on workers are in _workers.
     private readonly SortedDictionary<AttemptId, NodeId> _running = [];
+
+    /// <summary>The attempts that were running when the node was told to stop. See <c>OnStopSignal</c>.</summary>
     private readonly HashSet<AttemptId> _mayBeSignaled = [];
     private readonly OutcomeReporter _outcomes = new();
     private readonly NoteBufferTable _notes = new();
     private readonly SlotLedger _ledger;
     private readonly WorkerTable _workers;
     private readonly LeaseTracker _leases = new();
+
+    /// <summary>The worker groups whose slots <c>EndTurn</c> must grant.</summary>
     private readonly List<SlotGroup> _groupsToGrant = [];
+
+    /// <summary>True if <c>EndTurn</c> must grant the node's own slots.</summary>
     private bool _mustGrant;
     private Placement? _placement;
     private long _nextHeartbeatTicks;
+
+    /// <summary>When the pending lease timer is due, or <c>long.MaxValue</c> if none is set.</summary>
     private long _leaseTimerTicks = long.MaxValue;
 
     /// <summary>Creates an executor that runs the given number of built-in tools at once. Workers bring their own slots.</summary>
@@ -100,7 +108,10 @@ public sealed class SchedulerCore
     /// <summary>The number of the node's own free slots that are granted to planners as credits.</summary>
     public long Granted => _ledger.Outstanding;
 
-    /// <summary>True if free slots are granted only by <see cref="EndTurn"/>, once for all inputs of the turn.</summary>
+    /// <summary>
+    /// True if free slots are granted only by <see cref="EndTurn"/>, once for each turn, which is a batch of inputs that are handled
+    /// together.
+    /// </summary>
     internal bool DefersGrants { get; set; }
 
     /// <summary>True while <see cref="EndTurn"/> may have grants to send.</summary>
@@ -156,6 +167,7 @@ public sealed class SchedulerCore
         var context = ContextOf(now, outbox);
         switch (message)
         {
+            // Group 0 stands for the node's own slots, which run built-in tools.
             case CreditDemand { Group: 0 } m: _ledger.OnDemand(from, m); break;
             case CreditDemand m: _workers.OnDemand(context, from, m); break;
             case Dispatch m: OnDispatch(context, from, m); break;
@@ -233,8 +245,9 @@ public sealed class SchedulerCore
         var group = isForThisEpoch && dispatch.ForWorker is { } options ? _workers.Groups.Find(options.Group) : null;
         if (isForThisEpoch)
             (dispatch.ForWorker is null ? _ledger : group?.Ledger)?.OnDispatch(from, dispatch.PlannerEpoch, dispatch.CreditsUsed);
-        // A repeated dispatch asks what became of the attempt. One for another epoch is otherwise ignored, because an earlier process may
-        // have started it. The planner learns of the restart from the member list.
+        // A planner repeats a dispatch to find out what became of the attempt. A dispatch for another epoch (an earlier or later run of
+        // this node's process) never starts anything, because the other process may have started it. The planner learns of the restart from
+        // the member list.
         if (_running.ContainsKey(attempt) || _workers.Attempts.IsRunning(attempt))
             context.Send(from, new AttemptsRunning(context.Placement.Epoch, [attempt]));
         else if (isForThisEpoch && !_outcomes.IsDone(attempt) && !_outcomes.TryResend(context, attempt))
@@ -303,6 +316,9 @@ public sealed class SchedulerCore
         var attempt = stop.Attempt;
         if (_running.ContainsKey(attempt)) context.Outbox.Add(new StopTask(attempt));
         if (_running.ContainsKey(attempt) || _workers.Attempts.TryStop(context, attempt) || _outcomes.TryResend(context, attempt)) return;
+
+        // The attempt is unknown here. If an earlier process was given it, a worker may still be running it, so nothing is reported.
+        // Otherwise the stop has overtaken the dispatch, which must not start the attempt when it arrives.
         if (stop.ExecutorEpoch != 0 && stop.ExecutorEpoch < context.Placement.Epoch) return;
         _outcomes.MarkDone(attempt);
         var reason = new TaskFailure("CANCELLED", "Stopped before it began.", false);

@@ -9,9 +9,10 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Execution;
 
 /// <summary>
-/// The executor's side of work stealing: it grants each free slot as a credit to one planner at a time. Planners with waiting tasks come
-/// first, and unused credits are recalled for them. Both sides exchange running totals of the credits granted, used and returned, so a
-/// lost, repeated or late message is corrected by the next one.
+/// The executor's side of work stealing: it promises each free slot, as a credit, to one planner at a time. Planners with waiting tasks
+/// come first, and unused credits are recalled for them. Any remaining slots go to planners that want a reserve for future tasks. Both
+/// sides exchange running totals of the credits granted, used and returned, so a lost, repeated or late message is corrected by the next
+/// one.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SlotLedger(int slots)
@@ -21,7 +22,13 @@ public sealed class SlotLedger(int slots)
 
     private readonly SortedList<NodeId, Account> _accounts = [];
     private readonly FairShareClock _fairShares = new();
+
+    /// <summary>The planner that was last granted a reserve credit.</summary>
     private NodeId _lastServed;
+
+    /// <summary>
+    /// True once the credits of an unresponsive planner have been cancelled (written off). That planner may still spend them.
+    /// </summary>
     private bool _hasWrittenOff;
 
     /// <summary>True while no credits are granted, and all are recalled.</summary>
@@ -153,8 +160,8 @@ public sealed class SlotLedger(int slots)
         }
     }
 
-    // A dispatch with a written-off credit has taken a slot that was since promised to another planner. That promise is withdrawn, because
-    // a claim on it would be handed back.
+    // Withdraws promises that exceed the slots. That happens if a planner spends a written-off credit on a slot that has since been
+    // promised to another planner, whose dispatch would otherwise be rejected.
     private void WithdrawExcess(long excess)
     {
         for (; excess > 0; excess--)
@@ -166,8 +173,9 @@ public sealed class SlotLedger(int slots)
         }
     }
 
-    // Credits are recalled only for a planner with waiting tasks, or when the ledger is closed. Otherwise, two planners that both want a
-    // reserve would take it from each other forever. A recalled planner returns its unused credits, and reports its demand.
+    // `recall` is true only if some planner has waiting tasks, or if reserves aren't allowed. Otherwise, two planners that both want a
+    // reserve would take it from each other forever. A recalled planner returns its unused credits, and reports its demand. `spare` counts
+    // the slots that are free or promised without a task, and `waiting` is the highest priority that is waiting for a slot.
     private List<(NodeId Planner, CreditGrant Grant)> CollectMessages(bool recall, long spare, Priority? waiting)
     {
         var messages = new List<(NodeId, CreditGrant)>();
@@ -242,23 +250,36 @@ public sealed class SlotLedger(int slots)
         public ulong Epoch => epoch;
         public PlannerBids Bids => bids;
         public SlotLoad LastReportedLoad { get; set; }
+
+        /// <summary>The number of slots that the planner needs for its waiting tasks, including the credits that it already has.</summary>
         public int Demand { get; set; }
+
+        /// <summary>The number of further credits that the planner would like to keep while no other planner needs them.</summary>
         public int Reserve { get; set; }
         public long Granted { get; set; }
         public long Used { get; set; }
         public long Returned { get; set; }
+
+        /// <summary>True if the planner must be sent a <c>CreditGrant</c>.</summary>
         public bool IsDirty { get; set; }
+
+        /// <summary>True if <c>WithdrawExcess</c> has taken back a credit, so the next message must be a recall.</summary>
         public bool IsWithdrawn { get; set; }
+
+        /// <summary>False from a recall until the next call of <c>RecallAgain</c>.</summary>
         public bool MayRecallAgain { get; set; } = true;
         public long Outstanding => Granted - Used - Returned;
+
+        /// <summary>The number of the planner's credits for which it has no task.</summary>
         public long Surplus => Math.Max(0, Outstanding - Demand);
 
-        // Credits are recalled once for the same counts. A planner that keeps them has reserved them for a claim.
+        // Until `RecallAgain`, a recall is repeated only if the counts have changed and the planner has a surplus. A planner that keeps its
+        // credits after a recall is about to spend them.
         public bool ShouldRecall => Outstanding > 0 && (MayRecallAgain || (Outstanding > Demand && _lastRecall != (Granted, Demand)));
         public bool HasUnmetDemand => Demand > Outstanding;
         public bool WantsReserve => Demand + Reserve > Outstanding;
 
-        // The number of ticks since an unanswered recall, or 0 if there is none.
+        // The number of `RecallAgain` calls since an unanswered recall, plus 1. It is 0 if no recall is unanswered.
         public int UnansweredRecallTicks { get; set; }
 
         // A planner that is slow to reply may have stalled, so it is served last.
@@ -286,8 +307,8 @@ public sealed class SlotLedger(int slots)
         public void RecordRecall() =>
             (_lastRecall, MayRecallAgain, UnansweredRecallTicks) = ((Granted, Demand), false, Math.Max(1, UnansweredRecallTicks));
 
-        // The planner has stalled. If it still dispatches with these credits, each attempt runs if a slot is free, and is handed back
-        // otherwise.
+        // Cancels the unused credits of a planner that has stalled. If it still dispatches with these credits, each attempt runs if a slot
+        // is free, and is rejected otherwise.
         public void WriteOff() => (Granted, Demand, UnansweredRecallTicks) = (Used + Returned, 0, 0);
     }
 }

@@ -36,7 +36,9 @@ public sealed class PoolDirectory
         Catalogs.Where(entry => placement.EpochOf(entry.Key) > entry.Value.Epoch || placement.HasLeft(entry.Key))
             .Select(entry => entry.Key)));
 
-    /// <summary>Returns true if, in the given epoch of the node, only handlers in its own process can run such a task.</summary>
+    /// <summary>
+    /// Returns true if, in the given epoch (run of the process) of the node, only handlers in its own process can run such a task.
+    /// </summary>
     internal bool IsInProcess(NodeId node, ulong epoch, TaskNeed need)
     {
         if (!Catalogs.TryGetValue(node, out var catalog) || catalog.Epoch != epoch) return false;

@@ -63,6 +63,7 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
         return true;
     }
 
+    // The wire format. Each `Then` appends an optional field that was added at that language level.
     internal static WireForm<WorkerGroup> Form { get; } = new WireForm<WorkerGroup>(
         9,
         static (ref to, group) =>

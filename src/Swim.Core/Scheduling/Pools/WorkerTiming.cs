@@ -19,8 +19,8 @@ public static class WorkerTiming
     public static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The same grace period for an attempt with a concurrency key. It is limited so that a handler that never returns can't keep the key
-    /// forever.
+    /// The grace period that replaces <c>StopGrace</c> for an attempt with a concurrency key, because reporting an outcome lets the next
+    /// task with that key start. It is limited so that a handler that never returns can't keep the key forever.
     /// </summary>
     public static readonly TimeSpan KeyGrace = TimeSpan.FromMinutes(10);
 

@@ -8,9 +8,10 @@ using Swim.Core.Replication;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Verifies, before a bucket is backed up, that this node has every acknowledged write of that bucket. It asks all live members which
-/// writes they have, and repairs until the local replica covers them. An acknowledged write is on two members, so one member can be
-/// unavailable. See docs/internals/backups.md.
+/// Verifies, before a bucket (a partition of the stored state) is backed up, that this node has every acknowledged write of that bucket. It
+/// asks all live members which writes they have, and copies from them (repair) until the local replica covers those writes. An acknowledged
+/// write is on two members, so one member can be unavailable. Home owners are the members that the hash ring assigns to the bucket. See
+/// docs/internals/backups.md.
 /// </summary>
 internal sealed class BackupCompletenessChecker(TurnContext turn, CellStore store, Replicator replicator)
 {
@@ -59,19 +60,19 @@ internal sealed class BackupCompletenessChecker(TurnContext turn, CellStore stor
         foreach (var check in _checkByRequest.Values.ToList()) Reevaluate(check);
     }
 
-    // Writers that no cell refers to are left out. The other node may have retired them, and repair would then never add them to its
-    // context.
+    // Returns the set of writes (the causal context) that this node has seen. It leaves out writer IDs that no stored cell refers to. The
+    // other node may have retired those IDs, so repair would never add them to its context, and its check could never pass.
     private static DotContext WritesOf(Bucket? bucket) =>
         bucket is null ? new DotContext() : bucket.Context.Without(bucket.Context.Writers.Except(bucket.ReferencedWriters()));
 
     private void Reevaluate(Check check)
     {
         var homeOwners = turn.Placement.Map.HomeOwners(check.Bucket).ToArray();
-        // Any member may have stood in for an owner, and may not have handed off the bucket yet.
+        // All live members are asked, because any of them may have accepted writes in place of an absent owner, and not passed them on yet.
         var peers = turn.Placement.LivePeers.ToArray();
         var hasTimedOut = turn.Now.Ticks >= check.DeadlineTicks;
         var coversAllPeers = peers.All(owner => HasAllWritesOf(check, owner));
-        // This runs in every turn, and usually a response is still missing.
+        // This method runs for every batch of inputs, and usually a response is still missing, so it returns early.
         if (!hasTimedOut && !coversAllPeers && turn.Now.Ticks < check.NextRequestTicks) return;
         var missing = homeOwners.Where(owner => !IsVerified(check, owner))
             .Union(turn.Placement.OtherHolders.Where(turn.Placement.IsDown))

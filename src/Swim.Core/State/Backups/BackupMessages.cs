@@ -113,7 +113,10 @@ internal sealed record WritesAsk(long Request, int Bucket) : PeerMessage
 /// The responder's causal context (the writes that it has seen), without the writers that none of its cells refers to.
 /// </param>
 /// <param name="IsComplete">False while the responder is still copying the bucket.</param>
-/// <param name="HasCopiedFromAll">True once the responder has copied the bucket from every other owner since it started.</param>
+/// <param name="HasCopiedFromAll">
+/// True if the responder is a home owner, and has copied from every other home owner since it started and since a dead member was last
+/// removed.
+/// </param>
 internal sealed record WritesTell(long Request, DotContext Seen, bool IsComplete, bool HasCopiedFromAll) : PeerMessage
 {
     public static WireForm<WritesTell> Form => new(

@@ -25,7 +25,7 @@ public sealed class BackupRun
 
     private const int SnapshotsPerBucketMax = 10;
 
-    // One step for each bucket in the first pass, and one for each bucket except the system bucket in the second pass.
+    // One step for each bucket in the first pass, and one for each bucket except the system bucket (cluster-wide state) in the second pass.
     private const int TotalSteps = Buckets.CountOfAll + Buckets.Count;
 
     // The second pass reads little data.
@@ -51,7 +51,7 @@ public sealed class BackupRun
     internal BackupRun(BackupHead head, bool skipsUnreadable)
     {
         _skipsUnreadable = skipsUnreadable;
-        // The margin covers clock skew. An owner doesn't write while its clock is further behind than this.
+        // The second pass reaches back 10 seconds further, because a submission may have a timestamp from a node whose clock is behind.
         _sinceMs = head.BegunMs - HybridLogicalClock.HoldAheadMs;
         _writer.Begin(head);
         StartMoreBuckets();
@@ -149,6 +149,9 @@ public sealed class BackupRun
 
     private sealed class BucketProgress
     {
+        /// <summary>
+        /// The number of snapshots that were started for the bucket. It exceeds 1 if an owner failed or dropped its snapshot.
+        /// </summary>
         public int Snapshots { get; set; }
 
         public long Workflows { get; set; }

@@ -9,8 +9,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Serves the buckets that this node owns to a node that is making a backup. For each bucket, it verifies that the local replica has every
-/// acknowledged write, takes a snapshot, and returns that snapshot page by page. See docs/internals/backups.md.
+/// Serves the buckets (partitions of the stored state) that this node owns to a node that is making a backup. For each bucket, it verifies
+/// that the local replica has every acknowledged write, takes a snapshot, and returns that snapshot page by page. Finished workflows are
+/// read from archive entries, each of which is a workflow tree in a history file. See docs/internals/backups.md.
 /// </summary>
 internal sealed class BackupServer(TurnContext turn, CellStore store, Replicator replicator)
 {
@@ -78,7 +79,8 @@ internal sealed class BackupServer(TurnContext turn, CellStore store, Replicator
     private Refused? StartSession(CommandOrigin caller, BackupCommand command)
     {
         if (LevelRequirements.CheckMembers(turn, LanguageLevel.OfBackups) is { } tooOld) return tooOld;
-        // A stand-in for absent owners continues only so that the check can report which owners are missing.
+        // If all of the bucket's regular (home) owners are down, this node serves in their place, but only so that the check can report
+        // which owners are missing.
         if (!turn.Placement.Map.IsHomeOwner(command.BucketNumber, turn.Self) && !turn.Placement.IsOrphan(command.BucketNumber))
             return OwnerRejections.NotOwner;
         if (CompletenessChecker.Count >= SnapshotsMax) return Busy;
@@ -148,6 +150,7 @@ internal sealed class BackupServer(TurnContext turn, CellStore store, Replicator
             return;
         }
 
+        // `IsAlive` means that the bucket's index still refers to the entry.
         var damaged = read?.Unreadable.FindAll(static address => address.IsAlive) ?? [];
         foreach (var address in damaged)
         {
@@ -186,7 +189,7 @@ internal sealed class BackupServer(TurnContext turn, CellStore store, Replicator
         $"{turn.Placement.NameOf(turn.Self)} cannot read its history file {file}, so a backup would lack workflows. "
         + "'swim backup --skip-unreadable' leaves them out. Or wait until they expire, or stop that node and run 'swim log drop-unreadable'.");
 
-    // The state of one snapshot that is being served.
+    // The state of one snapshot that is being served. `Pinned` lists the workflows whose payloads are kept in memory for it.
     private sealed record SnapshotSession(BackupCommand Command, BucketSnapshot Snapshot, List<WorkflowCells> Pinned)
     {
         public CommandOrigin Caller { get; set; }

@@ -19,15 +19,19 @@ internal sealed class BucketSnapshot
     // The cells that are ready to be returned.
     private readonly Queue<CompactCells> _pendingCells = [];
     private readonly Queue<ArchiveAddress> _pendingEntries;
+
+    /// <summary>True once the cells that were in memory have been returned, and the pending cells come from archive entries.</summary>
     private bool _isInArchive;
+
+    /// <summary>The index of the next cell in the first list of <c>_pendingCells</c>.</summary>
     private int _nextCell;
 
     // The number of cells already read from an entry that is being read in slices, or 0.
     private int _slicedCells;
 
     /// <summary>
-    /// Takes a snapshot of all cells, or only of those that <see cref="SecondPassFilter"/> selects if <paramref name="sinceMs"/> isn't
-    /// zero.
+    /// Takes a snapshot of all cells. In a backup's second pass, <paramref name="sinceMs"/> isn't zero, and the snapshot has only the
+    /// recent submissions and signals that <see cref="SecondPassFilter"/> selects.
     /// </summary>
     public BucketSnapshot(int number, Bucket? bucket, long sinceMs)
     {
@@ -59,6 +63,8 @@ internal sealed class BucketSnapshot
     public void OnRead(ArchiveReadResult read)
     {
         read.Unreadable.ForEach(_ => _pendingEntries.Dequeue());
+
+        // `Packs` are the entries that were read.
         UnreadWorkflows -= read.Packs.Sum(static entry => entry.Outline.Totals.Workflows);
         _isInArchive = true;
         MemoryBytes = read.HeldBytes;

@@ -5,10 +5,10 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Repairs chains of workflow method runs during a restore. In a chain, each run continues as a new run, its successor. The second pass of
-/// a backup can copy waiting successors that the restored chain hasn't linked to. The chain resumes from an earlier run and writes its own
-/// successors, so the copies would fork it or never start. This class removes them, and moves their signals to that earlier run. See
-/// docs/internals/backups.md.
+/// Repairs chains of workflow method runs during a restore. In a chain, each run continues as a new run, its successor, which waits until
+/// its predecessor releases it. A backup's second pass copies recent submissions without their results, so it can copy "late" successors
+/// that the restored chain hasn't reached yet. The chain resumes from an earlier run and creates its own successors, so the copies would
+/// fork it or never start. This class removes them, and moves their signals to that earlier run. See docs/internals/backups.md.
 /// </summary>
 internal static class LateSuccessorRemover
 {
@@ -30,8 +30,8 @@ internal static class LateSuccessorRemover
 
     private static bool IsWaiting(WorkflowCells run) => run is { IsSuccessor: true, AwaitsParent: true };
 
-    // Returns the run from which the chain resumes. If no unfinished run has started, the first pass saw a finished run, whose successor
-    // was about to start or came from a later retry.
+    // Returns the run from which the chain resumes. Normally that is the last run that has started, or the successor that it has already
+    // linked to. If all runs are waiting, the first pass saw their predecessor as finished, and the chain resumes from the first of them.
     private static WorkflowCells? FindCurrent(List<WorkflowCells> openRuns)
     {
         var run = openRuns.FindLast(static run => !IsWaiting(run)) ?? openRuns[0];

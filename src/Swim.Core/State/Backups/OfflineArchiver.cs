@@ -21,6 +21,7 @@ internal sealed class OfflineArchiver(CellStore store, IDisk disk, long batchByt
     /// <summary>Notes that cells were merged into the bucket, and writes a history file if enough has accumulated.</summary>
     public void OnMerged(Bucket bucket)
     {
+        // Archived workflows that were loaded only for the merge are removed from memory again.
         while (store.History.LoadedEntries.TryDequeue(out var entry))
         {
             if (bucket.IsLoaded(entry)) bucket.Unload(entry);
@@ -64,7 +65,8 @@ internal sealed class OfflineArchiver(CellStore store, IDisk disk, long batchByt
             bucket.MoveToArchive(new ArchiveAddress(bucket.Number, file, ordinal), outline, 0);
     }
 
-    // The derived state is dropped at once, because one bucket can contain most of a node's jobs.
+    // The derived state (the cached evaluation of a workflow's cells) is dropped at once, because one bucket can contain most of a node's
+    // jobs. `NeedsReview` and `IsDue` mean that a planner still has work to do on the finished workflow.
     private static bool CanArchive(WorkflowCells cells, Bucket bucket)
     {
         bucket.Budget.Reset();

@@ -5,8 +5,9 @@ namespace Swim.Core.Backups;
 
 /// <summary>
 /// A background job that reads part of an archive entry (an archived workflow tree) that is too large for memory, for a backup. It returns
-/// the cells from index <paramref name="Start"/> on, or only those that <see cref="SecondPassFilter"/> selects if
-/// <paramref name="SinceMs"/> isn't zero. The result is empty after the last cell. Each slice scans the entry from its beginning.
+/// about <paramref name="BytesMax"/> of cells, from index <paramref name="Start"/> on. If <paramref name="SinceMs"/> isn't zero, only the
+/// recent submissions and signals that <see cref="SecondPassFilter"/> selects count. The result is empty after the last cell. Each slice
+/// scans the entry from its beginning.
 /// </summary>
 internal sealed record ReadEntrySliceJob(ArchiveAddress Address, int Start, long BytesMax, long SinceMs) : HistoryJob<List<Cell>>
 {

@@ -11,7 +11,8 @@ namespace Swim.Core.Backups;
 /// <summary>The result of restamping a data directory.</summary>
 /// <param name="Cells">The number of cells that received a new timestamp.</param>
 /// <param name="AheadMs">
-/// How far the latest timestamp was in the future. It is 0 if no timestamp was, in which case nothing was changed.
+/// How far the latest timestamp was in the future. It is 0 if that was within the clock skew that other nodes accept, in which case nothing
+/// was changed.
 /// </param>
 internal sealed record Restamped(long Cells, long AheadMs);
 
@@ -57,6 +58,8 @@ internal sealed class Restamper(IDisk disk, NodeId owner, long memoryBytes)
         RestampArchived(rewriter, archiver);
         _store.Clock.SetBack(rewriter.Latest);
         _store.MarkDirty(_store.Buckets.Select(static bucket => bucket.Number));
+
+        // `Unsealing` has the code that the offline tools share for writing a checkpoint.
         Unsealing.WriteCheckpoint(_store, log);
         return new Restamped(_restampedCells, aheadMs);
     }
@@ -116,11 +119,14 @@ internal sealed class Restamper(IDisk disk, NodeId owner, long memoryBytes)
             var bucket = _store.Find(address.Bucket)!;
             var (places, tombstones) = Unarchive(bucket, address);
             Restamp(bucket, places.SelectMany(bucket.WorkflowsAt), tombstones, rewriter);
+
+            // The workflows were archived, so a planner has already evaluated them. Marking them lets them be archived again.
             foreach (var cells in places.SelectMany(bucket.WorkflowsAt)) DerivedRun.Of(cells).MarkReviewed();
             archiver.OnMerged(bucket);
         }
     }
 
+    // Moves an entry back into memory. Returns its tombstones, and the placement hashes (the first halves of the IDs) of its workflows.
     private (IReadOnlyList<ulong> Places, List<Cell> Tombstones) Unarchive(Bucket bucket, ArchiveAddress address)
     {
         var entry = _files.ReadEntry(address) ?? throw UnreadableException();

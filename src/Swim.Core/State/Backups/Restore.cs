@@ -101,17 +101,22 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         _store.Merge(DeltaFrame.Repair(cells.Frame.Bucket, [], null));
         var bucket = _store.Find(cells.Frame.Bucket)!;
         var newCells = cells.IsArchived ? cells.Frame.Cells : WithoutArchived(bucket, cells.Frame.Cells);
+
+        // Archived workflows that the new cells belong to must be in memory before the merge.
         _store.ArchiveRecovery.LoadAt(bucket, AffectedPlaces.Of(newCells));
         foreach (var cell in newCells.Where(static cell => !DescribesOldMembers(cell)))
         {
             // A schedule's tombstone would discard a schedule of the same name that was created during the backup.
             if (cell.Key.Kind != CellKind.Tombstone || !ScheduleVersions.IsSchedule(cell.Key.Workflow)) bucket.Merge(WithLocalVoter(cell));
-            // The old writers never write again, so no gap below their last cell will ever be filled.
+            // The context records which writes the bucket has seen, as ranges of sequence numbers for each writer. The old cluster's
+            // writers never write again, so any gap below their last cell would never be filled, and counts as seen.
             bucket.Context.AddRange(cell.Dot.Writer, 1, cell.Dot.Seq);
             _store.Clock.Restore(cell.Timestamp);
         }
 
         if (!cells.IsArchived) return bucket;
+
+        // A planner has already evaluated workflows that were archived. Marking them lets them be archived again.
         var workflows = cells.Frame.Cells.Select(static cell => cell.Key.Workflow).Distinct();
         foreach (var workflow in workflows.Select(bucket.Find).OfType<WorkflowCells>()) DerivedRun.Of(workflow).MarkReviewed();
         return bucket;
@@ -132,7 +137,8 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     private static bool DescribesOldMembers(Cell cell) =>
         cell.Key.Kind is CellKind.Votes or CellKind.ClusterOrigin or CellKind.ClustersJoined;
 
-    // The old cluster's voters no longer exist, so the workflow would wait for their votes indefinitely.
+    // A `majority` workflow names the nodes that vote on its attempts. Those nodes no longer exist, so the workflow would wait for their
+    // votes indefinitely.
     private Cell WithLocalVoter(Cell cell) =>
         cell.Key.Kind == CellKind.Definition && CellPayloads.Definition(cell) is { Voters.Count: > 0 } submission
         ? new Cell(cell.Key, cell.Timestamp, cell.Node, cell.Dot, CellPayloads.Encode(submission with { Voters = [self] }))

@@ -54,6 +54,7 @@ internal static class SecondPassFilter
         if (workflow.Count > 0) yield return workflow;
     }
 
+    // A top-level workflow or schedule that was submitted since then is copied. Of any other workflow, only the new signals (events) are.
     private static IEnumerable<Cell> FilterWorkflow(List<Cell> cells, long sinceMs)
     {
         var events = cells.Where(cell => cell.Key.Kind == CellKind.Event && cell.Timestamp.PhysicalMs >= sinceMs);

@@ -8,9 +8,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Backups;
 
 /// <summary>
-/// Rewrites cells for <c>Restamper</c>, which repairs a node whose clock was wrong. Timestamps that lie in the future move to just after
-/// the current time, and keep their order. The timestamps and times inside payloads move with them. Fencing tokens don't change, because
-/// they identify attempts, also in hashes and outside the cluster.
+/// Rewrites stored values (cells) for <c>Restamper</c>, which repairs a node whose clock was wrong. Timestamps that lie in the future move
+/// to just after the current time, and keep their order. The timestamps and times inside payloads move with them. Fencing tokens don't
+/// change, because they identify attempts, also in hashes and outside the cluster.
 /// </summary>
 /// <param name="now">The correct current time. Every later timestamp is moved.</param>
 /// <param name="futureTimestamps">The distinct future timestamps of all cells, in ascending order.</param>
@@ -34,6 +34,8 @@ internal sealed class TimestampRewriter(HlcTimestamp now, List<ulong> futureTime
     {
         if (cell.Timestamp <= now) return cell;
         var timestamp = Rewrite(cell.Timestamp);
+
+        // Two kinds of keys contain a signal's timestamp: an `Event` key in part `C`, and an `EventUsed` key, inverted, in part `B`.
         var key = cell.Key.Kind switch
         {
             CellKind.Event => cell.Key.Subkey with { C = timestamp.Value },
@@ -62,6 +64,7 @@ internal sealed class TimestampRewriter(HlcTimestamp now, List<ulong> futureTime
         }));
     }
 
+    // Part `A` of a status cell's subkey is the task's index.
     private static TaskDefinition? TaskOf(WorkflowCells cells, Cell status) =>
         cells.Definition is { Tasks: var tasks } && status.Key.Subkey.A < (ulong)tasks.Count ? tasks[(int)status.Key.Subkey.A] : null;
 
@@ -93,8 +96,8 @@ internal sealed class TimestampRewriter(HlcTimestamp now, List<ulong> futureTime
             detail = detail with { RetryAtUnixMs = ShiftDeadline(detail.RetryAtUnixMs, old.Timestamp.PhysicalMs) };
         }
 
-        // A claim's token is its timestamp, which is about to change. Only a running status has a field for the token, so the claim becomes
-        // one.
+        // A claim (the assignment of an attempt) uses its cell's timestamp as its fencing token, and that timestamp is about to change.
+        // Only a running status has a separate field for the token, so the claim becomes a running status.
         var status = old.State == TaskState.Claimed
             ? old with { State = TaskState.Running, Detail = detail with { Token = old.Timestamp.Value } }
             : old with { Detail = detail };
@@ -111,6 +114,8 @@ internal sealed class TimestampRewriter(HlcTimestamp now, List<ulong> futureTime
     private byte[] RewriteEvent(Cell cell, long lateFromMs)
     {
         var atMs = EventValue.ArrivalTimeOf(cell);
+
+        // An arrival time of 0 stands for the cell's timestamp, which is the new one.
         return (CellPayloads.Read(cell, EventValue.Read) with { AtUnixMs = atMs <= NowMs || atMs >= lateFromMs ? atMs : 0 }).Encode();
     }
 

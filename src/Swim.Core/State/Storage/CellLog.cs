@@ -37,8 +37,8 @@ public sealed class CellLog : IDisposable
     private readonly List<(long First, long Bytes)> _closedSegments;
     private NextSegment? _nextSegment;
 
-    // Three marks on one scale, which counts the log's bytes at opening plus all bytes appended since: the current value, the value when
-    // the current checkpoint began, and the value at which the next checkpoint is due.
+    // Three byte counts on the same scale, which starts at the log's size at opening and grows with each append: the current count, the
+    // count when the current checkpoint began, and the count beyond which the next checkpoint is due.
     private long _appendedBytes, _checkpointStartBytes, _checkpointDueBytes;
 
     // True if preparing the next segment ran out of disk space. Nothing more is prepared until the log has rolled over.
@@ -196,6 +196,8 @@ public sealed class CellLog : IDisposable
     {
         Invariant.Holds(!_isBroken, "a log is not used after its disk failed");
         if (piece.Through > DurablePosition) Flush();
+
+        // A round is the writing of one checkpoint.
         if (piece.BeginsRound) _checkpointStartBytes = _appendedBytes;
         var step = CheckpointStep.Written;
         try

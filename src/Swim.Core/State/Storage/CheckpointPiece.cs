@@ -8,7 +8,9 @@ namespace Swim.Core.Storage;
 /// buckets) after another. A shard's last piece has <see cref="EndsShard"/>, and the round's last piece has <see cref="EndsRound"/>.
 /// </summary>
 /// <param name="Base">The log position of the round. Each shard contains at least what the records up to this position wrote.</param>
-/// <param name="Through">The latest log position. No block in the piece contains anything from a later record.</param>
+/// <param name="Through">
+/// The log position at which the piece was created. No block in the piece contains anything from a later record.
+/// </param>
 /// <param name="Shard">The shard to which the blocks belong. It has no meaning if there are no blocks and no shard ends.</param>
 /// <param name="Blocks">The state of whole buckets, in ascending order.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

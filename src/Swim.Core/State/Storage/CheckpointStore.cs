@@ -4,9 +4,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Storage;
 
 /// <summary>
-/// Manages a log's checkpoint files: the newest complete checkpoint, and the one that is being written (a round). A checkpoint consists of
-/// shard files, each with up to 64 buckets, and a manifest that lists them. A round writes its files next to the current ones, and then
-/// replaces the manifest atomically.
+/// Manages a log's checkpoint files: the newest complete checkpoint, and the one that is being written. A checkpoint consists of shard
+/// files, each with up to 64 buckets, and a manifest that lists them. Writing one is called a round, and its data arrives in small pieces.
+/// A round writes the changed shards next to the current files, and then replaces the manifest atomically.
 /// </summary>
 internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
 {
@@ -43,6 +43,7 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
         if (!TryReadManifest(onDamage)) RecoverOrphans(receiver);
         if (_manifest is null) return;
         if (_manifest.Owner != owner)
+            // The offset, 16, is that of the owner's ID in the manifest.
             throw new CorruptLogException(
                 CheckpointManifest.FileName, 16, $"the checkpoint was written by node {_manifest.Owner}, this is node {owner}");
         receiver.OnMeta(_manifest.Meta);
@@ -104,12 +105,15 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
     {
         Invariant.Holds(_writer is null, "a round ends with the end of a shard");
         Invariant.Holds(piece.Base > Base, "checkpoints go forward");
-        // Otherwise, a record that isn't durable yet could survive a crash in one bucket, while its writes to other buckets are lost.
+        // `piece.Through` is the last record that the piece may reflect. If that record weren't durable yet, it could survive a crash in
+        // one bucket, while its writes to other buckets are lost.
         Invariant.Holds(piece.Through <= durablePosition, "a checkpoint is never ahead of the log");
         var shards = new SortedDictionary<int, ShardEntry>();
         foreach (var (shard, entry) in _manifest?.Shards ?? new Dictionary<int, ShardEntry>()) shards[shard] = entry;
         foreach (var (shard, entry) in _writtenShards) shards[shard] = entry;
         disk.SyncDirectory();
+
+        // The new manifest's `Through` is the durable position, which tells a later recovery how far the log must at least reach.
         var next = new CheckpointManifest(owner, piece.Base, durablePosition, shards, piece.Meta.ToArray())
         {
             UsesHistoryFiles = piece.NamesHistory,
@@ -127,6 +131,8 @@ internal sealed class CheckpointStore(IDisk disk, NodeId owner) : IDisposable
         {
             _manifest = CheckpointManifest.TryRead(disk);
             if (_manifest is not null || !IsManifestMissing()) return true;
+
+            // No log record is lost, so the range of records (1 to 0) is empty. Null means that any bucket may be affected.
             onDamage(new LogDamage(CheckpointManifest.FileName, 0, 0, 1, 0, null), "the checkpoint is missing");
         }
         catch (CorruptLogException damage)

@@ -43,7 +43,7 @@ public sealed record CheckpointSnapshot(long Position, long Through, IReadOnlyLi
 /// <param name="Shard">The shard (group of buckets) that the file holds.</param>
 /// <param name="Position">The position of the checkpoint that wrote the file.</param>
 /// <param name="Bytes">The file's expected length.</param>
-/// <param name="Buckets">The number of buckets that can be read.</param>
+/// <param name="Buckets">The number of blocks that can be read. Each bucket has one block, unless it is very large.</param>
 /// <param name="Damaged">
 /// The buckets that can't be read. If the file's structure is damaged, this can include buckets that it never contained.
 /// </param>
@@ -140,7 +140,8 @@ internal sealed class LogInspector(IDisk disk, LogReceiver receiver)
         return new PartLook(reader.Name, shard, entry.Position, entry.Bytes, buckets, damaged);
     }
 
-    // Reads the owner from a log file's header. That header may be damaged, so the caller tries each file in turn.
+    // Reads the owner from a log file's header. That header may be damaged, so the caller tries each file in turn. The result is always
+    // null, and exists only to fit `TryInspect`.
     private object? ReadOwner(long first)
     {
         using var file = disk.Open(Segment.NameOf(first));

@@ -27,6 +27,8 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
         checkpoints.Recover(receiver, OnDamage);
         Segment.DeleteUnfinished(disk);
         var firstPositions = Segment.ListFirstPositions(disk);
+
+        // The checkpoint replaces every segment whose successor starts no later than the first record to replay.
         var replaced = firstPositions.Zip(firstPositions.Skip(1)).TakeWhile(pair => pair.Second <= checkpoints.Base + 1)
             .Select(static pair => pair.First).ToList();
         firstPositions.RemoveRange(0, replaced.Count);
@@ -57,6 +59,7 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
         _position = firstPositions.Count > 0 ? firstPositions[0] - 1 : Math.Max(checkpoints.Base, checkpoints.Through);
         if (firstPositions.Count == 0 && _logEnd?.IsMissingAfter(0) == true)
         {
+            // The number of lost records is unknown. Skipping one more than is known keeps the gap visible to later startups.
             _position = Math.Max(_position, _logEnd.DurablePosition) + 1;
             OnDamage(new LogDamage(Segment.NameOf(_logEnd.FirstPosition), 0, 0, start, _position, null), "the log is missing");
         }
@@ -96,6 +99,8 @@ internal sealed class LogRecovery(IDisk disk, CellLogOptions options, LogReceive
         {
             var header = new SegmentHeader(options.Owner, first);
             var damageCountBefore = _damageCount;
+
+            // A header holds no data, so the damage has an empty range of records and an empty list of buckets.
             if (!header.IsAtStartOf(file))
                 OnDamage(new LogDamage(file.Name, 0, SegmentHeader.Size, first, first - 1, []), "the header has a bad checksum");
             var reader = new SegmentReader(file, header.Seed);

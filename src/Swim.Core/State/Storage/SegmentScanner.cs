@@ -99,8 +99,8 @@ internal sealed class SegmentScanner(SegmentReader reader, long first, long? fir
         return FormattableString.Invariant($"the file is cut, and has {reader.Length} of its {KnownEnd.SegmentBytes} bytes");
     }
 
-    // The number of lost records is unknown. Skipping one more than is known keeps the gap visible to later startups, beyond any
-    // checkpoint.
+    // The number of lost records is unknown, so the position skips one more than the last record known to have existed. That position is
+    // beyond the checkpoint, so later startups also see the gap.
     private void SkipLostEnd(string reason)
     {
         _hasSkippedLostEnd = true;
@@ -122,8 +122,8 @@ internal sealed class SegmentScanner(SegmentReader reader, long first, long? fir
 
     private long KnownDurablePosition => Math.Max(knownDurablePosition, KnownEnd?.DurablePosition ?? 0);
 
-    // Each later header tells what was durable when its record was appended. If the end of the log is lost, no record counts as a torn
-    // tail.
+    // Each later header tells what was durable when its record was appended. If the file is truncated or the next file is missing, every
+    // record that is found counts as durable instead, so that nothing is discarded as a torn tail.
     private long DurablePositionFromHeaders()
     {
         var isEndLost = KnownEnd is { } knownEnd && (knownEnd.IsMissingAfter(first) || knownEnd.IsTruncated(first, reader.Length));

@@ -15,6 +15,10 @@ internal sealed class CatalogSender(SlotGroupTable groups)
     // However often workers come and go, this limits a node to about a hundred catalog messages per second.
     private static readonly TimeSpan DelayPerMember = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>
+    /// For each member, the epoch (startup counter) in which it acknowledged the current catalog. After a restart, it needs the catalog
+    /// again.
+    /// </summary>
     private readonly Dictionary<NodeId, ulong> _ackedEpochByMember = [];
     private WorkerCatalog? _catalog;
     private long _nextRebuildTicks;

@@ -3,8 +3,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Execution.Workers;
 
 /// <summary>
-/// Remembers which worker made the last decision of each recent workflow method run. That worker may still have the run in memory, so
-/// sending it the next decision saves a replay. When the cache is full, it drops the older half.
+/// Remembers which worker made the last decision of each recent workflow method run. A workflow method is a workflow written as code, and a
+/// decision runs that code to get its next steps. The same worker may still have the run in memory, so sending it the next decision saves a
+/// replay. When the cache is full, it drops the older half.
 /// </summary>
 internal sealed class DecisionAffinityCache
 {

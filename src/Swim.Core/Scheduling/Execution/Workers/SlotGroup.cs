@@ -7,8 +7,8 @@ namespace Swim.Core.Execution.Workers;
 
 /// <summary>
 /// The slots of this node's workers that serve the same pool with the same handlers and capabilities. Those slots are interchangeable, so
-/// planners get credits for the group, and the worker is chosen only when a dispatch arrives. It tracks which slots are idle, and its
-/// ledger tracks to which planners they are promised.
+/// planners get credits (promised free slots) for the group, and the worker is chosen only when a dispatch arrives. It tracks which slots
+/// are idle, and its ledger tracks to which planners they are promised.
 /// </summary>
 internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
 {
@@ -18,7 +18,11 @@ internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
     private readonly SortedSet<WorkerSlots> _withIdleSlots = new(LeastBusy);
     private long _lastTurn;
     private int _idle;
+
+    /// <summary>The total slots of the workers that are taking tasks.</summary>
     private int _offered;
+
+    /// <summary>The number of those workers whose circuit breaker isn't closed.</summary>
     private int _tripped;
     private bool _isGrantDeferred;
 
@@ -73,6 +77,8 @@ internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
     public void ApplyBreakerState(ExecutorContext context, WorkerSlots slots)
     {
         if (slots.Breaker is not { } breaker) return;
+
+        // The call is made for its side effect: an open breaker whose pause has ended becomes half-open.
         breaker.Allows(context.Now);
         if (breaker.State == slots.CountedBreakerState) return;
         context.Outbox.Notify(new WorkerBreakerMoved(slots.Worker.Id, kind.Pool, breaker.State));

@@ -101,7 +101,8 @@ internal sealed class SlotGroupTable
         $"{string.Join(' ', kind.Tools)}/{string.Join(' ', kind.Capabilities)}/{kind.IsInProcess}{string.Join(' ', kind.Versions)}/"
         + $"{string.Join('\0', kind.Schemas)}";
 
-    // A credit names only a group, so a worker whose credits count toward a total needs groups of its own.
+    // A credit (a slot that is promised to a planner) names only a group. So a worker with a limit across its pools gets groups of its own,
+    // in which every credit is known to count toward that limit. `onlyWorker` is then its ID, and otherwise empty.
     private SlotGroup? GetOrAdd(WorkerGroup kind, string onlyWorker)
     {
         var key = onlyWorker.Length == 0 ? KeyOf(kind) : $"\n{onlyWorker}\n{KeyOf(kind)}";

@@ -25,11 +25,13 @@ internal sealed class Worker(long connection, WorkerHello hello)
 
     public bool IsConnected { get; set; } = true;
 
+    /// <summary>True once the worker has announced that it is shutting down.</summary>
     public bool IsDraining { get; set; }
 
     /// <summary>True if this node started the worker's process, and replaces it if it hangs.</summary>
     public bool IsSupervised { get; } = hello.IsSupervised;
 
+    /// <summary>True once the node has decided to stop the worker's process, or that process has exited.</summary>
     public bool IsRetired { get; set; }
 
     /// <summary>True once a supervised worker has failed to stop an attempt in time.</summary>

@@ -14,10 +14,17 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
 {
     private const int ReconnectsMax = 3;
 
+    /// <summary>The number of reconnections since the handler's last sign of life.</summary>
     private int _reconnects;
     private long _deadlineTicks = started.Ticks;
+
+    /// <summary>The time of the handler's last sign of life.</summary>
     private long _aliveTicks = started.Ticks;
+
+    /// <summary>When the worker was told to stop the attempt. It is meaningful only if <c>StopOutcome</c> is set.</summary>
     private long _stoppedTicks;
+
+    /// <summary>When the planner's latest notice that the attempt has a concurrency key expires.</summary>
     private long _keyUntilTicks = long.MinValue;
 
     public AttemptId Id => token.Attempt;
@@ -38,13 +45,19 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
 
     public TaskProgress? Progress { get; set; }
 
-    /// <summary>The time until which a majority lease lets the attempt run, or 0 if it needs no lease.</summary>
+    /// <summary>
+    /// For a workflow with <c>consistency: majority</c>, the time until which a majority of its owners let the attempt run. It is 0 for
+    /// other attempts.
+    /// </summary>
     public long LeaseUntilUnixMs { get; set; }
 
     /// <summary>The outcome to report for the attempt, once its worker has been told to stop it. It is null before that.</summary>
     public (AttemptOutcomeKind Kind, TaskFailure Failure)? StopOutcome { get; private set; }
 
-    /// <summary>The era of the worker's circuit breaker in which the attempt started.</summary>
+    /// <summary>
+    /// The <c>Era</c> (the number of state changes) of the worker's circuit breaker when the attempt started. The breaker ignores outcomes
+    /// from earlier eras.
+    /// </summary>
     public int BreakerEra { get; set; }
 
     /// <summary>True once an outcome has been reported, which frees the attempt's slot.</summary>
@@ -56,10 +69,15 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     /// <summary>The handler's result, if the reported outcome doesn't include it.</summary>
     public ResultInput? LateResult { get; set; }
 
-    /// <summary>True once an owner has asked for <see cref="LateResult"/>.</summary>
+    /// <summary>
+    /// True once an owner has asked for <see cref="LateResult"/>, because the task has a compensation that must run if the handler
+    /// succeeded.
+    /// </summary>
     public bool IsLateResultWanted { get; set; }
 
-    /// <summary>True if a success counts for as long as <see cref="KeepsKey"/> holds.</summary>
+    /// <summary>
+    /// True if the planner accepts a success after the grace period, for as long as <see cref="KeepsKey"/> delays the outcome.
+    /// </summary>
     public bool AcceptsLateSuccess { get; private set; }
 
     /// <summary>Returns true while the worker must keep the attempt, because its compensation depends on what the handler does.</summary>
@@ -100,7 +118,8 @@ internal sealed class WorkerAttempt(AttemptToken token, WorkerSlots slots, NodeI
     public bool IsOverdue(Now now) => StopOutcome is not null && now.Since(_stoppedTicks) >= WorkerTiming.StopGrace;
 
     /// <summary>
-    /// Records the planner's notice that the attempt has a concurrency key. The notice expires unless a planner repeats it.
+    /// Records the planner's notice that the attempt has a concurrency key, which limits how many tasks with that key run at once. The
+    /// notice expires unless a planner repeats it.
     /// </summary>
     public void OnKeyNotice(Now now, bool acceptsLate) =>
         (_keyUntilTicks, AcceptsLateSuccess) = (now.After(WorkerTiming.KeyNotice), acceptsLate);

@@ -13,6 +13,11 @@ namespace Swim.Core.Execution.Workers;
 /// Tracks the attempts of this node's workers, from their assignment until an owner has stored their outcome. It enforces their time
 /// limits, forwards their progress and logs, and adopts the attempts that a worker brings from another node.
 /// </summary>
+/// <remarks>
+/// If a handler doesn't stop in time, an outcome is reported without it. Its eventual result is then a "late result", which an owner
+/// requests if a compensation depends on it. A worker keeps each attempt until it is released, so that it can report the result to another
+/// node if this node crashes.
+/// </remarks>
 internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTable notes)
 {
     private static readonly TaskFailure Cancelled = new(ToolFailureCode.Cancelled, "Stopped on request.", true);
@@ -115,7 +120,7 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
     public void OnAck(ExecutorContext context, AttemptEndedAck ack)
     {
         if (_attempts.GetValueOrDefault(ack.Attempt) is not { HasEnded: true } attempt) return;
-        // A supervised worker that hangs is killed once it has no attempts.
+        // The late result of a hung worker isn't waited for, because the node kills that worker only once it has no attempts.
         attempt.IsLateResultWanted |= ack.AwaitsHandler && !(attempt.Worker.IsHung && attempt.LateResult is null);
         ReportLate(context, attempt);
         if (CanRelease(context, attempt)) Release(context, attempt);
@@ -124,7 +129,7 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
     /// <summary>Abandons all attempts of a worker that is gone, and reports the running ones as lost or stopped.</summary>
     public void AbandonAll(ExecutorContext context, Worker worker)
     {
-        // This text must not change, because the worker's ID is parsed from it (see OldTexts).
+        // This text must not change, because `LegacyMessageParser` extracts the worker's ID from it.
         var lost = new TaskFailure(LossPolicy.WorkerLost, $"The worker {worker.Id} was lost.", true);
         foreach (var attempt in worker.Attempts.Values.ToList())
         {
@@ -176,6 +181,8 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
     private void EnforceLimits(ExecutorContext context, WorkerAttempt attempt)
     {
         attempt.Worker.IsHung |= attempt.Worker.IsSupervised && attempt.IsOverdue(context.Now);
+
+        // Reporting an outcome would release the attempt's concurrency key, so the handler gets more time to stop.
         if (attempt.IsOverdue(context.Now) && attempt.KeepsKey(context.Now)) return;
         if (attempt.IsOverdue(context.Now)) Finish(context, attempt, attempt.StopOutcome!.Value, null);
         else if (attempt.TimeoutAt(context.Now) is { } timeout) Stop(context, attempt, AttemptOutcomeKind.Failed, timeout);
@@ -188,6 +195,9 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
         if (worker.Slots.Find(slots => slots.Handlers.ContainsKey(token.Tool)) is not { } slots) return false;
         var attempt = _attempts.GetValueOrDefault(token.Attempt);
         if (attempt is not null && (attempt.Worker.Id != worker.Id || attempt.Token != text)) return false;
+
+        // The attempt comes either from another node or from this worker's previous connection. In the first case, this node may have
+        // reported it as lost earlier, and that outcome is withdrawn.
         if (attempt is null) outcomes.Withdraw(token.Attempt);
         else Detach(attempt);
         attempt ??= new WorkerAttempt(token, slots, NodeId.None, context.Now);
@@ -206,8 +216,9 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
         Reports.OnProgress(context, attempt);
     }
 
-    // A success counts even after a stop request, because its effect has happened. Only a stop for a breached limit is final. A success
-    // that arrives after the grace period, while the attempt is kept only for its key, is too late, as it would be without a key.
+    // A success counts even after a stop request, because its effect has happened. There are two exceptions. The first is a stop with a
+    // failure that can't be retried, as after a `BreachInput`. The second is a success after the grace period, while the outcome is delayed
+    // only to keep the concurrency key. Unless the planner accepts it, that success is too late, as it would be without a key.
     private void OnResult(ExecutorContext context, WorkerAttempt attempt, ResultInput result)
     {
         var reported = (result.Kind, result.Failure);
@@ -216,6 +227,7 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
         Finish(context, attempt, successCounts ? reported : attempt.StopOutcome ?? reported, result);
     }
 
+    // `result` is the handler's own result, or null if the attempt is abandoned without one.
     private void Finish(
         ExecutorContext context, WorkerAttempt attempt, (AttemptOutcomeKind Kind, TaskFailure Failure) ending, ResultInput? result)
     {

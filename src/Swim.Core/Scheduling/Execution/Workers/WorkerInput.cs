@@ -98,7 +98,10 @@ public sealed record LogInput(string Token, string Level, string Text) : Attempt
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ExtendInput(string Token, TimeSpan Time) : AttemptInput(Token);
 
-/// <summary>Reports that an attempt has exceeded a limit. The attempt is stopped, and finishes with this failure.</summary>
+/// <summary>
+/// Reports that a worker sent an unacceptable checkpoint, such as one that is too large or contains a secret. The host creates this input.
+/// The attempt is stopped, and finishes with this failure.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BreachInput(string Token, TaskFailure Failure) : AttemptInput(Token);
 

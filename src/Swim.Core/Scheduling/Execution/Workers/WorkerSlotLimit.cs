@@ -12,7 +12,8 @@ internal sealed class WorkerSlotLimit(int totalSlots)
     // The pool that was served least recently comes first, and wins a tie.
     private readonly List<WorkerSlots> _pools = [];
 
-    // A preemption would be wasted if the slot that it frees went to another pool.
+    // The pools that are preempting an attempt. They are served first, because the preemption would be wasted if the slot that it frees
+    // went to another pool.
     private readonly HashSet<WorkerSlots> _preempting = [];
 
     public bool IsFull => _pools.Sum(static pool => pool.Busy) >= totalSlots;

@@ -97,8 +97,8 @@ internal sealed class WorkerTable
         Catalog.OnTick(context);
     }
 
-    // The worker that made a run's last decision needs no replay, so it is preferred. It isn't waited for, and isn't preferred after a
-    // failure.
+    // A decision runs the code of a workflow method to get its next steps. The worker that made the run's last decision needs no replay, so
+    // it is preferred. It isn't waited for if it is busy, and isn't preferred for a retry.
     private WorkerSlots ChooseWorkerForDecision(AttemptId attempt, WorkerSlots leastBusy)
     {
         var last = attempt.Attempt == 1 && _decisionAffinity.Find(attempt.Workflow) is { } id ? Find(id) : null;

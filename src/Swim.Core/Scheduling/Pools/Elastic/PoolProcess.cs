@@ -49,7 +49,11 @@ internal sealed class PoolProcess(TimeSpan started, TimeSpan startTimeout)
     private static readonly TimeSpan HungGrace = TimeSpan.FromSeconds(30);
 
     private TimeSpan _lastHeardAt = started;
+
+    /// <summary>When the process is told to terminate even if it still has attempts. It is finite only for a hung process.</summary>
     private TimeSpan _terminateAt = TimeSpan.MaxValue;
+
+    /// <summary>When the process is killed, or null until it has been told to terminate or has gone silent.</summary>
     private TimeSpan? _killAt;
 
     public WorkerLoad Load { get; private set; }

@@ -5,7 +5,8 @@ namespace Swim.Core.Pools.Elastic;
 
 /// <summary>
 /// Decides how many worker processes an elastic pool runs. The pool keeps as many as it needed at once within its idle timeout, and grows
-/// when tasks are waiting. Time is counted in ticks, so a node that stalled doesn't blame its processes for the silence.
+/// when tasks are waiting. Time advances only with each call of <c>Tick</c>, so a node that stalled doesn't blame its processes for the
+/// silence.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PoolScaler(PoolSettings pool)
