@@ -6,8 +6,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// Defines the wire format of the messages that <c>ClockMonitor</c> uses to compare clocks. Fields that are added with <c>Then</c> are
-/// optional, and are sent only to nodes of the given language level.
+/// Defines the wire format of the messages that <c>ClockMonitor</c> uses to compare clocks. The first argument of each <c>WireForm</c> is
+/// its number of required fields. Fields that are added with <c>Then</c> are optional, and are sent only to nodes of the given language
+/// level (feature version).
 /// </summary>
 internal static class ClockCodec
 {

@@ -5,7 +5,8 @@ namespace Swim.Core.Replication;
 
 /// <content>
 /// This part detects that the node's own timestamps are in the future. The hybrid logical clock never goes back, so timestamps stay ahead
-/// even after a fast clock has been corrected.
+/// even after a fast clock has been corrected. Other nodes reject a timestamp that is more than <c>HybridLogicalClock.HoldAheadMs</c>
+/// ahead.
 /// </content>
 internal sealed partial class ClockMonitor
 {

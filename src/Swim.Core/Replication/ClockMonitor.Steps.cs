@@ -6,7 +6,8 @@ namespace Swim.Core.Replication;
 
 /// <content>
 /// This part decides whether to follow a step, which is a sudden change of the machine's wall clock. The node's own time ignores a step
-/// until most peers confirm it. The node then jumps forward, or it slews back by slowing its time down. See docs/internals/execution.md.
+/// until most peers confirm it. The node then jumps forward, or it slews back by slowing its time down. A sample is a measurement of one
+/// peer's clock, and <c>OffByMs</c> is nonzero while this node's time is too far from the peers' time. See docs/internals/execution.md.
 /// </content>
 internal sealed partial class ClockMonitor
 {
@@ -19,6 +20,7 @@ internal sealed partial class ClockMonitor
     // A node without samples from any peer follows a step on its own after this time.
     private static readonly TimeSpan UnconfirmedStepDelay = TimeSpan.FromSeconds(10);
 
+    // The time when the pending step was first noticed, or null if there is none.
     private long? _stepSeenTicks;
     private bool _isSlewing;
 
@@ -91,6 +93,8 @@ internal sealed partial class ClockMonitor
         var isCorrectedAlone = OffByMs > 0 && _samples.Count == 0 && MatchesStep(-OffByMs);
         var isLeftAhead = IsStepConfirmed
             && MostSamplesMatch(static sample => sample is { IsRight: true, OffsetMs: < -MaxOffsetMs, StepMs: <= 0 });
+
+        // The limit `long.MaxValue` takes back the whole step at once.
         if (isCorrected || isCorrectedAlone || isLeftAhead) Jump(new TakeClockBack(long.MaxValue));
         else if (isOnlyMember || (IsStepConfirmed && MostSamplesMatch(static sample => sample.OffsetMs <= MaxSlewLeadMs))) Slew();
     }

@@ -9,8 +9,8 @@ namespace Swim.Core.Replication;
 /// <summary>
 /// Detects whether this node's clock is wrong by comparing it with the clocks of some peers (Cristian 1989, "Probabilistic Clock
 /// Synchronization"). The clock is "off" while it differs from their median by more than <see cref="MaxOffsetMs"/>. The node then writes
-/// nothing and tells its peers to plan in its place, but it still merges their writes and serves reads. The same samples decide whether a
-/// step of the wall clock is followed.
+/// nothing and tells its peers to plan its workflows, but it still merges their writes and serves reads. The same samples decide whether
+/// the node follows a step, which is a sudden change of the machine's wall clock.
 /// </summary>
 internal sealed partial class ClockMonitor(TurnContext turn)
 {
@@ -32,7 +32,11 @@ internal sealed partial class ClockMonitor(TurnContext turn)
     private static readonly TimeSpan RejectionLifetime = TimeSpan.FromSeconds(60);
 
     private readonly SortedDictionary<NodeId, Sample> _samples = [];
+
+    // The peers that have announced that they can't write, each with the time when that announcement expires.
     private readonly SortedDictionary<NodeId, long> _readOnlyUntilByPeer = [];
+
+    // The peers that have rejected this node's timestamps, each with the time when that rejection expires.
     private readonly SortedDictionary<NodeId, long> _rejectingUntilByPeer = [];
 
     // The peers whose responses the first evaluation waits for.
@@ -206,6 +210,8 @@ internal sealed partial class ClockMonitor(TurnContext turn)
         if (trustedOffsets.Count == 0 && (!_wasEverCorrect || _samples.Count >= 2))
             trustedOffsets = [.. _samples.Values.Select(OffsetOf).Append(0).Order()];
         if (trustedOffsets.Count == 0) trustedOffsets = [0];
+
+        // An offset is a peer's time minus the local time, so the negated median is how far this node is ahead.
         var ahead = -trustedOffsets[(trustedOffsets.Count - 1) / 2];
         var previousOffByMs = OffByMs;
         OffByMs = Math.Abs(ahead) > MaxOffsetMs ? ahead : 0;

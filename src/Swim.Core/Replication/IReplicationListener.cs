@@ -3,8 +3,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// Receives events from <c>Replicator</c> as they happen. The layers that plan workflows and serve commands implement it, so that waiting
-/// work resumes within the same input.
+/// Receives events from <c>Replicator</c> as they happen. <c>ReplicaComponents</c> implements it on behalf of the layers that plan
+/// workflows and serve commands, so that waiting work resumes within the same input.
 /// </summary>
 internal interface IReplicationListener
 {

@@ -4,14 +4,17 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// Tracks the memory that this planner has overdrawn. While an owner is full, the planner still lets some workflows continue, so that they
-/// can finish and free memory. This class records those workflows and how much they have grown since. The memory is returned when they are
-/// archived or deleted. See docs/internals/state.md.
+/// Tracks how much memory workflows take beyond the limit, which is the overdraft. While an owner of their data is full, the planner (the
+/// node that schedules their tasks) still lets some workflows continue, so that they can finish and free memory. This class records those
+/// workflows and how much they have grown since. Their growth stops counting when they are archived or deleted. See
+/// docs/internals/state.md.
 /// </summary>
 internal sealed class OverdraftTracker(CellStore store)
 {
     // The size of each workflow tree (a top-level workflow and its descendants) when it was first allowed to continue.
     private readonly Dictionary<WorkflowId, long> _initialBytesByRoot = [];
+
+    // The top-level workflow of the tree that was added last. `_bytesOfEarlierTrees` is the growth of all other trees.
     private WorkflowId? _latestRoot;
     private long _bytesOfEarlierTrees;
 

@@ -38,6 +38,7 @@ public sealed record MemoryReport(long Bytes, long HeldBytes) : PeerMessage
 
     internal MemoryPressure Pressure => Shares.PressureAt(HeldBytes);
 
+    /// <summary>True if the sender is so full that tasks must wait or take turns.</summary>
     internal bool IsThrottled => Pressure >= MemoryPressure.Throttled || AwaitsCheckpoint;
 
     internal bool RejectsWorkflow(long bytes) => !IsMakingRoom && (Pressure >= MemoryPressure.Full || HeldBytes + bytes > Shares.WaitsAt);
@@ -56,7 +57,7 @@ public sealed record MemoryFull(bool IsFull, long HeldBytes, long Bytes) : Notic
 /// </summary>
 internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
 {
-    // A result of this size is always stored, because the failure that would replace it takes as much memory.
+    // A result up to this size is always stored, because the failure that would replace it takes as much memory.
     private const int SmallResultBytes = 256;
 
     private static readonly TimeSpan ReportPeriod = TimeSpan.FromSeconds(1);
@@ -64,10 +65,13 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
 
     private readonly SortedDictionary<NodeId, (MemoryReport Report, long UntilTicks)> _reportsByPeer = [];
     private readonly SortedSet<NodeId> _pushingPeers = [];
+
+    // The value of `HeldBytes` when the last report was sent.
     private long _reportedBytes;
     private long _nextReportTicks;
     private bool _wasFull;
 
+    /// <summary>The memory that workflows currently take on this node.</summary>
     public long HeldBytes => store.Resources.Memory.Bytes;
 
     /// <summary>This node's value of <see cref="MemoryReport.IsDiskShort"/>. The host sets it.</summary>
@@ -202,6 +206,8 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
         else Overdraft.Clear();
         // Usage fluctuates as workflows finish, so recovery is reported only with a margin.
         var isFull = _wasFull ? HeldBytes >= Shares.RefusesAt / 10 * 9 : store.Resources.IsMemoryFull && !IsFreeingMemory;
+
+        // The argument also updates `_wasFull`.
         if (isFull != _wasFull) turn.Outbox.Notify(new MemoryFull(_wasFull = isFull, HeldBytes, Shares.Bytes));
     }
 

@@ -9,8 +9,9 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// Combines the repair requests, repair responses and push acknowledgments that one turn sends to one peer. The receiver processes them in
-/// order in a single turn, so it writes one log record for all of them and responds with one batch.
+/// Combines the repair requests, repair responses and push acknowledgments that one turn sends to one peer. A turn is a batch of inputs
+/// that a node handles together. The receiver processes the messages in order in a single turn, so it writes one log record for all of them
+/// and responds with one batch.
 /// </summary>
 /// <param name="Messages">From 2 to <see cref="CountMax"/> messages, for each of which <see cref="IsPart"/> is true.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

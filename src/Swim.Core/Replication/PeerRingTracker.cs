@@ -5,8 +5,9 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// Remembers which ring each peer reported in its latest repair response, for diagnostics. If a peer's ring differs for longer than a
-/// change takes to spread, the two nodes either know different members or run versions that place buckets differently.
+/// Remembers which hash ring each peer reported in its latest repair response, for diagnostics. A ring is identified by its fingerprint. If
+/// a peer's ring differs for longer than a change takes to spread, the two nodes either know different members or run versions that place
+/// buckets differently.
 /// </summary>
 internal sealed class PeerRingTracker(TurnContext turn)
 {

@@ -4,9 +4,10 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// Delays planning in the buckets that this node takes over from a planner that has gone down. That planner's last writes may have reached
-/// only some other owner, so this node first repairs with the remaining owners. It waits for at most
-/// <see cref="ReplicaSettings.ReadyTimeout"/>, and serves commands in the meantime.
+/// Delays planning in the buckets that this node takes over from a planner that has gone down. A bucket's planner is the owner that
+/// schedules its workflows. The old planner's last writes may have reached only some other owner, so this node first fetches them in a
+/// repair exchange with each remaining owner. It waits for at most <see cref="ReplicaSettings.ReadyTimeout"/>, and serves commands in the
+/// meantime.
 /// </summary>
 internal sealed class PlannerTakeover(TurnContext turn)
 {

@@ -3,8 +3,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication;
 
 /// <summary>
-/// Decides whether this node may plan and write. After a start, a pause or a healed partition, the node's data may be outdated. So it must
-/// first complete a repair exchange with every reachable member, or wait until that times out. Commands wait in the meantime.
+/// Decides whether this node may plan (schedule workflows) and write. After a start, a pause or a healed partition, the node's data may be
+/// outdated. So it must first complete a repair exchange, which fetches a peer's writes, with each member that may have newer data, or wait
+/// until that times out. Commands wait in the meantime.
 /// </summary>
 internal sealed class Readiness(TurnContext turn)
 {
@@ -47,8 +48,9 @@ internal sealed class Readiness(TurnContext turn)
     public void RecordMissedMember() => _hasMissedMember = true;
 
     /// <summary>
-    /// Records that the node starts working. Returns true if this is the first time since startup and some member was missed. The caller
-    /// must then take a new writer ID, because that member may have writes that this node's disk has lost.
+    /// Records that the node starts working. Returns true if this is the first time since startup and some member was missed. That member
+    /// may have writes of this node that the local disk has lost. The caller must then take a new writer ID (the ID under which writes are
+    /// numbered), so that no number is used twice.
     /// </summary>
     public bool MarkReady()
     {

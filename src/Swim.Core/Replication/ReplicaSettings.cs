@@ -9,10 +9,16 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
 
-/// <summary>Specifies the settings of a node's state core. They don't change while the node runs.</summary>
+/// <summary>
+/// Specifies the settings of a node's state core, the deterministic part that stores, replicates and plans workflows. They don't change
+/// while the node runs.
+/// </summary>
 /// <param name="Self">The ID of this node.</param>
 /// <param name="ClusterId">The cluster ID, which seeds the ring.</param>
-/// <param name="Replicas">The number of home owners of each bucket. It must be at least 1, or <see cref="AllMembers"/>.</param>
+/// <param name="Replicas">
+/// The number of home owners of each bucket, which are the nodes that normally store it. It must be at least 1, or
+/// <see cref="AllMembers"/>.
+/// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas = 3)
 {
@@ -66,7 +72,7 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     /// </summary>
     internal bool HasPendingOrigin { get; init; }
 
-    /// <summary>The language level that this node supports. Only tests and the simulator change it.</summary>
+    /// <summary>The language level (feature version) that this node supports. Only tests and the simulator change it.</summary>
     internal int Level { get; init; } = LanguageLevel.Spoken;
 
     /// <summary>
@@ -86,7 +92,8 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     }
 
     /// <summary>
-    /// The number of writer IDs at which a bucket's causal context is full. It is 64, and only tests and the simulator lower it.
+    /// The number of writer IDs at which a bucket's causal context, its record of the writes seen from each writer, is full. It is 64, and
+    /// only tests and the simulator lower it.
     /// </summary>
     internal int WritersLimit { get; init; } = WriterCap.DefaultLimit;
 

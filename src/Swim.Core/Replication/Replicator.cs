@@ -19,19 +19,20 @@ namespace Swim.Core.Replication;
 /// </summary>
 /// <remarks>
 /// State consists of cells, which are CRDTs, so replicas can merge them in any order. Each bucket also has a causal context: the set of
-/// writes that the replica has seen. The protocols fit together as follows, and the named type describes each of them in detail.
+/// writes that the replica has seen. A write is identified by its node's writer ID and a sequence number. A turn is a batch of inputs that
+/// share one log record. The protocols fit together as follows, and the named type describes each of them in detail.
 /// <list type="number">
 /// <item>Push (<c>ReplicationAcks</c>). At the end of each turn, <c>Commit</c> writes one log record and sends the new cells to the other
 /// owners, which acknowledge them.</item>
 /// <item>Gossip (<c>GossipHandler</c>) replaces the push for the system bucket, and for all buckets if they have more than five
 /// owners.</item>
-/// <item>Repair, or anti-entropy (<c>Repairer</c>), compares buckets with one peer at a time, and fetches whatever push and gossip have
-/// missed. It runs periodically, and immediately after a missed acknowledgment or a change of members.</item>
+/// <item>Repair, or anti-entropy (<c>Repairer</c>), compares buckets with one peer at a time in an exchange, and fetches whatever push and
+/// gossip have missed. It runs periodically, and immediately after a missed acknowledgment or a change of members.</item>
 /// <item><c>Readiness</c>, <c>InitialSync</c> and <c>PlannerTakeover</c> delay planning after a start, a ring change or a planner's
 /// failure, until repair has brought the data.</item>
 /// <item>Handoff (<c>Handoff</c>) gives away the buckets that this node no longer owns, and drops them once every owner has them.</item>
-/// <item>Garbage collection (<c>GarbageCollector</c>) deletes expired workflows. It relies on completed repairs to know that no member
-/// still has unseen writes.</item>
+/// <item>Garbage collection (<c>GarbageCollector</c>) deletes expired workflows. It relies on completed repairs for its horizon, the time
+/// up to which this node has every member's writes. A bucket's low-water mark then keeps deleted workflows from returning.</item>
 /// <item>Consensus (<c>Proposer</c>) is built on push and repair, and is used only for the journals of workflow methods.
 /// <c>JournalAgreement</c> creates its components.</item>
 /// </list>
@@ -136,8 +137,9 @@ internal sealed class Replicator
     public UnreplicatedData UnreplicatedData { get; }
 
     /// <summary>
-    /// True if sweeps run only a few times per grace period. A host with a virtual clock sets it, because each jump of that clock would
-    /// otherwise cause a sweep over all buckets.
+    /// True if sweeps (garbage collection, the check of writer IDs, and handoff) run only twice per grace period, which is the time for
+    /// which deletions are remembered. A host with a virtual clock sets it, because each jump of that clock would otherwise cause a sweep
+    /// over all buckets.
     /// </summary>
     public bool SweepsRarely { get; set; }
 
@@ -246,7 +248,10 @@ internal sealed class Replicator
         foreach (var (bucket, peer) in Acks.TakeOverdue()) Repairer.RepairBucket(peer, bucket);
     }
 
-    /// <summary>Runs the background work: garbage collection, handoff, periodic repair and monitoring. It runs after planning.</summary>
+    /// <summary>
+    /// Runs the background work: garbage collection, handoff, periodic repair and monitoring. It runs after planning. <c>isComplete</c>
+    /// tells whether this node has a complete replica of a bucket.
+    /// </summary>
     public void OnTickAfterPlanning(Func<int, bool> isComplete)
     {
         UnreplicatedData.OnTick();
@@ -310,6 +315,7 @@ internal sealed class Replicator
                 if (_missingBuckets.Update(from, missing.Buckets)) OnMissingBucketsChanged();
                 break;
             case RepairOpen open:
+                // `Asked` lists the buckets that the peer is about to copy, so its earlier acknowledgments for them no longer count.
                 if (open is { Asked: not null, Groups: null }) Acks.OnLossReported(from, open.Asked);
                 Repairer.OnOpen(from, open);
                 break;
@@ -403,7 +409,7 @@ internal sealed class Replicator
         _listener.OnBucketsSynced(done.Select(static result => result.Bucket));
     }
 
-    // Components queue their events instead of calling each other. This method delivers those events.
+    // `Handoff` and `Repairer` queue their results instead of calling back. This method delivers those results.
     private void PropagateEvents()
     {
         while (Handoff.TryTakeDropped(out var bucket)) OnDropped(bucket);
@@ -516,6 +522,7 @@ internal sealed class Replicator
             return;
         }
 
+        // `Pause` has the system cells that pause the cluster. They are merged first, so that restored workflows never arrive without them.
         if (cells.Pause is { } pause && !Intake.TryMerge(from, pause, () => cells)) return;
         if (!Intake.TryMerge(
             from, Repairer.PrepareMerge(from, cells), () => cells, Repairer.MayRestoreLostCells(from, cells), cells.Frame.Context))
@@ -529,6 +536,8 @@ internal sealed class Replicator
         Repairer.OnCells(from, cells, Intake.HasRejectedCells);
         _writer.CheckRollback(from);
         PropagateEvents();
+
+        // The rest applies only after the bucket's last page.
         if (!cells.Last || cells.Frame.Context is not { } remoteContext || _store.Find(cells.Frame.Bucket) is not { } bucket) return;
         // The sender has on disk all writes in its context, so the context can replace a lost acknowledgment. This node acknowledges the
         // sender's writes in turn.

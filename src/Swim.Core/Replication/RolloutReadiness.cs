@@ -6,8 +6,9 @@ namespace Swim.Core.Replication;
 
 /// <summary>
 /// Decides whether a rolling deployment may stop the next node, now that this node has started. That is safe once this node has repaired
-/// with every live member on the current ring, and no live member is leaving or still copying. <see cref="InitialSync"/> can't decide this,
-/// because it gives up on a member that doesn't respond. Once the node is ready, it stays ready.
+/// with (fetched the writes of) every live member on the current hash ring, and no live member is leaving or still copying.
+/// <see cref="InitialSync"/> can't decide this, because it gives up on a member that doesn't respond. Once the node is ready, it stays
+/// ready.
 /// </summary>
 internal sealed class RolloutReadiness(
     TurnContext turn, Readiness readiness, InitialSync initialSync, MissingBucketTracker missingBuckets, Repairer repairer)

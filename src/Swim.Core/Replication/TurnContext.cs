@@ -58,13 +58,14 @@ internal sealed class TurnContext(ReplicaSettings settings, Prng prng)
     public bool MayServeReads(int bucket) => !IsDiskFull || _isBucketDurable!(bucket);
 
     /// <summary>
-    /// Returns true if this node may be the planner of some workflow in the bucket, given the cluster's language level. Above level 0, any
-    /// acting owner may have to plan the workflows that the owners before it can't read.
+    /// Returns true if this node may be the planner of some workflow in the bucket, given the cluster's language level (feature version).
+    /// Above level 0, a workflow may use features that the first owner doesn't support, so any acting owner may have to plan it.
     /// </summary>
     public bool MayPlanInBucket(int bucket, int level) => level == 0 ? Placement.Plans(bucket) : Placement.Acts(bucket);
 
     /// <summary>
-    /// Returns true if this node is the workflow's planner, which is the first acting owner that supports the workflow's language level.
+    /// Returns true if this node is the workflow's planner, which schedules its tasks. The planner is the first acting (currently serving)
+    /// owner that supports the workflow's language level.
     /// </summary>
     public bool Plans(WorkflowCells workflow) =>
         CouldBePlanner(workflow.Bucket) && Placement.PlannerOf(workflow.Bucket, workflow.Level) == Self;

@@ -51,6 +51,8 @@ internal sealed class UnreplicatedData(TurnContext turn, CellStore store)
 
     private static readonly TimeSpan RequestPeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RecheckPeriod = TimeSpan.FromSeconds(30);
+
+    // A temporary store into which the quarantined logs are read. It is empty after `FinishLoading`.
     private CellStore _oldStore = new(new HybridLogicalClock());
     private readonly SortedDictionary<int, UncoveredBucket> _uncoveredByBucket = [];
     private (int Cells, int Workflows) _lastReported;
@@ -144,10 +146,13 @@ internal sealed class UnreplicatedData(TurnContext turn, CellStore store)
     private IEnumerable<NodeId> LiveOtherOwnersOf(int bucket) =>
         turn.Placement.Map.HomeOwners(bucket).ToArray().Where(owner => owner != turn.Self && !turn.Placement.IsDown(owner));
 
+    /// <summary>The old data of one bucket that no owner is known to have seen.</summary>
     private sealed class UncoveredBucket
     {
         public List<Cell> Cells { get; } = [];
         public List<ArchiveTotals> Archived { get; } = [];
+
+        // The owners that have sent their context since the last recheck.
         public SortedSet<NodeId> Responders { get; } = [];
         public int Workflows =>
             Cells.Select(static cell => cell.Key.Workflow).Distinct().Count() + Archived.Sum(static sums => sums.Workflows);

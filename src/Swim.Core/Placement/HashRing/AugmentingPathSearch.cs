@@ -3,10 +3,14 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Ring;
 
 /// <summary>
-/// Completes the buckets that <c>BoundedMatching</c> left with too few members, because every eligible member is at its bound. It searches
-/// for a shortest chain of trades (an augmenting path) that leads from an eligible member to a member with spare capacity. If there is no
-/// such chain, the least loaded eligible member takes the bucket and exceeds its bound.
+/// Completes the buckets that <c>BoundedMatching</c> left with too few members, because every eligible member is at its bound (its maximum
+/// number of buckets). It searches for a shortest chain of trades (an augmenting path) that leads from an eligible member to a member with
+/// spare capacity. If there is no such chain, the least loaded eligible member takes the bucket and exceeds its bound.
 /// </summary>
+/// <remarks>
+/// Members are identified by their index. <c>chosen</c> has one row of <c>perBucket</c> members for each bucket, and <c>counts</c> says how
+/// much of each row is filled. Both arrays are updated in place.
+/// </remarks>
 internal sealed class AugmentingPathSearch(IBucketPreference preference, int perBucket, int[] bounds, int[] chosen, int[] counts)
 {
     private readonly int[] _loads = new int[bounds.Length];

@@ -3,9 +3,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Ring;
 
 /// <summary>
-/// Chooses the home owners of all buckets for <c>BucketMap</c>, using consistent hashing with bounded loads (after Mirrokni, Thorup,
-/// Zadimoghaddam 2018, with different overflow rules). It first chooses each bucket's set of owners and then the first owner of each set,
-/// so that planning is spread as evenly as storage.
+/// Chooses the home owners (the replicas) of all buckets for <c>BucketMap</c>, using consistent hashing with bounded loads (after Mirrokni,
+/// Thorup, Zadimoghaddam 2018, with different overflow rules). It first chooses each bucket's set of owners and then the first owner of
+/// each set. The first owner schedules the bucket's workflows, so that work is spread as evenly as storage.
 /// </summary>
 internal static class BoundedLoadPlacement
 {

@@ -4,12 +4,14 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Ring;
 
 /// <summary>
-/// An immutable snapshot of the hash ring that maps each bucket to its home owners. Equal inputs produce equal maps on every machine,
-/// regardless of the order of the members. The map can be read from several threads.
+/// An immutable snapshot of the hash ring that maps each bucket (a partition of the workflows) to its home owners, which are the nodes that
+/// normally store it. Equal inputs produce equal maps on every machine, regardless of the order of the members. The map can be read from
+/// several threads.
 /// </summary>
 /// <remarks>
-/// With R replicas, the home owners are the first R distinct nodes after the bucket's position on the ring, spread over zones, except that
-/// no node gets more than 1.10 times its share (<see cref="FairShares"/>). A dead member stays on the ring, so a crash moves no data.
+/// With R replicas, the home owners are the first R distinct nodes after the bucket's position on the ring, spread over zones. A node is
+/// skipped once it has 1.10 times its share (<see cref="FairShares"/>). It can exceed that bound only if it is the central scheduler, or if
+/// a bucket can't get enough owners otherwise. A dead member stays on the ring, so a crash moves no data.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BucketMap
@@ -30,8 +32,9 @@ public sealed class BucketMap
     public ReadOnlySpan<RingMember> Members => _members;
 
     /// <summary>
-    /// Gets the central scheduler, which is the first owner of a fixed share of all buckets regardless of the load bounds. Null if there is
-    /// none.
+    /// Gets the central scheduler, or null if there is none, which is the default. A node that is started with <c>--orchestrator
+    /// centralized</c> or <c>hybrid</c> takes this role. It is the first owner of a fixed share of all buckets regardless of the load
+    /// bounds, and so schedules their workflows.
     /// </summary>
     public RingMember? Centre { get; private init; }
 
@@ -80,14 +83,14 @@ public sealed class BucketMap
     public bool IsHomeOwner(int bucket, NodeId node) => HomeOwners(bucket).Contains(node);
 
     /// <summary>
-    /// Returns the maximum number of buckets for the member at this index of <see cref="Members"/>. That is 1.10 times the share that its
-    /// weight gives it, or more if the spread over zones requires it.
+    /// Returns the load bound, in buckets, of the member at this index of <see cref="Members"/>. That is 1.10 times the share that its
+    /// weight gives it, adjusted for the spread over zones.
     /// </summary>
     public int BoundOf(int member) => FairShares.BoundOf(_shares.ByMember[member]);
 
     /// <summary>
-    /// Returns the bound that the member would have if zones were ignored: ceil(1.10 × buckets × replicas / members), adjusted by weight. A
-    /// member exceeds this bound only to spread copies over zones.
+    /// Returns the bound that the member would have in an even distribution that ignores zones: ceil(1.10 × buckets × replicas / members),
+    /// adjusted by weight.
     /// </summary>
     public int EvenBoundOf(int member) =>
         FairShares.BoundOf(
@@ -106,7 +109,8 @@ public sealed class BucketMap
 
     /// <summary>
     /// Returns the current acting owners of <paramref name="bucket"/>, first owner first. They are the home owners that are up. If those
-    /// are fewer than min(2, <paramref name="liveMembers"/>), the next live nodes of the preference list are added as stand-ins.
+    /// are fewer than min(2, <paramref name="liveMembers"/>), the next live nodes of the preference list are added as temporary stand-ins,
+    /// so that a write can still get two copies.
     /// </summary>
     public NodeId[] ActingOwners(int bucket, Func<NodeId, bool> isDown, int liveMembers)
     {
@@ -154,7 +158,7 @@ public sealed class BucketMap
     {
         var owners = new NodeId[Buckets.CountOfAll * perBucket];
         for (var i = 0; i < ownerIndexes.Length; i++) owners[i] = members[ownerIndexes[i]].Id;
-        // The system bucket has the same home owners as bucket 0.
+        // The system bucket holds cluster-wide state, and is the extra bucket in `CountOfAll`. It has the same home owners as bucket 0.
         owners.AsSpan(0, perBucket).CopyTo(owners.AsSpan(Buckets.System * perBucket));
         return owners;
     }

@@ -4,8 +4,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Ring;
 
 /// <summary>
-/// Adjusts the ring for a central scheduler, the "centre": one member that is made the first owner, and so the planner, of a configured
-/// share of all buckets. See docs/internals/state.md.
+/// Adjusts the hash ring for a central scheduler, the "centre": one member that is made the first owner of a configured share of all
+/// buckets, and so schedules their workflows. A cluster has a centre only if a node is started with <c>--orchestrator centralized</c> or
+/// <c>hybrid</c>. See docs/internals/state.md.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Centre

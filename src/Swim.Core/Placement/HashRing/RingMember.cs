@@ -18,8 +18,8 @@ public readonly record struct RingMember(NodeId Id, string Zone, int Weight = 1)
     public const int WeightMax = 16;
 
     /// <summary>
-    /// Gets the percentage of all buckets whose first owner is this member, if it is the <see cref="Centre"/>. It is 0 for every other
-    /// member.
+    /// Gets the percentage of all buckets whose first owner is this member, if it is the optional central scheduler (<see cref="Centre"/>).
+    /// It is 0 for every other member.
     /// </summary>
     public int CentreShare { get; init; }
 

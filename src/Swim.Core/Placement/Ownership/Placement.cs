@@ -13,8 +13,10 @@ namespace Swim.Core.Ownership;
 /// data.
 /// </summary>
 /// <remarks>
-/// A bucket's home owners are the members that the ring assigns to it. Its acting owners are the home owners that are up, plus stand-ins if
-/// too few are. The first acting owner is the planner. An instance is immutable except for its caches, and must be used by one thread only.
+/// A bucket's home owners are the members that the ring assigns to it. Its acting owners are the home owners that are up, plus other
+/// members as temporary stand-ins if too few are. The first acting owner is the planner, which schedules the bucket's workflows. A language
+/// level is the version of the features that a member supports. An instance is immutable except for its caches, and must be used by one
+/// thread only.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Placement

@@ -6,8 +6,9 @@ using Swim.Core.Ring;
 namespace Swim.Core.Ownership;
 
 /// <summary>
-/// Turns membership snapshots into <c>Placement</c> objects. Changes to the ring are delayed by a <c>RingWindow</c>, whereas changes in
-/// which members are up or flapping take effect immediately. An instance must be used by one thread only.
+/// Turns membership snapshots into <c>Placement</c> objects, which say which members own each bucket. Changes to the hash ring are delayed
+/// by a <c>RingWindow</c>, whereas changes in which members are up or flapping (repeatedly dying and returning) take effect immediately. An
+/// instance must be used by one thread only.
 /// </summary>
 /// <param name="self">The ID of this node.</param>
 /// <param name="clusterId">The cluster ID, which seeds the ring.</param>

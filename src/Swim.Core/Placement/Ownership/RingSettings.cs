@@ -2,7 +2,10 @@ using System.ComponentModel;
 
 namespace Swim.Core.Ownership;
 
-/// <summary>Specifies how long changes to the hash ring are delayed, and when a member counts as flapping.</summary>
+/// <summary>
+/// Specifies how long changes to the hash ring are delayed, and when a member counts as flapping, which means that it repeatedly dies and
+/// returns.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RingSettings
 {

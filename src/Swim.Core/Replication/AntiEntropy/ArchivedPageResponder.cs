@@ -6,9 +6,10 @@ using Swim.Core.Replication.Packs;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Serves the repair requests of a peer that may be missing archived cells, on behalf of <c>RepairResponder</c>. It loads archive entries
-/// in ID order until it has something to send or reaches the end of the bucket. The page is then built from memory, up to the first entry
-/// that isn't loaded.
+/// Serves the repair requests of a peer that may be missing archived cells, on behalf of <c>RepairResponder</c>. Archived cells are on
+/// disk, in archive entries that each hold one workflow tree. This class loads entries in ID order until it has something to send or
+/// reaches the end of the bucket. The page (one response's worth of cells) is then built from memory, up to the first entry that isn't
+/// loaded.
 /// </summary>
 internal sealed class ArchivedPageResponder(
     TurnContext turn, CellStore store, ArchiveLoader loader, ArchivedPageResponder.PageSender sendPage)
@@ -28,6 +29,8 @@ internal sealed class ArchivedPageResponder(
     {
         var isNew = !_pendingRequests.ContainsKey((from, request.Bucket));
         var pending = new PendingRequest(request);
+
+        // The next page of a large workflow may be in memory already, and is then sent without a read.
         if (isNew && ContinuesLargeWorkflow(request) && TrySendPage(from, pending, new ArchiveReadResult([], [], []))) return;
         _pendingRequests[(from, request.Bucket)] = pending;
         if (isNew) StartRead(from, request.Bucket);
@@ -60,6 +63,8 @@ internal sealed class ArchivedPageResponder(
         // After a failure no response is sent, and the peer restarts its exchange when that times out.
         var hasFailed = read is null or { IsOutOfMemory: true } || read.Unreadable.Exists(static address => address.IsAlive)
             || turn.IsDiskFull;
+
+        // Sends the page if possible. Another read follows if a newer request has replaced this one, or if there was nothing to send yet.
         if (isOutdated || (!hasFailed && !TrySendPage(from, pending, read!))) StartRead(from, key.Bucket);
         else _pendingRequests.Remove(key);
     }
@@ -86,6 +91,7 @@ internal sealed class ArchivedPageResponder(
     {
         public RepairAsk Request => request;
 
+        /// <summary>The leading bits of the ID at which the page starts. The archive's index is sorted by this prefix.</summary>
         public int FirstPrefix => request.After is { } after ? IndexEntry.PrefixOf(after.Workflow.Place) : 0;
 
         /// <summary>The archive entries that contain no cell that the peer is missing.</summary>

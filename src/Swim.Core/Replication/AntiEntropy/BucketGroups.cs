@@ -3,8 +3,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Divides the buckets into groups of 64, each with one digest, for the second level of a repair comparison. To find one differing bucket
-/// among thousands, two nodes then exchange only the digests of the groups and of the buckets in one group.
+/// Divides the buckets into groups of 64, each with one digest. Repair (anti-entropy) compares these digests when the hash over all buckets
+/// differs between two nodes. To find one differing bucket among thousands, the nodes then exchange only the digests of the groups and of
+/// the buckets in one group.
 /// </summary>
 internal static class BucketGroups
 {

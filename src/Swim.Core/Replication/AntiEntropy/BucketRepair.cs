@@ -5,17 +5,21 @@ namespace Swim.Core.Replication.Repair;
 
 /// <summary>
 /// The progress of repairing one bucket within a <c>RepairExchange</c>, on the node that opened the exchange. <c>Repairer</c> fetches the
-/// bucket's missing cells page by page. If the cells still differ although the causal contexts are equal, it finds the difference with
-/// coded symbols, or else fetches the whole bucket.
+/// bucket's missing cells page by page, by sending its causal context (the set of writes that it has seen). If the cells still differ
+/// although the contexts are equal, it finds the difference with coded symbols (a compact encoding of the set of cells), or else fetches
+/// the whole bucket. To "learn" the peer's context is to add it to the local context.
 /// </summary>
 internal sealed class BucketRepair(int bucket)
 {
     /// <summary>
-    /// The number of times that the peer may start over with a new set of symbols before the whole bucket is fetched instead.
+    /// The maximum number of sets of symbols that are decoded, including the first. If the peer starts over more often, the whole bucket is
+    /// fetched instead.
     /// </summary>
     public const int SnapshotsMax = 3;
 
     private int _snapshotCount;
+
+    // The value of `After` before the latest page.
     private CellKey? _previousAfter;
 
     public int Bucket => bucket;

@@ -5,8 +5,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Sends another replica the cells of a bucket that it is missing but hasn't requested. Repair uses it to send cells back to the peer, and
-/// handoff uses it to send a bucket to its owners.
+/// Sends another replica the cells of a bucket that it is missing but hasn't requested. The replica's causal context, the set of writes
+/// that it has seen, shows which cells those are. Repair uses this class to send cells back to the peer, and handoff uses it to send a
+/// bucket to its owners.
 /// </summary>
 internal sealed class CellSupplier(TurnContext turn, CellStore store)
 {
@@ -34,6 +35,8 @@ internal sealed class CellSupplier(TurnContext turn, CellStore store)
 
         var frame = DeltaFrame.Repair(bucket.Number, cells, bucket.Context.Clone());
         var lowWaterMark = bucket.Tombstones.LowWaterMark;
+
+        // The request number 0 marks the cells as unrequested, and `true` marks this as the last page.
         turn.Send(to,
             new RepairCells(0, frame, bucket.Digest, true)
             {

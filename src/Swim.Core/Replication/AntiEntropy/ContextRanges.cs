@@ -6,9 +6,10 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Encodes the writes that a causal context has seen beyond its gaps as ranges: <c>[writer, first, count, …]</c>. A replica that has missed
-/// one push has all later writes beyond a gap, and sends its context with every repair request. As ranges, those writes take space in
-/// proportion to the number of gaps instead of the number of writes.
+/// Encodes the writes that a causal context has seen beyond its gaps as ranges: <c>[writer, first, count, …]</c>. A context is the set of
+/// writes that a replica has seen. It stores each writer's gapless sequence as one number, and each write beyond a gap as a <c>Dot</c> in
+/// its <c>Cloud</c>. A replica that has missed one push has all later writes beyond a gap, and sends its context with every repair request.
+/// As ranges, those writes take space in proportion to the number of gaps instead of the number of writes.
 /// </summary>
 internal static class ContextRanges
 {

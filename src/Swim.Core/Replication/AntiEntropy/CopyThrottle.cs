@@ -9,9 +9,10 @@ namespace Swim.Core.Replication.Repair;
 internal sealed record CopyLacksMemory(int Bucket, long HeldBytes, long Bytes) : Notice;
 
 /// <summary>
-/// Provides flow control for <c>Repairer</c>, so that copying buckets to a new owner fills neither the memory nor the disk. Received
-/// workflows take memory until they are archived to history files, so this class slows or stops requests according to the memory pressure.
-/// See "Joining" in docs/internals/history.md.
+/// Provides flow control for <c>Repairer</c>, so that copying buckets to a new owner fills neither the memory nor the disk. An exchange
+/// with a peer fetches each bucket in pages, along with the sender's context (the set of writes that it has seen). Received workflows take
+/// memory until they are archived to history files, so this class slows or stops requests according to the memory pressure. See "Joining"
+/// in docs/internals/history.md.
 /// </summary>
 internal sealed class CopyThrottle(TurnContext turn, CellStore store)
 {

@@ -12,6 +12,7 @@ namespace Swim.Core.Replication.Repair;
 /// </summary>
 internal sealed class DetourFetcher
 {
+    // The workflows that detours have fetched completely, and that the regular pages haven't passed yet.
     private readonly SortedSet<WorkflowId> _fetched = [];
 
     /// <summary>The key after which the detour's next page starts, or null if no detour is in progress.</summary>
@@ -21,7 +22,8 @@ internal sealed class DetourFetcher
     public long? BytesAtFailedSearch { get; set; }
 
     /// <summary>
-    /// Starts a detour for the largest tree that has a workflow after <paramref name="last"/> that no detour has fetched yet. Returns false
+    /// Starts a detour for the largest tree that has a workflow after <paramref name="last"/> that no detour has fetched yet. <c>last</c>
+    /// is the workflow at which the regular pages have stopped, and <c>copied</c> are the workflows that they have brought. Returns false
     /// if there is no such tree, or if the other trees together take at least <paramref name="otherTreesBytesMax"/>.
     /// </summary>
     public bool TryStart(Bucket bucket, IReadOnlyList<WorkflowCells> copied, WorkflowId last, long otherTreesBytesMax)

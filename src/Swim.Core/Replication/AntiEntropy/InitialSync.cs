@@ -5,11 +5,15 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Tracks the buckets that this node has gained through a start or a ring change, and whose data it may not have yet. Such a bucket is
-/// synchronized once it has been repaired with every reachable former and current home owner. Until then, the node accepts writes for the
-/// bucket, but doesn't serve commands, plan or reject anything there. Other buckets aren't affected.
+/// Tracks the buckets that this node has gained through a start or a change of the hash ring, and whose data it may not have yet. Such a
+/// bucket is synchronized once a repair exchange has fetched it from every reachable node that the old or the new ring assigns it to (its
+/// home owners). Until then, the node accepts writes for the bucket, but doesn't serve commands, plan or reject anything there. Other
+/// buckets aren't affected.
 /// </summary>
-/// <remarks>A member that sends no first response within <see cref="ReplicaSettings.ReadyTimeout"/> is no longer waited for.</remarks>
+/// <remarks>
+/// A member that sends no first response within <see cref="ReplicaSettings.ReadyTimeout"/> is no longer waited for. The longer
+/// <c>SlowPeerTimeout</c> applies once it has responded, and from the start if this node has old data or has lost data.
+/// </remarks>
 internal sealed class InitialSync(TurnContext turn, CellStore store)
 {
     // This timeout applies to a member that has started to respond, and after a restart with old data. It is long because a busy node is
@@ -205,13 +209,16 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
     {
         public BucketSet Buckets { get; } = new();
         public long DeadlineTicks { get; set; }
+        // Until this time, a response that is based on another ring doesn't end the wait.
         public long RingAgreementDeadline { get; set; }
+        // True if the peer's latest digests were based on another ring.
         public bool IsOnOtherRing { get; set; }
     }
 
     private sealed class BucketProgress
     {
         public int AwaitedPeerCount { get; set; }
+        // True if the bucket was synchronized with at least one member, instead of every wait being given up.
         public bool IsAnswered { get; set; }
     }
 }

@@ -33,8 +33,12 @@ internal sealed class MissingBucketTracker(TurnContext turn, InitialSync initial
     private static readonly TimeSpan ReclaimDelay = TimeSpan.FromMilliseconds(300);
 
     private readonly SortedDictionary<NodeId, long> _expiryByMember = [];
+
+    // The buckets of this node's latest announcement, and the time when they replace its own entry in `ByMember`. Null if none is pending.
     private (BucketSet Buckets, long DueTicks)? _pendingLocalUpdate;
     private long? _nextAnnounceTicks;
+
+    // True if this node's latest announcement listed any bucket, so that an empty announcement must still follow.
     private bool _hasAnnounced;
 
     /// <summary>
@@ -75,6 +79,7 @@ internal sealed class MissingBucketTracker(TurnContext turn, InitialSync initial
             _pendingLocalUpdate = null;
         }
 
+        // Only a node that archives to history files, which `Sealing` configures, announces its missing buckets.
         if (turn.Settings.Sealing is not null) hasChanged |= Announce();
         if (_expiryByMember.Count == 0) return hasChanged;
         foreach (var (member, _) in _expiryByMember.Where(entry => entry.Value <= turn.Now.Ticks).ToList())

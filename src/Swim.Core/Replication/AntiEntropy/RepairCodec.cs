@@ -13,8 +13,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Defines the wire format of the messages for repair and handoff, and of the related rejections. Fields that are added with <c>Then</c>
-/// are optional, and are sent only to nodes of the given language level. See docs/internals/protocol.md.
+/// Defines the wire format of the messages for repair and handoff, and of the related rejections. The first argument of each
+/// <c>WireForm</c> is its number of required fields. Fields that are added with <c>Then</c> are optional, and are sent only to nodes of the
+/// given language level (feature version), where 0 means all nodes. See docs/internals/protocol.md.
 /// </summary>
 internal static class RepairCodec
 {
@@ -190,6 +191,8 @@ internal static class RepairCodec
             static (ref to, retired) =>
             {
                 to.Write(retired.Bucket);
+
+                // Writer IDs have 8 bytes each, so they use the encoding of digests.
                 WriteDigests(ref to, retired.Writers);
                 WriteDigests(ref to, retired.Nexts);
             },
@@ -309,6 +312,8 @@ internal static class RepairCodec
         writer.WriteArrayHeader(KeyFields);
         writer.WriteIdFields(cellKey.Workflow);
         writer.Write((byte)cellKey.Kind);
+
+        // The subkey consists of three numbers, whose meaning depends on the kind of the cell.
         writer.Write(cellKey.Subkey.A);
         writer.Write(cellKey.Subkey.B);
         writer.Write(cellKey.Subkey.C);

@@ -3,9 +3,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// The state of one repair exchange with a peer, on the node that opened it. <c>Repairer</c> first compares digests to find the buckets
-/// that differ. Those buckets wait in <c>Queue</c>, and move to <c>Pending</c> while their cells are fetched. The exchange is complete when
-/// both are empty.
+/// The state of one repair (anti-entropy) exchange with a peer, on the node that opened it. <c>Repairer</c> first compares digests to find
+/// the buckets that differ. Those buckets wait in <c>Queue</c>, and move to <c>Pending</c> while their cells are fetched. The exchange is
+/// complete when both are empty.
 /// </summary>
 internal sealed class RepairExchange(long number, ulong root)
 {
@@ -14,6 +14,7 @@ internal sealed class RepairExchange(long number, ulong root)
 
     private bool? _isOnSameRing;
 
+    /// <summary>The number that identifies the exchange. The peer's digests echo it.</summary>
     public long Number => number;
 
     /// <summary>The hash over all shared buckets that was sent when the exchange was opened.</summary>
@@ -46,6 +47,7 @@ internal sealed class RepairExchange(long number, ulong root)
     /// <summary>True once the digests have arrived. A partial exchange starts in this state.</summary>
     public bool HasDigests { get; set; }
 
+    /// <summary>True once the opening message was resent without waiting for a stall, which happens at most once.</summary>
     public bool WasOpenResent { get; set; }
 
     /// <summary>The time of the last sign of progress, from which a stall is measured.</summary>

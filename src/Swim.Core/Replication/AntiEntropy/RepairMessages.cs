@@ -9,8 +9,8 @@ using Swim.Core.Replication.Collection;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Opens a repair exchange over the buckets that both nodes store. <paramref name="Root"/> is a hash over all of them, and a receiver with
-/// the same hash responds that nothing differs.
+/// Opens a repair (anti-entropy) exchange over the buckets that both nodes store. <paramref name="Root"/> is a hash over all of them, and a
+/// receiver with the same hash responds that nothing differs. See <c>Repairer</c> for the protocol.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairOpen(long Exchange, ulong Root) : PeerMessage
@@ -28,7 +28,8 @@ public sealed record RepairOpen(long Exchange, ulong Root) : PeerMessage
     public IReadOnlyCollection<int>? Groups { get; init; }
 
     /// <summary>
-    /// True if the sender is one of two members and is draining. The message may then arrive after the announcement of its shutdown.
+    /// True if the sender is one of two members and is draining (preparing to shut down). The message may then arrive after the
+    /// announcement of its shutdown, and must not be taken as a sign that the sender is back.
     /// </summary>
     internal bool IsOfDrainingPartner { get; init; }
 }
@@ -44,7 +45,10 @@ public sealed record RepairOpen(long Exchange, ulong Root) : PeerMessage
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RepairGroups(long Exchange, IReadOnlyList<ulong> Digests, ulong Ring, long WallMs) : PeerMessage
 {
-    /// <summary>Gets the opener's newest writer ID that the sender knows, or 0 if it knows none.</summary>
+    /// <summary>
+    /// Gets the opener's newest writer ID that the sender knows, or 0 if it knows none. An opener whose disk was restored from an old copy
+    /// learns from it that its current ID is outdated.
+    /// </summary>
     public ulong Newest { get; init; }
 }
 
@@ -115,7 +119,9 @@ public sealed record RepairCells(long Request, DeltaFrame Frame, UInt128 Digest,
     /// </summary>
     public DeltaFrame? Pause { get; init; }
 
-    /// <summary>The sender's low-water mark for the bucket, or zero if it has none.</summary>
+    /// <summary>
+    /// The sender's low-water mark for the bucket, or zero if it has none. Unknown workflows that are older than the mark count as deleted.
+    /// </summary>
     internal HlcTimestamp LowWaterMark { get; init; }
 }
 

@@ -7,8 +7,9 @@ using Swim.Core.Replication.Packs;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// The responding side of repair: it serves the requests for cells and coded symbols that a peer's <c>Repairer</c> sends. It keeps no state
-/// for an exchange, except for sketches. A sketch is a snapshot of a bucket's cell digests, which keeps the coded symbols of one exchange
+/// The responding side of repair (anti-entropy): it serves the requests for cells and coded symbols that a peer's <c>Repairer</c> sends.
+/// Coded symbols are a compact encoding of a set, from which the peer finds the cells that differ. This class keeps no state for an
+/// exchange, except for sketches. A sketch is a snapshot of a bucket's cell digests, which keeps the coded symbols of one exchange
 /// consistent while the cells change. A sketch that was evicted is built again.
 /// </summary>
 internal sealed class RepairResponder(TurnContext turn, CellStore store, ArchiveLoader loader, Action<NodeId, int> onFullySupplied)

@@ -4,17 +4,20 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Remembers the members with which this node has completed a repair since it started. After such a repair, this node has everything that
-/// the member stored for it. That decides, for example, whether one node of two may answer lookups alone, and whether a member can be
-/// removed safely.
+/// Remembers the members with which this node has completed a repair (anti-entropy) exchange since it started. After such a repair, this
+/// node has everything that the member stored for it. That decides, for example, whether one node of two may answer lookups alone, and
+/// whether a member can be removed safely. The partner is the other member of a two-member cluster.
 /// </summary>
 internal sealed class RepairedPeerTracker(TurnContext turn)
 {
     private static readonly TimeSpan PartnerTimeout = TimeSpan.FromSeconds(30);
 
-    // The peer's epoch and the ring's fingerprint at the last repair. Both are zero if the peer has been down since.
+    // The peer's epoch, which increases with each of its starts, and the ring's fingerprint at the last repair. Both are zero if the peer
+    // has gone down and returned since.
     private readonly SortedDictionary<NodeId, (ulong Epoch, ulong Ring)> _lastRepairByPeer = [];
     private readonly SortedSet<NodeId> _repairedSinceRemoval = [];
+
+    // The time when `AwaitsPartner` gives up. It is null before the first placement, and in the past if no peer was up then.
     private long? _partnerDeadlineTicks;
 
     /// <summary>True once this node has repaired with any member, even a member that has gone since.</summary>

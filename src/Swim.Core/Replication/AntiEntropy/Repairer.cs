@@ -144,6 +144,8 @@ internal sealed class Repairer(
     public void OnOpen(NodeId from, RepairOpen open)
     {
         var offered = _shared.OfferedTo(from, open.Asked);
+
+        // The root doesn't cover buckets that the peer has explicitly requested, so their digests are always sent.
         var equal = open.Asked is null && open.Root == SharedBuckets.RootOf(offered);
         if (equal) RecordEqualBuckets(from, offered);
         turn.Send(from, _shared.CreateResponse(from, open, equal, offered));
@@ -229,6 +231,9 @@ internal sealed class Repairer(
     public void OnCells(NodeId from, RepairCells cells, bool hasRejectedCells)
     {
         if (cells.Frame.Context is not { } remoteContext) return;
+
+        // Request 0 means that the peer sent the cells unrequested. `RecordIfEqual` records the peer's copy as equal, and returns true if
+        // it is.
         if (cells is { Request: 0, Last: true } && RecordIfEqual(from, cells, remoteContext)) SkipBucket(from, cells.Frame.Bucket);
         if (FindAwaitedRepair(from, cells.Frame.Bucket, cells.Request) is not { } repair) return;
         var exchange = RecordResponse(from, repair);
@@ -321,6 +326,9 @@ internal sealed class Repairer(
         return true;
     }
 
+    /// <summary>
+    /// Returns true if the bucket now has the same cells and context as the peer's copy, and records that in the acknowledgments.
+    /// </summary>
     private bool RecordIfEqual(NodeId from, RepairCells cells, DotContext remoteContext)
     {
         if (store.Find(cells.Frame.Bucket) is not { } bucket || bucket.Digest != cells.Digest || !bucket.Context.SameAs(remoteContext))
@@ -388,6 +396,7 @@ internal sealed class Repairer(
         else RequestEverything(peer, repair);
     }
 
+    /// <summary>Requests <c>count</c> further coded symbols. A <c>snapshot</c> of 0 asks the peer to start a new set.</summary>
     private void RequestSymbols(NodeId peer, BucketRepair repair, long snapshot, int count)
     {
         repair.Request = ++_lastRequestNumber;
@@ -484,6 +493,7 @@ internal sealed class Repairer(
 
     private void RepairBucket(NodeId peer, BucketRepair repair)
     {
+        // A partial exchange compares no digests, so its root hash is 0.
         if (!_exchangesByPeer.TryGetValue(peer, out var exchange))
             _exchangesByPeer[peer] = exchange = new RepairExchange(++_lastRequestNumber, 0) { IsPartial = true, HasDigests = true };
         // The digests that are still to come will reveal the bucket, and a pending bucket is already being repaired.
@@ -511,6 +521,8 @@ internal sealed class Repairer(
             var bucket = repair.Bucket;
             exchange.Pending.Add(bucket, repair);
             exchange.LastStartTicks = turn.Now.Ticks;
+
+            // An interrupted stream is resumed, unless it fetched only the missing cells and all cells are needed now.
             if (_interrupted.Remove((peer, bucket), out var interrupted) && (interrupted.FetchesEverything || !repair.FetchesEverything))
                 repair.Resume(interrupted);
             RequestPage(peer, repair);

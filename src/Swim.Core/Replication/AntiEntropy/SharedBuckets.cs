@@ -5,8 +5,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Selects the buckets that this node compares with a peer during repair, and computes their digests. <c>Repairer</c> uses it on both sides
-/// of an exchange.
+/// Selects the buckets that this node compares with a peer during repair (anti-entropy), and computes their digests. <c>Repairer</c> uses
+/// it on both sides of an exchange.
 /// </summary>
 internal sealed class SharedBuckets(TurnContext turn, CellStore store)
 {
@@ -41,8 +41,8 @@ internal sealed class SharedBuckets(TurnContext turn, CellStore store)
     /// </summary>
     public PeerMessage CreateResponse(NodeId opener, RepairOpen open, bool isEqual, IEnumerable<Bucket> offered)
     {
-        // The opener learns its newest writer ID. If its disk was restored from an old copy, it must not write under an earlier ID, whose
-        // context entries may have been retired.
+        // The response tells the opener the newest of its own writer IDs (under which it numbers its writes) that this node knows. If the
+        // opener's disk was restored from an old copy, it must not write under an earlier ID, which other nodes may have stopped tracking.
         var newestWriter = store.Writers.NewestOf(WriterId.FamilyOf(opener));
         var digests = isEqual ? [] : DigestsOf(offered);
         var (ring, wallMs) = (turn.Placement.Map.Fingerprint, turn.Now.WallMs);

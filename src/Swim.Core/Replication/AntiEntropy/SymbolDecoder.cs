@@ -16,11 +16,17 @@ namespace Swim.Core.Replication.Repair;
 public sealed class SymbolDecoder(IEnumerable<ulong> mine)
 {
     private readonly SymbolEncoder _localEncoder = new(mine);
+
+    // The remote symbols minus the local symbols, and minus the items found so far.
     private readonly List<CodedSymbol> _residuals = [];
 
     // The sign is 1 for an item that only the remote set has, and -1 for an item that only the local set has.
     private readonly List<(ulong Item, int Sign)> _peeled = [];
+
+    // For each item in `_peeled`, the next index of a symbol from which the item still has to be removed.
     private readonly List<SymbolWalk> _walks = [];
+
+    // The indexes of the symbols that may contain a single item.
     private readonly Queue<int> _candidates = new();
 
     /// <summary>Gets the number of symbols received so far.</summary>

@@ -6,15 +6,16 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Packs;
 
 /// <summary>
-/// Defers incoming frames and messages that concern archived workflows, until those workflows have been loaded into memory. Nothing in a
-/// deferred frame is acknowledged.
+/// Defers incoming frames (batches of replicated cells) and messages that concern archived workflows, until those workflows have been
+/// loaded from disk. Nothing in a deferred frame is acknowledged. Workflows are looked up by "place", the placement hash that is the first
+/// half of a workflow ID.
 /// </summary>
 internal sealed class ArchiveArrivalGate(TurnContext turn, CellStore store, ArchiveLoader loader, IArchiveUser user)
 {
     /// <summary>
     /// Returns the cells that can be merged now, or null if they must wait. In that case, the message from
     /// <paramref name="createRedelivery"/> is delivered later, unless too many messages are waiting. If <paramref name="trustsContext"/> is
-    /// true, a cell whose write is already in the bucket's context is dropped without loading its archive entry.
+    /// true, a cell whose write the bucket has already seen, according to its causal context, is dropped without loading its archive entry.
     /// </summary>
     public IReadOnlyList<Cell>? FilterOrDefer(
         NodeId from, int bucketNumber, IReadOnlyList<Cell> cells, bool trustsContext, Func<PeerMessage> createRedelivery)

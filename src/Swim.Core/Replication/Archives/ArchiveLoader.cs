@@ -11,13 +11,17 @@ namespace Swim.Core.Replication.Packs;
 /// </summary>
 internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJobRunner jobs, IArchiveUser user)
 {
-    // Concurrent reads are limited, because each result takes memory until its turn.
+    // Concurrent reads are limited, because each result takes memory until the core has handled it.
     private const int RunningMax = 4;
 
     private readonly Queue<Waiter> _waiting = [];
     private readonly Queue<(Func<ReadArchiveEntries?> Choose, Action<ArchiveReadResult?> Then)> _background = [];
     private readonly Queue<(LoadedEntry Pack, long UntilTicks)> _loaded = [];
+
+    // The total size of the inputs that are waiting for a read.
     private long _waitingBytes;
+
+    // The memory that the entries in `_loaded` take, without the large entries (see `TrackBytes`).
     private long _loadedBytes;
     private int _running;
     private int _waitingForMemory;
@@ -48,8 +52,8 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
         TryLoad(places.Distinct().SelectMany(place => store.Find(Buckets.BucketOf(place))?.Archive?.EntriesAt(place) ?? []), bytes, onDone);
 
     /// <summary>
-    /// Does the same for the given archive entries. Entries that are already loaded are read too, because they may be evicted in the
-    /// meantime.
+    /// Does the same for the given archive entries. If any of them has to be read, those that are already loaded are read too, because they
+    /// may be evicted in the meantime.
     /// </summary>
     public bool TryLoad(IEnumerable<ArchiveAddress> addresses, long bytes, Action<bool> onDone)
     {

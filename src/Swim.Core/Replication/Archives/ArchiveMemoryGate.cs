@@ -15,6 +15,8 @@ internal sealed class ArchiveMemoryGate(TurnContext turn, CellStore store, Histo
 
     private readonly List<Waiter> _waiters = [];
     private bool _isRunning;
+
+    // The time when the last job that reserved memory has finished. A waiter's timeout restarts then, because the queue is making progress.
     private long _lastReadTicks;
 
     /// <summary>
@@ -46,7 +48,7 @@ internal sealed class ArchiveMemoryGate(TurnContext turn, CellStore store, Histo
         if (_waiters.FindIndex(waiter => !waiter.IsNeeded() || Fits(waiter) || HasTimedOut(waiter)) is not (>= 0 and var index)) return;
         var next = _waiters[index];
         _waiters.RemoveAt(index);
-        // Even a waiter that reads nothing runs an empty job, so that its callback gets a turn of its own.
+        // Even a waiter that reads nothing runs an empty job, so that its callback is invoked as a separate input and not from this call.
         if (!next.IsNeeded()) Run(new ReadArchiveEntries([], 0), 0, next.Then);
         else if (Fits(next)) Run(next.Job, next.Bytes, next.Then);
         else Run(new ReadArchiveEntries([], 0), 0, _ => next.Then(ArchiveReadResult.OutOfMemory(next.Bytes)));

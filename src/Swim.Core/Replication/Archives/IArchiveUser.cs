@@ -4,7 +4,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Packs;
 
 /// <summary>
-/// Lets the code that loads archived workflows call the layers above replication, without depending on them. The kernel implements it.
+/// Lets the code that loads archived workflows call the layers above replication, without depending on them. <c>ReplicaComponents</c>
+/// implements it.
 /// </summary>
 internal interface IArchiveUser
 {

@@ -8,9 +8,9 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Core.Consensus;
 
 /// <summary>
-/// The entry point of the consensus protocol that gives each run of a workflow method a single journal. It creates the components, routes
-/// their messages, and explains to users why a run is waiting for a quorum. Jobs and flows don't use consensus. See <c>Proposer</c> for the
-/// protocol, and docs/internals/workflow-methods.md.
+/// The entry point of the consensus protocol that gives each run of a workflow method (a workflow written as code) a single journal of its
+/// decisions. It creates the components, routes their messages, and explains to users why a run is waiting for a quorum. Jobs and flows
+/// don't use consensus. See <c>Proposer</c> for the protocol, and docs/internals/workflow-methods.md.
 /// </summary>
 internal sealed class JournalAgreement
 {
@@ -94,7 +94,10 @@ internal sealed class JournalAgreement
         foreach (var leadership in Proposer.BusyIn(bucket)) _voteCollector.RequestVotesAgain(leadership);
     }
 
-    /// <summary>Handles a consensus message or the start of a peer's repair, and ignores any other message.</summary>
+    /// <summary>
+    /// Handles a consensus message or the start of a peer's repair, and ignores any other message. A peer that opens a repair is up again,
+    /// unless it sent the message while it was shutting down.
+    /// </summary>
     public void OnMessage(NodeId from, PeerMessage message)
     {
         if (message is TermAsks asks) _voter.OnVoteRequests(from, asks);

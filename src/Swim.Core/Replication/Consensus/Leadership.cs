@@ -5,8 +5,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Consensus;
 
 /// <summary>
-/// The stages through which a planner passes to lead the journal of one run. A term (a ballot, in Paxos) gives one planner the right to
-/// append entries.
+/// The stages through which a planner, the node that drives a workflow method's run, passes to lead that run's journal. A term (a ballot,
+/// in Paxos) gives one planner the right to append entries.
 /// </summary>
 internal enum LeadershipStage : byte
 {
@@ -55,7 +55,9 @@ internal sealed class Leadership(WorkflowCells root)
     /// <summary>The highest serial that a quorum has confirmed. It never exceeds <c>Serial</c>.</summary>
     public long CommittedSerial { get; set; }
 
-    /// <summary>The latest vote of each other owner in this term.</summary>
+    /// <summary>
+    /// The latest vote of each other owner in this term, and whether that owner had every entry that was committed on earlier hash rings.
+    /// </summary>
     public SortedList<NodeId, (TermVote Vote, bool HasCaughtUp)> Votes { get; } = [];
 
     /// <summary>
@@ -73,7 +75,7 @@ internal sealed class Leadership(WorkflowCells root)
     /// <summary>No new term is started before this time, so that two planners don't keep outbidding each other.</summary>
     public long PausedUntilTicks { get; set; } = long.MinValue;
 
-    /// <summary>The ID of the entry in which the method has finished, if this planner has appended one.</summary>
+    /// <summary>The ID of the entry in which the method has finished, or 0 if this planner hasn't appended one.</summary>
     public ulong FinalEntryId { get; set; }
 
     /// <summary>True while the waiters are being notified. A waiter may request another confirmation, which must not recurse.</summary>

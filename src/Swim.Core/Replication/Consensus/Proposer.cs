@@ -178,6 +178,7 @@ internal sealed class Proposer(
     // Takes the run through as many stages as its votes allow. With a single owner, all of them complete in one call.
     private void Advance(Leadership leadership)
     {
+        // `HasLostKey` means that another run with the same key has started, so this run never can.
         if (IsNoLongerPlanned(leadership) || leadership.Root.HasLostKey)
         {
             Remove(leadership);
@@ -238,6 +239,8 @@ internal sealed class Proposer(
     {
         var method = leadership.Root.Method!;
         var replica = new RunReplica(leadership.Root);
+
+        // `IsBehind` means that an entry is known to be committed but hasn't arrived here.
         if (voteCollector.HighestConfirmedSerial(leadership) == 0 || (method.Journal.IsBehind && !leadership.Root.IsForceCancelled))
             voteCollector.FetchFromVoters(leadership);
         else if (replica.IsOutranked) leadership.Resign(leadership.Term);
@@ -246,6 +249,8 @@ internal sealed class Proposer(
         {
             leadership.Stage = LeadershipStage.Opening;
             method.Invalidate();
+
+            // The empty entry gets a unique ID from the timestamp and this node's ID.
             WriteEntry(leadership, method.Chain.Head, StableHash.Of(writes.NextTimestamp().Value, turn.Self.Value), Blob.Of(default));
         }
         if (Assertions.Enabled)
@@ -319,7 +324,7 @@ internal sealed class Proposer(
                 "a planner commits only an entry of its own term");
         }
 
-        // Each term has its own register, so that if the journal ever forks, both branches can be detected.
+        // Each term and writer ID (part `C` of the key) has its own cell, so that if the journal ever forks, both branches can be detected.
         writes.Write(new CellKey(leadership.Root.Id, CellKind.FirmEntry, leadership.Term.Key with { C = store.Writer }),
             CommittedEntry.Encode(leadership.Tail!));
         leadership.PendingTailSerial = null;

@@ -4,9 +4,9 @@ using Swim.Core.Replication;
 namespace Swim.Core.Consensus;
 
 /// <summary>
-/// Determines how many home owners must confirm a write to a workflow method's journal. Normally that is a majority. In a two-member
-/// cluster, one node is enough while its partner is shut down gracefully, so that runs continue during a deployment. See "One of two" in
-/// docs/internals/workflow-methods.md.
+/// Determines how many of a bucket's home owners (its regular replicas) must confirm a write to a workflow method's journal. Normally that
+/// is a majority. In a two-member cluster, one node is enough while its partner, the other member, is shut down gracefully, so that runs
+/// continue during a deployment. See "One of two" in docs/internals/workflow-methods.md.
 /// </summary>
 internal sealed class QuorumPolicy(TurnContext turn)
 {

@@ -9,9 +9,10 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Core.Consensus;
 
 /// <summary>
-/// A view of this node's replica of a workflow method run, with the values that consensus compares: the highest term, the journal's head
-/// and the writes seen. Several runs can be submitted with the same key, and are then rivals. Until one of them has a committed entry, they
-/// are treated as one run, so that only one can start.
+/// A view of this node's replica of a workflow method run, with the values that consensus compares: the highest Paxos term, the journal's
+/// head (its last entry) and the writes seen. A <c>Dot</c> identifies a write by its writer and sequence number. Several runs can be
+/// submitted with the same key, and are then rivals. Until one of them has a committed entry, they are treated as one run, so that only one
+/// can start.
 /// </summary>
 internal readonly struct RunReplica(WorkflowCells root)
 {
@@ -44,7 +45,8 @@ internal readonly struct RunReplica(WorkflowCells root)
 
     /// <summary>
     /// Returns, for each writer of the run, the last write that this node has seen. Sequence numbers count per bucket, so the result also
-    /// covers the run's children. Other nodes' writes beyond a gap are left out, because repair may never close that gap.
+    /// covers the run's children. Other nodes' writes that follow a missing sequence number are left out, because repair may never close
+    /// that gap.
     /// </summary>
     public List<Dot> SeenWrites(ulong localWriter)
     {

@@ -7,7 +7,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Consensus;
 
 /// <summary>
-/// A planner's request for a vote on one run. It asks an owner to confirm that it has the planner's writes and knows no higher term. See
+/// A planner's request for a vote on the journal of one workflow method run. The planner is the node that drives the run, and a term is its
+/// Paxos ballot. The request asks an owner of the run to confirm that it has the planner's writes and knows no higher term. See
 /// <c>Proposer</c> for the protocol.
 /// </summary>
 /// <param name="Run">The ID of the run.</param>
@@ -41,8 +42,11 @@ internal sealed record TermAsk(WorkflowId Run, EntryRank Tail, long Serial, IRea
 /// <param name="Run">The ID of the run.</param>
 /// <param name="Term">The highest term that the owner knows.</param>
 /// <param name="Serial">The serial of the request, or 0 in a rejection.</param>
-/// <param name="Head">The rank of the head of the owner's journal.</param>
-/// <param name="Writes">The writes that the owner has for the run. A new planner must fetch them before the vote counts.</param>
+/// <param name="Head">The term and number of the last entry in the owner's journal.</param>
+/// <param name="Writes">
+/// The writes that the owner has for the run. A new planner must fetch them before the vote counts. The list is empty in a rejection, and
+/// once the planner has an entry in its term.
+/// </param>
 internal sealed record TermVote(WorkflowId Run, Term Term, long Serial, EntryRank Head, IReadOnlyList<Dot> Writes)
 {
     private const int Fields = 8;

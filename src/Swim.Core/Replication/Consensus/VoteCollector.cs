@@ -7,8 +7,8 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Consensus;
 
 /// <summary>
-/// Sends a planner's vote requests to the other owners of a workflow method's run, and counts their votes. Each request has a serial
-/// number, and a vote confirms all requests up to its serial. See <c>Proposer</c> for the protocol.
+/// Sends the Paxos vote requests of a planner, the node that drives a workflow method's run, to the run's other owners, and counts their
+/// votes. Each request has a serial number, and a vote confirms all requests up to its serial. See <c>Proposer</c> for the protocol.
 /// </summary>
 internal sealed class VoteCollector(
     TurnContext turn, CellStore store, VoterCatchUp catchUp, QuorumPolicy quorums, Voter voter, Repairer repairer)
@@ -62,7 +62,8 @@ internal sealed class VoteCollector(
     }
 
     /// <summary>
-    /// Returns the highest serial that a quorum has confirmed, or 0. The quorum must include a voter that has caught up with earlier rings.
+    /// Returns the highest serial that a quorum has confirmed, or 0. The quorum must include a voter that has caught up, which means that
+    /// it has every entry that was committed on earlier hash rings.
     /// </summary>
     public long HighestConfirmedSerial(Leadership leadership)
     {

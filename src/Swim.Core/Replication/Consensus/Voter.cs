@@ -7,9 +7,9 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Core.Consensus;
 
 /// <summary>
-/// The acceptor of the consensus protocol for workflow method journals (see <c>Proposer</c>). It runs on each home owner, and responds to a
-/// planner's vote requests. It has no state of its own: terms and entries are cells, and the kernel sends a vote only after those cells are
-/// on disk.
+/// The Paxos acceptor for the journals of workflow methods (see <c>Proposer</c>). It runs on each home owner (regular replica) of a run,
+/// and responds to the vote requests of the run's planner. It has no state of its own: terms (ballots) and entries are replicated cells,
+/// and the kernel sends a vote only after those cells are on disk.
 /// </summary>
 internal sealed class Voter(TurnContext turn, CellStore store, VoterCatchUp catchUp, Repairer repairer, Predicate<int> isComplete)
 {
@@ -42,6 +42,8 @@ internal sealed class Voter(TurnContext turn, CellStore store, VoterCatchUp catc
         using var workScope = root.BeginWorkScope();
         var replica = new RunReplica(root);
         var term = replica.Term;
+
+        // A rejection reports only the higher term. It has the serial 0, no head and no writes.
         if (term.CompareTo(request.Tail.Term) > 0) return new TermVote(request.Run, term, 0, default, []);
 
         var hasEntry = request.Tail.Number > 0;

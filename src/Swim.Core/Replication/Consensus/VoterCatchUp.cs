@@ -99,6 +99,9 @@ internal sealed class VoterCatchUp(TurnContext turn, CellStore store, Repairer r
         var leavers = placement.OtherHolders.Where(id => placement.Find(id)!.Meta.IsLeaving && _repairedPeers.Contains(id))
             .Except(placement.Map.Members.ToArray().Select(static member => member.Id)).ToList();
         var members = placement.OtherHolders.Except(leavers).Order().Select(id => (id, OwnerCount));
+
+        // The first argument is `HasCaughtUp`. The last is `FormerMembers`, which includes the leaving members that can't vote anymore
+        // because they are off the ring.
         return new VoterRoll(placement.OtherHolders.Any(), [.. members], [.. placement.LeftMembers.Concat(leavers).Order()]);
     }
 

@@ -12,11 +12,16 @@ namespace Swim.Core.Replication.Collection;
 /// </summary>
 internal static class EarlierUseChildren
 {
-    /// <summary>Returns true if the child is older than its top-level workflow by more than the grace period.</summary>
+    /// <summary>
+    /// Returns true if the child is older than its top-level workflow by more than the grace period, which is the minimum time between a
+    /// deletion and the next use of the key.
+    /// </summary>
     public static bool IsFromEarlierUse(TurnContext turn, WorkflowCells child)
     {
         if (!child.MayHave(CellKind.Lineage)) return false;
         var keyFreeFromMs = child.Created.PhysicalMs + (long)turn.Settings.Forgetting.Grace.TotalMilliseconds;
+
+        // `WriterId.TimeOf(0)` is the earliest time at which any node can have written, so an earlier timestamp is invalid.
         if (keyFreeFromMs >= turn.Now.WallMs || child.Created < WriterId.TimeOf(0)) return false;
         // A root with a timestamp in the future indicates a wrong clock, not a later use.
         return LineageRootOf(child) is { } id && KeyedRootOf(child.OwningBucket!, id) is { Created.PhysicalMs: var rootMs }
@@ -26,15 +31,18 @@ internal static class EarlierUseChildren
     /// <summary>Returns the top-level workflow of a workflow, or null if it is unknown or has no key.</summary>
     public static WorkflowCells? KeyedRootOf(Bucket bucket, WorkflowId id)
     {
+        // Schedules are stored like workflows. A fixed value in the second half of the ID (`Content`) marks them.
         if (id.Content == ScheduleCommand.Content || bucket.Find(id) is not { Submission: not null } cells) return null;
         var root = LineageRootOf(cells) is { } lineageRoot ? bucket.Find(lineageRoot) : cells;
         return root is { Submission.Key.Length: > 0 } ? root : null;
     }
 
-    /// <summary>Quarantines the children, which must all be in one bucket.</summary>
+    /// <summary>Quarantines the children, which keeps them on disk but hides them. They must all be in one bucket.</summary>
     public static void Quarantine(TurnContext turn, CellStore store, List<WorkflowCells> children)
     {
         if (children.Count == 0) return;
+
+        // The record neither raises the low-water mark nor drops tombstones. Its last argument lists the workflows to quarantine.
         store.Purge(new PurgeRecord(children[0].Bucket, HlcTimestamp.Zero, [], children.ConvertAll(static child => child.Id)));
         foreach (var child in children) turn.Outbox.Notify(new WorkflowSetAside(child.Id));
     }

@@ -14,8 +14,8 @@ namespace Swim.Core.Replication.Collection;
 
 /// <summary>
 /// Deletes expired workflows in a way that keeps them from coming back. Replicas only merge, so simply dropping a workflow would let any
-/// other replica restore it. The collector visits all buckets in a continuous round, a few on each tick. See "Deletion" in
-/// docs/internals/state.md.
+/// other replica restore it. The collector visits all buckets in a continuous round, a few on each tick. The grace period is the minimum
+/// time for which a deletion is remembered. See "Deletion" in docs/internals/state.md.
 /// </summary>
 /// <remarks>
 /// The protocol has these steps:
@@ -60,6 +60,8 @@ internal sealed class GarbageCollector(
     private readonly Horizon _horizon = new(turn);
     private readonly SortedSet<int> _expeditedBuckets = [];
     private readonly SortedDictionary<int, HlcTimestamp> _offeredMarksByBucket = [];
+
+    // The wall-clock time of the first placement, or 0 before it.
     private long _startedMs;
     private long _lastHorizonMs;
     private long _lastVisitTicks;
@@ -74,6 +76,7 @@ internal sealed class GarbageCollector(
 
     public Horizon Horizon => _horizon;
 
+    /// <summary>Knows whether two separate clusters have joined, which suspends the low-water marks from before the join.</summary>
     private ClusterOriginTracker Origins => store.System.Origins;
 
     /// <summary>The time that one round over all buckets takes.</summary>
@@ -125,6 +128,8 @@ internal sealed class GarbageCollector(
         if (store.Find(bucketNumber) is not { HasLowWaterMark: false } bucket || !turn.Placement.Map.IsHomeOwner(bucketNumber, turn.Self))
             return;
         if (!bucket.Context.Covers(senderContext)) return;
+
+        // With empty lists of tombstones and workflows, the record only raises the low-water mark.
         store.Purge(new PurgeRecord(bucketNumber, lowWaterMark, [], []));
     }
 
@@ -140,7 +145,10 @@ internal sealed class GarbageCollector(
     /// </summary>
     public void Expedite(int bucket) => _expeditedBuckets.Add(bucket);
 
-    /// <summary>Updates the horizon, and visits the expedited buckets and the next few buckets of the round.</summary>
+    /// <summary>
+    /// Updates the horizon, and visits the expedited buckets and the next few buckets of the round. <c>isComplete</c> tells whether this
+    /// node has a complete replica of a bucket.
+    /// </summary>
     public void OnTick(Func<int, bool> isComplete)
     {
         if (!readiness.IsReady) return;
@@ -257,8 +265,8 @@ internal sealed class GarbageCollector(
         return due.Count;
     }
 
-    // The first run of a chain (continue-as-new) must stay while the newest run exists. A write restarts its retention, so that it isn't
-    // loaded in every round.
+    // A workflow that continues as new forms a chain of runs. The first run holds the key, so it must stay while the newest run exists. A
+    // write restarts its retention, so that it isn't loaded in every round.
     private void ExtendRetention(WorkflowCells first) =>
         writes.Write(new CellKey(first.Id, CellKind.Successor, SuccessorLink.Newest), first.NewestRun!.Encode());
 
@@ -280,7 +288,8 @@ internal sealed class GarbageCollector(
         CollectedCount++;
     }
 
-    // The tombstone gets the timestamp of the schedule's deletion, so that it loses against exactly the same saves as that deletion does.
+    // The tombstone gets the timestamp of the schedule's deletion instead of the current time. A schedule that was saved again after the
+    // deletion therefore still wins against it.
     private void CollectSchedule(WorkflowCells cells)
     {
         var tombstone = new TombstoneValue(ScheduleVersions.SavedAt(cells), WorkflowState.Cancelled);
@@ -311,6 +320,8 @@ internal sealed class GarbageCollector(
         if (ageMs <= retentionMs || cells.Run is not { } run || !run.Outcome.IsTerminal()) return false;
         // The workflow is the only record of a compensation that has failed.
         if (run.Effects?.Counts.Failed > 0) return false;
+
+        // A run whose journal has forked is kept until a forced cancellation resolves the fork.
         if (cells.IsHaltedByFork) return false;
         var lastWrite = cells.All.Max(static cell => cell.Timestamp);
         if (nowMs - lastWrite.PhysicalMs <= retentionMs) return false;

@@ -8,9 +8,10 @@ namespace Swim.Core.Replication.Collection;
 /// workflow submitted before the horizon is known here, even if some member was cut off.
 /// </summary>
 /// <remarks>
-/// For each other member that hasn't left, whether up or down, the class records the time of the last complete repair. The horizon is the
-/// earliest of those times minus the hint TTL, and at most the current time minus the grace period. It is kept only in memory, so after a
-/// start or a ring change every member must be repaired with again.
+/// For each other member that hasn't left, whether up or down, the class records the time of the last complete repair (anti-entropy
+/// exchange). The horizon is the earliest of those times minus <c>HintTtl</c>, which is the time that a node has to return writes that it
+/// stored for an unavailable owner. It is at most the current time minus the grace period for which deletions are remembered. It is kept
+/// only in memory, so after a start or a ring change every member must be repaired with again.
 /// </remarks>
 internal sealed class Horizon(TurnContext turn)
 {

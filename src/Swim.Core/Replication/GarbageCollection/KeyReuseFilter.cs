@@ -12,9 +12,10 @@ namespace Swim.Core.Replication.Collection;
 /// <c>LowWaterMarkCheck</c> passes each received frame through this filter.
 /// </summary>
 /// <remarks>
-/// A node that has the later use skips the cells of the earlier use, and marks their writes as seen. A node that still has the earlier use
-/// concludes from this that its workflow was deleted, and quarantines it. The uses are told apart by their age, because a key stays
-/// reserved for the grace period after a deletion. See "A key can be reused after deletion" in docs/internals/state.md.
+/// A node that has the later use skips the cells of the earlier use, and marks their writes as seen in its context (the set of writes that
+/// it has seen). A node that still has the earlier use concludes from this that its workflow was deleted, and quarantines it, which keeps
+/// it on disk but hides it. The uses are told apart by their age, because a key stays reserved for the grace period after a deletion. See
+/// "A key can be reused after deletion" in docs/internals/state.md.
 /// </remarks>
 internal sealed class KeyReuseFilter(TurnContext turn, CellStore store, Predicate<NodeId> hasRepairedWith)
 {
@@ -78,9 +79,13 @@ internal sealed class KeyReuseFilter(TurnContext turn, CellStore store, Predicat
     {
         var id = RootOf(cells);
         var kept = cells.Where(cell => !IsReplaced(sender, bucket, id, cell));
+
+        // Only a push has a writer. The rest of this method concerns repair pages.
         if (frame.Writer != 0) return kept;
 
         var stream = (sender, bucket.Number);
+
+        // The condition also removes the entry, which is added again below if the workflow continues on the next page.
         var isContinuation = _splitWorkflowByStream.GetValueOrDefault(stream) == cells.Key && _splitWorkflowByStream.Remove(stream);
         if (!isContinuation && !cells.Any(cell => cell.Key.Kind == CellKind.Definition && IsReplaced(sender, bucket, id, cell)))
             return cells;
@@ -119,8 +124,9 @@ internal sealed class KeyReuseFilter(TurnContext turn, CellStore store, Predicat
         written < CompleteUntil(sender, bucket)
         && !store.System.Origins.HasJoinAfter(HlcTimestamp.From(later.Created.PhysicalMs - GraceMs, 0));
 
-    // Returns the time before which this node has seen all of the sender's writes. A new owner may have no low-water mark, but its horizon
-    // gives the same guarantee for the members that it knows.
+    // Returns the time before which this node has seen all of the sender's writes. That is the bucket's low-water mark. A new owner may
+    // have no mark, but its garbage collection horizon, which follows from completed repairs, gives the same guarantee for the members that
+    // it knows.
     private HlcTimestamp CompleteUntil(NodeId sender, Bucket bucket)
     {
         var lowWaterMark = store.System.Origins.LowWaterMarkOf(bucket);
@@ -164,6 +170,8 @@ internal sealed class KeyReuseFilter(TurnContext turn, CellStore store, Predicat
         var kept = tree.FindAll(cells => cells.All.All(IsLater));
         var earlier = tree.Except(kept).ToList();
         var later = earlier.SelectMany(static cells => cells.All).Where(IsLater).ToList();
+
+        // The record neither raises the low-water mark nor drops tombstones. Its last argument lists the workflows to quarantine.
         store.Purge(new PurgeRecord(bucket.Number, HlcTimestamp.Zero, [], [.. earlier.Select(static cells => cells.Id)]));
         foreach (var cells in earlier) turn.Outbox.Notify(new WorkflowSetAside(cells.Id));
 

@@ -50,6 +50,8 @@ internal sealed class LowWaterMarkCheck(TurnContext turn, CellStore store, Predi
         foreach (var cells in frame.Cells.GroupBy(static cell => cell.Key.Workflow)) evaluation.Evaluate([.. cells]);
         Respond(from, bucket, evaluation);
         HasRejectedCells |= !evaluation.MayMarkSeen;
+
+        // Without a writer, a sequence range or a context, the frame marks no write as seen.
         if (!evaluation.MayMarkSeen) return new DeltaFrame(frame.Bucket, 0, 0, 0, evaluation.Accepted, null);
         return evaluation.Accepted.Count == frame.Cells.Count ? frame : frame with { Cells = evaluation.Accepted };
     }
@@ -89,9 +91,10 @@ internal sealed class LowWaterMarkCheck(TurnContext turn, CellStore store, Predi
         ScheduleVersions.IsSchedule(tombstone.Key.Workflow) ? written > tombstone.Timestamp
         : written.PhysicalMs - tombstone.Timestamp.PhysicalMs > grace.TotalMilliseconds;
 
-    // Restamping can move a tombstone and the next use of its key to the same moment, so only a context still shows their order. If a node
-    // has seen the deletion and stores a different submission, it accepted that submission after it had dropped the tombstone. But a
-    // submission that is much older than the tombstone is a duplicate of the deleted workflow, from an old copy of a data directory.
+    // An operator can move timestamps back (`swim log restamp`), so that a tombstone and the next use of its key get the same time. Only a
+    // causal context then shows their order. If a node has seen the deletion and stores a different submission, it accepted that submission
+    // after it had dropped the tombstone. But a submission that is much older than the tombstone is a duplicate of the deleted workflow,
+    // from an old copy of a data directory.
     private static bool FollowsDeletion(HlcTimestamp submitted, Cell tombstone, DotContext? seenByHolder, TimeSpan grace) =>
         seenByHolder?.Contains(tombstone.Dot) == true && !ScheduleVersions.IsSchedule(tombstone.Key.Workflow)
         && tombstone.Timestamp.PhysicalMs - submitted.PhysicalMs <= grace.TotalMilliseconds
@@ -143,6 +146,8 @@ internal sealed class LowWaterMarkCheck(TurnContext turn, CellStore store, Predi
         public List<Cell> Accepted { get; } = [];
         public List<Cell> Tombstones { get; } = [];
         public List<WorkflowId> Rejected { get; } = [];
+
+        /// <summary>False if some cell must be offered again, so that none of the frame's writes may be marked as seen.</summary>
         public bool MayMarkSeen { get; private set; } = true;
 
         public void Evaluate(IReadOnlyList<Cell> cells)
@@ -173,6 +178,7 @@ internal sealed class LowWaterMarkCheck(TurnContext turn, CellStore store, Predi
                 ? stored
                 : null;
 
+        // Returns true for a tombstone of an earlier use of the key, which must not delete the workflow that is stored here.
         private bool IsOfEarlierUse(Cell cell) => cell.Key.Kind == CellKind.Tombstone
             && FindWithKnownAge(cell.Key.Workflow) is { } stored
             && (Outlives(ScheduleVersions.SavedAt(stored), cell, grace) || FollowsDeletion(stored.Created, cell, bucket.Context, grace)

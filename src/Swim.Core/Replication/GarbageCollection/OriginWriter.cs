@@ -9,13 +9,15 @@ namespace Swim.Core.Replication.Collection;
 
 /// <summary>
 /// Writes the system cells from which <see cref="ClusterOriginTracker"/> detects that two separate clusters have joined. That matters for
-/// garbage collection, because each cluster's low-water marks would otherwise reject the other cluster's old work as deleted. An origin
-/// cell lists the members of one cluster, so two origins without a common member reveal a join.
+/// garbage collection. A low-water mark makes a node reject unknown workflows that are older than the mark as deleted, so each cluster
+/// would otherwise reject the other cluster's old work. An origin cell lists the members of one cluster, so two origins without a common
+/// member reveal a join.
 /// </summary>
 /// <remarks>
-/// A cluster gets its origin once it has work that is half a grace period old. No mark rejects younger work, so a node that was briefly
-/// alone can join without suspending any mark. The members of an origin are recorded before another cluster's members can be among them,
-/// and are written later, when the node may write. See "A join of two clusters suspends the marks" in docs/internals/state.md.
+/// A cluster gets its origin once it has work that is older than half of the grace period, the time for which deletions are remembered. No
+/// mark rejects younger work, so a node that was briefly alone can join without suspending any mark. The members of an origin are recorded
+/// before another cluster's members can be among them, and are written later, when the node may write. See "A join of two clusters suspends
+/// the marks" in docs/internals/state.md.
 /// </remarks>
 internal sealed class OriginWriter(TurnContext turn, CellStore store, CellWriter writes, Readiness readiness)
 {
@@ -31,6 +33,7 @@ internal sealed class OriginWriter(TurnContext turn, CellStore store, CellWriter
 
     private bool WritesOrigins => turn.Settings.Level >= LanguageLevel.OfLongOperation;
 
+    // The live peers that have a lower ID and can write origins. They get the first chance to write.
     private IEnumerable<NodeId> EarlierWriters =>
         turn.Placement.LivePeers.Where(peer => peer < turn.Self && turn.Placement.LevelOf(peer) >= LanguageLevel.OfLongOperation);
 
@@ -90,7 +93,8 @@ internal sealed class OriginWriter(TurnContext turn, CellStore store, CellWriter
 
     private static IEnumerable<NodeId> MembersOf(Placement placement) => placement.OtherHolders.Concat(placement.LeftMembers);
 
-    // A new member may receive old work before it receives the system bucket, which has the origin.
+    // Returns true if this node would have received the origin if there were one. A new member may receive old work before it receives the
+    // system bucket, which has the origin.
     private bool WouldKnowOrigin(Placement placement) => readiness.HasExchanged || !placement.OtherHolders.Any();
 
     // Members write one second apart, in the order of their IDs, because one origin cell is enough and each cell stays forever.

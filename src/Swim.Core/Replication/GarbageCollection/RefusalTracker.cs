@@ -8,9 +8,10 @@ using Swim.Core.Runs;
 namespace Swim.Core.Replication.Collection;
 
 /// <summary>
-/// Tracks which other home owners have rejected this node's workflows as already deleted (see <c>LowWaterMarkCheck</c>). A workflow is
-/// quarantined, which keeps it on disk but hides it, only if every other home owner rejects it. One owner's low-water mark may be wrong, so
-/// a single rejection isn't enough if there are more owners. The state is kept only in memory, because owners repeat their rejections.
+/// Tracks which other home owners (regular replicas) have rejected this node's workflows as already deleted (see <c>LowWaterMarkCheck</c>).
+/// A workflow is quarantined, which keeps it on disk but hides it, only if every other home owner rejects it. One owner's record of what
+/// was deleted may be wrong, so a single rejection isn't enough if there are more owners. The state is kept only in memory, because owners
+/// repeat their rejections.
 /// </summary>
 internal sealed class RefusalTracker(TurnContext turn, CellStore store, InitialSync initialSync, Predicate<NodeId> hasRepairedWith)
 {
@@ -20,7 +21,8 @@ internal sealed class RefusalTracker(TurnContext turn, CellStore store, InitialS
     /// <summary>The number of workflows that were quarantined on this node since startup.</summary>
     public long QuarantinedCount => store.QuarantinedCount;
 
-    // Rejections are ignored for a grace period after two clusters have joined, because the rejecting owner may not know of the join yet.
+    // When two separate clusters join, each may mistake the other's old workflows for deleted ones. Rejections are ignored for the grace
+    // period after a join, because the rejecting owner may not know of the join yet.
     private bool IsJoining => store.System.Origins.HasJoinAfter(GraceAgo);
 
     private HlcTimestamp GraceAgo =>
@@ -34,8 +36,8 @@ internal sealed class RefusalTracker(TurnContext turn, CellStore store, InitialS
         // A rejection has only the workflow's ID, and may arrive after a later use of the key has replaced the rejected workflow.
         var stored = refused.Workflows.Where(id => bucket.Find(id) is { } cells && !MayBeLaterUse(cells)).Distinct().ToList();
         foreach (var id in stored) refusals[id] = (ScheduleVersions.SavedAt(bucket.Find(id)!), [.. RefusersOf(id).Union([from])]);
-        // The rejecting owner may belong to another cluster. Only a completed repair brings that cluster's origin, which would reveal the
-        // join.
+        // The rejecting owner may belong to another cluster. Only a completed repair brings that cluster's origin (the record of its
+        // members), which would reveal the join.
         var otherOwners = OtherOwners(refused.Bucket);
         var isSameCluster = otherOwners.TrueForAll(hasRepairedWith) && HasSameOrigins(refused);
         var toQuarantine = isSameCluster ? stored.FindAll(id => otherOwners.TrueForAll(refusals[id].By.Contains)) : [];
@@ -118,6 +120,8 @@ internal sealed class RefusalTracker(TurnContext turn, CellStore store, InitialS
         var roots = refused.ToHashSet();
         var workflows = store.Find(bucket)!.Workflows.Where(cells => roots.Contains(cells.Id) || roots.Contains(cells.RootId))
             .Select(static cells => cells.Id).ToList();
+
+        // The record neither raises the low-water mark nor drops tombstones. Its last argument lists the workflows to quarantine.
         store.Purge(new PurgeRecord(bucket, HlcTimestamp.Zero, [], workflows));
         foreach (var id in workflows) turn.Outbox.Notify(new WorkflowSetAside(id));
     }

@@ -7,19 +7,21 @@ using Swim.Core.Replication.Repair;
 namespace Swim.Core.Replication.Handoff;
 
 /// <summary>
-/// Hands off the buckets that this node stores but shouldn't, and then drops them. A node has such buckets as a former owner, as a stand-in
-/// whose home owners are back, or because a node with a different ring sent it cells.
+/// Hands off the buckets that this node stores but shouldn't to their home owners, which the hash ring assigns to them, and then drops
+/// them. A node has such buckets as a former owner, as a stand-in that covered for home owners that are back now, or because a node with a
+/// different ring sent it cells.
 /// </summary>
 /// <remarks>
 /// There is no coordinator. The node that holds the bucket drives these steps for each home owner:
 /// <list type="number">
 /// <item><c>OnTick</c> finds the buckets that this node shouldn't store, and sends <c>HandoffOffer</c> to their home owners that are
 /// up.</item>
-/// <item>On the owner, <c>OnOffer</c> responds with <c>HandoffAnswer</c>. It has the digest and causal context of the owner's durable copy,
-/// and says whether the sender considers itself a home owner.</item>
+/// <item>On the owner, <c>OnOffer</c> responds with <c>HandoffAnswer</c>. It has the digest and causal context (the set of writes seen) of
+/// the owner's durable copy, and says whether that node considers itself a home owner.</item>
 /// <item><c>OnAnswer</c> compares the copies. If the owner is missing something, <c>SendMissingCells</c> sends it as <c>RepairCells</c> and
 /// repeats the offer. If that is more than a page, a <c>RepairNudge</c> makes the owner fetch it.</item>
-/// <item>If the owner has everything, <c>OnAnswer</c> records the bucket's current signature as that owner's acknowledgment.</item>
+/// <item>If the owner has everything, <c>OnAnswer</c> records the bucket's current signature, a hash of its cells and context, as that
+/// owner's acknowledgment.</item>
 /// <item>When all home owners have acknowledged, <c>TryDrop</c> drops the cells and the context in one log record.</item>
 /// </list>
 /// <para>The invariants are:</para>
@@ -234,7 +236,8 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
 
     private bool IsOnAllOwners(Bucket bucket)
     {
-        // An empty bucket has only its low-water mark to pass on, which isn't worth waiting for an owner that is down.
+        // An empty bucket has only its low-water mark to pass on, which keeps deleted workflows from returning. That isn't worth waiting
+        // for an owner that is down.
         if (IsEmpty(bucket)) return !bucket.HasLowWaterMark || UnackedOwners(bucket).TrueForAll(turn.Placement.IsDown);
         // If the ring has no members, no other node can have the bucket.
         var ownerCount = turn.Placement.Map.HomeOwners(bucket.Number).Length;
@@ -294,6 +297,7 @@ internal sealed class Handoff(TurnContext turn, CellStore store, CellSupplier su
         // The number of the offer that awaits a response, or 0.
         public long Request { get; set; }
         public long? OfferedTicks { get; set; }
+        // True if the missing cells were sent, or the owner was told to fetch them, since the last periodic offer.
         public bool HasSentCells { get; set; }
 
         // True if repair has sent the owner what it was missing since the last offer.

@@ -11,8 +11,9 @@ using Swim.Core.Replication.Writers;
 namespace Swim.Core.Replication.Push;
 
 /// <summary>
-/// The single entry point for cells from other nodes, whether they arrive by push (see <c>ReplicationAcks</c>), gossip or repair. It
-/// validates the cells, checks their timestamps, filters out deleted workflows and retired writer IDs, and merges the rest into the store.
+/// The single entry point for cells from other nodes, whether they arrive by push (see <c>ReplicationAcks</c>), gossip or repair. Cells
+/// arrive in frames, which can also carry the sender's context: the writes that it has seen from each writer ID. This class validates the
+/// cells, checks their timestamps, filters out deleted workflows and retired (obsolete) writer IDs, and merges the rest into the store.
 /// </summary>
 /// <remarks>
 /// A frame whose timestamps are at most <see cref="HybridLogicalClock.AcceptAheadMs"/> in the future is merged. Up to
@@ -58,8 +59,8 @@ internal sealed class FrameIntake(
     public bool HasRejectedCells => _lowWaterMarkCheck.HasRejectedCells;
 
     /// <summary>
-    /// Returns how far the latest frame's context had seen a retired writer whose entry wasn't learned. This node has all of that writer's
-    /// cells that the sender has, so it can acknowledge that far.
+    /// Returns the sequence number up to which the latest frame's context had seen a retired writer ID that wasn't added to the local
+    /// context, or 0. This node has all of that writer's cells that the sender has, so it can acknowledge that far.
     /// </summary>
     public ulong SkippedUpTo(ulong writer) => _retiredWriterFilter.SkippedUpTo(writer);
 
@@ -81,6 +82,8 @@ internal sealed class FrameIntake(
         DotContext? senderContext = null)
     {
         var (cells, latest) = FilterWellFormed(frame.Cells, frame.Bucket);
+
+        // `Witness` also advances the local clock to `latest` if it accepts that timestamp.
         var skew = store.Clock.Witness(clock.ClusterNow, latest);
         if (skew == SkewVerdict.Hold) _futureFrames.Add(from, createRedelivery?.Invoke() ?? new PushCells([frame]), frame, latest);
         if (skew == SkewVerdict.Refuse) RejectTooFarAhead(cells.MaxBy(static cell => cell.Timestamp)!);

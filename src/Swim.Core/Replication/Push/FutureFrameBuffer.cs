@@ -6,9 +6,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Push;
 
 /// <summary>
-/// Buffers received frames whose timestamps are slightly in the future, until they are due. The writes of a sender with a fast clock are
-/// then delayed instead of lost. The buffer is bounded in count and size. A frame that doesn't fit is dropped and counted, and repair
-/// delivers it later.
+/// Buffers received frames (batches of replicated cells) whose timestamps are slightly in the future, until they are due. The writes of a
+/// sender with a fast clock are then delayed instead of lost. The buffer is bounded in count and size. A frame that doesn't fit is dropped
+/// and counted, and repair delivers it later.
 /// </summary>
 internal sealed class FutureFrameBuffer
 {

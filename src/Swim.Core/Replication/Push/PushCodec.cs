@@ -9,8 +9,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Replication.Push;
 
 /// <summary>
-/// Defines the wire format of the messages that spread new writes, and of memory reports. Fields that are added with <c>Then</c> are
-/// optional, and are sent only to nodes of the given language level. See <c>ReplicationAcks</c> for the push protocol.
+/// Defines the wire format of the messages that spread new writes, and of memory reports. The first argument of each <c>WireForm</c> is its
+/// number of required fields. Fields that are added with <c>Then</c> are optional, and are sent only to nodes of the given language level
+/// (feature version). See <c>ReplicationAcks</c> for the push protocol.
 /// </summary>
 internal static class PushCodec
 {

@@ -8,7 +8,8 @@ namespace Swim.Core.Replication.Push;
 
 /// <summary>
 /// Pushes this node's writes to the other owners, and tracks which writes each owner has on disk. Durability levels and garbage collection
-/// rely on that knowledge.
+/// rely on that knowledge. A bucket's home owners are its regular replicas. Its acting owners are the home owners that are up, plus
+/// temporary stand-ins if too few are.
 /// </summary>
 /// <remarks>
 /// Each write has the node's writer ID, and a sequence number that counts within its bucket. The push protocol has these steps:
@@ -40,7 +41,8 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
     // This set has the peers that have acknowledged anything since the last call of `TakeSilentPeers`.
     private readonly HashSet<NodeId> _recentlyAckedPeers = [];
 
-    // Exactly the keys of _progress where Answered < Sent. Timeout checks scan these few instead of every bucket.
+    // This set has exactly the keys of `_progress` for which `Answered` is less than `Sent`. Timeout checks scan these few instead of every
+    // bucket.
     private readonly HashSet<(int Bucket, NodeId Peer)> _unanswered = [];
 
     /// <summary>Sends the turn's frames to the other acting owners. Returns the frames that must spread by gossip instead.</summary>
@@ -169,8 +171,8 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
     public AckLevel LevelOf(WorkflowCells cells) => LevelOf(cells.Bucket, cells.LastWrites);
 
     /// <summary>
-    /// Returns the durability level of these writes. For K, each write must be on enough acting owners, though not necessarily the same
-    /// ones. This node always counts, because replies are held until its own log is durable.
+    /// Returns the durability level of these writes. For level K, each write must be on two acting owners (one in a single-member cluster),
+    /// though not necessarily the same two. This node needs no acknowledgment, because replies are held until its own log is durable.
     /// </summary>
     public AckLevel LevelOf(int bucket, ReadOnlySpan<LastWrite> writes)
     {
@@ -251,7 +253,10 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
             previous is not null && previous.EpochOf(peer) != turn.Placement.EpochOf(peer) && !turn.Placement.IsDown(peer);
     }
 
-    /// <summary>The peer may lack any write in these buckets, including its own and those that it has acknowledged.</summary>
+    /// <summary>
+    /// Records that the peer is copying these buckets, and so may be missing any write in them, including its own writes and those that it
+    /// has acknowledged.
+    /// </summary>
     public void OnLossReported(NodeId peer, BucketSet buckets)
     {
         foreach (var bucket in buckets.Members) Forget((bucket, peer));
@@ -318,19 +323,23 @@ internal sealed class ReplicationAcks(TurnContext turn, CellStore store)
         return progress;
     }
 
+    /// <summary>What one peer is known to have of one bucket.</summary>
     private sealed class PeerProgress
     {
+        // The sequence number of the last write that was sent to the peer.
         public ulong Sent { get; set; }
+        // The time from which the push timeout is measured. Each acknowledgment that makes progress restarts it.
         public long SentTicks { get; set; }
 
         // The peer has this node's writes on disk up to Acked, and those in BeyondGap. Repair can raise Acked above Sent.
         public ulong Acked { get; set; }
         public WriteRange BeyondGap { get; set; }
 
-        // A peer that reports a gap repairs it itself, so the push isn't overdue.
+        // The highest write that the peer has responded to. A peer that reports a gap repairs it itself, so the push isn't overdue.
         public ulong Answered => Math.Max(Acked, BeyondGap.Last);
 
-        // The peer's disk has every cell, of any writer, that was here at this Bucket.Version. Must return to -1 if it may have lost any.
+        // The peer's disk has every cell, of any writer, that was here at this `Bucket.Version`. It is -1 if that isn't known for any
+        // version, and must return to -1 if the peer may have lost a cell.
         public long EqualAt { get; set; } = -1;
 
         // The Bucket.Version when the peer last reported a loss, or -1. It may lack even its own writes that had arrived here by then.

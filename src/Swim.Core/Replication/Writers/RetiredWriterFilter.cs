@@ -5,14 +5,16 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Writers;
 
 /// <summary>
-/// Keeps retired writer IDs from returning to a bucket's causal context, by filtering received contexts before they are merged.
-/// <c>WriterRetirement</c> removes such IDs, and this filter keeps a peer that still has them from adding them back. See "Unused writer IDs
-/// are dropped" in docs/internals/state.md.
+/// Keeps retired writer IDs from returning to a bucket's causal context, by filtering received contexts before they are merged. A node
+/// numbers its writes under a writer ID, and a context has an entry for each ID that says which of those writes were seen.
+/// <c>WriterRetirement</c> removes the entries of IDs that a newer ID has superseded, and this filter keeps a peer that still has them from
+/// adding them back. See "Unused writer IDs are dropped" in docs/internals/state.md.
 /// </summary>
 /// <remarks>
-/// An entry that this node doesn't have is skipped if its ID was superseded before the horizon or the low-water mark, or was retired early
-/// because the context was too large. An entry that a stored or received cell refers to is never skipped. The sender is told to retire the
-/// skipped IDs too. Skipping is always safe, because a write that isn't marked as seen is merely requested again.
+/// An entry that this node doesn't have is skipped if its ID was superseded before the horizon or the low-water mark, which are times up to
+/// which this node has received every write. It is also skipped if it was retired early because the context was too large. An entry that a
+/// stored or received cell refers to is never skipped. The sender is told to retire the skipped IDs too. Skipping is always safe, because a
+/// write that isn't marked as seen is merely requested again.
 /// </remarks>
 internal sealed class RetiredWriterFilter(TurnContext turn, CellStore store)
 {
@@ -64,8 +66,8 @@ internal sealed class RetiredWriterFilter(TurnContext turn, CellStore store)
         && (supersededAt <= bucket.WritersRetiredUpTo
             || ((supersededAt < bucket.Tombstones.LowWaterMark || supersededAt < store.Writers.Horizon) && !IsStandIn(bucket)));
 
-    // A stand-in may never have had the entry, so its absence doesn't mean that it was retired. The owners keep the entry for the owner
-    // that is down.
+    // A stand-in stores the bucket only while regular owners are down. It may never have had the entry, so its absence doesn't mean that it
+    // was retired. The owners keep the entry for the owner that is down.
     private bool IsStandIn(Bucket bucket) => bucket.Number != Buckets.System
         && !turn.Placement.Map.IsHomeOwner(bucket.Number, turn.Self) && turn.Placement.Acts(bucket.Number);
 }

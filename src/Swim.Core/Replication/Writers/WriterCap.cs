@@ -15,10 +15,10 @@ namespace Swim.Core.Replication.Writers;
 public sealed record ManyWriters(int Bucket, int Writers) : Notice;
 
 /// <summary>
-/// Limits the number of writer IDs in each bucket's causal context, which would otherwise grow with every restart. From
-/// <see cref="ReplicaSettings.WritersHighWatermark"/> IDs on, superseded IDs are retired immediately. If a context is full, a node that has
-/// no entry in it accepts no new work for that bucket. Accepted work always continues, because owners may see different contexts and must
-/// still agree on it.
+/// Limits the number of writer IDs in each bucket's causal context, which records the writes seen from each ID. A node often takes a new
+/// writer ID when it restarts, which supersedes its old ID. From <see cref="ReplicaSettings.WritersHighWatermark"/> IDs on, superseded IDs
+/// are retired (removed) immediately. If a context is full, a node that has no entry in it accepts no new work for that bucket. Accepted
+/// work always continues, because owners may see different contexts and must still agree on it.
 /// </summary>
 internal sealed class WriterCap(TurnContext turn, CellStore store, WriterRetirement retirement)
 {
@@ -84,6 +84,8 @@ internal sealed class WriterCap(TurnContext turn, CellStore store, WriterRetirem
     {
         if (context.WriterCount < limit) return false;
         if (context.WriterCount >= FormerMembersFactor * limit) return true;
+
+        // A writer ID's family identifies its node, so this counts only the IDs of current members.
         var families = turn.Placement.OtherHolders.Append(turn.Self).Select(WriterId.FamilyOf).ToHashSet();
         return context.Vector.Keys.Count(writer => families.Contains(WriterId.FamilyOf(writer))) >= limit;
     }

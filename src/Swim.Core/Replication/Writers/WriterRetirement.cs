@@ -6,13 +6,14 @@ using Swim.Core.Replication.Push;
 namespace Swim.Core.Replication.Writers;
 
 /// <summary>
-/// Removes obsolete writer IDs from the causal contexts of buckets. A node often takes a new writer ID when it restarts, so contexts would
-/// otherwise grow without limit. See "Unused writer IDs are dropped" in docs/internals/state.md.
+/// Removes obsolete writer IDs from the causal contexts of buckets. A node numbers its writes under a writer ID, and a context has an entry
+/// for each ID that says which of those writes were seen. A node often takes a new ID when it restarts, so contexts would otherwise grow
+/// without limit. See "Unused writer IDs are dropped" in docs/internals/state.md.
 /// </summary>
 /// <remarks>
-/// A home owner retires an ID if it was superseded before the garbage collector's horizon, no cell refers to it, and every home owner is
-/// known to have the same data. A peer that still offers the entry gets a <c>WritersRetired</c> message and retires it immediately, so two
-/// owners differ for only one exchange.
+/// A home owner retires an ID if a newer ID superseded it before the garbage collector's horizon (the time up to which this node has every
+/// member's writes), no cell refers to it, and every home owner is known to have the same data. A peer that still offers the entry gets a
+/// <c>WritersRetired</c> message and retires it immediately, so two owners differ for only one exchange.
 /// </remarks>
 internal sealed class WriterRetirement(TurnContext turn, CellStore store, ReplicationAcks acks)
 {
@@ -74,8 +75,8 @@ internal sealed class WriterRetirement(TurnContext turn, CellStore store, Replic
         if (retirable.Count > 0) Retire(bucket, retirable);
     }
 
-    // An owner that is down may still have a tombstone that this node has dropped. After restamping, only the context entry shows that the
-    // key was reused after that tombstone.
+    // An owner that is down may still have a tombstone that this node has dropped. If an operator has moved timestamps back, only the
+    // context entry shows that the workflow's key was reused after that tombstone.
     private bool AreOwnersUp(Bucket bucket) => !turn.Placement.Map.HomeOwners(bucket.Number).ToArray().Any(turn.Placement.IsDown);
 
     private void Retire(Bucket bucket, List<(ulong Writer, ulong Seq)> retirable)
