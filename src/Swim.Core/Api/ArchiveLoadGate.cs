@@ -6,13 +6,15 @@ namespace Swim.Core.Api;
 
 /// <summary>
 /// Delays a command until the archived data that it needs has been loaded from history files into memory. That data is the command's
-/// workflow, the workflow that it continues, or the records of its job key.
+/// workflow, the parent that a submitted continuation waits for, or the records of the latest calls with the command's job key. Archived
+/// data is addressed by its place, which is the placement hash that forms the first half of a workflow ID.
 /// </summary>
 internal sealed class ArchiveLoadGate(TurnContext turn, ArchiveLoader loads, KeyHistory keyHistory)
 {
     private const string Code = "HISTORY_UNREADABLE";
 
-    // A key's records are read several times, so that one transient error doesn't make a late call overlook a newer one.
+    // If only a key's records are unreadable, the read is tried this many times before the command is served without them. Without the
+    // records, a delayed `Replace` submission can't tell that a newer one has already run, and would run with its outdated arguments.
     private const int ReadsMax = 4;
 
     private static readonly Refused Busy = new(
@@ -30,6 +32,7 @@ internal sealed class ArchiveLoadGate(TurnContext turn, ArchiveLoader loads, Key
     // Set only while a command is being served without its key's records, because they are unreadable.
     private BucketCommand? _commandWithoutKeyHistory;
 
+    /// <summary>Returns true if the command needs data that isn't in memory.</summary>
     public bool MustWait(BucketCommand command) =>
         IsWorkflowArchived(command) || (!ReferenceEquals(command, _commandWithoutKeyHistory) && IsKeyHistoryArchived(command));
 
@@ -53,6 +56,7 @@ internal sealed class ArchiveLoadGate(TurnContext turn, ArchiveLoader loads, Key
     private ulong? PlaceOf(BucketCommand command) => command switch
     {
         WorkflowCommand workflowCommand => workflowCommand.Id.Place,
+        // A lookup by key needs no history file if it can be answered with an open run that a workflow method has continued as.
         FindCommand find when !keyHistory.HasOpenSuccessor(find) => find.Place,
         _ => null,
     };
@@ -73,8 +77,8 @@ internal sealed class ArchiveLoadGate(TurnContext turn, ArchiveLoader loads, Key
         return false;
     }
 
-    // A damaged history file must not block a key, so the command is served without the key's records. Only a bulk retry fails instead,
-    // because it could restore an old value.
+    // A damaged history file must not block a key, so the command is served without the key's records. Only a bulk retry fails instead. It
+    // couldn't tell whether a newer job has replaced the failed one, and rerunning the failed job could overwrite that newer job's work.
     private Reply? Resume(BucketCommand command, bool isRead, Func<Reply?> serve)
     {
         var canServe = isRead || (command is not RetryCommand { IsBulk: true } && !IsWorkflowArchived(command));

@@ -94,6 +94,9 @@ internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPo
     {
         if (!_relayByRequest.TryGetValue(answer.Request, out var relay)) return;
         relay.RecordReply(from, answer.Reply);
+
+        // The first case that applies decides whether the command finishes, waits or moves on to the next owner. `UpdatePauseSearch` and
+        // `CountNotFound` also record the reply in `relay`.
         if (UpdatePauseSearch(relay, from, answer.Reply) is { } search) ContinuePauseSearch(relay, search);
         else if (MayBeOutdated(relay, answer.Reply)) relay.AwaitOverdue((Refused)answer.Reply);
         else if (IsFinal(answer.Reply)) Finish(relay, relay.WithUnchangedTasks(answer.Reply));
@@ -117,10 +120,12 @@ internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPo
         }
     }
 
+    // A rejection as NotFound or Unavailable lets another owner try, unless the workflow was deleted (`Collected`) or lacks a quorum.
     private static bool IsFinal(Reply reply) => reply is Refused { Code: WorkflowFinder.Collected or JournalAgreement.NoQuorum }
             or not Refused { Reason: RefusalReason.NotFound or RefusalReason.Unavailable };
 
-    // The first "not paused" reply starts the search, which then receives all further replies.
+    // A command that resumes a restored cluster is sent to all members if an owner replies "not paused". That reply starts the search,
+    // which then receives all further replies.
     private PauseSearch? UpdatePauseSearch(RelayedCommand relay, NodeId from, Reply reply)
     {
         if (relay.Command is not ResumeClusterCommand) return null;
@@ -234,6 +239,10 @@ internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPo
     private bool HaveAllAnswered(RelayedCommand relay) =>
         (relay.HasCurrentReplied || AwaitsDownOwner(relay)) && relay.Overdue.All(turn.Placement.IsDown);
 
+    /// <summary>
+    /// Records a "not found" reply. Returns the final reply, or null if the command must continue. A provisional reply is stored in
+    /// <c>PendingNotFound</c>.
+    /// </summary>
     private Refused? CountNotFound(RelayedCommand relay, NodeId from, Reply reply)
     {
         if (reply is not Refused { Reason: RefusalReason.NotFound } notFound || relay.PendingNotFound?.Code == WorkflowFinder.Collected)

@@ -16,7 +16,7 @@ namespace Swim.Core.Api;
 /// <summary>
 /// Finds the reasons why a workflow needs attention, which are its <see cref="Concerns"/>. Examples are a failure, a pending approval and a
 /// task without a worker. Lists and overviews use one instance for all workflows in a request, so that it can cache which tasks have a
-/// worker. Every owner finds the same concerns.
+/// worker. Any owner can find the concerns, but only a run's planner notices that reachable owners don't confirm its journal.
 /// </summary>
 internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, JournalAgreement agreement)
 {
@@ -30,8 +30,8 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
     private WorkflowCells? _blocked;
 
     /// <summary>
-    /// Is called for each group of ready tasks in a workflow that isn't blocked, with their need, their number and whether any worker or
-    /// node can run them.
+    /// Is called for each group of ready tasks, unless their workflow is paused or waits for its job key. The arguments are the tool and
+    /// capabilities that the tasks need, their number, and whether any worker or node can run them.
     /// </summary>
     public Action<TaskNeed, int, bool>? OnWaiting { get; init; }
 
@@ -42,6 +42,10 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
     public static Concerns OfState(WorkflowState state) =>
         state is WorkflowState.Failed or WorkflowState.Partial ? Concerns.Failed : Concerns.None;
 
+    /// <summary>
+    /// Returns the concerns of a workflow and its open descendants. It also fills <c>_treeWork</c> and <c>_blocked</c>, which
+    /// <c>DetailsOf</c> reads.
+    /// </summary>
     public Concerns Of(WorkflowCells cells, RunSummary run)
     {
         var concerns = OfState(run.Outcome) | (run.Facts?.Rollback?.Failed > 0 ? Concerns.RollbackFailed : Concerns.None);

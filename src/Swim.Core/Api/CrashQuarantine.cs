@@ -77,6 +77,7 @@ internal sealed class CrashQuarantine(TurnContext turn, CellStore store, RunWrit
     {
         if (isSchedule)
         {
+            // An empty payload marks a schedule as deleted.
             writes.Write(new CellKey(cells.Id, CellKind.Schedule, default), CellPayloads.Empty);
             return;
         }

@@ -48,7 +48,7 @@ internal sealed class DurabilityWaitTable(TurnContext turn, CellStore store, Rep
         caller, cells.Id, [.. cells.LastWrites], (level ?? cells.Submission!.Ack).OrDefault(), false,
         turn.Now.After(turn.Settings.AckTimeout));
 
-    /// <summary>Creates a wait that lasts until the tombstone with this ID is on two disks.</summary>
+    /// <summary>Creates a wait that lasts until the tombstone with this ID is on two disks, which is the level <c>AckLevel.K</c>.</summary>
     public DurabilityWait CreateTombstoneWait(CommandOrigin caller, WorkflowId id)
     {
         var bucket = store.Find(Buckets.BucketOf(id.Place))!;
@@ -121,7 +121,7 @@ internal sealed class DurabilityWaitTable(TurnContext turn, CellStore store, Rep
     private void SendReply(DurabilityWait wait, Reply reply) =>
         wait.Caller.SendReply(turn, MayBeQuarantined(wait) ? OwnerRejections.NotOwner : reply);
 
-    // Replicas also become equal when this node quarantines the workflow, and then no owner has the write. That must not count as
-    // replication.
+    // A write counts as replicated once the owners' copies are equal. They also become equal if this node quarantines the workflow because
+    // the other owners have deleted it, and then no owner has the write. That must not count as replication.
     private bool MayBeQuarantined(DurabilityWait wait) => store.QuarantinedCount != wait.QuarantinedBefore && store.HasQuarantined(wait.Id);
 }

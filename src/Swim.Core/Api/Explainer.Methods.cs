@@ -8,7 +8,8 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
-// This part of `Explainer` explains why the runs of workflow methods and their steps are waiting.
+// This part of `Explainer` explains why the runs of workflow methods and their steps are waiting. A step is a call or a wait that a method
+// has started, and `IsReplayed` marks the task that runs the method itself.
 internal sealed partial class Explainer
 {
     private const int StatusBytesMax = 200;

@@ -34,6 +34,7 @@ internal sealed partial class Explainer(
     {
         if (store.Find(command.Id) is not { Run: { } run } cells || cells.Submission!.Namespace != command.Namespace)
         {
+            // `IsAboveThisNode` means that the workflow uses features that this node's version can't read.
             if (store.Find(command.Id) is { IsAboveThisNode: true }) return LevelRequirements.NotReadable;
             return plannerRole.HasCompleteReplica(Buckets.BucketOf(command.Id.Place))
                 ? new Refused(RefusalReason.NotFound, "NOT_FOUND",
@@ -71,6 +72,8 @@ internal sealed partial class Explainer(
         return explanation with { Tasks = [.. explanation.Tasks, .. shown], More = explanation.More + undos.Count - shown.Count };
     }
 
+    // A running task counts as waiting if it runs a workflow method (`IsReplayed`), or is a control task, which waits or runs a child
+    // workflow.
     private static bool IsWaiting(WorkflowCells cells, TaskDefinition task) =>
         cells.Run![task.Index] is var state && state == TaskState.Running
             ? task.IsReplayed || cells.StatusOf(task.Index)!.IsControl
@@ -114,7 +117,7 @@ internal sealed partial class Explainer(
         if (ExplainInMethod(cells, task, state) is { } explanation) return explanation;
         if (state == TaskState.Running)
             return status!.IsControl ? ExplainControlTask(cells, task, status!) : ExplainRunning(cells, task, status!);
-        // A claimed task is queued again if its executor handed the attempt back.
+        // A claimed task is in the queue again if its executor returned the attempt without starting it.
         if (state == TaskState.Claimed && ahead is null) return ExplainClaimed(cells, task, status!);
         if (run.MustStop(task))
             return NewExplanation(task, state, WaitReason.Cancelling, "The workflow is being cancelled; this task will not run.");
@@ -241,6 +244,7 @@ internal sealed partial class Explainer(
     private string DescribeQueuePosition(TaskDefinition task, SlotQueue.Entry entry, int? ahead)
     {
         var (originalPriority, agedPriority, preference) =
+            // `Line` is the part of the queue whose tasks all have the same slot preference, which is its key.
             (task.Scheduling.Priority, planner.Waiting.Queue.Tasks.AgedPriorityOf(entry), entry.Line.Key);
         var priority = agedPriority != originalPriority
             ? $" Priority {EnumName.Lower(originalPriority)}, by now {EnumName.Lower(agedPriority)}."

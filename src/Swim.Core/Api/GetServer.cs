@@ -74,10 +74,12 @@ internal sealed class GetServer(TurnContext turn, CellStore store, ReplicationAc
     }
 
     // Most callers only wait for the workflow to finish, and need no reply before that.
+    // `Known` is the fingerprint of the view that a watching caller already has, or 0 for any other caller.
     private bool MayNeedEarlyReply(List<Wait> waits) => waits.Exists(static wait => wait.Get.Known != 0) || HasExpiredWait(waits);
 
-    // Returns true if a lost push may have contained a cancellation, without which a cancelled task looks like a failure. The planner
-    // doesn't wait for a writer that is up, because that writer may have lost the write too.
+    // Returns true if the workflow seems to have failed, but may really have been cancelled. That is possible if it has cancelled tasks
+    // although no stop is recorded, and this node is missing some writes of a node that wrote to it. If this node is the planner, it only
+    // waits for a writer that is down, because a writer that is up may have lost the write too.
     private bool MayBeMissingCancellation(WorkflowCells cells, RunState run)
     {
         if (run.Outcome is not (WorkflowState.Failed or WorkflowState.Partial) || run.CountOf(TaskState.Cancelled) == 0) return false;
@@ -97,7 +99,7 @@ internal sealed class GetServer(TurnContext turn, CellStore store, ReplicationAc
             Assertions.Check(turn.MayServeReads(cells.Bucket), "a node with a full disk reveals only state that is in its log");
         using var subjectScope = cells.BeginWorkScope();
         var (level, hasFinished) = (acks.LevelOf(cells), run.Outcome.IsTerminal());
-        // An outcome isn't revealed until it is durable enough.
+        // An outcome isn't revealed until it is durable enough. For an open workflow, `TryBeginCheck` limits how often the view is rebuilt.
         if (hasFinished ? !IsDurableEnough(cells, level) : !_watches.TryBeginCheck(cells.Id, run, HasExpiredWait(waits))) return;
         var isWatched = waits.Exists(static wait => wait.Get.Known != 0);
         WorkflowView? view = null;

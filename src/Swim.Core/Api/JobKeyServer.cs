@@ -11,8 +11,8 @@ namespace Swim.Core.Api;
 /// <summary>
 /// Serves cancellations by job key, and applies the key's rule to a submission with a reusable key, which is then stored, skipped or
 /// rejected. Each of these calls has a call ID, which contains a time and orders the calls with that key. A cancellation is stored as a
-/// <c>CancellationRecord</c>, so that it also stops earlier calls that arrive later. Only the bucket's planner serves these calls, so
-/// concurrent callers see each other. See docs/internals/jobs.md.
+/// <c>CancellationRecord</c>, so that it also stops earlier calls that arrive later. A place is the hash that locates a key or a workflow.
+/// Only the bucket's planner serves these calls, so concurrent callers see each other. See docs/internals/jobs.md.
 /// </summary>
 internal sealed class JobKeyServer(
     TurnContext turn, CellStore store, RunWriter writes, JobKeyEnforcer keyRules, PlannerRole plannerRole, DurabilityWaitTable waits,
@@ -33,7 +33,8 @@ internal sealed class JobKeyServer(
 
     private long NowUs => turn.Now.WallMs * CallId.UsPerMs;
 
-    // The node's time follows a backward step of the clock only gradually, whereas callers see the step immediately.
+    // The time that callers' clocks show. If the clock was set back, `NowUs` follows only gradually, whereas callers see the step
+    // immediately.
     private long MachineUs => NowUs - (clock.AgreedSetBackMs * CallId.UsPerMs);
 
     /// <summary>
@@ -72,10 +73,13 @@ internal sealed class JobKeyServer(
     public void OnStored(SubmitCommand submit)
     {
         if (submit.Options is not { IsReusable: true } options || store.Find(submit.Id) is not { Definition: { } definition } cells) return;
+
+        // If a user has cancelled or deleted the job of a newer `Replace` call, this late call must not bring that work back.
         if (_lateReplacements.FindWithdrawnSuccessor(submit) is { } successor) writes.WriteStop(cells, StopCause.Superseded, successor);
         keyRules.OnStored(cells);
 
-        // The last job of a cancelled chain of self-enqueued jobs must not outrank a call that was made after the cancellation.
+        // The call is recorded as the key's latest replacement, unless a job enqueued it and it was cancelled on arrival. Otherwise it
+        // could outrank a call that was made after that cancellation.
         if (options.Policy != KeyPolicy.Replace || (options.ChainStart != default && cells.Cause == StopCause.Cancelled)) return;
         history.Write(KeyRecord.OfReplacement(submit.Namespace, cells.KeyPlace), options.Call, definition.Retention ?? TimeSpan.Zero);
     }
@@ -116,7 +120,8 @@ internal sealed class JobKeyServer(
         var cancelled = keyRules.Cancel(jobs, MarkOf(cancel.Place)!, cancel.By);
         var reply =
             new Operated(AckLevel.None, [.. cancelled.Take(Operated.NamedMax).Select(static job => job.Id.ToString())], cancelled.Count);
-        // Any owner with the mark derives the cancellations from it, so the reply waits only for the mark to be durable.
+        // Any owner with the cancellation record derives from it which jobs are cancelled, so the reply waits only for that record to be
+        // durable.
         return waits.Add(waits.CreateTombstoneWait(caller, CancellationRecord.IdOf(cancel.Place)) with { PreparedReply = reply });
     }
 
@@ -166,6 +171,8 @@ internal sealed class JobKeyServer(
         var (mark, replacement) = (MarkOf(keyPlace), history.Read(KeyRecord.OfReplacement(@namespace, keyPlace)));
         if (id == mark?.Call || id == replacement?.Call) return null;
         var latestUs = jobs.Select(LatestUsOf).Append(mark?.Call.UnixUs ?? 0).Append(replacement?.Call.UnixUs ?? 0).Max();
+
+        // `aheadUs` is positive if the call is later than both the tolerated clock difference and the key's latest call allow.
         var aheadUs = id.UnixUs - Math.Max(NowUs + AheadUsMax, latestUs + CallId.UsPerMs);
         var isBehind = id.UnixUs <= latestUs && !jobs.Exists(job => job.LatestCall == id);
         var toleranceUs = clock.AgreedSetBackMs > 0 ? AheadUsMax : ImplausibleUs;

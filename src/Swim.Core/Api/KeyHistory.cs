@@ -13,8 +13,9 @@ namespace Swim.Core.Api;
 
 /// <summary>
 /// Records the latest <c>Replace</c> call and the latest cancellation of each job key, and keeps them after the key's jobs have finished.
-/// This prevents a late call or a bulk retry from restoring an old value. Each record is stored as a tombstone at an unused place
-/// (placement hash) in the key's bucket, so it is replicated, archived and expired like any tombstone. See docs/internals/jobs.md.
+/// This prevents a delayed submission or a bulk retry from running with outdated arguments after a newer job has run. Each record is stored
+/// as a <c>CancellationRecord</c> in a tombstone at an unused place (placement hash) in the key's bucket, called its shadow place. It is
+/// therefore replicated, archived and expired like any tombstone. See docs/internals/jobs.md.
 /// </summary>
 internal sealed class KeyHistory(TurnContext turn, CellStore store, RunWriter writes)
 {
@@ -37,8 +38,8 @@ internal sealed class KeyHistory(TurnContext turn, CellStore store, RunWriter wr
     };
 
     /// <summary>
-    /// Returns true if the key has an open successor run, so that its lookup needs no history file. An entity's first run would otherwise
-    /// be read for every call.
+    /// Returns true if the key has an open successor (a run that a workflow method has continued as), so that its lookup needs no history
+    /// file. Otherwise the method's archived first run would be read for every lookup.
     /// </summary>
     public bool HasOpenSuccessor(FindCommand find) => BucketOf(find.Place) is { ReusableKeys: { } keyIndex } bucket
         && keyIndex.Of(find.Place).Exists(id => bucket.Find(id) is { IsSuccessor: true, IsOpen: true });

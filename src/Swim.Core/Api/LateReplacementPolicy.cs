@@ -9,9 +9,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Decides what happens to a <c>Replace</c> call that arrives after a newer one with the same job key, as a row from an outbox can. Running
-/// it with its own arguments would restore an old value. Dropping it would hide its transaction from a job that reads the database. So it
-/// runs with the newer job's arguments.
+/// Decides what happens to a <c>Replace</c> call that arrives after a newer one with the same job key, as a row from an outbox can. If the
+/// late call ran with its own arguments, it would overwrite the newer job's work with outdated data. If it were dropped, a job that reads
+/// the database might never see the transaction that enqueued it. So it runs with the newer job's arguments.
 /// </summary>
 internal sealed class LateReplacementPolicy(TurnContext turn, CellStore store, KeyHistory history)
 {

@@ -14,11 +14,14 @@ internal static class ListFilter
 {
     public static bool Matches(this ListCommand list, in RunKind kind) =>
         kind.Namespace == list.Namespace
+        // Child workflows are only listed by ID, in a list of merges, or on request. `MergedSinceUnixMs` is negative unless merges are
+        // listed.
         && (!kind.IsChild || list.IdPrefix.Length > 0 || list.MergedSinceUnixMs >= 0 || list.Search?.WithChildren == true)
         && list.Matches(kind.State)
         && kind.Name.StartsWith(list.NamePrefix, StringComparison.Ordinal)
         && (list.Focus is not { } focus || kind.Name.Contains(focus.NamePart, StringComparison.OrdinalIgnoreCase));
 
+    // `States` and `Activities` are bit masks, in which 0 matches everything.
     public static bool Matches(this ListCommand list, WorkflowState state) => list.States == 0 || (list.States & (1 << (int)state)) != 0;
 
     public static bool Matches(this ListCommand list, RunActivity activity) =>

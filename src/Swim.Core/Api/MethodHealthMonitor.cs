@@ -23,9 +23,18 @@ internal sealed class MethodHealthMonitor(TurnContext turn, CellStore store, Run
     // The period grows with the number of runs, so that checking takes a fixed share of the time.
     private static readonly TimeSpan PeriodPerRun = TimeSpan.FromMilliseconds(0.5);
 
+    /// <summary>For each kind of problem, the earliest time at which it is logged again.</summary>
     private readonly Dictionary<string, long> _nextNoticeTicks = [];
+
+    /// <summary>
+    /// The runs whose decision was failing in the last scan. The generation of the method's task identifies that decision.
+    /// </summary>
     private Dictionary<WorkflowId, (int Generation, TaskFailure Failure)> _failing = [];
+
+    /// <summary>The runs that the current scan has found to be failing or large so far.</summary>
     private readonly SortedSet<WorkflowId> _candidates = [];
+
+    /// <summary>The ID at which the current scan continues, or zero at its start.</summary>
     private WorkflowId _cursor;
     private long _nextScanTicks = long.MinValue;
 

@@ -85,12 +85,16 @@ internal sealed class NamespaceLimiter(TurnContext turn, CellStore store)
 
     private sealed class Account
     {
+        /// <summary>The latest usage that each planner has reported, with the time of its arrival.</summary>
         public Dictionary<NodeId, (NamespaceUse Use, long Ticks)> Reports { get; } = [];
 
+        /// <summary>The workflows that were admitted but aren't in a report yet, with the time of their admission.</summary>
         public Dictionary<WorkflowId, (NamespaceUse Use, long Ticks)> Admitted { get; } = [];
 
+        /// <summary>The rate limit to which <c>RefilledAtTicks</c> applies.</summary>
         public (long Count, long PeriodMs) Rate { get; set; }
 
+        /// <summary>The time at which the token bucket is full again.</summary>
         public long RefilledAtTicks { get; set; }
     }
 }

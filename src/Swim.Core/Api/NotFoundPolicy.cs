@@ -8,7 +8,8 @@ namespace Swim.Core.Api;
 /// <summary>
 /// Decides when enough owners have replied "not found" for <c>CommandRelay</c> to report that something doesn't exist. Normally that takes
 /// a majority of the bucket's home owners (the owners that the ring assigns). Lookups of keys and schedules can do without some owners that
-/// are down, so that a cluster of two can answer during a deployment. See docs/internals/state.md.
+/// are down, so that a cluster of two can answer during a deployment. To repair with a node means to copy the writes that are missing here
+/// from it. See docs/internals/state.md.
 /// </summary>
 internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repairedPeers)
 {
@@ -39,7 +40,9 @@ internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repai
             : notFound;
     }
 
-    // Returns true if the owner is down for a known reason, and this node has repaired since its own startup, so that little can be missed.
+    // Returns true if "not found" may be reported without this owner, because little can be missed. In a cluster of two, this node must
+    // have repaired with the other member (its partner). Otherwise this node must have repaired since its startup, and the owner must have
+    // been stopped or replaced.
     private bool CanSkip(NodeId owner, bool hasOwnerAnswered)
     {
         var placement = turn.Placement;

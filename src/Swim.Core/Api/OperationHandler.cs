@@ -29,6 +29,7 @@ internal sealed class OperationHandler(TurnContext turn, RunWriter writes, KeyHi
     public Reply Execute(OperateCommand command) => command switch
     {
         DeleteCommand => Delete(),
+        // The request was already carried out, so it gets the same count again.
         _ when _root.Find(CellKind.Intervention, Intervention.KeyOf(command)) is { } recorded =>
             Done with { Count = CellPayloads.Read(recorded, Intervention.Read).Tasks },
         RetryCommand retry => Retry(retry),
@@ -41,6 +42,7 @@ internal sealed class OperationHandler(TurnContext turn, RunWriter writes, KeyHi
         RollbackCommand rollback =>
             CheckMayStart(rollback) ?? RecordIfDone(rollback, HistoryKind.RolledBack, Rollback.RollBack(rollback.Task)),
         WaiveCommand waive => RecordIfDone(waive, HistoryKind.Waived, Rollback.Waive(waive.Task)),
+        // The only remaining command is `KeepEffectsCommand`.
         _ => Rollback.KeepEffects(command.By),
     };
 
@@ -162,6 +164,8 @@ internal sealed class OperationHandler(TurnContext turn, RunWriter writes, KeyHi
         if (cells.Run!.Effects?.Counts.Failed > 0)
             return Reject(RollbackView.FailedCode, "An undo of this workflow has failed. Use 'swim retry' or 'swim waive' first.");
         if (cells.IsHaltedByFork) return Reject(Forks.Code, Forks.BlockReasonOf(cells).Message);
+
+        // The method has continued as a new run, or may have, but the link to that run isn't here yet.
         if (cells is
             {
                 NextRun: null, Run.Outcome: WorkflowState.Succeeded, Method: { IsFinalDecisionMissing: true }

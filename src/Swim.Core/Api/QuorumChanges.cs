@@ -12,8 +12,8 @@ namespace Swim.Core.Api;
 
 /// <summary>
 /// Delays the reply to a signal, a cancellation or another change of a workflow method's run until a quorum of owners has confirmed the
-/// change. Otherwise the next planner could time out an order whose approval was acknowledged. Only the planner can serve such a change,
-/// within its term (its period of leadership for the run).
+/// change. Otherwise the next planner might not know of an approval that the client was told is stored, and could let the wait for it time
+/// out. Only the planner can serve such a change, within its term (its period of leadership for the run).
 /// </summary>
 internal sealed class QuorumChanges(TurnContext turn, RunWriter writes, PlannerRole plannerRole, JournalAgreement agreement)
 {
@@ -70,6 +70,7 @@ internal sealed class QuorumChanges(TurnContext turn, RunWriter writes, PlannerR
     /// </summary>
     public bool KnowsWhetherFinished(WorkflowCells run) =>
         agreement.Proposer.FindOpenTerm(run) is { } leadership
+            // `PendingTailSerial` is null if the last entry of the term (its tail) is committed.
             && (leadership.PendingTailSerial is null || leadership.Tail!.Id != leadership.FinalEntryId);
 
     /// <summary>Returns true if another owner could have taken over the run without this node's knowledge.</summary>

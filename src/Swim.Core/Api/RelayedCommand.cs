@@ -9,6 +9,7 @@ namespace Swim.Core.Api;
 /// </summary>
 internal sealed record RelayedCommand(long Request, BucketCommand Command, Action<Reply> OnReply, long StartTicks)
 {
+    /// <summary>The owners to ask in the current round, in order. A round asks each owner once.</summary>
     public required NodeId[] Owners { get; set; }
 
     /// <summary>False if a component of this core sent the command.</summary>
@@ -25,8 +26,10 @@ internal sealed record RelayedCommand(long Request, BucketCommand Command, Actio
     /// <summary>The number of rounds over all owners that have timed out.</summary>
     public int TimedOutRounds { get; set; }
 
+    /// <summary>The owner that was asked last, or null before the first.</summary>
     public NodeId? CurrentOwner { get; set; }
 
+    /// <summary>The time at which the command was sent to <c>CurrentOwner</c>.</summary>
     public long SentTicks { get; set; }
 
     /// <summary>True if the last owner of this round has rejected the command.</summary>
@@ -52,6 +55,7 @@ internal sealed record RelayedCommand(long Request, BucketCommand Command, Actio
     /// <summary>True if an owner has reported that it has a part of the workflow, which proves that the workflow exists.</summary>
     public bool IsKnownToExist { get; private set; }
 
+    /// <summary>Records that an owner has rejected the command. Other replies are ignored here.</summary>
     public void RecordReply(NodeId owner, Reply reply)
     {
         if (reply is not Refused rejection) return;

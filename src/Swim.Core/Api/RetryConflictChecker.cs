@@ -8,7 +8,8 @@ namespace Swim.Core.Api;
 
 /// <summary>
 /// Checks whether the manual retry of a finished workflow conflicts with other workflows: the jobs with the same key, the workflow that it
-/// continues, and its own continuations. A bulk retry skips an outdated workflow, whereas a single retry only gets a warning.
+/// continues, and its own continuations (jobs that start after it has finished). A workflow is outdated if, for example, a newer job has
+/// replaced it. A bulk retry skips an outdated workflow, whereas a single retry only gets a warning.
 /// </summary>
 internal sealed class RetryConflictChecker(KeyHistory history, WorkflowCells job)
 {

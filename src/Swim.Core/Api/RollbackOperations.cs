@@ -106,6 +106,7 @@ internal sealed class RollbackOperations(TurnContext turn, RunWriter writes, Wor
         return ReplyWithPending(effects.Find(element.SagaId)?.Effects ?? []);
     }
 
+    /// <summary>Replies with the effects whose undo is pending, which is the status <c>Owed</c>.</summary>
     private Operated ReplyWithPending(IEnumerable<Effect> effects) =>
         ReplyWith([.. effects.Where(static effect => effect.Status == EffectStanding.Owed)]);
 

@@ -45,9 +45,9 @@ internal sealed class RunRedirector(TurnContext turn, CellStore store, ParkedCom
     private Reply? AfterHandover(CommandOrigin caller, WorkflowCells run, Func<WorkflowCells, Reply?> redirect) =>
         parked.Park(caller, run, turn.Settings.AckTimeout, redirect, OwnerRejections.NotYet);
 
-    // The handover copies unreceived signals to the next run, and skipping that run would deliver such a signal twice. This owner may be
-    // missing the signal's cell. So it must prove that it has all copied signals, either by their hash or because it has every write that
-    // is as old as the handover.
+    // Returns true if the handover may have copied this signal to the next run. A redirect past that run would then deliver the signal
+    // twice. This owner may be missing the signal's cell, so it must prove that it has all copied signals. Either their hash matches, or
+    // the handover is older than the horizon, up to which this node has received every write.
     private bool MayHaveCopied(WorkflowCells run, SuccessorLink next, SignalCommand signal)
     {
         var inbox = run.Method!.Journal.Inbox;

@@ -19,6 +19,7 @@ internal interface IRunScan
 /// </summary>
 internal sealed class RunScanner(TurnContext turn, CellStore store, RunTable runs)
 {
+    // The number identifies this kind of timer. There is only one such timer, so it needs no subject or token.
     public static readonly NodeTimer Timer = new(5, 0, 0);
 
     private const int WaitingMax = 64;
@@ -52,6 +53,8 @@ internal sealed class RunScanner(TurnContext turn, CellStore store, RunTable run
     public void OnTimer()
     {
         _isTimerSet = false;
+
+        // `IsIndexing` is true while newly archived workflows are waiting to leave memory.
         if (_current is null && !store.History.IsIndexing && _waiting.TryDequeue(out var next))
             _current = next.Begin(turn.Now.Ticks < next.UntilTicks);
         if (_current is { } current)

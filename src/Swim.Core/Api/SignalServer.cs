@@ -12,8 +12,8 @@ namespace Swim.Core.Api;
 
 /// <summary>
 /// Serves signals and requests. A request is a signal whose sender waits for the workflow method's reply. A signal for a workflow method is
-/// stored only by the run's planner, and is acknowledged only after a quorum has confirmed it. A method that returns null sends its reply
-/// later.
+/// stored only by the run's planner, within its term (its period of leadership), and is acknowledged only after a quorum has confirmed it.
+/// The mailbox is the workflow that stores the signal. Where a <c>Reply</c> is null, the reply is sent later.
 /// </summary>
 internal sealed class SignalServer(
     TurnContext turn, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, QuorumChanges quorum, ReplicationAcks acks,
@@ -53,8 +53,8 @@ internal sealed class SignalServer(
             quorum.Confirm(caller, openRun, () => Serve(caller, signal, isTermConfirmed: true));
     }
 
-    // Until a run has a committed entry, a duplicate can take its key, which would strand the signals that the run has acknowledged. With
-    // `Replace`, that is intended.
+    // Until a run has a committed journal entry, a conflicting run with the same key can take that key. The signals that the first run has
+    // acknowledged would then never be received. With `Replace`, that is intended.
     private static bool MayLoseKey(WorkflowCells run) => run is { Lineage: null, HasCommittedEntry: false, IsSuccessor: false }
         && run.Submission!.Options?.Policy != KeyPolicy.Replace && RunBriefs.UserKeyOf(run.Submission).Length > 0;
 
@@ -124,6 +124,8 @@ internal sealed class SignalServer(
     {
         var (method, journal) = (run.Method!, run.Method!.Journal);
         var receiver = journal.Inbox.ReceiverOf(request.Name, request.EventId);
+
+        // An operator has discarded the request if its receiver is 0, which is no step. The method has discarded it if it stopped the wait.
         if (receiver is { } wait && journal.FindStep(wait)?.State is null or StepState.Stopped) return Discarded;
         if (!method.HasFinished) return null;
         if (method.IsFinalDecisionMissing) return OwnerRejections.NotYet;

@@ -34,6 +34,8 @@ internal static class SignalStore
     public static bool IsKnown(WorkflowCells mailbox, EventValue signalEvent)
     {
         var first = signalEvent.KeyAt(default);
+
+        // `B` is the hash of the signal's ID. The rest of the subkey is the hash of its name and its timestamp.
         return mailbox.CellsFrom(CellKind.Event, first).FirstOrDefault()?.Key.Subkey.B == first.B;
     }
 

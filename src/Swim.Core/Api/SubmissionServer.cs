@@ -60,6 +60,8 @@ internal sealed class SubmissionServer(
         if (isReusable && HolderOf(submit) is null && JobKeys.TryHandle(caller, submit, out var keyRejection)) return keyRejection;
         var hasPlainKey = submit.Key.Length > 0 && !isReusable;
         if (Validate(submit) is { } rejection) return rejection;
+
+        // `AckLevel.K` means that two owners have stored the workflow.
         if (finder.FindTombstone(submit.Id) is not null) return new Submitted(submit.Id, AckLevel.K, hasPlainKey);
         var isStored = store.Find(submit.Id)?.IsComplete == true;
         if (!isStored && !isAdmitted && store.System.Limits.ContainsKey(submit.Namespace))

@@ -108,7 +108,8 @@ internal sealed class SystemHandler(TurnContext turn, CellStore store, RunWriter
     /// </summary>
     public Reply? Resume(CommandOrigin caller)
     {
-        // A repeated request would find the pause already ended, and contradict the reply that is waiting for acknowledgments.
+        // The forwarding node may repeat this request. The repetition would find the pause already ended and reply "not paused", which
+        // contradicts the first reply that is still waiting for acknowledgments.
         if (_waits.Exists(wait => wait.Caller == caller)) return null;
         var wasPaused = store.System.Pause.IsPaused;
         if (!wasPaused && NotOwnerRejection is { } rejection) return rejection;
@@ -123,6 +124,8 @@ internal sealed class SystemHandler(TurnContext turn, CellStore store, RunWriter
         if (_waits.Count == 0) return;
         var cells = store.Find(Buckets.System)!.Find(SystemCells.Id)!;
         var level = acks.LevelOf(cells);
+
+        // `AckLevel.K` means that the write is on two disks.
         var mayBecomeMoreDurable = level < AckLevel.K && !acks.LacksOnlyDownOwners(Buckets.System, cells.LastWrites);
         _waits.RemoveAll(wait =>
         {

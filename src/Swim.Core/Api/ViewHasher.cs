@@ -37,6 +37,7 @@ public sealed class ViewHasher
 
         hash.Append(Write(view, static (ref writer, rest) => ViewCodec.WriteTail(ref writer, rest, level: 0)));
         if (view.Facts?.Rollback is { } rollback)
+            // `Spoken` is the highest language level that this node supports.
             hash.Append(Write(rollback, static (ref writer, shown) => RollbackView.Form.Write(ref writer, shown, LanguageLevel.Spoken)));
         return Math.Max(1, hash.GetCurrentHashAsUInt64());
     }

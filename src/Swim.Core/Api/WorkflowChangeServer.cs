@@ -11,8 +11,8 @@ namespace Swim.Core.Api;
 
 /// <summary>
 /// Serves the commands that change an existing workflow: cancelling it, discarding a signal, and manual operations such as a retry. For a
-/// workflow method, the change must be confirmed by a quorum, and may be redirected to a successor run. A method that returns null sends
-/// its reply later.
+/// workflow method, the change must be confirmed by a quorum, and may be redirected to a successor, which is a new run that the method has
+/// continued as. Such runs form a chain. Where a <c>Reply</c> is null, the reply is sent later.
 /// </summary>
 internal sealed class WorkflowChangeServer(
     TurnContext turn, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, PlanningWorklist plans, PlannerRole plannerRole,
@@ -47,7 +47,8 @@ internal sealed class WorkflowChangeServer(
         if (run.Method is not { Journal.Inbox: var inbox }) return JournalViews.NotAMethod;
         if (inbox.Discarded.Contains((command.Name, command.EventId))) return OperationHandler.Done;
 
-        // A journal that is missing a committed entry shows no later entry either, so appending again could repeat forever.
+        // The discard was appended and confirmed, but the journal doesn't show it, because an earlier entry is missing here. Appending it
+        // again could repeat forever.
         if (isAppended) return OwnerRejections.NotYet;
         var rejection = OwnerRejections.CheckCanChange(turn, run) ?? LevelRequirements.CheckMembers(turn, command.ClusterLevel)
             ?? quorum.Validate(run.IsOpen ? run : null);
@@ -81,9 +82,12 @@ internal sealed class WorkflowChangeServer(
         // An owner other than the planner may not know yet that the task has started, or that the job was replaced.
         var needsPlanner = command is RescheduleCommand || (command is RetryCommand { IsBulk: true } && cells.HasReusableKey);
         if (needsPlanner && !plannerRole.LeadsBucket(cells.Bucket)) return OwnerRejections.NotPlanner;
+
+        // This is the workflow method's run for which a quorum must confirm the change, or null if no quorum is needed.
         var run = command switch
         {
-            // A run that has lost its key gets no term, so none of its changes could ever be confirmed.
+            // A run that has lost its key to a conflicting run never gets a term (a period of leadership), so no quorum could confirm its
+            // changes.
             _ when cells.MethodRoot is { HasLostKey: true } => null,
             RollbackCommand or KeepEffectsCommand or RetryCommand { IsDryRun: false } => cells.MethodRoot,
             ForceCancelCommand when cells.Method is not null => cells,

@@ -35,7 +35,8 @@ internal sealed class WorkflowFinder(TurnContext turn, CellStore store)
         var open = KeyedJobs.OpenWorkflowsOf(store.Find(find.Bucket), find.Namespace, find.Place);
         var hasReusable = open.Exists(static job => job.HasReusableKey);
 
-        // A successor run doesn't count until it is released, so that it gets no signal before the handover is complete.
+        // A successor (a run that a workflow method has continued as) doesn't count while it awaits the handover from its predecessor, so
+        // that it gets no signal too early.
         if (open.Exists(static job => !job.AwaitsParent)) open.RemoveAll(static job => job is { IsSuccessor: true, AwaitsParent: true });
         if (hasReusable)
             return new Found((open.FindLast(static job => job.Phase == WorkflowPhase.Active) ?? open[^1]).Id);
@@ -58,6 +59,8 @@ internal sealed class WorkflowFinder(TurnContext turn, CellStore store)
         if (FindTombstone(id) is { } tombstone) return Deleted(id, tombstone);
         // While its disk is full, this node is also asked about buckets that it doesn't act for.
         if (!isActingOwner) return DiskFullRejections.StateUnknown;
+
+        // `IsAboveThisNode` means that the workflow uses features that this node's version can't read.
         if (store.Find(id) is { IsAboveThisNode: true }) return LevelRequirements.NotReadable;
         return store.Find(id) is { IsComplete: false, Submission: { } submission } && submission.Namespace == command.Namespace
             ? Incomplete

@@ -78,6 +78,7 @@ internal sealed class WorkflowLister(
     }
 
     private static bool Matches(RunFocus focus, WorkflowCells cells, RunSummary run, ConcernFinder finder) =>
+        // `Matches(null)` is true if the focus doesn't filter by failure, which avoids computing the failure.
         (focus.Matches(null) || focus.Matches(DerivedRun.Of(cells).Failure))
         && (focus.Concerns == Concerns.None || (finder.Of(cells, run) & focus.Concerns) == focus.Concerns);
 

@@ -6,8 +6,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Api.Wire;
 
 /// <summary>
-/// Encodes <see cref="RunFacts"/> for messages between nodes. Release 0.3 has no field for the error of a workflow's output, so older nodes
-/// get that error as a label. It can't collide with a real label, whose name never contains a dollar sign.
+/// Encodes <see cref="RunFacts"/> for messages between nodes. Each <c>Then</c> adds an optional field for nodes of that language level
+/// (feature version) or higher. Release 0.3 has no field for the error of a workflow's output, so older nodes get that error as a label. It
+/// can't collide with a real label, whose name never contains a dollar sign.
 /// </summary>
 internal static class FactsCodec
 {

@@ -8,7 +8,8 @@ namespace Swim.Core.Api.Wire;
 
 /// <summary>
 /// Encodes list commands and their pages for messages between nodes. A list of schedules is sent as a special search for workflows, because
-/// that is the form that release 0.3 reads.
+/// that is the form that release 0.3 reads. Each form starts with its number of required fields. Each <c>Then</c> adds an optional field
+/// for nodes of that language level (feature version) or higher, and level 0 marks a field that must never be omitted.
 /// </summary>
 internal static class ListCodec
 {

@@ -9,7 +9,8 @@ namespace Swim.Core.Api.Wire;
 
 /// <summary>
 /// Encodes a workflow's merge report for replies between nodes. The report lists the tasks that ran twice during a partition, and the
-/// attempts that used a replaced result. A missing report is encoded as nil.
+/// consumers, which are attempts that used a replaced result. A missing report is encoded as nil. Each form starts with its number of
+/// required fields, and each <c>Then</c> adds an optional field for nodes of that language level (feature version) or higher.
 /// </summary>
 internal static class MergeReportCodec
 {

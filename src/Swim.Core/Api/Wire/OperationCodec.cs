@@ -8,7 +8,8 @@ namespace Swim.Core.Api.Wire;
 
 /// <summary>
 /// Encodes the manual operations on a workflow, such as retry, pause and rollback, for messages between nodes. All operations share one
-/// layout, with a tag followed by the fields of a retry. Other operations leave the unused fields empty.
+/// layout of seven required fields, with a tag followed by the fields of a retry. Other operations leave the unused fields empty. Each
+/// <c>Then</c> adds an optional field for nodes of that language level (feature version) or higher.
 /// </summary>
 internal static class OperationCodec
 {

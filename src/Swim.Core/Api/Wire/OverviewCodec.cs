@@ -5,7 +5,8 @@ namespace Swim.Core.Api.Wire;
 
 /// <summary>
 /// Encodes the command and the reply for the dashboard's overview, for messages between nodes. A slot here is one interval of the
-/// overview's time series.
+/// overview's time series. Each form starts with its number of required fields, and each <c>Then</c> adds an optional field for nodes of
+/// that language level (feature version) or higher.
 /// </summary>
 internal static class OverviewCodec
 {

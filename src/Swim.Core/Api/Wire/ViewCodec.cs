@@ -7,17 +7,20 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Api.Wire;
 
 /// <summary>
-/// Encodes <c>GetCommand</c> and its reply, a workflow's view, for messages between nodes. The fields that language level 2 added are
-/// carried in envelopes around the original view, which are only used for nodes that can read them.
+/// Encodes <c>GetCommand</c> and its reply, a workflow's view, for messages between nodes. Each form starts with its number of required
+/// fields, and each <c>Then</c> adds an optional field for nodes of that language level (feature version) or higher. Some fields that level
+/// 2 added are instead carried in envelopes around the original view, which are only used for nodes that can read them.
 /// </summary>
 internal static class ViewCodec
 {
     public static WireForm<GetCommand> Get => GetForm(takesChanges: false);
 
+    /// <summary>The form of a command whose sender accepts a reply with only the changed tasks.</summary>
     public static WireForm<GetCommand> GetChanges => GetForm(takesChanges: true).OnlyIf(WorkerTool.Level, static get => get.AcceptsDelta);
 
     public static WireForm<Shown> Whole => ShownForm(isChanges: false);
 
+    /// <summary>The form of a reply that has only the changed tasks.</summary>
     public static WireForm<Shown> Changes => ShownForm(isChanges: true).OnlyIf(0, static shown => shown.IsDelta);
 
     /// <summary>The envelope with the names of the users who submitted and cancelled the workflow.</summary>

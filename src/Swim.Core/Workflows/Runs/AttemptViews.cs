@@ -26,6 +26,8 @@ internal static class AttemptViews
         foreach (var key in AttemptKeysOf(cells, task))
         {
             var view = Of(cells, key, status);
+
+            // `Written` is the end of the program output that the attempt produced.
             remainingBytes -= OverheadBytes + view.Failure.Message.Length + view.Written.Length;
             if (remainingBytes < 0) break;
             views.Add(view);
@@ -38,6 +40,8 @@ internal static class AttemptViews
     public static IReadOnlyList<AttemptView> Of(WorkflowCells cells, AttemptId attempt)
     {
         if (cells.StatusOf(attempt.Task) is not { } status) return [];
+
+        // Only part B of this subkey is used, which packs the generation and the attempt number.
         var wanted = CellPayloads.AttemptEndKey(attempt.Task, attempt.Generation, attempt.Attempt, NodeId.None);
         return [.. AttemptKeysOf(cells, attempt.Task).Where(key => key.B == wanted.B).Take(1).Select(key => Of(cells, key, status))];
     }

@@ -23,7 +23,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
     // Non-null while the workflow is a waiting job that hasn't changed since its task states were dropped.
     private IdleJob? _idleJob;
 
-    // The time that belongs to the idle job's activity, such as the end of its delay, in Unix milliseconds.
+    // For an idle job, the time at which its delay or retry delay ends, or since which it has been queued, in Unix milliseconds.
     private long _dueMs;
 
     // True if the planner has examined the workflow since its last change.
@@ -199,6 +199,7 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
     {
         if (_idleJob is null && CachedReport is not null)
         {
+            // This also stores the time in `_dueMs`, because the shared `IdleJob` holds no timestamps.
             (var job, _dueMs) = IdleJob.Of(cells, _state!, Summary!);
             _idleJob = intern(job);
             _summary = _idleJob.Summary;
@@ -225,6 +226,8 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
         // The parent's task view includes the progress of this child, so that view is now outdated.
         if (cells.Lineage is { } lineage && cells.OwningBucket?.Find(lineage.Parent) is { } parent)
             Of(parent)._state?.ViewCache?.Invalidate(lineage.Task);
+
+        // `BeginsSaga` marks a child that rolls back separately, such as a workflow that a method has called.
         if (cells.Lineage is { BeginsSaga: true } calledLineage && cells.OwningBucket?.Find(calledLineage.Root) is { } root)
             Of(root).OnCellOfChild();
         if (!MergeReports.StaysEmpty(_merges, cells, key)) _merges = null;
@@ -242,7 +245,8 @@ internal sealed class DerivedRun(WorkflowCells cells) : ICellObserver
     private static long BytesOf(WorkflowDefinition definition) =>
         MemoryAccount.PerRun + ((long)definition.Tasks.Count * MemoryAccount.PerTask);
 
-    // The summary of a successful run counts the stray effects of its child methods, whose journals may be replicated later than the run.
+    // A run's summary counts the stray effects of its child methods. Those are steps that succeeded after the method had abandoned them. A
+    // child's journal may be replicated later than the run, so the summary must then be rebuilt.
     private void OnCellOfChild()
     {
         if (_summary?.Outcome != WorkflowState.Succeeded) return;

@@ -16,6 +16,7 @@ namespace Swim.Core.Runs;
 /// <param name="KeepsFailing">The same as <see cref="OpenWork.KeepsFailing"/>.</param>
 internal sealed record IdleJob(RunSummary Summary, RunActivity Activity, TaskNeed? Need, bool KeepsFailing)
 {
+    /// <summary>True if the job has a concurrency limit or a rate limit.</summary>
     public bool HasLimits { get; private init; }
 
     /// <summary>
@@ -35,7 +36,9 @@ internal sealed record IdleJob(RunSummary Summary, RunActivity Activity, TaskNee
         && run.LastArgumentBytes < MemoryShares.LargeValueBytes
         && (!run.Definition.IsDelayed || IsPlainDelay(run.Definition.Tasks));
 
-    /// <summary>Returns the idle form of the job, and separately the time that belongs to its activity.</summary>
+    /// <summary>
+    /// Returns the idle form of the job. The time at which the job is due, or since which it has been queued, is returned separately.
+    /// </summary>
     public static (IdleJob Job, long DueMs) Of(WorkflowCells cells, RunState run, RunSummary summary)
     {
         // In a delayed job, task 0 is the delay and task 1 does the work.

@@ -7,8 +7,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Runs;
 
 /// <content>
-/// The part of the merge report that covers outcomes which lost to a later generation of their task. Only automatic generations count here:
-/// another round of <c>until</c>, or the planner's correction of a control task.
+/// The part of the merge report that covers outcomes which lost to a later generation of their task. A task gets a new generation whenever
+/// it is reopened. Only automatic generations count here: another round of <c>until</c>, or the planner's correction of a control task (a
+/// loop, a wait or another task that the planner runs itself).
 /// </content>
 internal static partial class MergeReports
 {
@@ -32,6 +33,8 @@ internal static partial class MergeReports
     {
         if (cells.StatusOf(task) is not { Generation: > 0 } status) return null;
         var current = cells.WinnerOf(task) is { } winner ? ResultOf(winner).Run.Reported : FailureOf(status);
+
+        // A status has rank 0 while it is unfinished. The task has finished nevertheless, so it was skipped, which is never stored.
         if (status.Rank == 0) current = current with { ErrorCode = Skipped };
         var requestedGeneration = LastRequestedGeneration(cells, run, task);
         var lost = cells.ResultsOf(task).Select(ResultOf).Concat(cells.OfTask(CellKind.Displaced, task).Select(DisplacedOf))

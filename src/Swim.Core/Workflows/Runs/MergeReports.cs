@@ -7,8 +7,10 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Runs;
 
 /// <summary>
-/// Derives a workflow's merge report from its cells. Both sides of a network partition may run the same task, and only one outcome wins
-/// when they merge. The report lists the tasks that ran more than once, and the attempts (consumers) that used a result which then lost.
+/// Derives a workflow's merge report from its cells (replicated values). Both sides of a network partition may run the same task, and only
+/// one outcome wins when they merge. The report lists the tasks that ran more than once, and the attempts (consumers) that used a result
+/// which then lost. In a task's cells, <c>Subkey.A</c> is the task's index. In the cells of an attempt's end, <c>B</c> holds the generation
+/// and the attempt number, and <c>C</c> the executor.
 /// </summary>
 internal static partial class MergeReports
 {
@@ -142,7 +144,8 @@ internal static partial class MergeReports
             0, new TaskRun(attempt, new NodeId(cell.Key.Subkey.C), value.CommittedBy, value.Timestamp, false, 0, value.ErrorCode), true));
     }
 
-    // Returns the failure or cancellation that replaced a displaced outcome. A success needs no entry here, because it has a result cell.
+    // A displaced outcome is one that a merge has replaced. This returns the failure or cancellation (a status of rank 1) that replaced it.
+    // A success needs no entry here, because it has a result cell.
     private static (int, ExecutionRecord)? ReplacementOf(WorkflowCells cells, Cell displaced) =>
         cells.StatusOf((int)displaced.Key.Subkey.A) is { Rank: 1 } status && status.Generation == Attempt(displaced).Generation
             ? (status.Generation, new ExecutionRecord(0, FailureOf(status), true))

@@ -26,6 +26,8 @@ internal sealed class OpenWork
     private List<AwaitedEvent>? _waits;
     private Dictionary<TaskNeed, int>? _ready;
     private int _approvalCount;
+
+    // True if a task in `Ready` is queued or retrying, as opposed to scheduled for later.
     private bool _hasUnscheduled;
 
     // The time of the latest status change, and the earliest time at which a task in `Ready` is due, in Unix milliseconds.
@@ -44,6 +46,7 @@ internal sealed class OpenWork
     /// <summary>The number of all awaited events, including those that <c>Waits</c> omits.</summary>
     public int WaitCount { get; private set; }
 
+    /// <summary>True if at least one awaited event is a person's approval.</summary>
     public bool AwaitsApproval { get; private set; }
 
     /// <summary>
@@ -54,6 +57,7 @@ internal sealed class OpenWork
     /// <summary>The time since which a task in <c>Ready</c> could have started and no status has changed.</summary>
     public long IdleSinceMs => Math.Max(_lastChangeMs, _dueMs);
 
+    /// <summary>True if an open task satisfies <c>HasFailedOften</c>.</summary>
     public bool KeepsFailing { get; private set; }
 
     /// <summary>
@@ -61,7 +65,10 @@ internal sealed class OpenWork
     /// </summary>
     public bool IsAllScheduled(long nowMs) => _ready is not null && !_hasUnscheduled && _dueMs > nowMs;
 
-    /// <summary>Returns true if at least three attempts of the task have ended without success, not counting snoozes.</summary>
+    /// <summary>
+    /// Returns true if at least three attempts of the task have ended without success. A snooze, with which a handler postpones its own
+    /// work, doesn't count.
+    /// </summary>
     public static bool HasFailedOften(WorkflowCells cells, RunState run, TaskDefinition task) =>
         cells.StatusOf(task.Index) is { } status
         && status.Attempt - (run[task.Index] == TaskState.RetryWait ? 0 : 1) is >= StuckAttemptCount and var ended

@@ -21,7 +21,7 @@ namespace Swim.Core.Runs;
 /// <remarks>
 /// A changed cell is processed in these steps:
 /// <list type="number">
-/// <item><c>DerivedRun.OnCell</c> passes the cell's key to <c>RunState.OnCell</c>, which invalidates the cached views.</item>
+/// <item><c>DerivedRun.OnCellChanged</c> passes the cell's key to <c>RunState.OnCell</c>, which invalidates the cached views.</item>
 /// <item><c>RunState.OnTaskChanged</c> pushes the affected task onto a work stack.</item>
 /// <item><c>RunState.DeriveQueued</c> pops each task, and <c>RunState.DeriveTask</c> computes its state from its winning status. For a task
 /// that hasn't started, <c>StartRules.Evaluate</c> decides whether it waits, may start or is skipped.</item>
@@ -203,6 +203,7 @@ public sealed class RunState
             _cells.Cause is StopCause.Timeout or StopCause.Failed or StopCause.ParentGone ? WorkflowState.Failed : WorkflowState.Cancelled,
         { Rules.Elements.All.Failed: 0 } => WorkflowState.Succeeded,
         { Effects.IsWholeDue: true } or { Definition.Group.Kind: GroupKind.Saga } => WorkflowState.Failed,
+        // A failed workflow is partial if some of its work succeeded. A job's delay task doesn't count as work.
         _ => Rules.Main.Succeeded > (Definition.IsDelayed ? 1 : 0) ? WorkflowState.Partial : WorkflowState.Failed,
     };
 
@@ -263,6 +264,7 @@ public sealed class RunState
     /// cancellation, and finishes by itself.
     /// </summary>
     internal bool MustStop(TaskDefinition task) =>
+        // `IsReplayed` marks the task that runs a workflow method.
         Phase >= WorkflowPhase.Cancelling && !task.IsReplayed && task.Flow.Section == Section.Tasks;
 
     /// <summary>Returns the main task that failed or was cancelled first, or null if there is none.</summary>
@@ -428,6 +430,8 @@ public sealed class RunState
             : DeriveFromStatus(Definition.Tasks[task], status);
         Rules.Set(task, outcome);
         var resumedAt = RetriedElements.ResumedAt(_cells, task, status);
+
+        // This records the state with the loop's concurrency limit, which may admit another element (iteration) as a result.
         if (Rules.Elements.Admit(task, state, status?.Generation ?? 0, resumedAt) is not { } element) return state;
         foreach (var admitted in Rules.Elements.TasksOf(element)) QueueForDerivation(admitted);
         return state;
@@ -448,8 +452,9 @@ public sealed class RunState
         },
     };
 
-    // When one side of a partition times out, it cancels all of its tasks, even those that the other side skips by a condition. Such a task
-    // counts as skipped, because a failure would roll back an order that the other side has completed.
+    // When a workflow times out on one side of a partition, that side cancels all of its tasks, even those that the other side skips by a
+    // condition. Such a task counts as skipped. If it counted as failed, it would roll back work, such as an order, that the other side has
+    // completed.
     private bool IsSkippedInSaga(TaskDefinition task) => Definition.IsInSaga
         && Rules.Evaluate(task) is var ruleResult
         && (ruleResult == FlowOutcome.SkippedByCondition || (ruleResult == FlowOutcome.Succeeded && IsConditionFalse(task)));

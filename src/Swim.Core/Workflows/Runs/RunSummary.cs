@@ -39,16 +39,21 @@ internal sealed record RunSummary(
         DelayEndMs = DelayEndOf(cells, run),
     };
 
+    /// <summary>The run's labels, pause, parent and rollback counts. Null if it has none of these.</summary>
     public RunFacts? Facts { get; private init; }
 
     /// <summary>The first failed task. Null unless the workflow has failed, completely or partially, because of a task.</summary>
     public DirectFailure? Failure { get; private init; }
 
+    /// <summary>True for a top-level workflow that uses compensations (undos).</summary>
     public bool HasUndos { get; private init; }
 
     /// <summary>True if a workflow method has succeeded, and a step that it had abandoned has taken effect anyway.</summary>
     public bool HasStrayEffects => Outcome == WorkflowState.Succeeded && Facts?.Rollback?.Owed > 0;
 
+    /// <summary>
+    /// True for a top-level workflow method that is halted because two conflicting branches of a journal in its tree were committed.
+    /// </summary>
     public bool IsHaltedByFork { get; private init; }
 
     /// <summary>

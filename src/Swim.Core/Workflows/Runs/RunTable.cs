@@ -15,8 +15,8 @@ namespace Swim.Core.Runs;
 /// </summary>
 internal sealed class RunTable
 {
-    // A finished run keeps its task states for this long, because a client that learns of the outcome usually reads the run within this
-    // time.
+    // A finished run keeps its task states for at least this long, because a client that learns of the outcome usually reads the run within
+    // this time.
     private static readonly TimeSpan TrimPeriod = TimeSpan.FromSeconds(1);
 
     // For a run this small, deriving the states again is cheaper than having the garbage collector copy them.
@@ -34,6 +34,8 @@ internal sealed class RunTable
     private readonly PagedSet<WorkflowId> _open = new();
     private readonly PagedSet<WorkflowId> _openMethods = new();
     private readonly PagedSet<WorkflowId> _withAttempts = new();
+
+    // The interned idle jobs. An idle job is the compact form of a waiting job, and equal ones share an instance.
     private readonly HashSet<IdleJob> _sharedJobs = [];
 
     // Trimmed runs whose submission was decoded again since the last tick.
@@ -50,6 +52,8 @@ internal sealed class RunTable
     private List<DerivedRun> _recentlyFinished = [];
     private List<DerivedRun> _dueForTrim = [];
     private long _nextTrimTicks;
+
+    // The memory of the runs that were removed since the last purge, which the lists above may still keep alive.
     private long _removedBytes;
     private bool _isFirstPassDone;
 
@@ -141,9 +145,12 @@ internal sealed class RunTable
     public void TrimIfSmall(DerivedRun run)
     {
         if (run is not { HasTaskStates: true, State: { Definition.Tasks.Count: <= SmallRunTasksMax, ViewCache: null } state }) return;
+
+        // Children other than the steps of a workflow method are left for the tick to trim, and so are methods with many steps.
         if (run.Cells is { Lineage: not null, IsStep: false } || state.Method?.JournalIfRead?.Steps.Count > SmallRunTasksMax) return;
 
-        // A job that is merely queued usually starts in a moment, so it is left for the tick to trim.
+        // Reindexing turns a waiting job into an idle job. A job that is merely queued usually starts in a moment, so it is left for the
+        // tick to trim.
         if (state[0] != TaskState.Pending && IdleJob.CanBeIdle(run.Cells, state)) ReindexIfDirty(run);
         if (state.HasCache || MayNeedPlanning(state) || run.NeedsReview) return;
         SetIndexFlags(run, RunIndexFlags.None);
@@ -183,8 +190,8 @@ internal sealed class RunTable
         if (_removedBytes >= RemovedBytesMin + (RemovedBytesPerEntry * entries)) PurgeRemoved();
     }
 
-    // The lists keep removed runs alive. Their memory already counts as free, and may be used to load an archive entry long before the next
-    // period would drop them.
+    // The lists keep removed runs alive, although their memory already counts as free. The node may use that memory to load archived
+    // workflows long before the next trim period would drop the runs.
     private void PurgeRemoved()
     {
         _dirty.RemoveAll(static run => run.IsRemoved);

@@ -31,7 +31,10 @@ internal static class StaleInputs
         return [.. inputTasks.Select(other => CurrentOutcomeOf(cells, run, other))];
     }
 
-    /// <summary>Returns the winning result of a task. If there is none, the dot is zero and the hash holds the task's state.</summary>
+    /// <summary>
+    /// Returns the winning result of a task, with its dot (the unique ID of the write that stored it). If there is no result, the dot is
+    /// zero and the hash holds the task's state.
+    /// </summary>
     public static TaskInput CurrentOutcomeOf(WorkflowCells cells, RunState run, int task) =>
         cells.WinnerOf(task) is { } cell ? new(task, cell.Dot, RunPayloads.Result(cell).Hash) : new(task, default, (ulong)run[task]);
 
@@ -55,6 +58,8 @@ internal static class StaleInputs
     public static bool IsStale(WorkflowCells cells, RunState run, TaskInput input)
     {
         if (input.Task >= run.Definition.Tasks.Count || !run[input.Task].IsTerminal()) return false;
+
+        // Without a dot, the task had no result when the input was recorded, and `Hash` holds the task's state instead.
         if (input.Dot == default) return (ulong)run[input.Task] != input.Hash;
         return cells.WinnerOf(input.Task) is not { } winner || (winner.Dot != input.Dot && RunPayloads.Result(winner).Hash != input.Hash);
     }

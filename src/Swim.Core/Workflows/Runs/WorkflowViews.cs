@@ -130,6 +130,7 @@ internal static class WorkflowViews
             detail.Executor, includesOutput ? cells.ResultOf(task.Index) ?? default : default, length, failure, StartedOf(status, detail),
             isFinished ? status!.Timestamp.PhysicalMs : 0)
         {
+            // `status` is null for a skipped task, which still has a generation.
             Generation = cells.StatusOf(task.Index)?.Generation ?? 0,
             Attempts = attempts,
             Child = status?.IsControl == true ? cells.ChildIdOf(task.Index) : null,

@@ -62,7 +62,9 @@ internal sealed class ActivitySummary
             TaskState.Claimed or TaskState.Running => cells.TargetOf(task.Index, status) switch
             {
                 null => DueActivity.Running,
+                // `TargetOf` is null for an ordinary attempt. Any other task waits for a time, an event, a child or the steps of a method.
                 WaitTarget wait when !task.Arguments.ContainsKey("event") => new(RunActivity.Scheduled, wait.DeadlineMs),
+                // The task runs a workflow method. A timer without an event is a delay.
                 StepsTarget when run.Method!.Journal.Timers.FirstOrDefault(static timer => !timer.AwaitsEvent) is { } delay =>
                     new(RunActivity.Scheduled, delay.DeadlineMs),
                 _ => DueActivity.Waiting,

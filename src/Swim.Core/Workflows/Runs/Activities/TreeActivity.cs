@@ -20,6 +20,8 @@ internal readonly record struct TreeActivity(DueActivity Due, WorkflowCells Sour
         var (best, isPaused) = (new TreeActivity(DueActivity.Waiting, cells), cells.IsPaused);
         best = best.CombineWith(cells, nowMs, isPaused);
         if (best.Due.Activity == RunActivity.Queued && HoldReasons.Of(cells) != HoldReason.None) return new(DueActivity.Waiting, cells);
+
+        // An undo is a child workflow that runs a compensation. A saga is due if it has to roll back.
         if (!DerivedRun.Of(cells).Summary!.HasUndos || cells.Run!.Effects is not { } effects) return best;
         foreach (var undo in effects.Sagas.Where(effects.IsDue).SelectMany(static saga => saga.StartedUndos))
         {

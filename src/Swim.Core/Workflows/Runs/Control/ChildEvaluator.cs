@@ -26,6 +26,8 @@ internal sealed class ChildEvaluator(WorkflowCells child)
     private readonly WorkflowDefinition _definition = child.Definition!;
     private readonly TaskGroup _group = child.Definition!.Group!;
     private readonly ElementTracker _elements = child.Run!.Rules.Elements;
+
+    // Any evaluation can set `_values.Failure`, including the hashing of results for the majority rule in `IsRuleMet`.
     private readonly FlowValueResolver _values = new();
 
     /// <summary>True if the elements that have finished so far satisfy the completion rule.</summary>
@@ -62,8 +64,8 @@ internal sealed class ChildEvaluator(WorkflowCells child)
         _ => BuildAllResults(),
     };
 
-    // Results that fit are copied into the control task, so that they can be shown without reading the child. Larger ones stay in the
-    // child.
+    // Results that fit are copied into the control task, so that they can be shown without reading the child. Larger results stay in the
+    // child, and the task stores a reference to the child instead.
     private ControlOutcome BuildAllResults()
     {
         // An element's own `output` expression can fail. To detect that here, all such outputs are evaluated, whatever their size.

@@ -33,6 +33,8 @@ internal static class ControlStatus
 {
     public static TaskStatusDetail Encode(ControlTarget target) => target switch
     {
+        // A workflow ID has two halves. Only the `Content` half is stored, because `TargetOf` can derive the `Place` half (the placement
+        // hash).
         ChildTarget child => TaskStatusDetail.Empty with { ExecutorEpoch = child.Id.Content, RetryAtUnixMs = child.Round },
         WaitTarget wait => With(TaskStatusDetail.Empty, wait),
         _ => throw new InvariantException("all that can be followed has bytes"),
@@ -81,11 +83,13 @@ internal static class ControlStatus
         /// Returns the task's path: the IDs of the tasks that lead to it from the top-level workflow, separated by slashes.
         /// </summary>
         public string PathOf(int task) => cells.IsStep
+            // For a step of a workflow method, `Lineage.Round` holds the step's number.
             ? MethodRunText.PathOf(cells.Parent!, cells.Lineage!.Round)
             : (cells.Parent is { } parent ? parent.PathOf(cells.Lineage!.Task) + "/" : "") + cells.Definition!.Tasks[task].Id;
 
         /// <summary>
-        /// Returns true for a compensation or a task in <c>on_failure</c> or <c>finally</c>, and for all tasks in their child workflows.
+        /// Returns true for a compensation (a child with a nonzero <c>Lineage.Covers</c>) or a task in <c>on_failure</c> or <c>finally</c>,
+        /// and for all tasks in their child workflows.
         /// </summary>
         public bool IsCleanup(TaskDefinition task) => task.Flow.Section != Section.Tasks || cells.Lineage is { Covers: not 0 }
             || (cells.Parent is { } parent && parent.IsCleanup(parent.Definition!.Tasks[cells.Lineage!.Task]));

@@ -32,11 +32,22 @@ internal sealed class ElementAdmission
 
     private enum TaskStage : byte
     {
+        /// <summary>The task hasn't started.</summary>
         Pending,
+
+        /// <summary>The task is pending again in a later generation, for example after a manual retry.</summary>
         Reopened,
+
+        /// <summary>A manual retry has resumed the task with its existing child workflow.</summary>
         Resumed,
+
+        /// <summary>The task is claimed, running or waiting for a retry.</summary>
         Active,
+
+        /// <summary>The task has succeeded or failed.</summary>
         Done,
+
+        /// <summary>The task was skipped or cancelled.</summary>
         Skipped,
     }
 
@@ -107,6 +118,7 @@ internal sealed class ElementAdmission
     private ulong FirstResumedAt(int element) =>
         new ArraySegment<ulong?>(_resumedAt!, element * _tasksPerElement, _tasksPerElement).Min()!.Value;
 
+    /// <summary>The number of an element's tasks in each stage. <c>Ended</c> counts those that are done or skipped.</summary>
     private record struct StageCounts(int Reopened, int Resumed, int Active, int Done, int Ended)
     {
         public void Add(TaskStage stage, int count)

@@ -27,8 +27,10 @@ internal sealed class ElementTracker
     /// <summary>The number of elements with each outcome.</summary>
     public OutcomeCounts All => _elementCounts;
 
+    /// <summary>The combined outcome of the element's tasks.</summary>
     public FlowOutcome this[int element] => _taskCountsByElement[element].Combine(_tasksPerElement);
 
+    /// <summary>Returns true if the loop's concurrency limit, if any, lets the task's element run.</summary>
     public bool Admits(int task) => _admission?.Admits(task / _tasksPerElement) ?? true;
 
     /// <summary>Returns true if a retry has resumed the task with its child, but the task's element isn't admitted yet.</summary>

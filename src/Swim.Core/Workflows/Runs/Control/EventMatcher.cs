@@ -8,8 +8,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Runs.Control;
 
 /// <summary>
-/// Finds the event (signal) that completes a <c>wait_for</c> task. Events are stored as cells of the top-level workflow, or of a workflow
-/// that a method has called. An event's subkey consists of the hash of its name, the hash of its ID, and its timestamp.
+/// Finds the event (signal) that completes a <c>wait_for</c> task. Events are stored as cells of a mailbox, which is the top-level workflow
+/// or a workflow that a method has called. An event's subkey consists of the hash of its name (<c>A</c>), the hash of its ID (<c>B</c>),
+/// and its timestamp (<c>C</c>). A wait inside an <c>until</c> loop runs in several rounds, and each round needs a new event.
 /// </summary>
 internal static class EventMatcher
 {
@@ -53,8 +54,8 @@ internal static class EventMatcher
     }
 
     /// <summary>
-    /// Returns the subkey of the cell that records that a wait has used an event. The timestamp is inverted, so that the latest use sorts
-    /// first.
+    /// Returns the subkey of the cell that records that a wait has used an event. <c>A</c> identifies the wait, <c>B</c> is the event's
+    /// timestamp, and <c>C</c> identifies the round. The timestamp is inverted, so that the latest use sorts first.
     /// </summary>
     public static Subkey UsageKeyOf(WorkflowCells cells, int task, int generation, HlcTimestamp timestamp) =>
         new(TaskKeys.PathHashOf(cells, task), ~timestamp.Value, RoundHashOf(cells, generation));

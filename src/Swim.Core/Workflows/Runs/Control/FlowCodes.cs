@@ -25,6 +25,7 @@ internal static class FlowCodes
     /// </summary>
     public const long LostAfterMs = 60_000;
 
+    /// <summary>The failure of a compensation (undo) that needs a task's input or output, if that value isn't available.</summary>
     public static readonly TaskFailure UndoWithoutValues =
         new("UNDO_IMPOSSIBLE", "What the task was given, or gave, is not stored on any node that can be reached.", false);
 

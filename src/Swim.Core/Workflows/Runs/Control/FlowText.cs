@@ -21,6 +21,7 @@ internal static class FlowText
         var (run, rules) = (cells.Run!, cells.Run!.Rules);
         if (rules[task.Index] == FlowOutcome.Failed)
         {
+            // A task in a sequential stage can be skipped because of the task before it, without depending on that task.
             var failed = run.FailedDependency(task) ?? run.Definition.Tasks.ElementAtOrDefault(task.Index - 1);
             return new TaskFailure("DEPENDENCY_FAILED", $"Dependency {failed?.Id} failed", false);
         }

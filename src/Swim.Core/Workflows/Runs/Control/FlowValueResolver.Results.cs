@@ -11,11 +11,13 @@ internal sealed partial class FlowValueResolver
     /// <summary>The number of bytes of element results that one evaluation may read.</summary>
     public const int ElementBytesMax = 16 * 1024 * 1024;
 
-    // Hashing all results of a loop reads them in one turn, and may read this many bytes in total. `DepthMax` limits how deeply results may
-    // refer to the results of further children.
+    // Hashing all results of a loop reads them in one turn, and may read this many bytes in total.
     private const long TotalBytesMax = 256 * 1024 * 1024;
+
+    // Limits how deeply results may refer to the results of further children.
     private const int DepthMax = 16;
 
+    // The bytes that count against `ElementBytesMax`, and the bytes of the elements that `HashOf` has already hashed.
     private long _elementBytes;
     private long _totalBytes;
     private int _depth;

@@ -9,7 +9,7 @@ namespace Swim.Core.Runs.Control;
 
 /// <content>
 /// The part that looks up variables, such as the input, the loop item or a task's output. A variable that a child workflow doesn't define
-/// is looked up at the parent's task that runs the child.
+/// is looked up at the parent's task that runs the child. An undo is a child workflow that runs a compensation.
 /// </content>
 internal sealed partial class FlowValueResolver
 {
@@ -68,8 +68,12 @@ internal sealed partial class FlowValueResolver
         var (cells, id) = (scope.Cells, variable.Task!);
         var body = cells.Definition!.Template ?? cells.Definition;
         var stage = body.StageOf(id);
+
+        // A loop repeats its body for each element, so the index is offset to the current element's copy of the task.
         if ((stage ?? body.Find(id))?.Index + (scope.Element * cells.Definition.TasksPerElement) is not { } task) return null;
         if (task == scope.Task && scope.OwnOutput is { } ownOutput) return ownOutput;
+
+        // The outcome that was recorded when the attempt started takes precedence over the current one.
         var outcome = scope.Given.FirstOrDefault(given => given.Task == task, CurrentOutcomeOf(cells, task));
         var state = stage is null ? outcome.State : StateInStage(cells, task, id) ?? outcome.State;
         if (variable.Name == Variables.State) return ValueNodes.Of(EnumName.Of(state));
@@ -113,6 +117,7 @@ internal sealed partial class FlowValueResolver
 
     private DocumentNode ItemOf(ValueScope scope)
     {
+        // If the loop iterates over the results of another child, `Source` is that child. Otherwise the list is the loop's input.
         var source = scope.Cells.Lineage!.Source;
         var list = source == default ? InputOf(scope.Cells) : Results(scope.Cells.FindRelative(source));
         var item = scope.Element < list.Items.Count ? list.Items[scope.Element] : ValueNodes.Null;

@@ -27,6 +27,7 @@ internal sealed partial class FlowValueResolver
     /// </summary>
     public string SecretMark { get; init; } = "";
 
+    /// <summary>True once a resolved value has referred to a secret.</summary>
     public bool HasSecrets { get; private set; }
 
     /// <summary>If true, a reference to a failed or cancelled task is an error. Otherwise such a reference resolves to null.</summary>
@@ -83,6 +84,7 @@ internal sealed partial class FlowValueResolver
 
     private DocumentNode ValueOf(ValueReference reference, ValueScope scope)
     {
+        // A reference's `Task` holds an expression or a secret's name instead of a task's ID if it starts with one of these prefixes.
         if (reference.Task is [Variables.ExpressionPrefix, .. var text]) return Evaluate(text, scope);
         if (reference.Task is [Variables.SecretPrefix, .. var name]) return Secret(name);
         _lastReadState = TaskState.Succeeded;

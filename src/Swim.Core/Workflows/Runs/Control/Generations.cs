@@ -11,9 +11,9 @@ namespace Swim.Core.Runs.Control;
 internal static class Generations
 {
     /// <summary>
-    /// Returns the subkey of a <see cref="CellKind.Reopened"/> cell: the task, the new generation, and in its third number the generation
-    /// that provides the idempotency key and the first generation whose success counts. If two sides of a partition retry differently, the
-    /// lower subkey wins, which is the retry that keeps the key.
+    /// Returns the subkey of a <see cref="CellKind.Reopened"/> cell. <c>A</c> is the task, and <c>B</c> is the new generation. The high
+    /// half of <c>C</c> is the generation that provides the idempotency key, and its low half is the first generation whose success counts.
+    /// If two sides of a partition retry differently, the lower subkey wins, which is the retry that keeps the key.
     /// </summary>
     public static Subkey KeyOf(int task, int generation, int keyGeneration, int firstCounted) =>
         new((ulong)task, (ulong)generation, (ulong)keyGeneration << 32 | (uint)firstCounted);
@@ -33,6 +33,7 @@ internal static class Generations
     /// Returns true if only a manual retry can have created the generation, but the retry's cell hasn't arrived from its writer yet.
     /// </summary>
     public static bool IsRetryCellMissing(WorkflowCells cells, TaskDefinition task, int generation) =>
+        // A workflow method's task (`IsReplayed`) gets a new generation for each decision, so it is excluded.
         generation > 0 && task is { Flow.Until: null, IsReplayed: false } && !MayBeRerun(cells, task)
             && FindRetryKey(cells, task.Index, generation) is null;
 

@@ -4,7 +4,8 @@ namespace Swim.Core.Runs.Control;
 
 /// <summary>
 /// The in-memory indexes that the planner keeps for one run, to avoid repeated work. Nothing here is stored or replicated, and all of it
-/// can be rebuilt from the run's cells.
+/// can be rebuilt from the run's cells. A workflow's tree consists of the workflow and all of its descendants, and an element is one
+/// iteration of a loop.
 /// </summary>
 internal sealed class PlannerCache
 {
@@ -24,7 +25,10 @@ internal sealed class PlannerCache
     /// </summary>
     public Dictionary<int, SortedSet<WorkflowId>>? BlockedByTask { get; set; }
 
-    /// <summary>The sorted entries of the workflow's history, with the latest version in its tree at the time of sorting.</summary>
+    /// <summary>
+    /// The sorted entries of the workflow's history. <c>Version</c> is the highest change counter in the workflow's tree at the time of
+    /// sorting, so the entries are outdated once it differs.
+    /// </summary>
     public (long Version, History.HistoryEntryRef[] Marks) History { get; set; }
 
     /// <summary>
@@ -47,7 +51,8 @@ internal sealed class PlannerCache
     public (int Count, bool IsExact)? TreeTaskCount { get; set; }
 
     /// <summary>
-    /// If the workflow's timeout counts from a timestamp in the future, that timestamp and the time at which this node first saw it.
+    /// Set if the workflow's timeout counts from a timestamp in the future, which a wrong clock can cause. It holds that timestamp, and the
+    /// monotonic time at which this node first saw it. The timeout then counts from that time.
     /// </summary>
     public (ulong Stamp, long Ticks) FutureStart { get; set; }
 

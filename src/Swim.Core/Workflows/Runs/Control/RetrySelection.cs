@@ -23,12 +23,16 @@ internal sealed class RetrySelection(WorkflowCells target, RetryCommand command)
 {
     private readonly OrderedDictionary<(WorkflowId, int), TaskToReopen> _selected = [];
     private readonly HashSet<WorkflowId> _workflowsWithCleanup = [];
+
+    /// <summary>The first reason to reject the retry, or null.</summary>
     private Refused? _rejection;
+
+    /// <summary>The number of times that a task was left out or rejected because it was rolled back.</summary>
     private int _rolledBackCount;
 
     /// <summary>
-    /// The rejection for a workflow that was rolled back. If it were retried, a payment service would recognize the refunded idempotency
-    /// key and charge nothing, and the order would still ship.
+    /// The rejection for a workflow that was rolled back. For example, suppose that a payment was refunded and then retried. The payment
+    /// service would recognize the idempotency key and charge nothing, but the order would still ship.
     /// </summary>
     public static Refused RolledBack => new(
         RefusalReason.FailedPrecondition, FlowCodes.RolledBack,
@@ -68,8 +72,9 @@ internal sealed class RetrySelection(WorkflowCells target, RetryCommand command)
             ? $"All failures were tolerated. To retry them, name their loop, group or stage: --task {parent.PathOf(task)}"
             : "No task has failed. To run one again, name it.";
 
-    // In a saga, a failure that isn't retried would stop the reopened tasks immediately and start a rollback. That would even compensate
-    // the effects that a cancellation was told to keep.
+    // A saga is a workflow that compensates its effects after a failure. If a retry left one of its failed tasks out, that failure would
+    // stop the reopened tasks immediately and start a rollback. The rollback would even compensate the effects that a cancellation was told
+    // to keep.
     private void RejectPartialSagaRetry()
     {
         foreach (var tasks in Tasks.GroupBy(static selected => selected.Cells).Where(static tasks => IsStoppedSaga(tasks.Key)))
@@ -96,6 +101,7 @@ internal sealed class RetrySelection(WorkflowCells target, RetryCommand command)
 
     private void AddNamed(WorkflowCells cells, int task)
     {
+        // If the task has a child with failed tasks, `AddFailed` selects those, and the task keeps its child. Otherwise the task runs anew.
         if (cells.ChildOf(task) is not { } child || command.WithDependents || !AddFailed(child)) Add(cells, task, command.NewKey);
         if (command.WithDependents) AddDependents(cells, task);
     }
@@ -108,6 +114,8 @@ internal sealed class RetrySelection(WorkflowCells target, RetryCommand command)
         {
             var (child, rolledBackBefore) = (run[task] == TaskState.Skipped ? null : cells.ChildOf(task), _rolledBackCount);
             if (_selected.ContainsKey((cells.Id, task)) || IsRolledBack(cells, task)) continue;
+
+            // Failures inside the child are retried there, which also selects this task. A child that was rolled back can't be retried.
             if (child is not null && (AddFailed(child) || _rolledBackCount > rolledBackBefore)) continue;
             if (run[task] is TaskState.Failed or TaskState.Cancelled)
                 Add(cells, task, command.NewKey, child is not null && !NeedsNewChild(cells, task));
@@ -159,7 +167,8 @@ internal sealed class RetrySelection(WorkflowCells target, RetryCommand command)
             Add(cells, task.Index, command.NewKey || cells.Run![task.Index] == TaskState.Succeeded);
     }
 
-    // Also counts the task if it was rolled back. Cleanup tasks are exempt, so they may run again after a rollback.
+    // Returns true if the task's saga has started to roll back, and then increments `_rolledBackCount`. Cleanup tasks are exempt, so they
+    // may run again after a rollback.
     private bool IsRolledBack(WorkflowCells cells, int task)
     {
         if (cells.Effects is not { } effects || cells.IsCleanup(cells.Definition!.Tasks[task])) return false;

@@ -36,6 +36,7 @@ internal sealed class StartRules(
 
     public bool HasMainEnded => Main.Ended == _mainCount;
 
+    /// <summary>The outcome of the task with this index, as last passed to <c>Set</c>.</summary>
     public FlowOutcome this[int task] => _outcomes[task];
 
     /// <summary>Returns true once all tasks whose values this task refers to have finished.</summary>
@@ -48,6 +49,8 @@ internal sealed class StartRules(
     public FlowOutcome Evaluate(TaskDefinition task)
     {
         if (EvaluatePosition(task) is not FlowOutcome.Succeeded and var positionResult) return positionResult;
+
+        // `Watched` dependencies only have to finish, so the start rule doesn't count their outcomes.
         var ruleResult = EvaluateRule(task.Flow, _dependencyCounts[task.Index], task.DependsOn.Count - task.Flow.Watched.Count);
         return ruleResult == FlowOutcome.Succeeded && !AreInputsFinished(task) ? FlowOutcome.Open : ruleResult;
     }

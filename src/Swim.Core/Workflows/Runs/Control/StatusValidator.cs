@@ -8,7 +8,8 @@ namespace Swim.Core.Runs.Control;
 
 /// <summary>
 /// Detects task statuses that no correct planner could have written. Such a status is still merged, so that replicas converge. But the
-/// planner doesn't act on it, and leaves its task unchanged.
+/// planner doesn't act on it, and leaves its task unchanged. A control task is a task that waits or runs a child workflow, and so has no
+/// executor.
 /// </summary>
 internal static class StatusValidator
 {
@@ -36,8 +37,8 @@ internal static class StatusValidator
         if (!status.IsControl) return !task.IsControl || status.State is not (TaskState.Claimed or TaskState.Running);
         if (status.State != TaskState.Running && !status.State.IsTerminal()) return false;
         if (task.Tool == ControlTools.Wait) return true;
-        // A worker's task can have a child too, if its handler returned one. A child's round must be a generation that the task has
-        // reached.
+        // A worker's task can have a child too, if its handler returned one. The status then reuses `RetryAtUnixMs` for the child's round,
+        // which is the generation that started the child. That must be a generation that the task has reached.
         var round = status.Detail.RetryAtUnixMs;
         return (task.Tool == ControlTools.Run || task.Need.IsForWorker) && round >= 0 && round <= status.Generation;
     }

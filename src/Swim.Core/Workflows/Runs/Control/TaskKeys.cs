@@ -15,7 +15,8 @@ internal static class TaskKeys
 {
     public static ulong Of(WorkflowCells cells, int task, int generation) => cells.Lineage switch
     {
-        // A compensation's key depends only on the key of its effect. Otherwise two sides that both roll back would refund twice.
+        // `Covers` is nonzero for a compensation. Its key depends only on the key of the task that it compensates. Otherwise two sides of a
+        // partition that both roll back would, for example, refund twice.
         { Covers: not 0 } undo => StableHash.Of("undo", undo.Key),
         { } lineage => StableHash.Of(lineage.Key, NameHashOf(cells, task), (ulong)Generations.KeyGenerationOf(cells, task, generation)),
         _ => new AttemptId(cells.Id, task, Generations.KeyGenerationOf(cells, task, generation), 0, 0).IdempotencyKey,
@@ -30,6 +31,8 @@ internal static class TaskKeys
         var element = cells.Definition!.Group?.Kind == GroupKind.Each
             ? (cells.Run!.Cache.ElementKeys ??= [.. ElementKeys(scope)]).ElementAtOrDefault(scope.Element)
             : (ulong)scope.Element;
+
+        // `WrittenIdOf` is the task's ID as written in the document, without an element number.
         return StableHash.Of(cells.Definition.WrittenIdOf(task), element);
     }
 

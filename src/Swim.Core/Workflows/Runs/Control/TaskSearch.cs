@@ -59,6 +59,7 @@ internal sealed class TaskSearch
     }
 
     private static WorkflowCells? WorkflowInside(FoundTask outer, string id) =>
+        // The steps of a workflow method (`IsReplayed`) are looked up in the method's own run. A task's compensation is its latest undo.
         outer.Task.IsReplayed && id != CompensationReader.TaskId
             ? outer.Cells
             : outer.Cells.ChildOf(outer.Task.Index) ?? outer.Cells.LatestUndoOf(outer.Task.Index);

@@ -14,6 +14,7 @@ internal sealed record ValueScope(WorkflowCells Cells, int? Task)
     /// </summary>
     public IReadOnlyList<DependencyOutcome> Given { get; init; } = [];
 
+    /// <summary>The generation of the task, which increases each time that the task is reopened.</summary>
     public int Generation { get; init; }
 
     public int Attempt { get; init; } = 1;
@@ -21,6 +22,7 @@ internal sealed record ValueScope(WorkflowCells Cells, int? Task)
     /// <summary>The task's own output, which its <c>until</c> condition can read.</summary>
     public DocumentNode? OwnOutput { get; init; }
 
+    /// <summary>The index of the loop element (iteration) that contains the task, or 0 outside a loop.</summary>
     public int Element => Cells.Definition!.Template is null ? 0 : (Task ?? 0) / Cells.Definition.TasksPerElement;
 
     /// <summary>

@@ -14,7 +14,7 @@ namespace Swim.Core.Runs.History;
 /// <summary>
 /// Translates one cell (a replicated value) into entries of its workflow's history. A cell yields up to two entries: the start of an
 /// attempt, if the cell holds the attempt's token, and the event that the cell itself records. <c>HistoryPages</c> sorts the entries of all
-/// cells.
+/// cells. The meaning of the subkey's three numbers, <c>A</c>, <c>B</c> and <c>C</c>, depends on the kind of cell.
 /// </summary>
 internal readonly struct CellHistory(WorkflowCells cells, Cell cell)
 {
@@ -39,8 +39,10 @@ internal readonly struct CellHistory(WorkflowCells cells, Cell cell)
         CellKind.Definition or CellKind.Event or CellKind.Intervention => true,
         CellKind.JournalEntry => cells.Method?.Journal.PositionOf(cell.Key.Subkey.B) is not null,
         CellKind.Phase => !cells.CellsFrom(CellKind.PhaseEntered, default).Any(),
+        // In a `PhaseEntered` cell, `B` is the phase, and `C` is the cause of the stop.
         CellKind.PhaseEntered => cell.Key.Subkey.B != (ulong)WorkflowPhase.Active,
         CellKind.Status =>
+            // Rank 1 means failed or cancelled. A success is reported by its result cell instead.
             BelongsToTask && cell.Status is { Rank: 1 } status
                 && !cells.EndsOf(Task, status.Generation).Any(end => ReportsSameFailure(end.End, status)),
         CellKind.Result or CellKind.AttemptEnd or CellKind.Duplicate or CellKind.Inputs or CellKind.ConditionFalse or CellKind.Reopened
@@ -104,6 +106,7 @@ internal readonly struct CellHistory(WorkflowCells cells, Cell cell)
     private HistoryEntry OfDecision(StoredDecision stored) =>
         NewEntry(HistoryKind.Decided, MethodRunText.Describe(stored.Decision)) with { Task = cells.Method!.Task.Id };
 
+    // `B` is the new generation, and the high half of `C` is the generation that provides the idempotency key.
     private HistoryEntry OfReopening(Subkey key)
     {
         var text = $"after {CellPayloads.Read(cell, NotePayload.Read)}, with {(key.C >> 32 == key.B ? "a new" : "the same")} idempotency key";
@@ -135,6 +138,7 @@ internal readonly struct CellHistory(WorkflowCells cells, Cell cell)
 
     private static string ShortHash(ulong hash) => $"{hash >> 32:x8}";
 
+    // `B` packs the generation and the attempt number, and `C` is the executor.
     private HistoryEntry OfAttempt(HistoryKind kind, string text) => NewEntry(kind, text) with
     {
         Generation = (int)(cell.Key.Subkey.B >> 32),
@@ -149,7 +153,8 @@ internal readonly struct CellHistory(WorkflowCells cells, Cell cell)
             Task = cells.IsStep ? cells.PathOf(0) : cells.Parent?.PathOf(cells.Lineage!.Task) ?? "",
         };
 
-    // Restamping can move a cell's timestamp back but leaves its token unchanged. The minimum keeps the start from following the outcome.
+    // An operator can correct a timestamp that a wrong clock put in the future (restamping), which leaves the token unchanged. The minimum
+    // keeps the start from following the outcome.
     private HlcTimestamp StartTimestamp => new(Math.Min(Token, cell.Timestamp.Value));
 
     private HistoryEntry NewEntry(HistoryKind kind, string text) => new(cell.Timestamp, kind, CellPayloads.Clip(text, TextBytesMax));

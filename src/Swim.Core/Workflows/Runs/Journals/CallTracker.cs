@@ -2,7 +2,8 @@ namespace Swim.Core.Runs.Journals;
 
 /// <summary>
 /// Tracks the planner's pending work for the calls (steps) of one workflow method run. Each call runs as a child workflow, and is
-/// identified here by its step number. Nothing here is stored, and all of it can be rebuilt from the cells.
+/// identified here by its step number. A decision is one resumption of the method, which receives finished calls as its inputs. Nothing
+/// here is stored, and all of it can be rebuilt from the cells.
 /// </summary>
 internal sealed class CallTracker
 {

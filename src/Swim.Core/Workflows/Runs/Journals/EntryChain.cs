@@ -7,8 +7,8 @@ namespace Swim.Core.Runs.Journals;
 /// <summary>
 /// The consensus log of one workflow method run, as far as this node has received it. Each entry refers to its predecessor, and competing
 /// planners can create several branches. This class links the entries that have arrived completely, finds the committed branch, and tracks
-/// the highest term (Paxos ballot). A commit marker is a cell which says that a quorum has confirmed an entry. Some entries are never
-/// committed.
+/// the highest term (Paxos ballot). A commit marker is a <c>FirmEntry</c> cell, which says that a quorum has confirmed an entry. Some
+/// entries are never committed. An entry's rank is its term, followed by its number.
 /// </summary>
 internal sealed class EntryChain
 {
@@ -116,6 +116,8 @@ internal sealed class EntryChain
         {
             if (Find(MarkerAt(key).EntryKey) is not { } marked) continue;
             _unresolvedMarkers.Remove(key);
+
+            // This adds the entries to `_lost`, and stops at the first entry that is already there.
             foreach (var entry in WalkToCommitted(marked).TakeWhile(entry => _lost.TryAdd(entry.Key, entry)))
                 HasForked |= IsIrrevocable(entry);
         }

@@ -16,7 +16,8 @@ internal sealed class EventInbox(WorkflowCells run)
     private readonly SortedDictionary<ulong, SortedSet<(ulong Timestamp, ulong Id)>> _unreceivedByName = [];
     private readonly Dictionary<ulong, Step> _waitsByName = [];
 
-    // The names that have a wait and an event from before the wait's deadline, each with the timestamp of its oldest event.
+    // The names whose oldest event can complete their wait, each with the timestamp of that event. The event arrived before the wait's
+    // deadline, or the wait has no deadline or is a poll.
     private readonly Dictionary<ulong, ulong> _matched = [];
     private readonly SortedSet<(ulong Timestamp, ulong Name)> _matchedInOrder = [];
 
@@ -24,7 +25,10 @@ internal sealed class EventInbox(WorkflowCells run)
     private readonly Dictionary<ulong, (long DeadlineMs, ulong Timestamp)> _late = [];
     private readonly SortedSet<(long DeadlineMs, ulong Timestamp, ulong Name)> _lateInOrder = [];
 
-    /// <summary>How far the run's time, in which deadlines are expressed, is ahead of the wall-clock times of events.</summary>
+    /// <summary>
+    /// How far the run's time, in which deadlines are expressed, is ahead of the wall-clock times of events. It is 0 unless a wrong clock
+    /// once moved the run's time into the future.
+    /// </summary>
     public long AheadMs { get; set; }
 
     public int UnreceivedCount => _unreceivedTimestamps.Count;
@@ -123,8 +127,9 @@ internal sealed class EventInbox(WorkflowCells run)
         UpdateMatch(name);
     }
 
-    // After a clock was set back, a newer event can have an earlier wall-clock time. It must not overtake an older event that has missed
-    // the same deadline.
+    // Returns true if the name's oldest event may be delivered now. Suppose that two waits have the same deadline, and the clock was set
+    // back between their events. The older event can then miss the deadline while the newer one meets it. The newer event is held back, so
+    // that it doesn't overtake the older one.
     private bool IsDeliverable(ulong name)
     {
         if (!_matched.TryGetValue(name, out var timestamp)) return false;

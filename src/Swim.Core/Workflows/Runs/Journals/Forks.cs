@@ -9,7 +9,7 @@ namespace Swim.Core.Runs.Journals;
 /// <summary>
 /// Detects and reports a fork: a workflow method's journal in which two different branches were committed. That can only happen if
 /// consensus is violated, for example by lost disks. The whole tree of workflows then halts until an operator intervenes, because one
-/// branch might refund an order that the other has shipped.
+/// branch might refund an order that the other has shipped. A <c>FirmEntry</c> cell records that a journal entry was committed.
 /// </summary>
 internal static class Forks
 {
@@ -55,6 +55,8 @@ internal static class Forks
         var chain = run.Method!.Chain;
         var winningBranch = chain.Lost.FirstOrDefault() is { } first ? chain.Committed.Skip(first.Number - 1) : [];
         var markers = run.OfKind(CellKind.ChildForked);
+
+        // A marker's subkey holds the two halves of the forked child's ID.
         var children = markers.Take(ForkReport.ShownMax + 1).Select(static cell => new WorkflowId(cell.Key.Subkey.A, cell.Key.Subkey.B));
         var latestMs = markers.Concat(run.OfKind(CellKind.FirmEntry)).Max(static cell => cell.Timestamp.PhysicalMs);
         return report with

@@ -26,7 +26,7 @@ internal sealed class Handover(Term term, EventInbox inbox)
 
     public HandoverStage Stage { get; set; }
 
-    /// <summary>The keys of the signals that remain to be copied, oldest first.</summary>
+    /// <summary>The keys of the signals that remain to be copied, ordered by their timestamp, which is part <c>C</c> of the key.</summary>
     public Queue<Subkey> Uncopied { get; } = new(inbox.Unreceived.Select(static cell => cell.Key.Subkey).OrderBy(static key => key.C));
 
     /// <summary>The hash of all signals that are copied in this term.</summary>

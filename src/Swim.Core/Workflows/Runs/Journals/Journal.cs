@@ -19,7 +19,11 @@ internal sealed class Journal
     private readonly Dictionary<ulong, int> _positionByDecision = [];
     private readonly List<Step> _steps = [];
     private readonly SortedSet<int> _openSteps = [];
+
+    /// <summary>The deadlines of the open waits.</summary>
     private readonly SortedSet<(long DeadlineMs, int Step)> _timers = [];
+
+    /// <summary>The number of calls so far with each combination of name and arguments.</summary>
     private readonly Dictionary<ulong, int> _callCountByHash = [];
     private long _stepBytes;
 
@@ -45,14 +49,17 @@ internal sealed class Journal
     public IReadOnlyList<JournalEntry> Decisions => _decisions;
 
     /// <summary>
-    /// The number of decisions, including void ones, plus two for each retry. The generation of the method's task is derived from it.
+    /// The number of decisions, including void ones, plus two for each retry entry. The generation of the method's task is derived from it.
     /// </summary>
     public int Rounds { get; private set; }
 
     /// <summary>The run's generation in the latest manual retry that the journal has recorded, or 0.</summary>
     public int Generation { get; private set; }
 
-    /// <summary>The number of the last entry that started a call or sent a reply, or 0. A manual retry continues from that entry.</summary>
+    /// <summary>
+    /// The number of the last entry that started a call or sent a reply without finishing the run, or 0. A manual retry continues from that
+    /// entry.
+    /// </summary>
     public int LastCallEntry { get; private set; }
 
     /// <summary>
@@ -73,7 +80,8 @@ internal sealed class Journal
     public int Needs { get; private set; }
 
     /// <summary>
-    /// How far the run's time is ahead of the wall clock. It is 0 unless an operator has restamped a decision whose time was in the future.
+    /// How far the run's time is ahead of the wall clock. It is 0 unless a wrong clock gave a decision a time in the future, and an
+    /// operator has since corrected the entry's timestamp. The run's time never goes back.
     /// </summary>
     public long AheadMs => Inbox.AheadMs;
 
@@ -169,7 +177,8 @@ internal sealed class Journal
 
     private void ApplyRetry(StoredRetry retry)
     {
-        // A manual retry may reopen calls, whereas discarding a signal leaves them unchanged.
+        // A retry entry either records a manual retry or discards signals. A manual retry may reopen calls, so the planner must examine
+        // them all again.
         if (retry.Discarded.Count == 0) Calls = null;
         Rounds += 2;
         Generation = Math.Max(Generation, retry.Generation);

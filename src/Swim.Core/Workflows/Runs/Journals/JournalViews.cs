@@ -24,6 +24,9 @@ internal static class JournalViews
     {
         if (root.Method?.Journal is not { } journal) return NotAMethod;
         if (read.Until == 0 && journal.IsBehind) return JournalIncomplete;
+
+        // `Until` and `After` are IDs of decisions, or 0 if they aren't set. If this node doesn't know `After`, the page starts from the
+        // beginning.
         if ((read.Until == 0 ? journal.Decisions.Count : journal.PositionOf(read.Until)) is not { } end) return JournalIncomplete;
         var first = journal.PositionOf(read.After) is { } known && known <= end ? known : 0;
         var decisions = new List<Decision>();
@@ -87,6 +90,7 @@ internal static class JournalViews
         if (root is not { Definition.Kind: WorkflowKind.Method, Run.Outcome: WorkflowState.Succeeded, Effects: { } effects }) return [];
         var inChildren =
             from saga in effects.Sagas
+            // These are the sagas of child methods that were kept instead of rolled back, and whose compensations therefore never run.
             where saga is { Counts.Pending: > 0, Decision: SagaVerdict.Kept } && !effects.IsDue(saga)
             from child in saga.Children.Select(root.FindRelative)
             let through = child?.Method is null
@@ -105,6 +109,8 @@ internal static class JournalViews
             .Where(static step => step is { Child: not null, State: StepState.Stopped or StepState.Failed })
             .ToDictionary(static step => step.Child!.Value);
         if (abandonedSteps.Count == 0) yield break;
+
+        // `Owed` means that the effect's compensation is still pending.
         foreach (var effect in saga.Effects.Where(static effect => effect is { HasSucceeded: true, Status: EffectStanding.Owed }))
         {
             // The effect of a step itself is found without the step's child workflow, which may arrive after the run's summary was built.

@@ -40,6 +40,9 @@ internal static class MethodRetry
         if (journal.LastReplyEntry > journal.LastCallEntry)
             return Reject(
                 "RETRY_TOO_LATE", $"{run.Method!.Task.Tool} replied to a request as it finished, which can't be undone. {NewRunAdvice}");
+
+        // A rewind stops at the last call, so it can't undo a cancellation, a failure or an expired wait that the method had received by
+        // then.
         if (journal.CancelEntry <= journal.LastCallEntry) return TooLate(run, "after it was told to stop");
         if (journal.FindStep(journal.FinalCommand?.Step ?? 0) is { } fatalStep)
         {

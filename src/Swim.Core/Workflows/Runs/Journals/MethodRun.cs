@@ -10,8 +10,9 @@ namespace Swim.Core.Runs.Journals;
 
 /// <summary>
 /// The in-memory state of one run of a workflow method: its consensus log (<c>Chain</c>), the <c>Journal</c> that follows from the
-/// committed entries, and the planner's notes about the run. The method is a single task, whose attempts are its decisions. The chain and
-/// the journal are built on first use, because lists need neither.
+/// committed entries, and the planner's notes about the run. The method is a single task, whose attempts are its decisions (resumptions of
+/// its code). A term is one planner's period of leadership for the run, and a fork is a log with two committed branches. The chain and the
+/// journal are built on first use, because lists need neither.
 /// </summary>
 internal sealed class MethodRun(WorkflowCells run, TaskDefinition task)
 {
@@ -36,8 +37,8 @@ internal sealed class MethodRun(WorkflowCells run, TaskDefinition task)
     };
 
     /// <summary>
-    /// True if the run's own journal has forked. A fork requires commit markers of two terms, so most runs don't need their chain to be
-    /// built.
+    /// True if the run's own journal has forked. A fork requires commit markers (<c>FirmEntry</c> cells) of two terms, so most runs don't
+    /// need their chain to be built.
     /// </summary>
     public bool HasForked => (_chain is not null || run.OfKind(CellKind.FirmEntry).Skip(1).Any()) && Chain.HasForked;
 

@@ -24,7 +24,10 @@ internal static class MethodTree
         public WorkflowCells? MethodRoot =>
             cells.Level >= JournalLimits.Level && cells.Root is { Definition.Kind: WorkflowKind.Method } root ? root : null;
 
-        /// <summary>True for a child workflow that runs a call of a workflow method.</summary>
+        /// <summary>
+        /// True for a child workflow that runs a call of a workflow method. A compensation, which has a nonzero <c>Lineage.Covers</c>,
+        /// isn't a step.
+        /// </summary>
         public bool IsStep => cells is { Lineage.Covers: 0, Level: >= JournalLimits.Level, Parent.Definition.Kind: WorkflowKind.Method };
 
         /// <summary>True for a step that runs another workflow method or a flow. Such a step is a saga of its own.</summary>
@@ -42,7 +45,10 @@ internal static class MethodTree
         public WorkflowCells? NearestRun =>
             cells.MethodRoot is null ? null : cells.SelfAndAncestors().FirstOrDefault(static workflow => workflow.Method is not null);
 
-        /// <summary>True for a run with a forced cancellation, which finishes it without running its code.</summary>
+        /// <summary>
+        /// True for a run with a forced cancellation, which finishes it without running its code. <c>OfTask</c> selects cells by the first
+        /// number of their subkey, which is the generation for this kind of cell.
+        /// </summary>
         public bool IsForceCancelled => cells.OfTask(CellKind.ForcedCancel, cells.Generation).Any();
 
         /// <summary>True for the child of a call that a manual retry has yet to reopen.</summary>
@@ -61,11 +67,15 @@ internal static class MethodTree
 
         /// <summary>The step that this child runs. Null while no committed decision on this node refers to the child.</summary>
         public Step? ParentStep =>
+            // For a step, `Lineage.Round` holds the step's number.
             cells.IsStep && cells.Parent!.Method!.Journal.FindStep(cells.Lineage!.Round) is { } step && step.Child == cells.Id
                 ? step
                 : null;
 
-        /// <summary>True for a run that can never start, because another run with the same key has a committed entry.</summary>
+        /// <summary>
+        /// True for a run that can never start, because a conflicting run (a rival) was submitted with the same key, and already has a
+        /// committed entry.
+        /// </summary>
         public bool HasLostKey => cells.Rivals.Any(static rival => rival.HasCommittedEntry) && !cells.HasCommittedEntry;
 
         /// <summary>

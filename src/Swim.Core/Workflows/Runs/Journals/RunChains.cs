@@ -34,6 +34,7 @@ internal static class RunChains
         /// deleting it before the newest run would allow a second chain to start.
         /// </summary>
         public WorkflowId? OutlivingRun => !run.IsSuccessor && run.NewestRun is { Id: var newest } && run.OwningBucket is { } bucket
+            // The newest run exists unless it has a tombstone. It is either in memory, or may be archived (`MustLoad`).
             && bucket.Tombstones.Find(newest) is null && (bucket.Find(newest) is not null || bucket.MustLoad(newest.Place))
                 ? newest
                 : null;
@@ -43,6 +44,8 @@ internal static class RunChains
         /// link can arrive before its run, and a run's tombstone can arrive before the link to a later run.
         /// </summary>
         public bool MayLackNewestRun => !run.IsSuccessor && run.NewestRun is { Id: var newest } && run.OwningBucket is { } bucket
+            // With a tombstone, this node may be missing earlier writes of the node that wrote it. Without one, a link that is newer than
+            // the bucket's last purge of tombstones may have arrived before its run.
             && (bucket.Tombstones.Find(newest) is { Dot: var deletion }
                 ? deletion.Seq > bucket.Context.SeenUpTo(deletion.Writer)
                 : run.OfKind(CellKind.Successor).Any(link => link.Timestamp >= bucket.Tombstones.LowWaterMark));

@@ -30,6 +30,7 @@ internal sealed class Step(DecisionCommand command, JournalEntry openedBy, int c
     /// <summary>The tool of a call, or the event name of a wait. It is empty for a delay.</summary>
     public string Name { get; } = command.Name;
 
+    /// <summary>The location in the method's source code, such as <c>Shop.cs:17</c>, or an empty string.</summary>
     public string Source { get; } = command.Source;
 
     /// <summary>The time at which a wait ends at the latest, in Unix milliseconds, or 0 if there is no deadline.</summary>
@@ -41,8 +42,10 @@ internal sealed class Step(DecisionCommand command, JournalEntry openedBy, int c
     /// <inheritdoc cref="DecisionCommand.IsPoll"/>
     public bool IsPoll { get; } = command.IsPoll;
 
+    /// <summary>The journal entry whose decision started the step.</summary>
     public JournalEntry OpenedBy => openedBy;
 
+    /// <summary>The position of the step's command within that decision.</summary>
     public int CommandIndex => commandIndex;
 
     /// <inheritdoc cref="DecisionCommand.WaitsForStop"/>

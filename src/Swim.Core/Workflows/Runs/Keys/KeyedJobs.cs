@@ -8,8 +8,8 @@ namespace Swim.Core.Runs.Keys;
 
 /// <summary>
 /// Relates the workflows that share a job key. Each call (a client's enqueue or cancel request) has a call ID, which contains a time and
-/// orders the calls with that key. A reusable key can have several workflows over time, whereas a plain key has only one. Every owner
-/// derives the same relations from the cells. See docs/internals/jobs.md.
+/// orders the calls with that key. A reusable key can have several workflows over time, whereas a plain key has only one. A key place is
+/// the hash that locates a key's workflows. Every owner derives the same relations from the cells. See docs/internals/jobs.md.
 /// </summary>
 internal static class KeyedJobs
 {
@@ -58,7 +58,8 @@ internal static class KeyedJobs
         public CallId LatestCall => CallId.Max(cells.Call, cells.SkippedCall);
 
         /// <summary>
-        /// Like <c>LatestCall</c>, except that a job in a chain of self-enqueued jobs counts from the call that started the chain.
+        /// Like <c>LatestCall</c>, except for a job that an earlier job with the same key has enqueued. Such jobs form a chain, and each
+        /// counts from the call that started the chain.
         /// </summary>
         public CallId LatestRequest => CallId.Max(cells.Submission!.Options?.OriginalCall ?? default, cells.SkippedCall);
 
@@ -92,7 +93,10 @@ internal static class KeyedJobs
         public HlcTimestamp RequestedWithoutCallAt =>
             cells.Generation > 0 ? cells.EnteredPhase!.Timestamp : cells.Call == default ? cells.Created : HlcTimestamp.Zero;
 
-        /// <summary>True once the workflow has started its work. A successor counts as started, because its chain of runs has.</summary>
+        /// <summary>
+        /// True once the workflow has started its work. A successor, which is a run that a workflow method has continued as, always counts
+        /// as started.
+        /// </summary>
         public bool HasStarted => cells.IsSuccessor || cells.Run?.Start.HasStarted == true;
 
         /// <summary>

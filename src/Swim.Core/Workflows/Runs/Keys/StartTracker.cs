@@ -41,5 +41,6 @@ internal sealed class StartTracker(WorkflowCells cells, WorkflowDefinition defin
     // Between two rounds of `until`, the attempt number is zero again, so the state is checked too.
     private bool IsStarted(TaskDefinition task) =>
         DoesWork(task) && cells.StatusOf(task.Index) is { } status
+        // A workflow method's task (`IsReplayed`) gets a new generation for each decision.
         && (status is { Attempt: > 0 } or { State: TaskState.RetryWait } || (task.IsReplayed && status.Generation > 0));
 }

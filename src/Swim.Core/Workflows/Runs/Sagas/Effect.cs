@@ -58,13 +58,14 @@ internal sealed class Effect
     /// <summary>The timestamp of the first success, or <c>ulong.MaxValue</c> if there is none.</summary>
     public ulong FirstSuccess { get; }
 
+    /// <summary>The time of the latest fact, in Unix milliseconds.</summary>
     public long LatestMs { get; }
 
     public bool HasSucceeded => FirstSuccess != ulong.MaxValue;
 
     /// <summary>
-    /// Identifies the attempts that an undo must cover to count. It changes with each new claim of an effect without a success, because
-    /// that attempt may charge after a refund has found nothing.
+    /// Identifies the attempts that an undo must cover to count. It changes with each new claim of an effect without a success. For
+    /// example, a refund may find nothing to refund, and a later attempt may then still charge the card, which needs a new undo.
     /// </summary>
     public ulong Covers { get; }
 
@@ -73,7 +74,10 @@ internal sealed class Effect
     /// </summary>
     public int UndoNumber { get; }
 
-    /// <summary>The effect's status, assuming that its saga has to roll back.</summary>
+    /// <summary>
+    /// The effect's status, assuming that its saga has to roll back. <c>Owed</c> means that the undo is pending, and <c>Unknown</c> that
+    /// the effect may or may not have happened.
+    /// </summary>
     public EffectStanding Status { get; }
 
     /// <summary>True if an undo has succeeded since the effect's latest attempt started or finished.</summary>
@@ -101,7 +105,8 @@ internal sealed class Effect
     private IEnumerable<UndoFact> CurrentFactsOf(EffectFactKind kind) =>
         _undoFacts.Where(undo => undo.Kind == kind && undo.Covers == Covers);
 
-    // An attempt that was abandoned or lost may still charge after the undo has found nothing.
+    // Returns true if an attempt hasn't reported its end. Such an attempt, which was abandoned or lost, may still take effect after the
+    // undo has run.
     private bool MayStillHappen()
     {
         var ended = Attempts.Where(static fact => fact.End == ClaimEndState.Ended).Select(static fact => (fact.Workflow, fact.Token))

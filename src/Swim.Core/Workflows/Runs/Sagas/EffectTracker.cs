@@ -18,6 +18,8 @@ internal sealed class EffectTracker
     private readonly WorkflowCells _root;
     private readonly Func<bool> _hasFailed;
     private readonly SortedDictionary<ulong, Saga> _sagas = new() { [Saga.Whole] = new Saga(Saga.Whole) };
+
+    /// <summary>The idempotency key and the fact of each claimed attempt.</summary>
     private readonly Dictionary<(WorkflowId Workflow, int Task, ulong Token), (ulong Key, AttemptFact Fact)> _claims = [];
 
     // The totals of the element sagas: of all, of those whose rollback has started, and of those that are due but haven't started.
@@ -99,6 +101,7 @@ internal sealed class EffectTracker
     /// <summary>Updates the state after a cell with a fact, a saga's decision or the start of a rollback was stored.</summary>
     public void OnCell(in CellKey key)
     {
+        // In these cells, `A` is the saga's ID. `B` is the effect's key in an `Effect` cell, and the cause in a `RollbackBegun` cell.
         var id = key.Subkey.A;
         if (id == Saga.Whole && key.Kind != CellKind.Effect) return;
         // Only one subkey is accepted for a saga's decision. With two cells, the result would depend on their order of arrival.
@@ -156,6 +159,7 @@ internal sealed class EffectTracker
 /// </summary>
 internal sealed class EffectChanges
 {
+    /// <summary>The IDs of the sagas that have changed.</summary>
     public SortedSet<ulong> Sagas { get; } = [];
 
     /// <summary>The changed effects for which an undo was started.</summary>
@@ -167,7 +171,9 @@ internal sealed class EffectChanges
     /// <summary>True if everything must be examined, because the phase has changed or another node may have planned.</summary>
     public bool IncludesAll { get; set; } = true;
 
-    /// <summary>Whether the top-level workflow had finished its tasks and was due to roll back, when the planner last checked.</summary>
+    /// <summary>
+    /// Whether the top-level workflow had finished its main tasks, and whether it was due to roll back, when the planner last checked.
+    /// </summary>
     public (bool HasEnded, bool IsDue) LastWholeState { get; set; }
 
     /// <summary>

@@ -6,16 +6,16 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Core.Runs.Sagas;
 
 /// <summary>
-/// Builds the API's view of a top-level workflow's rollbacks: how many compensations are done, pending or failed, and which effects they
-/// belong to.
+/// Builds the API's view of a top-level workflow's rollbacks: how many compensations (undos) are done, pending or failed, and which effects
+/// they belong to. An effect is what one task did, and a saga is a set of effects that roll back together. A saga is due if it has to roll
+/// back. A stray effect comes from a step that succeeded after its workflow method had abandoned it, so nothing compensates it.
 /// </summary>
 internal static class RollbackViews
 {
     private const int MessageBytesMax = 1_024;
 
     /// <summary>
-    /// Returns the counts, or null if no saga with an effect has to roll back. The stray effects of a workflow method, which nothing
-    /// compensates, count as pending.
+    /// Returns the counts, or null if there is no stray effect, and no saga with an effect is due. Stray effects count as pending.
     /// </summary>
     public static RollbackView? CountsOf(WorkflowCells root, RunState run)
     {
@@ -25,14 +25,16 @@ internal static class RollbackViews
     }
 
     /// <summary>
-    /// Adds the list of effects to the counts. Watching clients get a view at every change, so an open workflow lists only the failed
-    /// compensations, and a finished one lists all.
+    /// Adds up to <c>RollbackView.EffectsMax</c> effects to the counts, starting with the stray effects. A finished workflow then lists the
+    /// effects of all sagas that are due. An open workflow lists only the failed compensations, because watching clients get a view at
+    /// every change.
     /// </summary>
     public static RollbackView WithEffects(RollbackView counts, WorkflowCells root, RunState run)
     {
         var tracker = run.Effects!;
         var strays = JournalViews.StrayEffectsOf(root).Select(OfStray);
         var effects = run.Outcome.IsTerminal()
+            // The statuses that need an operator come first. Within a status, the effect that started last comes first.
             ? tracker.DueEffects.OrderBy(static effect => effect.Status).ThenByDescending(static effect => effect.FirstClaim)
             : tracker.Failed.Where(id => tracker.IsDue(tracker.Find(id.Saga)!)).Select(id => tracker.Find(id)!);
         return counts with { Effects = [.. strays.Concat(effects.Select(effect => Of(root, effect))).Take(RollbackView.EffectsMax)] };
@@ -52,6 +54,7 @@ internal static class RollbackViews
         var (code, message) = effect.Status switch
         {
             EffectStanding.Failed => (effect.Failure!.Code, effect.Failure.Message),
+            // The task has no successful result, so its effect may or may not have happened. The task's own error is shown.
             EffectStanding.Unknown when root.FindRelative(source.Workflow)?.StatusOf(source.Task)?.Detail.Failure is { } failure =>
                 (failure.Code, CellPayloads.Clip(failure.Message, MessageBytesMax)),
             _ => ("", ""),

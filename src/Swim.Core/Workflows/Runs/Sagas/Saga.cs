@@ -19,8 +19,9 @@ internal sealed class Saga(ulong id)
 
     private readonly SortedDictionary<ulong, Effect> _effects = [];
 
-    // The effects that block earlier undos, by their first claim. The next two sets are ordered by first success, and hold the effects with
-    // a pending undo and those whose pending undo hasn't started.
+    // `_blocking` holds the effects that block earlier undos, ordered by the timestamp of their first claim. The other two sets are ordered
+    // by first success. `_pending` holds the effects with a pending undo (status `Owed`), and `_unstarted` those whose undo hasn't started
+    // yet.
     private readonly SortedSet<(ulong Claim, ulong Key)> _blocking = [];
     private readonly SortedSet<(ulong Success, ulong Key)> _pending = [];
     private readonly SortedSet<(ulong Success, ulong Key)> _unstarted = [];
