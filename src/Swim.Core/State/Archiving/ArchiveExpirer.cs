@@ -20,6 +20,8 @@ internal sealed class ArchiveExpirer(
 
     private readonly Queue<HistoryFile> _filesToSearch = [];
     private readonly Queue<ArchiveAddress> _expiredEntries = [];
+
+    // A round searches every file once. `_isBusy` is true while a search or a load is running.
     private LocalBuckets? _localBuckets;
     private long _nextRoundTicks;
     private bool _isBusy;
@@ -35,7 +37,8 @@ internal sealed class ArchiveExpirer(
 
     private void BeginRound()
     {
-        // Nothing can expire until the horizon is known, which requires a repair with every member. After startup, that takes only seconds.
+        // Nothing can expire until the horizon is known, which is the time up to which this node has received every member's writes. That
+        // requires a repair with every member, which takes only seconds after startup.
         if (store.History.All.Count == 0 || collector.Horizon.Value == default) return;
         _nextRoundTicks = turn.Now.After(collector.RoundTime);
         foreach (var file in store.History.All) _filesToSearch.Enqueue(file);
@@ -65,6 +68,9 @@ internal sealed class ArchiveExpirer(
         loads.LoadInBackground(() => job, read =>
         {
             _isBusy = false;
+
+            // The job may stop early at its size limit, so only the entries that it has processed leave the queue. If it failed, the whole
+            // batch is skipped. Expediting makes the collector visit the bucket while the entries are still loaded.
             for (var remaining = read?.Count ?? job.Addresses.Count; remaining > 0; remaining--)
                 collector.Expedite(_expiredEntries.Dequeue().Bucket);
         });
@@ -86,6 +92,8 @@ internal sealed class ArchiveExpirer(
         return set;
     }
 
-    /// <summary>The buckets that this node plans and owns, cached for one <c>Placement</c>.</summary>
+    /// <summary>
+    /// The buckets for which this node is the planner, and those of which it is a home owner, cached for one <c>Placement</c>.
+    /// </summary>
     private sealed record LocalBuckets(Placement Placement, BucketSet Planned, BucketSet Owned);
 }

@@ -20,6 +20,8 @@ internal sealed class ArchiveIndexRebuilder(CellStore store, HistoryDisk disk)
         var lostBuckets = new BucketSet();
         foreach (var bucket in store.OpenUnindexed().Where(static bucket => bucket.Number != Buckets.System))
             lostBuckets.Add(bucket.Number);
+
+        // This query changes the store: `TryRecover` adds each entry to its bucket, newest file first.
         return store.History.All.Reverse().SelectMany(file => EntriesIn(file, lostBuckets))
             .Sum(address => disk.ReadOutline(address) is { } outline && TryRecover(address, outline) ? (long)outline.Totals.Workflows : 0);
     }
@@ -27,6 +29,8 @@ internal sealed class ArchiveIndexRebuilder(CellStore store, HistoryDisk disk)
     private List<ArchiveAddress> EntriesIn(HistoryFile file, BucketSet buckets)
     {
         if (file.Table is not { } table) return [];
+
+        // The index that knew which entries were live is lost, so all entries count as live here.
         var (snapshot, addresses) = (new FileSnapshot(file, new BitArray(table.EntryCount, true)), new HashSet<ArchiveAddress>());
         foreach (var kind in Enum.GetValues<SectionKind>())
         {

@@ -23,6 +23,7 @@ namespace Swim.Core.Sealing;
 /// </remarks>
 internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolicy policy, HistoryJobRunner jobs, ArchiveLoader loads)
 {
+    // The kind, 4, distinguishes this timer from the core's other timers.
     public static readonly NodeTimer Timer = new(4, 0, 0);
 
     // The cost of inspecting one workflow, in the bytes by which a step's work is measured.
@@ -43,16 +44,24 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
     private static readonly TimeSpan IdleTimePerEntry = TimeSpan.FromMicroseconds(200);
 
     private readonly SealingOptions _options = loads.Options;
+
+    // The round in progress, or null.
     private IEnumerator<Step>? _round;
+
+    // Tells whether a workflow is in use and must stay in memory. It is refreshed before each step.
     private Predicate<WorkflowId> _isInUse = static _ => true;
 
     // The next round starts once this time has come, or once the memory usage has reached this size.
     private (long UntilTicks, long UntilBytes) _idle;
+
+    // The work that the current step has done, measured in bytes.
     private long _spentBytes;
     private int _nextBucket;
 
     // True if the last round found too little to archive, or couldn't write its file.
     private bool _wasUnproductive;
+
+    // True if the last attempt to write a file failed.
     private bool _hasFailed;
 
     private enum Step
@@ -69,6 +78,7 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
 
     private bool IsMemoryLow => store.Resources.Pressure >= MemoryPressure.High;
 
+    // True if the operator has turned history files off, and the node has none yet.
     private bool AvoidsFiles => store.History.All.Count == 0 && _options.AvoidsFiles(Shares);
 
     // The smallest amount of finished workflows that is worth a file. It decreases as the node's memory fills.
@@ -89,7 +99,7 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
     private TimeSpan QuietPeriod => store.Resources.Pressure >= MemoryPressure.Moderate ? _options.Quiet / 10 : _options.Quiet;
 
     /// <summary>
-    /// Starts a round if one may be worthwhile, and publishes the archiver's status. Called periodically, and when memory fills.
+    /// Starts a round if one may be worthwhile, and publishes the archiver's status. Called periodically, and after each step of a round.
     /// </summary>
     public void OnTick()
     {
@@ -170,6 +180,8 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
     // Adds the groups for the next file to the list. Leaves the list empty if too few workflows have finished.
     private IEnumerable<Step> ChooseGroups(List<GroupSnapshot> chosen)
     {
+        // `candidateBytes` is the memory of all archivable groups found, and decides whether a file is worthwhile. `copyBytes` is the
+        // memory needed to encode them, and limits how many are chosen. `finishedBytes` also includes groups that have only just finished.
         var (bytes, batchBytes, inspected, minBytes, firstBucket) = (0L, 0L, 0L, BatchBytesMin, _nextBucket);
         var finishedBytes = 0L;
         var (keyRecords, keyRecordBytes) = (new List<GroupSnapshot>(), 0L);
@@ -191,8 +203,8 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
             if (SpendStepBudget((long)count * InspectionCost)) yield return Step.Continue;
         }
 
-        // Reusing a job key overwrites its `KeyRecord`, which causes the record's whole file to be rewritten. So key records get their own
-        // files.
+        // A `KeyRecord` is a tombstone that records the latest replacement or cancellation of a job key. Reusing the key overwrites the
+        // record, which causes the record's whole file to be rewritten. So key records get their own files.
         if (keyRecords.Count > 0 && (2 * keyRecordBytes >= bytes || chosen.Count == 0))
         {
             chosen.Clear();

@@ -35,7 +35,11 @@ internal sealed class ArchivingPolicy(TurnContext turn, RunTable runs, Replicati
             if (!IsArchivable(cells, bucket, FinishedInFuture(cells) ? long.MaxValue : finishedByMs) || isInUse(cells.Id)
                 || !IsGapFree(cells, bucket))
                 return false;
+
+            // This child is left over from a deleted workflow whose key has been used again.
             if (EarlierUseChildren.IsFromEarlierUse(turn, cells)) return false;
+
+            // The workflow needs no planner if it has no work left, or if no merge has changed an outcome that the planner must examine.
             if (!runs.MayHaveWork(DerivedRun.Of(cells)) || (!DerivedRun.Of(cells).NeedsReview && !WinnerChangeHandler.IsDue(cells)))
                 return true;
             // Only the planner can do the remaining work, and it does so as soon as it has the cells. So another owner can archive the
@@ -60,8 +64,9 @@ internal sealed class ArchivingPolicy(TurnContext turn, RunTable runs, Replicati
     private bool FinishedInFuture(WorkflowCells cells) => !ScheduleClock.IsSchedule(cells.Id) && !cells.IsQuarantined
         && DerivedRun.Of(cells).Summary?.FinishedMs > turn.Now.WallMs + HybridLogicalClock.HoldAheadMs;
 
-    // A workflow with a failed compensation stays in memory, because it is never deleted and every overview counts it. Workflows with stray
-    // effects or forks stay too, because a search for errors skips the successful workflows in history files.
+    // A workflow with a failed compensation stays in memory, because it is never deleted and every overview counts it. So does a workflow
+    // method whose abandoned step has taken effect anyway (a stray effect), or that is halted because its journal has conflicting versions
+    // (a fork). Those can have succeeded, and a search for errors skips the successful workflows in history files.
     private static bool HasFinished(WorkflowCells cells, long finishedByMs) => !ScheduleClock.IsSchedule(cells.Id) && !cells.IsQuarantined
         && DerivedRun.Of(cells).Summary is { } run && run.Outcome.IsTerminal() && run.FinishedMs <= finishedByMs
         && run.Facts?.Rollback is not { Failed: > 0 } && !run.HasStrayEffects && !run.IsHaltedByFork;
@@ -70,9 +75,9 @@ internal sealed class ArchivingPolicy(TurnContext turn, RunTable runs, Replicati
     private static bool HasAncestors(WorkflowCells cells, Bucket bucket) =>
         cells.Lineage is not { } lineage || (bucket.Find(lineage.Parent) is not null && bucket.Find(lineage.Root) is not null);
 
-    // Only writes with no gap before them are archived, so that each writer's highest archived write tells whether another node has them
-    // all. While the bucket is being copied, the sender's causal context also counts, because every owner will eventually have seen the
-    // same writes.
+    // A gap is an earlier write of the same writer that this replica hasn't seen. Only writes with no gap before them are archived, so that
+    // each writer's highest archived write tells whether another node has them all. While the bucket is being copied, the sender's causal
+    // context also counts, because every owner will eventually have seen the same writes.
     private static bool IsGapFree(WorkflowCells cells, Bucket bucket) => cells.IsSeenBy(bucket.Context)
         || (bucket.CopyProgress is { } copying && !copying.MayBeIncomplete(cells.Id) && cells.IsSeenBy(copying.RemoteContext)
             && HasAllChildren(cells, bucket));

@@ -7,8 +7,9 @@ namespace Swim.Core.Sealing;
 
 /// <summary>
 /// Applies the garbage collector's time limits to the summary rows of a history file, to find workflows and tombstones that may have
-/// expired. The files don't store expiry times, because the retention setting can change. <paramref name="HorizonMs"/> is the time up to
-/// which this node has received every member's writes, and nothing later can be deleted.
+/// expired. The files don't store expiry times, because the retention setting can change. <c>NowMs</c> is the time by the slowest member's
+/// clock. <paramref name="HorizonMs"/> is the time up to which this node has received every member's writes, and nothing later can be
+/// deleted.
 /// </summary>
 internal sealed record ExpiryThresholds(long NowMs, long HorizonMs, ForgettingOptions Options)
 {

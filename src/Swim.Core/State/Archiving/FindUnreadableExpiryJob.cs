@@ -48,12 +48,15 @@ internal sealed record FindUnreadableExpiryJob(IReadOnlyList<ArchiveAddress> Add
         catch (UnreadableHistoryException)
         {
             var defaultRetentionMs = isTombstoneSection ? 0 : (long)Options.LongestRetention.TotalMilliseconds;
+
+            // `EarliestExpiryMs` is `long.MaxValue` if no workflow in the section has its own retention period.
             return reader.Section.EarliestExpiryMs == long.MaxValue ? reader.Section.LastFinishedMs + defaultRetentionMs : Never;
         }
     }
 }
 
 /// <summary>
-/// The recount of a bucket's archive entries, and the Unix time at which the retention of the last unreadable entry ends.
+/// The recount of a bucket's archive entries, and the Unix time at which the retention of the last unreadable entry ends. That time is
+/// <c>FindUnreadableExpiryJob.Never</c> if it can't be determined.
 /// </summary>
 internal sealed record UnreadableExpiryResult(RecountResult Recount, long ExpiryMs);

@@ -23,7 +23,11 @@ internal sealed class HistoryFileCompactor(TurnContext turn, CellStore store, Ow
     private readonly HashSet<int> _incompleteFiles = [];
     private readonly Queue<ArchiveAddress> _pendingEntries = [];
     private HistoryFile? _currentFile;
+
+    // The next bucket whose index is searched for the entries of `_currentFile`.
     private int _nextBucket;
+
+    // When the files are examined next, or null before the first check.
     private long? _nextCheckTicks;
     private bool _isBusy;
 
@@ -80,6 +84,8 @@ internal sealed class HistoryFileCompactor(TurnContext turn, CellStore store, Ow
         {
             _isBusy = false;
             var buckets = new SortedSet<int>();
+
+            // The job may stop early at its size limit, so only the entries that it has processed leave the queue.
             for (var remaining = read?.Count ?? job.Addresses.Count; remaining > 0; remaining--)
                 buckets.Add(_pendingEntries.Dequeue().Bucket);
             foreach (var bucket in buckets) store.Find(bucket)?.Unarchive(address => address.File == file);

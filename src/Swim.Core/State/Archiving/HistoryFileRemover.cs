@@ -17,6 +17,8 @@ internal sealed class HistoryFileRemover(
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(1);
 
     private long _nextCheckTicks;
+
+    // Since when a file without live entries has been waiting for a checkpoint, or null if none is waiting.
     private long? _deadSinceTicks;
 
     /// <summary>Deletes unreferenced files, and checks once per second whether a checkpoint is needed.</summary>

@@ -21,14 +21,19 @@ internal sealed class HistoryFileRepairer(TurnContext turn, CellStore store, Rep
     /// <summary>The number of entries that have been dropped since startup.</summary>
     public long LostCount { get; private set; }
 
-    // A bad checksum is permanent, so the wait is then only long enough for the other owners to report what they have.
+    // How long entries that may be the only copy are kept before they are dropped. A bad checksum is permanent, so the wait is then only
+    // long enough for the other owners to report what they have.
     private TimeSpan SoleCopyTimeout =>
         replicator.ArchiveLoader.Options.CleanupTimeout / (_corruptionChecker.IsAllDamagePermanent ? 60 : 1);
 
-    // A node whose timestamps are rejected isn't ready until it has been restamped, and restamping needs intact files.
+    // A node whose timestamps are too far in the future isn't ready until an offline tool has rewritten them, and that tool needs intact
+    // files.
     private bool CanRun => replicator.Readiness.IsReady || replicator.Clock.AreTimestampsRejected;
 
-    /// <summary>Starts recounting the next bucket that has unreadable entries and may drop them.</summary>
+    /// <summary>
+    /// Starts recounting the next bucket that has unreadable entries and may drop them. A recount reads all of the bucket's entries, to
+    /// find the unreadable ones and to add up the rest.
+    /// </summary>
     public void OnTick()
     {
         var suspected = store.History.SuspectedBuckets;
@@ -36,6 +41,8 @@ internal sealed class HistoryFileRepairer(TurnContext turn, CellStore store, Rep
         if (_soleCopySinceTicks.Count > 0) _corruptionChecker.OnTick();
         var timeout = SoleCopyTimeout;
         var bucketNumber = suspected.FirstOrDefault(bucket => CanDropEntries(bucket, timeout), -1);
+
+        // The number is -1 if no bucket qualifies. Otherwise, the bucket leaves the set while it is being recounted.
         if (!suspected.Remove(bucketNumber) || store.Find(bucketNumber) is not { Archive: { } archive } bucket) return;
         _isBusy = true;
         var changeCount = archive.ChangeCount;
@@ -54,6 +61,7 @@ internal sealed class HistoryFileRepairer(TurnContext turn, CellStore store, Rep
         });
     }
 
+    // Returns true if the bucket's unreadable entries may be dropped now. If they may be the only copy, the first call starts the timeout.
     private bool CanDropEntries(int bucket, TimeSpan timeout)
     {
         // The drop isn't logged. If earlier records were replayed over a checkpoint that includes the drop, they would restore the causal

@@ -57,7 +57,8 @@ internal sealed class HistoryMaintenance
         _unreadableExpirer.OnTick();
         _expirer.OnTick();
 
-        // The compactor waits for a running scan, which would count an unarchived workflow both in memory and in its file.
+        // The compactor waits for a list or count that is scanning the memory, which would count an unarchived workflow both in memory and
+        // in its file.
         if (!_store.History.IsScanInProgress) _compactor.OnTick();
         _scrubber.OnTick();
     }

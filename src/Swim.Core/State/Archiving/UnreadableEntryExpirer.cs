@@ -14,7 +14,7 @@ internal sealed class UnreadableEntryExpirer(TurnContext turn, CellStore store, 
 {
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(1);
 
-    // Each bucket is recounted again once the horizon has passed this Unix time.
+    // For each bucket, the Unix time that the horizon must pass before the bucket is recounted again.
     private readonly Dictionary<int, long> _recountAtMsByBucket = [];
     private readonly HashSet<HistoryFile> _reportedFiles = [];
     private long _nextCheckTicks;
@@ -25,7 +25,10 @@ internal sealed class UnreadableEntryExpirer(TurnContext turn, CellStore store, 
 
     private bool CanRun => replicator.Readiness.IsReady && !turn.IsDiskFull && !store.System.Pause.IsPaused;
 
-    /// <summary>Starts recounting the next bucket that has unreadable entries and is due.</summary>
+    /// <summary>
+    /// Starts recounting the next bucket that has unreadable entries and is due. A recount reads all of the bucket's entries, to find the
+    /// unreadable ones and to add up the rest.
+    /// </summary>
     public void OnTick()
     {
         if (_isBusy || turn.Now.Ticks < _nextCheckTicks || store.History.SuspectedBuckets.Count == 0 || !CanRun) return;
@@ -86,7 +89,8 @@ internal sealed class UnreadableEntryExpirer(TurnContext turn, CellStore store, 
         }
     }
 
-    // The low-water mark rises as it does when a tombstone is dropped, so that no old copy of these workflows is accepted again.
+    // The low-water mark (the time before which unknown workflows are rejected) rises as it does when a tombstone is dropped, so that no
+    // old copy of these workflows is accepted again.
     private void DropUnreadable(Bucket bucket, RecountResult recount)
     {
         var workflows = bucket.Archive!.Totals.Workflows - recount.Totals.Workflows;

@@ -14,6 +14,7 @@ namespace Swim.Core.Sealing;
 /// </summary>
 internal static class UnreadableEntryRemover
 {
+    // The part of the archive index that stays in memory. The rest goes to a swap file.
     private const long IndexBytes = 16 << 20;
 
     /// <summary>Removes the entries, and returns the number of workflows that were dropped, including children.</summary>

@@ -39,7 +39,8 @@ internal sealed record WriteFileJob(int FileNumber, HistoryFileContent Content) 
         }
     }
 
-    // Appends a section's blocks: the list of kinds, the label filter, and the rows.
+    // Appends a section's blocks: the list of kinds (distinct combinations of namespace, name and state), the label filter, and the rows.
+    // An empty section has no blocks, and expiry times that never come.
     private RowSection AddSection(List<byte[]> rowBlocks, List<HistoryRow> rows)
     {
         if (rows.Count == 0) return new RowSection(0, [], default, 0, long.MaxValue, long.MaxValue);

@@ -80,10 +80,15 @@ public sealed partial class Bucket
         EvictEntry(outline);
     }
 
-    /// <summary>Loads an entry that is in the index and isn't loaded yet. Loading doesn't count as a change of the bucket.</summary>
+    /// <summary>
+    /// Loads an entry that is in the index and isn't loaded yet. Loading doesn't count as a change of the bucket, unless some of the
+    /// entry's workflows are already in memory.
+    /// </summary>
     internal void Load(ArchiveEntry entry)
     {
         var (outline, bytesBefore) = (entry.Outline, Resources.Memory.Bytes);
+
+        // The digest and the cell count already include the entry, and merging its cells is about to add them again.
         AdjustTotals(outline.Totals, isAdded: false);
         // Cells can be in memory already only after a write that couldn't wait for the disk: a planner's new child, or a replayed log
         // record. The entry then has to be unarchived.
@@ -158,8 +163,9 @@ public sealed partial class Bucket
         Archive.Clear();
     }
 
-    // A reused key produces children with the same IDs as before, and the planner starts them without loading the entries that hold the
-    // earlier children's tombstones. So a tombstone is discarded here if the child with its ID is newer.
+    // Merges an entry with cells that are already in memory. When a deleted workflow's key is used again, the new children get the same IDs
+    // as the deleted children. The planner starts them without loading the entries that hold the old tombstones, so a tombstone is
+    // discarded here if the child with its ID is newer.
     private void MergeOverlapping(ArchiveEntry entry)
     {
         foreach (var cell in entry.Cells.Where(static cell => cell.Key.Kind == CellKind.Lineage))

@@ -97,8 +97,8 @@ public sealed partial class Bucket
     internal KeyIndex? ReusableKeys { get; set; }
 
     /// <summary>
-    /// Writer IDs that were superseded up to this time aren't added to the context again, because it had too many writers. The value isn't
-    /// persisted.
+    /// The cutoff for writer IDs that were removed because the causal context had too many. An ID that its node replaced at or before this
+    /// time isn't added to the context again. The value isn't persisted.
     /// </summary>
     internal HlcTimestamp WritersRetiredUpTo { get; set; }
 
@@ -146,6 +146,8 @@ public sealed partial class Bucket
         var workflow = Find(cell.Key.Workflow) ?? AddWorkflow(cell.Key.Workflow);
         if (isLocal) workflow.CacheDecodedCells();
         using var scope = workflow.BeginWorkScope();
+
+        // The result is null if the stored cell wins. `removed` is a task result that must go because the task has too many.
         if (workflow.ComputeMerge(cell) is not var (position, replaced, removed)) return false;
         if (removed is not null) CappedCount++;
 
@@ -165,13 +167,16 @@ public sealed partial class Bucket
     }
 
     /// <summary>
-    /// Returns the workflow that holds an idempotency key, or null. <paramref name="place"/> is the key's placement hash.
+    /// Returns the workflow that holds an idempotency key, or null. That can be a deleted workflow, because a key stays taken while its
+    /// tombstone exists. <paramref name="place"/> is the key's placement hash.
     /// </summary>
     public WorkflowId? HolderOf(ulong place, string @namespace, string key)
     {
         var candidate =
             _workflowByPlace.GetValueOrDefault(place)?.AllAtPlace.FirstOrDefault(
                 cells => cells.Submission is { } submission && submission.Key == key && submission.Namespace == @namespace);
+
+        // If conflicting workflows were submitted with the key, `SupersededBy` names the winner.
         return (candidate?.IsReplaced == false ? candidate.SupersededBy : null) ?? candidate?.Id ?? Tombstones.FirstAt(place);
     }
 

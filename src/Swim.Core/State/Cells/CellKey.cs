@@ -11,7 +11,16 @@ namespace Swim.Core.Cells;
 /// <remarks>
 /// A register holds one value, and the latest write wins unless its description says otherwise. In a max register, the greatest value
 /// counts. A set element records a fact, and sets merge by union. The subkey distinguishes several cells of the same kind in one workflow.
-/// The system bucket holds cluster-wide state. For the payload formats, see docs/internals/protocol.md.
+/// For the payload formats, see docs/internals/protocol.md.
+/// <para>The descriptions use these terms:</para>
+/// <list type="bullet">
+/// <item>The system bucket holds cluster-wide state.</item>
+/// <item>A generation counts how often a finished task or workflow has been reopened, for example by a manual retry.</item>
+/// <item>A continuation is a job that starts after another workflow, its parent, has finished.</item>
+/// <item>A saga is a group of tasks whose effects are compensated if the group fails.</item>
+/// <item>A workflow method is a workflow written as code, which is replayed from a journal. Its history has forked if conflicting versions
+/// of that journal were committed.</item>
+/// </list>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum CellKind : byte
@@ -21,7 +30,9 @@ public enum CellKind : byte
     /// </summary>
     Definition = 0x01,
 
-    /// <summary>A max register with the workflow's stored phase. A workflow has at most one.</summary>
+    /// <summary>
+    /// A register with the workflow's stored phase, which counts only if there is no <c>PhaseEntered</c> cell. A workflow has at most one.
+    /// </summary>
     Phase = 0x02,
 
     /// <summary>
@@ -152,8 +163,8 @@ public enum CellKind : byte
     LastRun = 0x24,
 
     /// <summary>
-    /// A max register that links a workflow method's run to a later run of its chain. The subkey is 0 for the next run and 1 for the
-    /// newest.
+    /// A max register that links a workflow method's run to a later run that it has continued as. The subkey is 0 for the next run and 1
+    /// for the newest.
     /// </summary>
     Successor = 0x25,
 
@@ -286,7 +297,7 @@ public enum CellKind : byte
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum CellMerge : byte
 {
-    /// <summary>The value with the later timestamp wins.</summary>
+    /// <summary>The value with the later timestamp wins, unless its kind defines another order (see <c>LwwRegister</c>).</summary>
     Register = 0,
 
     /// <summary>The greater value in the order of <see cref="TaskStatus"/> wins.</summary>

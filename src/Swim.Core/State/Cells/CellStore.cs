@@ -33,7 +33,8 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
     private const ulong RangeBeyondGapMax = 4_096;
     private const int MetaFields = 5;
 
-    // The submission time of each workflow that has been quarantined since startup. It distinguishes uses of the same ID.
+    // The submission time of each workflow that has been quarantined since startup, which means that its cells were moved out of the
+    // bucket's replicated state. A later submission can have the same ID, and the time tells the two uses of the ID apart.
     private readonly Dictionary<WorkflowId, HlcTimestamp> _quarantinedUses = [];
 
     // The same buckets as in `_buckets`, for lookups in constant time.
@@ -41,6 +42,8 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
     private readonly SortedList<int, Bucket> _buckets = [];
     private readonly LogRecordBuilder _record = new();
     private readonly LastLocalWriteTable _lastLocalWrites = new();
+
+    // Either flag causes the next log record to be written even if it has no changes.
     private bool _writerChanged;
     private bool _wantsCheckpoint;
     private readonly DiskRollbackDetector _rollbackDetector = new();
@@ -258,6 +261,8 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
     {
         var bucket = GetOrAddBucket(frame.Bucket);
         Writers.Add(frame);
+
+        // Another node can know of this node's next sequence number only if this node's disk has lost writes.
         _rollbackDetector.Inspect(frame, Writer, Math.Max(bucket.Context.SeenUpTo(Writer), _lastLocalWrites.Of(Writer, frame.Bucket)) + 1);
         // The record that reveals this node's lost writes must also store its next writer ID, and must have no writes under the old ID.
         if (_rollbackDetector.IsDetected && _record.HasLocalWrites) CloseRecord?.Invoke();
@@ -512,7 +517,8 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
             if (bucket.RemoveWorkflow(id) is { } cells) bucket.Tombstones.Quarantine(cells.All);
         }
 
-        // A replay brings back old schedule versions, whose cells would prevent their writers from being retired again.
+        // A replay brings back the chunks of old schedule versions. They must be purged first, because a writer isn't retired while a cell
+        // refers to it.
         foreach (var (writer, _) in purge.RetiredWriters)
         {
             foreach (var cells in bucket.Workflows) PurgeOldScheduleVersions(cells, writer);
@@ -581,7 +587,8 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
         };
     }
 
-    // This removal isn't logged, so a restart needs the memory again until the next checkpoint.
+    // Removes the chunks that only replaced versions of a schedule use, optionally only those of one writer. The removal isn't logged, so a
+    // restart needs the memory again until the next checkpoint.
     private void PurgeOldScheduleVersions(WorkflowCells cells, ulong? writer = null)
     {
         if (ScheduleVersions.CurrentOf(cells) is not { } version) return;

@@ -18,8 +18,8 @@ internal static class LineageValidator
     public const int DepthMax = 256;
 
     /// <summary>
-    /// Returns true if a workflow with this ID and definition can have this lineage. Only a child's definition has a <c>Group</c>, only a
-    /// compensation has <c>Covers</c>, and a child's ID is derived from its parent's.
+    /// Returns true if a workflow with this ID and definition can have this lineage. A definition has a <c>Group</c> only if it is a
+    /// child's, a lineage has <c>Covers</c> only if the child is a compensation, and a child's ID is derived from its parent's.
     /// </summary>
     public static bool IsConsistent(WorkflowId id, WorkflowDefinition definition, Lineage? lineage) => lineage is null
         ? definition.Group is null

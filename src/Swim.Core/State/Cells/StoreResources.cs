@@ -41,6 +41,7 @@ internal sealed class StoreResources(
     /// <summary>True if memory is so short that nothing should be cached that can be recomputed.</summary>
     public bool IsMemoryFull => Pressure >= MemoryPressure.Full;
 
+    /// <summary>Tracks the workflow that the core is working on, so that a hang or crash can be attributed to it.</summary>
     public InHand CurrentWork { get; } = new();
 
     /// <summary>

@@ -4,20 +4,25 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <content>
-/// The part of <c>WorkflowCells</c> that exposes the submission's options (<see cref="SubmissionOptions"/>): its job key, continuation,
-/// failure handler and headers. Frequently needed flags are cached when the definition cell arrives. See docs/internals/jobs.md. </content>
+/// The part of <c>WorkflowCells</c> that exposes the submission's options (<see cref="SubmissionOptions"/>): its job key, its failure
+/// handler, its headers, and whether it is a continuation (a job that waits for another workflow, its parent). Frequently needed flags are
+/// cached when the definition cell arrives. See docs/internals/jobs.md.
+/// </content>
 public sealed partial class WorkflowCells
 {
     /// <summary>
     /// The placement hash of the workflow's job key. It equals the first half of the workflow's own ID, unless the key is reusable or the
-    /// workflow is a successor.
+    /// workflow is a successor (see <c>IsSuccessor</c>).
     /// </summary>
     internal ulong KeyPlace => _extras?.ReusableKey ?? Id.Place;
 
     /// <summary>True if several workflows can use this workflow's key over time. That includes every successor.</summary>
     internal bool HasReusableKey => _extras?.ReusableKey is not null;
 
-    /// <summary>True if an earlier run of a workflow method has continued as this run.</summary>
+    /// <summary>
+    /// True if this is a successor: a new run that an earlier run of a workflow method has started in order to continue with an empty
+    /// history.
+    /// </summary>
     internal bool IsSuccessor => _extras?.IsSuccessor == true;
 
     internal bool HasFailureHandler => _extras?.HasFailureHandler == true;
@@ -42,6 +47,8 @@ public sealed partial class WorkflowCells
         _extras.HasFailureHandler |= options.FailureHandler.Length > 0;
         _extras.IsSuccessor |= options.FirstRun is not null;
         if (_extras.ReusableKey is not null) return;
+
+        // A successor shares the key of the first run that it descends from.
         _extras.ReusableKey = options.IsReusable ? WorkflowId.PlaceOf(submission.Namespace, submission.Key) : options.FirstRun?.Place;
         if (HasReusableKey) ChargeMemory(MemoryAccount.PerKeyEntry);
     }

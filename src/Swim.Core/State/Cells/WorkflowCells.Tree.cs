@@ -52,7 +52,7 @@ public sealed partial class WorkflowCells
     /// <summary>True if any task of the workflow has been retried manually.</summary>
     internal bool HasRetries => _extras?.HasRetries == true;
 
-    /// <summary>True if a planner has stored a decision about a saga nested in this workflow.</summary>
+    /// <summary>True if a planner has stored whether a saga nested in this workflow is kept or rolled back.</summary>
     internal bool HasSagaVerdicts => _extras?.HasSagaVerdicts == true;
 
     /// <summary>
@@ -136,10 +136,12 @@ public sealed partial class WorkflowCells
 
         public bool IsPaused { get; set; }
 
+        /// <summary>The placement hash of the workflow's job key if that key is reusable, and otherwise null.</summary>
         public ulong? ReusableKey { get; set; }
 
         public bool IsContinuation { get; set; }
 
+        /// <summary>True once a continuation no longer waits for its parent.</summary>
         public bool IsReleased { get; set; }
 
         public bool IsSuccessor { get; set; }

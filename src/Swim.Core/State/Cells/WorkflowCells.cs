@@ -20,7 +20,8 @@ public sealed partial class WorkflowCells
     private readonly CellList _cells;
     private LastWrite _onlyWrite;
 
-    // Null while there is exactly one writer. `_onlyWrite` then holds its entry, which saves an array.
+    // Each writer's last write to this workflow. The array is null while there is exactly one writer, because `_onlyWrite` then holds that
+    // writer's entry.
     private LastWrite[]? _lastWrites = [];
     private DefinitionValue? _submission;
     private WorkflowDefinition? _parsedDefinition;
@@ -33,6 +34,8 @@ public sealed partial class WorkflowCells
     // are no others.
     private WorkflowCells? _nextAtPlace;
     private long _memoryBytes;
+
+    // True once the workflow has left its bucket. Its memory is then no longer accounted.
     private bool _isRemoved;
 
     // Unlike `_isParsed`, this stays true after the cached definition is dropped.
@@ -270,6 +273,8 @@ public sealed partial class WorkflowCells
     private void PreserveOriginal(Cell incoming)
     {
         if (incoming.Key.Kind is not (CellKind.Definition or CellKind.Plan) || incoming.Key.Subkey != default) return;
+
+        // Before the first parse, the new cell simply takes effect, so the level must be read again.
         if (!_wasEverParsed) _level = UnknownLevel;
         else if (!incoming.Payload.Span.SequenceEqual(Find(incoming.Key.Kind, default) is { } existing ? existing.Payload.Span : default))
             (_extras ??= new()).Original ??= new OriginalSubmission(Submission!.Namespace, Submission.Definition, Submission.Input, Plan);
@@ -299,6 +304,7 @@ public sealed partial class WorkflowCells
     /// <summary>Returns a task's attempts in one generation that finished without a result, in ascending order.</summary>
     public IEnumerable<(int Attempt, NodeId Executor, AttemptEndValue End)> EndsOf(int task, int generation) =>
         AttemptEndCells(task, generation, 0)
+            // The subkey has the generation in the upper half of `B`, the attempt in its lower half, and the executor in `C`.
             .TakeWhile(cell => cell.Key.Subkey.B >> 32 == (ulong)generation)
             .Select(static cell => ((int)(uint)cell.Key.Subkey.B, new NodeId(cell.Key.Subkey.C), CellPayloads.AttemptEnd(cell)));
 
@@ -307,7 +313,10 @@ public sealed partial class WorkflowCells
         AttemptEndCells(task, generation, attempt).FirstOrDefault()?.Key.Subkey.B == CellPayloads.AttemptEndKey(
             task, generation, attempt, NodeId.None).B;
 
-    /// <summary>Counts the attempts of a task that have ended with a snooze within a generation.</summary>
+    /// <summary>
+    /// Counts a task's attempts in one generation that have ended with a snooze, which means that the handler postponed its work without
+    /// failing.
+    /// </summary>
     internal int CountSnoozes(int task, int generation) => EndsOf(task, generation).Count(static ended => ended.End.IsSnooze);
 
     /// <summary>Counts the attempts that count toward the retry limit.</summary>
@@ -350,6 +359,8 @@ public sealed partial class WorkflowCells
     private long FinishedMsOf(int task)
     {
         if (StatusOf(task) is not { } status) return 0;
+
+        // A wait task stores its deadline in `RetryAtUnixMs`, and is a plain delay unless it waits for an event.
         var isDelay = status.Detail.RetryAtUnixMs > 0 && Definition!.Tasks[task] is { Tool: ControlTools.Wait } wait
             && !wait.Arguments.ContainsKey("event");
         var deadlineMs = isDelay ? Math.Max(status.Detail.RetryAtUnixMs, status.Detail.StartedUnixMs) : long.MaxValue;
@@ -387,7 +398,7 @@ public sealed partial class WorkflowCells
     /// <inheritdoc cref="CellList.Detach"/>
     internal void Detach() => _cells.Detach();
 
-    /// <summary>Removes a result, or a chunk of a schedule.</summary>
+    /// <summary>Removes a result, or a chunk of an old version of a schedule.</summary>
     internal void Remove(Cell cell, long version)
     {
         Invariant.Holds(cell.Key.Kind is CellKind.Result or CellKind.Chunk, "only results and chunks are removed singly");
@@ -471,6 +482,7 @@ public sealed partial class WorkflowCells
         return next;
     }
 
+    // Returns how many payload bytes the cell adds, after subtracting the cell that it replaces.
     private int GrowthBy(CellPosition position, Cell cell) => cell.Payload.Length - (_cells.At(position)?.Payload.Length ?? 0);
 
     private bool HasSameKey(WorkflowCells other) =>

@@ -27,6 +27,7 @@ internal static class ResultOrder
     /// seen the replaced outcome.
     /// </summary>
     public static bool ReplacesOutcome(TaskStatus before, TaskStatus after) =>
+        // A status has a rank above 0 exactly if it is final.
         before.Rank > 0 && after.Rank > 0 && before.Generation == after.Generation
         && (before.State, before.Attempt, before.Detail.Executor) != (after.State, after.Attempt, after.Detail.Executor);
 }

@@ -22,7 +22,9 @@ namespace Swim.Core.Sealing.Rows;
 /// </param>
 /// <param name="EntryOrdinal">The ordinal of the archive entry that holds the cells.</param>
 /// <param name="FinishedMs">When the workflow finished.</param>
-/// <param name="LastWriteMs">The latest timestamp of the workflow's cells. For a tombstone, it is the start of its grace period.</param>
+/// <param name="LastWriteMs">
+/// The latest timestamp of the workflow's cells. For a tombstone, it is the start of the grace period after which the tombstone is dropped.
+/// </param>
 /// <param name="RetentionMs">The workflow's own retention period, or <see cref="NoRetention"/> if the node's setting applies.</param>
 /// <param name="Details">The serialized <see cref="RowDetails"/>. The value is empty for a tombstone.</param>
 internal readonly record struct HistoryRow(
@@ -69,7 +71,8 @@ internal readonly record struct HistoryRow(
         return RowDetails.Read(ref reader);
     }
 
-    // A job key's record (`KeyRecord`) has a creation time in the future, so that it is kept longer.
+    // A tombstone can hold a job key's record (`KeyRecord`) instead of a deleted workflow. Such a record has a creation time in the future,
+    // so that it is kept longer.
     private static HlcTimestamp GraceStartOf(Cell tombstone) =>
         CancellationRecord.IsStoredIn(tombstone) && CellPayloads.Tombstone(tombstone).Created is var created
             && created > tombstone.Timestamp
@@ -80,6 +83,8 @@ internal readonly record struct HistoryRow(
 /// <summary>The part of a history file's row that is decoded only if the rest of the row matches a search.</summary>
 internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks, bool HasUndos, RunFacts? Facts, RunFailure? Failure)
 {
+    // The format has eight required fields and three optional ones. Their language level is 0, so they are written whenever they have a
+    // value.
     private static readonly WireForm<RowDetails> Form = new WireForm<RowDetails>(8, WriteFields, ReadFields)
         .Then(
             0,
@@ -100,6 +105,7 @@ internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks,
     /// <summary>The distinct errors of the workflow's tasks and their children. The list is empty if the workflow succeeded.</summary>
     public IReadOnlyList<(string Code, string Message)> Errors { get; init; } = [];
 
+    /// <summary>The work that was duplicated on both sides of a partition, or null if there was none.</summary>
     public MergeReport? Merges { get; init; }
 
     /// <summary>The short description for lists. Rows that release 0.4 wrote don't have this property or the next two.</summary>

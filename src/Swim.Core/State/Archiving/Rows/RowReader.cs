@@ -45,6 +45,8 @@ internal sealed class RowReader(HistoryDisk disk, FileSnapshot snapshot, Section
         for (var block = firstBlock; block < Section.NewestByBlock.Count; block++)
         {
             rows.Clear();
+
+            // The section's first two blocks hold the kinds and the label filter.
             RowCodec.ReadBlock(disk.ReadBlock(File, Section.FirstBlock + 2 + block), Kinds, rows);
             RowsRead += rows.Count;
             foreach (var row in rows)

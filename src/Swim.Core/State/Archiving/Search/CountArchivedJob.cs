@@ -7,8 +7,9 @@ using Swim.Core.Sealing.Rows;
 namespace Swim.Core.Sealing.Search;
 
 /// <summary>
-/// A background job that adds a namespace's archived workflows to the dashboard's overview, by reading the summary rows of history files.
-/// The core must not touch the tally until the job has finished.
+/// A background I/O job that adds a namespace's archived top-level workflows to the dashboard's overview, by reading the summary rows of
+/// history files. It counts only <c>ServedBuckets</c>, the buckets for which this node answers. The core must not touch the tally until the
+/// job has finished.
 /// </summary>
 internal sealed record CountArchivedJob(string Namespace, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files, OverviewTally Tally)
     : HistoryJob<ArchivedCountResult>
@@ -41,7 +42,8 @@ internal sealed record CountArchivedJob(string Namespace, BucketSet ServedBucket
         }
     }
 
-    // Failures count for as long as they are retained, and successes only while they are recent.
+    // Returns the number of rows read. Unsuccessful workflows count for as long as they are retained, and successes only while they are
+    // recent. A row's kind is its namespace, name and state.
     private int Count(RowReader reader, bool includesOld)
     {
         if (reader.IsEmpty) return 0;
@@ -50,6 +52,8 @@ internal sealed record CountArchivedJob(string Namespace, BucketSet ServedBucket
         if (!namespaces.Contains(Namespace) || (!includesOld && !Tally.IsRecent(reader.Section.LastFinishedMs))) return 0;
         foreach (var row in reader.ReadRows(ServedBuckets).Where(row => row.Kind.Namespace == Namespace && !row.Kind.IsChild))
         {
+            // A finished workflow has the same state as its outcome and for display. The three task counts are 0, because the tally doesn't
+            // use them.
             var summary = new RunSummary(Namespace, row.Kind.Name, row.Kind.State, row.Kind.State, 0, 0, 0, row.FinishedMs)
             {
                 DelayEndMs = DelayEndOf(row),
@@ -61,7 +65,8 @@ internal sealed record CountArchivedJob(string Namespace, BucketSet ServedBucket
         return reader.RowsRead;
     }
 
-    // Most workflows finish in the same time slot of the overview in which they were submitted, so their details needn't be decoded.
+    // The overview's time series shows a delayed job as scheduled until its delay ends. That matters only if the job was still open at the
+    // end of an interval. Most workflows finish in the interval in which they were submitted, so their details needn't be decoded.
     private long DelayEndOf(in HistoryRow row)
     {
         var createdMs = row.ListPosition.Created.PhysicalMs;

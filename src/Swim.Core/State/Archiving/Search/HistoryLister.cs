@@ -36,6 +36,8 @@ internal sealed class HistoryLister(
     public PageReply? List(ListCommand list, BucketSet served, BucketSet missing, Action<PageReply?> onCompleted)
     {
         var needsArchive = store.History.HasLiveEntries && SearchArchivedJob.SectionsFor(list).Length > 0;
+
+        // A narrow ID prefix is answered by loading its few archive entries into memory, and then listing again.
         if (needsArchive && EntriesForIdPrefix(list, served) is { } entries)
         {
             if (entries.TrueForAll(entry => store.Find(entry.Bucket)!.IsLoaded(entry))) return lister.ListById(list, served, missing);
@@ -45,6 +47,8 @@ internal sealed class HistoryLister(
         if (lister.ListById(list, served, missing) is { } byId)
             return WithArchived(list, served, byId, SnapshotFilesFor(list), onCompleted);
         var scan = lister.BeginPage(list, served, missing);
+
+        // A scan that doesn't finish in its first step is discarded, and is queued to start again as a scan over several turns.
         if (scans.TryCompleteNow(scan, list.After)) return WithArchived(list, served, scan.Result, SnapshotFilesFor(list), onCompleted);
         return TryQueue(served, onCompleted, BeginLongScan) ? null : AllMissingPage(list);
 
@@ -140,6 +144,8 @@ internal sealed class HistoryLister(
         foreach (var bucket in served.Members
             .Where(candidate => isFileMissing || searchResult.DamagedFiles.Any(file => file.Table!.Buckets.Contains(candidate))))
             missing.Add(bucket);
+
+        // A summary's `Place` is its position in the list, which is unique for each workflow.
         var merged = inMemory.Workflows.Concat(archived).DistinctBy(static workflow => workflow.Place)
             .OrderBy(static workflow => workflow.Place).ToList();
         return new Listed([.. merged.Take(list.Limit)], inMemory.HasMore || merged.Count > list.Limit, missing);

@@ -8,8 +8,9 @@ using Swim.Core.Sealing.Rows;
 namespace Swim.Core.Sealing.Search;
 
 /// <summary>
-/// A background job that finds one page of archived workflows for a list, plus one more workflow to show whether further pages exist. It
-/// reads the sections of the history files newest first, and skips those whose times, buckets, kinds or labels rule out a match.
+/// A background I/O job that finds one page of archived workflows for a list, plus one more workflow to show whether further pages exist.
+/// Each history file has a section of summary rows for successful workflows, and another for the rest. The job reads the sections newest
+/// first, and skips those whose times, buckets, kinds (namespace, name and state) or labels rule out a match.
 /// </summary>
 internal sealed record SearchArchivedJob(ListCommand List, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files)
     : HistoryJob<ArchiveSearchResult>
@@ -25,6 +26,8 @@ internal sealed record SearchArchivedJob(ListCommand List, BucketSet ServedBucke
     public static SectionKind[] SectionsFor(ListCommand list)
     {
         var concerns = list.Focus?.Concerns ?? Concerns.None;
+
+        // Only unfinished workflows can be paused, active or due, and failure is the only concern that an archived workflow can have.
         if (list.Search?.OnlyPaused == true || list.Activities != 0 || list.Due.IsSet || (concerns & ~Concerns.Failed) != 0) return [];
         var needsFailure = concerns != Concerns.None || list.Search?.Error.Length > 0 || list.Focus?.Matches(null) == false;
         var states = Enum.GetValues<WorkflowState>().Where(state => state.IsTerminal() && list.Matches(state));
@@ -38,6 +41,8 @@ internal sealed record SearchArchivedJob(ListCommand List, BucketSet ServedBucke
     protected override ArchiveSearchResult Execute(HistoryDisk disk)
     {
         var untilMs = List.Search?.UntilUnixMs ?? 0;
+
+        // The page starts at the end of the previous page, or at the end of the requested time range if that is older.
         var newest = untilMs > 0 && untilMs <= List.After.Created.PhysicalMs ? HlcTimestamp.From(untilMs, 0) : List.After.Created;
         var readers = Files.Where(file => file.File.Table!.Buckets.Overlaps(ServedBuckets))
             .SelectMany(_ => SectionsFor(List), (file, kind) => new RowReader(disk, file, kind))
@@ -82,11 +87,14 @@ internal sealed record SearchArchivedJob(ListCommand List, BucketSet ServedBucke
             return;
         var (details, concerns) = (row.ReadDetails(), ConcernFinder.OfState(row.Kind.State));
         if (!MatchesDetails(details, concerns) || !List.MatchesKey(row.ListPosition.Id, details.Brief?.Key ?? "")) return;
+
+        // The workflow has finished, so all of its generated helper tasks have finished too.
         var added = new AddedTaskCount(details.AddedTaskCount, details.AddedTaskCount);
         matches[row.ListPosition] = new WorkflowSummary(
             row.ListPosition, row.Kind.Name, row.Kind.State, details.Tasks, details.FinishedTasks, details.FailedTasks, row.FinishedMs)
         {
             Facts = details.Facts,
+            // A negative `MergedSinceUnixMs` means that the list doesn't ask about work that was duplicated during a partition.
             Merges = List.MergedSinceUnixMs >= 0 ? details.Merges : null,
             Details = List.WithDetails ? new RunDetails(concerns, details.Failure, [], 0, details.HasUndos) { Added = added } : null,
             Brief = List.WithDetails ? details.Brief : RunBrief.Of(RunActivity.None, 0, details.Brief?.Key ?? "", ""),

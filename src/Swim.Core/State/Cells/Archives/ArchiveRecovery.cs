@@ -41,6 +41,8 @@ internal sealed class ArchiveRecovery(StoreResources resources, HistoryDisk? dis
         Load(bucket, [.. bucket.Archive.All]);
         bucket.Unarchive(static _ => true);
         resources.History.LoadedEntries.Clear();
+
+        // The entries that remain in the index are those that couldn't be loaded.
         return bucket.Archive.All.Count();
     }
 

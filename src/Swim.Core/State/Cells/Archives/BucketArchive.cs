@@ -15,7 +15,9 @@ internal sealed class BucketArchive(int bucket, StoreResources resources)
 
     public ArchiveTotals Totals { get; private set; } = new();
 
-    /// <summary>The <see cref="Bucket.Version"/> by which all archived cells had arrived.</summary>
+    /// <summary>
+    /// The <see cref="Bucket.Version"/> by which all archived cells had arrived. Cells that are loaded again get this version.
+    /// </summary>
     public long Version { get; set; }
 
     /// <summary>A counter of the changes to the index, by which a background job detects that its result is outdated.</summary>
@@ -107,6 +109,7 @@ internal sealed class BucketArchive(int bucket, StoreResources resources)
         OnChanged();
     }
 
+    /// <summary>Removes all entries from the index, whether or not they are readable.</summary>
     public void Clear() => DropUnreadable(All.ToHashSet(), new ArchiveTotals());
 
     private static IndexEntry IndexEntryOf(ulong place, ArchiveAddress address) =>

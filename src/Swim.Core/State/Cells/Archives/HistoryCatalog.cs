@@ -53,7 +53,8 @@ internal sealed class HistoryCatalog(MemoryAccount memory)
     public bool IsDiskNearlyFull { get; set; }
 
     /// <summary>
-    /// True while a list or count scans the in-memory workflows over several turns. No new file is indexed in the meantime.
+    /// True while a list or count scans the in-memory workflows over several turns. No workflow moves to a new file in the meantime,
+    /// because the scan would miss it.
     /// </summary>
     public bool IsScanInProgress { get; set; }
 

@@ -30,7 +30,7 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
         }
     }
 
-    /// <exception cref="UnreadableHistoryException">The block is damaged.</exception>
+    /// <exception cref="UnreadableHistoryException">Reads and decompresses one block, without using the cache.</exception>
     internal byte[] ReadBlock(HistoryFile file, int blockIndex) =>
         Read(file, openFile => HistoryFormat.Decompress(HistoryFormat.ReadCompressed(openFile, file.Table!, blockIndex), file.Number));
 

@@ -60,8 +60,9 @@ internal static class HistoryFormat
     }
 
     /// <summary>
-    /// Writes a file with the blocks of <paramref name="entryBlocks"/> followed by the blocks of <paramref name="rowBlocks"/>, and makes it
-    /// durable. Returns the table as it would be read from the file.
+    /// Writes a file and makes it durable. <paramref name="entryBlocks"/> holds the archived cells, and is followed by
+    /// <paramref name="rowBlocks"/>, the already compressed summary rows that searches read. Returns the table as it would be read from the
+    /// file.
     /// </summary>
     public static HistoryTable Write(
         IDisk disk, int fileNumber, HistoryTable table, IReadOnlyList<EntryBlock> entryBlocks, IReadOnlyList<byte[]> rowBlocks)

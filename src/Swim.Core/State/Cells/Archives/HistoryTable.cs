@@ -60,7 +60,8 @@ internal enum SectionKind
 /// ranges to skip a section without reading it. Times are Unix times in milliseconds.
 /// </summary>
 /// <param name="FirstBlock">
-/// The index of the block that lists the rows' kinds. The label filter is in the next block, and the rows follow it.
+/// The index of the section's first block, which lists the distinct combinations of namespace, name and state in its rows. The next block
+/// is a Bloom filter of the labels, and the rows follow it.
 /// </param>
 /// <param name="NewestByBlock">
 /// The submission time of the first workflow in each block of rows. The list is empty if the section has no rows.

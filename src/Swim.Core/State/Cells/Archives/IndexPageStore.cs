@@ -11,6 +11,8 @@ internal sealed class IndexPageStore(MemoryAccount memory, IndexLimits limits)
     // Caches the swapped page that was read last, because one input usually needs the same page several times.
     private readonly List<IndexEntry> _buffer = [];
     private IndexPage? _bufferedPage;
+
+    // The memory that the entries of all pages that aren't swapped out use.
     private long _residentBytes;
 
     /// <summary>The swap file. If it is null, all pages stay in memory.</summary>
@@ -49,6 +51,8 @@ internal sealed class IndexPageStore(MemoryAccount memory, IndexLimits limits)
     {
         page.Last = entries[^1];
         SetResident(page, null);
+
+        // A page that has been swapped out once stays in the swap file.
         if (page.Swapped is not null || _residentBytes + (entries.Count * IndexEntry.Bytes) > limits.Bytes)
             page.Swapped = Swap?.TryWrite(BytesOf(entries), page.Swapped, PageEntriesMax * IndexEntry.Bytes);
         if (page.Swapped is not null) return;
@@ -89,10 +93,13 @@ internal sealed class IndexPage
     /// <summary>The page's greatest entry, which stays in memory so that a search can choose the page without reading it.</summary>
     public IndexEntry Last { get; set; }
 
+    /// <summary>The entries, or null while the page is swapped out.</summary>
     public List<IndexEntry>? Entries { get; set; }
 
+    /// <summary>The memory that is accounted for <c>Entries</c>.</summary>
     public int MemoryBytes { get; set; }
 
+    /// <summary>The page's location in the swap file, or null while the page is in memory.</summary>
     public SwappedPage? Swapped { get; set; }
 }
 

@@ -11,7 +11,8 @@ namespace Swim.Core.Cells;
 /// </summary>
 internal sealed class BucketBlocks : IReadOnlyList<CheckpointBlock>
 {
-    // Measured by `DeltaFrame.BytesOf`, which is less than four times the encoded size. So each part reaches the minimum size of a block.
+    // The size at which the cells so far become a block of their own. It is measured by `DeltaFrame.BytesOf`, which is less than four times
+    // the encoded size, so each block reaches `CheckpointBlock.PartBytesMin`.
     private const int PartBytes = 4 * CheckpointBlock.PartBytesMin;
     private const int ScratchBytesMax = 256 << 10;
 

@@ -20,16 +20,22 @@ internal sealed class Checkpointer(CellStore store)
     public const int PieceBytes = 256 << 10;
 
     private readonly SortedSet<int> _remainingShards = [];
+
+    // The buckets that had changed when the round began. The round rewrites every bucket in their shards.
     private SortedSet<int> _roundBuckets = [];
     private int _nextBucket;
+
+    // The log position at which the round began.
     private long _basePosition;
     private bool _isFirstPiece;
 
     // The history files that had no live entries when the round began. They can be deleted once the round completes.
     private List<HistoryFile> _deadFiles = [];
+
+    // The memory that archiving had freed when the round began. A restart from this checkpoint no longer needs it.
     private long _freedBytesAtStart;
 
-    // The workflows whose payloads the current piece shares.
+    // The workflows whose payloads the current piece still refers to. Their memory stays accounted until the piece has been written.
     private List<WorkflowCells> _pinned = [];
     private ArrayBufferWriter<byte> _scratch = new();
 
@@ -65,6 +71,8 @@ internal sealed class Checkpointer(CellStore store)
             Meta = _remainingShards.Count == 0 ? store.EncodeMeta() : default,
         };
         _isFirstPiece = false;
+
+        // `NamesHistory` marks a checkpoint that may refer to history files, so that a release that can't read those files rejects it.
         return piece.EndsRound && store.History.All.Except(_deadFiles).Any() ? piece with { NamesHistory = true } : piece;
     }
 

@@ -45,6 +45,8 @@ public static class StoredBuckets
     public static LogInspection Verify(IDisk disk)
     {
         var log = LogInspection.Of(disk);
+
+        // Only a checkpoint that refers to history files requires recovering the buckets, to learn which files are needed.
         return log.Checkpoint?.NamesHistory == true ? Read(disk).Log : log;
     }
 

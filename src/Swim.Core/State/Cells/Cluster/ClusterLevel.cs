@@ -26,6 +26,8 @@ internal sealed class ClusterLevel
     {
         if (store.Find(Buckets.System) is not { } bucket || bucket.Version == _bucketVersion) return false;
         _bucketVersion = bucket.Version;
+
+        // Each level that has been used has its own cell, whose subkey is the level.
         var levels = bucket.Cells.Where(static cell => cell.Key.Kind == CellKind.LevelRaised)
             .Select(static cell => (int)cell.Key.Subkey.A);
         var highest = levels.DefaultIfEmpty(0).Max();

@@ -13,13 +13,15 @@ namespace Swim.Core.Cells;
 /// </remarks>
 internal sealed class ClusterOriginTracker(CellStore store)
 {
-    // All other digests are odd, so none of them equals this value.
+    // The digest while the local origin isn't written. All other digests are odd, so none of them equals this value.
     private const ulong UnwrittenDigest = 2;
 
     private readonly SortedSet<NodeId> _localMembers = [];
 
     // The version of the system bucket from which the fields below were computed.
     private long _bucketVersion;
+
+    // The number of origin cells that share no member with an earlier origin cell.
     private int _writtenCount;
     private ulong _digest;
     private bool _isLocalUnwritten;
@@ -35,7 +37,10 @@ internal sealed class ClusterOriginTracker(CellStore store)
         }
     }
 
-    /// <summary>The members of this node's own origin, as passed to <see cref="AddLocalOrigin"/>.</summary>
+    /// <summary>
+    /// The members of the cluster that this node's old work comes from, as passed to <see cref="AddLocalOrigin"/>. They form the local
+    /// origin.
+    /// </summary>
     public IReadOnlySet<NodeId> LocalMembers => _localMembers;
 
     /// <summary>
@@ -55,7 +60,10 @@ internal sealed class ClusterOriginTracker(CellStore store)
     /// </summary>
     public ulong Digest => IsLocalUnwritten ? UnwrittenDigest : _digest | 1;
 
-    /// <summary>True from when another origin arrives until a member has written the time of that join.</summary>
+    /// <summary>
+    /// True from when another origin arrives until a member has written the time of that join. A join cell's subkey is the number of
+    /// origins that it covers.
+    /// </summary>
     public bool IsJoinUnrecorded => Count > 1 && (_lastJoinCell is null || _lastJoinCell.Key.Subkey.A < (ulong)Count);
 
     /// <summary>When the last join was recorded, or zero if there was none.</summary>

@@ -32,6 +32,7 @@ internal static class OriginCell
     /// </summary>
     public static List<NodeId> MembersOf(Cell cell)
     {
+        // The subkey is the node that wrote the cell.
         List<NodeId> members = [new(cell.Key.Subkey.A)];
         try
         {

@@ -5,8 +5,8 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// An immutable snapshot of the pools and handlers that are paused or throttled, built from cells in the system bucket. The planner
-/// consults it before it starts a task. See docs/internals/jobs.md.
+/// An immutable snapshot of the worker pools and individual handlers that an operator has paused or throttled. It is built from cells in
+/// the system bucket, which holds cluster-wide state. The planner consults it before it starts a task. See docs/internals/jobs.md.
 /// </summary>
 internal sealed class PoolPauseTable
 {
@@ -29,11 +29,13 @@ internal sealed class PoolPauseTable
             _byName[(pause.Namespace, pause.Name)] = (pause, Limit.OfRate($"swim-throttle/{pause.Name}", pause.Rate));
     }
 
+    /// <summary>The number of stored cells, including those of pauses that have ended.</summary>
     public int StoredCount { get; }
 
     /// <summary>The cells of the active pauses, in the order of their keys.</summary>
     public IReadOnlyList<Cell> Cells { get; }
 
+    /// <summary>The active pauses. A pause is active while its pool or handler is either paused or throttled.</summary>
     public IReadOnlyList<PoolPause> Active { get; }
 
     public static CellKey KeyOf(PoolPause pause) =>
@@ -49,6 +51,7 @@ internal sealed class PoolPauseTable
 
     private static PoolPause Read(Cell cell) => CellPayloads.Read(cell, PoolPause.Form.Read);
 
+    // A handler is paused under the name of the task's tool, which has the form `pool:task`.
     private IEnumerable<(PoolPause Pause, Limit? Throttle)> Matching(WorkflowCells cells, TaskDefinition task)
     {
         if (!task.Need.IsForWorker) yield break;

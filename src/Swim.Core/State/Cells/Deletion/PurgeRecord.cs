@@ -9,10 +9,13 @@ namespace Swim.Core.Cells;
 /// </summary>
 /// <param name="Bucket">The bucket's number.</param>
 /// <param name="LowWaterMark">
-/// The new low-water mark, below which unknown workflows are rejected. It has no effect if the current mark is higher.
+/// The new low-water mark. A workflow that is unknown to the replica and was submitted before this time counts as deleted, and is rejected.
+/// The value has no effect if the current mark is higher.
 /// </param>
 /// <param name="DroppedTombstones">The workflows whose tombstones are dropped.</param>
-/// <param name="Quarantined">The workflows that are quarantined, for example because every other home owner rejects them.</param>
+/// <param name="Quarantined">
+/// The workflows whose cells are moved out of the replicated state but kept, for example because every other home owner rejects them.
+/// </param>
 internal sealed record PurgeRecord(
     int Bucket, HlcTimestamp LowWaterMark, IReadOnlyList<WorkflowId> DroppedTombstones, IReadOnlyList<WorkflowId> Quarantined)
 {

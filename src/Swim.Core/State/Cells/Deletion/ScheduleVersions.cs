@@ -5,11 +5,13 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Distinguishes the current version of a schedule from the versions that it has replaced, so that their chunks can be purged. A schedule
-/// is stored like a workflow, and each save or deletion overwrites its one <c>Schedule</c> cell. See docs/internals/execution.md.
+/// Distinguishes the current version of a schedule from the versions that it has replaced, so that their chunks (the cells that hold the
+/// parts of a large definition or input) can be purged. A schedule is stored like a workflow, and each save or deletion overwrites its one
+/// <c>Schedule</c> cell. See docs/internals/execution.md.
 /// </summary>
 internal static class ScheduleVersions
 {
+    /// <summary>Returns true for a schedule's ID, whose second half is a fixed value.</summary>
     public static bool IsSchedule(WorkflowId id) => id.Content == ScheduleCommand.Content;
 
     /// <summary>Returns true for the cell that saving or deleting a schedule writes.</summary>
@@ -35,6 +37,8 @@ internal static class ScheduleVersions
     public static bool IsObsolete(Cell chunk, Cell? version)
     {
         if (version is null || chunk.Timestamp >= version.Timestamp) return false;
+
+        // A chunk's subkey is the hash of the whole value, followed by the chunk's index in `C`.
         var firstChunkKey = chunk.Key.Subkey with { C = 0 };
         var schedule = CellPayloads.Read(version, StoredSchedule.Read);
         return firstChunkKey != schedule?.Definition.KeyOf(0) && firstChunkKey != schedule?.Input.KeyOf(0);

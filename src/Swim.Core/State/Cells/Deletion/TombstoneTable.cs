@@ -41,7 +41,10 @@ internal sealed class TombstoneTable
     public Cell? Find(WorkflowId workflow) =>
         _tombstones.Count > 0 && _tombstones.TryGetValue(workflow, out var stored) ? stored.Cell : null;
 
-    /// <summary>Returns true if a child's tombstone was written before its top-level workflow was submitted again.</summary>
+    /// <summary>
+    /// Returns true if a child's tombstone was written before its top-level workflow was submitted again. Such a tombstone belongs to an
+    /// earlier child with the same ID.
+    /// </summary>
     public static bool IsOfEarlierTree(Cell tombstone, HlcTimestamp rootCreated) => tombstone.Timestamp < rootCreated;
 
     /// <summary>Returns the lowest ID with a tombstone that has this placement hash (the first half of the ID), or null.</summary>

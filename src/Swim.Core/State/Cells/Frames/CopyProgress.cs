@@ -14,7 +14,7 @@ namespace Swim.Core.Cells;
 /// <param name="PrefetchedWorkflow">The workflow that is being fetched out of order, ahead of the pages, or null.</param>
 internal sealed record CopyProgress(NodeId Sender, DotContext RemoteContext, WorkflowId LastWorkflow, WorkflowId? PrefetchedWorkflow)
 {
-    /// <summary>When the next page first arrived without being merged, or null if no page is blocked.</summary>
+    /// <summary>When a page first arrived that couldn't be merged yet, or null if no page is blocked.</summary>
     public long? BlockedSinceTicks { get; init; }
 
     /// <summary>Returns true if the next page may contain more cells of the workflow.</summary>

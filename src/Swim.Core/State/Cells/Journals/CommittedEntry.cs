@@ -3,8 +3,9 @@ using MessagePack;
 namespace Swim.Core.Cells.Journals;
 
 /// <summary>
-/// The payload of a cell that records that a quorum has confirmed an entry of a workflow method's journal. That entry and all entries
-/// before it are then committed, so they are safe to carry out.
+/// The payload of a cell that records that a quorum has confirmed an entry of a workflow method's journal, which is the log from which the
+/// method's code is replayed. That entry and all entries before it are then committed, so they are safe to carry out. <c>Rank</c> is the
+/// entry's Paxos term and position, and <c>Id</c> is its ID.
 /// </summary>
 internal readonly record struct CommittedEntry(EntryRank Rank, ulong Id)
 {

@@ -5,8 +5,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells.Journals;
 
 /// <summary>
-/// The body of a journal entry that records a decision, which is one resumption of a workflow method. It also holds the canonical
-/// definitions of the child workflows that the decision's calls start.
+/// The body of a journal entry that records a decision: the inputs that a workflow method's code received when it resumed, and the commands
+/// that it issued before it waited again. It also holds the canonical definitions of the child workflows that those commands start.
 /// </summary>
 internal sealed record StoredDecision(Decision Decision, IReadOnlyList<byte[]> Documents)
 {

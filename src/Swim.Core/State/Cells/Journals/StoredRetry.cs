@@ -3,11 +3,16 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Cells.Journals;
 
-/// <summary>The body of a journal entry that records a manual retry of a workflow method's run, or a discarded signal.</summary>
+/// <summary>
+/// The body of an entry in a workflow method's journal (the log from which its code is replayed) that records an operator's action: a
+/// manual retry of the run, or a discarded signal.
+/// </summary>
 /// <param name="Generation">The generation of the run that the retry has opened.</param>
 /// <param name="Steps">The calls that start again, each with the generation in which its child had finished.</param>
 internal sealed record StoredRetry(int Generation, IReadOnlyList<(int Step, int Generation)> Steps)
 {
+    // The format has two required fields and an optional third. That field's language level is 0, so it is never omitted for an older
+    // reader.
     private static readonly WireForm<StoredRetry> Form = new WireForm<StoredRetry>(2, WriteFields, ReadFields)
         .Then(
             0,

@@ -4,8 +4,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells.Journals;
 
 /// <summary>
-/// A Paxos term (ballot) of a workflow method's run, which identifies the planner that may append to the run's journal. Terms are ordered
-/// by round and then by node ID. The highest term wins, and the default value is lower than every real term.
+/// A Paxos term (ballot) of a workflow method's run, which identifies the planner that may append to the journal from which the run is
+/// replayed. Terms are ordered by round and then by node ID. The highest term wins, and the default value is lower than every real term.
 /// </summary>
 internal readonly record struct Term(long Round, NodeId Planner) : IComparable<Term>
 {

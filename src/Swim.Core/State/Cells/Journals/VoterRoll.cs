@@ -5,8 +5,8 @@ namespace Swim.Core.Cells.Journals;
 
 /// <summary>
 /// Lists the members that may have voted on workflow method journals since this node last caught up, that is, copied the journals from the
-/// earlier voters. After the ring changes, the list tells the node whose votes it must learn before it votes itself. It is stored in the
-/// node's log, and isn't replicated.
+/// earlier voters. A journal entry is committed by a majority of its bucket's owners. When members join or leave, those owners change, and
+/// the list tells the node whose votes it must learn before it votes itself. It is stored in the node's log, and isn't replicated.
 /// </summary>
 /// <param name="HasCaughtUp">False until the node has caught up in a cluster of several members.</param>
 /// <param name="Members">

@@ -6,10 +6,11 @@ namespace Swim.Core.Cells;
 
 /// <summary>
 /// Records the latest cancellation of a job key, so that an earlier submission with that key is cancelled even if it arrives late. The
-/// record is stored as a tombstone under an ID derived from the key, so it replicates and expires like any tombstone. It stays for the
-/// grace period, and until every member has received it. See docs/internals/jobs.md.
+/// record is stored as a tombstone (the cell that normally marks a deleted workflow) under an ID derived from the key, so it replicates and
+/// expires like any tombstone. It stays for the tombstones' grace period, and until every member has received it. See
+/// docs/internals/jobs.md.
 /// </summary>
-/// <param name="Call">The ID of the cancelling call. Submissions with a lower call ID are cancelled.</param>
+/// <param name="Call">The ID of the client call that cancelled the key. Submissions with a lower call ID are cancelled.</param>
 /// <param name="Namespace">
 /// The key's namespace. The key is identified only by a hash, and a collision must not affect another namespace.
 /// </param>
@@ -22,7 +23,8 @@ internal sealed record CancellationRecord(CallId Call, string Namespace)
     public HlcTimestamp Timestamp { get; private init; }
 
     /// <summary>
-    /// Returns the ID of a key's record. It differs from the key's placement hash in the lowest bit, so it is in the same bucket.
+    /// Returns the ID of a key's record. <paramref name="keyPlace"/> is the key's placement hash, which is the first half of a workflow ID
+    /// and selects its bucket. The record's hash differs only in the lowest bit, so it is in the same bucket.
     /// </summary>
     public static WorkflowId IdOf(ulong keyPlace) => new(keyPlace ^ 1, IdContent);
 
@@ -33,8 +35,8 @@ internal sealed record CancellationRecord(CallId Call, string Namespace)
     public static bool IsStoredIn(Cell tombstone) => tombstone.Key.Workflow.Content == IdContent;
 
     /// <summary>
-    /// Returns true if the tombstone holds a cancellation record. Such a record is never archived, because a planner must see it without
-    /// reading the disk.
+    /// Returns true if the tombstone holds a real cancellation record, as opposed to a <c>KeyRecord</c>. Such a record is never archived,
+    /// because a planner must see it without reading the disk.
     /// </summary>
     public static bool StaysInMemory(Cell tombstone) =>
         IsStoredIn(tombstone) && CellPayloads.Tombstone(tombstone).Outcome != KeyRecord.Outcome;

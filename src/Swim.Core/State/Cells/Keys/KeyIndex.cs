@@ -3,8 +3,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Indexes a bucket's possibly unfinished workflows that have a reusable job key, by the placement hash of that key. Every change to such a
-/// workflow adds it, and code that finds it finished removes it. A lookup therefore costs the same however often the key has been used.
+/// Indexes a bucket's possibly unfinished workflows that have a reusable job key (one that several workflows can use over time), by the
+/// key's placement hash (<c>keyPlace</c>). Every change to such a workflow adds it, and code that finds it finished removes it. A lookup
+/// therefore costs the same however often the key has been used.
 /// </summary>
 internal sealed class KeyIndex
 {
@@ -14,6 +15,7 @@ internal sealed class KeyIndex
 
     /// <summary>Returns true if no other workflow in memory can have this workflow's key.</summary>
     public bool HasOnly(WorkflowCells cells) => _idsByKeyPlace.GetValueOrDefault(cells.KeyPlace) is { Count: 1 } ids && ids.Min == cells.Id
+        // A workflow whose key isn't reusable is missing from this index. It has the key's hash as the first half of its ID instead.
         && cells.OwningBucket!.WorkflowsAt(cells.KeyPlace).Count == 0;
 
     /// <summary>Returns a copy of the IDs with this key, in ascending order.</summary>

@@ -9,8 +9,9 @@ namespace Swim.Core.Cells;
 /// as they are.
 /// </summary>
 /// <remarks>
-/// The record is stored as the <see cref="CancellationRecord"/> of an unused placement hash in the key's bucket, called its shadow place. A
-/// node of release 0.5 therefore merges, replicates and expires it correctly without knowing its meaning. See docs/internals/jobs.md.
+/// The record is stored as if it were the <see cref="CancellationRecord"/> of another, unused key in the same bucket. <c>ShadowPlace</c> is
+/// that unused key's placement hash, which is the hash that selects a bucket. A node of release 0.5 therefore merges, replicates and
+/// expires the record correctly without knowing its meaning. See docs/internals/jobs.md.
 /// </remarks>
 internal readonly record struct KeyRecord(string Namespace, ulong ShadowPlace)
 {

@@ -19,8 +19,8 @@ internal sealed class CellList(WorkflowId workflow, CellPages pages)
     public const int SegmentCellsMax = 128;
 
     private const int InitialCapacity = 4;
-    // Copying a workflow expands its payloads again. So templates may save only this much, and a workflow with many cells is accounted at
-    // nearly its full size.
+    // A template is a similar payload, from which only the difference is stored. Copying a workflow expands its payloads again. So
+    // templates may save only this much, and a workflow with many cells is accounted at nearly its full size.
     private const int TemplateSavedBytesMax = 8 * 1_024;
 
     private CellPages _pages = pages;

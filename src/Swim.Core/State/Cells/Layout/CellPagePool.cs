@@ -29,10 +29,11 @@ internal sealed class CellPagePool
     private int _usedSlabRows;
     private int _pageCount;
 
-    // The last time at which too many pages were in use to shrink.
+    // The last time at which shrinking wasn't worthwhile, or at which the pool last shrank.
     private long _busyAtTicks;
     private bool _isShrinking;
 
+    /// <summary>The shared payloads from which similar payloads are stored as differences.</summary>
     public PayloadTemplates Templates { get => field ??= new(); private init; }
 
     /// <summary>

@@ -9,7 +9,8 @@ namespace Swim.Core.Cells;
 /// </summary>
 internal sealed class CellPages(CellPagePool pool)
 {
-    // A checkpoint or backup expands all of a bucket's payloads at once. So rows beyond this number don't use templates.
+    // A row can store its payload as the difference from a similar payload, called a template. A checkpoint or backup expands all of a
+    // bucket's payloads at once, so rows beyond this number don't use templates.
     private const int TemplatedRowsMax = 2_048;
 
     private readonly List<CellPage> _pages = [];
@@ -17,6 +18,8 @@ internal sealed class CellPages(CellPagePool pool)
 
     // The payloads that are too long for their rows. Such a row stores its index in this list.
     private readonly List<byte[]?> _longPayloads = [];
+
+    // The unused indexes in `_longPayloads`, or null if none has been freed yet.
     private Stack<int>? _freeSlots;
 
     // The number of rows that have ever been handed out, including those that are free again.

@@ -16,6 +16,7 @@ internal struct CellRow
     /// <summary>The maximum length of an inline payload.</summary>
     public const int PayloadBytesMax = 45;
 
+    // The value of `_length` that marks bytes that are stored outside the row.
     private const byte LongLength = byte.MaxValue;
 
     private Subkey _subkey;
@@ -36,7 +37,8 @@ internal struct CellRow
     public readonly HlcTimestamp Timestamp => _timestamp;
 
     /// <summary>
-    /// The number of the template from which the bytes are a <see cref="PayloadDelta"/>, or 0 if they are the payload itself.
+    /// 0 if the bytes are the payload itself. Otherwise, they are a <see cref="PayloadDelta"/>, and this is the number of the template (a
+    /// similar payload) from which they differ.
     /// </summary>
     public readonly byte Template => _template;
 

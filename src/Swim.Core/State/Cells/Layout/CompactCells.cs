@@ -56,7 +56,7 @@ internal sealed class CompactCells(int bucket) : IReadOnlyList<Cell>
         Count++;
     }
 
-    /// <summary>Compacts the last segment. The caller must not add cells afterward.</summary>
+    /// <summary>Compacts the last segment. Unless that segment is full, the caller must not add cells afterward.</summary>
     public void Close()
     {
         if (_openSegment is not { } cells) return;

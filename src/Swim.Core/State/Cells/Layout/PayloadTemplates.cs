@@ -1,8 +1,8 @@
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Chooses the templates against which <c>PayloadDelta</c> compresses cell payloads in memory. The jobs of one handler repeat its document,
-/// errors and stack traces, so their payloads differ very little.
+/// Chooses templates, which are sample payloads from which <c>PayloadDelta</c> stores similar cell payloads as differences to save memory.
+/// The jobs of one handler repeat its document, errors and stack traces, so their payloads differ very little.
 /// </summary>
 /// <remarks>
 /// For each cell kind and size class, the first few payloads that resemble a payload of another workflow become templates. Templates are
@@ -14,7 +14,7 @@ internal sealed class PayloadTemplates
     private const int SizeBits = 3;
     private const int TemplatesPerSizeMax = 4;
 
-    // A key and a few arguments take about this much, so no other template would give a smaller delta.
+    // A job's key and a few arguments take about this much, so the search for a better template stops at this size.
     private const int GoodDeltaBytes = 96;
 
     // A candidate is compared with this many payloads before it is replaced, because the jobs of several handlers may alternate.
@@ -41,6 +41,8 @@ internal sealed class PayloadTemplates
         var shift = int.Log2(payload.Length) - SizeBits;
         var key = (cell.Key.Kind, payload.Length >> shift << shift);
         if (!_sizeClasses.TryGetValue(key, out var sizeClass)) _sizeClasses[key] = sizeClass = new SizeClass();
+
+        // `length` is the size of the best delta so far, and starts at the largest size that is worthwhile.
         var (best, length) = ((byte)0, payload.Length / 4 * 3);
         foreach (var number in sizeClass.TemplateNumbers)
         {
@@ -84,8 +86,10 @@ internal sealed class PayloadTemplates
     {
         public List<byte> TemplateNumbers { get; } = [];
 
+        /// <summary>A recent cell with which later payloads are compared. A payload that resembles it becomes a template.</summary>
         public Cell? Candidate { get; set; }
 
+        /// <summary>How many more comparisons may fail before the candidate is replaced.</summary>
         public int TrialsLeft { get; set; }
     }
 }

@@ -55,6 +55,8 @@ internal sealed class DefinitionCache(int level = LanguageLevel.Spoken, long byt
         if (canonical.Length > VariantBytesMax || DefinitionVariant.Extract(canonical.Span, _sharedPart) is not { } variant) return null;
         var part = _sharedPart.WrittenSpan;
         var partHash = StableHash.Of(part);
+
+        // If the document has no varying parts, it is its own shared part and isn't a variant.
         if (partHash == hash) return null;
         var shared = _byHash.TryGetValue(partHash, out var cached) ? VerifyOrParse(cached, part) : ParseAndCache(partHash, part.ToArray());
         if (variant.ApplyTo(shared) is not { } definition) return null;
@@ -80,7 +82,7 @@ internal sealed class DefinitionCache(int level = LanguageLevel.Spoken, long byt
         }
 
         var definition = WorkflowReader.FromCanonical(canonical.Span, level).Definition;
-        // A short document can expand to very many tasks. Such a definition isn't cached, because the limit counts only canonical bytes.
+        // A short loop can expand to very many tasks. Such a definition isn't cached, because the limit counts only canonical bytes.
         if (definition?.Template is not null && definition.Tasks.Count > canonical.Length) return definition;
         _byHash[hash] = new CachedDefinition(canonical, definition);
         _evictionOrder.Enqueue(hash);

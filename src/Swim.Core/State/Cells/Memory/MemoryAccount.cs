@@ -68,7 +68,10 @@ internal sealed class MemoryAccount
 
     public long Bytes { get; private set; }
 
-    /// <summary>The memory that payload templates save. A restart chooses other templates, and may then need this much more.</summary>
+    /// <summary>
+    /// The memory that is saved by storing payloads as differences from templates (see <c>PayloadTemplates</c>). A restart chooses other
+    /// templates, and may then need this much more.
+    /// </summary>
     public long TemplateSavedBytes { get; set; }
 
     /// <summary>Returns the size of a cell that doesn't use a template.</summary>

@@ -13,6 +13,6 @@ internal enum MemoryPressure
     Full, // The node evicts caches, and rejects new workflows.
     Throttled, // The node runs one workflow at a time.
     Severe, // The node stores no large values, except for the one workflow that runs.
-    Critical, // That exception no longer applies, and the node stops copying new workflows.
+    Critical, // The node stores no large values even for that workflow, and stops copying new workflows.
     Exhausted, // The node discards even the new workflows that repair has already requested.
 }

@@ -42,8 +42,8 @@ public readonly record struct MemoryShares(long Bytes)
     public long OfWork => Bytes / 3;
 
     /// <summary>
-    /// Gets the most memory that payload templates may save. Without them, a node that starts rejecting new work would be at the critical
-    /// level.
+    /// Gets the most memory that may be saved by storing payloads as differences from templates. If a restart loses all of those savings, a
+    /// node that had just begun to reject new work reaches only the critical level.
     /// </summary>
     internal long TemplateSavingsMax => ThresholdOf(MemoryPressure.Critical) - RefusesAt;
 

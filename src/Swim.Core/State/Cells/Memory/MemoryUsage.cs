@@ -8,14 +8,15 @@ namespace Swim.Core.Cells;
 internal readonly record struct MemoryUsage(MemoryShares Shares, long TotalBytes, long TransientBytes, long FreedBytes)
 {
     /// <summary>
-    /// The usage without briefly loaded workflows (up to a limit), so that reading an archived workflow doesn't make a task fail.
+    /// The usage without briefly loaded workflows (up to a limit). Tasks fail when this value is too high, and merely reading an archived
+    /// workflow must not cause that.
     /// </summary>
     public long LongLivedBytes =>
         TotalBytes - Math.Min(TransientBytes, Shares.ThresholdOf(MemoryPressure.Critical) - Shares.ThresholdOf(MemoryPressure.Severe));
 
     /// <summary>
-    /// The archived bytes that a restart would load again. They count only once they have made a checkpoint due, because that checkpoint
-    /// clears them.
+    /// The archived bytes that a restart would load again. The value is 0 until they make a checkpoint due, because new work must wait only
+    /// for memory that a checkpoint is about to clear.
     /// </summary>
     public long ReplayBytes => FreedBytes >= Shares.CheckpointThreshold ? FreedBytes : 0;
 

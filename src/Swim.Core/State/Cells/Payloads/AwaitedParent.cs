@@ -4,8 +4,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The payload of a cell that records which workflow a continuation waits for, and the last state that it has seen of that workflow. The
-/// workflow is the continuation's parent, or the one that has superseded the parent.
+/// The payload of a cell that records which workflow a continuation (a job that starts after another workflow, its parent) waits for, and
+/// the last state that it has seen of that workflow. The workflow is the parent itself, or the one that has superseded the parent.
 /// </summary>
 internal sealed record AwaitedParent(WorkflowId Id, ParentState State)
 {
@@ -26,6 +26,7 @@ internal sealed record AwaitedParent(WorkflowId Id, ParentState State)
 /// <summary>The state of the parent, which explains why a continuation hasn't started.</summary>
 internal enum ParentState : byte
 {
+    /// <summary>The parent hasn't finished.</summary>
     Open = 0,
 
     /// <summary>The parent has failed, and can still be retried manually.</summary>

@@ -7,7 +7,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// A byte string of any size, as it appears in a cell's payload. A short string is stored inline. For a longer one, the payload has only
+/// A possibly large byte string, as it appears in a cell's payload. A short string is stored inline. For a longer one, the payload has only
 /// the length and a 128-bit hash, which identify the chunk cells (<see cref="CellKind.Chunk"/>) of the same workflow that hold the bytes.
 /// Equal bytes have equal chunks, whichever node wrote them.
 /// </summary>

@@ -54,7 +54,10 @@ public enum WorkflowPhase : byte
     RollingBack = 2,
 }
 
-/// <summary>The payload of an attempt-end cell, which records why an attempt finished without a result.</summary>
+/// <summary>
+/// The payload of an attempt-end cell, which records why an attempt finished without a result. <c>Lost</c> is true if the attempt vanished,
+/// for example with its node, instead of reporting a failure.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AttemptEndValue(bool Lost, TaskFailure Failure)
 {

@@ -36,6 +36,8 @@ internal enum EffectFactKind : byte
 
     /// <summary>The compensation counts as never started, because it was called off or a user has retried it.</summary>
     UndoDropped = 6,
+
+    /// <summary>The compensation is no longer required, for example because an operator has waived it.</summary>
     Waived = 7,
 }
 
@@ -54,7 +56,10 @@ internal enum ClaimEndState : byte
     Ended = 2,
 }
 
-/// <summary>Records that an attempt was claimed or has succeeded. It holds everything that is needed to start the compensation.</summary>
+/// <summary>
+/// Records that an attempt was claimed (assigned to a node) or has succeeded. It holds everything that is needed to start the compensation.
+/// <c>Token</c> is the attempt's fencing token.
+/// </summary>
 internal sealed record AttemptFact(EffectFactKind Kind, WorkflowId Workflow, int Task, int Generation, ulong Token) : EffectFact(Kind)
 {
     private const int Fields = 9;
@@ -62,6 +67,7 @@ internal sealed record AttemptFact(EffectFactKind Kind, WorkflowId Workflow, int
     /// <summary>The child workflow that forms the nested saga in which the attempt ran, or zero for none.</summary>
     public WorkflowId SagaChild { get; init; }
 
+    /// <summary>True if the compensation must run even though it isn't known whether the attempt took effect.</summary>
     public bool IsUndoneIfUnknown { get; init; }
 
     /// <summary>The outcomes of the other tasks that the attempt received.</summary>
@@ -116,6 +122,7 @@ internal sealed record UndoFact(EffectFactKind Kind, ulong Covers, int Number, W
 
     private const int Fields = 6;
 
+    /// <summary>The error code of a failed compensation, or an empty string.</summary>
     public string Code { get; init; } = "";
 
     public string Message { get; init; } = "";

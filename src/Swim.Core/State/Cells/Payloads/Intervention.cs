@@ -13,6 +13,7 @@ internal sealed record Intervention(HistoryKind Kind, string By, string Reason, 
 {
     /// <summary>Returns the cell's subkey. It is derived from the request's ID, so a repeated request writes the same cell.</summary>
     public static Subkey KeyOf(OperateCommand command) => new(StableHash.Of(command.RequestId), command switch
+    // The second number only distinguishes the kinds of commands.
     {
         PauseCommand pause => pause.IsPaused ? 1UL : 2,
         RollbackCommand => 3,

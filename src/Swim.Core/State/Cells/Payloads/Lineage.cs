@@ -10,12 +10,20 @@ namespace Swim.Core.Cells;
 /// <param name="Root">The top-level workflow of the tree.</param>
 /// <param name="Parent">The workflow whose task runs the child.</param>
 /// <param name="Task">The index of that task in the parent.</param>
-/// <param name="Round">The generation in which that task started the child.</param>
-/// <param name="Attempt">Starts at 1, and is higher if an earlier child was stopped by mistake.</param>
-/// <param name="Key">The idempotency key of that task, from which the child's keys are derived.</param>
-/// <param name="Path">The same key, computed without rounds.</param>
+/// <param name="Round">
+/// The generation in which that task started the child. If a workflow method's call starts the child, it is the number of that step
+/// instead.
+/// </param>
+/// <param name="Attempt">
+/// Starts at 1, and is higher if the child replaces an earlier one, such as one that was stopped by mistake or a compensation that is
+/// retried.
+/// </param>
+/// <param name="Key">The idempotency key of that task, from which the keys of the child's tasks are derived.</param>
+/// <param name="Path">A hash that identifies that task within the tree. Unlike the key, it is the same in every round of the task.</param>
 /// <param name="InputOutcomes">The outcomes of the parent's tasks that the child refers to.</param>
-/// <param name="Source">The child whose results are the loop's elements, if the input has only their hashes. Otherwise, it is zero.</param>
+/// <param name="Source">
+/// For a loop whose input has only the hashes of its elements, the child workflow whose results are those elements. Otherwise, it is zero.
+/// </param>
 internal sealed record Lineage(
     WorkflowId Root, WorkflowId Parent, int Task, int Round, int Attempt, ulong Key, ulong Path,
     IReadOnlyList<DependencyOutcome> InputOutcomes, WorkflowId Source)
@@ -73,8 +81,8 @@ internal sealed record Lineage(
 }
 
 /// <summary>
-/// The final state of a task that another task or child depends on, with the hash of its result. Unlike a dot, it is equal on both sides of
-/// a partition if the results are equal.
+/// The final state of a task that another task or child depends on, with the hash of its result. Unlike the dot (write ID) of the result,
+/// it is equal on both sides of a partition if the results are equal.
 /// </summary>
 internal readonly record struct DependencyOutcome(int Task, TaskState State, ulong Hash)
 {

@@ -9,7 +9,7 @@ namespace Swim.Core.Cells;
 /// and each new page overwrites the oldest.
 /// </summary>
 /// <param name="First">The number of the page's first entry within the attempt.</param>
-/// <param name="Source">Identifies the sender of the entries, which is one period that the attempt spent on one node.</param>
+/// <param name="Source">Identifies the sender of the entries. It stays the same for as long as the attempt stays on one node.</param>
 /// <param name="SourceNext">That sender's number for its next entry, so that entries that are sent again aren't stored twice.</param>
 /// <param name="Entries">The entries, in order and without gaps.</param>
 internal sealed record LogPage(long First, ulong Source, long SourceNext, List<LogEntry> Entries)

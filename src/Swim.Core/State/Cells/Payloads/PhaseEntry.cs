@@ -5,8 +5,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Records that a workflow has entered a phase, such as cancelling or rolling back, in one of its generations. The generation, phase and
-/// cause are stored in the cell's subkey. <paramref name="SupersededBy"/> is the workflow that superseded this one, or zero.
+/// Records that a workflow has entered a phase, such as cancelling or rolling back, in one of its generations. A new generation begins when
+/// a finished workflow is reopened, for example by a manual retry. The generation, phase and cause are stored in the cell's subkey.
+/// <paramref name="SupersededBy"/> is the workflow that superseded this one, or zero.
 /// </summary>
 internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause Cause, WorkflowId SupersededBy = default)
 {
@@ -21,8 +22,8 @@ internal sealed record PhaseEntry(int Generation, WorkflowPhase Phase, StopCause
     public Subkey Key => new((ulong)Generation, (ulong)Phase, (ulong)Cause);
 
     /// <summary>
-    /// The entry with the greatest rank determines the workflow's phase. A rollback outranks every generation, so that a retry on the other
-    /// side of a partition can't, for example, ship an order that was refunded.
+    /// The entry with the greatest rank determines the workflow's phase. A rollback ranks first, and its generation (<c>A</c>) is ignored.
+    /// A retry on the other side of a partition therefore can't, for example, ship an order that was refunded.
     /// </summary>
     public (int Priority, Subkey Key) Rank => Phase == WorkflowPhase.RollingBack ? (1, Key with { A = 0 }) : (0, Key);
 

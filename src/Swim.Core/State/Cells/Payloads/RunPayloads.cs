@@ -38,8 +38,8 @@ public sealed record ResultValue(int Generation, int Attempt, NodeId Executor, u
 public readonly record struct TaskInput(int Task, Dot Dot, ulong Hash);
 
 /// <summary>
-/// The payload of an inputs cell, which records the results that were winning when an attempt was claimed. It reveals later whether a merge
-/// has replaced any of them.
+/// The payload of an inputs cell, which records the results of other tasks that an attempt received. A task can have several results after
+/// a partition, so this record reveals later whether a merge has chosen a different one.
 /// </summary>
 /// <param name="Executor">The node that was to run the attempt, or none if the attempt's arguments couldn't be computed.</param>
 /// <param name="Inputs">The inputs, sorted by task.</param>

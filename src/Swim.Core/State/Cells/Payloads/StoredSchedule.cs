@@ -5,9 +5,10 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// The payload of a schedule's cell, which says what the schedule (a recurring job) submits and when. Only occurrences after
-/// <paramref name="SinceMs"/> count. <paramref name="Tools"/> lists the workflow's tools that require a grant, and <paramref name="By"/> is
-/// the caller that saved the schedule.
+/// The payload of a schedule's cell, which says what the schedule (a recurring job) submits and when. <c>Name</c> is the schedule's name,
+/// and <c>Workflow</c> is the name of the workflow that it submits. Only occurrences after <paramref name="SinceMs"/> count.
+/// <paramref name="Tools"/> lists the workflow's tools that a caller needs permission for, and <paramref name="By"/> is the caller that
+/// saved the schedule.
 /// </summary>
 internal sealed record StoredSchedule(
     string Name, string Workflow, ScheduleTiming Timing, long SinceMs, Blob Definition, Blob Input, IReadOnlyList<string> Tools,

@@ -10,7 +10,7 @@ namespace Swim.Core.Cells;
 /// there.
 /// </summary>
 /// <param name="Attempt">The attempt that saved the checkpoint.</param>
-/// <param name="Source">Identifies the sender, which is one period that the attempt spent on one node.</param>
+/// <param name="Source">Identifies the sender. It stays the same for as long as the attempt stays on one node.</param>
 /// <param name="Version">The checkpoint's number among those of that sender.</param>
 /// <param name="Json">The value that the handler saved. It has at most <see cref="BytesMax"/> bytes.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -7,8 +7,9 @@ namespace Swim.Core.Cells;
 internal readonly record struct VoteTotal(NodeId Candidate, uint Cast, uint Withdrawn);
 
 /// <summary>
-/// The immutable payload of the cell that holds one member's votes in the election of a central scheduler (<c>swim elect</c>). It is that
-/// voter's share of every candidate's PN-counter.
+/// The immutable payload of the cell that holds one member's votes in the election of a central scheduler, which is an optional node that
+/// plans all workflows (<c>swim elect</c>). A candidate's votes form a PN-counter (a CRDT with separate totals of increments and
+/// decrements), and this payload is one voter's share of those counters.
 /// </summary>
 /// <param name="Totals">The totals for each candidate. The candidate that currently has the vote is last.</param>
 internal sealed record VoterTotals(IReadOnlyList<VoteTotal> Totals)

@@ -30,9 +30,9 @@ internal sealed class LocalWriteBatch
     }
 
     /// <summary>
-    /// Adds the writes to the list as frames, usually just one. If there are several, each covers the sequence numbers since the previous
-    /// frame. A receiver therefore counts a write as seen only if it has that write's cell, or if the cell that overwrote it is in the same
-    /// frame or known to be missing.
+    /// Adds the writes to the list as frames, usually just one. A frame tells its receiver to count a range of sequence numbers as seen. If
+    /// there are several frames, each covers the numbers since the previous frame. A receiver therefore counts a write as seen only if it
+    /// has that write's cell, or if the cell that overwrote it is in the same frame or known to be missing.
     /// </summary>
     public void AddFrames(int bucket, ulong writerId, List<DeltaFrame> frames)
     {

@@ -43,7 +43,10 @@ internal sealed class LogRecordBuilder
     /// <summary>The number of buckets that the record changes.</summary>
     public int BucketCount => _buckets.Count;
 
-    /// <summary>A changed list of possible voters that hasn't been logged yet. It doesn't cause a record to be written by itself.</summary>
+    /// <summary>
+    /// A changed list of the members that may have voted on workflow method journals, or null if the log already has the current list. It
+    /// doesn't cause a record to be written by itself.
+    /// </summary>
     public VoterRoll? VoterRoll { get; set; }
 
     /// <summary>Returns true if the record writes to, merges into, purges or drops the bucket.</summary>

@@ -3,8 +3,8 @@ using MessagePack;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Remembers the sequence number of this node's last write to each bucket whose causal context it has dropped or lost. The context normally
-/// supplies the next number, and a number must never be used twice.
+/// Remembers the sequence number of this node's last write to each bucket whose causal context (the set of writes seen) it has dropped or
+/// lost. The context normally supplies the next number, and a number must never be used twice.
 /// </summary>
 internal sealed class LastLocalWriteTable
 {

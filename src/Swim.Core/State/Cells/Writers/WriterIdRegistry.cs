@@ -4,9 +4,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Cells;
 
 /// <summary>
-/// Tracks the writer IDs that this node has seen in any bucket, to tell which of them are superseded and can be retired from causal
-/// contexts. A writer ID consists of a family (a hash of its node's ID) and a birth (the time at which the node took it). It is superseded
-/// once a later ID of its family is known, or its node has been removed or has left.
+/// Tracks the writer IDs that this node has seen in any bucket, to tell which of them are superseded and can be removed from causal
+/// contexts (the sets of writes that replicas have seen). A writer ID consists of a family (a hash of its node's ID) and a birth (the time
+/// at which the node took it). It is superseded once a later ID of its family is known, or its node has been removed or has left.
 /// </summary>
 /// <remarks>
 /// Mistakes only cost work. If an ID is missing here, its entries stay in the contexts longer. If two nodes share a family, their entries
@@ -28,6 +28,7 @@ internal sealed class WriterIdRegistry
     /// until the node has repaired with every member.
     /// </summary>
     public HlcTimestamp Horizon { get; set; }
+    // The ID that was added last, which saves a lookup for consecutive frames of one writer.
     private ulong _lastAdded;
 
     /// <summary>Records that a writer ID exists.</summary>

@@ -85,11 +85,15 @@ public sealed record TaskStatus(int Generation, TaskState State, int Attempt, Hl
 /// <param name="Executor">The node that runs or ran the attempt.</param>
 /// <param name="ExecutorEpoch">
 /// The executor's epoch (its startup counter) when the attempt was assigned. A different epoch means that the executor has restarted and
-/// lost the attempt.
+/// lost the attempt. A task without an executor uses this field to identify the child or the events that it waits for (see
+/// <c>ControlStatus</c>).
 /// </param>
 /// <param name="Result">The dot of the cell that holds the result, or the default value if there is no result.</param>
 /// <param name="Failure">Why the task failed or is waiting for a retry, or <see cref="TaskFailure.None"/>.</param>
-/// <param name="RetryAtUnixMs">In the state RETRY_WAIT, the earliest wall-clock time of the next attempt.</param>
+/// <param name="RetryAtUnixMs">
+/// In the state RETRY_WAIT, the earliest wall-clock time of the next attempt. A task without an executor uses this field for the deadline
+/// of its wait, or for the generation in which it started its child (see <c>ControlStatus</c>).
+/// </param>
 /// <param name="StartedUnixMs">When the attempt started, by the executor's clock. It is for display.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TaskStatusDetail(
