@@ -86,7 +86,7 @@ internal interface IObserver
     {
     }
 
-    /// <summary>Called when a node is about to write a cell, before it stores the cell.</summary>
+    /// <summary>Called when a node is about to write a cell (a unit of replicated state), before it stores the cell.</summary>
     void OnWriting(int node, Cell cell, Now now)
     {
     }

@@ -35,7 +35,9 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     /// <summary>The retention settings of all nodes.</summary>
     public ForgettingOptions Retention { get; set; } = new();
 
-    /// <summary>The number of writer IDs at which a bucket's causal context counts as full, on all nodes.</summary>
+    /// <summary>
+    /// The number of writer IDs (identities of nodes that have written) that a bucket can track before it rejects new work, on all nodes.
+    /// </summary>
     public int WritersFull { get; set; } = WriterCap.DefaultLimit;
 
     /// <summary>A hook that can override the settings of each node.</summary>
@@ -55,7 +57,8 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     public Func<int, PeerMessage, PeerMessage> RewriteMessage { get; set; } = static (_, message) => message;
 
     /// <summary>
-    /// A hook that returns a forged reply for a request that should never reach its node, or null. Only sabotage tests set it.
+    /// A hook that returns a forged reply for a request that should never reach its node, or null. Only sabotage tests set it, which break
+    /// a guarantee on purpose to prove that a checker notices.
     /// </summary>
     public Func<Command, Reply?> InterceptRequest { get; set; } = static _ => null;
 
@@ -65,11 +68,15 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     public Predicate<ReadOnlyMemory<byte>> SkipsHandler { get; set; } = static _ => false;
 
     /// <summary>
-    /// True if a turn of the state kernel can batch several inputs, as on a busy node. The turns' lengths are derived from the seed.
+    /// True if the state kernel can handle several inputs in one turn (batch), as on a busy node. The turns' lengths are derived from the
+    /// seed.
     /// </summary>
     public bool HasLongTurns { get; set; }
 
-    /// <summary>True if nodes merge timers and reject submissions under load. An application's test cluster does neither.</summary>
+    /// <summary>
+    /// True if nodes fire duplicate planning timers only once, and reject submissions under load. An application's test cluster does
+    /// neither.
+    /// </summary>
     public bool ShedsLoad { get; set; }
 
     /// <summary>The table in which ephemeral nodes register, or null without database discovery. Set it before any node starts.</summary>

@@ -52,6 +52,7 @@ internal sealed class TimeSkipper
     public bool IsAtWork(WorkflowId workflow, TimeSpan time) =>
         _cluster.UpNodes.Any(node => node.Replica!.NextDeadline.HasActiveWork(workflow, node.Process!.Now, time));
 
+    /// <summary>Returns true if a task's next attempt is due within the given time.</summary>
     public bool HasRetryWithin(TimeSpan time) =>
         _cluster.UpNodes.Any(node => node.Replica!.NextDeadline.HasRetryWithin(node.Process!.Now, time));
 

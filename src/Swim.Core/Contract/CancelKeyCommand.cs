@@ -18,6 +18,7 @@ internal sealed record CancelKeyCommand(string Namespace, string Key, CallId Cal
 
     internal override bool IsRead => false;
 
+    // The language level (feature version) that the serving owner must support, and that the cluster must be raised to first.
     internal override int OwnerLevel => SubmissionOptions.Level;
 
     internal override int ClusterLevel => SubmissionOptions.Level;
@@ -26,6 +27,7 @@ internal sealed record CancelKeyCommand(string Namespace, string Key, CallId Cal
 
     internal override (string Namespace, WorkflowId Id) Subject => (Namespace, default);
 
+    // The encoding with which the command is forwarded to an owner. The number is the count of fields.
     internal static WireForm<CancelKeyCommand> Form => CommandForm.Of<CancelKeyCommand>(
         3,
         static (ref to, cancel) =>

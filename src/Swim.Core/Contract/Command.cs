@@ -16,8 +16,8 @@ public abstract record Command
     public Principal? By { get; init; }
 
     /// <summary>
-    /// A language level (a feature version) that all members must support, even though the command's encoding doesn't require it. The node
-    /// that first receives the command checks this level, and doesn't forward it.
+    /// The minimum language level (feature version) that all members must support for this command, such as the level of its workflow's
+    /// features. Only the node that first receives the command uses this value, so it isn't encoded.
     /// </summary>
     public int LeastLevel { get; init; }
 
@@ -84,8 +84,8 @@ public abstract record Reply;
 public sealed record Answer(long CommandId, Reply Reply) : Output
 {
     /// <summary>
-    /// The command, if this node served it during the same turn, and otherwise null. Such a reply may report state that isn't on any disk
-    /// yet.
+    /// The command, if this node served it during the same turn (batch of inputs), and otherwise null. Such a reply may report state that
+    /// isn't on any disk yet.
     /// </summary>
     internal Command? LocalCommand { get; init; }
 }
@@ -104,7 +104,8 @@ public enum AckLevel : byte
     Local = 2,
 
     /// <summary>
-    /// The write is on the disks of two acting owners, or of one if the cluster has a single member. This is the default.
+    /// The write is on the disks of two acting owners (owners that are up, or their stand-ins), or of one if the cluster has a single
+    /// member. This is the default.
     /// </summary>
     K = 3,
 

@@ -9,7 +9,7 @@ namespace Swim.Core.Contract;
 /// </summary>
 internal static class CommandForm
 {
-    // This is far longer than any valid namespace, yet small enough for every cell that stores one.
+    // This is far longer than any valid namespace, yet small enough to fit in every stored record that contains a namespace.
     private const int NamespaceBytesMax = 1_024;
 
     /// <summary>Decodes a command's own fields, after the shared namespace and ID have been read.</summary>

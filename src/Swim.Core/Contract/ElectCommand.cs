@@ -23,7 +23,8 @@ public sealed record ElectCommand(IReadOnlyList<Ballot> Ballots) : SystemCommand
 {
     internal override bool IsRead => false;
 
-    // Older nodes store the votes without reading them, so the cluster's level doesn't have to rise.
+    // An owner must support the central scheduler in order to count votes. Older nodes store the votes without reading them, so the
+    // cluster's language level (feature version) doesn't have to rise.
     internal override int OwnerLevel => LanguageLevel.OfCentre;
 
     internal static WireForm<ElectCommand> Form => CommandForm.Of<ElectCommand>(

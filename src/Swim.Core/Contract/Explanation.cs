@@ -66,6 +66,7 @@ public sealed record Explained(
 public sealed record TaskExplanation(
     string Task, TaskState State, WaitReason Reason, string Text, long SinceUnixMs = 0, long UntilUnixMs = 0)
 {
+    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static readonly WireForm<TaskExplanation> Form = new WireForm<TaskExplanation>(
         6,
         static (ref to, task) =>
@@ -108,7 +109,9 @@ public enum WaitReason : byte
     /// <summary>The task has failed, and will be retried later.</summary>
     Retry = 5,
 
-    /// <summary>The task needs a majority of its voters, but too few are reachable, or they rejected the request.</summary>
+    /// <summary>
+    /// The task may start only after a majority of nodes has agreed, but too few are reachable, or they rejected the request.
+    /// </summary>
     Majority = 6,
 
     /// <summary>The task's claim (its assignment to an executor) isn't yet on the disks of a majority of the home owners.</summary>

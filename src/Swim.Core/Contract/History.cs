@@ -18,6 +18,7 @@ public sealed record HistoryCommand(string Namespace, WorkflowId Id, HlcTimestam
 
     internal override bool IsRead => true;
 
+    // The minimum language level (feature version) of an owner that serves the command.
     internal override int OwnerLevel => TaskFlow.Level;
 
     internal static WireForm<HistoryCommand> Form => CommandForm.Of<HistoryCommand>(

@@ -9,7 +9,8 @@ namespace Swim.Core.Contract;
 /// <param name="Id">The run's ID.</param>
 /// <param name="UnixMs">The time at which the run was submitted.</param>
 /// <param name="Scheduled">
-/// The value of <see cref="ScheduleProgress.Run"/> at that time. If that value has changed since, an occurrence has started another run.
+/// The last run that an occurrence had started (<see cref="ScheduleProgress.Run"/>) when this value was recorded. If that run has changed
+/// since, an occurrence has started a newer run than <c>Id</c>.
 /// </param>
 internal readonly record struct LastRun(WorkflowId Id, long UnixMs, WorkflowId Scheduled)
 {

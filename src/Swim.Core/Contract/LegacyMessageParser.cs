@@ -11,11 +11,15 @@ internal static class LegacyMessageParser
 {
     /// <summary>Returns the workflow that has the key, from a KEY_TAKEN rejection. Returns null for any other rejection.</summary>
     public static WorkflowId? ParseKeyHolder(Refused rejection) =>
+        // The ID is the second word of the message.
         rejection.Code == "KEY_TAKEN" && rejection.Message.Split(' ') is [_, var word, ..] && WorkflowId.TryParse(word, out var id)
             ? id
             : null;
 
-    /// <summary>Returns the name of the lost worker, from a WORKER_LOST failure. Returns an empty string for any other failure.</summary>
+    /// <summary>
+    /// Returns the name of the lost worker from a WORKER_LOST failure, or the whole message if it is too short or lacks the expected
+    /// prefix. Returns an empty string for any other failure.
+    /// </summary>
     public static string ParseLostWorker(TaskFailure failure)
     {
         const string Prefix = "The worker ", Suffix = " was lost.";

@@ -63,8 +63,8 @@ public sealed record ListCommand(
     public const int MergedLimitMax = 100;
 
     /// <summary>
-    /// Unless negative, includes only workflows with a <see cref="MergeReport"/> from this Unix time or later, and returns the reports too.
-    /// A page then has at most <see cref="MergedLimitMax"/> workflows.
+    /// Unless negative, includes only workflows with a <see cref="MergeReport"/> (tasks that ran twice, such as during a partition) from
+    /// this Unix time or later, and returns the reports too. A page then has at most <see cref="MergedLimitMax"/> workflows.
     /// </summary>
     public long MergedSinceUnixMs { get; init; } = -1;
 
@@ -74,7 +74,9 @@ public sealed record ListCommand(
     /// <summary>True to request <see cref="WorkflowSummary.Details"/> from the owners that support them.</summary>
     public bool WithDetails { get; init; }
 
-    /// <summary>Filters by concerns, part of the name and first failure, or null for none.</summary>
+    /// <summary>
+    /// Filters by concerns (reasons why a workflow needs attention), part of the name and first failure, or null for none.
+    /// </summary>
     public RunFocus? Focus { get; init; }
 
     /// <summary>
@@ -92,7 +94,7 @@ public sealed record ListCommand(
     /// <summary>Filters by <see cref="RunBrief.DueUnixMs"/>, which only unfinished workflows have.</summary>
     internal TimeFilter Due { get; init; }
 
-    // An owner must support the newest filter that is in use.
+    // The language level (feature version) that introduced the newest filter in use. An owner must support that level.
     internal override int OwnerLevel => this switch
     {
         { Finished.IsSet: true } or { Due.IsSet: true } => LanguageLevel.OfJobControl,

@@ -50,6 +50,7 @@ public sealed record LogsCommand(string Namespace, WorkflowId Id, string Task, i
 {
     internal override bool IsRead => true;
 
+    // The minimum language level (feature version) of an owner that serves the command.
     internal override int OwnerLevel => WorkerTool.Level;
 
     internal static WireForm<LogsCommand> Form => CommandForm.Of<LogsCommand>(

@@ -8,13 +8,14 @@ namespace Swim.Core.Contract;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FindCommand(string Namespace, string Key) : BucketCommand
 {
+    /// <summary>The language level (feature version) that introduced this command.</summary>
     internal const int Level = 3;
 
     internal override bool IsRead => true;
 
     internal override int OwnerLevel => Level;
 
-    /// <summary>The placement hash of the key, which is the first half of the ID of every workflow with this key.</summary>
+    /// <summary>The placement hash of the key, which selects the bucket that stores the key's workflows.</summary>
     internal ulong Place => WorkflowId.PlaceOf(Namespace, Key);
 
     internal override int Bucket => Buckets.BucketOf(Place);
@@ -43,6 +44,7 @@ public sealed record Found(WorkflowId Id) : Reply
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InputCommand(string Namespace, WorkflowId Id, string Task, int Attempt) : WorkflowCommand(Namespace, Id)
 {
+    /// <summary>The language level (feature version) that introduced this command.</summary>
     internal const int Level = 3;
 
     internal override bool IsRead => true;
@@ -74,6 +76,7 @@ public sealed record InputShown(ReadOnlyMemory<byte> Input, ReadOnlyMemory<byte>
     /// <summary>The task's latest checkpoint, if its handler has made it public.</summary>
     internal ReadOnlyMemory<byte> Checkpoint { get; init; }
 
+    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static WireForm<InputShown> Form => new WireForm<InputShown>(
         4,
         static (ref to, shown) =>

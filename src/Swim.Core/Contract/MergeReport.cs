@@ -37,7 +37,9 @@ public sealed record MergeReport(
     /// <summary>True if there is nothing to report.</summary>
     public bool IsEmpty => TaskCount == 0 && ConsumerCount == 0 && SupersededBy is null && Fork is null;
 
-    /// <summary>The conflicting branches, if the journal of a workflow method has forked. It is null otherwise.</summary>
+    /// <summary>
+    /// The conflicting branches, if the journal (the replay log) of a workflow method has split in two. It is null otherwise.
+    /// </summary>
     internal ForkReport? Fork { get; init; }
 
     /// <summary>Returns the report with each list truncated to <c>max</c> entries. The total counts don't change.</summary>

@@ -16,12 +16,14 @@ public sealed record NamespaceLimits(string Name, long Workflows = 0, long Queue
     /// <summary>The maximum number of namespaces with limits. Every member stores all of them.</summary>
     public const int CountMax = 1_000;
 
-    /// <summary>The language level that introduced namespace limits.</summary>
+    /// <summary>The language level (feature version) that introduced namespace limits.</summary>
     internal const int Level = 2;
 
     internal bool HasAnyLimit => Workflows > 0 || Queued > 0 || Rate > 0;
 
-    /// <summary>Returns the bucket whose first acting owner tracks the namespace's usage.</summary>
+    /// <summary>
+    /// Returns the bucket that is responsible for a namespace. The first available owner of that bucket tracks the namespace's usage.
+    /// </summary>
     internal static int BucketOf(string name) => Buckets.BucketOf(StableHash.Of(name));
 
     internal static NamespaceLimits Read(ref MessagePackReader reader) => reader.ReadFields(5, static (ref from) =>
@@ -106,8 +108,9 @@ public sealed record NamespaceUse(long Workflows, long Queued) : Reply
 }
 
 /// <summary>
-/// A planner's share of the usage of a namespace, which it sends to the nodes that track the total. <c>Counted</c> lists the workflows that
-/// are new in this share or have already finished, so that the receiver stops counting their admissions separately.
+/// The part of a namespace's usage that comes from one planner's workflows, which the planner sends to the nodes that track the total.
+/// Those nodes also count each admitted workflow until a report includes it. <c>Counted</c> lists the workflows that are new in this report
+/// or have already finished, so that they aren't counted twice.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UsageReport(string Namespace, NamespaceUse Use, IReadOnlyList<WorkflowId> Counted) : PeerMessage

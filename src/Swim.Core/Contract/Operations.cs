@@ -23,6 +23,7 @@ public abstract record OperateCommand(string Namespace, WorkflowId Id) : Workflo
 
     internal override bool IsRead => false;
 
+    // The minimum language level (feature version) of an owner that serves the command.
     internal override int OwnerLevel => TaskFlow.Level;
 }
 
@@ -84,8 +85,8 @@ public sealed record KeepEffectsCommand(string Namespace, WorkflowId Id) : Opera
 }
 
 /// <summary>
-/// The reply to a successful manual operation. For a retry, rollback or waiver, <c>Tasks</c> has the paths of the first
-/// <see cref="NamedMax"/> affected tasks, and <c>Count</c> is their total number.
+/// The reply to a successful manual operation. <c>Acked</c> says how durable the change is. For a retry, rollback or waiver, <c>Tasks</c>
+/// has the paths of the first <see cref="NamedMax"/> affected tasks, and <c>Count</c> is their total number.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Operated(AckLevel Acked, IReadOnlyList<string> Tasks, int Count) : Reply
@@ -96,6 +97,7 @@ public sealed record Operated(AckLevel Acked, IReadOnlyList<string> Tasks, int C
     /// <summary>A caveat that the caller should know before relying on the operation, or an empty string.</summary>
     public string Warning { get; init; } = "";
 
+    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static WireForm<Operated> Form => new WireForm<Operated>(
         3,
         static (ref to, reply) =>

@@ -18,8 +18,8 @@ public sealed record OutputTail(ReadOnlyMemory<byte> StandardOutput, ReadOnlyMem
     public const int BytesMax = 16 * 1024;
 
     /// <summary>
-    /// The size limit for all output that is kept for one workflow. Beyond it, a task's newest attempt overwrites the output of its older
-    /// attempts.
+    /// The size limit for the tails of all attempts in one workflow together, 16 MiB. At the limit, a task's newest attempt overwrites the
+    /// output of its older attempts.
     /// </summary>
     public const int OfWorkflowBytesMax = 16 << 20;
 
@@ -72,6 +72,8 @@ public sealed record OutputTail(ReadOnlyMemory<byte> StandardOutput, ReadOnlyMem
     private static byte[] ReadStream(ref MessagePackReader reader)
     {
         var bytes = reader.ReadBytes();
+
+        // Reject a missing tail, and a tail that exceeds the size limit.
         Malformed.ThrowUnless(bytes is { Length: <= BytesMax }, "the end of a stream is short");
         return bytes.Value.ToArray();
     }

@@ -11,6 +11,7 @@ namespace Swim.Core.Contract;
 public sealed record OverviewCommand(string Namespace, BucketSet Buckets)
     : PageCommand(Namespace, ListPlace.Start, ListCommand.LimitMax, Buckets)
 {
+    // The minimum language level (feature version) of an owner that serves the command.
     internal override int OwnerLevel => RunDetails.Level;
 
     internal override (string Namespace, WorkflowId Id) Subject => (Namespace, default);
@@ -29,9 +30,13 @@ public sealed record Overview(IReadOnlyList<OverviewPart> Parts, bool HasMore, B
 }
 
 /// <summary>One owner's statistics about the top-level workflows in its buckets.</summary>
-/// <param name="FirstBucket">The first bucket that this part covers, which distinguishes it from the other parts.</param>
+/// <param name="FirstBucket">
+/// The first bucket that this part covers. It distinguishes the parts, and serves as the part's sort position when they are merged.
+/// </param>
 /// <param name="LastSlot">The number of the last interval in <paramref name="Slots"/>, counting intervals from 1970.</param>
-/// <param name="Slots">The counts for each recent time interval, oldest first. These slots are unrelated to task slots.</param>
+/// <param name="Slots">
+/// The counts for each recent time interval, oldest first. In this file, a slot is such an interval, and not an executor's task slot.
+/// </param>
 /// <param name="Concerned">The number of workflows with each <c>Concerns</c> flag, in the order of the bits.</param>
 /// <param name="Failures">The largest groups of failures.</param>
 /// <param name="Tools">The tools with the most waiting tasks. Tools that no worker serves come first.</param>

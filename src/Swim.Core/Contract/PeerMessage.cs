@@ -18,7 +18,8 @@ public abstract record PeerMessage
 
     /// <summary>
     /// True if the message may share a turn (a batch of inputs with one log record) with other inputs. This applies to the few kinds of
-    /// messages that every workflow causes. Any other message gets its own turn, so its handler may purge, drop or compare cells.
+    /// messages that every workflow causes. Any other message gets its own turn, so its handler can delete or compare stored data without
+    /// seeing writes that aren't in a log record yet.
     /// </summary>
     internal virtual bool JoinsTurn => false;
 }
@@ -51,6 +52,8 @@ public sealed record Persist(ReadOnlyMemory<byte> Record, TouchedBuckets Buckets
     /// <summary>True if the host should write a checkpoint after this record, even if the log is still short.</summary>
     public bool WantsCheckpoint { get; init; }
 
-    /// <summary>The number of cells in the record that this node wrote itself, rather than received from other nodes.</summary>
+    /// <summary>
+    /// The number of cells (units of replicated state) in the record that this node wrote itself, rather than received from other nodes.
+    /// </summary>
     internal int LocalCellCount { get; init; }
 }

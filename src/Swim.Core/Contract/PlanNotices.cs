@@ -5,7 +5,8 @@ namespace Swim.Core.Contract;
 
 /// <summary>
 /// Reports that a peer has seen writes from this node that this node doesn't have. The node's disk must have been reverted to an older
-/// state, such as a backup. The node switches to a new writer ID, and copies the missing data from its peers.
+/// state, such as a backup. The node switches to a new writer ID (the identity that marks its writes), and copies the missing data from its
+/// peers. This notice is unrelated to the rollback of a workflow.
 /// </summary>
 /// <param name="Teller">The peer that had seen the writes.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -104,8 +105,8 @@ public sealed record WorkflowEnded(WorkflowId Workflow, WorkflowState State) : N
 public sealed record WorkflowCollected(WorkflowId Workflow, WorkflowState State) : Notice;
 
 /// <summary>
-/// Reports that this node rejected a workflow from a peer. The workflow is unknown here and older than the bucket's low-water mark, so it
-/// has probably been deleted.
+/// Reports that this node rejected a workflow from a peer. The workflow is unknown here, and was submitted before the bucket's low-water
+/// mark (the time up to which this node has forgotten deletions), so it has probably been deleted.
 /// </summary>
 /// <param name="Workflow">The workflow's ID.</param>
 /// <param name="From">The peer that still stores the workflow.</param>

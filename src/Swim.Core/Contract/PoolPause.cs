@@ -50,6 +50,7 @@ internal sealed record PoolPausesCommand(string Namespace, PoolPause? Set = null
 
     internal override bool IsRead => Set is null;
 
+    // The language level (feature version) that the serving owner must support, and that the cluster must be raised to first.
     internal override int OwnerLevel => LanguageLevel.OfJobControl;
 
     internal override int ClusterLevel => IsRead ? 0 : OwnerLevel;

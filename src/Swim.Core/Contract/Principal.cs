@@ -11,8 +11,8 @@ namespace Swim.Core.Contract;
 public sealed record Principal(string Name, string GrantsText)
 {
     /// <summary>
-    /// The language level from which nodes can read messages that contain a principal. Using principals doesn't raise the cluster's level,
-    /// because older nodes receive those messages without the principal, and store the related cells without reading them.
+    /// The language level (feature version) from which nodes can read messages that contain a principal. Using principals doesn't raise the
+    /// cluster's level, because older nodes receive those messages without the principal, and store the related data without reading it.
     /// </summary>
     public const int Level = 2;
 

@@ -3,7 +3,7 @@ using Swim.Core.Primitives;
 
 namespace Swim.Core.Contract;
 
-/// <summary>The reply to a command that was rejected, and therefore changed nothing.</summary>
+/// <summary>The reply to a command that was rejected, or whose outcome is unknown, such as when no owner responded in time.</summary>
 /// <param name="Reason">The kind of rejection, which the API maps to a gRPC status.</param>
 /// <param name="Code">A stable, uppercase error code for programs.</param>
 /// <param name="Message">A message for people that says what is wrong and what to do.</param>
@@ -17,7 +17,8 @@ public sealed record Refused(RefusalReason Reason, string Code, string Message) 
     public WorkflowId? Holder { get; init; }
 
     /// <summary>
-    /// If the call's ID was out of order among the calls with its job key, the ID with which to repeat the call. It is null otherwise.
+    /// Calls that use the same job key are ordered by their IDs. If this call's ID was out of order, this is the ID with which to repeat
+    /// the call. It is null otherwise.
     /// </summary>
     internal CallId? Call { get; init; }
 

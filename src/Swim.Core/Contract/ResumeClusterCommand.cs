@@ -12,6 +12,7 @@ public sealed record ResumeClusterCommand : SystemCommand
 {
     internal override bool IsRead => false;
 
+    // The minimum language level (feature version) of an owner that serves the command.
     internal override int OwnerLevel => LanguageLevel.OfBackups;
 
     internal static WireForm<ResumeClusterCommand> Form =>

@@ -4,8 +4,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Contract;
 
 /// <summary>
-/// Shows the progress of a workflow's rollback. It counts the effects of all sagas that must roll back, by their <c>EffectStanding</c>:
-/// compensated (<c>Undone</c>), pending (<c>Owed</c>), failed and unknown.
+/// Shows the progress of a workflow's rollback, which compensates the effects of its tasks. It counts the effects of all sagas that must
+/// roll back: <c>Undone</c> were compensated or waived, <c>Owed</c> are pending, <c>Failed</c> couldn't be compensated, and <c>Unknown</c>
+/// may not have happened. Stray effects count as pending.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RollbackView(int Undone, int Owed, int Failed, int Unknown)
@@ -13,15 +14,18 @@ public sealed record RollbackView(int Undone, int Owed, int Failed, int Unknown)
     /// <summary>The error code of a workflow in which a compensation has failed.</summary>
     public const string FailedCode = "ROLLBACK_FAILED";
 
-    /// <summary>The error code for a stray effect, which a workflow method has left uncompensated although its run succeeded.</summary>
+    /// <summary>
+    /// The error code for a stray effect, which is a call that succeeded after its workflow method had abandoned it, and wasn't
+    /// compensated.
+    /// </summary>
     internal const string StrayCode = "STRAY_EFFECT";
 
     /// <summary>The maximum number of entries in <see cref="Effects"/>.</summary>
     public const int EffectsMax = 200;
 
     /// <summary>
-    /// The effects, starting with those that need an operator. While the workflow is unfinished, only effects whose compensation has failed
-    /// are included. In a list of workflows, this list is empty.
+    /// The effects, starting with those that need an operator. While the workflow is unfinished, only stray effects and effects whose
+    /// compensation has failed are included. In a list of workflows, this list is empty.
     /// </summary>
     public IReadOnlyList<EffectView> Effects { get; init; } = [];
 

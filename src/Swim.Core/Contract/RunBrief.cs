@@ -18,14 +18,16 @@ internal enum RunActivity : byte
     /// <summary>A task is waiting for its retry delay to pass.</summary>
     Retrying = 3,
 
-    /// <summary>A task is waiting for a delay or a snooze to pass.</summary>
+    /// <summary>A task is waiting for a delay to pass, or its handler has postponed (snoozed) its work.</summary>
     Scheduled = 4,
 
     /// <summary>The workflow is waiting for an event, its parent, an earlier workflow with the same key, or the end of its pause.</summary>
     Waiting = 5,
 }
 
-/// <summary>The additional facts about a workflow that views and lists include from language level 4 on.</summary>
+/// <summary>
+/// A workflow's activity, key and input summary, which views and lists include from language level (feature version) 4 on.
+/// </summary>
 /// <param name="Activity">What the workflow is doing.</param>
 /// <param name="DueUnixMs">
 /// The time at which a scheduled or retrying workflow continues, or since which a queued workflow has been ready. It is 0 otherwise.
@@ -39,6 +41,7 @@ internal sealed record RunBrief(RunActivity Activity, long DueUnixMs, string Key
     /// <summary>The number of activities, including <see cref="RunActivity.None"/>.</summary>
     public const int ActivityCount = (int)RunActivity.Waiting + 1;
 
+    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     public static WireForm<RunBrief> Form { get; } = new WireForm<RunBrief>(
         4,
         static (ref to, brief) =>
@@ -66,8 +69,8 @@ internal sealed record RunBrief(RunActivity Activity, long DueUnixMs, string Key
     public bool IsMethod { get; init; }
 
     /// <summary>
-    /// The run's position in its chain, if it has continued as a new run or is such a successor. It is set only in the view of one
-    /// workflow, and not in lists.
+    /// The run's position in its chain (a series of runs in which each has continued as the next), or null if the run isn't in one. It is
+    /// set only in the view of one workflow, and not in lists.
     /// </summary>
     public RunChain? Chain { get; init; }
 

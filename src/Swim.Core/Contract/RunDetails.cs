@@ -27,7 +27,7 @@ public enum Concerns
     /// <summary>A task is ready and nothing has changed for five minutes, or a task is still being retried after three attempts.</summary>
     Stuck = 16,
 
-    /// <summary>The code of a workflow method can't continue, or its history has forked.</summary>
+    /// <summary>The code of a workflow method can't continue, or its journal has split into conflicting branches.</summary>
     Blocked = 32,
 }
 
@@ -55,6 +55,7 @@ public sealed record RunFailure(string Task, string Tool, string Code, string Me
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AwaitedEvent(string Task, string Name)
 {
+    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static WireForm<AwaitedEvent> Form { get; } = new WireForm<AwaitedEvent>(
         2,
         static (ref to, wait) =>
@@ -74,7 +75,9 @@ public sealed record AwaitedEvent(string Task, string Name)
             static (ref to, wait) => to.WriteId(wait.Receiver ?? default),
             static (ref from, wait) => wait with { Receiver = from.ReadId().OrNull() });
 
-    /// <summary>The child workflow method to which the event must be sent, or null.</summary>
+    /// <summary>
+    /// If a child workflow method is waiting, the ID of that child, to which the event must be sent. It is null otherwise.
+    /// </summary>
     internal WorkflowId? Receiver { get; init; }
 
     /// <summary>True if a person is expected to send the event.</summary>
@@ -128,6 +131,7 @@ public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnl
     /// <summary>The maximum number of entries in <c>Waits</c>, which keeps a page of 1,000 workflows small.</summary>
     public const int WaitsMax = 5;
 
+    /// <summary>The language level (feature version) that introduced these details.</summary>
     internal const int Level = 3;
 
     internal AddedTaskCount Added { get; init; }

@@ -5,7 +5,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Contract;
 
 /// <summary>
-/// The additional facts about a workflow that views and lists include from language level 2 on. Each label has the form <c>name=value</c>.
+/// A workflow's labels, pause state and parent, which views and lists include from language level (feature version) 2 on. Each label has
+/// the form <c>name=value</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, WorkflowId? Parent)

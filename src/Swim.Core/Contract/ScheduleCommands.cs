@@ -15,15 +15,15 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
     /// <summary>The size limit for the definition and the input together, in bytes.</summary>
     public const int DocumentBytesMax = 1024 * 1024;
 
-    /// <summary>The language level that introduced <see cref="CountsForOverlap"/>.</summary>
+    /// <summary>The language level (feature version) that introduced <see cref="CountsForOverlap"/>.</summary>
     internal const int OverlapCountingLevel = 3;
 
     /// <summary>The second half of every schedule's ID, which is "schedule" in ASCII.</summary>
     internal const ulong Content = 0x7363_6865_6475_6c65;
 
     /// <summary>
-    /// The ID under which the schedule is stored. An idempotency key can't contain a line break, so no workflow has the same placement
-    /// hash.
+    /// The ID under which the schedule is stored, in the same ID space as workflows. Its first half is hashed like an idempotency key. A
+    /// real key can't contain a line break, so the ID never collides with a workflow's.
     /// </summary>
     public WorkflowId Id => new(WorkflowId.PlaceOf(Namespace, $"schedule\n{Name}"), Content);
 
@@ -43,14 +43,17 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
     public string RequestId { get; init; } = "";
 
     /// <summary>
-    /// For a trigger, true if the overlap policy treats the triggered run like the last scheduled run until it has finished.
+    /// For a trigger, true if the triggered run counts as the schedule's previous run, so that the overlap policy applies to occurrences
+    /// that are due before it has finished.
     /// </summary>
     public bool CountsForOverlap { get; init; }
 
     /// <summary>The headers and failure handler to save for the schedule's runs, or null.</summary>
     internal SubmissionOptions? Options { get; init; }
 
-    /// <summary>The dialect that the schedule must still have when its cron expression is changed. Null allows any dialect.</summary>
+    /// <summary>
+    /// For <c>ScheduleAction.SetCron</c>, the cron dialect that the stored schedule must still have. Null allows any dialect.
+    /// </summary>
     internal string? ExpectedDialect { get; init; }
 
     /// <summary>True if the reply should include the stored document and input.</summary>
@@ -79,6 +82,7 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
     // unknown time zone.
     private bool SavesNewSyntax => IsSave && (Name.Contains(':', StringComparison.Ordinal) || ScheduleSyntax.IsNever(Timing.Cron));
 
+    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static WireForm<ScheduleCommand> Form => CommandForm.Of<ScheduleCommand>(
         7,
         static (ref to, command) =>

@@ -131,6 +131,7 @@ public sealed record ScheduleView(
     /// <summary>The newest run. It has the default value if there is no run, or if the owner is below language level 5.</summary>
     internal LastRun LastRun { get; init; }
 
+    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static WireForm<ScheduleView> Form { get; } = new WireForm<ScheduleView>(
         8,
         static (ref to, view) =>

@@ -28,8 +28,9 @@ public sealed record SignalCommand(string Namespace, WorkflowId Id, string Name,
     internal TimeSpan Wait { get; init; }
 
     /// <summary>
-    /// Applies if the workflow method has continued as a new run, and the rejection names the run to try next. If true, the rejection may
-    /// name the newest run instead of the direct successor. A duplicate of this signal in the skipped runs is then not detected.
+    /// If the workflow method has continued as a new run, the signal is rejected, and the rejection names the run to try next. If this is
+    /// true, the rejection may name the newest run instead of the direct successor. A duplicate of this signal in the skipped runs is then
+    /// not detected.
     /// </summary>
     internal bool MaySkipRuns { get; init; }
 
@@ -37,12 +38,14 @@ public sealed record SignalCommand(string Namespace, WorkflowId Id, string Name,
 
     internal override bool IsRead => false;
 
+    // Requests need a newer language level (feature version) than plain signals, on the serving owner and in the whole cluster.
     internal override int OwnerLevel => IsRequest ? JournalLimits.LevelOfChains : TaskFlow.Level;
 
     internal override int ClusterLevel => IsRequest ? JournalLimits.LevelOfChains : 0;
 
     internal override TimeSpan ServiceTime => Wait;
 
+    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static WireForm<SignalCommand> Form => CommandForm.Of<SignalCommand>(
         3,
         static (ref to, signal) =>

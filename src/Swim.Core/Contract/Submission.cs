@@ -22,7 +22,8 @@ public sealed record SubmitCommand(
     : WorkflowCommand(Namespace, Id)
 {
     /// <summary>
-    /// The compiled definition, in canonical form. It is empty if it equals <c>Definition</c>, and is used only above language level 0.
+    /// The compiled definition, in canonical form. It is empty if it equals <c>Definition</c>, and is used only above language level
+    /// (feature version) 0.
     /// </summary>
     public ReadOnlyMemory<byte> Plan { get; init; }
 
@@ -41,18 +42,20 @@ public sealed record SubmitCommand(
     internal SubmissionOptions? Options { get; init; }
 
     /// <summary>
-    /// True if the caller has only just generated the <c>CallId</c>, and will accept another one if it is out of order among the key's
-    /// calls.
+    /// Calls with the same job key are ordered by their <c>CallId</c>. This is true if the caller has only just generated that ID, and so
+    /// can repeat the call with another ID if the owner finds it out of order.
     /// </summary>
     internal bool IsNewCall { get; init; }
 
-    /// <summary>Other workflow names that count as the same work, if an unfinished workflow has the same reusable key.</summary>
+    /// <summary>
+    /// Other workflow names that count as the same job, when an unfinished workflow already has this submission's reusable key.
+    /// </summary>
     internal IReadOnlyList<string> Aliases { get; init; } = [];
 
     /// <summary>The workflow whose handler is making this submission, or null.</summary>
     internal WorkflowId? EnqueuedBy { get; init; }
 
-    /// <summary>The placement hash of the idempotency key.</summary>
+    /// <summary>The hash of the idempotency key, which selects the key's bucket.</summary>
     internal ulong KeyPlace => WorkflowId.PlaceOf(Namespace, Key);
 
     /// <summary>The size limit for <see cref="Trace"/>, in bytes.</summary>
@@ -83,6 +86,7 @@ public sealed record SubmitCommand(
 
     private int Bytes => Definition.Length + Plan.Length + Input.Length;
 
+    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static WireForm<SubmitCommand> Form => CommandForm.Of<SubmitCommand>(
         4,
         static (ref to, submit) =>

@@ -46,7 +46,10 @@ internal sealed record SubmissionOptions
 
     public KeyPolicy Policy { get; init; }
 
-    /// <summary>The API call that submitted the workflow. With a plain key, it is set only if the call came from an outbox.</summary>
+    /// <summary>
+    /// The API call that submitted the workflow, which orders it among the calls with the same key. With a plain key, it is set only if the
+    /// call came from a transactional outbox.
+    /// </summary>
     public CallId Call { get; init; }
 
     /// <summary>
@@ -56,7 +59,7 @@ internal sealed record SubmissionOptions
     public CallId ChainStart { get; init; }
 
     /// <summary>
-    /// The call with which a cancellation by key is compared. The cancellation stops the job only if it is later than this call.
+    /// The call that counts as this job's origin. A cancellation by key stops the job only if the cancellation is later than this call.
     /// </summary>
     public CallId OriginalCall => ChainStart == default ? Call : ChainStart;
 
@@ -74,7 +77,7 @@ internal sealed record SubmissionOptions
     /// <summary>True if the continuation also starts after <see cref="After"/> is cancelled.</summary>
     public bool EvenIfCancelled { get; init; }
 
-    /// <summary>How long a series of replacements may postpone the job, or 0 for no limit.</summary>
+    /// <summary>How long a series of replacements (see <c>KeyPolicy.Replace</c>) may postpone the job, or 0 for no limit.</summary>
     public long MaxDelayMs { get; init; }
 
     /// <summary>The wall time at which <see cref="MaxDelayMs"/> ends the job's delay, or 0. Only the planner sets it.</summary>
@@ -129,6 +132,7 @@ internal sealed record SubmissionOptions
 
     public static void Write(ref MessagePackWriter writer, SubmissionOptions options)
     {
+        // Write only as many fields as the options in use need.
         var fields = options.NeedsJobControl ? FieldsWithJobControl : Fields + (options.ChainStart == default ? 0 : 1);
         writer.WriteArrayHeader(options.FirstRun is null ? fields : FieldsWithChain);
         writer.Write((byte)options.Policy);

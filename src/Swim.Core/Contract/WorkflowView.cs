@@ -50,8 +50,9 @@ public sealed record Shown(WorkflowView View) : Reply
 }
 
 /// <summary>
-/// Describes a workflow to clients. It is a snapshot that is derived from one replica's state at one moment. If two workflows were
-/// submitted with the same idempotency key during a partition, <c>SupersededBy</c> is the one that kept the key.
+/// Describes a workflow to clients. It is a snapshot that is derived from one replica's state at one moment. <c>Layers</c> is the length of
+/// the longest chain of dependencies, and <c>Durable</c> says how durable the shown state is. <c>SupersededBy</c> is the workflow that
+/// replaced this one, or that kept the idempotency key after both were submitted during a partition.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WorkflowView(

@@ -6,10 +6,10 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Kernel;
 
 /// <summary>
-/// Decides when an ephemeral member (a node without a persistent disk) must delay acknowledging a job. If such a member is cut off from its
-/// peers and from the discovery table, it looks dead, and is removed with its data. So before it acknowledges a job of which it may have
-/// the only copy, it must set a flag on its registration in that table, which prevents the removal. The real node and the simulator share
-/// this logic.
+/// Decides when an ephemeral member (a node without a persistent disk) must delay acknowledging a job. Members renew their registrations in
+/// a shared database table, and <c>silenceTimeout</c> is the time after which a registration expires. A member that is cut off from its
+/// peers and from the table looks dead, and is removed with its data. So before it acknowledges a job of which it may have the only copy,
+/// it must set a flag on its registration, which prevents the removal. The real node and the simulator share this logic.
 /// </summary>
 internal sealed class AcknowledgmentVeto(TimeSpan silenceTimeout)
 {
@@ -24,17 +24,22 @@ internal sealed class AcknowledgmentVeto(TimeSpan silenceTimeout)
     public bool MayBeRemoved { get; set; }
 
     /// <summary>
-    /// How long a flag stays after it was last needed. It must exceed the 30 seconds after which missing copies are reported.
+    /// How long a flag stays after it was last needed, or null to use <c>silenceTimeout</c>. It must exceed the 30 seconds after which
+    /// missing copies are reported.
     /// </summary>
     public TimeSpan? HoldTime { get; init; }
 
-    /// <summary>Returns true if a job has fewer copies than its client expects, or if this node can't reach most members.</summary>
+    /// <summary>
+    /// Returns true if a job has fewer copies than its client expects (<c>AckLevel.K</c> means two owners), or if this node can't reach
+    /// most members.
+    /// </summary>
     public static bool NeedsFlag(Command command, Submitted reply, MembersSnapshot members, NodeId self) =>
         (reply.Acked < AckLevel.K && command is not SubmitCommand { Ack: AckLevel.Hinted or AckLevel.Local })
         || !ReachesMajority(members, self);
 
     /// <summary>
-    /// Returns true for the reply to a forwarded job that has too few copies. A flag on the forwarding node wouldn't protect that job.
+    /// Returns true for the reply to a forwarded job that has too few copies. The owner that stored the job must flag its own registration
+    /// before it replies, because a flag on the forwarding node wouldn't protect that job.
     /// </summary>
     public static bool NeedsFlag(PeerMessage message, ReplicaView replica) =>
         message is ForwardAnswer { Reply: Submitted { Acked: < AckLevel.K, Id: var id } }

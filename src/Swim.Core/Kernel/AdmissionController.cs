@@ -16,6 +16,8 @@ internal sealed class AdmissionController(long bytesMax = AdmissionController.By
     /// The number of submissions that may wait as long as none has waited long. An idle node has no useful rate to estimate from.
     /// </summary>
     public const int BurstMax = 5_000;
+
+    /// <summary>The default limit for the total size of the waiting submissions.</summary>
     public const long BytesMax = 256L << 20;
     private const int SlotCount = 8;
     private const long SlotTicks = 250 * Now.TicksPerMs;
@@ -44,6 +46,9 @@ internal sealed class AdmissionController(long bytesMax = AdmissionController.By
         return _waiting.AddLast((now.Ticks, bytes));
     }
 
+    /// <summary>
+    /// Ends a submission's wait. Only a submission for which <c>isAnswered</c> is true counts toward the rate of replies.
+    /// </summary>
     public void Leave(Now now, LinkedListNode<(long SinceTicks, long Bytes)> ticket, bool isAnswered)
     {
         _waiting.Remove(ticket);

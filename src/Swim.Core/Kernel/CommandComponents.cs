@@ -155,10 +155,15 @@ internal sealed class CommandComponents
             Gets.Reevaluate(workflow);
             _durabilityWaits.Reevaluate(workflow);
             _parked.Reevaluate(workflow);
+
+            // Once no command is waiting for the workflow, its cached state can be freed.
             if (!Gets.Has(workflow) && !_parked.Has(workflow) && _store.Find(workflow)?.Observer is DerivedRun run) _runs.TrimIfSmall(run);
         }
     }
 
+    /// <summary>
+    /// Called when peers have confirmed writes in the bucket, which may make them as durable as a waiting command requires.
+    /// </summary>
     public void OnAcked(int bucket)
     {
         if (Gets.Count > 0 || _durabilityWaits.Count > 0)
@@ -172,6 +177,7 @@ internal sealed class CommandComponents
         System.Reevaluate();
     }
 
+    /// <summary>Called when this node has dropped its copy of the bucket.</summary>
     public void OnDropped(int bucket)
     {
         Gets.OnDrop(bucket);

@@ -87,6 +87,7 @@ internal static class CommandTable
 
     static CommandTable()
     {
+        // The first four entries have no handler here. Two are other encodings of the commands below, and `ListHandler` serves the lists.
         Commands.Add(CommandType.WithPrincipal, ForwardCodec.WithPrincipal);
         Commands.Add(CommandType.GetChanges, ViewCodec.GetChanges);
         Commands.Add(CommandType.List, ListCodec.List);
@@ -119,6 +120,8 @@ internal static class CommandTable
         Add(CommandType.Backup, BackupCommand.Form, static (api, caller, command) => api.Backups.Serve(caller, command));
 
         Replies.Add(ReplyType.Submitted, Submitted.Form);
+
+        // A value is written by the first form that applies to it, so the envelopes around a view must precede the plain views.
         Replies.Add(ReplyType.ViewWithNames, ForwardCodec.ViewWithNames);
         Replies.Add(ReplyType.ViewWithFacts, ForwardCodec.ViewWithFacts);
         Replies.Add(ReplyType.ViewChanges, ViewCodec.Changes);

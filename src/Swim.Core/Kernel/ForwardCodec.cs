@@ -12,7 +12,8 @@ namespace Swim.Core.Kernel;
 internal static class ForwardCodec
 {
     /// <summary>
-    /// The envelope that identifies the user who sent a command. Like every command, it starts with a namespace and an ID, which are empty.
+    /// The envelope that identifies the user who sent a command, and contains the command itself. Like every command, it starts with a
+    /// namespace and an ID, which are empty.
     /// </summary>
     public static WireForm<Command> WithPrincipal => new WireForm<Command>(
         5,
@@ -30,9 +31,11 @@ internal static class ForwardCodec
         })
         .OnlyIf(Principal.Level, static command => command.By is not null);
 
+    /// <summary>The envelope that adds the names of the submitter and the canceller to the view of a workflow.</summary>
     public static WireForm<Shown> ViewWithNames => ViewCodec.WithNames(
         CommandTable.Replies.Write, static (ref from) => (Shown)CommandTable.Replies.Read(ref from, MayHaveNames));
 
+    /// <summary>The envelope that adds <c>RunFacts</c>, such as labels, to the view of a workflow.</summary>
     public static WireForm<Shown> ViewWithFacts => ViewCodec.WithFacts(
         CommandTable.Replies.Write, static (ref from) => (Shown)CommandTable.Replies.Read(ref from, IsPlainView));
 

@@ -9,8 +9,8 @@ namespace Swim.Core.Kernel;
 
 /// <summary>
 /// Handles the state core's inputs in place of <c>ReplicaInputs</c> while the disk is full. The core writes nothing, so it neither plans
-/// nor merges, and it tells its peers to stand in for it. Reads continue: they are forwarded to other owners, or answered from state that
-/// is already in the log. No output therefore has to wait for the log.
+/// workflows nor stores its peers' writes, and it tells its peers to take over its buckets temporarily. Reads continue: they are forwarded
+/// to other owners, or answered from state that is already in the log. No output therefore has to wait for the log.
 /// </summary>
 internal sealed class FullDiskInputs(ReplicaComponents components, ReplicaInputs normalInputs)
 {
@@ -21,6 +21,8 @@ internal sealed class FullDiskInputs(ReplicaComponents components, ReplicaInputs
 
     // The timers that fired while the disk was full. They are handled once it has space again.
     private readonly List<NodeTimer> _deferredTimers = [];
+
+    // The placement (the owners of each bucket) at the time when the disk filled up, or null if the node hadn't joined yet.
     private Placement? _placementBefore;
     private long _nextAnnounceTicks;
 
@@ -36,6 +38,8 @@ internal sealed class FullDiskInputs(ReplicaComponents components, ReplicaInputs
     {
         var placement = _turn.Placement;
         _turn.OnDiskFree();
+
+        // Restore the old placement first, so that `CatchUp` handles everything that has changed since as one change of placement.
         _turn.SetPlacement(_placementBefore!);
         if (placement is not null) CatchUp(now, placement, outbox);
         foreach (var timer in _deferredTimers) normalInputs.OnTimer(now, timer, outbox);
@@ -90,8 +94,8 @@ internal sealed class FullDiskInputs(ReplicaComponents components, ReplicaInputs
         _replicator.ArchiveLoader.OnTick();
     }
 
-    // Other nodes have stood in for this one, and it has dropped their writes. So it repairs with all of its peers before it plans
-    // anything.
+    // Other nodes have taken over for this one, and it has dropped their writes. So it repairs with all of its peers, which fetches the
+    // missing data, before it plans anything.
     private void CatchUp(Now now, Placement placement, Outbox outbox)
     {
         normalInputs.Begin(now, outbox);

@@ -6,8 +6,8 @@ namespace Swim.Core.Kernel;
 
 /// <summary>
 /// Holds outputs, such as replies and messages, until the log position that they depend on is durable, and then releases them in order.
-/// Otherwise a crash could undo a write that a client or a peer already knows about. The outputs of a turn that wrote nothing are held too,
-/// because they may reveal an earlier write that isn't durable yet.
+/// Otherwise a crash could undo a write that a client or a peer already knows about. The outputs of an input that wrote nothing are held
+/// too, because they may reveal an earlier write that isn't durable yet.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HeldOutputs

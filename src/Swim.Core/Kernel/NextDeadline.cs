@@ -14,7 +14,10 @@ namespace Swim.Core.Kernel;
 /// </summary>
 internal sealed class NextDeadline(ReplicaComponents components)
 {
-    /// <summary>True while a task that this node plans is waiting for a limit or a slot, or is claimed.</summary>
+    /// <summary>
+    /// True while a task that this node plans is waiting for a limit or a slot, or is assigned to an executor. It is also true while the
+    /// planner is still scanning its workflows after a change of owners.
+    /// </summary>
     public bool HasOpenTasks =>
         components.DuePlans.IsBehind || Waiting.Queue.Tasks.Count > 0 || Waiting.LimitGate.Count > 0
             || components.Planner.Claims.Workflows.Any();
@@ -24,6 +27,7 @@ internal sealed class NextDeadline(ReplicaComponents components)
     /// </summary>
     public bool HasRunnableTasks =>
         components.DuePlans.IsBehind || components.Planner.Claims.Workflows.Any() || Waiting.Queue.NextTicks != long.MaxValue
+        // Each line of the queue holds the tasks that need the same kind of executor.
         || Waiting.Queue.Tasks.Lines.Any(line => line.Count > 0 && IsServed(line.Key.Need))
         || Waiting.LimitGate.Tasks.Any(task => Waiting.Queue.Tasks.Find(task) is null);
 
@@ -95,6 +99,7 @@ internal sealed class NextDeadline(ReplicaComponents components)
     private IEnumerable<TaskRef> RetriesWithin(Now now, TimeSpan time) =>
         Waiting.Timers.All.TakeWhile(due => due.Ticks <= now.After(time)).Select(static due => due.Task).Where(IsRetry);
 
+    // A negative task index stands for a timer of the whole workflow.
     private bool IsRetry(TaskRef due) => due.Task >= 0 && components.Store.Find(due.Workflow)?.Run?[due.Task] == TaskState.RetryWait;
 
     private bool IsTimer(TaskRef due) =>

@@ -32,7 +32,11 @@ internal sealed class ReplacedMemberRemover(TurnContext turn, CellStore store, R
     private static readonly TimeSpan NoticePeriod = TimeSpan.FromHours(1);
 
     private readonly SortedDictionary<NodeId, long> _deadSinceTicks = [];
+
+    // The members at the previous check, or null before the first check.
     private HashSet<NodeId>? _knownMembers;
+
+    // The number of dead members that new members may still displace.
     private int _newMemberCount;
     private long _nextCheckTicks, _nextNoticeTicks;
 
@@ -41,6 +45,8 @@ internal sealed class ReplacedMemberRemover(TurnContext turn, CellStore store, R
     {
         if (turn.Now.Ticks < _nextCheckTicks) return;
         _nextCheckTicks = turn.Now.After(CheckPeriod);
+
+        // Find the dead members, except those whose removal has already been written.
         var peers = turn.Placement.OtherHolders.Select(turn.Placement.Find).OfType<MemberRecord>().ToList();
         var dead = peers
             .Where(member => member.State == MemberState.Dead && !(store.System.Removals.Find(member.Id)?.Epoch >= member.Epoch)).ToList();
@@ -50,7 +56,8 @@ internal sealed class ReplacedMemberRemover(TurnContext turn, CellStore store, R
         if (dead.Count == 0) return;
         var isSystemPlanner = turn.Placement.Plans(Buckets.System);
         var toRemove = isSystemPlanner ? FindReplaced(peers, dead, isNearCapacity) : [];
-        // Any node that has seen them dead for long enough does this, because the system bucket's planner may be a new member itself.
+        // Unlike the removal of replaced members, this isn't left to the planner of the system bucket. That planner may be a new member
+        // itself, which hasn't yet seen any member dead for long enough.
         if (isNearCapacity) toRemove.AddRange(FindDisplaced(dead.Except(toRemove), peers.Count + 1 - toRemove.Count));
         foreach (var member in toRemove) Remove(member);
         if (!isSystemPlanner || !isNearCapacity || toRemove.Count > 0 || turn.Now.Ticks < _nextNoticeTicks) return;

@@ -53,10 +53,12 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
 
     public PlannerRole PlannerRole { get; }
 
+    /// <summary>Runs the quorum protocol by which owners agree on the journals of workflow methods.</summary>
     public JournalAgreement Agreement { get; }
 
     public Planner Planner { get; }
 
+    /// <summary>The workflows that must be planned, because they have changed.</summary>
     public PlanningWorklist DuePlans { get; }
 
     public PlannerInbox Inbox { get; }
@@ -80,6 +82,7 @@ internal sealed class ReplicaComponents : IReplicationListener, IArchiveUser
         return id => inUse.Contains(id) || Commands.IsAwaited(id);
     }
 
+    /// <summary>Delivers a message that had to wait until an archived workflow was loaded.</summary>
     public void Deliver(NodeId from, PeerMessage message) => Inputs.Route(from, message);
 
     public void OnAcked(int bucket)

@@ -11,9 +11,9 @@ using Swim.Core.Storage;
 namespace Swim.Core.Kernel;
 
 /// <summary>
-/// The state core of a node. It stores the cells of the node's buckets, replicates and repairs them, and plans their workflows. It is
-/// synchronous and deterministic, and each turn (a batch of inputs) ends with a log record. <c>StateKernel</c> drives it, and holds its
-/// outputs until that record is durable.
+/// The state core of a node. It stores the cells (the units of replicated state) of the node's buckets, replicates and repairs them, and
+/// plans their workflows. It is synchronous and deterministic, and each turn (a batch of inputs) ends with a log record. <c>StateKernel</c>
+/// drives it, and holds its outputs until that record is durable.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReplicaCore : ReplicaView
@@ -44,15 +44,17 @@ public sealed class ReplicaCore : ReplicaView
     public RingKeeper Keeper { get; }
 
     /// <summary>
-    /// Receives the contents of a quarantined log, which a removed member keeps from before it rejoined. Use it before
-    /// <see cref="BeginUnreplicatedData"/>.
+    /// Receives the contents of a quarantined log, which is a log that the node set aside when it was removed from the cluster and
+    /// rejoined. The core looks in it for data that no other node has. Use it before <see cref="BeginUnreplicatedData"/>.
     /// </summary>
     public LogReceiver AsideReceiver => Replicator.UnreplicatedData.Receiver;
 
     /// <summary>Signals that all quarantined logs have been read. Call it before <see cref="Start"/>.</summary>
     public void BeginUnreplicatedData() => Replicator.UnreplicatedData.FinishLoading();
 
-    /// <summary>Registers the history files in the node's directory. Call it before the log is opened.</summary>
+    /// <summary>
+    /// Registers the history files (archives of finished workflows) in the node's directory. Call it before the log is opened.
+    /// </summary>
     public void ReadHistoryFrom(IDisk disk) => Store.ReadHistoryFrom(disk);
 
     /// <summary>Restores the node's metadata from the log's checkpoint. Call it before restoring any bucket or record.</summary>

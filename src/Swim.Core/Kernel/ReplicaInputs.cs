@@ -22,6 +22,7 @@ namespace Swim.Core.Kernel;
 /// </summary>
 internal sealed class ReplicaInputs(ReplicaComponents components)
 {
+    // The periodic timer, which has kind 1.
     public static readonly NodeTimer Tick = new(1, 0, 0);
 
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(100);
@@ -38,6 +39,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
     private readonly List<WorkflowId> _changed = [];
     private bool _wasPaused;
 
+    /// <summary>True if inputs have been handled, but their planning and their log record are still pending.</summary>
     public bool HasOpenTurn { get; private set; }
 
     public static void SetTick(Now now, Outbox outbox) => outbox.SetTimer(Tick, now.After(TickPeriod));
@@ -46,7 +48,8 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
     {
         _store.EndReadingHistory();
 
-        // Recovered workflows are planned in steps later, once the node knows which buckets it plans.
+        // Discard the list of changed workflows. Recovered workflows are planned in steps later, once the node knows which buckets it
+        // plans.
         _store.TakeChanged([]);
         SetTick(now, outbox);
         PublishClusterChanges(outbox);
@@ -77,6 +80,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         if (HasOpenTurn) End();
     }
 
+    /// <summary>Handles a message as part of the open turn, and usually leaves the turn open for further inputs.</summary>
     public void JoinTurn(Now now, NodeId from, PeerMessage message, Outbox outbox)
     {
         if (!AcceptsMessagesFrom(from)) return;
@@ -157,6 +161,8 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
     {
         if (Assertions.Enabled) Assertions.Check(!_turn.IsDiskFull, "no turn is committed while the disk is full");
         _replicator.ProcessCompletions();
+
+        // Serving a command that this node sent to itself can change workflows, which must then be planned too.
         do Plan();
         while (components.Commands.Relay.DeliverLocal(components.Commands.Server) && _store.HasChanged);
         components.DisplacedEnds.Flush();
@@ -169,7 +175,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         components.Planner.Waiting.EndTurn();
     }
 
-    // The monotonic clock stops while the machine sleeps, so the wall clock counts too, less any known clock step.
+    // The monotonic clock stops while the machine sleeps. So the wall clock is consulted too, minus any known step of that clock.
     private TimeSpan SinceLastInput(Now now)
     {
         var last = _turn.Now;
@@ -221,7 +227,8 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         components.History.OnTick();
     }
 
-    // One archived workflow must not delay a whole heartbeat. It is loaded in the background, in time for a later heartbeat.
+    // Returns true if the message must wait for an archived workflow. A message that covers many workflows, such as a heartbeat, never
+    // waits for one of them. That workflow is loaded in the background instead, in time for the next such message.
     private bool DeferUntilUnarchived(NodeId from, PeerMessage message)
     {
         if (message is not (AttemptsRunning or AttemptsHeld or TermAsks))
@@ -231,7 +238,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
         return false;
     }
 
-    // Frames and commands aren't listed, because their handlers load archived workflows themselves.
+    // Replicated writes and commands aren't listed, because their handlers load archived workflows themselves.
     private static IEnumerable<WorkflowId> WorkflowsOf(PeerMessage message) => message switch
     {
         AttemptEnded ended => [ended.Attempt.Workflow],
@@ -247,6 +254,7 @@ internal sealed class ReplicaInputs(ReplicaComponents components)
     private bool IsRemoved(NodeId node) => _store.System.Removals.Find(node) is { } removal
         && _turn.Placement.Find(node) is { } member && (member.Epoch <= removal.Epoch || member.State == MemberState.Left);
 
+    // Tells the host about changes in the cluster-wide state: the language level, the pause after a restore, and removed members.
     private void PublishClusterChanges(Outbox outbox)
     {
         var (level, removals) = (_store.System.Level, _store.System.Removals);

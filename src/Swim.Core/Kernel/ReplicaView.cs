@@ -15,8 +15,8 @@ using Swim.Core.Sealing;
 namespace Swim.Core.Kernel;
 
 /// <summary>
-/// The read-only view of the state core, for metrics, health checks, the API and the simulator's checkers. Nothing here changes the core's
-/// state.
+/// The read-only view of the state core, for metrics, health checks, the API and the simulator's checkers. Nothing here changes the stored
+/// state. A cell is the unit of replicated state, and a frame is a batch of cells that a peer has sent.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class ReplicaView
@@ -138,7 +138,7 @@ public abstract class ReplicaView
     /// <summary>The number of workflows that this node has garbage-collected since it started.</summary>
     public long CollectedCount => Replicator.Collector.CollectedCount;
 
-    /// <summary>The largest number of writer IDs in the causal context of any bucket.</summary>
+    /// <summary>The largest number of writer IDs that any bucket keeps track of.</summary>
     public int WritersMost => Replicator.WriterCap.HighestWriterCount;
 
     /// <summary>The number of entries for outdated writer IDs that this node has dropped since it started.</summary>
@@ -151,8 +151,8 @@ public abstract class ReplicaView
     public int TombstoneCount => Replicator.Collector.TombstoneCount;
 
     /// <summary>
-    /// The number of workflows that were rejected because they are older than their bucket's low-water mark. A workflow counts again each
-    /// time that it is offered.
+    /// The number of workflows from peers that were rejected as probably deleted, because they are unknown here and older than their
+    /// bucket's low-water mark. A workflow counts again each time that it is offered.
     /// </summary>
     public long BelowFloorCount => Replicator.Intake.BelowLowWaterMarkCount;
 

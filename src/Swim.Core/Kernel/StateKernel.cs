@@ -48,6 +48,7 @@ namespace Swim.Core.Kernel;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore scheduler)
 {
+    // The placement that the scheduler was last given.
     private Placement? _schedulerPlacement;
 
     private readonly Outbox _replicaOutbox = new();
@@ -127,6 +128,8 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     {
         EndReplicaTurn(now);
         UpdateScheduler(now, placement);
+
+        // `StandsStill` means that the disk is full. The replica then has a separate method for each kind of input, which writes nothing.
         if (replica.StandsStill) replica.SeePlacement(placement);
         else replica.OnPlacement(now, placement, _replicaOutbox);
         AfterReplica(now);
@@ -191,8 +194,8 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     }
 
     /// <summary>
-    /// Reports that the disk is full, or has space again. While it is full, other nodes stand in for this one and running tasks continue.
-    /// Reads are answered by other nodes, or from the state that is already durable here.
+    /// Reports that the disk is full, or has space again. While it is full, other nodes take over this node's buckets, and running tasks
+    /// continue. Reads are answered by other nodes, or from the state that is already durable here.
     /// </summary>
     public void OnDiskFull(Now now, bool isFull)
     {
@@ -239,13 +242,15 @@ public sealed class StateKernel(NodeId self, ReplicaCore replica, SchedulerCore 
     private void EnterDiskFull(Now now)
     {
         EndReplicaTurn(now);
-        // Another planner may run these tasks before the disk has space. If none does, this planner resends them with the same token.
+        // Held dispatches are dropped, because another planner may run these tasks before the disk has space. If none does, this planner
+        // resends them with the same token.
         _held.Withdraw(static output => output is SendToPeer { Message: Dispatch });
         var answers = _held.Withdraw(static output => output is Answer);
         replica.StandStill(now, IsDurable, _replicaOutbox);
         foreach (var answer in answers.Cast<Answer>())
         {
-            // A reply from another node is already durable on that node.
+            // A reply from another node is already durable on that node. A local read is answered again from durable state, and a local
+            // write gets an error, because its record may never reach the disk.
             if (answer.LocalCommand is not { } command) Emit(answer);
             else if (command.IsRead) replica.AnswerRead(now, answer.CommandId, command, _replicaOutbox);
             else Emit(new Answer(answer.CommandId, DiskFullRejections.StateUnknown));

@@ -8,7 +8,10 @@ namespace Swim.Core.Kernel;
 /// </summary>
 internal sealed class TimerQueue
 {
-    /// <summary>The state kernel's timer that only requests a turn. If several of these are due, one firing serves them all.</summary>
+    /// <summary>
+    /// The timer that the planner sets only to make <c>StateKernel</c> run a round of planning when no input arrives. If several of these
+    /// are due, one round serves them all, so hosts pass this timer to <c>FireDue</c> as <c>merged</c>.
+    /// </summary>
     public static readonly NodeTimer TurnRequest = new(Planning.ReadyTaskPipeline.TimerKind, 0, 0);
 
     private readonly PriorityQueue<NodeTimer, (long Due, long Order)> _timers = new();

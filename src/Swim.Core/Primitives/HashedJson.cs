@@ -48,7 +48,8 @@ internal static class HashedJson
         return JsonNumber.TryParse(text, out var value) && value.ToString() is var hashed && hashed != text ? hashed : null;
     }
 
-    // A quick test without arithmetic, because almost no number changes.
+    // A quick test without arithmetic, because almost no number changes. A number can change only if it is below 0.000001, or has too many
+    // digits before its decimal point.
     private static bool MayChange(ReadOnlySpan<byte> digits) =>
         digits.StartsWith("0.000000"u8) || (digits.Length > JsonNumber.CanonicalDigitsMax
             && digits.IndexOfAny((byte)'.', (byte)'e') is < 0 or > JsonNumber.CanonicalDigitsMax);

@@ -4,7 +4,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Swim.Core.Primitives;
 
 /// <summary>
-/// A rule that only a mistake in this program can break; on in Release too. The host's loop ends the process when one breaks.
+/// Checks rules that only a bug in this program can break. The checks also run in release builds, and the host's loop ends the process if
+/// one fails.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Invariant
@@ -18,6 +19,8 @@ public static class Invariant
     }
 }
 
-/// <summary>An <see cref="Invariant"/> was broken: a bug in this program, never a consequence of input.</summary>
+/// <summary>
+/// The exception that is thrown when an <see cref="Invariant"/> is broken. It always indicates a bug in this program, and never bad input.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class InvariantException(string rule) : Exception($"Invariant broken: {rule}.");

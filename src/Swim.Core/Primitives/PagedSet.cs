@@ -12,6 +12,8 @@ internal sealed class PagedSet<T> : IReadOnlyCollection<T>
     where T : struct, IComparable<T>
 {
     private const int PageLength = 64;
+
+    // A page's capacity grows by at most this many values at a time, so that little memory is unused.
     private const int GrowthMax = 16;
 
     // No page is empty unless it is the only one.

@@ -21,7 +21,8 @@ public sealed record TaskFailure(string Code, string Message, bool Retryable, Ti
     public static readonly TaskFailure None = new("", "", false);
 
     /// <summary>
-    /// True if the handler has only postponed its work for <see cref="RetryAfter"/>. A task's status doesn't store this flag.
+    /// True if the handler has only postponed (snoozed) its work for <see cref="RetryAfter"/>, which isn't a real failure. A task's status
+    /// doesn't store this flag.
     /// </summary>
     internal bool IsSnooze { get; init; }
 }

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Swim.Core.Primitives;
 
-/// <summary>The state of a task. SKIPPED is never stored, because it is derived from the task's dependencies.</summary>
+/// <summary>The state of a task.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum TaskState : byte
 {
@@ -15,7 +15,7 @@ public enum TaskState : byte
     /// <summary>The executor has reported that the task is running.</summary>
     Running = 3,
 
-    /// <summary>An attempt has failed, and the task is waiting for its next attempt.</summary>
+    /// <summary>The task is waiting for its next attempt, typically after a failure.</summary>
     RetryWait = 4,
 
     /// <summary>The task has finished with a result. This final state outranks the other final states in a merge.</summary>
@@ -27,7 +27,10 @@ public enum TaskState : byte
     /// <summary>The task has finished because its workflow was cancelled. This state is final.</summary>
     Cancelled = 7,
 
-    /// <summary>The task won't run, because a dependency didn't succeed. This state is derived, and never stored.</summary>
+    /// <summary>
+    /// The task won't run, because a dependency didn't succeed, its condition is false, or it is no longer needed. This state is derived,
+    /// and never stored.
+    /// </summary>
     Skipped = 8,
 }
 
@@ -44,13 +47,13 @@ public enum WorkflowState : byte
     /// <summary>Compensations are running.</summary>
     RollingBack = 3,
 
-    /// <summary>Every task succeeded.</summary>
+    /// <summary>The workflow has finished, and no task failed.</summary>
     Succeeded = 4,
 
-    /// <summary>Some tasks succeeded, and some didn't.</summary>
+    /// <summary>The workflow has finished. Some tasks succeeded, and some failed.</summary>
     Partial = 5,
 
-    /// <summary>No task succeeded.</summary>
+    /// <summary>The workflow has failed. For example, tasks failed and none succeeded, it timed out, or a compensation failed.</summary>
     Failed = 6,
 
     /// <summary>The workflow was cancelled before all of its tasks had finished.</summary>

@@ -29,9 +29,9 @@ internal sealed class WireForm<T>(int requiredFields, WireForm<T>.FieldWriter wr
     public delegate T FieldReader(ref MessagePackReader reader, T value);
 
     /// <summary>
-    /// Adds an optional field. The array ends with the last field that the value <paramref name="hasValue"/> and whose language
-    /// <paramref name="level"/> the reader supports. A field that must never be omitted has level 0, and its sender must then choose a
-    /// reader that knows it.
+    /// Adds an optional field, which is needed if <paramref name="hasValue"/> returns true and the reader supports the language
+    /// <paramref name="level"/>. Fields are identified by position, so the array ends with the last needed field, and includes all fields
+    /// before it. A field that must never be omitted has level 0, and its sender must then choose a reader that knows it.
     /// </summary>
     public WireForm<T> Then(int level, Func<T, bool> hasValue, FieldWriter write, FieldReader read)
     {

@@ -25,7 +25,7 @@ public readonly record struct WorkflowId(ulong Place, ulong Content) : IComparab
     public static WorkflowId FromKey(string @namespace, string key, ReadOnlySpan<byte> definition, ReadOnlySpan<byte> input) =>
         new(PlaceOf(@namespace, key), ContentOf(definition, input));
 
-    /// <summary>Returns the placement hash of all submissions with this key.</summary>
+    /// <summary>Returns the placement hash for a namespace and an idempotency key.</summary>
     public static ulong PlaceOf(string @namespace, string key) => StableHash.Of($"{@namespace.Length}:{@namespace}:{key}");
 
     /// <summary>Parses the form that <see cref="ToString"/> returns.</summary>

@@ -80,6 +80,7 @@ internal sealed class SimFileContent
 
     private void ApplyRandomPart(Change change, Prng prng)
     {
+        // The change is lost (0), survives completely (1), is cut short (2), or survives in random sectors.
         switch (prng.Next(4))
         {
             case 0:

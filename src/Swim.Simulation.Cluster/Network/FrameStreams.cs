@@ -4,14 +4,16 @@ using Swim.Simulation.Time;
 namespace Swim.Simulation.Network;
 
 /// <summary>
-/// Simulates the TCP streams between nodes. There is one for each sender, receiver and lane, and its frames arrive in order or not at all.
-/// A stream breaks if a process ends, or if its link is cut when a frame would arrive. The next frame then opens a new connection.
+/// Simulates the TCP streams between nodes. There is one for each sender, receiver and lane (class of traffic), and its frames arrive in
+/// order or not at all. A stream breaks if a process ends, or if its link is cut when a frame would arrive. The next frame then opens a new
+/// connection.
 /// </summary>
 internal sealed class FrameStreams(Timeline timeline, SimNetwork network, int nodes)
 {
     private const int Lanes = 2;
     private const int InFlightMax = 10_000;
 
+    // With `StreamManner.Holds`, a frame on a cut link is retried at this interval, until it is `HoldMax` old.
     private static readonly TimeSpan HoldStep = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan HoldMax = TimeSpan.FromSeconds(15);
 

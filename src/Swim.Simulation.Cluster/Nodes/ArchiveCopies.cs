@@ -8,7 +8,8 @@ namespace Swim.Simulation.Nodes;
 
 /// <summary>
 /// Keeps a copy of everything that a simulated machine has archived to its history files, outside the reach of injected faults. Checkers
-/// use it to see a bucket as if nothing had been archived: its cells in memory, plus those of the archive entries that its index lists.
+/// use it to see a bucket as if nothing had been archived: its cells (units of replicated state) in memory, plus those of the archive
+/// entries that its index lists.
 /// </summary>
 internal sealed class ArchiveCopies
 {

@@ -20,8 +20,12 @@ internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess 
 
     private readonly DiscoveryTable _table = world.Discovery!;
     private readonly AcknowledgmentVeto _veto = new(ExpiryTime) { HoldTime = TimeSpan.FromSeconds(40) };
+
+    // For each node, the renewal time in its row, and the time at which this node first saw that value.
     private readonly SortedDictionary<int, (TimeSpan RenewedAt, TimeSpan SeenAt)> _observedRows = [];
     private readonly List<Action> _pendingAcknowledgments = [];
+
+    // True if the next renewal must write the flag, or the last renewal did.
     private bool _wantsFlag;
 
     // True if the table has this node's flag, and the flag permits acknowledgments.
@@ -30,14 +34,17 @@ internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess 
     // Identifies the latest scheduled renewal, so that earlier timers are ignored.
     private long _round;
 
-    /// <summary>The members that must not be removed, or null while this node can't determine them.</summary>
+    /// <summary>The addresses of the members that must not be removed, or null while this node can't determine them.</summary>
     public SeedList? Running { get; private set; }
 
     private TimeSpan Elapsed => new(world.Timeline.Ticks);
 
     private MembersSnapshot Members => process.Membership.Members;
 
-    /// <summary>Starts renewing the registration. Call it once the node has joined.</summary>
+    /// <summary>
+    /// Starts renewing the registration. Call it once the node has joined. A node that restarts with data may have the only copy of a job,
+    /// and may already have been removed.
+    /// </summary>
     public void Start(bool hasData)
     {
         _veto.MayBeRemoved = hasData;
@@ -125,6 +132,9 @@ internal sealed class DiscoveryHost(NodeSetup setup, SimWorld world, SimProcess 
         var addresses = ReadAddresses();
         Running = reachesMajority ? new SeedList(addresses, IsOnlySelf: false) : null;
         RenewAfter(DiscoveryTable.Period);
+
+        // Record the renewal. The waiting acknowledgments are released only if it wrote the flag, and the node can't have been removed
+        // already.
         if (!_veto.OnRenewed(Elapsed, reachesMajority) || !_wantsFlag) return;
         _isProtected = true;
         foreach (var acknowledge in _pendingAcknowledgments) acknowledge();

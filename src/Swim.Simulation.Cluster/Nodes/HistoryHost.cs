@@ -20,8 +20,11 @@ internal sealed class HistoryHost(int node, ProcessLife life, SimWorld world, Si
 
     private readonly HistoryDisk _files = new(disk, CacheBytes);
 
-    // For each lane, the time at which its last operation completes. A lane runs one operation at a time.
+    // For each lane (an independent queue of operations), the time at which its last operation completes. A lane runs one operation at a
+    // time.
     private readonly long[] _laneFreeAtTicks = new long[Enum.GetValues<HistoryLane>().Length];
+
+    // The write that has been started but hasn't run yet, or null.
     private WriteFileJob? _writing;
 
     public required Action<HistoryDone> OnDone { get; init; }

@@ -18,6 +18,7 @@ internal static class KernelFactory
 
     private static ReplicaSettings SettingsOf(NodeSetup setup, SimWorld world) => new(setup.Id, setup.ClusterId, world.Replicas)
     {
+        // The settings named `Forgetting` and `Sealing` control retention and archiving.
         Forgetting = world.Retention,
         Sealing = world.Archiving,
         Aging = SimWorld.Aging,

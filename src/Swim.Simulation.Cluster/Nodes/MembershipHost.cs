@@ -28,8 +28,11 @@ internal sealed class MembershipHost
     private readonly Outbox _outbox = new();
     private readonly SortedDictionary<long, Action<ReadOnlyMemory<byte>?>> _replyCallbacks = [];
 
-    // The epoch in which the node's current log was started.
+    // The epoch in which the node's current log was started, or 0 for its first log. It equals `Epoch` if the previous log was just set
+    // aside after a removal.
     private readonly ulong _stateSince;
+
+    // True if the node was a member before this start, and still has its log.
     private readonly bool _hasData;
     private long _lastCallId;
 

@@ -23,10 +23,10 @@ internal sealed class NodeClock(Timeline timeline, MachineClock machine, long or
         }
     }
 
-    /// <summary>Follows a forward step of the wall clock.</summary>
+    /// <summary>Accepts a forward step of the machine's wall clock, so that the process's timestamps jump with it.</summary>
     public void FollowStep() => _physical.Follow(machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks));
 
-    /// <summary>Follows a backward step of the wall clock, by at most the given amount.</summary>
+    /// <summary>Accepts a backward step of the machine's wall clock, by at most the given amount.</summary>
     public void TakeBack(long maxMs) => _physical.StepBack(machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks), maxMs);
 
     /// <inheritdoc cref="PhysicalClock.JoinSlew"/>

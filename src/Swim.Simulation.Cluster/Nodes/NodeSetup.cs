@@ -41,8 +41,12 @@ internal sealed record NodeSetup(
     public static NodeSetup Generate(ulong runSeed, int index, int nodes)
     {
         var prng = new Prng(StableHash.Of(runSeed, (ulong)index, seed: 1));
+
+        // The low bit is set because an ID of 0 means no node.
         var id = new NodeId(prng.NextUInt64() | 1);
         var zone = nodes < 6 ? "" : $"zone-{index % 3}";
+
+        // The arguments after the three ports are the zone and the number of task slots, which is from 2 to 8.
         var meta =
             new MemberMeta($"n{index}", HostOf(index), GrpcPort, 7401, 7402, zone, 2 + prng.Next(7)) { Level = LanguageLevel.Spoken };
         var seeds = Enumerable.Range(0, Math.Min(SeedNodes, nodes)).Where(seed => seed != index || nodes == 1)

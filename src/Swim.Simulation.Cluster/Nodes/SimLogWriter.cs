@@ -99,6 +99,7 @@ internal sealed class SimLogWriter
     {
         if (_isSyncing)
         {
+            // The power fails after a random number of disk operations. A checkpoint piece takes more operations than a sync alone.
             disk.FailPowerAfter(_prng.Next(_piece is null ? 3 : 16));
             try
             {

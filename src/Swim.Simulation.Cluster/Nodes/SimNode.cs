@@ -26,9 +26,13 @@ public sealed class SimNode : IReceiver
     private NodeSetup _setup;
     private SimWorld? _world;
     private SimProcess? _process;
+
+    // The number of checkpoints that earlier processes completed.
     private long _checkpointsBefore;
     private ulong _startCount;
     private SimDiskImage? _backup;
+
+    // Reverts `_archiveCopies` to its state at the time of `_backup`.
     private Action? _restoreCopies;
 
     internal SimNode(NodeSetup setup) => (_setup, _clock) = (setup, new MachineClock(setup.WallSkew));
@@ -199,7 +203,8 @@ public sealed class SimNode : IReceiver
     }
 
     /// <summary>
-    /// The percentage of all buckets that the node asks to plan as the central scheduler. A change takes effect at the next start.
+    /// The percentage of all buckets that the node asks to plan as the cluster's optional central scheduler. A change takes effect at the
+    /// next start.
     /// </summary>
     public int CentreShare
     {
@@ -207,7 +212,7 @@ public sealed class SimNode : IReceiver
         set => _setup = _setup with { Meta = _setup.Meta with { CentreShare = value } };
     }
 
-    /// <summary>The language level that the node supports, or will support after its next start.</summary>
+    /// <summary>The language level (feature version) that the node supports, or will support after its next start.</summary>
     public int Level => _setup.Meta.Level;
 
     /// <summary>Makes the node support the given language level from its next start on.</summary>
@@ -255,6 +260,8 @@ public sealed class SimNode : IReceiver
         void End()
         {
             if (HasLeft) return;
+
+            // A pod's disk disappears with it, so any data that wasn't handed over is lost.
             if (_process?.State.IsHandoverComplete != true) Wipe();
             Vanish();
             ended();

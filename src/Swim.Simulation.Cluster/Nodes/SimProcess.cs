@@ -19,6 +19,8 @@ internal sealed class SimProcess
     public SimProcess(NodeSetup setup, MachineClock machine, ulong processNumber, SimWorld world, SimStorage storage)
     {
         _disk = storage.Disk;
+
+        // The monotonic clock starts at an arbitrary but reproducible value.
         var originTicks = (long)(StableHash.Of(setup.Id.Value, (ulong)world.Timeline.Ticks, world.Seed) >> 20);
         var clock = _clock = new NodeClock(world.Timeline, machine, originTicks);
         Membership = new MembershipHost(setup, processNumber, Life, clock, world, _disk);

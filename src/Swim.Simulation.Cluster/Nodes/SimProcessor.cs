@@ -4,7 +4,7 @@ namespace Swim.Simulation.Nodes;
 
 /// <summary>The virtual CPU time that a simulated node's work takes.</summary>
 /// <param name="Message">The time to send one message, or to receive one and store its contents.</param>
-/// <param name="Cell">The time to write one cell, including the planning that leads to it.</param>
+/// <param name="Cell">The time to write one cell (a unit of replicated state), including the planning that leads to it.</param>
 internal sealed record ProcessorCosts(TimeSpan Message, TimeSpan Cell);
 
 /// <summary>

@@ -41,6 +41,8 @@ internal sealed class StateHost
     private readonly Action<NodeTimer> _fire;
     private readonly Action _fireDue;
     private long _lastCommandId;
+
+    // The due times of the last cross-thread event and the last frame. Later ones are never due earlier, which keeps them in order.
     private long _crossThreadDueTicks;
     private long _framesDueTicks;
     private MembersSnapshot _members = MembersSnapshot.Empty;
@@ -242,7 +244,8 @@ internal sealed class StateHost
 
     private void AfterInput()
     {
-        // Zero ends the turn now, a positive time ends it later, and null means that its end is already scheduled.
+        // A turn is a batch of inputs. Zero ends the turn now, a positive time ends it later, and null means that its end is already
+        // scheduled.
         var remaining = _turns is null ? TimeSpan.Zero : _turns.OnInput();
         if (remaining == TimeSpan.Zero)
         {
@@ -298,6 +301,8 @@ internal sealed class StateHost
             case LevelRaised raised:
                 PostAcrossThreads(() => OnLevelRaised?.Invoke(raised.Level));
                 break;
+
+            // The other nodes have everything in the quarantined log, so it is no longer needed.
             case AsideCovered:
                 QuarantinedLog.Delete(_disk);
                 break;

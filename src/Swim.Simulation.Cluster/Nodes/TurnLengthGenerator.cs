@@ -23,7 +23,7 @@ internal sealed class TurnLengthGenerator(Prng prng)
     public TimeSpan? OnInput()
     {
         if (_inputsLeft > 0) return --_inputsLeft == 0 ? TimeSpan.Zero : null;
-        // This input starts a turn. Half of all turns have a single input, as on a lightly loaded node.
+        // This input starts a turn. Half of all turns (500 in 1,000) have a single input, as on a lightly loaded node.
         _inputsLeft = prng.Chance(500) ? 0 : prng.Next(InputsMax);
         return _inputsLeft == 0 ? TimeSpan.Zero : prng.Between(TimeSpan.Zero, TimeMax);
     }

@@ -48,7 +48,7 @@ public enum EventKind : byte
     /// <summary>A worker acts, or a message passes between it and its node.</summary>
     Worker,
 
-    /// <summary>A turn of the state kernel ends.</summary>
+    /// <summary>A turn (a batch of inputs) of the state kernel ends, or starts on a simulated CPU.</summary>
     TurnEnd,
 
     /// <summary>An operation on history files runs, or its result arrives.</summary>

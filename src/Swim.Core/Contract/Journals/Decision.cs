@@ -9,6 +9,7 @@ namespace Swim.Core.Contract.Journals;
 /// </summary>
 internal sealed record Decision(ulong Id, long TimeMs, IReadOnlyList<DecisionInput> Inputs, IReadOnlyList<DecisionCommand> Commands)
 {
+    // The encoding. Each `Then` appends a field that is omitted while it has its default value.
     private static readonly WireForm<Decision> Form = new WireForm<Decision>(
             4,
             static (ref to, decision) =>

@@ -15,6 +15,7 @@ internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnly
     // The first byte of the encoding. It distinguishes a decision from the other kinds of output, JSON and a returned workflow.
     private const byte MarkerByte = 1;
 
+    // The encoding. Each `Then` appends a field that is omitted while it has its default value.
     private static readonly WireForm<DecisionAnswer> Form = new WireForm<DecisionAnswer>(
             2,
             static (ref to, answer) =>

@@ -43,6 +43,7 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
     /// <summary>The last millisecond of the year 9999.</summary>
     public const long DeadlineMsMax = 253_402_300_799_999;
 
+    // The encoding. Each `Then` appends a field that is omitted while it has its default value.
     private static readonly WireForm<DecisionCommand> Form = new WireForm<DecisionCommand>(9, WriteFields, ReadFields)
         .Then(
             0,
@@ -75,6 +76,7 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
     /// <summary>The deadline of a wait in Unix milliseconds, or 0 for none.</summary>
     public long DeadlineMs { get; init; }
 
+    /// <summary>The error code, for <c>CommandKind.Fail</c> and for a reply that is an error.</summary>
     public string Code { get; init; } = "";
 
     public string Message { get; init; } = "";
@@ -86,7 +88,8 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
     public bool? IsApproval { get; init; }
 
     /// <summary>
-    /// True if the wait accepts any stored signal, even one from after its deadline. Nodes below language level 5 ignore this.
+    /// True if the wait is a poll, which accepts any stored signal, even one that arrived after its deadline. Nodes below language level
+    /// (feature version) 5 ignore this.
     /// </summary>
     public bool IsPoll { get; init; }
 

@@ -36,10 +36,12 @@ internal sealed record DecisionInput(InputKind Kind, int Step = 0)
     /// <summary>The arguments, result or signal payload, as canonical JSON.</summary>
     public ReadOnlyMemory<byte> Json { get; init; }
 
+    /// <summary>The error code of a failed call, or the reason why the run is asked to stop.</summary>
     public string Code { get; init; } = "";
 
     public string Message { get; init; } = "";
 
+    /// <summary>The ID of the received signal, for <c>InputKind.Event</c>.</summary>
     public string EventId { get; init; } = "";
 
     /// <summary>The run's random seed, for <c>InputKind.Started</c>.</summary>

@@ -13,6 +13,7 @@ namespace Swim.Core.Contract.Journals;
 /// <param name="Inputs">The events since the previous decision, in order.</param>
 internal sealed record DecisionRequest(ulong Id, ulong After, long TimeMs, IReadOnlyList<DecisionInput> Inputs)
 {
+    // The encoding. `Then` appends a field that is omitted while it has its default value.
     private static readonly WireForm<DecisionRequest> Form = new WireForm<DecisionRequest>(
             4,
             static (ref to, request) =>

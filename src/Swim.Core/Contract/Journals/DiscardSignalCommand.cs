@@ -13,6 +13,7 @@ internal sealed record DiscardSignalCommand(string Namespace, WorkflowId Id, str
 
     internal override bool IsRead => false;
 
+    // The language level (feature version) that the serving owner must support, and that the cluster must be raised to first.
     internal override int OwnerLevel => LanguageLevel.OfJobControl;
 
     internal override int ClusterLevel => LanguageLevel.OfJobControl;

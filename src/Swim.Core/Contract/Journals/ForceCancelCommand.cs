@@ -8,5 +8,6 @@ namespace Swim.Core.Contract.Journals;
 /// </summary>
 internal sealed record ForceCancelCommand(string Namespace, WorkflowId Id, bool KeepsEffects = false) : OperateCommand(Namespace, Id)
 {
+    // The minimum language level (feature version) of an owner that serves the command.
     internal override int OwnerLevel => JournalLimits.Level;
 }

@@ -7,10 +7,13 @@ namespace Swim.Core.Contract.Journals;
 /// </summary>
 internal static class JournalLimits
 {
-    /// <summary>The language level that introduced workflow methods.</summary>
+    /// <summary>The language level (feature version) that a node needs in order to run workflow methods.</summary>
     public const int Level = LanguageLevel.OfMethods;
 
-    /// <summary>The language level that introduced requests and continue-as-new.</summary>
+    /// <summary>
+    /// The language level that a node needs for chains, in which a run continues as a new run, and for requests, which are signals whose
+    /// sender waits for a reply.
+    /// </summary>
     public const int LevelOfChains = LanguageLevel.OfJobControl;
 
     /// <summary>The maximum number of calls and waits in one run.</summary>
@@ -22,13 +25,16 @@ internal static class JournalLimits
     /// <summary>The size limit for the inputs of one decision, and separately for its commands.</summary>
     public const int DecisionBytesMax = 3 << 20;
 
+    /// <summary>The size limit for the status that a method publishes.</summary>
     public const int StatusBytesMax = 32 << 10;
 
+    /// <summary>The size limit for the value with which a method replies to a request.</summary>
     public const int ReplyBytesMax = 32 << 10;
 
     /// <summary>The size limit for a name, an error code, an event ID or a source location.</summary>
     public const int TextBytesMax = 1_024;
 
+    /// <summary>The size limit for the error message in a method's command.</summary>
     public const int MessageBytesMax = 4_096;
 
     /// <summary>The target size of a page of a journal. A page ends with the decision that exceeds this size.</summary>

@@ -40,6 +40,7 @@ internal sealed record ListStepsCommand(string Namespace, WorkflowId Id, int Fro
 
     internal override bool IsRead => true;
 
+    // The minimum language level (feature version) of an owner that serves the command.
     internal override int OwnerLevel => JournalLimits.Level;
 }
 

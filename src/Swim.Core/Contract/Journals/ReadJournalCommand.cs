@@ -25,6 +25,7 @@ internal sealed record ReadJournalCommand(string Namespace, WorkflowId Id, ulong
 
     internal override bool IsRead => true;
 
+    // The minimum language level (feature version) of an owner that serves the command.
     internal override int OwnerLevel => JournalLimits.Level;
 }
 

@@ -12,13 +12,15 @@ internal sealed record RunStatusCommand(string Namespace, WorkflowId Id) : Workf
 
     internal override bool IsRead => true;
 
+    // The minimum language level (feature version) of an owner that serves the command.
     internal override int OwnerLevel => JournalLimits.Level;
 }
 
 /// <summary>
-/// The status of a workflow method's run, based only on its committed decisions. <c>Json</c> is the status that the method itself
-/// published. <c>StrayEffects</c> lists the calls that succeeded after the method had abandoned them, and weren't compensated.
-/// <c>GetWorkflowStatusResponse</c> in workflows.proto explains the other fields.
+/// The status of a workflow method's run, based only on the decisions that a quorum has confirmed. <c>Json</c> is the status that the
+/// method itself published. <c>OpenSteps</c> are the calls and waits that it is still waiting for, and <c>UnreceivedEvents</c> are the
+/// signals that it hasn't received. <c>StrayEffects</c> lists the calls that succeeded after the method had abandoned them, and weren't
+/// compensated. <c>BlockedCode</c> is empty unless the run is blocked.
 /// </summary>
 internal sealed record RunStatus(
     ReadOnlyMemory<byte> Json,
@@ -33,6 +35,7 @@ internal sealed record RunStatus(
 {
     public const int ListedMax = 100;
 
+    /// <summary>The latest signals that an operator or a wait has discarded.</summary>
     public IReadOnlyList<(string Name, string Id)> DiscardedEvents { get; init; } = [];
 
     public static WireForm<RunStatus> Form => new WireForm<RunStatus>(

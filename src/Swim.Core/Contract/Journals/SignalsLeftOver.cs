@@ -6,6 +6,7 @@ namespace Swim.Core.Contract.Journals;
 internal sealed record SignalsLeftOver(WorkflowId Workflow, int Count, string FirstName) : Notice;
 
 /// <summary>
-/// Reports that a run, when it continued as a new run, passed on signals that it had itself inherited and whose names it never waited for.
+/// Reports that a run, when it continued as a new run, passed signals on to its successor although it had itself inherited them, and had
+/// never waited for a signal of that name.
 /// </summary>
 internal sealed record SignalsPassedOver(WorkflowId Successor, int Count, string FirstName) : Notice;

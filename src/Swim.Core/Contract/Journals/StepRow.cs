@@ -7,7 +7,11 @@ namespace Swim.Core.Contract.Journals;
 internal enum StepRowKind : byte
 {
     Task = 1,
+
+    /// <summary>A call of a flow, which is a workflow that a document defines.</summary>
     Flow = 2,
+
+    /// <summary>A call of a child workflow method.</summary>
     Method = 3,
     Delay = 4,
     Event = 5,
@@ -21,6 +25,8 @@ internal enum StepRowState : byte
     Retrying = 3,
     Waiting = 4,
     Blocked = 5,
+
+    /// <summary>The step's child workflow has finished, but the method hasn't received the outcome yet.</summary>
     Ended = 6,
     Succeeded = 7,
     Failed = 8,
@@ -29,8 +35,8 @@ internal enum StepRowState : byte
 }
 
 /// <summary>
-/// One row in the list of a workflow method's steps: a call or wait, with its current state and its values. <c>StepDetails</c> in
-/// workflows.proto explains the fields.
+/// One row in the list of a workflow method's steps: a call or wait, with its current state and its values. Times are in Unix milliseconds,
+/// and 0 means none.
 /// </summary>
 internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState State)
 {
@@ -51,6 +57,7 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
     /// <summary>The value with which the method replied to a request. For an error reply, <see cref="Code"/> is set instead.</summary>
     public StepValueView? Reply { get; init; }
 
+    /// <summary>The code of the error because of which the step failed, is being retried or is blocked.</summary>
     public string Code { get; init; } = "";
 
     public string Message { get; init; } = "";
@@ -61,6 +68,7 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
 
     public long FinishedMs { get; init; }
 
+    /// <summary>The deadline of a wait, or the time of the next attempt.</summary>
     public long DueMs { get; init; }
 
     /// <summary>The approximate size of the row in a reply, in bytes.</summary>
