@@ -9,6 +9,8 @@ internal static class NamespaceOption
     {
         Description = "Namespace of the workflow. Default: default.",
         HelpName = "NAME",
+
+        // The server reads an empty name as the namespace "default".
         DefaultValueFactory = _ => "",
     };
 }

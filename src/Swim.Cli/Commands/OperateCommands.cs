@@ -6,7 +6,8 @@ using Swim.V1;
 namespace Swim.Cli.Commands;
 
 /// <summary>
-/// Implements <c>swim pause</c>, <c>swim resume</c> and <c>swim delete</c>, which differ only in the API call that they make.
+/// Implements <c>swim pause</c>, <c>swim resume</c> and <c>swim delete</c> from one template. Pause and resume also take a reason, and
+/// follow a chain, which is a series of runs in which each has continued as the next. Their output then names the newest run.
 /// </summary>
 internal static class OperateCommands
 {
@@ -33,6 +34,8 @@ internal static class OperateCommands
         if (reason is not null) command.Add(reason);
         command.SetAction((parsed, cancel) => runner.RunAsync(parsed, isLongRunning: false, async (run, deadline) =>
         {
+            // All three commands use this request type to collect their values. `requireCertainty` rejects an ID prefix while part of
+            // the cluster is unreachable, because the prefix might also match a workflow there.
             var request = new PauseWorkflowRequest
             {
                 Namespace = id.Namespace(parsed),
@@ -43,6 +46,8 @@ internal static class OperateCommands
             var affectedId = followsChain && !run.IsJson
                 ? await ChainLookup.NewestIdAsync(run, request.WorkflowId, request.Namespace, deadline).ConfigureAwait(false)
                 : request.WorkflowId;
+
+            // The command's name becomes "paused", "resumed" or "deleted".
             var line = ChainText.OutcomeLine(request.WorkflowId, affectedId, $"is {command.Name}d");
             run.Print(response, (writer, _) => writer.WriteLine(line));
             return ExitCode.Ok;

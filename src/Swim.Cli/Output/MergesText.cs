@@ -5,7 +5,8 @@ namespace Swim.Cli.Output;
 
 /// <summary>
 /// Formats merge reports as text. A merge report lists the tasks that ran twice, such as on both sides of a network partition, which result
-/// was kept, and which attempts used a result that was replaced.
+/// was kept, and which attempts used a result that was replaced. For a workflow method, it also shows a fork, in which the run's history
+/// has split into conflicting branches.
 /// </summary>
 public static class MergesText
 {
@@ -32,6 +33,7 @@ public static class MergesText
         WriteConsumers(writer, merges, nameOf);
     }
 
+    // Lists the calls on the kept branch and on the lost ones. Step number 0 stands for the end of a branch.
     private static void WriteFork(TextWriter writer, ForkReport fork)
     {
         var table = new TextTable("FORKED", "STEP", "CALL", "SOURCE", "CHILD");
@@ -63,6 +65,8 @@ public static class MergesText
         WriteOmittedCount(writer, merges.TaskCount - merges.Tasks.Count, "tasks that ran twice");
     }
 
+    // Lists the attempts that were given a result that later lost the merge. The last column says what happened to each attempt as a
+    // consequence, such as that it was accepted or that its task ran again.
     private static void WriteConsumers(TextWriter writer, MergeReport merges, Func<string, string> nameOf)
     {
         if (merges.Consumers.Count == 0) return;
@@ -80,6 +84,7 @@ public static class MergesText
         if (omitted > 0) writer.WriteLine(string.Create(CultureInfo.InvariantCulture, $"and {omitted} more {description}"));
     }
 
+    // The generation counts how often the task was reopened, such as by a manual retry.
     private static string TaskLabel(string task, int generation) =>
         generation == 0 ? task : string.Create(CultureInfo.InvariantCulture, $"{task} (generation {generation})");
 

@@ -31,6 +31,8 @@ public static class Printable
         foreach (var rune in text.EnumerateRunes())
         {
             var kept = replace(rune);
+
+            // `ControlCharacters` doesn't include line feeds and tabs.
             sanitized.Append((kept == rune && ControlCharacters.Contains(rune) ? Rune.ReplacementChar : kept).ToString());
         }
 

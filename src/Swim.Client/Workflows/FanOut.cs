@@ -32,12 +32,13 @@ internal sealed class FanOut<T>(IEnumerable<T> items, Func<T, Task> body)
         }
         catch (Exception exception) when (exception is OperationCanceledException || EndCommands.FailureOf(exception) is not null)
         {
+            // This is a cancellation or an ordinary failure. No further item starts, but the running items finish.
             _exception ??= exception;
         }
         catch (Exception bug)
         {
-            // Rethrow immediately. Waiting for the other lanes would store decisions without this lane's next steps, and corrected code
-            // couldn't replay those.
+            // Make `RunAsync` throw immediately. Waiting for the other lanes would store decisions without this lane's next steps, and
+            // corrected code couldn't replay those.
             _exception = bug;
             _bugFound.TrySetResult();
         }

@@ -6,7 +6,7 @@ namespace Swim.Node.Hosting;
 /// </summary>
 internal sealed class HeapTrimmer
 {
-    // On a larger heap a compacting collection would stop the process for too long.
+    // The largest heap limit at which trimming is enabled. On a larger heap, a compacting collection would stop the process for too long.
     private const long LimitMax = 256 << 20;
 
     private readonly long _limit = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
@@ -15,12 +15,14 @@ internal sealed class HeapTrimmer
     private long _committedAfterTrim;
 
     /// <summary>Collects garbage if the heap is close to its limit. The check is cheap enough to run after every batch of inputs.</summary>
+    /// <param name="isInApplication">True if the node is embedded in an application, and shares its heap.</param>
+    /// <param name="heldBytes">The estimated memory that the node's own workflows use.</param>
     public void TrimIfNeeded(bool isInApplication, long heldBytes)
     {
         if (_isDisabled || _limit > LimitMax || GC.GetTotalAllocatedBytes() < _checkAtAllocatedBytes) return;
         _checkAtAllocatedBytes = GC.GetTotalAllocatedBytes() + (_limit / 128);
 
-        // An application that fills the heap by itself gets no extra collections from its node.
+        // If an embedded node uses little of the heap, the application has filled it. The node then leaves collections to the runtime.
         if (isInApplication && heldBytes < _limit / 4) return;
 
         // The runtime reports the committed bytes only as of its last collection.

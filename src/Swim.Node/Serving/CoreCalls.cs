@@ -34,6 +34,7 @@ internal sealed class CoreCalls(IApiNode node)
     /// </summary>
     public async Task<T> SendAsync<T>(Command command, ServerCallContext context, TimeSpan wait = default) where T : Reply
     {
+        // `NodeParts` is a real running node, which can give a more specific reason why it has not joined.
         if (node is NodeParts { HasJoined: false } joining && (joining.Options.Discovery is not null || joining.Membership.HadLeft))
             throw ApiErrors.Of(StatusCode.Unavailable, "NOT_READY", joining.NotJoinedReason, true);
         if (!node.HasJoined)
@@ -41,9 +42,13 @@ internal sealed class CoreCalls(IApiNode node)
                 "This node has not joined the cluster: no address in --seeds answered. Check --seeds, or use another node.", true);
         using var deadline = DeadlineOf(context, wait);
         var cancel = deadline?.Token ?? context.CancellationToken;
-        // A call that came over the network keeps the memory reservation for its response until the response has been sent.
+
+        // A large response needs a memory reservation, which `ReadAsync` puts in the lease. A call that came over the network uses the
+        // lease of its transfer, which stays open until the response has been sent. Any other call closes its own lease below.
         var transfer = HttpCall.FeatureOf<TransferMonitor>(context);
         var lease = MayHaveLargeAnswer(command) ? transfer?.Lease ?? new ResponseLease() : null;
+
+        // Free the reservation for any earlier response of the same call, before reserving again.
         lease?.Release();
         try
         {
@@ -75,6 +80,7 @@ internal sealed class CoreCalls(IApiNode node)
     /// <summary>Limits a call by a deadline and by the node's shutdown. Returns null if its own token already does that.</summary>
     public CancellationTokenSource? DeadlineOf(ServerCallContext context, TimeSpan wait)
     {
+        // The token of an in-process call already covers both.
         if (context is DirectContext) return null;
         var deadline = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, node.Stopping);
         if (node.HasDeadlines) deadline.CancelAfter(wait + CallTimeout);
@@ -82,7 +88,8 @@ internal sealed class CoreCalls(IApiNode node)
     }
 
     /// <summary>
-    /// With discovery, an ephemeral node must not acknowledge a job if the other members might remove the node with the only copy.
+    /// Throws if an acknowledged job could be lost. A node without a persistent disk that finds its peers through a database (discovery)
+    /// is removed with its data when it looks dead. So if this node may have the only copy, it must first protect itself from removal.
     /// </summary>
     private async ValueTask EnsureSafeToAcknowledgeAsync(Command command, Submitted submitted, CancellationToken cancel)
     {

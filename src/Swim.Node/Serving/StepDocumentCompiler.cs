@@ -9,8 +9,12 @@ namespace Swim.Node.Serving;
 
 /// <summary>
 /// Compiles the workflow documents for the calls in one decision of a workflow method, and removes duplicates. A document is parsed only
-/// once for all inputs that have the same shape. Failures are thrown as API errors.
+/// once for all inputs that have the same shape, which means the same types at the paths that the document refers to. Failures are thrown
+/// as API errors.
 /// </summary>
+/// <param name="compiler">Parses and validates a document.</param>
+/// <param name="admit">Returns the document unchanged, or throws if the worker isn't permitted to run it.</param>
+/// <param name="documents">The documents in the worker's answer (its decision), to which the calls refer by index.</param>
 internal sealed class StepDocumentCompiler(
     WorkflowCompiler compiler, Func<ParsedDocument, ParsedDocument> admit, IReadOnlyList<string> documents)
 {
@@ -19,6 +23,8 @@ internal sealed class StepDocumentCompiler(
     // A limit on the total work. A large document could otherwise be parsed again for each of many calls.
     private const int WorkMax = 16 * JournalLimits.DecisionBytesMax;
 
+    // For each document, the input shapes that it was compiled for, each with the resulting index in `_canonical`. `InputQuestions`
+    // records a shape, and `AreAnsweredAlikeBy` tests whether another input has it.
     private readonly Dictionary<int, List<(InputQuestions Questions, int Index)>> _resultsByDocument = [];
     private readonly Dictionary<string, int> _indexByText = new(StringComparer.Ordinal);
     private readonly List<byte[]> _canonical = [];
@@ -27,7 +33,7 @@ internal sealed class StepDocumentCompiler(
     /// <summary>The distinct definitions of the calls so far, in canonical form.</summary>
     public IReadOnlyList<byte[]> Canonical => _canonical;
 
-    /// <summary>The language level that every member needs for these definitions.</summary>
+    /// <summary>The language level (feature version) that every cluster member must support to run these definitions.</summary>
     public int MembersLevel { get; private set; }
 
     public long Bytes { get; private set; }
@@ -47,6 +53,7 @@ internal sealed class StepDocumentCompiler(
             if (questions.AreAnsweredAlikeBy(input)) return knownIndex;
         }
 
+        // The source has no explicit format and no included documents. Its input is passed separately.
         var source = new WorkflowSource(documents[document], "", null, "") { IsStep = true };
         var parsed = admit(await compiler.FindOrReadAsync(source, input, cancel).ConfigureAwait(false));
         Charge(source.Length + parsed.Canonical.Length);

@@ -4,8 +4,9 @@ namespace Swim.Testing.Engine;
 
 /// <summary>
 /// Runs an application's background services, such as the outbox relay, on the test cluster's virtual clock. A service runs when it is
-/// woken, when its requested retry is due, and before the cluster becomes idle. Rounds with nothing to do are skipped, or else three days
-/// would poll an empty outbox 259,200 times.
+/// woken, and when its requested retry is due. A polling service also runs after the test or a handler may have given it work, and any
+/// other service runs when its period has elapsed. Empty polls are skipped, because a test that advances the clock by three days would
+/// otherwise poll an empty outbox 259,200 times.
 /// </summary>
 internal sealed class PeriodicServiceRunner(UserCodeRunner runner, TimeController clock)
 {
@@ -25,7 +26,8 @@ internal sealed class PeriodicServiceRunner(UserCodeRunner runner, TimeControlle
     public void OnIdleRequested() => OnUserCodeRan(null);
 
     /// <summary>
-    /// Called when a handler or an endpoint has run, because it may have written to a database too. The services' own rounds are ignored.
+    /// Called when a handler or an endpoint has run, because it may have written to a database too. Null stands for the test itself. The
+    /// services' own rounds are ignored.
     /// </summary>
     public void OnUserCodeRan(UserWorkItem? workItem)
     {
@@ -41,8 +43,9 @@ internal sealed class PeriodicServiceRunner(UserCodeRunner runner, TimeControlle
     public bool TryQueuePolls() => TryQueue(
         entry => entry.MayHaveWork || (!entry.Service.Polls && clock.Ticks - entry.LastRunTicks >= PeriodOf(entry.Service).Ticks));
 
-    // The period is longer during an advance, or a round would follow every occurrence of a schedule. Rounds matter most just after the
-    // test has acted, and just before it checks the result.
+    // While a test advances the clock, the clock stops at every occurrence of a recurring job, and a service with a short period would run
+    // at each stop. So the period is stretched to at least an hour, and grows with the distance from the start or end of the advance. Those
+    // are the times at which the test has just acted, or is about to check the result.
     private TimeSpan PeriodOf(PeriodicService service) =>
         clock.IsAdvancing ? TimeSpan.FromHours(Math.Max(1, clock.DistanceToAdvanceEdge.TotalHours / 2)) : service.Period;
 

@@ -4,6 +4,7 @@ namespace Swim.Node.Web.Actions;
 
 /// <summary>
 /// Encodes a signal's name and ID as one string for links and forms. Both parts are escaped, because either can contain any separator.
+/// The API also calls a signal an event.
 /// </summary>
 internal static class SignalReference
 {
