@@ -18,9 +18,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning;
 
 /// <summary>
-/// Stores the outcomes that executors report: an attempt's success, failure or stop becomes cells of its workflow. <c>PlannerInbox</c>
-/// calls it on any acting owner. Executors resend an outcome until it is acknowledged, so reports can be repeated, late or from an attempt
-/// that has been replaced.
+/// Stores the outcomes that executors report: an attempt's success, failure or stop becomes cells (replicated records) of its workflow.
+/// <c>PlannerInbox</c> calls it on any node that currently owns the workflow. Executors resend an outcome until it is acknowledged, so
+/// reports can be repeated, late or from an attempt that has been replaced.
 /// </summary>
 internal sealed class AttemptCommitter(
     TurnContext turn, CellStore store, RunWriter writes, ClaimTracker claims, MajorityClaimCoordinator majority, TaskOutcomeWriter outcomes,
@@ -49,6 +49,8 @@ internal sealed class AttemptCommitter(
         OutputTailWriter.Write(writes, cells, executor, ended);
         notes.OnEnded(cells, executor, ended);
         var status = cells.StatusOf(attempt.Task);
+
+        // Each rerun of a task, such as a manual retry, is a new generation. An attempt of an earlier generation can't change the status.
         if (status is not null && status.Generation > attempt.Generation)
         {
             if (cells.HasRetries && ended.Outcome.Kind == AttemptOutcomeKind.Succeeded)
@@ -56,6 +58,7 @@ internal sealed class AttemptCommitter(
             return true;
         }
 
+        // A status from an earlier generation says nothing about this attempt, so it is treated as missing.
         if (status is not null && status.Generation < attempt.Generation) status = null;
 
         // If the node reported the outcome without the worker, the handler may still be running, possibly through another node.
@@ -71,12 +74,13 @@ internal sealed class AttemptCommitter(
     }
 
     /// <summary>
-    /// Returns true if the task has a compensation that depends on what the handler does after its attempt was abandoned.
+    /// Returns true if the executor must also report any outcome that the handler produces after this one. A handler that was abandoned may
+    /// still succeed, and its effect must then be compensated.
     /// </summary>
     public bool AwaitsHandler(AttemptEnded ended) => ended is { IsLate: false, Outcome.Kind: not AttemptOutcomeKind.Succeeded }
         && TaskOf(ended.Attempt) is { HasUndoableAttempts: true, Need.IsForWorker: true };
 
-    /// <summary>Records that an attempt was returned without being started, and therefore had no effect to compensate.</summary>
+    /// <summary>Records that an executor returned an attempt without starting it, so the attempt had no effect to compensate.</summary>
     public void OnHandedBack(AttemptId attempt)
     {
         if (TaskOf(attempt)?.HasUndoableAttempts == true) flow.Rollbacks.Effects.TryRecordEnd(store.Find(attempt.Workflow)!, attempt);
@@ -129,7 +133,9 @@ internal sealed class AttemptCommitter(
 
     private TaskDefinition? TaskOf(AttemptId attempt) => store.Find(attempt.Workflow)?.Definition?.Tasks.ElementAtOrDefault(attempt.Task);
 
-    // A cancellation applies until the next manual retry. The attempt's generation can reveal a retry that this node hasn't received.
+    // Returns true if the task asks for a cancellation to override its outcome, and such a cancellation applies to this attempt. A
+    // cancellation applies until the next manual retry. An attempt with a higher generation than the stored status comes from a retry that
+    // this node hasn't received yet.
     private static bool CancellationWins(WorkflowCells cells, TaskDefinition task, AttemptId attempt)
     {
         var isCancelled = cells is { Phase: WorkflowPhase.Cancelling, Cause: StopCause.Cancelled } && cells.Run!.MustStop(task);
@@ -160,6 +166,8 @@ internal sealed class AttemptCommitter(
         var (attempt, output, task) = (ended.Attempt, ended.Outcome.Output, cells.Definition!.Tasks[ended.Attempt.Task]);
         if (task.Flow.Until is not null || ReturnedWorkflow.IsEncodedIn(output) || HasResultOf(cells, attempt, executor)) return;
         var value = new ResultValue(attempt.Generation, attempt.Attempt, executor, attempt.Token, Blob.Of(output));
+
+        // A duplicate is recorded against attempt 0, which doesn't exist, so that it isn't mistaken for a repeat of the current attempt.
         if (!task.StrictFencing && attempt.Generation >= Generations.FirstCountedGeneration(cells, task, status.Generation))
             writes.WriteResult(cells.Id, attempt.Task, writes.NextTimestamp(), value, output);
         else RecordDuplicate(cells, attempt, value, status with { Attempt = 0 });
@@ -171,6 +179,8 @@ internal sealed class AttemptCommitter(
         var (attempt, task) = (ended.Attempt, cells.Definition!.Tasks[ended.Attempt.Task]);
         if (task.Flow.Until is null || status is { State: TaskState.Succeeded }) return true;
         var detail = TaskStatusDetail.Empty with { Executor = executor, Token = attempt.Token };
+
+        // If the task has no outcome yet (rank 0), this attempt is described as the running round. The timestamp and node aren't needed.
         var round = status is { Rank: > 0 }
             ? status
             : new(attempt.Generation, TaskState.Running, attempt.Attempt, default, default, detail);

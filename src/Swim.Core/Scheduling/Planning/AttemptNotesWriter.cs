@@ -47,8 +47,8 @@ internal sealed class AttemptNotesWriter(TurnContext turn, CellStore store, RunW
         return true;
     }
 
-    // Neither an earlier attempt nor a node that the worker has left may overwrite a newer checkpoint. Returns false if the checkpoint must
-    // be sent again, because the claim may still move to the sender.
+    // Returns false if the checkpoint must be sent again, because the claim may still move to the sender. Neither an earlier attempt nor a
+    // node that the worker has left may overwrite a newer checkpoint. Version 0 means that the notes have no checkpoint.
     private bool TrySaveCheckpoint(WorkflowCells cells, AttemptNotes notes, bool hasWorker)
     {
         if (notes.Version == 0) return true;
@@ -63,9 +63,13 @@ internal sealed class AttemptNotesWriter(TurnContext turn, CellStore store, RunW
     private void Append(WorkflowCells cells, AttemptNotes notes)
     {
         var stored = LogPage.CellsOf(cells, notes.Attempt).OrderByDescending(static cell => cell.Timestamp).ToList();
+
+        // The newest page is continued. Subkey C of its cell is its index in the ring.
         var (page, ringIndex) = stored is [var newest, ..]
             ? (LogPage.Of(newest), (int)newest.Key.Subkey.C)
             : (new LogPage(0, notes.Source, 0, []), 0);
+
+        // `Source` identifies one stay of the attempt on one executor, and each source numbers its entries separately.
         var expectedNumber = stored.Select(LogPage.Of).FirstOrDefault(storedPage => storedPage.Source == notes.Source)?.SourceNext ?? 0;
         var remaining = new Queue<LogEntry>(notes.Entries.Where((_, index) => notes.First + index >= expectedNumber));
         for (var dropped = Math.Max(0, notes.First - expectedNumber); remaining.Count > 0; dropped = 0)

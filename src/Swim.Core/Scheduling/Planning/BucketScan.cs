@@ -10,6 +10,9 @@ internal sealed class BucketScan
 {
     private readonly Queue<int> _buckets = [];
     private readonly BucketSet _queued = new();
+
+    // The first workflow to visit in the next step, or null between two buckets. A workflow ID starts with its placement hash (`Place`), so
+    // the workflows of a bucket are adjacent in the set.
     private WorkflowId? _resumeAt;
 
     public bool IsInProgress => _resumeAt is not null || _buckets.Count > 0;

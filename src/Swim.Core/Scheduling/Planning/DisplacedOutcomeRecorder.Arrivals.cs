@@ -15,6 +15,7 @@ namespace Swim.Core.Planning;
 /// </content>
 internal sealed partial class DisplacedOutcomeRecorder
 {
+    // The last result of `IsOnlyWriter`, which is valid until the workflow's version changes.
     private (WorkflowId Workflow, long Version, NodeId Writer, bool IsAlone) _singleWriterCache;
 
     public void BeforeMerge(DeltaFrame frame)
@@ -36,7 +37,8 @@ internal sealed partial class DisplacedOutcomeRecorder
     {
         var status = cell.Status;
 
-        // A status of rank 1 is FAILED or CANCELLED. Any other first-generation status of an active workflow needs no check here.
+        // Rank 0 is unfinished, rank 1 is FAILED or CANCELLED, and rank 2 is SUCCEEDED. In an active workflow, a first-generation status
+        // needs a check only if it has rank 1. Subkey A of a task's cell is the task's index.
         if (status is { Generation: 0, Rank: not 1 } && cells.Phase == WorkflowPhase.Active) return;
         if (cells.Definition?.Tasks.ElementAtOrDefault((int)cell.Key.Subkey.A) is not { } task) return;
         var stored = cells.StatusOf(task.Index);
@@ -61,7 +63,8 @@ internal sealed partial class DisplacedOutcomeRecorder
         if (cells.Find(cell.Key.Kind, cell.Key.Subkey) is null) Record(cells.Id, task, SkipOf(stored, cell.Timestamp, cell.Node));
     }
 
-    // A stand-in hands its cells over and never learns that they lost, so the receiver must record that.
+    // A stand-in gives its cells to the regular (home) owners and never learns that its outcome lost the merge, so the receiver must record
+    // that.
     private bool IsFromStandIn(WorkflowCells cells, NodeId writer, TaskStatus stored) =>
         writer != stored.Node && !turn.Placement.Map.IsHomeOwner(cells.Bucket, writer);
 

@@ -19,6 +19,7 @@ internal sealed partial class DisplacedOutcomeRecorder(TurnContext turn, CellSto
 
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(1);
 
+    // The outcomes recorded since the last flush, and those that an earlier flush wasn't allowed to write.
     private readonly SortedDictionary<CellKey, DisplacedValue> _new = [];
     private readonly SortedDictionary<CellKey, DisplacedValue> _deferred = [];
     private long _retryTicks;

@@ -9,9 +9,9 @@ using Swim.Core.Runs.Keys;
 namespace Swim.Core.Planning;
 
 /// <summary>
-/// Enforces the rules of reusable job keys: it stops each workflow that a later call with the same key has cancelled or superseded. It
-/// decides from the cells alone, so the same rules apply to a new call, to a call that arrives late, and after a merge. Design:
-/// docs/internals/jobs.md.
+/// Enforces the rules of reusable job keys: it stops each workflow that a later call with the same key has cancelled or superseded. A call
+/// is a client's request to submit or cancel a job. The class decides from the stored cells alone, so the same rules apply to a new call,
+/// to a call that arrives late, and after a merge. Design: docs/internals/jobs.md.
 /// </summary>
 internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQueue replans)
 {
@@ -21,6 +21,8 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
     /// </summary>
     public void OnChanged(WorkflowId id)
     {
+        // Job keys exist only from the language level that introduced submission options. A key is identified by its hash, called its
+        // place.
         if (store.System.Level.Value < SubmissionOptions.Level || store.Find(Buckets.BucketOf(id.Place)) is not { } bucket) return;
         if (CancellationRecord.KeyPlaceOf(id) is { } keyPlace)
         {
@@ -83,7 +85,8 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
 
     private static bool IsActive(WorkflowCells job) => job.Phase == WorkflowPhase.Active;
 
-    // A workflow with the default key rule is superseded only by one that was stored after it, because its call ignores the other rules.
+    // Returns true if `later` replaces `job`. `newcomer` is the workflow that a call has just stored, if any. A workflow whose key isn't
+    // reusable is superseded only by one that was stored after it, because its own call ignored these rules.
     private static bool Supersedes(WorkflowCells later, WorkflowCells job, WorkflowCells? newcomer)
     {
         // Both sides of a partition have stored the same call. The rule for conflicting submissions cancels one copy, so this rule must not

@@ -6,7 +6,8 @@ namespace Swim.Core.Planning;
 
 /// <summary>
 /// Defines the error codes for attempts that were lost or interrupted, and the planner's rules for them: when a task may be preempted
-/// again, when it fails as POISONED, and how long its next attempt waits.
+/// again, when it fails as POISONED, and how long its next attempt waits. Losses are counted per generation, so a manual retry starts from
+/// zero.
 /// </summary>
 internal static class LossPolicy
 {
@@ -29,7 +30,8 @@ internal static class LossPolicy
     public const int PreemptionsMax = 3;
 
     /// <summary>
-    /// A task that has been lost on this many different nodes or workers is POISONED, if the last loss happened during its trial.
+    /// A task that has been lost on this many different nodes or workers is POISONED, if the last loss happened during its trial. A trial
+    /// is an attempt during which no other suspected task starts, so a crash can be blamed on this task. See <c>LossRecord</c>.
     /// </summary>
     public const int DistinctLocationsMax = 3;
 
@@ -60,14 +62,17 @@ internal static class LossPolicy
     }
 
     /// <summary>
-    /// Returns the delay before the next attempt. Without a delay, a worker that stops every attempt immediately would keep the planner
-    /// busy.
+    /// Returns the delay before the attempt that follows a loss. Without a delay, a worker that stops every attempt immediately would keep
+    /// the planner busy.
     /// </summary>
     public static TimeSpan RetryDelayOf(WorkflowCells cells, TaskDefinition task, int generation)
     {
+        // A worker's task is retried at once as often as it takes to try `DistinctLocationsMax` workers. Other tasks never wait.
         var excessLosses = task.Need.IsForWorker
             ? cells.EndsOf(task.Index, generation).Count(static end => end.End.Lost) - DistinctLocationsMax
             : 0;
+
+        // `NoRetry` only supplies the default backoff, which doubles with each further loss. The 0 means that no delay was requested.
         return excessLosses > 0 ? WorkflowDefaults.NoRetry.WaitAfter(excessLosses, 0) : TimeSpan.Zero;
     }
 }

@@ -16,8 +16,12 @@ internal sealed class LossRecord
     private const int PeriodGrowthsMax = 8;
 
     private readonly List<(string Worker, NodeId Node)> _lossLocations = [];
+
+    // The losses that have counted in a row, and the total that were excused because they happened outside a required trial.
     private int _consecutiveLosses;
     private int _excusedLosses;
+
+    // The wall-clock time of the last loss, and how long that attempt had run (0 if unknown).
     private long _lastLossMs;
     private long _lastRunMs;
 
@@ -31,8 +35,8 @@ internal sealed class LossRecord
     /// <summary>True if the last loss happened during a trial.</summary>
     public bool HasFailedTrial { get; private set; }
 
-    // A trial lasts twice as long as the last attempt did, so a task that crashes its process does so during its own trial, not the next
-    // task's.
+    // A trial lasts twice as long as the last attempt did, plus a margin. So a task that crashes its process does so during its own trial,
+    // and not during the next task's.
     private long TrialMs => TrialMarginMs + (2 * _lastRunMs);
 
     // Trials take place only within this window after a loss, which bounds the wait regardless of other tasks. The window grows fourfold
@@ -75,11 +79,13 @@ internal sealed class LossRecord
         var counts = _consecutiveLosses < LossesBeforeTrial || end.RunMs is not { } runMs
             || TrialLeft(lostMs - runMs, lostMs) > TimeSpan.Zero;
         HasFailedTrial = counts && _consecutiveLosses >= LossesBeforeTrial;
-        // An excused loss starts a new series, as it does for a task that has just caused the crash. Both tasks then need a trial at the
-        // same time.
+        // An excused loss was probably caused by another task's crash. It starts a new series, as it does for a task that has just caused
+        // its first crash. Both tasks then need a trial at the same time.
         _consecutiveLosses = counts ? _consecutiveLosses + 1 : 1;
         _lastLossMs = lostMs;
         _lastRunMs = end.RunMs ?? 0;
+
+        // A loss is located by its worker or, if it has none, by its executor, which is subkey C.
         if (counts) _lossLocations.Add((end.Worker, end.Worker.Length > 0 ? NodeId.None : new NodeId(cell.Key.Subkey.C)));
         else _excusedLosses++;
     }

@@ -18,7 +18,11 @@ internal sealed class OpenWorkflowScanner(TurnContext turn, CellStore store, Pla
 
     private readonly BucketScan _urgentScan = new();
     private readonly BucketScan _idleJobScan = new();
+
+    // The buckets that were added since the last step, or null if there are none.
     private BucketSet? _addedBuckets;
+
+    // True if the current urgent scan has found an open workflow that this planner didn't know yet.
     private bool _hasFoundNew;
 
     public bool IsInProgress => _urgentScan.IsInProgress || _idleJobScan.IsInProgress;
@@ -69,8 +73,8 @@ internal sealed class OpenWorkflowScanner(TurnContext turn, CellStore store, Pla
 
     private static bool IsIn(BucketSet buckets, WorkflowId id) => buckets.Contains(Buckets.BucketOf(id.Place));
 
-    // A waiting job that was already planned here needs no replanning, unless it depends on other workflows. Its wait doesn't depend on the
-    // members.
+    // A waiting job that was already planned here needs no replanning, because a change of members doesn't affect its wait. The exception
+    // is a job that depends on other workflows: on a parent, or on another workflow with the same key.
     private bool IsUpToDate(WorkflowCells cells) =>
         DerivedRun.Of(cells).IsPlanned && cells is { AwaitsParent: false, SharesPlace: false } && !JobKeyEnforcer.MayStop(cells);
 

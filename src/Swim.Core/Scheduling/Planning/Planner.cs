@@ -52,7 +52,8 @@ namespace Swim.Core.Planning;
 /// </remarks>
 internal sealed class Planner
 {
-    // Failure detection takes longer than this. If a younger claim is lost, another node already considered its executor dead.
+    // A claim that is lost within this time is treated as never started. Failure detection takes longer, so another node must already have
+    // considered the executor dead when the claim was made.
     private const long NotStartedMs = 250;
 
     // Limits the tasks visited per turn. A visit can write a failure without using a slot, and the log record must stay small.
@@ -98,6 +99,7 @@ internal sealed class Planner
 
     public JobKeyEnforcer JobKeys { get; }
 
+    /// <summary>The queues and timers in which tasks wait until they are claimed.</summary>
     public ReadyTaskPipeline Waiting { get; }
 
     public ClaimGranter Granter { get; }
@@ -143,7 +145,7 @@ internal sealed class Planner
         Advance(cells);
     }
 
-    // After a partition, two workflows may have the same idempotency key. One keeps it, and the others are cancelled.
+    // After a partition, two workflows may have the same idempotency key (`Rivals`). One keeps the key, and the others are cancelled.
     private void YieldKey(WorkflowCells cells)
     {
         if (cells is not { Phase: WorkflowPhase.Active, Run: { } run, SupersededBy: { } holder } || run.Outcome.IsTerminal()) return;
@@ -192,6 +194,7 @@ internal sealed class Planner
     // `dequeued` is null unless the task has just been taken from the ready queue.
     private void PlanTask(WorkflowCells cells, RunState run, TaskDefinition task, DequeuedTask? dequeued)
     {
+        // `AdvanceTask` performs a workflow method's next action, and returns false unless the task needs ordinary planning.
         if (cells.HasImpossibleStatus(task) || (run.Method is not null && !_methods.AdvanceTask(cells, run, task)))
         {
             ReleaseTask(cells, task.Index);
@@ -208,7 +211,8 @@ internal sealed class Planner
         else if (Waiting.LimitGate.CancellationOf(new TaskRef(cells.Id, task.Index)) is { } reason) Cancel(cells, run, task, reason);
         else if (ControlFlowPlanner.TryWaitForLoopCapacity(cells, task)) ReleaseTask(cells, task.Index);
         else if (NextAttemptOf(cells, run, task) is { } next) Start(next, dequeued);
-        // At any language level, a task that has lost attempts may be held for a trial run.
+        // Limits exist only from `Scheduling.Level` on. At any level, though, a task that has lost attempts may hold the permit that keeps
+        // suspected causes of crashes apart (see `TrialGate`).
         var mayBeHeld = run.Definition.Level >= Scheduling.Level || cells.MayHave(CellKind.AttemptEnd);
         if (mayBeHeld && !task.IsControl) UpdateLimits(cells, run, task);
     }
@@ -358,6 +362,7 @@ internal sealed class Planner
 
     private TimeSpan RetryWaitOf(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
+        // The stored time may come from a clock that was ahead, so the wait is capped. Attempt 0 is the pause between two `until` rounds.
         var longestMs = (long)(status.Attempt == 0 ? task.Flow.Every : task.Retry.MaxBackoff).TotalMilliseconds;
         // A handler or an operator may have requested more than the maximum backoff, which can even be zero.
         if ((task.Need.IsForHandler && status.Detail.Failure.Retryable) || cells.Root?.MayHave(CellKind.Intervention) == true)
@@ -372,7 +377,8 @@ internal sealed class Planner
         return null;
     }
 
-    // Monitors a stored claim, which may be another planner's. Returns the next attempt if the claim was lost or handed back.
+    // Monitors a stored claim, which may be another planner's. Returns the next attempt if the claim was lost, or if the executor handed it
+    // back without starting it.
     private NextAttempt? CheckClaim(WorkflowCells cells, TaskDefinition task, TaskStatus status)
     {
         if (cells.HasEnded(task.Index, status.Generation, status.Attempt)) return FailOrRetryLost(cells, task, status);
@@ -398,6 +404,8 @@ internal sealed class Planner
             : Claims.IsFromBeforeRestore(claim) ? (LossPolicy.Stopped, "The executor was a member of the cluster before the restore.")
             : neverStarted ? (LossPolicy.NotStarted, "The executor was taken for lost before it can have begun.")
             : ("LOST", "The executor was lost.");
+
+        // The two flags mark the attempt as lost, and its failure as retryable.
         _outcomes.RecordLoss(cells.Id, task.Index, status, claim.Executor, new AttemptEndValue(true, new TaskFailure(code, message, true)));
         return FailOrRetryLost(cells, task, status);
     }

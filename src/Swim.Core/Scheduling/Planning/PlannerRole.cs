@@ -9,8 +9,8 @@ using Swim.Core.Runs;
 namespace Swim.Core.Planning;
 
 /// <summary>
-/// Determines whether this node may currently plan a workflow or commit its results. That depends on the member list, and on whether this
-/// node's replica has caught up with the other owners.
+/// Determines whether this node may currently plan a workflow (decide which of its tasks start) or commit its results. That depends on the
+/// member list, and on whether this node's replica of the workflow's bucket (shard) has caught up with the other owners.
 /// </summary>
 internal sealed class PlannerRole(
     TurnContext turn, CellStore store, Readiness readiness, InitialSync initialSync, RefusalTracker refusals, PlannerTakeover takeover)

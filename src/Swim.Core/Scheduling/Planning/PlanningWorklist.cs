@@ -37,7 +37,7 @@ internal sealed class PlanningWorklist(CellStore store, Planner planner, Planner
         Add(planner.Claims.Workflows);
     }
 
-    /// <summary>Plans all due workflows. Planning a workflow changes only that workflow and others with the same key.</summary>
+    /// <summary>Plans all due workflows, including those from the scanner's next step.</summary>
     public void Plan()
     {
         var step = scanner.IsStepDue ? scanner.TakeStep() : null;

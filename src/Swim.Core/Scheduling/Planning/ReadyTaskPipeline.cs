@@ -33,7 +33,11 @@ internal sealed class ReadyTaskPipeline
     private readonly PreemptionRequester _preemptions;
     private IReadOnlyList<PoolPause> _seenPauses = [];
     private long _seenOffersVersion;
+
+    // The time for which the wake-up timer was last set.
     private long _timerTicks = long.MinValue;
+
+    // True while more timers are due than one turn may handle. `_timersAfterStep` is the number that the last step left in the queue.
     private bool _isInBurst;
     private int _timersAfterStep;
 
@@ -54,6 +58,7 @@ internal sealed class ReadyTaskPipeline
         Unserved = new UnservedTaskMonitor(turn, Queue.Tasks, Offers);
     }
 
+    /// <summary>The count of tasks that haven't started, which limits new submissions.</summary>
     public BacklogTracker Backlog { get; }
 
     /// <summary>The timers of tasks and workflows, such as retry delays and timeouts.</summary>
@@ -65,12 +70,17 @@ internal sealed class ReadyTaskPipeline
 
     public LimitGate LimitGate { get; }
 
+    /// <summary>
+    /// The limits that this node enforces for all planners. <c>LimitGate</c> is this planner's side of the same protocol.
+    /// </summary>
     public LimitOwner LimitOwner { get; }
 
     public ReadyQueue Queue { get; }
 
+    /// <summary>The nodes and worker groups that could run this planner's tasks.</summary>
     public SlotOfferTable Offers { get; } = new();
 
+    /// <summary>The credits (promises of free slots) that executors have granted to this planner.</summary>
     public WorkStealingScheduler Credits { get; }
 
     public UnservedTaskMonitor Unserved { get; }
@@ -118,7 +128,10 @@ internal sealed class ReadyTaskPipeline
         }
     }
 
-    /// <summary>Takes a task or workflow whose deadline has passed or whose limits have changed. Returns null if there is none.</summary>
+    /// <summary>
+    /// Takes a task or workflow whose deadline has passed, whose limits have changed or whose pause has ended. Returns null if there is
+    /// none.
+    /// </summary>
     public TaskRef? TakeDue(bool isUrgentOnly) => Timers.TakeDue(isUrgentOnly) ?? LimitGate.TakeChanged() ?? Paused.TakeReleased();
 
     /// <summary>
@@ -188,14 +201,16 @@ internal sealed class ReadyTaskPipeline
     /// <summary>Continues a long pass as soon as the pending inputs have been handled.</summary>
     public void WakeNextTurn() => WakeAt(_turn.Now.Ticks);
 
-    // A new pause or throttle needs no wake-up, because every task is checked again before it is claimed.
+    // A throttle is a rate limit that an operator has put on a pool or handler. A new pause or throttle needs no wake-up, because every
+    // task is checked again before it is claimed.
     private void ApplyPauseChanges()
     {
         var pauses = _pause.Pools.Active;
         if (pauses == _seenPauses && (pauses.Count == 0 || Offers.Version == _seenOffersVersion)) return;
         var hasChanged = !pauses.Select(EffectOf).SequenceEqual(_seenPauses.Select(EffectOf));
         (_seenPauses, _seenOffersVersion) = (pauses, Offers.Version);
-        // A throttled task that has all of its permits may have lost its last worker, so it is planned again.
+        // A throttled task that has all of its permits may have lost its last worker, so it is planned again. Holding a task without a
+        // pause achieves that, because `Release` lets it go at once.
         foreach (var request in LimitGate.ThrottledRequests.Where(candidate => hasChanged || candidate.AwaitedLimit is null))
             Paused.Hold(request.Options, null);
         Paused.Release(pauses);

@@ -14,8 +14,8 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Planning;
 
 /// <summary>
-/// Writes the cells of workflows and their tasks: submissions, children, statuses, results and stops. The planner and the command handlers
-/// use it, so that each kind of cell is written in one way.
+/// Writes the cells (replicated records) of workflows and their tasks: submissions, children, statuses, results and stops. The planner and
+/// the command handlers use it, so that each kind of cell is written in one way.
 /// </summary>
 internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(turn, store)
 {
@@ -73,7 +73,7 @@ internal sealed class RunWriter(TurnContext turn, CellStore store) : CellWriter(
         if (bucket.Find(child) is { } existing && EarlierUseChildren.IsFromEarlierUse(Turn, existing))
             EarlierUseChildren.Quarantine(Turn, Store, [existing]);
         // A log replay reads the archive entry first, so the log must record that a tombstone in the archive no longer applies. Timestamps
-        // aren't compared, because restamping can make such a tombstone newer than the workflow.
+        // aren't compared, because an operator's repair of future timestamps can make such a tombstone newer than the workflow.
         if (bucket.MustLoad(child.Place) || bucket.Tombstones.Find(child) is not null) Store.DropReusedTombstones(bucket.Number, [child]);
     }
 

@@ -13,7 +13,8 @@ namespace Swim.Core.Planning;
 
 /// <summary>
 /// Writes the cells for tasks and attempts that finish without a result: cancellations, failures and lost attempts. For a failed attempt,
-/// it also applies the task's retry policy.
+/// it also applies the task's retry policy. An attempt can also ask to be repeated later without counting as a failure, which is called a
+/// snooze.
 /// </summary>
 internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWriter writes)
 {
@@ -26,6 +27,8 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
     public void Cancel(WorkflowCells cells, int task, TaskStatus? status, TaskFailure? reason)
     {
         var timestamp = writes.NextTimestamp();
+
+        // `StopReasonOf` returns a failure that describes why the workflow was stopped, or null if there is no special reason.
         reason ??= FlowText.StopReasonOf(cells);
         var (code, message) = reason is not null ? (reason.Code, CellPayloads.Clip(reason.Message, ErrorMessageBytesMax))
             : cells.SupersededBy is { } holder
@@ -39,7 +42,8 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
     /// <summary>Marks a task as FAILED after the attempt in <paramref name="status"/>, without a retry.</summary>
     public void Fail(WorkflowId workflow, int task, TaskStatus status, string code, string message)
     {
-        // A workflow method fails only by its own decision. Any other failure blocks the run until it is retried.
+        // A workflow method (a workflow written as code) is the last task of its definition, the one that `IsReplayed`. It fails only by
+        // its own decision. Any other failure blocks the run until it is retried.
         if (store.Find(workflow) is { Definition: { Kind: WorkflowKind.Method } definition } root && task == definition.Tasks.Count - 1)
         {
             _methodStatuses.Block(root, status.Generation, status.Attempt, new TaskFailure(code, message, false));
@@ -56,13 +60,14 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
     /// <summary>Fails a task before its attempt is claimed, because its arguments or conditions can't be evaluated.</summary>
     public void FailUnclaimed(WorkflowCells cells, TaskDefinition task, int generation, int attempt, TaskFailure failure)
     {
+        // No attempt was claimed, so the inputs are recorded with token 0 and without an executor.
         writes.WriteInputs(
             new AttemptId(cells.Id, task.Index, generation, attempt, 0), NodeId.None, StaleInputs.CurrentInputsOf(cells, task));
         var status = new TaskStatus(generation, TaskState.Pending, attempt, default, NodeId.None, TaskStatusDetail.Empty);
         Fail(cells.Id, task.Index, status, failure.Code, failure.Message);
     }
 
-    // The status of a control task must keep referring to its child workflow or wait.
+    // A control task has no executor, because it follows a child workflow or a wait. Its status must keep referring to that child or wait.
     private static TaskStatusDetail RetainedDetailOf(TaskStatus? status) =>
         status?.IsControl == true ? status.Detail : TaskStatusDetail.Empty with { Executor = status?.Detail.Executor ?? NodeId.None };
 
@@ -97,7 +102,8 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
     private static TimeSpan RequestedDelayOf(AttemptOutcome outcome) =>
         new(Math.Min(outcome.Failure.RetryAfter.Ticks, WorkflowLimits.RetryAfterMax.Ticks));
 
-    // An older planner would count a snooze as a failure, so all planners do that while such a node is a member.
+    // `Lowest` is the member with the lowest language level (feature version), and snoozes came in the same level as submission options. An
+    // older planner would count a snooze as a failure, so all planners do that while such a node is a member.
     private bool MaySnooze(WorkflowCells cells, AttemptId attempt) => turn.Placement.Lowest?.Meta.Level >= SubmissionOptions.Level
         && cells.CountSnoozes(attempt.Task, attempt.Generation) < WorkflowLimits.SnoozesMax;
 
@@ -116,7 +122,8 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
         return task.Need.IsForHandler && requested > capped ? requested : capped;
     }
 
-    // The token is kept because it is the key to the attempt's recorded inputs.
+    // Returns the attempt's fencing token, which is the timestamp of its claim, or 0 if no attempt is claimed. A failed status keeps the
+    // token, because the attempt's recorded inputs are looked up by it.
     private static ulong TokenOf(WorkflowId workflow, int task, TaskStatus status) =>
         status.State is TaskState.Claimed or TaskState.Running ? ClaimedAttempt.Of(workflow, task, status).Token : 0;
 
@@ -133,8 +140,8 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
         writes.Write(timestamp, new CellKey(workflow, CellKind.AttemptEnd, key), CellPayloads.Encode(withDuration));
     }
 
-    // The duration is recorded only if every member supports trials (see `LossRecord`). The first release would reject a cell with this
-    // field.
+    // Returns the time from the claim to the loss, which `LossRecord` uses to tell whether the task caused a crash. Returns null unless
+    // every member has the level `OfLongOperation`, which introduced the field, because the first release would reject such a cell.
     private long? RunMsOf(ulong token, HlcTimestamp lostAt) =>
         token != 0 && turn.Placement.Lowest?.Meta.Level >= LanguageLevel.OfLongOperation
         ? Math.Max(0, lostAt.PhysicalMs - new HlcTimestamp(token).PhysicalMs)

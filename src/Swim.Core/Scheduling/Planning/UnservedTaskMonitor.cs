@@ -34,6 +34,8 @@ internal sealed class UnservedTaskMonitor(TurnContext turn, SlotQueue queue, Slo
         if (turn.Now.Ticks < _nextCheckTicks || (queue.Count == 0 && _outagesByNeed.Count == 0)) return;
         _nextCheckTicks = turn.Now.After(CheckPeriod);
         var groups = offers.Directory.GroupsOn(node => !turn.Placement.IsDown(node)).ToList();
+
+        // A line of the queue holds the tasks that can use the same slots.
         var unserved = queue.Lines.Where(line => line.Key.Need.IsForWorker && !groups.Exists(group => Serves(group, line.Key.Need)))
             .GroupBy(static line => line.Key.Need, static line => line.Count).Select(counts => (Need: counts.Key, Tasks: counts.Sum()))
             .ToList();
@@ -55,6 +57,7 @@ internal sealed class UnservedTaskMonitor(TurnContext turn, SlotQueue queue, Slo
 
     private static bool Serves(WorkerGroup group, TaskNeed need) => group.Slots > 0 && group.Meets(need);
 
+    /// <summary>A period without a suitable worker. It is reported from <c>CountsFromTicks</c> on, when the grace period ends.</summary>
     private sealed record Outage(long CountsFromTicks)
     {
         public long NextNoticeTicks { get; set; } = CountsFromTicks;

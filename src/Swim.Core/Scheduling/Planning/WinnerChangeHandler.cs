@@ -12,8 +12,8 @@ namespace Swim.Core.Planning;
 
 /// <summary>
 /// Applies a workflow's <c>on_winner_change</c> policy. After a partition, a merge can replace a result that a dependent task has already
-/// used. The dependent task then gets a new generation, which either runs again or is FAILED. Two planners that do this at once write the
-/// same generation, and one write wins. A final state never changes within its generation.
+/// used. The dependent task then gets a new generation (a fresh series of attempts), in which it either runs again or is FAILED. Two
+/// planners that do this at once write the same generation, and one write wins. A final state never changes within its generation.
 /// </summary>
 internal sealed class WinnerChangeHandler(
     TurnContext turn, CellStore store, RunWriter writes, ClaimTracker claims, MajorityClaimCoordinator majority)
@@ -83,8 +83,9 @@ internal sealed class WinnerChangeHandler(
 
     private static bool HasAtMostOnce(WorkflowDefinition? body) => body?.AllTasks.Any(static task => task.AtMostOnce) == true;
 
-    // Cells from the other side may still be in transit. The result that the task used may still win until both that result and the next
-    // write, which is its status, have arrived.
+    // Cells from the other side may still be in transit. The result that the task used may still win until both that result and its
+    // writer's next write, which is its status, have arrived. A dot identifies one write, and the causal context is the set of writes that
+    // this node has seen.
     private bool HasArrived(WorkflowCells cells, TaskInput input) => input.Dot == default
         || (store.Find(cells.Bucket)?.Context is { } causalContext && causalContext.Contains(input.Dot)
             && causalContext.Contains(new Dot(input.Dot.Writer, input.Dot.Seq + 1)));

@@ -56,7 +56,10 @@ public sealed record AttemptHasKey(AttemptId Attempt) : PeerMessage
     /// <summary>The language level that introduced this message.</summary>
     public const int Level = 3;
 
-    /// <summary>True if a success counts for as long as the executor waits, so that it is known before the workflow continues.</summary>
+    /// <summary>
+    /// True if a success still counts while the executor waits for the handler to stop. The workflow then knows of that success before it
+    /// continues.
+    /// </summary>
     internal bool AcceptsLateSuccess { get; init; }
 
     /// <inheritdoc/>

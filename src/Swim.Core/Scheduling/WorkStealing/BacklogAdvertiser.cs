@@ -23,13 +23,16 @@ internal sealed class BacklogAdvertiser(TurnContext turn, CellStore store, SlotO
     private static readonly TimeSpan SweepPeriod = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan WorkerReserveDuration = TimeSpan.FromSeconds(30);
 
+    // The search for executors of each line. A line is the part of the ready queue whose tasks can use the same slots.
     private readonly Dictionary<SlotQueue.Line, LocalitySearch> _searches = [];
 
-    // _active has the offers whose credits are wanted or held, _asked those that were told of waiting tasks, and _due those to update in
-    // this turn.
+    // An offer stands for the slots of one node or worker group. `_active` has the offers whose credits are wanted or held, `_asked` those
+    // that were told of waiting tasks, and `_due` those to update in this turn.
     private readonly HashSet<SlotOffer> _active = [];
     private readonly HashSet<SlotOffer> _asked = [];
     private readonly HashSet<SlotOffer> _due = [];
+
+    // The nearest nodes, starting with this one, on which this planner keeps a permanent reserve.
     private List<SlotOffer> _neighbors = [];
     private Placement? _placement;
     private (long Queue, long Offers) _seenVersions;
@@ -132,8 +135,8 @@ internal sealed class BacklogAdvertiser(TurnContext turn, CellStore store, SlotO
         _hasPendingUpdates |= offer.Account.HasDeferredUpdate;
     }
 
-    // Until the cluster's language level has priorities, it may have planners whose tasks don't age. All bids are then normal, so that
-    // those planners aren't outbid.
+    // A bid summarizes waiting tasks with their priority, so that an executor can rank planners. Until the cluster's language level has
+    // priorities, it may have planners whose tasks don't age. All bids are then normal, so that those planners aren't outbid.
     private Bid[] BidsFor(SlotOffer offer)
     {
         if (turn.Placement.LevelOf(offer.Source.Executor) < Scheduling.Level) return [];

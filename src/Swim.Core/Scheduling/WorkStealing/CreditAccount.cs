@@ -23,9 +23,13 @@ internal sealed class CreditAccount(ulong epoch)
 
     private CreditDemand _lastSent = new(0, epoch, 0, 0, 0, 0);
     private long _lastSentTicks;
+
+    // When the planner last announced new demand, or received a grant that changed something. `ReplyTimeout` counts from then.
     private long _lastUpdateTicks;
     private long _granted;
     private long _returned;
+
+    // True if the executor has asked for its unused credits back, and hasn't been answered yet.
     private bool _isRecalled;
     private bool _awaitsReply;
 
@@ -57,8 +61,8 @@ internal sealed class CreditAccount(ulong epoch)
     public long TryUse() => Available > 0 ? ++Used : 0;
 
     /// <summary>
-    /// Returns false if a more urgent task is waiting for the executor's slots. The credits were then granted for a task that has since
-    /// gone elsewhere.
+    /// Returns false if a more urgent task, which has a lower <c>Priority</c> value, is waiting for the executor's slots. The credits were
+    /// then granted for a task that has since gone elsewhere.
     /// </summary>
     public bool MaySpendOn(Priority priority) => !(Load.Waiting < priority);
 

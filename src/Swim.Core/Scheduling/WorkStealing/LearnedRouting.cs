@@ -1,9 +1,9 @@
 namespace Swim.Core.Planning.WorkStealing;
 
 /// <summary>
-/// Implements the placement strategy <c>learned</c>, which avoids the nodes or workers on which a tool has cost clearly more than on the
-/// cheapest. The costs come from each offer's <c>ToolCostEstimator</c>. An avoided offer still gets an occasional task, to find out whether
-/// it has recovered.
+/// Implements the placement strategy <c>learned</c>, which avoids the offers (nodes or worker groups) on which a tool has cost clearly more
+/// than on the cheapest. The costs come from each offer's <c>ToolCostEstimator</c>. An avoided offer still gets an occasional task, to find
+/// out whether it has recovered.
 /// </summary>
 internal static class LearnedRouting
 {

@@ -4,9 +4,10 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.WorkStealing;
 
 /// <summary>
-/// Decides which executors may steal the tasks of one line of the ready queue. The search starts with the best-ranked candidates, and
-/// widens to more distant ones only while more tasks are waiting than those can take. Tasks therefore stay local under light load, and
-/// spread across the cluster under heavy load.
+/// Decides which executors may steal the tasks of one line of the ready queue, which holds the tasks that can use the same slots. Executors
+/// take tasks by granting credits (promises of free slots). The search starts with the best tier of equally ranked candidates, and widens
+/// to more distant ones only while more tasks are waiting than those can take. Tasks therefore stay local under light load, and spread
+/// across the cluster under heavy load.
 /// </summary>
 internal sealed class LocalitySearch(SlotQueue.Line line, LocalityRanking candidates, RoundTripTable roundTrips)
 {
@@ -17,6 +18,8 @@ internal sealed class LocalitySearch(SlotQueue.Line line, LocalityRanking candid
     // trip.
     private const int InitialCountPerTier = 2;
     private const int WideningFactor = 6;
+
+    // The first `_askedCount` candidates are being asked, and the last tier among them begins at the index `_tierStart`.
     private int _tierStart;
     private int _askedCount;
 
@@ -50,8 +53,8 @@ internal sealed class LocalitySearch(SlotQueue.Line line, LocalityRanking candid
     public bool AllowsTier(Now now, int tier) =>
         BacklogExceeds(now, candidates.All.Length, tier) && (line.Key.Strategy == Strategy.Ring || HasChoice(now));
 
-    // The other strategies compare candidates. So they wait until each of the first few has granted a credit or has none, unless all of
-    // those are needed anyway.
+    // Strategies other than `Ring` compare candidates. So they wait until each of the first few has granted a credit or has none, unless
+    // all of those are needed anyway.
     private bool HasChoice(Now now) =>
         _askedCount > 0 && (Asked.Take(InitialCount).All(offer => HasReplied(now, offer))
             || BacklogExceeds(now, Math.Min(InitialCount, _askedCount), int.MaxValue));

@@ -5,8 +5,8 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.WorkStealing;
 
 /// <summary>
-/// Implements the placement strategies, which choose among the credits of one locality tier. <c>WorkStealingScheduler</c> applies the
-/// strategy that a task's <c>placement</c> names.
+/// Implements the placement strategies, which choose among equally well located offers (nodes or worker groups) that have promised a free
+/// slot. <c>WorkStealingScheduler</c> applies the strategy that a task's <c>placement</c> names.
 /// </summary>
 internal static class PlacementStrategies
 {
@@ -14,7 +14,7 @@ internal static class PlacementStrategies
     public static (long, ulong) ScoreOf(Strategy strategy, SlotOffer offer, ulong taskHash, Placement placement)
     {
         var (node, _, group) = offer.Source;
-        // Rendezvous hashing (Thaler, Ravishankar 1998): one hash for each unit of weight.
+        // Rendezvous hashing (Thaler, Ravishankar 1998): one hash for each unit of weight. Group 0 is the node's own slots.
         var (hash, units) = (0UL, strategy == Strategy.Ring && group == 0 ? placement.WeightOf(node) : 1);
         for (var unit = 0; unit < units; unit++) hash = Math.Max(hash, StableHash.Of(node.Value, taskHash, (ulong)(group + unit)));
         return strategy switch

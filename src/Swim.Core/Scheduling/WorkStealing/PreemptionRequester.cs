@@ -43,6 +43,8 @@ internal sealed class PreemptionRequester(TurnContext turn, SlotQueue queue, Bac
         _unsent.Clear();
     }
 
+    // A line has the tasks that can use the same slots, and a lane those with the same priority and fairness key. A higher `Priority` value
+    // is less urgent, so `lowest` is the maximum.
     private IEnumerable<SlotQueue.Lane> LanesThatMayPreempt(SlotQueue.Line line)
     {
         if (advertiser.SearchOf(line) is not { IncludesAll: true } search) return [];

@@ -5,8 +5,8 @@ namespace Swim.Core.Planning.WorkStealing;
 
 /// <summary>
 /// A source of slots for work stealing, as one planner sees it: a node's own slots, or one group of its workers. It has the planner's
-/// credit account, and the lines of waiting tasks that want these slots. It must live exactly as long as the slots do, because the executor
-/// keeps matching counters.
+/// account of credits (promises of free slots), and the lines (sub-queues) of waiting tasks that want these slots. It must live exactly as
+/// long as the slots do, because the executor keeps matching counters.
 /// </summary>
 internal sealed class SlotOffer(SlotSource source)
 {
@@ -40,6 +40,8 @@ internal sealed class SlotOffer(SlotSource source)
     {
         if (Lines.Count == 0) return [];
         if (Lines.Count == 1 && Lines.First().OnlyLane is { } onlyLane) return [onlyLane.Bid];
+
+        // A lane has a line's tasks with the same priority and fairness key. Lanes of different lines that share both form one bid.
         var lanes = Lines.SelectMany(static line => line.Lanes.Take(Bid.ToldMax));
         return [.. lanes.GroupBy(static lane => lane.Share!, static lane => lane.Bid)
             .Select(static sameKey => (sameKey.Key.Turn, Bid: Sum(sameKey)))

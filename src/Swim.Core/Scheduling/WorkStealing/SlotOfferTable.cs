@@ -18,6 +18,8 @@ internal sealed class SlotOfferTable
     private readonly SortedList<NodeId, SortedList<long, SlotOffer>> _workerOffers = [];
     private readonly Dictionary<SlotPreference, LocalityRanking> _rankings = [];
     private Placement _placement = null!;
+
+    // The number of tasks that the planner had placed at the last `learned` placement. It is unrelated to `_placement`, the member view.
     private long _placementCount;
 
     /// <summary>The latest worker catalog of each member.</summary>

@@ -11,9 +11,12 @@ internal sealed class ToolCostEstimator
     private const int ToolsMax = 256;
     private const double WeightOfLatest = 0.1, RateMin = 0.01;
 
+    // For each tool: the average duration of a success (0 if there was none), the success rate, and the number of outcomes, up to 100.
     private readonly Dictionary<string, (double Ms, double Rate, int Ends)> _statsByTool = [];
 
-    /// <summary>Returns the expected milliseconds per success, or null if no attempt has finished.</summary>
+    /// <summary>
+    /// Returns the expected milliseconds per success. Returns null if no attempt has finished, and the maximum value if none has succeeded.
+    /// </summary>
     public double? CostOf(string tool) => !_statsByTool.TryGetValue(tool, out var stats) ? null
         : stats.Ms == 0 ? double.MaxValue
         : stats.Ms / Math.Max(RateMin, stats.Rate);

@@ -1,8 +1,9 @@
 namespace Swim.Core.Planning.WorkStealing;
 
 /// <summary>
-/// Tracks the average duration of each handler, to find those that are so short that sending them to another node costs more than running
-/// them. Work stealing keeps those in the planner's process. On an overloaded node they take longer, and are then spread like any other.
+/// Tracks the average duration of each tool that runs on workers, to find those that are so short that sending them to another node costs
+/// more than running them. Work stealing keeps those in the planner's process. On an overloaded node they take longer, and are then spread
+/// like any other.
 /// </summary>
 internal sealed class ToolDurationTracker
 {

@@ -38,12 +38,15 @@ internal readonly record struct CallArguments(ReadOnlyMemory<byte> Json, TaskFai
     /// </summary>
     public static CallArguments? ForDisplay(WorkflowCells cells, TaskDefinition task, int generation, int attempt)
     {
+        // Subkey B of an inputs cell encodes the generation and attempt number, whatever the token and executor are.
         var attemptKey = RunPayloads.InputsKey(task.Index, generation, attempt, 0, NodeId.None).B;
         var inputCells = cells.OfTask(CellKind.Inputs, task.Index).Where(cell => cell.Key.Subkey.B == attemptKey).ToList();
         if (inputCells.Count == 0 && task.Inputs.Any(input => !cells.Run![input].IsTerminal())) return null;
         // Both sides of a partition may have made this attempt.
         var executor = cells.StatusOf(task.Index)?.Detail.Executor;
         var claim = inputCells.Find(cell => RunPayloads.Inputs(cell).Executor == executor) ?? inputCells.FirstOrDefault();
+
+        // The mark is the document's own prefix for secrets, without its last character, so each secret looks as it was written.
         return Of(ScopeOf(cells, task.Index, generation, attempt, claim), Variables.SecretMarker[..^1]);
     }
 

@@ -127,7 +127,8 @@ internal sealed class ClaimGranter(
         return true;
     }
 
-    // A task that was admitted and is collecting votes continues, so that it doesn't have to ask for them twice.
+    // A task that was already let through despite full memory (`Overdraft`) and is collecting votes continues, so that it doesn't have to
+    // ask for the votes twice.
     private bool WaitsForMemory(WorkflowCells cells, TaskDefinition task) => LowMemory.MustWait(cells, task.Tool) && !cells.IsCleanup(task)
         && !(writes.Memory.Overdraft.Contains(cells) && majority.Find(cells.Id, task.Index) is not null);
 
@@ -139,9 +140,12 @@ internal sealed class ClaimGranter(
     private ResolvedTaskOptions? Admit(NextAttempt next, bool hasSlot)
     {
         var (cells, task, generation, number) = next;
+
+        // Each of these checks has effects: it parks a task that must wait, and `MayRequestVotes` may claim the attempt.
         if (TryHold(cells, task) || TryHoldLarge(cells, task) || (next.NeedsVotes && !MayRequestVotes(next))) return null;
         var options = new ResolvedTaskOptions(cells, task, turn.Now, store.System.Pause.Pools.ThrottlesOf(cells, task));
-        // A task that no worker serves would keep its permit, and block the rest of its pool.
+        // A throttle is an operator's rate limit on a pool. A task that no worker serves skips it, because the task would keep its permit
+        // and block the rest of the pool.
         if (options.Throttles.Length > 0 && !hasSlot && !waiting.Queue.HasWorkerFor(options))
             options = new ResolvedTaskOptions(cells, task, turn.Now);
         if (options.Failure == FlowCodes.NotHereYet || Generations.IsRetryCellMissing(cells, task, generation))
@@ -161,7 +165,7 @@ internal sealed class ClaimGranter(
         waiting.Breakers.Block(options, attempt);
     }
 
-    // If the vote has already been won, this claims the attempt and returns false.
+    // Returns true if a new vote may start. If the vote has already been won, this claims the attempt and returns false.
     private bool MayRequestVotes(NextAttempt next)
     {
         var (cells, task, generation, number) = next;
@@ -216,7 +220,8 @@ internal sealed class ClaimGranter(
         return new ClaimParameters(slot, home, timestamp, creditsUsed, arguments);
     }
 
-    // Also called after the arguments are resolved, because only then is the size of a workflow's first task known.
+    // Defers the task and returns true if running attempts already hold too many large values. It is also called after the arguments are
+    // resolved, because only then is the size of a workflow's first task known.
     private bool TryHoldLarge(WorkflowCells cells, TaskDefinition task)
     {
         if (!claims.Large.IsFullFor(cells) || majority.Find(cells.Id, task.Index) is not null) return false;
@@ -235,14 +240,18 @@ internal sealed class ClaimGranter(
     {
         var (cells, task, generation, number) = next;
         claims.UntrackTask(cells.Id, task.Index);
+
+        // The task never ran, so the made-up outcome has no output, no start and finish times, and no token.
         var outcome = new AttemptOutcome(AttemptOutcomeKind.Failed, default, failure, 0, 0);
         var end = new AttemptEnded(new AttemptId(cells.Id, task.Index, generation, number, 0), outcome);
         if (outcomes.FailAttempt(NodeId.None, cells, task, end) is { } wait) Defer(cells, task, wait);
     }
 
+    // The hash spreads tasks over equally good slots. The shift makes it change with every second attempt.
     private static ulong HashOf(NextAttempt next) =>
         StableHash.Of(StableHash.Of(next.Cells.Id.Place, next.Cells.Id.Content), (ulong)next.Task.Index, (ulong)next.Number >> 1);
 
+    // Returns the attempt's arguments. If they can't be resolved, defers or fails the task and returns null.
     private CallArguments? Resolve(NextAttempt next)
     {
         var (cells, task, generation, number) = next;

@@ -72,13 +72,14 @@ internal sealed class ClaimRelocator(TurnContext turn, CellStore store, RunWrite
         return true;
     }
 
-    // Tells the executor that the attempt holds a key, so that it waits for the handler to stop. The notice is rate-limited, because
-    // progress can be reported fifty times a second.
+    // Tells the executor that the attempt holds a job key or concurrency key, or that its caller waits for it to stop. The executor then
+    // doesn't report a stopped attempt as finished until its handler has returned. The notice is rate-limited, because progress can be
+    // reported fifty times a second.
     private void SendKeyNotice(WorkflowCells cells, AttemptId attempt, TrackedClaim claim)
     {
         if (turn.Now.Ticks < claim.NextKeyNoticeTicks || turn.Placement.LevelOf(claim.Executor) < AttemptHasKey.Level) return;
         claim.NextKeyNoticeTicks = turn.Now.After(WorkerTiming.PingPeriod / 2);
-        // After a cancellation, the next job with the key may be enqueued at any time.
+        // A cancelled job counts as holding its key even if no other job has that key yet, because one may be enqueued at any time.
         var holdsJobKey = cells.Root is { Submission: not null } root
             && (root is { HasReusableKey: true, Phase: not WorkflowPhase.Active } || root.OthersWithKey().Count > 0);
         var isAwaited = cells.ParentStep?.WaitsForStop == true;

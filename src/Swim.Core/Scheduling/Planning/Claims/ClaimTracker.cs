@@ -92,6 +92,8 @@ internal sealed class ClaimTracker(
         var isGone = turn.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch || turn.Placement.HasLeft(claim.Executor)
             || turn.Placement.WasStopped(claim.Executor, claim.ExecutorEpoch);
         isGone |= IsFromBeforeRestore(claim);
+
+        // A probe is a repeated dispatch or stop request. The unanswered probes measure how long the executor has been silent.
         return isGone || (claim.MayRunAgain && turn.Placement.IsDown(claim.Executor))
             || claim.UnansweredProbes * turn.Settings.DispatchResend >= TimeoutOf(claim);
     }
@@ -148,7 +150,8 @@ internal sealed class ClaimTracker(
     }
 
     /// <summary>
-    /// Probes the claims that have been silent, and finds those that are lost or handed back. Returns the workflows to plan again.
+    /// Probes the claims that have been silent, and finds those that are lost or handed back without being started. Drops the claims of
+    /// deleted workflows, and of workflow methods that another node now plans. Returns the workflows to plan again.
     /// </summary>
     public SortedSet<WorkflowId> OnTick()
     {
@@ -171,8 +174,9 @@ internal sealed class ClaimTracker(
     /// <summary>Asks the executor to stop an attempt, unless the executor has restarted since it was given the attempt.</summary>
     public void SendStop(AttemptId attempt, TrackedClaim claim)
     {
-        // A worker may still be running the attempt, which stays open until that worker reconnects or its lease expires. An executor below
-        // level 5 doesn't get the epoch, and would reply that the attempt never started.
+        // After its node has restarted, a worker may still be running the attempt, which stays open until that worker reconnects or its
+        // lease expires. A restarted executor below language level 5 doesn't get the epoch, and would wrongly reply that the attempt has
+        // stopped.
         if (turn.Placement.EpochOf(claim.Executor) > claim.ExecutorEpoch) return;
         turn.Send(claim.Executor, new StopAttempt(attempt) { ExecutorEpoch = claim.ExecutorEpoch });
     }
@@ -248,8 +252,8 @@ internal sealed class ClaimTracker(
         if (!claim.AwaitsQuorum) quorumClaims.DispatchWhenCommitted(cells, claim, dispatch, slot: null);
     }
 
-    // After a takeover, the dispatch is rebuilt from the cells with the claim's recorded inputs. An executor that already has the attempt
-    // ignores the duplicate.
+    // When this node takes over from another planner, it has no dispatch, so it rebuilds one from the cells with the claim's recorded
+    // inputs. An executor that already has the attempt ignores the duplicate.
     private Dispatch? RebuildDispatch(AttemptId attempt, TrackedClaim claim)
     {
         if (store.Find(attempt.Workflow) is not { Definition: not null } cells) return null;

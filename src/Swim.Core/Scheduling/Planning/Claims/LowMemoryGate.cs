@@ -18,8 +18,8 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
     // Several tasks are woken, because some may have no slot or worker. A task that isn't woken is retried by its own timer.
     private const int WakeCount = 8;
 
-    // Waking a job can itself fill the memory. The job is then blocked, drops its derived state, and frees the memory again. To break this
-    // loop, waiters are woken only occasionally after this many rounds without a start.
+    // Waking a job loads its derived state, which can itself fill the memory. The job is then blocked, drops that state, frees the memory,
+    // and is woken again. To break this loop, waiters are woken only occasionally after this many rounds without a start.
     private const int RepeatsMax = 8;
 
     // A leader that has had no attempt for this long is waiting for something else, and must not block the others.
@@ -30,14 +30,20 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
 
     private readonly SortedSet<Waiter> _waiting = [];
 
-    // Failed attempts use memory and free none, so all failing tools share one attempt per LeaderIdleTimeout. Their tasks wait here, so
-    // that other tasks can overtake them.
+    // Failed attempts use memory and free none, so all tools whose last attempt failed share one attempt per `LeaderIdleTimeout`. Their
+    // tasks wait in `_skipped` until `_pausedUntilTicks`, so that other tasks can overtake them.
     private readonly SortedSet<Waiter> _skipped = [];
     private readonly HashSet<string> _failingTools = [];
     private long _pausedUntilTicks = long.MinValue;
+
+    // The attempt that the leader started last. It is null once that attempt has failed, which ends the leader's turn.
     private (TaskRef Task, int Attempt, string Tool)? _lastStart;
     private WorkflowId? _leader;
+
+    // The last time at which the leader started a task or had a claimed attempt.
     private long _activeTicks;
+
+    // The first waiter of the last round of wake-ups. A round that starts no later in the queue counts in `_repeats`.
     private (Waiter Place, long Ticks) _lastWoken;
     private int _repeats;
 
@@ -118,8 +124,8 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
     private bool CouldLead(Waiter waiter) =>
         store.Find(waiter.Workflow) is { } first && memory.IsFreedByFinishing(first.Bucket) && MayLead(first);
 
-    // A new leader must wait until the memory that earlier leaders added has been archived. If that doesn't happen, they may be waiting for
-    // another workflow, which is then allowed to continue.
+    // A new leader must wait until the memory that earlier leaders added (the overdraft) has been archived. If that doesn't happen, those
+    // leaders may be waiting for another workflow, which is then allowed to continue.
     private bool MayLead(WorkflowCells cells) => _leader == cells.RootId || memory.Overdraft.Bytes < store.Resources.Shares.GrowthStep
         || (turn.Now.Since(_activeTicks) >= ArchivingDelay && !memory.IsArchivingForSpace(cells.Bucket)
             && (HasStarted(cells) || memory.ValidateGrowth(cells.Bucket, 0) is null));

@@ -10,9 +10,10 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>
-/// The input with which a child workflow starts, evaluated from the <c>replicas</c>, <c>input</c>, <c>matrix</c> or <c>foreach</c> argument
-/// of its control task. <c>Elements</c> is the number of times that the body runs. If a loop iterates over the results of another child,
-/// <paramref name="Source"/> is that child, and the input has only the hashes of those results. See <see cref="Lineage"/>.
+/// The input with which a child workflow starts. It is evaluated from the <c>replicas</c>, <c>input</c>, <c>matrix</c> or <c>foreach</c>
+/// argument of the control task that runs the child. <c>Elements</c> is the number of times that the body runs. If a loop iterates over the
+/// results of another child, <paramref name="Source"/> is that child, and the input has only the hashes of those results. See
+/// <see cref="Lineage"/>.
 /// </summary>
 internal sealed record ChildInput(int Elements, byte[] Json, WorkflowId Source = default)
 {

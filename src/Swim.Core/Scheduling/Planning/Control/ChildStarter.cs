@@ -10,8 +10,9 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>
-/// Starts the child workflows of control tasks, such as loops, groups and <c>run</c>. A child's ID is a hash of its parent, task, round,
-/// body and input, so two planners that start the same child write the same cells.
+/// Starts the child workflows of control tasks, which are the tasks that the planner runs itself, such as loops, groups and <c>run</c>. A
+/// child's ID is a hash of its parent, task, round (the task's generation), body and input, so two planners that start the same child write
+/// the same cells.
 /// </summary>
 internal sealed class ChildStarter(CellStore store, RunWriter writes, ReplanQueue replans, ControlTaskWriter controls)
 {
@@ -36,11 +37,15 @@ internal sealed class ChildStarter(CellStore store, RunWriter writes, ReplanQueu
         if (FindJsonError(input) is { } error) return TooLarge(error);
         if (input.Elements * body.Tasks.Sum(static task => (long)task.DependsOn.Count) > WorkflowLimits.EdgesMax)
             return new TaskFailure(FlowCodes.TreeTooLarge, $"The loop has over {WorkflowLimits.EdgesMax} dependencies: split it.", false);
+
+        // This also adds the child's tasks to the tree's count.
         if (!TryReserveTasks(parent.Root!, tasks)) return TooLarge(tasks);
         if (writes.Memory.FindStorageFailure(parent,
             definition.Length + input.Json.Length + (tasks * MemoryAccount.PerTask)) is { } memoryFailure)
             return memoryFailure;
         var lineage = InSaga(LineageOf(scope, round, input.Source), parent, body).Encode();
+
+        // An ID has two halves: a placement hash, which depends on the parent's task, and a hash of the content.
         var content = WorkflowId.FromRandom(0, definition, input.Json).Content;
         var id = new WorkflowId(Lineage.PlaceOf(parent.Id, scope.Task.Value, round), StableHash.Of(lineage, content));
         writes.DropPreviousChild(id);
@@ -69,8 +74,8 @@ internal sealed class ChildStarter(CellStore store, RunWriter writes, ReplanQueu
         };
     }
 
-    // The saga of a loop element is identified by the element's idempotency key, so the children that both sides of a partition start for
-    // it form one saga.
+    // A saga is a set of effects that are compensated together. The saga of a loop element is identified by the element's idempotency key,
+    // so the children that both sides of a partition start for it form one saga. ID 0 is reserved.
     private static Lineage InSaga(Lineage lineage, WorkflowCells parent, WorkflowDefinition body) => body.Group!.Kind == GroupKind.Saga
         ? lineage with { Saga = Math.Max(1, lineage.Key) }
         : lineage with { Saga = parent.SagaId, SagaChild = parent.SagaChild };

@@ -11,8 +11,8 @@ namespace Swim.Core.Planning.Control;
 
 /// <summary>
 /// Keeps a child workflow consistent with the task that runs it: the child is stopped when the task is stopped, and the task finishes when
-/// the child does. After a partition, a task can have two children. The task's status names the one that it follows, and the other is
-/// stopped as superseded.
+/// the child does. After a partition, a task can have two children. The task's status names one of them, called the followed child, and the
+/// other is stopped as superseded.
 /// </summary>
 internal sealed class ChildSupervisor(
     TurnContext turn, CellStore store, RunWriter writes, ReplanQueue replans, ControlTaskWriter controls, TaskOutcomeWriter outcomes,
@@ -97,7 +97,8 @@ internal sealed class ChildSupervisor(
         if (child.Phase == WorkflowPhase.Active) writes.WriteStop(child, cause, by);
     }
 
-    // The child is missing, or a third side of a partition considered it superseded. The new child's tasks keep their idempotency keys.
+    // Starts the child again, because it is missing, or because another side of a partition stopped it as superseded. The new child's tasks
+    // keep their idempotency keys. A task without a body got its child from a handler, which must then run again.
     private void Restart(WorkflowCells cells, TaskDefinition task, TaskStatus status, int attempt, int round)
     {
         if (task is { Flow.Body: null, AtMostOnce: true })

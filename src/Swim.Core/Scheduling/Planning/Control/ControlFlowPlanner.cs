@@ -12,9 +12,10 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>
-/// The part of the planner that handles control flow: <c>when</c> conditions, control tasks (child workflows and waits), and stopping a
-/// workflow at its timeout or when its completion rule is met. <c>Planner</c> calls <c>Prepare</c> before it plans a workflow's tasks, and
-/// <c>Conclude</c> afterward. Design: docs/internals/execution.md.
+/// The part of the planner that handles control flow: <c>when</c> conditions, control tasks (child workflows and waits, which need no
+/// executor), and stopping a workflow at its timeout or when its completion rule is met. A completion rule lets a group or loop finish
+/// before all of its tasks have. <c>Planner</c> calls <c>Prepare</c> before it plans a workflow's tasks, and <c>Conclude</c> afterward.
+/// Design: docs/internals/execution.md.
 /// </summary>
 internal sealed class ControlFlowPlanner
 {
@@ -58,6 +59,8 @@ internal sealed class ControlFlowPlanner
         if (cells.EventCount > 0) _waits.Deliver(cells);
         if (run.HasCache && !cells.IsPaused) Resume(cells, run.Cache.Paused);
         if (cells.IsSagaElement) Rollbacks.ApplyRollbackPhase(cells);
+
+        // A child may have to stop or wait because of its parent. `MayPlan` writes the stop. An undo is a child that runs a compensation.
         if (cells.Lineage is { } lineage && !(cells.IsUndo ? Rollbacks.MayPlan(cells) : _children.MayPlan(cells, lineage)))
         {
             if (cells.IsOpen) Replans.AddDelayed(cells.Id);
@@ -169,7 +172,8 @@ internal sealed class ControlFlowPlanner
         else _writes.WriteStop(cells, StopCause.Timeout);
     }
 
-    // A timestamp in the future gives no usable age. The time since this planner first saw that timestamp is a safe lower bound.
+    // Returns the time since the workflow was submitted, retried or released by its parent. If that timestamp is in the future, it gives no
+    // usable age, and the time since this planner first saw it is a safe lower bound.
     private long AgeMs(WorkflowCells cells)
     {
         var (started, run) = (cells.EnteredPhase?.Timestamp ?? cells.Created, cells.Run!);
@@ -181,6 +185,7 @@ internal sealed class ControlFlowPlanner
         return Math.Max(ageMs, (long)_turn.Now.Since(run.Cache.FutureStart.Ticks).TotalMilliseconds);
     }
 
+    // Replans the children that `TryWaitForLoopCapacity` has held, once the loop admits their element.
     private void ReleaseHeld(WorkflowCells loop, RunState run, int task)
     {
         if (run.Cache.BlockedByTask is not { } held || run.Rules.Elements.BlocksChildOf(task)) return;

@@ -54,12 +54,13 @@ internal sealed class ControlTaskWriter(
         return isSettled;
     }
 
-    // A control task's inputs are keyed by its token alone, and a timer wakes both sides of a partition in the same millisecond. So the
-    // token must be unique to this planner.
+    // Returns the timestamp that serves as the task's token. A control task's recorded inputs are keyed by its token alone, and a timer
+    // wakes both sides of a partition in the same millisecond. So the token must be unique to this planner.
     private HlcTimestamp NextToken(WorkflowCells cells, int task) => cells.Definition!.Tasks[task].RecordsInputs
         ? new HlcTimestamp(MajorityTokens.Next(store.Clock, turn.Now, turn.Self, [.. turn.Placement.Map.HomeOwners(cells.Bucket)]))
         : writes.NextTimestamp();
 
+    // `Finish` and `Correct` return false if cells are missing. `IsLast` evaluates an `until` condition, and may start the next round.
     private bool Finish(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome end)
     {
         var isFinal = end.Failure is not null ? !status.State.IsTerminal() : IsLast(cells, task, status, end);
@@ -75,6 +76,7 @@ internal sealed class ControlTaskWriter(
         untilLoop.IsLast(
             cells, task, status, values => end.NamesChild ? values.Results(cells.ChildOf(task.Index)) : ValueNodes.Of(end.Json));
 
+    // Replaces a stored success if the child or event now gives a different outcome.
     private bool Correct(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome end)
     {
         if (cells.WinnerOf(task.Index) is not { } cell) return true;

@@ -43,6 +43,9 @@ internal sealed class ReplanQueue(DeadlineQueue deadlines, TimeSpan sleepMax)
     /// <summary>Plans the workflow or task after a short delay, by which time missing cells may have arrived.</summary>
     public void AddDelayed(WorkflowId workflow, int task = ReplanIndex) => deadlines.Add(new TaskRef(workflow, task), RetryDelay);
 
+    /// <summary>
+    /// Plans the workflow or task after a delay, which is capped at <c>sleepMax</c>. By default, this sets the workflow's timeout timer.
+    /// </summary>
     public void AddAfter(long delayMs, WorkflowId workflow, int task = TimeoutIndex, bool isCritical = false) =>
         deadlines.Add(new TaskRef(workflow, task), TimeSpan.FromMilliseconds(Math.Min(delayMs, sleepMax.TotalMilliseconds)), isCritical);
 

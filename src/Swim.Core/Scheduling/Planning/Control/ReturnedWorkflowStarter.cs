@@ -37,6 +37,8 @@ internal sealed class ReturnedWorkflowStarter(
         var nextAttempt = Math.Max(attempt.Attempt, status?.Attempt ?? 0) + 1;
         var scope = new ValueScope(cells, attempt.Task) { Generation = attempt.Generation, Attempt = nextAttempt };
         var detail = TaskStatusDetail.Empty with { Executor = executor };
+
+        // Describes the handler's attempt for the history. Its state, timestamp and node aren't used.
         var handlerStatus = new TaskStatus(attempt.Generation, default, attempt.Attempt, default, default, detail);
         writes.WritePassed(cells.Id, attempt.Task, handlerStatus, "it returned a workflow");
         var failure = Validate(root, cells, task, body) is { } reason

@@ -11,13 +11,14 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>
-/// Carries out a manual retry. A finished task never changes within its generation, so each retried task gets a new generation, as does
-/// each finished workflow that contains one.
+/// Carries out a manual retry. A generation is one series of attempts, and a finished task never changes within its generation. So each
+/// retried task gets a new generation, as does each finished workflow that contains one.
 /// </summary>
 internal sealed class TaskReopener(TurnContext turn, RunWriter writes)
 {
     private const int DetailedFailuresMax = 1_000;
 
+    // The number of failures described so far. Beyond `DetailedFailuresMax`, only their codes are recorded.
     private int _failureCount;
 
     public void Reopen(IReadOnlyList<TaskToReopen> tasks)
@@ -55,7 +56,8 @@ internal sealed class TaskReopener(TurnContext turn, RunWriter writes)
         if (resumes) writes.WriteInputs(ClaimedAttempt.Of(cells.Id, reopening.Task, next), NodeId.None, inputs);
     }
 
-    // Only the status has a rescheduled delay's new time. If the delay started again, it would take its original time from the input.
+    // Returns true for a cancelled delay that an operator had rescheduled, which must resume instead of starting again. Only its status has
+    // the new time, and a new start would compute the original time from the input.
     private static bool IsRescheduledDelay(WorkflowCells cells, TaskDefinition task, TaskStatus status) =>
         status.State == TaskState.Cancelled && cells.TargetOf(task.Index, status) is WaitTarget && !task.Arguments.ContainsKey("event")
         && task.Flow.Section == Section.Tasks && task.DependsOn.All(earlier => cells.StatusOf(earlier)?.State == TaskState.Succeeded)

@@ -10,8 +10,8 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>
-/// Repeats a task until its <c>until</c> condition is true. Each round is a generation of the task, and the condition is evaluated in the
-/// turn that receives the round's success. Only the last round stores a result.
+/// Repeats a task until its <c>until</c> condition is true. Each round is a new generation (series of attempts) of the task, and the
+/// condition is evaluated as soon as the round's success arrives. Only the last round stores a result.
 /// </summary>
 internal sealed class UntilLoop(TurnContext turn, RunWriter writes, TaskOutcomeWriter outcomes)
 {
@@ -30,6 +30,8 @@ internal sealed class UntilLoop(TurnContext turn, RunWriter writes, TaskOutcomeW
         if (values.EvaluateCondition("until", until, scope) && values.Failure is null) return true;
         if (values.Failure == FlowCodes.NotHereYet) return null;
         var rounds = round.Generation + 1 - Generations.LastRetry(cells, task.Index, round.Generation);
+
+        // The rounds are counted from the last manual retry.
         var failure = values.Failure ?? (rounds % task.Flow.MaxRounds == 0 ? TooManyRounds(task) : null);
         if (round.State == TaskState.Succeeded || (failure is null && round.State != TaskState.Cancelled))
             StartNextRound(cells, task, round);

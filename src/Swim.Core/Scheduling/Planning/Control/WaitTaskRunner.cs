@@ -72,6 +72,7 @@ internal sealed class WaitTaskRunner(
 
     private void Listen(WorkflowCells cells, TaskDefinition task, TaskStatus status, WaitTarget wait, string name)
     {
+        // Events are stored in the top-level workflow, or in the nearest workflow that a method has called.
         var root = cells.Mailbox!;
         var listeners = root.Run!.Cache.Listeners;
         (listeners.GetValueOrDefault(StableHash.Of(name)) ?? (listeners[StableHash.Of(name)] = [])).Add((cells.Id, task.Index));

@@ -16,6 +16,7 @@ internal sealed class ContinuationPlanner(TurnContext turn, CellStore store, Run
     // The delay before the next check of a parent that is missing, or whose history file could not be read.
     private const long RetryMs = 10_000;
 
+    // For each parent, the state in which its continuations last saw it, and those continuations.
     private readonly Dictionary<WorkflowId, (WorkflowState Seen, SortedSet<WorkflowId> Waiting)> _waitersByParent = [];
 
     /// <summary>
@@ -42,7 +43,8 @@ internal sealed class ContinuationPlanner(TurnContext turn, CellStore store, Run
         if (!cells.AwaitsParent || cells.AwaitedParent is not { Id: var parentId }) return;
         Unregister(cells, parentId);
 
-        // A cancelled successor still starts, so that its code can clean up.
+        // A successor is the next run of a workflow method that has continued as a new run. It starts even if it was cancelled, so that its
+        // code can clean up.
         if (!cells.IsOpen || (cells.Phase != WorkflowPhase.Active && !cells.IsSuccessor)) return;
         if (loads.MustLoad(parentId.Place)) LoadArchivedParent(cells.Id, parentId);
         else if (store.Find(parentId) is { Run: { } run } parent && parent.Submission!.Namespace == cells.Submission!.Namespace)
@@ -99,6 +101,8 @@ internal sealed class ContinuationPlanner(TurnContext turn, CellStore store, Run
     private void LoadArchivedParent(WorkflowId id, WorkflowId parent)
     {
         replans.AddAfter(RetryMs, id, ReplanQueue.ParentIndex);
+
+        // `Place` is the hash by which the archive finds a workflow. No input is waiting for this load, so its size is 0.
         loads.TryLoad([parent.Place], 0, isRead =>
         {
             if (isRead) replans.AddNow(id);

@@ -47,6 +47,8 @@ internal sealed class FailureReporter(CellStore store, RunWriter writes, ReplanQ
         if (LimitOf(options, failure) is { } limit) document["tasks"]![0]!["concurrency"] = CanonicalScheduling.Of([limit], rates: false);
         var definition = CanonicalJson.Write(document);
         var input = CanonicalJson.Write(failure);
+
+        // A workflow's placement hash (its place) selects its bucket, and this one selects the failed workflow's bucket.
         var place = Buckets.InSameBucket(cells.Id.Place, StableHash.Of(key, cells.Created.Value));
         return new SubmitCommand(
             WorkflowId.FromRandom(place, definition, input), submission.Namespace, key, definition, input, submission.Ack)
@@ -73,7 +75,9 @@ internal sealed class FailureReporter(CellStore store, RunWriter writes, ReplanQ
         };
     }
 
-    // The header is "MAX NAME" or "MAX NAME MEMBER". Any client can set it, and an invalid one must not make the report unreadable.
+    // Returns the concurrency limit for the failure handler, or null. The header is "MAX NAME" or "MAX NAME MEMBER", where MEMBER is the
+    // field of the failure that gets a separate limit for each value, or "*" for all fields. Any client can set the header, and an invalid
+    // one must not make the report unreadable.
     private static Limit? LimitOf(SubmissionOptions options, JsonObject failure)
     {
         if (options.Headers.IsEmpty || JsonDocumentReader.Read(options.Headers.Span).Root is not { } headers) return null;

@@ -13,6 +13,8 @@ internal sealed class Breaker(BreakerRule rule, Action<BreakerState> onTransitio
 {
     // Counts consecutive failures while the breaker is closed, and consecutive successes while it is half-open.
     private int _consecutiveCount;
+
+    // How long the breaker last blocked first attempts and retries. Each pause doubles from there.
     private TimeSpan _firstAttemptPause = rule.Reset;
     private TimeSpan _retryPause = rule.Reset;
 

@@ -5,8 +5,9 @@ using Swim.Core.Replication;
 namespace Swim.Core.Planning.Health;
 
 /// <summary>
-/// Holds one planner's circuit breakers and the tasks that they block. Each planner has its own breakers, in memory only, so checking a
-/// breaker needs no message. Design: docs/internals/execution.md.
+/// Holds one planner's circuit breakers and the tasks that they block. After a pause, an open breaker lets one task through, called the
+/// probe, to test the service. Each planner has its own breakers, in memory only, so checking a breaker needs no message. Design:
+/// docs/internals/execution.md.
 /// </summary>
 internal sealed class CircuitBreakerTable(TurnContext turn, DeadlineQueue timers)
 {
@@ -50,7 +51,8 @@ internal sealed class CircuitBreakerTable(TurnContext turn, DeadlineQueue timers
         var era = claimedUnder.Breaker.OnClaimed(turn.Now);
         return health =>
         {
-            // An attempt that hangs can outlast the expiry of its breaker. Its failure must then count against the new breaker.
+            // An attempt that hangs can outlast the expiry of its breaker. Its failure must then count against the new breaker, whose eras
+            // (the periods between its transitions) start at 0.
             if (FindOrCreate(claimedUnder.Name) is not { } entry) return;
             entry.Breaker.OnEnded(turn.Now, entry == claimedUnder ? era : 0, health, isRetry: attempt > 1);
             Wake(entry);

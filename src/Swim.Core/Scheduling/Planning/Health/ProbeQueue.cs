@@ -3,8 +3,9 @@ using Swim.Core.Planning.Queue;
 namespace Swim.Core.Planning.Health;
 
 /// <summary>
-/// The tasks that one circuit breaker is blocking, and the choice of its next probe. A breaker can't tell an outage from a bad input, so it
-/// prefers the tasks with the fewest attempts, which are the least likely to have a bad input.
+/// The tasks that one circuit breaker is blocking, and the choice of its next probe, the one task that is let through to test the service.
+/// A breaker can't tell an outage from a bad input, so it prefers the tasks with the fewest attempts, which are the least likely to have a
+/// bad input.
 /// </summary>
 internal sealed class ProbeQueue
 {

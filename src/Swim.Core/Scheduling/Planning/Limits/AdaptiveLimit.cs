@@ -11,6 +11,8 @@ internal sealed class AdaptiveLimit
     private const double InitialLimit = 4, DecreaseFactor = 0.7;
 
     private double _limit = InitialLimit;
+
+    // The limit grows by one for each success until the first failure, and afterward by about one for each full window of successes.
     private bool _hasFailed;
 
     /// <summary>

@@ -75,6 +75,8 @@ internal sealed class KeyedSemaphore<TItem, TLine>(TimeSpan aging)
     {
         public TLine Line => line;
         public int Max => max;
+
+        // A unique name, which keeps the fairness accounting of each line separate.
         public string Name => $"{number}";
         public HashSet<TItem> Admitted { get; } = [];
     }

@@ -11,8 +11,8 @@ namespace Swim.Core.Planning.Limits;
 
 /// <summary>
 /// The planner's side of concurrency and rate limits. It keeps a ready task out of the ready queue until the task has passed, in this
-/// order, its workflow's <c>max_concurrency</c>, a permit for each concurrency key and rate limit, and its trial if it is suspected of
-/// crashing its process. It is only in memory, and a new planner rebuilds it from the cells.
+/// order, its workflow's <c>max_concurrency</c>, a permit for each concurrency key and rate limit, and <c>TrialGate</c>, which keeps tasks
+/// that are suspected of crashing their process apart. It is only in memory, and a new planner rebuilds it from the cells.
 /// </summary>
 /// <remarks>
 /// Each limit has one owner in the cluster, which grants its permits as leases. A permit goes through these steps:
@@ -44,8 +44,9 @@ namespace Swim.Core.Planning.Limits;
 /// </remarks>
 internal sealed class LimitGate(TurnContext turn, CellStore store)
 {
-    // To bound the traffic, a limit's owner only hears of RequestingMax waiting tasks of each kind. No more permits are requested while
-    // AwaitingSlotMax tasks of a slot class are waiting only for a slot.
+    // To bound the traffic, at most `RequestingMax` tasks of each kind (the key of `_requesting`) wait at a limit's owner. Fairness keys
+    // are hashed into `FairnessClasses` kinds. No more permits are requested while `AwaitingSlotMax` tasks of a slot class are waiting only
+    // for a slot. That constant also caps the requests per turn, and the throttled tasks that have a request.
     private const int RequestingMax = 32;
     private const int FairnessClasses = 64;
     private const int AwaitingSlotMax = 1_024;
@@ -55,8 +56,8 @@ internal sealed class LimitGate(TurnContext turn, CellStore store)
     private readonly KeyedSemaphore<PermitRequest, (LimitKey, OnLimit, SlotClass, ulong)> _requesting = new(turn.Settings.Aging);
     private readonly KeyedSemaphore<PermitRequest, SlotClass> _awaitingSlot = new(turn.Settings.Aging);
 
-    // A request's memory is accounted for only if its task has limits of its own. So only the first tasks of a throttled backlog get a
-    // request.
+    // A throttle is a rate limit that an operator has put on a pool or handler. The memory of a `PermitRequest` is accounted for only if
+    // its task has limits of its own, so only the first tasks of a throttled backlog get a request.
     private readonly KeyedSemaphore<ThrottledTask, (string Namespace, TaskNeed Need)> _throttled = new(turn.Settings.Aging);
 
     private readonly PermitTable _permits = new(turn);
@@ -99,6 +100,8 @@ internal sealed class LimitGate(TurnContext turn, CellStore store)
         _trials.OnClaimed(cells, task);
         _throttled.Leave(new(new TaskRef(cells.Id, task.Index)));
         var existing = Find(new TaskRef(cells.Id, task.Index), generation, attempt);
+
+        // There is nothing to do if the start is already recorded, or if the task has neither a request nor limits.
         if (existing?.HasStarted ?? !IsLimited(cells, task)) return;
         var request = existing ?? Open(cells, new ResolvedTaskOptions(cells, task, turn.Now), generation, attempt);
         (request.HasStarted, request.HasPassedMaxConcurrency) = (true, true);
@@ -183,6 +186,8 @@ internal sealed class LimitGate(TurnContext turn, CellStore store)
         while (!PostponesRequests && _requestsThisTurn < AwaitingSlotMax && _requesting.TakeAdmitted() is { } requesting)
         {
             _requestsThisTurn++;
+
+            // A task's first permit is requested only after `_awaitingSlot` has admitted the task, in the loop below.
             if (requesting.Permits.Count == 0)
                 _awaitingSlot.Enter(requesting, SlotClassOf(requesting), AwaitingSlotMax, requesting.Options.Precedence);
             else _permits.Request(requesting, requesting.AwaitedLimit!);
@@ -257,6 +262,7 @@ internal sealed class LimitGate(TurnContext turn, CellStore store)
         return options.Throttles.Length == 0 || _throttled.IsAdmitted(task);
     }
 
+    // An unfinished task that is dropped here now belongs to another planner.
     private bool IsHandedOver(TaskRef task) => store.Find(task.Workflow)?.Run?[task.Task].IsTerminal() != true;
 
     private PermitRequest? Find(TaskRef task, int generation, int attempt) =>
@@ -337,7 +343,8 @@ internal sealed class LimitGate(TurnContext turn, CellStore store)
         RequestNextPermit(request);
     }
 
-    // Tasks of one class compete for the same slots with the same priority.
+    // Tasks of one class compete for the same slots with the same priority. `BoundTo` is the affinity hash of a task that must run near its
+    // home node, and otherwise null.
     private readonly record struct SlotClass(TaskNeed Need, Priority Priority, ulong? BoundTo);
 
     private sealed record ThrottledTask(TaskRef Task);

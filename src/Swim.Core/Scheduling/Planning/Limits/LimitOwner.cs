@@ -107,7 +107,9 @@ internal sealed class LimitOwner(TurnContext turn)
         return request.Step == PermitStep.Release ? null : Add(new PermitLease(limit, planner, request));
     }
 
-    // If another planner was already granted a start of the same attempt, it is charged only once, because only one of the two claims wins.
+    // Returns true if the request takes the place of the attempt's existing lease. Within one planner, the later ticket wins. Another
+    // planner, as after a takeover, replaces a lease by reporting a start, or by wanting a permit that is ungranted or only counts toward a
+    // rate. The attempt is then charged only once, because only one of the two claims wins.
     private static bool Replaces(NodeId planner, PermitAsk request, PermitLease existing) => existing.Planner == planner
         ? request.Id.Ticket >= existing.Ask.Id.Ticket
         : request.Step == PermitStep.Hold || (request.Step == PermitStep.Want && (!existing.IsGranted || existing.IsChargedToRate));
@@ -137,6 +139,8 @@ internal sealed class LimitOwner(TurnContext turn)
 
         // The attempt is already running, so it counts even if that exceeds the limit.
         if (request.Step == PermitStep.Hold) Grant(lease);
+
+        // `Left` is how much longer a started attempt counts against a rate limit.
         if (request.Left > TimeSpan.Zero) ChargeRate(lease, request.Left);
     }
 

@@ -16,6 +16,8 @@ internal sealed class LimitOwnerLease(TurnContext turn)
     // The views of the cluster from the last lease period, each with the time at which the permits granted under it have expired.
     private readonly Queue<(Placement Placement, long UntilTicks)> _previousPlacements = [];
     private Placement? _placement;
+
+    // The time of the last update. A long gap since then means that this node has stalled.
     private long _lastTicks;
 
     /// <summary>The time until which this node may lack some planners' requests, because it has just started or stalled.</summary>
@@ -40,6 +42,8 @@ internal sealed class LimitOwnerLease(TurnContext turn)
     public long? GrantsFrom(LimitKey key)
     {
         if (key.OwnerIn(turn.Placement) != turn.Self) return null;
+
+        // A node that is alone has no previous owner to wait for.
         if (!turn.Placement.OtherHolders.Any()) return long.MinValue;
         return _previousPlacements.Where(entry => key.OwnerIn(entry.Placement) != turn.Self).Select(static entry => entry.UntilTicks)
             .Append(RecoveryUntilTicks).Max();

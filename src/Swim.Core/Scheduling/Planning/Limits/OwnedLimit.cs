@@ -51,6 +51,7 @@ internal sealed class PermitLease(OwnedLimit limit, NodeId planner, PermitAsk as
 
     public NodeId Planner => planner;
 
+    /// <summary>The planner's request that created this lease.</summary>
     public PermitAsk Ask => ask;
 
     /// <summary>
@@ -62,6 +63,7 @@ internal sealed class PermitLease(OwnedLimit limit, NodeId planner, PermitAsk as
     /// <summary>When the latest request was sent, by the planner's monotonic clock.</summary>
     public long RequestSentTicks { get; set; } = long.MinValue;
 
+    /// <summary>The time at which the lease expires unless it is renewed.</summary>
     public long UntilTicks { get; set; }
 
     /// <summary>True if the attempt has started, and counts against a rate limit until <c>UntilTicks</c>.</summary>
@@ -75,5 +77,6 @@ internal sealed class PermitLease(OwnedLimit limit, NodeId planner, PermitAsk as
 
     public bool IsGranted => limit.Holders.Contains(this);
 
+    /// <summary>False once the lease has been released, rejected, replaced or removed on expiry.</summary>
     public bool IsOpen => limit.Leases.GetValueOrDefault(ask.Id.Attempt) == this;
 }

@@ -8,8 +8,8 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Limits;
 
 /// <summary>
-/// Tracks one attempt's way through the limits of its task, from its first request for a permit until the attempt finishes.
-/// <c>LimitGate</c> and <c>TrialGate</c> keep one for each attempt that has limits.
+/// Tracks one attempt's way through the concurrency and rate limits of its task, from its first request for a permit until the attempt
+/// finishes. <c>LimitGate</c> and <c>TrialGate</c> keep one for each attempt that has limits.
 /// </summary>
 internal sealed class PermitRequest(WorkflowCells cells, ResolvedTaskOptions options, int generation, int attempt)
 {
@@ -31,6 +31,7 @@ internal sealed class PermitRequest(WorkflowCells cells, ResolvedTaskOptions opt
     /// <summary>True once the workflow's <c>max_concurrency</c> has admitted the attempt.</summary>
     public bool HasPassedMaxConcurrency { get; set; }
 
+    /// <summary>True once the attempt has been claimed.</summary>
     public bool HasStarted { get; set; }
 
     /// <summary>The attempt's outcome, which adaptive limits learn from.</summary>
@@ -65,6 +66,7 @@ internal sealed class Permit(PermitRequest request, Limit limit, PermitAsk ask)
 
     public Limit Limit => limit;
 
+    /// <summary>The message that is repeated to the limit's owner to renew the permit.</summary>
     public PermitAsk Ask { get; set; } = ask;
 
     public bool IsGranted { get; set; }

@@ -17,12 +17,15 @@ internal sealed class PermitTable(TurnContext turn)
     private const int SlowRenewalFactor = 3;
     private static readonly TimeSpan RenewPeriod = TimeSpan.FromSeconds(1);
 
+    // A ticket is the number that identifies one request of this planner.
     private readonly Dictionary<ulong, Permit> _permitsByTicket = [];
 
     // The starts that still count against a rate limit. They are repeated only to an owner that hasn't confirmed them.
     private readonly Dictionary<ulong, RateStart> _rateStarts = [];
     private readonly Dictionary<LimitKey, (string Why, long Ticks)> _waitReasons = [];
     private readonly List<PermitAsk> _unsent = [];
+
+    // The releases since the last periodic repeat, each of which is sent once more.
     private readonly List<PermitAsk> _released = [];
     private readonly PriorityQueue<ulong, long> _renewals = new();
     private ulong _lastTicket;
@@ -134,6 +137,9 @@ internal sealed class PermitTable(TurnContext turn)
 
     private sealed record RateStart(PermitAsk Ask, long Ticks)
     {
+        /// <summary>
+        /// The owner, with its epoch, that has acknowledged the start. A different or restarted owner must be told again.
+        /// </summary>
         public (NodeId, ulong) ConfirmedBy { get; set; }
     }
 }

@@ -10,8 +10,9 @@ namespace Swim.Core.Planning.Limits;
 
 /// <summary>
 /// Lets only one task in the cluster at a time run on trial. A task needs a trial if it is suspected of crashing its process (see
-/// <see cref="LossRecord"/>). A trial is the single permit of a built-in concurrency key. A task that survives its trial releases the
-/// permit and keeps running. This state is only in memory, and a new planner rebuilds it from the cells.
+/// <see cref="LossRecord"/>). No other suspect starts during the trial, so a crash can be blamed on that task. A trial is the single permit
+/// of a built-in concurrency key. A task that survives its trial releases the permit and keeps running. This state is only in memory, and a
+/// new planner rebuilds it from the cells.
 /// </summary>
 internal sealed class TrialGate(TurnContext turn)
 {
@@ -57,6 +58,8 @@ internal sealed class TrialGate(TurnContext turn)
         if (!cells.MayHave(CellKind.AttemptEnd) || cells.StatusOf(task.Index) is not { } status) return;
         var taskRef = new TaskRef(cells.Id, task.Index);
         var record = LossRecord.Of(cells, task.Index, status.Generation);
+
+        // A claim's token is its timestamp.
         var remaining = record.TrialLeft(
             new HlcTimestamp(ClaimedAttempt.Of(cells.Id, task.Index, status).Token).PhysicalMs, turn.Now.WallMs);
         if (remaining == TimeSpan.Zero) return;

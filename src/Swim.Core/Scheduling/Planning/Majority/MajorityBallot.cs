@@ -5,8 +5,9 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Planning.Majority;
 
 /// <summary>
-/// Counts the votes for one attempt's lease in a workflow with <c>consistency: majority</c>. The first round acquires the lease, and each
-/// later round renews it. A round is won when most of the counted voters have granted the lease.
+/// Counts the votes for one attempt's lease in a workflow with <c>consistency: majority</c>. The voters are the workflow's owners at its
+/// submission, and the attempt may run only while it has the lease. The first round acquires the lease, and each later round renews it. A
+/// round is won when most of the counted voters have granted the lease.
 /// </summary>
 internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> voters, Placement placement)
 {
@@ -56,7 +57,10 @@ internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> vo
         _rejected.Clear();
     }
 
-    /// <summary>Creates the request to send to each voter in <see cref="Counted"/>.</summary>
+    /// <summary>
+    /// Creates the request to send to each voter in <see cref="Counted"/>. <c>ended</c> has the tokens of earlier attempts that are known
+    /// to have stopped.
+    /// </summary>
     public AskedLease CreateRequest(Placement placement, IReadOnlyList<ulong> ended) =>
         new(attempt, ended, voters, MajorityVoter.CountingOf(placement, voters));
 

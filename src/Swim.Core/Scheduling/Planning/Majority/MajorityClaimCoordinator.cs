@@ -234,6 +234,7 @@ internal sealed class MajorityClaimCoordinator(
     private bool IsUsable(SlotSource slot) =>
         turn.Placement.TakesTasks(slot.Executor) && turn.Placement.EpochOf(slot.Executor) == slot.Epoch;
 
+    // Returns true if most home owners have this node's writes to the workflow on disk, up to the write with the number `seq`.
     private bool IsOnMajority(WorkflowId workflow, ulong seq)
     {
         var bucket = Buckets.BucketOf(workflow.Place);

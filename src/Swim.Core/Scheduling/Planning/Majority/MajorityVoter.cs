@@ -26,11 +26,17 @@ internal sealed class MajorityVoter(TurnContext turn, CellStore store, ClockMoni
 
     private static readonly TimeSpan SweepPeriod = TimeSpan.FromSeconds(1);
     private readonly SortedDictionary<(WorkflowId Workflow, int Task, int Generation), (ulong Token, long UntilTicks)> _leases = [];
+
+    // When this node learned that each member had left or come back. An entry is kept for one lease.
     private readonly SortedDictionary<NodeId, long> _membershipChangeTicks = [];
     private readonly SortedSet<NodeId> _departed = [];
+
+    // When this node first heard of each voter that isn't in its member list.
     private readonly SortedDictionary<NodeId, long> _unknownSinceTicks = [];
     private Now _started;
     private bool _isStarted;
+
+    // True if this node has never run before, so it can't have forgotten any vote.
     private bool _isFirstStart;
     private ulong _epoch;
     private long _nextSweepTicks;
@@ -64,6 +70,7 @@ internal sealed class MajorityVoter(TurnContext turn, CellStore store, ClockMoni
         }
         else
         {
+            // A new node has no writer ID yet, an undamaged store, and its first epoch.
             _isFirstStart = store.Writer == 0 && !store.IsDamaged && turn.Placement.Epoch == 1;
         }
 

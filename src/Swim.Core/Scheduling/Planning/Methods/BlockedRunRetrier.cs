@@ -10,8 +10,9 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Core.Planning.Methods;
 
 /// <summary>
-/// Retries blocked runs of workflow methods before their backoff has elapsed. A run is blocked when its last decision failed. It is retried
-/// early after a cancellation, and when the workers change, because a deployment may have fixed its code.
+/// Retries blocked runs of workflow methods before their backoff has elapsed. A run is blocked when its last attempt to run the method's
+/// code (a decision) failed. It is retried early after a cancellation, and when the workers change, because a deployment may have fixed its
+/// code.
 /// </summary>
 internal sealed class BlockedRunRetrier(TurnContext turn, CellStore store, SlotOfferTable offers, ReplanQueue replans)
 {
@@ -30,6 +31,8 @@ internal sealed class BlockedRunRetrier(TurnContext turn, CellStore store, SlotO
     public bool ShouldRetryEarly(WorkflowCells root, MethodRun method, TaskStatus status)
     {
         if (method.BlockReason is not { } block) return false;
+
+        // Setting `CancelFirstGeneration` makes the next attempt deliver the cancellation ahead of the input on which the run is blocked.
         var hasNewCancel = method.IsCancelPending && method.CancelFirstGeneration != status.Generation;
         if (hasNewCancel) method.CancelFirstGeneration = status.Generation;
         if (status.Detail.RetryAtUnixMs <= turn.Now.WallMs) return false;

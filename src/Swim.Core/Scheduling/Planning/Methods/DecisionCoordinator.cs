@@ -14,8 +14,8 @@ namespace Swim.Core.Planning.Methods;
 
 /// <summary>
 /// Builds the request for each attempt of a workflow method, and appends the method's response to its journal. Such an exchange is a
-/// decision: the method receives what has happened since its last decision, and returns what to start next. <c>MethodPlanner</c> describes
-/// the protocol.
+/// decision: the method receives what has happened since its last decision, and returns what to start next. A planner may append only
+/// during its term, a period of leadership that a quorum of the run's owners has confirmed. <c>MethodPlanner</c> describes the protocol.
 /// </summary>
 internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, RunWriter writes, Proposer proposer, SlotOfferTable offers)
 {
@@ -26,7 +26,9 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
     private readonly MethodStatusWriter _statuses = new(turn, writes);
     private readonly StepDefinitionCache _definitions = new();
 
-    /// <summary>The arguments in every dispatch. The method receives its real arguments with its first input.</summary>
+    /// <summary>
+    /// The arguments in every dispatch of a workflow method. The method receives its real arguments with its first input.
+    /// </summary>
     public static byte[] NoArguments => [.. "{}"u8];
 
     /// <summary>Adds the decision request to the dispatch of an attempt that has just been claimed in an open term.</summary>
@@ -51,8 +53,8 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
     }
 
     /// <summary>
-    /// Appends the method's response, but only if this planner made the request and still holds the same term. Otherwise, the decision is
-    /// requested again.
+    /// Appends the method's response, but only if this planner made the request, still holds the same term, and has no uncommitted entry
+    /// (<c>PendingTailSerial</c>). Otherwise, the decision is requested again.
     /// </summary>
     public void Commit(WorkflowCells root, AttemptEnded ended)
     {
@@ -116,7 +118,7 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
         proposer.Append(leadership, IdOf(writes.NextTimestamp().Value), writes.WriteChunks(root.Id, retry.Encode()), keptEntry);
     }
 
-    // Returns true if the method finished because a poll found nothing, but an event has been stored since.
+    // Returns true if the method finished because a poll (a wait with a zero timeout) found no event, but an event has been stored since.
     private static bool MissesEvent(Journal journal, DecisionRequest request, DecisionAnswer? answer) =>
         answer?.Commands is [.., { EndsRun: true }] && request.Inputs.Any(input =>
             input.Kind == InputKind.Due && journal.FindStep(input.Step) is { } wait && journal.Inbox.HasEventFor(wait));
@@ -145,7 +147,8 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
             return new(DecisionValidator.Invalid,
                 $"{root.Method!.Task.Tool} has answered as a handler does: register it as a workflow method.", false);
 
-        // A stop that is stored before the final decision ends the whole chain, even if the method ignores it.
+        // A chain is a series of runs, each of which continues as the next. A stop that is stored before the final decision ends the whole
+        // chain, even if the method ignores it. So the last two commands, which continue and return, are replaced.
         if (root.Phase != WorkflowPhase.Active && answer.ContinuesAsNew)
             answer = answer with { Commands = [.. answer.Commands.SkipLast(2), new DecisionCommand(CommandKind.Cancelled)] };
         var validator = new DecisionValidator(store, _definitions, root, request, answer);

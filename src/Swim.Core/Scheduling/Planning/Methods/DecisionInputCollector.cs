@@ -24,6 +24,7 @@ internal sealed class DecisionInputCollector(WorkflowCells root, Journal journal
     private const int CountMax = 1_000;
     private const int BytesOfInput = 32;
 
+    // The maximum number of inputs for the first, second, third and any later attempt of one decision.
     private static readonly int[] CountsByAttempt = [CountMax, 100, 10, 1];
 
     /// <summary>The time that the method sees in its next decision.</summary>
@@ -143,6 +144,7 @@ internal sealed class DecisionInputCollector(WorkflowCells root, Journal journal
             return null;
         }
 
+        // A call's child workflow has a single task, whose result is the call's result.
         if (child.Phase != WorkflowPhase.RollingBack && child.ResultOf(0) is { Length: <= WorkflowLimits.ResultBytesMax } result)
             return new(InputKind.Succeeded, step.Number) { Json = result };
         var failure = FailureOf(child);

@@ -22,8 +22,12 @@ internal sealed class DecisionValidator(
     public const string TooLargeRemedy = "Use ContinueAs to continue in a new run.";
 
     private readonly Journal _journal = root.Method!.Journal;
+
+    // The steps (calls and waits) that this decision's inputs complete, or that its commands have cancelled so far.
     private readonly HashSet<int> _closedSteps = [.. request.Inputs.Select(static input => input.Step)];
     private readonly Dictionary<string, int> _newWaitsByName = [];
+
+    // The child's definition for each document of the response. It is empty until a command has used that document.
     private readonly byte[][] _childDefinitions = [.. answer.Documents.Select(static _ => Array.Empty<byte>())];
     private int _openedSteps;
 

@@ -13,16 +13,20 @@ namespace Swim.Core.Planning.Methods;
 /// <summary>
 /// Implements continue-as-new: it hands a workflow method's run over to its successor, once the decision to continue is committed. It
 /// writes the successor, copies the unreceived signals, and waits until a quorum has those writes. It then links the two runs, and waits
-/// for a quorum again. Design: docs/internals/entities.md.
+/// for a quorum again. The linked runs form a chain, whose first run points to the newest. Design: docs/internals/entities.md.
 /// </summary>
-/// <remarks>A handover ignores the limits for new work. Otherwise, a full node would stall every entity, and could archive none.</remarks>
+/// <remarks>
+/// A handover ignores the limits for new work. Otherwise, a full node would stall every long-lived method (entity), and could archive none
+/// of their runs.
+/// </remarks>
 internal sealed class HandoverCoordinator(CellStore store, RunWriter writes, Proposer proposer, ReplanQueue replans, ArchiveLoader loads)
 {
     // After this many failed reads of a history file, the chain continues without updating its first run.
     private const int FailedReadsMax = 4;
 
     /// <summary>
-    /// Performs the next step of the handover. The open term guarantees that this node has every signal that was acknowledged.
+    /// Performs the next step of the handover. The caller leads the run in a term that a quorum has confirmed, which guarantees that this
+    /// node has every signal that was acknowledged.
     /// </summary>
     public void Advance(Leadership leadership)
     {
@@ -66,6 +70,7 @@ internal sealed class HandoverCoordinator(CellStore store, RunWriter writes, Pro
         };
     }
 
+    // Starts to load the workflows with these placement hashes if they are archived, and returns true until that is done.
     private bool MustWaitForArchive(WorkflowCells run, Handover handover, ulong[] places)
     {
         if (handover.FailedReads == FailedReadsMax || !Array.Exists(places, loads.MustLoad)) return false;
@@ -87,6 +92,8 @@ internal sealed class HandoverCoordinator(CellStore store, RunWriter writes, Pro
     private void WriteSuccessor(WorkflowCells run, WorkflowId id)
     {
         var stored = StoredDecision.Of(run, run.Method!.Journal.Decisions[^1]);
+
+        // The final decision ends with the commands to continue and to return.
         var command = stored.Decision.Commands[^2];
         if (stored.Documents.ElementAtOrDefault(command.Document) is not { } definition) return;
         var submission = run.Submission!;

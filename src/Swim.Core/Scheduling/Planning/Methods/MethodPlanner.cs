@@ -13,8 +13,10 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Methods;
 
 /// <summary>
-/// The part of the planner that runs workflow methods. It carries out a run's committed decisions, and determines when the next decision is
-/// due. Every write causes the run to be planned again, so each call performs only one action. Design: docs/internals/workflow-methods.md.
+/// The part of the planner that runs workflow methods, which are workflows written as code. Each time that a worker runs the code, it makes
+/// a decision: it receives new inputs, and returns the calls and waits (steps) to start. This class carries out a run's committed
+/// decisions, and determines when the next decision is due. Every write causes the run to be planned again, so each call performs only one
+/// action. Design: docs/internals/workflow-methods.md.
 /// </summary>
 /// <remarks>
 /// A method is one task that runs many times. Each attempt makes one decision, and the run's owners agree on the journal of decisions by
@@ -56,16 +58,32 @@ internal sealed class MethodPlanner(
     private enum NextAction
     {
         None,
+
+        /// <summary>The journal has forked: two conflicting branches were committed, for example after disks were lost.</summary>
         AwaitForcedCancel,
+
+        /// <summary>Another run with the same idempotency key has started, so this run is cancelled.</summary>
         YieldKey,
+
+        /// <summary>Committed journal entries are missing on this node.</summary>
         CatchUp,
+
+        /// <summary>Appends a manual retry, or a cancellation that doesn't run the method's code.</summary>
         RewindOrCancel,
         AdvanceSteps,
         Sleep,
+
+        /// <summary>New inputs are waiting, so the method's task becomes pending.</summary>
         RequestDecision,
+
+        /// <summary>A decision is already requested, and <c>Planner</c> claims or monitors its attempt.</summary>
         RunAttempt,
+
+        /// <summary>Replaces an attempt whose response couldn't be stored, or cuts a blocked run's backoff short.</summary>
         RepeatAttempt,
         MarkWaiting,
+
+        /// <summary>Creates the run that this run continues as.</summary>
         HandOver,
         Finish,
     }
@@ -75,7 +93,8 @@ internal sealed class MethodPlanner(
     /// </summary>
     public bool AdvanceTask(WorkflowCells root, RunState run, TaskDefinition task)
     {
-        // Cancelling the delay before a method finishes the run, so that must wait until a quorum has confirmed the cancellation.
+        // The only other task of a run is the delay before the method. Cancelling that delay finishes the run, so it must wait until a
+        // quorum has confirmed the cancellation.
         if (!task.IsReplayed)
             return run[task.Index].IsTerminal() || !run.MustStop(task) || root.HasLostKey
                 || proposer.EnsureLeadership(root)?.IsIdle == true;
@@ -93,7 +112,8 @@ internal sealed class MethodPlanner(
         if (action == NextAction.RunAttempt) return true;
         Perform(action, root, method, status);
 
-        // A signal appends an empty entry to a run that is just starting. That must not cost the run its first attempt.
+        // The pending request is discarded, except for a run's first request (`After` is 0) when there is nothing to do. A signal appends
+        // an empty entry to a run that is just starting, which must not cost the run its first attempt.
         if (action != NextAction.None || method.RequestedDecision?.Request.After != 0) method.RequestedDecision = null;
         return false;
     }
@@ -119,7 +139,8 @@ internal sealed class MethodPlanner(
             return;
         }
 
-        // A signal with a misspelled name would be copied from run to run forever.
+        // A signal with a misspelled name would be copied from run to run forever. So this reports the signals that are older than the run
+        // (subkey C is the timestamp), and whose name the run never awaited (subkey A is its hash).
         var awaited = journal.Steps.Where(static step => step.AwaitsEvent).Select(static wait => StableHash.Of(wait.Name)).ToHashSet();
         var ignored = inbox.Unreceived.Where(cell => cell.Key.Subkey.C < ended.Created.Value && !awaited.Contains(cell.Key.Subkey.A));
         if (ignored.ToList() is [var first, ..] all) turn.Outbox.Notify(new SignalsPassedOver(successor, all.Count, NameOf(first)));
@@ -158,6 +179,7 @@ internal sealed class MethodPlanner(
             replans.AddNow(child.Id);
     }
 
+    // Replans the children that `QuorumClaims.MustWait` has held, once this node has a term and no cancellation is pending.
     private void ReleaseHeld(WorkflowCells root, MethodRun method)
     {
         if (method.BlockedWorkflows.Count == 0 || (root.IsOpen && (method.IsCancelPending || proposer.EnsureLeadership(root) is null)))
@@ -184,7 +206,8 @@ internal sealed class MethodPlanner(
         return isUnstarted && !EndsWithoutCode(root, method) && !root.Run!.IsReady(method.Task) ? NextAction.None : NextAction.AdvanceSteps;
     }
 
-    // A successor has the state of its chain, so it runs its code and can clean up, unless that code can't even start.
+    // A successor (a run that an earlier run has continued as) has inherited state, so it runs its code and can clean up, unless that code
+    // can't even start.
     private static bool EndsWithoutCode(WorkflowCells root, MethodRun method) =>
         method.Journal.Decisions.Count == 0 && root.Phase != WorkflowPhase.Active && (!root.IsSuccessor || method.BlockReason is not null);
 
@@ -198,6 +221,8 @@ internal sealed class MethodPlanner(
         var isDue = journal.FinalCommand is null
             ? new DecisionInputCollector(root, journal, turn.Now.WallMs).HasAny
             : work.IsDone || mustHandOver;
+
+        // `Chain.Head` is the newest stored entry, which may be uncommitted. If it differs from `Tail`, a term is needed to settle it.
         if (!isDue && MethodStatusWriter.IsWaiting(method, status) && method.Chain.Head == journal.Tail) return NextAction.Sleep;
         if (EndsWithoutCode(root, method)) return NextAction.RewindOrCancel;
         if (TryGetLeadership(root, journal) is not { } leadership) return NextAction.None;
@@ -247,7 +272,8 @@ internal sealed class MethodPlanner(
         return proposer.EnsureLeadership(root) is { PendingTailSerial: null } leadership && leadership.Tail == tail ? leadership : null;
     }
 
-    // The inputs that were sent to an attempt of another term are no longer known, so its answer couldn't be stored.
+    // Returns true for a running attempt that another planner or term requested. The inputs that it received are no longer known, so its
+    // response couldn't be stored.
     private bool IsOrphaned(Leadership leadership, MethodRun method, TaskStatus status) =>
         status.State is TaskState.Claimed or TaskState.Running
         && (method.RequestedDecision?.Attempt, method.RequestedDecision?.Term) != (ClaimedAttempt.Of(leadership.Root.Id, method.Task.Index,

@@ -10,9 +10,10 @@ using Swim.Core.Runs.Journals;
 namespace Swim.Core.Planning.Methods;
 
 /// <summary>
-/// Writes the status of a workflow method's task. After n committed decisions, the task waits in generation 2n - 1, and runs its next
-/// decision or finishes in generation 2n. A higher generation wins every merge, so a status from a planner that is behind can't replace a
-/// later one.
+/// Writes the status of the task that runs a workflow method. The method alternates between waiting for inputs and making a decision, which
+/// is one attempt of the task. With n as <c>Journal.Rounds</c> (the committed decisions, plus two for each manual retry), the task waits in
+/// generation 2n - 1, and runs its next decision or finishes in generation 2n. A higher generation wins every merge, so a status from a
+/// planner that is behind can't replace a later one.
 /// </summary>
 internal sealed class MethodStatusWriter(TurnContext turn, RunWriter writes)
 {
@@ -20,17 +21,26 @@ internal sealed class MethodStatusWriter(TurnContext turn, RunWriter writes)
     private const long LongestBackoffMs = 3_600_000;
     private const int DoublingsMax = 12;
 
-    /// <summary>Returns true if the status already requests the decision that follows the committed ones.</summary>
+    /// <summary>
+    /// Returns true if the status already requests the decision that follows the committed ones, and this node hasn't stored a decision for
+    /// that generation yet.
+    /// </summary>
     public static bool IsRequestingDecision(MethodRun method, TaskStatus? status) =>
         status?.IsControl != true && (status?.Generation ?? 0) >= DecisionGenerationOf(method)
             && (status?.Generation ?? 0) != method.DecidedGeneration;
 
+    /// <summary>Returns true if the status is the one that <c>MarkWaiting</c> writes after the committed decisions.</summary>
     public static bool IsWaiting(MethodRun method, TaskStatus? status) =>
         status is { IsControl: true } && status.Generation >= DecisionGenerationOf(method) - 1;
 
+    /// <summary>Makes the task pending in a new generation, with no attempt yet.</summary>
     public void RequestDecision(WorkflowCells root) =>
         Write(root, NextGeneration(root, DecisionGenerationOf(root.Method!)), TaskState.Pending, 0, TaskStatusDetail.Empty);
 
+    /// <summary>
+    /// Shows the task as RUNNING, in attempt 1, while the method waits. A status with a start time but no executor is what <c>IsControl</c>
+    /// recognizes.
+    /// </summary>
     public void MarkWaiting(WorkflowCells root)
     {
         var detail = TaskStatusDetail.Empty with { StartedUnixMs = turn.Now.WallMs };
@@ -45,8 +55,8 @@ internal sealed class MethodStatusWriter(TurnContext turn, RunWriter writes)
     }
 
     /// <summary>
-    /// Blocks the run after a failed decision, and returns the delay before the retry. Only the status is written, because the failure may
-    /// repeat for months.
+    /// Blocks the run after a failed decision, and returns the delay before the retry. Unlike other failures, this writes no record of the
+    /// attempt, because the failure may repeat for months.
     /// </summary>
     public TimeSpan Block(WorkflowCells root, int generation, int attempt, TaskFailure reason)
     {
@@ -59,7 +69,9 @@ internal sealed class MethodStatusWriter(TurnContext turn, RunWriter writes)
         return TimeSpan.FromMilliseconds(waitMs);
     }
 
-    /// <summary>Writes the outcome that the final decision specifies.</summary>
+    /// <summary>
+    /// Writes the outcome that the final decision specifies, always as attempt 1. A result's token is that decision's ID.
+    /// </summary>
     public void Finish(WorkflowCells root, DecisionCommand finalCommand)
     {
         var method = root.Method!;
@@ -79,7 +91,8 @@ internal sealed class MethodStatusWriter(TurnContext turn, RunWriter writes)
 
     private static int DecisionGenerationOf(MethodRun method) => 2 * method.Journal.Rounds;
 
-    // The stored status can be ahead of the journal only after a fork, or if decisions were lost.
+    // The stored status can be ahead of the journal only if decisions were lost, or after a fork, in which two conflicting branches of the
+    // journal were committed.
     private static int NextGeneration(WorkflowCells root, int generation) =>
         Math.Max(generation, (root.StatusOf(root.Method!.Task.Index)?.Generation ?? 0) + 1);
 

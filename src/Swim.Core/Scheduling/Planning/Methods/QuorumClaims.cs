@@ -11,9 +11,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Methods;
 
 /// <summary>
-/// Keeps the steps and compensations of a workflow method from starting without a quorum of the run's owners. No step is claimed unless
-/// this node holds the run's consensus term. A claim whose effect must not be overlooked is also confirmed by a quorum before it is
-/// dispatched.
+/// Keeps the steps (calls) and compensations of a workflow method from starting without a quorum of the run's owners. No step is claimed
+/// unless this node holds the run's term, a period of leadership that a quorum has confirmed. A claim whose effect must not be overlooked
+/// is also confirmed by a quorum before it is dispatched.
 /// </summary>
 internal sealed class QuorumClaims(TurnContext turn, Proposer proposer, WorkStealingScheduler credits)
 {
@@ -32,6 +32,8 @@ internal sealed class QuorumClaims(TurnContext turn, Proposer proposer, WorkStea
         if (cells is not { Lineage: not null, MethodRoot: { IsOpen: true } root }) return false;
         var cancelling =
             cells.Parent?.SelfAndAncestors().FirstOrDefault(static ancestor => ancestor is { Method.IsCancelPending: true, IsOpen: true });
+
+        // `EnsureLeadership` starts to acquire the term if this node doesn't have it.
         if (cancelling is null && proposer.EnsureLeadership(root) is not null) return false;
         (cancelling ?? root).Method!.BlockedWorkflows.Add(cells.Id);
         return true;

@@ -24,6 +24,7 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
     /// <summary>Stops a child whose step is closed. Returns false while the journal entry that started the child hasn't arrived.</summary>
     public static bool MayPlan(RunWriter writes, WorkflowCells child, WorkflowCells root)
     {
+        // A forced cancellation after a fork (a journal with two committed branches) stops the children of both branches.
         var isForced = root.IsForceCancelled || child.Root!.IsForceCancelled;
         if (IsAheadOfJournal(child, root.Method!.Journal) && !(isForced && child.Root!.HasFork)) return false;
         var isWanted = child.ParentStep?.State == StepState.Open && !(isForced && child.Root!.HasFork);
@@ -58,6 +59,7 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
         return work;
     }
 
+    // In the lineage of a step's child, `Round` is the step's number, and `Attempt` is one more than the journal's generation at the call.
     private static bool IsAheadOfJournal(WorkflowCells child, Journal journal) =>
         (journal.FindStep(child.Lineage!.Round) is null && journal.FinalCommand is null)
         || Math.Max(child.Lineage.Attempt - 1, child.EnteredPhase?.ParentGeneration ?? 0) > journal.Generation;
@@ -102,6 +104,8 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
     private void Reopen(WorkflowCells child)
     {
         var choice = MethodRetry.SelectionFor(child);
+
+        // `Select` chooses the tasks to retry, and returns null unless it rejects the retry.
         if (choice.Select() is null) _reopener.Reopen([.. choice.Tasks]);
         else if (child.Generation < PhaseEntry.GenerationMax) _reopener.Activate(child);
         store.Budget.Spend(TurnBudget.EvaluationCost);
@@ -127,6 +131,7 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
 
     private static Lineage LineageOf(WorkflowCells root, Step step, bool isWorkflow)
     {
+        // The step's key serves as both the idempotency key and the path hash. A step has no input outcomes and no source.
         var lineage = new Lineage(
             root.RootId, root.Id, root.Method!.Task.Index, step.Number, step.Generation + 1, step.Key, step.Key, [], default);
         return isWorkflow

@@ -17,7 +17,10 @@ internal sealed class StepDefinitionCache
 
     private readonly Dictionary<(ulong Hash, int Level, Priority Priority), (byte[] Document, byte[] Child)> _cache = [];
 
-    /// <summary>Returns the definition of the run that <paramref name="run"/> continues as. It keeps the chain's settings.</summary>
+    /// <summary>
+    /// Returns the definition of the run that <paramref name="run"/> continues as. It keeps the labels, retention and other settings of
+    /// that run.
+    /// </summary>
     public static byte[] OfSuccessor(WorkflowCells run, WorkflowDefinition body)
     {
         var chain = run.Definition!;

@@ -14,6 +14,8 @@ namespace Swim.Core.Planning.Queue;
 internal sealed class BacklogTracker(TurnContext turn, CellStore store)
 {
     private const double RetryAfterSecondsMax = 30;
+
+    // Checking this many workflows in a scan takes the place of planning one.
     private const int ChecksPerPlan = 8;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
@@ -21,12 +23,19 @@ internal sealed class BacklogTracker(TurnContext turn, CellStore store)
     private static readonly TimeSpan PausePerWorkflow = TimeSpan.FromMicroseconds(100);
 
     private readonly PagedSet<WorkflowCounts> _counts = new();
+
+    // The workflow at which the scan continues, or null if no scan is in progress.
     private WorkflowId? _scanResumeAt;
     private long _nextScanTicks;
+
+    // True if an unfinished scan has already taken its step in this turn.
     private bool _hasStepped;
+
+    // The tasks that have left the backlog in the current period, and the rate in the previous period.
     private (long SinceTicks, long Started, double PerSecond) _startRate;
     private object? _placement;
 
+    /// <summary>The number of tasks that are pending or waiting for a retry.</summary>
     public long Count { get; private set; }
 
     public NamespaceUsageReporter NamespaceUsage { get; } = new(turn, store);
@@ -121,6 +130,10 @@ internal sealed class BacklogTracker(TurnContext turn, CellStore store)
     // garbage-collected.
     private bool HasDeparted(WorkflowId id) => store.Find(id) is not { IsOpen: true, Root: not null } cells || !turn.Plans(cells);
 
+    /// <summary>
+    /// What one workflow adds to the totals. <c>Workflows</c> is 1 for an open top-level workflow and otherwise 0, <c>Tasks</c> is its
+    /// backlog, and <c>AllTasks</c> is the number of tasks in its definition.
+    /// </summary>
     private readonly record struct WorkflowCounts(WorkflowId Id, string Namespace = "", int Workflows = 0, int Tasks = 0, int AllTasks = 0)
         : IComparable<WorkflowCounts>
     {

@@ -18,6 +18,8 @@ internal sealed class DeadlineQueue(TurnContext turn)
     private readonly PagedSet<ByTask> _byTask = new();
     private readonly ClockJumpDetector _jumps = new();
     private long _skippedTicks;
+
+    // How many deadlines without a delay were added at the time `Ticks`, which is the time of one turn.
     private (long Ticks, int Count) _immediateCount;
 
     /// <summary>True if the deadlines limit a wait on this node, which a clock jump must not cut short.</summary>

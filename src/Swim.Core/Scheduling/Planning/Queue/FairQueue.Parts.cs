@@ -31,6 +31,7 @@ internal sealed partial class FairQueue<TItem, TLine>
         /// <summary>The precedence of the item that entered last. Its weight applies to the whole lane.</summary>
         public Precedence Precedence { get; set; }
 
+        /// <summary>The account of the lane's fairness key at its aged priority. It is null until the lane has its first entry.</summary>
         public FairShareClock.Share? Share { get; set; }
 
         /// <summary>The lane's sort key within its line.</summary>
@@ -60,8 +61,8 @@ internal sealed partial class FairQueue<TItem, TLine>
         {
             get
             {
-                // The lane's fairness key may have been served in other lanes, which makes its position stale. That only moves a lane back,
-                // so it is enough to fix the front.
+                // The lane's fairness key may have been served in other lanes, which advances its virtual time (`Turn`) and makes this
+                // lane's position stale. That only moves a lane back, so it is enough to fix the front.
                 while (_sorted.Min is { } lane && lane.Order.Turn != lane.Share!.Turn) Reposition(lane, lane.Share);
                 return _sorted.Min!;
             }

@@ -4,16 +4,23 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Queue;
 
 /// <summary>
-/// A priority queue with aging and weighted fairness, ordered by <see cref="QueueOrder"/>. Items that wait for the same resource form a
-/// line, so an item that can't be served blocks only the items that need the same resource. Adding and removing take logarithmic time. The
-/// ready queue and the queues of limits are built on it.
+/// A priority queue with aging and weighted fairness, ordered by <see cref="QueueOrder"/>. Adding and removing take logarithmic time. The
+/// ready queue and the queues for concurrency and rate limits are built on it.
+/// <para>Items that wait for the same resource form a line, so an item that can't be served blocks only the items that need the same
+/// resource. Within a line, the items with the same priority and fairness key (such as a tenant) form a lane, oldest first. Within a
+/// priority, the fairness keys take turns in proportion to their weights. An item's <c>Precedence</c> has its priority, key, weight and
+/// arrival time.</para>
 /// </summary>
 /// <param name="aging">The waiting time after which an item moves up by one priority.</param>
-/// <param name="scopeOf">Returns a line's scope. The lines of one scope share the fair shares of their fairness keys.</param>
+/// <param name="scopeOf">
+/// Returns the name of a line's scope. Fairness is accounted per scope, so serving a key in one line also counts against that key in the
+/// scope's other lines.
+/// </param>
 internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine, string> scopeOf)
     where TItem : notnull
     where TLine : notnull
 {
+    // The minimum interval between two passes of `Age`.
     private const long AgingPeriodMs = 500;
     private const int KeptCapacityMax = 4_096;
     private readonly Dictionary<TItem, Entry> _entries = [];
@@ -107,6 +114,8 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
     /// <summary>Returns an item's current priority, including aging.</summary>
     public Priority AgedPriorityOf(Entry entry) => entry.Precedence.AgedAt(_nowMs, aging);
 
+    // Sorts a lane again after its first item or aged priority has changed. A lane holds a reference to its key's account (`Share`). It
+    // joins the new account before it leaves the old one, so that an unchanged account isn't dropped and reset in between.
     private void Reposition(Lane lane)
     {
         var previousShare = lane.Share;

@@ -10,6 +10,7 @@ namespace Swim.Core.Planning.Queue;
 /// </summary>
 internal sealed class FairShareClock
 {
+    // The virtual time that one item costs at weight 1.
     private const long Stride = 1 << 20;
     private readonly Dictionary<(string Scope, Priority Priority), KeyGroup> _groups = [];
 

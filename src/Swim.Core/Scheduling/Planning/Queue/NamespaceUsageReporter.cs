@@ -52,6 +52,7 @@ internal sealed class NamespaceUsageReporter(TurnContext turn, CellStore store)
 
         public long DueTicks { get; set; }
 
+        /// <summary>The top-level workflows that this planner has first seen since the last report.</summary>
         public List<WorkflowId> NewWorkflows { get; } = [];
     }
 }

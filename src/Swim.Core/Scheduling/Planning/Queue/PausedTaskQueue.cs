@@ -7,6 +7,7 @@ internal sealed class PausedTaskQueue(TimeSpan aging)
 {
     private const string NoPause = "";
 
+    // Each pause has one line (sub-queue). `_releasing` has the lines whose pause has ended, which take turns.
     private readonly FairQueue<TaskRef, string> _tasks = new(aging, static line => line);
     private readonly Queue<string> _releasing = [];
 

@@ -7,9 +7,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Queue;
 
 /// <summary>
-/// The tasks of a planner that have passed their limits and are waiting only for a slot. Tasks that can use the same slots form one line. A
-/// task isn't bound to a node while it waits: it leaves the queue when a credit (a promised free slot) for its line arrives. The queue is
-/// only in memory.
+/// The tasks of a planner that have passed their limits and are waiting only for a slot. Tasks that can use the same slots form one line
+/// (sub-queue), which <c>FairQueue</c> divides into lanes by priority and fairness key. A task isn't bound to a node while it waits: it
+/// leaves the queue when a credit (a promised free slot) for its line arrives. The queue is only in memory.
 /// </summary>
 internal sealed class ReadyQueue(TurnContext turn, CellStore store, SlotOfferTable offers)
 {
@@ -84,7 +84,8 @@ internal sealed class ReadyQueue(TurnContext turn, CellStore store, SlotOfferTab
 
     private QueueOrder OrderOf(SlotQueue.Entry entry) => new(Tasks.AgedPriorityOf(entry), 0, entry.Arrival.SinceMs, entry.Arrival.Number);
 
-    // A task's home node depends on the members and workers, so tasks may have to change lines when those change.
+    // A task's home node, the one that its affinity key prefers, depends on the members and workers. So tasks may have to change lines when
+    // those change.
     private void UpdateHomeNodes()
     {
         _homesVersion = offers.Version;

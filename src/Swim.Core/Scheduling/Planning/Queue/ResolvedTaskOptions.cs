@@ -24,10 +24,13 @@ internal sealed class ResolvedTaskOptions
         (_cells, Task, Throttles) = (cells, task, throttles);
         var (fairness, placement) = (task.Scheduling.Fairness, task.Scheduling.Placement);
         var sinceMs = now.WallMs - (long)cells.QueueTimeOf(task, now).TotalMilliseconds;
-        // An overdue debounced job inherits its place in the queue. Otherwise, each replacement would go to the end of a backlog.
+        // A debounced job is replaced by each new submission, until its maximum delay (`DueByMs`) ends. Once overdue, it counts as waiting
+        // since that time. Otherwise, each replacement would go to the end of a backlog.
         if (cells.HasReusableKey && cells.Submission!.Options is { DueByMs: > 0 and var dueByMs } && !cells.HasStarted)
             sinceMs = Math.Min(sinceMs, dueByMs);
         Precedence = new Precedence(task.Scheduling.Priority, sinceMs, HashOf(fairness.Key) ?? 0, fairness.Weight);
+
+        // Without an affinity key, all tasks of a workflow's tree use the placement hash of its top-level workflow.
         Affinity = placement.HasHome ? HashOf(placement.Affinity) ?? (cells.Lineage?.Root ?? cells.Id).Place : null;
         Limits = NeedsNoResolution(task.Scheduling.Limits) ? task.Scheduling.Limits : [.. ResolveAndSort(task.Scheduling.Limits)];
         // Throttles come last. Otherwise, tasks that wait for a narrower limit would hold all permits of their pool.

@@ -14,9 +14,10 @@ using Swim.Core.Workflows.Tools;
 namespace Swim.Core.Planning.Sagas;
 
 /// <summary>
-/// Records the facts from which a saga's pending compensations (undos) are derived. An effect is what a task did under one idempotency key,
-/// and a fact is a cell about it, such as a claim, a success or the outcome of its undo. All facts are written to the top-level workflow.
-/// Task statuses can't be used instead, because a merge replaces them, and nothing tracks a superseded child.
+/// Records the facts from which the pending compensations (undos) of a saga are derived. A saga is a workflow, or part of one, whose
+/// effects are reversed if it fails. An effect is what a task did under one idempotency key, and a fact is a cell about it, such as a
+/// claim, a success or the outcome of its undo. All facts are written to the top-level workflow. Task statuses can't be used instead,
+/// because a merge replaces them, and nothing tracks a superseded child.
 /// </summary>
 internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
 {
@@ -41,6 +42,8 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
         if (!cells.Definition!.Tasks[attempt.Task].HasUndoableAttempts) return;
         var id = new EffectId(cells.SagaId, TaskKeys.Of(cells, attempt.Task, attempt.Generation));
         var claim = ClaimOf(cells, attempt, inputs);
+
+        // If an attempt with an unknown outcome must be compensated, its end is awaited, because it could take effect after its undo.
         Write(cells.Root!, id, claim with { End = claim.IsUndoneIfUnknown ? ClaimEndState.Awaited : ClaimEndState.Untracked });
     }
 
@@ -61,6 +64,8 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
         if (task.Compensation?.Group!.IfUnknown != IfUnknown.Run) return true;
+
+        // Without effect tracking there is nothing to record, unless the top-level workflow merely hasn't arrived yet.
         if (cells.Effects is not { } effects) return cells.Root is not null;
         if (EffectOf(cells, attempt) is not { } id) return false;
         var claim = KnownClaimOf(cells, attempt);
@@ -87,6 +92,8 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
         if (!isEffect || effects.RollbackCauseOf(called.SagaId) != StopCause.None || effects.Find(id)?.HasSucceeded == true) return;
         var result = called.ResultOf(0) ?? called.ReceivedResultUnless(0) ?? default;
         var output = ReadsOutput(called, called.Definition!.Tasks[0]) ? writes.WriteChunks(caller.RootId, result) : Blob.Of(default);
+
+        // The called workflow has one task, so the fact names task 0, in generation 0 and without a token.
         Write(caller.Root!, id,
             new AttemptFact(EffectFactKind.Succeeded, called.Id, 0, 0, 0) { SagaChild = caller.SagaChild, Output = output });
     }
@@ -143,7 +150,8 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
         return WorkerTool.IsMcp(task.Tool) ? isCutOff || failure.Code == McpTransportError : task.Tool == ToolCatalog.Shell && isCutOff;
     }
 
-    // Recording the end of an attempt makes its compensation due again, which a waiver and at_most_once forbid.
+    // Recording the end of an attempt makes its compensation due again, because an earlier undo may have run before the attempt took
+    // effect. That is forbidden if the compensation was waived, or is `at_most_once` and has already started.
     private static bool MayCompensateAgain(TaskDefinition task, Effect? effect) => effect is null
         || (effect is { HasSucceeded: false, Status: not EffectStanding.Waived }
             && !(task.Compensation!.Tasks[0].AtMostOnce && effect.AllUndos.Any()));

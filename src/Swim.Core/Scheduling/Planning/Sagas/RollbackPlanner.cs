@@ -12,7 +12,8 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Planning.Sagas;
 
 /// <summary>
-/// The part of the planner that rolls back sagas. It stops a saga that has failed, starts its compensations (undos) in reverse order of
+/// The part of the planner that rolls back sagas. A saga is a top-level workflow (<c>Saga.Whole</c>), a loop element or a called workflow
+/// whose effects are reversed if it fails. This class stops a saga that has failed, starts its compensations (undos) in reverse order of
 /// their effects, and cancels those that are no longer needed. The pending undos are derived from the facts that <c>EffectWriter</c>
 /// records. Design: docs/internals/execution.md.
 /// </summary>
@@ -53,6 +54,8 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
         // The call's own undo is then waived.
         var isUndoneWithin = undo.Parent is { IsCalledWorkflow: true } called && effects.RollbackCauseOf(called.SagaId) != StopCause.None;
         if (isUndoneWithin) Effects.Write(root, effect.Id, new UndoFact(EffectFactKind.Waived, effect.Covers, effect.UndoNumber));
+
+        // `Owed` means that the effect still has to be compensated, and `IsDue` that its saga must roll back.
         var isPending = effect.Status == EffectStanding.Owed && !isUndoneWithin && effect.CurrentUndos.Contains(undo.Id);
         if (!isPending || !effects.IsDue(saga)) writes.WriteStop(undo, StopCause.Cancelled);
         return true;
@@ -156,6 +159,7 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
         return true;
     }
 
+    // A workflow method receives the outcome of a called workflow only after that workflow's compensations have finished.
     private void WakeCaller(WorkflowCells? called, ulong saga)
     {
         if (called is not { ParentStep: { } step, Parent: { Method: { Journal.Calls: { } work } method } caller }) return;
@@ -189,6 +193,7 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
         return !isMissing || !effects.IsDue(effects.Find(effect.Id.Saga)!) || TryStart(root, effects, effect);
     }
 
+    // Returns false while the undo's values are missing. Once they have been missing for too long, the undo is recorded as failed.
     private bool TryStart(WorkflowCells root, EffectTracker effects, Effect effect)
     {
         if (Assertions.Enabled)

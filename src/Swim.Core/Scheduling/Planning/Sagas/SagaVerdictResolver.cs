@@ -16,7 +16,11 @@ namespace Swim.Core.Planning.Sagas;
 internal sealed class SagaVerdictResolver(TurnContext turn, RunWriter writes, WorkflowCells root)
 {
     private readonly EffectTracker _effects = root.Run!.Effects!;
+
+    // The child that the top-level workflow follows for each nested saga, by saga ID. It is null until it is first needed.
     private Dictionary<ulong, WorkflowCells>? _followed;
+
+    // False if some child of the tree is still open or hasn't arrived. It is set together with `_followed`.
     private bool _isTreeComplete = true;
 
     /// <summary>Returns the followed child among those in which the element had effects, or null if none of them is followed.</summary>
@@ -45,6 +49,8 @@ internal sealed class SagaVerdictResolver(TurnContext turn, RunWriter writes, Wo
         var outcome => outcome.IsTerminal() ? SagaVerdict.Due : SagaVerdict.Open,
     };
 
+    // `Kept` keeps the saga's effects, `Due` rolls them back, and `Open` means that it hasn't finished. Null means that it can't be told
+    // yet.
     private SagaVerdict? Compute(Saga saga)
     {
         if (DecidingChildOf(saga) is { } deciding) return MayBeReopened(deciding) ? null : VerdictOf(deciding);

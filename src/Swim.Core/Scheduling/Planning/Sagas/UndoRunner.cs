@@ -43,6 +43,8 @@ internal sealed class UndoRunner(TurnContext turn, CellStore store, RunWriter wr
         if (InputOf(root, parent, effect, EffectWriter.ReadsOutput(parent, task)) is not { } input) return false;
         var definition = CanonicalWorkflow.WriteChild(Inherit(parent.Definition, source.Task, body), 1);
         var path = TaskKeys.PathHashOf(parent, source.Task);
+
+        // For an undo, `Attempt` is the undo's number for this effect, and `Covers` identifies the attempts that it reverses.
         var lineage = new Lineage(
             root.Id, parent.Id, source.Task, source.Generation, effect.UndoNumber, effect.Id.Key, path, source.InputOutcomes, default)
         {
@@ -72,6 +74,8 @@ internal sealed class UndoRunner(TurnContext turn, CellStore store, RunWriter wr
     {
         MemoryLimiter.Update(undo);
         var (run, lineage) = (undo.Run!, undo.Lineage!);
+
+        // An undo has a single task.
         var kind = run[0] switch
         {
             TaskState.Succeeded => EffectFactKind.Undone,
@@ -99,6 +103,8 @@ internal sealed class UndoRunner(TurnContext turn, CellStore store, RunWriter wr
         }
     }
 
+    // The input is a JSON array that has the compensated task's output, or is empty if the undo doesn't get one. Returns null if that
+    // output hasn't arrived.
     private static byte[]? InputOf(WorkflowCells root, WorkflowCells parent, Effect effect, bool readsOutput)
     {
         if (!effect.HasSucceeded || !readsOutput) return [.. "[]"u8];

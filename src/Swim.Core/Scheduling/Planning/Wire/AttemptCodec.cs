@@ -8,8 +8,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Wire;
 
 /// <summary>
-/// Serializes the messages about running and finished attempts, and about the workers that run them. Each <c>WireForm</c> has a fixed
-/// number of fields, and <c>Then</c> adds an optional field that is sent only to nodes of the given language level.
+/// Serializes the messages about running and finished attempts, and about the workers that run them. A <c>WireForm</c> starts with its
+/// number of fixed fields. <c>Then</c> adds an optional field that is sent only to nodes with at least the given language level (feature
+/// version), and <c>OnlyIf</c> selects the form for matching messages. Level 0 means any node.
 /// </summary>
 internal static class AttemptCodec
 {

@@ -7,9 +7,11 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Wire;
 
 /// <summary>
-/// Serializes the <c>Dispatch</c> message. Releases up to 0.3 reject any field that they don't know, so the fields that they added are in
-/// envelope messages. The envelopes wrap one of two inner forms: one for built-in tools and one for workers. Add new fields at the end of
-/// those two forms.
+/// Serializes the <c>Dispatch</c> message. Releases up to 0.3 reject any field that they don't know, so the fields that were added up to
+/// then are in envelope messages, which wrap one of two inner forms: one for built-in tools and one for workers. Add new fields at the end
+/// of those two forms.
+/// <para>A <c>WireForm</c> starts with its number of fixed fields. <c>Then</c> adds an optional field for nodes with at least the given
+/// language level, and <c>OnlyIf</c> selects the form for matching messages. Level 0 means any node.</para>
 /// </summary>
 internal static class DispatchCodec
 {

@@ -8,7 +8,7 @@ namespace Swim.Core.Planning.Wire;
 
 /// <summary>
 /// Serializes the messages that acquire and renew the leases of attempts with <c>consistency: majority</c>: requests to voters, their
-/// votes, and lease extensions.
+/// votes, and lease extensions. The first argument of a <c>WireForm</c> is its number of fields.
 /// </summary>
 internal static class MajorityCodec
 {

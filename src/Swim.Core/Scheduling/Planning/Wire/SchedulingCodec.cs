@@ -11,7 +11,8 @@ namespace Swim.Core.Planning.Wire;
 
 /// <summary>
 /// Serializes the messages about slot credits, preemption, and the permits of concurrency and rate limits. A credit message that has only
-/// the first release's fields is sent with its original message type, which older nodes can read.
+/// the first release's fields is sent with its original message type, which older nodes can read. A <c>WireForm</c> starts with its number
+/// of fixed fields, and <c>Then</c> adds an optional field for nodes with at least the given language level.
 /// </summary>
 internal static class SchedulingCodec
 {
