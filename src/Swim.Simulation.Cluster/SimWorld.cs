@@ -38,7 +38,7 @@ internal sealed class SimWorld(ulong seed, Timeline timeline, SimNetwork network
     /// <summary>
     /// The number of writer IDs (identities of nodes that have written) that a bucket can track before it rejects new work, on all nodes.
     /// </summary>
-    public int WritersFull { get; set; } = WriterCap.DefaultLimit;
+    public int WritersLimit { get; set; } = WriterCap.DefaultLimit;
 
     /// <summary>A hook that can override the settings of each node.</summary>
     public Func<ReplicaSettings, ReplicaSettings> Settings { get; set; } = static settings => settings;

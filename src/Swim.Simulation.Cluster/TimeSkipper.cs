@@ -29,7 +29,7 @@ internal sealed class TimeSkipper
     public bool HasOpenTasks => _cluster.UpNodes.Any(static node => node.Replica!.NextDeadline.HasOpenTasks);
 
     /// <summary>The same as <c>HasOpenTasks</c>, but ignores tasks whose handler no worker has.</summary>
-    public bool HasLiveTasks => _cluster.UpNodes.Any(static node => node.Replica!.NextDeadline.HasRunnableTasks);
+    public bool HasRunnableTasks => _cluster.UpNodes.Any(static node => node.Replica!.NextDeadline.HasRunnableTasks);
 
     /// <summary>The time until a deadline lets a task or schedule make progress, or null if there is none.</summary>
     public TimeSpan? UntilDeadline => _cluster.UpNodes.Select(static node => node.Replica!.NextDeadline.UntilDeadline(node.Process!.Now))
@@ -49,7 +49,7 @@ internal sealed class TimeSkipper
         _cluster.UpNodes.Min(node => node.Replica!.NextDeadline.UntilTimer(node.Process!.Now, after));
 
     /// <summary>Returns true if the workflow has a task that is ready, running, or due for a retry within the given time.</summary>
-    public bool IsAtWork(WorkflowId workflow, TimeSpan time) =>
+    public bool HasActiveWork(WorkflowId workflow, TimeSpan time) =>
         _cluster.UpNodes.Any(node => node.Replica!.NextDeadline.HasActiveWork(workflow, node.Process!.Now, time));
 
     /// <summary>Returns true if a task's next attempt is due within the given time.</summary>

@@ -37,7 +37,7 @@ internal sealed partial class VaryingArgumentFinder : ExpressionVisitor
     }
 
     /// <summary>
-    /// Returns a timestamp in the input that seems to come from a clock, or null. A time that was typed by hand rarely has fractional
+    /// Returns a timestamp in the input that seems to come from a clock, or null. A time that a person typed rarely has fractional
     /// seconds.
     /// </summary>
     public static string? FindIn(string inputJson) => ClockReading().Match(inputJson) is { Success: true } time ? time.Value : null;

@@ -44,12 +44,12 @@ internal sealed class ArchiveLoadGate(TurnContext turn, ArchiveLoader loads, Key
     {
         var bytes = command is SubmitCommand submit ? submit.Definition.Length + submit.Input.Length : 0;
         var places = new[] { PlaceOf(command), ParentPlaceOf(command) }.OfType<ulong>().Concat(keyHistory.PlacesFor(command));
-        if (loads.TryLoad(places, bytes, isRead => caller.SendReply(turn, OnRead(isRead)))) return null;
+        if (loads.TryLoad(places, bytes, wasLoaded => caller.SendReply(turn, OnRead(wasLoaded)))) return null;
         // The forwarding node tries the next owner only if the reason is Unavailable.
         return turn.Placement.ActingOwners(command.Bucket).Length > 1 ? Busy with { Reason = RefusalReason.Unavailable } : Busy;
 
-        Reply? OnRead(bool isRead) => isRead || readsLeft == 1 || IsWorkflowArchived(command)
-            ? Resume(command, isRead, serve)
+        Reply? OnRead(bool wasLoaded) => wasLoaded || readsLeft == 1 || IsWorkflowArchived(command)
+            ? Resume(command, wasLoaded, serve)
             : LoadAndServe(caller, command, serve, readsLeft - 1);
     }
 
@@ -79,10 +79,10 @@ internal sealed class ArchiveLoadGate(TurnContext turn, ArchiveLoader loads, Key
 
     // A damaged history file must not block a key, so the command is served without the key's records. Only a bulk retry fails instead. It
     // couldn't tell whether a newer job has replaced the failed one, and rerunning the failed job could overwrite that newer job's work.
-    private Reply? Resume(BucketCommand command, bool isRead, Func<Reply?> serve)
+    private Reply? Resume(BucketCommand command, bool wasLoaded, Func<Reply?> serve)
     {
-        var canServe = isRead || (command is not RetryCommand { IsBulk: true } && !IsWorkflowArchived(command));
-        _commandWithoutKeyHistory = isRead ? null : command;
+        var canServe = wasLoaded || (command is not RetryCommand { IsBulk: true } && !IsWorkflowArchived(command));
+        _commandWithoutKeyHistory = wasLoaded ? null : command;
         var reply = Validate(command, canServe) ?? serve();
         _commandWithoutKeyHistory = null;
         return reply;

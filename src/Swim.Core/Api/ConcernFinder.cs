@@ -57,11 +57,11 @@ internal sealed class ConcernFinder(TurnContext turn, SlotOfferTable offers, Jou
         if (cells is { AwaitsParent: true, AwaitedParent.State: ParentState.Failed }) concerns |= Concerns.Stuck;
         if (_blocked is not null) concerns |= Concerns.Blocked;
         if (cells.Method is not null && agreement.FindStallReason(cells) is not null) concerns |= Concerns.Stuck;
-        var isBlocked = HoldReasons.Of(cells) != HoldReason.None;
+        var isHeld = HoldReasons.Of(cells) != HoldReason.None;
         foreach (var work in _treeWork)
         {
             if (work.AwaitsApproval) concerns |= Concerns.Approval;
-            if (!isBlocked) concerns |= OfReadyTasks(work);
+            if (!isHeld) concerns |= OfReadyTasks(work);
         }
 
         // `Stuck` is dropped if there is a more specific reason.

@@ -63,7 +63,7 @@ internal sealed class JobKeyServer(
         if (rejection is not null) return true;
         // A call that a cancellation has overtaken is stored and cancelled immediately. It then appears in the history, and doesn't affect
         // the workflow that holds the key.
-        if (options.OriginalCall < MarkOf(keyPlace)?.Call || HolderOf(options.Policy, jobs) is not { } holder) return false;
+        if (options.OriginalCall < FindCancellation(keyPlace)?.Call || HolderOf(options.Policy, jobs) is not { } holder) return false;
         keyRules.RecordSkippedCall(holder, options.OriginalCall);
         waits.Add(waits.CreateWait(caller, holder, submit.Ack) with { Existing = true });
         return true;
@@ -92,7 +92,7 @@ internal sealed class JobKeyServer(
     public SubmissionOptions? OptionsToStore(SubmitCommand submit)
     {
         if (submit.Options is not { IsReusable: false } options || options.Call == default) return submit.Options;
-        var latestUs = Math.Max(options.Call.UnixUs, MarkOf(submit.Id.Place)?.Call.UnixUs ?? 0);
+        var latestUs = Math.Max(options.Call.UnixUs, FindCancellation(submit.Id.Place)?.Call.UnixUs ?? 0);
         if (!submit.IsNewCall && latestUs <= MachineUs + ImplausibleUs
             && LevelRequirements.CheckMembers(turn, SubmissionOptions.Level) is null)
             return options;
@@ -102,22 +102,23 @@ internal sealed class JobKeyServer(
     public Reply? Cancel(CommandOrigin caller, CancelKeyCommand cancel)
     {
         var jobs = KeyedJobs.OpenWorkflowsOf(store.Find(cancel.Bucket), cancel.Namespace, cancel.Place);
-        var mark = MarkOf(cancel.Place);
+        var cancellation = FindCancellation(cancel.Place);
         if ((CheckCanServe(cancel) ?? CheckCallOrder(cancel.Call, cancel.IsNewCall, jobs, cancel.Namespace, cancel.Place)) is { } rejection)
             return rejection;
         // A cancellation that stops work also frees memory, so only one that matches no workflow is subject to the memory limit.
-        if (mark is null && jobs.Count == 0 && writes.Memory.ValidateNewWorkflow(cancel.Bucket, MemoryAccount.PerTombstone) is { } full)
+        if (cancellation is null && jobs.Count == 0
+            && writes.Memory.ValidateNewWorkflow(cancel.Bucket, MemoryAccount.PerTombstone) is { } full)
             return full;
-        if (mark is null || mark.Call < cancel.Call) WriteMark(cancel);
+        if (cancellation is null || cancellation.Call < cancel.Call) WriteCancellation(cancel);
         if (Assertions.Enabled)
         {
             Assertions.Check(
-                MarkOf(cancel.Place)?.Call >= cancel.Call,
+                FindCancellation(cancel.Place)?.Call >= cancel.Call,
                 "the cancellation record of a key covers every accepted cancellation");
         }
 
         history.Write(KeyRecord.OfCancellation(cancel.Namespace, cancel.Place), cancel.Call);
-        var cancelled = keyRules.Cancel(jobs, MarkOf(cancel.Place)!, cancel.By);
+        var cancelled = keyRules.Cancel(jobs, FindCancellation(cancel.Place)!, cancel.By);
         var reply =
             new Operated(AckLevel.None, [.. cancelled.Take(Operated.NamedMax).Select(static job => job.Id.ToString())], cancelled.Count);
         // Any owner with the cancellation record derives from it which jobs are cancelled, so the reply waits only for that record to be
@@ -154,7 +155,7 @@ internal sealed class JobKeyServer(
         return new Refused(RefusalReason.AlreadyExists, "KEY_TAKEN", message) { Holder = other.Id };
     }
 
-    private CancellationRecord? MarkOf(ulong keyPlace) =>
+    private CancellationRecord? FindCancellation(ulong keyPlace) =>
         store.Find(Buckets.BucketOf(keyPlace)) is { } bucket ? CancellationRecord.Find(bucket, keyPlace) : null;
 
     private Refused? CheckCanServe(BucketCommand command)
@@ -168,9 +169,9 @@ internal sealed class JobKeyServer(
     // other call, such as an outbox row, keeps its ID unless the clock was set back, and must wait if its time is ahead.
     private Refused? CheckCallOrder(CallId id, bool isNew, List<WorkflowCells> jobs, string @namespace, ulong keyPlace)
     {
-        var (mark, replacement) = (MarkOf(keyPlace), history.Read(KeyRecord.OfReplacement(@namespace, keyPlace)));
-        if (id == mark?.Call || id == replacement?.Call) return null;
-        var latestUs = jobs.Select(LatestUsOf).Append(mark?.Call.UnixUs ?? 0).Append(replacement?.Call.UnixUs ?? 0).Max();
+        var (cancellation, replacement) = (FindCancellation(keyPlace), history.Read(KeyRecord.OfReplacement(@namespace, keyPlace)));
+        if (id == cancellation?.Call || id == replacement?.Call) return null;
+        var latestUs = jobs.Select(LatestUsOf).Append(cancellation?.Call.UnixUs ?? 0).Append(replacement?.Call.UnixUs ?? 0).Max();
 
         // `aheadUs` is positive if the call is later than both the tolerated clock difference and the key's latest call allow.
         var aheadUs = id.UnixUs - Math.Max(NowUs + AheadUsMax, latestUs + CallId.UsPerMs);
@@ -192,7 +193,7 @@ internal sealed class JobKeyServer(
         { RetryAfter = ahead < RetryAfterMax ? ahead : RetryAfterMax };
     }
 
-    private void WriteMark(CancelKeyCommand cancel)
+    private void WriteCancellation(CancelKeyCommand cancel)
     {
         var timestamp = writes.NextTimestamp();
         var value =

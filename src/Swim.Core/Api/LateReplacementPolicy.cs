@@ -48,7 +48,8 @@ internal sealed class LateReplacementPolicy(TurnContext turn, CellStore store, K
         if (newer is not { IsComplete: true, Definition: { } definition }) return false;
 
         // For a cancellation by key, only its `CancellationRecord` decides which calls it affects.
-        if (CancellationRecord.Find(newer.OwningBucket!, newer.KeyPlace) is { } mark && newer.IsCancelledBy(mark)) return false;
+        if (CancellationRecord.Find(newer.OwningBucket!, newer.KeyPlace) is { } cancellation && newer.IsCancelledBy(cancellation))
+            return false;
         var isSameWork = definition.Name == store.ParseDefinition(submit.Definition)?.Name || submit.Aliases.Contains(definition.Name);
         return isSameWork && OperationHandler.CheckGrants(submit.By, GuardedTools.Of(definition.Template ?? definition)) is null;
     }

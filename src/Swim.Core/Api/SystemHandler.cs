@@ -14,7 +14,8 @@ namespace Swim.Core.Api;
 /// is stored in the system bucket, which is written by its home owners, or by a stand-in if they are down. A reply is sent once the write
 /// is on two disks, or after a timeout with the durability level reached so far.
 /// </summary>
-internal sealed class SystemHandler(TurnContext turn, CellStore store, RunWriter writes, ReplicationAcks acks, RepairedPeerTracker copied)
+internal sealed class SystemHandler(
+    TurnContext turn, CellStore store, RunWriter writes, ReplicationAcks acks, RepairedPeerTracker repairedPeers)
 {
     private readonly List<Wait> _waits = [];
 
@@ -156,7 +157,7 @@ internal sealed class SystemHandler(TurnContext turn, CellStore store, RunWriter
         }
 
         var (live, total) = (placement.LiveMembers, placement.Map.Members.Length);
-        return copied.MayRemove(command.Node) || command.Force ? null : new Refused(RefusalReason.FailedPrecondition, "NO_MAJORITY",
+        return repairedPeers.MayRemove(command.Node) || command.Force ? null : new Refused(RefusalReason.FailedPrecondition, "NO_MAJORITY",
             $"Only {live} of {total} members can be reached; the others may still be running. With --force the member is removed anyway, but 'consistency: majority' is not guaranteed until most members are connected again.");
     }
 

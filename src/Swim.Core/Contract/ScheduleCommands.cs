@@ -19,13 +19,13 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
     internal const int OverlapCountingLevel = 3;
 
     /// <summary>The second half of every schedule's ID, which is "schedule" in ASCII.</summary>
-    internal const ulong Content = 0x7363_6865_6475_6c65;
+    internal const ulong IdContent = 0x7363_6865_6475_6c65;
 
     /// <summary>
     /// The ID under which the schedule is stored, in the same ID space as workflows. Its first half is hashed like an idempotency key. A
     /// real key can't contain a line break, so the ID never collides with a workflow's.
     /// </summary>
-    public WorkflowId Id => new(WorkflowId.PlaceOf(Namespace, $"schedule\n{Name}"), Content);
+    public WorkflowId Id => new(WorkflowId.PlaceOf(Namespace, $"schedule\n{Name}"), IdContent);
 
     /// <summary>The cron expression and related settings to save.</summary>
     public ScheduleTiming Timing { get; init; } = new("");

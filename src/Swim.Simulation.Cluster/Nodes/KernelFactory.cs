@@ -22,7 +22,7 @@ internal static class KernelFactory
         Forgetting = world.Retention,
         Sealing = world.Archiving,
         Aging = SimWorld.Aging,
-        WritersLimit = world.WritersFull,
+        WritersLimit = world.WritersLimit,
         Level = setup.Meta.Level,
         HastensSettling = setup.InitialMembers > 0,
     };

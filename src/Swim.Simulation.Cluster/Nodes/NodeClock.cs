@@ -27,7 +27,7 @@ internal sealed class NodeClock(Timeline timeline, MachineClock machine, long or
     public void FollowStep() => _physical.Follow(machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks));
 
     /// <summary>Accepts a backward step of the machine's wall clock, by at most the given amount.</summary>
-    public void TakeBack(long maxMs) => _physical.StepBack(machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks), maxMs);
+    public void StepBack(long maxMs) => _physical.StepBack(machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks), maxMs);
 
     /// <inheritdoc cref="PhysicalClock.JoinSlew"/>
     public void JoinSlew(long aheadMs) => _physical.JoinSlew(machine.WallMs(timeline.Ticks), machine.BootMs(timeline.Ticks), aheadMs);

@@ -314,7 +314,7 @@ internal sealed class StateHost
                 _workers[(int)workerOutput.Connection](workerOutput);
                 break;
             case TakeClockBack back:
-                _clock.TakeBack(back.MostMs);
+                _clock.StepBack(back.MostMs);
                 break;
             case JoinSlew slew:
                 _clock.JoinSlew(slew.AheadMs);

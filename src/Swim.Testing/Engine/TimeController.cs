@@ -190,10 +190,10 @@ internal sealed class TimeController : IObserver
     public bool TryFinishWork(long nextServiceTicks)
     {
         if (!_isAutoAdvancing) return false;
-        if (PassesTimers || (Ticks < _recoveringUntil && _skipper.HasLiveTasks))
+        if (PassesTimers || (Ticks < _recoveringUntil && _skipper.HasRunnableTasks))
             return TryWorkUntil(_autoAdvanceUntil, nextServiceTicks, _skipper.HasOpenTasks);
         var timer = Math.Min(TicksAfter(_skipper.UntilTimer(TimeSpan.Zero)), TicksAfter(_skipper.UntilOccurrence));
-        return TryWorkUntil(Math.Min(_autoAdvanceUntil, timer - BeforeTimer.Ticks), nextServiceTicks, _skipper.HasLiveTasks);
+        return TryWorkUntil(Math.Min(_autoAdvanceUntil, timer - BeforeTimer.Ticks), nextServiceTicks, _skipper.HasRunnableTasks);
     }
 
     /// <summary>
@@ -201,7 +201,7 @@ internal sealed class TimeController : IObserver
     /// are passed.
     /// </summary>
     public bool TryFinishAwaited(IEnumerable<WorkflowId> awaited, long nextServiceTicks) =>
-        _isAutoAdvancing && awaited.Any(workflow => _skipper.IsAtWork(workflow, new TimeSpan(_autoAdvanceUntil - Ticks)))
+        _isAutoAdvancing && awaited.Any(workflow => _skipper.HasActiveWork(workflow, new TimeSpan(_autoAdvanceUntil - Ticks)))
         && TryWorkUntil(_autoAdvanceUntil, nextServiceTicks, _skipper.HasOpenTasks);
 
     private bool TryWorkUntil(long limit, long nextServiceTicks, bool hasTasks)

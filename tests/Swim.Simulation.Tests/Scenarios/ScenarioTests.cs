@@ -147,7 +147,7 @@ public sealed class ScenarioTests
     {
         var full = new HashSet<int>();
         Holds("crowd", 7, seed, cluster => cluster.Watchers.Add(new Watching(looked =>
-            full.UnionWith(looked.UpNodes.SelectMany(static node => node.Replica!.Held).Where(bucket => bucket.Context.WriterCount >= looked.World.WritersFull).Select(static bucket => bucket.Number)))));
+            full.UnionWith(looked.UpNodes.SelectMany(static node => node.Replica!.Held).Where(bucket => bucket.Context.WriterCount >= looked.World.WritersLimit).Select(static bucket => bucket.Number)))));
         Assert.True(full.Count > 2, $"{full.Count} contexts were full");
     }
 

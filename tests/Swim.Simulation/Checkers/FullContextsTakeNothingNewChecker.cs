@@ -31,7 +31,7 @@ internal sealed class FullContextsTakeNothingNewChecker(Simulator cluster) : ICh
             var frame = DeltaFrameCodec.Read(ref reader);
             var begins = frame.Writer == writer && frame.SeqFrom == 1 && frame.Cells.Any(static cell => cell.Key.Kind == CellKind.Definition);
             var before = _writers.GetValueOrDefault((node, frame.Bucket));
-            if (begins && before >= cluster.World.WritersFull && now.GetValueOrDefault(frame.Bucket) > before)
+            if (begins && before >= cluster.World.WritersLimit && now.GetValueOrDefault(frame.Bucket) > before)
                 _violation ??= $"n{node} begins to write in bucket {frame.Bucket} with new work, and {before} do already";
         }
 

@@ -33,7 +33,7 @@ public static class ScenarioRunner
 
         cluster.World.Retention = plan.Forgetting;
         cluster.World.Replicas = plan.Replicas;
-        cluster.World.WritersFull = plan.WritersFull;
+        cluster.World.WritersLimit = plan.WritersFull;
         cluster.World.HasLongTurns = true;
         cluster.World.ShedsLoad = true;
         cluster.World.TracesReplies = true;

@@ -68,7 +68,8 @@ internal static class OverviewCodec
             static (ref from, part) => part with { Activities = from.ReadList(static (ref inner) => inner.ReadIndex()) });
 
     public static WireForm<OverviewCommand> Command => CommandForm.Of<OverviewCommand>(
-        1, static (ref to, command) => to.Write(command.Buckets.Bytes), static (ref from, space, _) => new(space, from.ReadBuckets()));
+        1, static (ref to, command) => to.Write(command.Buckets.Bytes),
+        static (ref from, namespaceName, _) => new(namespaceName, from.ReadBuckets()));
 
     public static WireForm<Overview> Reply => new(
         3,

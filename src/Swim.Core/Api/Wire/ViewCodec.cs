@@ -13,15 +13,15 @@ namespace Swim.Core.Api.Wire;
 /// </summary>
 internal static class ViewCodec
 {
-    public static WireForm<GetCommand> Get => GetForm(takesChanges: false);
+    public static WireForm<GetCommand> Get => GetForm(acceptsDelta: false);
 
     /// <summary>The form of a command whose sender accepts a reply with only the changed tasks.</summary>
-    public static WireForm<GetCommand> GetChanges => GetForm(takesChanges: true).OnlyIf(WorkerTool.Level, static get => get.AcceptsDelta);
+    public static WireForm<GetCommand> GetChanges => GetForm(acceptsDelta: true).OnlyIf(WorkerTool.Level, static get => get.AcceptsDelta);
 
-    public static WireForm<Shown> Whole => ShownForm(isChanges: false);
+    public static WireForm<Shown> Whole => ShownForm(isDelta: false);
 
     /// <summary>The form of a reply that has only the changed tasks.</summary>
-    public static WireForm<Shown> Changes => ShownForm(isChanges: true).OnlyIf(0, static shown => shown.IsDelta);
+    public static WireForm<Shown> Changes => ShownForm(isDelta: true).OnlyIf(0, static shown => shown.IsDelta);
 
     /// <summary>The envelope with the names of the users who submitted and cancelled the workflow.</summary>
     public static WireForm<Shown> WithNames(WireForm<Reply>.FieldWriter writeInner, Packed.Reading<Shown> readInner) => new WireForm<Shown>(
@@ -68,7 +68,7 @@ internal static class ViewCodec
         MergeReportCodec.Write(ref writer, view.Merges, level);
     }
 
-    private static WireForm<GetCommand> GetForm(bool takesChanges) => CommandForm.Of<GetCommand>(
+    private static WireForm<GetCommand> GetForm(bool acceptsDelta) => CommandForm.Of<GetCommand>(
         3,
         static (ref to, get) =>
         {
@@ -76,10 +76,10 @@ internal static class ViewCodec
             to.Write(get.Known);
             to.Write(get.Task);
         },
-        (ref from, space, id) => new(space, id, new TimeSpan(from.ReadCount(TimeSpan.TicksPerHour)), from.ReadUInt64())
+        (ref from, namespaceName, id) => new(namespaceName, id, new TimeSpan(from.ReadCount(TimeSpan.TicksPerHour)), from.ReadUInt64())
         {
             Task = from.ReadText(),
-            AcceptsDelta = takesChanges,
+            AcceptsDelta = acceptsDelta,
         })
         .Then(
             WorkerTool.Level,
@@ -87,7 +87,7 @@ internal static class ViewCodec
             static (ref to, get) => to.WritePage(get.Page),
             static (ref from, get) => get with { Page = from.ReadPage() });
 
-    private static WireForm<Shown> ShownForm(bool isChanges) => new WireForm<Shown>(
+    private static WireForm<Shown> ShownForm(bool isDelta) => new WireForm<Shown>(
         14,
         static (ref to, shown, level) =>
         {
@@ -95,7 +95,7 @@ internal static class ViewCodec
             foreach (var task in shown.View.Tasks) TaskViewCodec.Write(ref to, task, level);
             WriteTail(ref to, shown.View, level);
         },
-        (ref from) => new(ReadView(ref from)) { IsDelta = isChanges })
+        (ref from) => new(ReadView(ref from)) { IsDelta = isDelta })
         .Then(
             0,
             static shown => shown.Page is not null,

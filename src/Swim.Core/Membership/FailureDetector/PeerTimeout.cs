@@ -30,7 +30,7 @@ internal sealed class PeerTimeout(SwimOptions options)
 
     /// <summary>The decaying part of the penalty, as it was at <c>_doubledAtTicks</c>.</summary>
     private TimeSpan _doubledPenalty;
-    private long _doubledTicks;
+    private long _doubledAtTicks;
     private long _lastLateAckTicks = long.MinValue;
 
     /// <summary>The timeout without the penalty. It is <c>SwimOptions.ProbeTimeout</c> until enough acks have been measured.</summary>
@@ -78,12 +78,12 @@ internal sealed class PeerTimeout(SwimOptions options)
     {
         var raised = Min(penalty, options.PenaltyDoubledMax);
         if (raised < Decayed(now)) return;
-        (_doubledPenalty, _doubledTicks) = (raised, now.Ticks);
+        (_doubledPenalty, _doubledAtTicks) = (raised, now.Ticks);
     }
 
     private TimeSpan Decayed(Now now)
     {
-        var (halvings, remainder) = Math.DivRem(now.Since(_doubledTicks).Ticks, options.PenaltyHalfLife.Ticks);
+        var (halvings, remainder) = Math.DivRem(now.Since(_doubledAtTicks).Ticks, options.PenaltyHalfLife.Ticks);
         if (halvings >= 62) return TimeSpan.Zero;
         var halved = _doubledPenalty / (1L << (int)halvings);
 

@@ -40,15 +40,15 @@ internal static class RecordCodec
     private const int MetaFieldsMin = 7;
 
     // Each of these constants is the number of metadata fields up to and including the named field.
-    private const int MetaFieldsToCapabilities = 8;
-    private const int MetaFieldsToDraining = 9;
-    private const int MetaFieldsToLeaving = 10;
-    private const int MetaFieldsToStateSince = 11;
-    private const int MetaFieldsToTags = 12;
-    private const int MetaFieldsToWeight = 13;
-    private const int MetaFieldsToVersions = 14;
-    private const int MetaFieldsToLevel = 15;
-    private const int MetaFieldsToCentreShare = 16;
+    private const int FieldsThroughCapabilities = 8;
+    private const int FieldsThroughDraining = 9;
+    private const int FieldsThroughLeaving = 10;
+    private const int FieldsThroughStateSince = 11;
+    private const int FieldsThroughTags = 12;
+    private const int FieldsThroughWeight = 13;
+    private const int FieldsThroughVersions = 14;
+    private const int FieldsThroughLevel = 15;
+    private const int FieldsThroughCentreShare = 16;
     private const int MetaFields = 17;
 
     /// <summary>
@@ -111,14 +111,14 @@ internal static class RecordCodec
         writer.Write(meta.Zone);
         writer.Write(meta.Slots);
         writer.Write(meta.Capabilities);
-        if (fields >= MetaFieldsToDraining) writer.Write(meta.IsDraining);
-        if (fields >= MetaFieldsToLeaving) writer.Write(meta.IsLeaving);
-        if (fields >= MetaFieldsToStateSince) writer.Write(meta.StateSince);
-        if (fields >= MetaFieldsToTags) writer.Write(meta.Tags);
-        if (fields >= MetaFieldsToWeight) writer.Write(meta.Weight);
-        if (fields >= MetaFieldsToVersions) writer.Write((ushort)((meta.Versions.Oldest << 8) | meta.Versions.Newest));
-        if (fields >= MetaFieldsToLevel) writer.Write(meta.Level);
-        if (fields >= MetaFieldsToCentreShare) writer.Write(meta.CentreShare);
+        if (fields >= FieldsThroughDraining) writer.Write(meta.IsDraining);
+        if (fields >= FieldsThroughLeaving) writer.Write(meta.IsLeaving);
+        if (fields >= FieldsThroughStateSince) writer.Write(meta.StateSince);
+        if (fields >= FieldsThroughTags) writer.Write(meta.Tags);
+        if (fields >= FieldsThroughWeight) writer.Write(meta.Weight);
+        if (fields >= FieldsThroughVersions) writer.Write((ushort)((meta.Versions.Oldest << 8) | meta.Versions.Newest));
+        if (fields >= FieldsThroughLevel) writer.Write(meta.Level);
+        if (fields >= FieldsThroughCentreShare) writer.Write(meta.CentreShare);
         if (fields >= MetaFields) writer.Write(meta.IsEphemeral);
         if (meta.Unknown.Count > 0) writer.WriteRaw(Convert.FromBase64String(meta.Unknown.Base64));
         writer.Flush();
@@ -130,15 +130,15 @@ internal static class RecordCodec
     // node asks to plan as an optional central scheduler.
     private static int CountFields(MemberMeta meta) =>
         meta.IsEphemeral || meta.Unknown.Count > 0 ? MetaFields
-        : meta.CentreShare > 0 ? MetaFieldsToCentreShare
-        : meta.Level > 0 ? MetaFieldsToLevel
-        : meta.Versions != PacketVersions.Unsaid ? MetaFieldsToVersions
-        : meta.Weight != 1 ? MetaFieldsToWeight
-        : meta.Tags.Length > 0 ? MetaFieldsToTags
-        : meta.StateSince > 0 ? MetaFieldsToStateSince
-        : meta.IsLeaving ? MetaFieldsToLeaving
-        : meta.IsDraining ? MetaFieldsToDraining
-        : MetaFieldsToCapabilities;
+        : meta.CentreShare > 0 ? FieldsThroughCentreShare
+        : meta.Level > 0 ? FieldsThroughLevel
+        : meta.Versions != PacketVersions.Unsaid ? FieldsThroughVersions
+        : meta.Weight != 1 ? FieldsThroughWeight
+        : meta.Tags.Length > 0 ? FieldsThroughTags
+        : meta.StateSince > 0 ? FieldsThroughStateSince
+        : meta.IsLeaving ? FieldsThroughLeaving
+        : meta.IsDraining ? FieldsThroughDraining
+        : FieldsThroughCapabilities;
 
     /// <summary>
     /// Reads one record without decoding its metadata. Invalid input throws an exception that <see cref="Malformed.IsParseError"/>
@@ -188,15 +188,15 @@ internal static class RecordCodec
         var meta = new MemberMeta(
             ReadString(ref reader), ReadString(ref reader), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt32(),
             ReadString(ref reader), reader.ReadInt32());
-        if (fields >= MetaFieldsToCapabilities) meta = meta with { Capabilities = ReadString(ref reader) };
-        if (fields >= MetaFieldsToDraining) meta = meta with { IsDraining = reader.ReadBoolean() };
-        if (fields >= MetaFieldsToLeaving) meta = meta with { IsLeaving = reader.ReadBoolean() };
-        if (fields >= MetaFieldsToStateSince) meta = meta with { StateSince = reader.ReadUInt64() };
-        if (fields >= MetaFieldsToTags) meta = meta with { Tags = ReadString(ref reader, MemberMeta.BytesMax) };
-        if (fields >= MetaFieldsToWeight) meta = meta with { Weight = reader.ReadInt32() };
-        if (fields >= MetaFieldsToVersions) meta = meta with { Versions = ReadVersions(ref reader) };
-        if (fields >= MetaFieldsToLevel) meta = meta with { Level = reader.ReadInt32() };
-        if (fields >= MetaFieldsToCentreShare) meta = meta with { CentreShare = reader.ReadInt32() };
+        if (fields >= FieldsThroughCapabilities) meta = meta with { Capabilities = ReadString(ref reader) };
+        if (fields >= FieldsThroughDraining) meta = meta with { IsDraining = reader.ReadBoolean() };
+        if (fields >= FieldsThroughLeaving) meta = meta with { IsLeaving = reader.ReadBoolean() };
+        if (fields >= FieldsThroughStateSince) meta = meta with { StateSince = reader.ReadUInt64() };
+        if (fields >= FieldsThroughTags) meta = meta with { Tags = ReadString(ref reader, MemberMeta.BytesMax) };
+        if (fields >= FieldsThroughWeight) meta = meta with { Weight = reader.ReadInt32() };
+        if (fields >= FieldsThroughVersions) meta = meta with { Versions = ReadVersions(ref reader) };
+        if (fields >= FieldsThroughLevel) meta = meta with { Level = reader.ReadInt32() };
+        if (fields >= FieldsThroughCentreShare) meta = meta with { CentreShare = reader.ReadInt32() };
         if (fields >= MetaFields) meta = meta with { IsEphemeral = reader.ReadBoolean() };
         return fields > MetaFields ? meta with { Unknown = ReadUnknownFields(ref reader, fields - MetaFields) } : meta;
     }

@@ -8,5 +8,7 @@ namespace Swim.Core.Replication.Repair;
 /// </summary>
 /// <param name="Peer">The other node.</param>
 /// <param name="Exchange">The final state of the exchange.</param>
-/// <param name="HasAll">True if this node has received everything that the peer stored for it, and both nodes used the same ring.</param>
-internal readonly record struct FinishedExchange(NodeId Peer, RepairExchange Exchange, bool HasAll);
+/// <param name="IsComplete">
+/// True if this node has received everything that the peer stored for it, and both nodes used the same ring.
+/// </param>
+internal readonly record struct FinishedExchange(NodeId Peer, RepairExchange Exchange, bool IsComplete);

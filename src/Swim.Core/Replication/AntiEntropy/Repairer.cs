@@ -135,7 +135,7 @@ internal sealed class Repairer(
             else _timeouts.OnStalled(peer);
             Abandon(peer, exchange);
             if (exchange.IsPartial) continue;
-            if (isDown) _finished.Enqueue(new FinishedExchange(peer, exchange, HasAll: false));
+            if (isDown) _finished.Enqueue(new FinishedExchange(peer, exchange, IsComplete: false));
             else Open(peer);
         }
     }
@@ -539,7 +539,7 @@ internal sealed class Repairer(
 
         _exchangesByPeer.Remove(peer);
         _timeouts.OnCompleted(peer);
-        _finished.Enqueue(new FinishedExchange(peer, exchange, HasAll: exchange.IsOnSameRing));
+        _finished.Enqueue(new FinishedExchange(peer, exchange, IsComplete: exchange.IsOnSameRing));
     }
 
     private void Abandon(NodeId peer, RepairExchange exchange)

@@ -15,8 +15,8 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
     private const int RunningMax = 4;
 
     private readonly Queue<Waiter> _waiting = [];
-    private readonly Queue<(Func<ReadArchiveEntries?> Choose, Action<ArchiveReadResult?> Then)> _background = [];
-    private readonly Queue<(LoadedEntry Pack, long UntilTicks)> _loaded = [];
+    private readonly Queue<(Func<ReadArchiveEntries?> ChooseJob, Action<ArchiveReadResult?> OnDone)> _background = [];
+    private readonly Queue<(LoadedEntry Entry, long UntilTicks)> _loaded = [];
 
     // The total size of the inputs that are waiting for a read.
     private long _waitingBytes;
@@ -90,7 +90,7 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
         Predicate<WorkflowId>? isInUse = null;
         for (var remaining = _loaded.Count; remaining > 0 && ShouldEvict(_loaded.Peek().UntilTicks); remaining--)
         {
-            var entry = _loaded.Dequeue().Pack;
+            var entry = _loaded.Dequeue().Entry;
             TrackBytes(entry, -entry.MemoryBytes);
             if (store.Find(entry.Address.Bucket) is not { } bucket || !bucket.IsLoaded(entry)) continue;
             isInUse ??= FindInUse();
@@ -153,7 +153,7 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
         _waitingBytes -= waiter.Bytes;
         ApplyResult(job, read);
         _isReportingNoMemory = read is { IsOutOfMemory: true };
-        waiter.Then(read?.Unreadable.Exists(static address => address.IsAlive) == false);
+        waiter.OnDone(read?.Unreadable.Exists(static address => address.IsAlive) == false);
         _isReportingNoMemory = false;
     }
 
@@ -161,9 +161,9 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
     {
         while (!_isBackgroundRunning && _background.TryDequeue(out var next))
         {
-            if (next.Choose() is not { } job) continue;
+            if (next.ChooseJob() is not { } job) continue;
             _isBackgroundRunning = true;
-            var onDone = next.Then;
+            var onDone = next.OnDone;
             MemoryGate.RunWithAllowance(job, concurrentJobs: 1, read =>
             {
                 if (read is { IsOutOfMemory: true }) MemoryGate.RunWhenMemoryIsFree(job, read.HeldBytes, OnRead);
@@ -189,7 +189,7 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
             if (read is not null) jobs.OnDamaged(address.File);
         }
 
-        foreach (var entry in read?.Packs ?? [])
+        foreach (var entry in read?.Entries ?? [])
         {
             if (!entry.Address.IsAlive) continue;
             if (store.Find(entry.Address.Bucket) is not { Archive: not null } bucket || bucket.IsLoaded(entry.Address)) continue;
@@ -198,5 +198,5 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
         }
     }
 
-    private sealed record Waiter(List<ArchiveAddress> Addresses, long Bytes, Action<bool> Then);
+    private sealed record Waiter(List<ArchiveAddress> Addresses, long Bytes, Action<bool> OnDone);
 }

@@ -49,9 +49,9 @@ internal sealed class ArchiveMemoryGate(TurnContext turn, CellStore store, Histo
         var next = _waiters[index];
         _waiters.RemoveAt(index);
         // Even a waiter that reads nothing runs an empty job, so that its callback is invoked as a separate input and not from this call.
-        if (!next.IsNeeded()) Run(new ReadArchiveEntries([], 0), 0, next.Then);
-        else if (Fits(next)) Run(next.Job, next.Bytes, next.Then);
-        else Run(new ReadArchiveEntries([], 0), 0, _ => next.Then(ArchiveReadResult.OutOfMemory(next.Bytes)));
+        if (!next.IsNeeded()) Run(new ReadArchiveEntries([], 0), 0, next.OnDone);
+        else if (Fits(next)) Run(next.Job, next.Bytes, next.OnDone);
+        else Run(new ReadArchiveEntries([], 0), 0, _ => next.OnDone(ArchiveReadResult.OutOfMemory(next.Bytes)));
     }
 
     private bool Fits(Waiter waiter) => store.Resources.Usage.CanLoad(waiter.Bytes);
@@ -72,5 +72,6 @@ internal sealed class ArchiveMemoryGate(TurnContext turn, CellStore store, Histo
         });
     }
 
-    private sealed record Waiter(ReadArchiveEntries Job, long Bytes, Action<ArchiveReadResult?> Then, Func<bool> IsNeeded, long SinceTicks);
+    private sealed record Waiter(
+        ReadArchiveEntries Job, long Bytes, Action<ArchiveReadResult?> OnDone, Func<bool> IsNeeded, long SinceTicks);
 }

@@ -30,7 +30,7 @@ internal sealed record ReadArchiveEntries(IReadOnlyList<ArchiveAddress> Addresse
             var stored = disk.ReadEntry(address, IsWanted, MemoryLimitBytes - heldBytes);
             if (stored is null) result.Unreadable.Add(address);
             else if (!stored.IsWanted) result.Unwanted.Add(address);
-            else if (stored.Entry is { } entry) result.Packs.Add(entry);
+            else if (stored.Entry is { } entry) result.Entries.Add(entry);
             else if (MayStopEarly && result.Count > 0) break;
             bytes += stored?.Entry?.Bytes ?? 0;
             heldBytes += stored is { IsWanted: true } ? stored.MemoryBytes : 0;
@@ -45,7 +45,7 @@ internal sealed record ReadArchiveEntries(IReadOnlyList<ArchiveAddress> Addresse
 /// The result of a <c>ReadArchiveEntries</c> job. It covers the first <see cref="Count"/> addresses, each of which was read, unwanted or
 /// unreadable.
 /// </summary>
-internal sealed record ArchiveReadResult(List<ArchiveEntry> Packs, List<ArchiveAddress> Unwanted, List<ArchiveAddress> Unreadable)
+internal sealed record ArchiveReadResult(List<ArchiveEntry> Entries, List<ArchiveAddress> Unwanted, List<ArchiveAddress> Unreadable)
 {
     /// <summary>The memory that the entries take once they are loaded. It is also set if they didn't fit.</summary>
     public long HeldBytes { get; init; }
@@ -53,7 +53,7 @@ internal sealed record ArchiveReadResult(List<ArchiveEntry> Packs, List<ArchiveA
     /// <summary>True if nothing was read, because the entries don't fit in memory. The first address then counts as skipped.</summary>
     public bool IsOutOfMemory { get; init; }
 
-    public int Count => IsOutOfMemory ? 1 : Packs.Count + Unwanted.Count + Unreadable.Count;
+    public int Count => IsOutOfMemory ? 1 : Entries.Count + Unwanted.Count + Unreadable.Count;
 
     public static ArchiveReadResult OutOfMemory(long bytes) => new([], [], []) { HeldBytes = bytes, IsOutOfMemory = true };
 }

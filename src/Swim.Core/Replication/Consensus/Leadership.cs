@@ -41,7 +41,7 @@ internal sealed class Leadership(WorkflowCells root)
     /// <summary>
     /// The <see cref="VoterCatchUp.RingGeneration"/> and the writer ID at the start of the term. A change of either ends the term.
     /// </summary>
-    public (int RingCount, ulong Writer) TermBasis { get; set; }
+    public (int RingGeneration, ulong Writer) TermBasis { get; set; }
 
     /// <summary>The last entry that the planner has appended in this term, or null.</summary>
     public JournalEntry? Tail { get; set; }
@@ -64,7 +64,7 @@ internal sealed class Leadership(WorkflowCells root)
     /// The callers that wait for a confirmation, in the order of their serials. Each callback is invoked once, with true if its serial was
     /// confirmed in time.
     /// </summary>
-    public Queue<(long Serial, long UntilTicks, Action<bool> Then)> Waiters { get; } = [];
+    public Queue<(long Serial, long UntilTicks, Action<bool> OnDone)> Waiters { get; } = [];
 
     /// <summary>The time of the latest confirmation, or the time when the run last became busy.</summary>
     public long LastProgressTicks { get; set; }

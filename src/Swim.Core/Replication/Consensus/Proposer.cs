@@ -148,7 +148,7 @@ internal sealed class Proposer(
         {
             if (store.Budget.IsExhaustedForInputs) return;
             while (leadership.Waiters.TryPeek(out var waiter) && waiter.UntilTicks <= turn.Now.Ticks)
-                leadership.Waiters.Dequeue().Then(false);
+                leadership.Waiters.Dequeue().OnDone(false);
             store.CloseRecordIfLarge();
             voteCollector.RequestVotes(leadership);
             Advance(leadership);
@@ -299,7 +299,7 @@ internal sealed class Proposer(
         {
             while (leadership.Waiters.TryPeek(out var waiter) && waiter.Serial <= leadership.CommittedSerial)
             {
-                leadership.Waiters.Dequeue().Then(true);
+                leadership.Waiters.Dequeue().OnDone(true);
                 if (leadership.Waiters.Count > 0) store.CloseRecordIfLarge();
             }
         }
@@ -336,6 +336,6 @@ internal sealed class Proposer(
         _leadershipByRun.Remove(leadership.Root.Id);
         _busyRuns.Remove(leadership.Root.Id);
         leadership.Resign(leadership.Term);
-        while (leadership.Waiters.TryDequeue(out var waiter)) waiter.Then(false);
+        while (leadership.Waiters.TryDequeue(out var waiter)) waiter.OnDone(false);
     }
 }

@@ -32,7 +32,7 @@ internal static class EarlierUseChildren
     public static WorkflowCells? KeyedRootOf(Bucket bucket, WorkflowId id)
     {
         // Schedules are stored like workflows. A fixed value in the second half of the ID (`Content`) marks them.
-        if (id.Content == ScheduleCommand.Content || bucket.Find(id) is not { Submission: not null } cells) return null;
+        if (id.Content == ScheduleCommand.IdContent || bucket.Find(id) is not { Submission: not null } cells) return null;
         var root = LineageRootOf(cells) is { } lineageRoot ? bucket.Find(lineageRoot) : cells;
         return root is { Submission.Key.Length: > 0 } ? root : null;
     }

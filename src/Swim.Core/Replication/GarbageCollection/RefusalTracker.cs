@@ -95,7 +95,7 @@ internal sealed class RefusalTracker(TurnContext turn, CellStore store, InitialS
         !store.System.Origins.IsLocalUnwritten && (refused.Origins == 0 || refused.Origins == store.System.Origins.Digest);
 
     private static bool HasFinished(WorkflowCells cells) =>
-        cells.Id.Content != ScheduleCommand.Content && DerivedRun.Of(cells).Summary?.Outcome.IsTerminal() == true;
+        cells.Id.Content != ScheduleCommand.IdContent && DerivedRun.Of(cells).Summary?.Outcome.IsTerminal() == true;
 
     // Rejections of an earlier use of the same key don't count.
     private NodeId[] RefusersOf(WorkflowId id) =>

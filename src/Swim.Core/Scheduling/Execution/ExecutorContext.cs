@@ -28,7 +28,7 @@ internal readonly record struct ExecutorContext(Now Now, Placement Placement, Ou
     /// Sends credit grants, without the fields that a planner's release can't read. <c>group</c> is the number of a worker group, or 0 for
     /// the node's own slots.
     /// </summary>
-    public void SendGrants(IEnumerable<(NodeId Planner, CreditGrant SendGrants)> grants, long group = 0)
+    public void SendGrants(IEnumerable<(NodeId Planner, CreditGrant Grant)> grants, long group = 0)
     {
         foreach (var (planner, grant) in grants)
         {

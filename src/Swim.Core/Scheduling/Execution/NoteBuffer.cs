@@ -27,8 +27,8 @@ internal sealed class NoteBuffer(AttemptId attempt, ulong source, Now created)
     private ReadOnlyMemory<byte> _checkpoint;
 
     // The version of `_checkpoint`, or 0 if there is none, and the latest version that an owner has stored.
-    private long _version;
-    private long _storedVersion;
+    private long _checkpointVersion;
+    private long _storedCheckpointVersion;
     private long _nextCheckpointTicks;
     private long _sentTicks;
 
@@ -50,7 +50,7 @@ internal sealed class NoteBuffer(AttemptId attempt, ulong source, Now created)
         while (_bytes - _entries.Peek().Bytes >= LogEntry.OfAttemptBytes) DropFirst();
     }
 
-    public void Checkpoint(ReadOnlyMemory<byte> json) => (_checkpoint, _version) = (json, _version + 1);
+    public void Checkpoint(ReadOnlyMemory<byte> json) => (_checkpoint, _checkpointVersion) = (json, _checkpointVersion + 1);
 
     /// <summary>Sends the buffered notes if a send is due.</summary>
     public void OnTick(ExecutorContext context)
@@ -65,13 +65,14 @@ internal sealed class NoteBuffer(AttemptId attempt, ulong source, Now created)
     {
         if (ack.Source != source) return;
         while (_firstNumber < ack.Next && _entries.Count > 0) DropFirst();
-        if (ack.Version > _storedVersion) (_storedVersion, _nextCheckpointTicks) = (ack.Version, _sentTicks + CheckpointPeriod.Ticks);
+        if (ack.Version > _storedCheckpointVersion)
+            (_storedCheckpointVersion, _nextCheckpointTicks) = (ack.Version, _sentTicks + CheckpointPeriod.Ticks);
         (_isLogFull, _nextSendTicks) = (ack.IsLogFull, _sentTicks + LogPeriod.Ticks);
     }
 
     private AttemptNotes? CreateMessage(bool withLog, bool withCheckpoint)
     {
-        var version = withCheckpoint && _version > _storedVersion ? _version : 0;
+        var version = withCheckpoint && _checkpointVersion > _storedCheckpointVersion ? _checkpointVersion : 0;
         if (version == 0 && (!withLog || _entries.Count == 0)) return null;
         return new AttemptNotes(attempt, source, _firstNumber, withLog ? [.. _entries] : [], version, version == 0 ? default : _checkpoint);
     }

@@ -26,7 +26,8 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
         if (store.System.Level.Value < SubmissionOptions.Level || store.Find(Buckets.BucketOf(id.Place)) is not { } bucket) return;
         if (CancellationRecord.KeyPlaceOf(id) is { } keyPlace)
         {
-            if (CancellationRecord.Find(bucket, keyPlace) is { } mark) Enforce(bucket, mark.Namespace, keyPlace, newcomer: null);
+            if (CancellationRecord.Find(bucket, keyPlace) is { } cancellation)
+                Enforce(bucket, cancellation.Namespace, keyPlace, newcomer: null);
         }
         else if (bucket.Find(id) is { Lineage: null, Submission: { } submission } cells && HasKeyState(bucket, cells.KeyPlace))
         {
@@ -61,9 +62,9 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
     }
 
     /// <summary>Cancels the workflows of a key that were requested before the cancellation, and returns them.</summary>
-    public List<WorkflowCells> Cancel(List<WorkflowCells> jobs, CancellationRecord mark, Principal? by)
+    public List<WorkflowCells> Cancel(List<WorkflowCells> jobs, CancellationRecord cancellation, Principal? by)
     {
-        var earlier = jobs.FindAll(job => job.IsCancelledBy(mark));
+        var earlier = jobs.FindAll(job => job.IsCancelledBy(cancellation));
         foreach (var job in earlier.Where(IsActive))
         {
             writes.WritePrincipal(job.Id, CellKind.Canceller, by);
@@ -103,7 +104,7 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
     private void Enforce(Bucket bucket, string @namespace, ulong keyPlace, WorkflowCells? newcomer)
     {
         var jobs = KeyedJobs.OpenWorkflowsOf(bucket, @namespace, keyPlace);
-        if (CancellationRecord.Find(bucket, keyPlace) is { } mark) Cancel(jobs, mark, by: null);
+        if (CancellationRecord.Find(bucket, keyPlace) is { } cancellation) Cancel(jobs, cancellation, by: null);
         jobs.RemoveAll(static job => !IsActive(job));
         for (var index = 0; index < jobs.Count - 1; index++)
         {

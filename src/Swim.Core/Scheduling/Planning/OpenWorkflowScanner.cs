@@ -84,10 +84,10 @@ internal sealed class OpenWorkflowScanner(TurnContext turn, CellStore store, Pla
     {
         if (!turn.Plans(cells)) return false;
         var run = DerivedRun.Of(cells);
-        var wasAwake = run.HasTaskStates;
+        var hadTaskStates = run.HasTaskStates;
         var hasWork = cells.IsOpen || WinnerChangeHandler.IsDue(cells) || run.NeedsReview;
         if (hasWork) run.TouchAll();
-        if (!wasAwake && !cells.IsOpen && store.Resources.IsMemoryFull) run.Trim();
+        if (!hadTaskStates && !cells.IsOpen && store.Resources.IsMemoryFull) run.Trim();
         cells.ReportScanProgress();
         return hasWork && role.Plans(cells.Id);
     }

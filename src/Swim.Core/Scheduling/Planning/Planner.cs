@@ -171,12 +171,12 @@ internal sealed class Planner
         if (_flow.Conclude(cells, run) is { } parent) Advance(parent);
     }
 
-    private void OnFinished(WorkflowCells ended, RunState run)
+    private void OnFinished(WorkflowCells cells, RunState run)
     {
-        JobKeys.OnFinished(ended);
-        _continuations.OnChanged(ended.Id);
-        _failureReporter.Report(ended, run);
-        if (run.Method is not null) _methods.RemoveRun(ended.Id);
+        JobKeys.OnFinished(cells);
+        _continuations.OnChanged(cells.Id);
+        _failureReporter.Report(cells, run);
+        if (run.Method is not null) _methods.RemoveRun(cells.Id);
     }
 
     private void PlanTouchedTasks(WorkflowCells cells, RunState run)

@@ -46,6 +46,6 @@ internal sealed class PlannerRole(
     // A paused cluster still carries out cancellations, and reevaluates finished workflows so that they can be archived. It starts no tasks
     // for either.
     private static bool IsStoppingOrFinished(WorkflowCells? cells) =>
-        cells?.Root is { Submission: not null, Id.Content: not ScheduleCommand.Content } root
+        cells?.Root is { Submission: not null, Id.Content: not ScheduleCommand.IdContent } root
             && (root.Phase != WorkflowPhase.Active || !root.IsOpen);
 }

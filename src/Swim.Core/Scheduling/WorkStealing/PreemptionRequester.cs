@@ -16,7 +16,7 @@ internal sealed class PreemptionRequester(TurnContext turn, SlotQueue queue, Bac
     private static readonly TimeSpan Timeout = WorkerTiming.StopGrace + TimeSpan.FromSeconds(1);
 
     // The tasks for which a preemption is in progress, each with the executor's account and the task's original precedence.
-    private readonly Dictionary<TaskRef, (CreditAccount Of, long UntilTicks, Precedence Given)> _pending = [];
+    private readonly Dictionary<TaskRef, (CreditAccount Account, long UntilTicks, Precedence Original)> _pending = [];
     private readonly List<(NodeId Executor, Preempt Message)> _unsent = [];
 
     /// <summary>Restores the priority of tasks whose preemption is over, and requests new preemptions.</summary>

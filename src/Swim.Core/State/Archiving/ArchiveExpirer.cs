@@ -14,7 +14,7 @@ namespace Swim.Core.Sealing;
 /// as it does for any other workflow.
 /// </summary>
 internal sealed class ArchiveExpirer(
-    TurnContext turn, CellStore store, GarbageCollector collector, HistoryJobRunner jobs, ArchiveLoader loads)
+    TurnContext turn, CellStore store, GarbageCollector collector, HistoryJobRunner jobs, ArchiveLoader loader)
 {
     private const int EntriesPerBatch = 1_024;
 
@@ -64,8 +64,8 @@ internal sealed class ArchiveExpirer(
     private void LoadExpired()
     {
         _isBusy = true;
-        var job = new ReadArchiveEntries([.. _expiredEntries.Take(EntriesPerBatch)], 4L * loads.Options.StepBytes);
-        loads.LoadInBackground(() => job, read =>
+        var job = new ReadArchiveEntries([.. _expiredEntries.Take(EntriesPerBatch)], 4L * loader.Options.StepBytes);
+        loader.LoadInBackground(() => job, read =>
         {
             _isBusy = false;
 

@@ -21,7 +21,7 @@ namespace Swim.Core.Sealing;
 /// <item>Index the groups that still haven't changed, and evict them from memory.</item>
 /// </list>
 /// </remarks>
-internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolicy policy, HistoryJobRunner jobs, ArchiveLoader loads)
+internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolicy policy, HistoryJobRunner jobs, ArchiveLoader loader)
 {
     // The kind, 4, distinguishes this timer from the core's other timers.
     public static readonly NodeTimer Timer = new(4, 0, 0);
@@ -43,7 +43,7 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
     private static readonly TimeSpan IdleTimePerInspection = TimeSpan.FromMicroseconds(20);
     private static readonly TimeSpan IdleTimePerEntry = TimeSpan.FromMicroseconds(200);
 
-    private readonly SealingOptions _options = loads.Options;
+    private readonly SealingOptions _options = loader.Options;
 
     // The round in progress, or null.
     private IEnumerator<Step>? _round;
@@ -120,7 +120,7 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
     /// <summary>Runs the next step of the current round.</summary>
     public void OnTimer()
     {
-        (_spentBytes, _isInUse) = (0, loads.FindInUse());
+        (_spentBytes, _isInUse) = (0, loader.FindInUse());
         if (!_round!.MoveNext()) _round = null;
         else if (_round.Current == Step.Continue) ScheduleNextStep();
         OnTick();
@@ -182,19 +182,19 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
     {
         // `candidateBytes` is the memory of all archivable groups found, and decides whether a file is worthwhile. `copyBytes` is the
         // memory needed to encode them, and limits how many are chosen. `finishedBytes` also includes groups that have only just finished.
-        var (bytes, batchBytes, inspected, minBytes, firstBucket) = (0L, 0L, 0L, BatchBytesMin, _nextBucket);
+        var (candidateBytes, copyBytes, inspected, minBytes, firstBucket) = (0L, 0L, 0L, BatchBytesMin, _nextBucket);
         var finishedBytes = 0L;
         var (keyRecords, keyRecordBytes) = (new List<GroupSnapshot>(), 0L);
-        for (var offset = 0; offset < Buckets.Count && bytes < Math.Max(minBytes, BatchBytes); offset++)
+        for (var offset = 0; offset < Buckets.Count && candidateBytes < Math.Max(minBytes, BatchBytes); offset++)
         {
             if (store.Find((firstBucket + offset) % Buckets.Count) is not { } bucket) continue;
             foreach (var archiveGroup in policy.ArchivableGroupsOf(bucket, QuietPeriod, _isInUse).Values)
             {
                 var isKeyRecord = archiveGroup is { Workflows: [], Tombstones: [var only] } && CancellationRecord.IsStoredIn(only);
-                if (batchBytes < BatchBytes) (isKeyRecord ? keyRecords : chosen).Add(archiveGroup.Snapshot);
+                if (copyBytes < BatchBytes) (isKeyRecord ? keyRecords : chosen).Add(archiveGroup.Snapshot);
                 if (isKeyRecord) keyRecordBytes += archiveGroup.MemoryBytes;
-                batchBytes += Math.Max(archiveGroup.CopyBytes, GroupBytesMin);
-                bytes += archiveGroup.MemoryBytes;
+                copyBytes += Math.Max(archiveGroup.CopyBytes, GroupBytesMin);
+                candidateBytes += archiveGroup.MemoryBytes;
             }
 
             if (IsMemoryLow) finishedBytes += ArchivableGroupsOf(bucket).Values.Sum(static archiveGroup => archiveGroup.MemoryBytes);
@@ -205,13 +205,13 @@ internal sealed class Archiver(TurnContext turn, CellStore store, ArchivingPolic
 
         // A `KeyRecord` is a tombstone that records the latest replacement or cancellation of a job key. Reusing the key overwrites the
         // record, which causes the record's whole file to be rewritten. So key records get their own files.
-        if (keyRecords.Count > 0 && (2 * keyRecordBytes >= bytes || chosen.Count == 0))
+        if (keyRecords.Count > 0 && (2 * keyRecordBytes >= candidateBytes || chosen.Count == 0))
         {
             chosen.Clear();
             chosen.AddRange(keyRecords);
         }
 
-        if (bytes >= minBytes && chosen.Count > 0)
+        if (candidateBytes >= minBytes && chosen.Count > 0)
         {
             _wasUnproductive = false;
             _nextBucket = (chosen[^1].Bucket.Number + 1) % Buckets.Count;

@@ -10,7 +10,7 @@ namespace Swim.Core.Sealing;
 /// Compacts history files that are damaged or contain obsolete archive entries. History files are immutable, so it unarchives a file's live
 /// entries a few at a time. The archiver then writes them to a new file, and the old file can be deleted.
 /// </summary>
-internal sealed class HistoryFileCompactor(TurnContext turn, CellStore store, OwnerMemoryMonitor memory, ArchiveLoader loads)
+internal sealed class HistoryFileCompactor(TurnContext turn, CellStore store, OwnerMemoryMonitor memory, ArchiveLoader loader)
 {
     private const int BucketsPerTick = 256;
     private const int EntriesPerBatch = 1_024;
@@ -68,7 +68,7 @@ internal sealed class HistoryFileCompactor(TurnContext turn, CellStore store, Ow
     // waiting avoids most rewrites. The first check uses the short delay, because entries may have been obsolete long before startup.
     private TimeSpan? DelayFor(HistoryFile file, bool isFirstCheck)
     {
-        var (longDelay, shortDelay) = (loads.Options.RewriteAfter, loads.Options.RewriteAfter / 20);
+        var (longDelay, shortDelay) = (loader.Options.RewriteAfter, loader.Options.RewriteAfter / 20);
         if (_incompleteFiles.Contains(file.Number)) return shortDelay;
         if (file is not { IsDamaged: false, Table: { } table }) return TimeSpan.Zero;
         if (file.LiveCount == table.EntryCount) return null;
@@ -79,8 +79,8 @@ internal sealed class HistoryFileCompactor(TurnContext turn, CellStore store, Ow
     private void UnarchiveBatch()
     {
         _isBusy = true;
-        var (file, job) = (_currentFile!, new ReadArchiveEntries([.. _pendingEntries.Take(EntriesPerBatch)], loads.Options.StepBytes));
-        loads.LoadInBackground(() => job, read =>
+        var (file, job) = (_currentFile!, new ReadArchiveEntries([.. _pendingEntries.Take(EntriesPerBatch)], loader.Options.StepBytes));
+        loader.LoadInBackground(() => job, read =>
         {
             _isBusy = false;
             var buckets = new SortedSet<int>();

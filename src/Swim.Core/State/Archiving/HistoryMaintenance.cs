@@ -21,13 +21,13 @@ internal sealed class HistoryMaintenance
 
     public HistoryMaintenance(TurnContext turn, CellStore store, Replicator replicator, OwnerMemoryMonitor memory, ArchivingPolicy policy)
     {
-        var (jobs, loads) = (replicator.Jobs, replicator.ArchiveLoader);
+        var (jobs, loader) = (replicator.Jobs, replicator.ArchiveLoader);
         (_store, _replicator) = (store, replicator);
-        Archiver = new Archiver(turn, store, policy, jobs, loads);
-        _expirer = new ArchiveExpirer(turn, store, replicator.Collector, jobs, loads);
-        _compactor = new HistoryFileCompactor(turn, store, memory, loads);
-        _scrubber = new HistoryFileScrubber(turn, store, jobs, loads.Options);
-        _remover = new HistoryFileRemover(turn, store, memory, jobs, loads.Options);
+        Archiver = new Archiver(turn, store, policy, jobs, loader);
+        _expirer = new ArchiveExpirer(turn, store, replicator.Collector, jobs, loader);
+        _compactor = new HistoryFileCompactor(turn, store, memory, loader);
+        _scrubber = new HistoryFileScrubber(turn, store, jobs, loader.Options);
+        _remover = new HistoryFileRemover(turn, store, memory, jobs, loader.Options);
         _repairer = new HistoryFileRepairer(turn, store, replicator, jobs);
         _unreadableExpirer = new UnreadableEntryExpirer(turn, store, replicator);
     }

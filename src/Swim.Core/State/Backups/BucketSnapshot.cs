@@ -65,10 +65,10 @@ internal sealed class BucketSnapshot
         read.Unreadable.ForEach(_ => _pendingEntries.Dequeue());
 
         // `Packs` are the entries that were read.
-        UnreadWorkflows -= read.Packs.Sum(static entry => entry.Outline.Totals.Workflows);
+        UnreadWorkflows -= read.Entries.Sum(static entry => entry.Outline.Totals.Workflows);
         _isInArchive = true;
         MemoryBytes = read.HeldBytes;
-        foreach (var entry in read.Packs)
+        foreach (var entry in read.Entries)
         {
             _pendingEntries.Dequeue();
             Add(entry.Cells);

@@ -18,7 +18,7 @@ public static class WorkflowDefaults
     /// <summary>The longest retry delay, 30 seconds. If the first delay is longer, that delay is the limit instead.</summary>
     public static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(30);
 
-    /// <summary>The policy with a single attempt, whose delays are never used.</summary>
+    /// <summary>The policy with a single attempt. Its delays apply only to attempts that are repeated after a loss.</summary>
     public static readonly RetryPolicy NoRetry = new(1, Backoff, MaxBackoff);
 
     /// <summary>

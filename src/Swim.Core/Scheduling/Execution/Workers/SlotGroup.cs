@@ -10,7 +10,7 @@ namespace Swim.Core.Execution.Workers;
 /// planners get credits (promised free slots) for the group, and the worker is chosen only when a dispatch arrives. It tracks which slots
 /// are idle, and its ledger tracks to which planners they are promised.
 /// </summary>
-internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
+internal sealed class SlotGroup(WorkerGroup kind, string key, Action onBreakerChanged)
 {
     private static readonly Comparer<WorkerSlots> LeastBusy =
         Comparer<WorkerSlots>.Create(static (left, right) => (left.Busy, left.Turn).CompareTo((right.Busy, right.Turn)));
@@ -85,7 +85,7 @@ internal sealed class SlotGroup(WorkerGroup kind, string key, Action onTripped)
         AddToTotals(slots, -1);
         _withIdleSlots.Remove(slots);
         slots.CountedBreakerState = breaker.State;
-        onTripped();
+        onBreakerChanged();
         if (slots.Idle > 0) _withIdleSlots.Add(slots);
         AddToTotals(slots, 1);
     }

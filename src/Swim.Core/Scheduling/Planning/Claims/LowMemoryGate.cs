@@ -44,7 +44,7 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
     private long _activeTicks;
 
     // The first waiter of the last round of wake-ups. A round that starts no later in the queue counts in `_repeats`.
-    private (Waiter Place, long Ticks) _lastWoken;
+    private (Waiter Waiter, long Ticks) _lastWoken;
     private int _repeats;
 
     /// <summary>Returns true if a task of the workflow that calls this tool must wait for memory.</summary>
@@ -99,7 +99,7 @@ internal sealed class LowMemoryGate(TurnContext turn, CellStore store, OwnerMemo
 
     private bool TryBeginRound(Waiter first)
     {
-        var isRepeat = first.CompareTo(_lastWoken.Place) <= 0;
+        var isRepeat = first.CompareTo(_lastWoken.Waiter) <= 0;
         if (isRepeat && _repeats == RepeatsMax && turn.Now.Since(_lastWoken.Ticks) < LeaderIdleTimeout) return false;
         if (isRepeat) _repeats = Math.Min(_repeats + 1, RepeatsMax);
         _lastWoken = (first, turn.Now.Ticks);

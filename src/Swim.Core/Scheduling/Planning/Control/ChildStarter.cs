@@ -93,15 +93,15 @@ internal sealed class ChildStarter(CellStore store, RunWriter writes, ReplanQueu
     // rejected.
     private static bool TryReserveTasks(WorkflowCells root, long tasks)
     {
-        var memory = root.Run!.Cache;
-        if (memory.TreeTaskCount is not var (count, isExact) || (!isExact && count + tasks > WorkflowLimits.TasksMax))
+        var cache = root.Run!.Cache;
+        if (cache.TreeTaskCount is not var (count, isExact) || (!isExact && count + tasks > WorkflowLimits.TasksMax))
         {
-            memory.TreeTaskCount = (count = root.Tree().Sum(static cells => cells.Definition!.Tasks.Count), true);
+            cache.TreeTaskCount = (count = root.Tree().Sum(static cells => cells.Definition!.Tasks.Count), true);
             root.OwningBucket!.Budget.Spend((long)count * TurnBudget.ItemCost);
         }
 
         if (count + tasks > WorkflowLimits.TasksMax) return false;
-        memory.TreeTaskCount = (count + (int)tasks, false);
+        cache.TreeTaskCount = (count + (int)tasks, false);
         return true;
     }
 

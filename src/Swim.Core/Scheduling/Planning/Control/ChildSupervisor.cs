@@ -120,17 +120,17 @@ internal sealed class ChildSupervisor(
 
     private void ApplyChildOutcome(WorkflowCells cells, TaskDefinition task, TaskStatus status, WorkflowCells child)
     {
-        var (memory, definition) = (child.Run!.Cache, child.Definition!);
+        var (cache, definition) = (child.Run!.Cache, child.Definition!);
 
         // The comparison is skipped if neither the child nor the task's status has changed since the last one.
-        if (memory.LastCompared == (child.Version, status.Timestamp.Value) || cells.Run![task.Index] != status.State) return;
+        if (cache.LastCompared == (child.Version, status.Timestamp.Value) || cells.Run![task.Index] != status.State) return;
         store.Budget.Spend(definition.Tasks.Count * TurnBudget.ItemCost);
-        var end = new ChildEvaluator(child).Evaluate();
+        var outcome = new ChildEvaluator(child).Evaluate();
         // The completion rule was met on one side of a partition. That success stands unless it was revoked, because the cells that justify
         // it may still be in transit.
-        var isBehind = status.State == TaskState.Succeeded && end.Failure is not null && !HasRevokedSuccess(child)
+        var isBehind = status.State == TaskState.Succeeded && outcome.Failure is not null && !HasRevokedSuccess(child)
             && (definition.OnWinnerChange == WinnerChangePolicy.Accept || definition.Group!.Completion.EndsEarly);
-        if (isBehind || controls.TrySettle(cells, task, status, end))
-            memory.LastCompared = (child.Version, cells.StatusOf(task.Index)!.Timestamp.Value);
+        if (isBehind || controls.TrySettle(cells, task, status, outcome))
+            cache.LastCompared = (child.Version, cells.StatusOf(task.Index)!.Timestamp.Value);
     }
 }

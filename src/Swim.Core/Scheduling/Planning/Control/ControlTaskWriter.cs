@@ -46,10 +46,10 @@ internal sealed class ControlTaskWriter(
     /// <summary>
     /// Writes or corrects the task's outcome. Returns false if cells are missing, in which case a retry has been scheduled.
     /// </summary>
-    public bool TrySettle(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome end)
+    public bool TrySettle(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome outcome)
     {
-        var isSettled = end.Failure != FlowCodes.NotHereYet
-            && (status.State == TaskState.Succeeded ? Correct(cells, task, status, end) : Finish(cells, task, status, end));
+        var isSettled = outcome.Failure != FlowCodes.NotHereYet
+            && (status.State == TaskState.Succeeded ? Correct(cells, task, status, outcome) : Finish(cells, task, status, outcome));
         if (!isSettled) replans.AddDelayed(cells.Id, task.Index);
         return isSettled;
     }
@@ -61,58 +61,58 @@ internal sealed class ControlTaskWriter(
         : writes.NextTimestamp();
 
     // `Finish` and `Correct` return false if cells are missing. `IsLast` evaluates an `until` condition, and may start the next round.
-    private bool Finish(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome end)
+    private bool Finish(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome outcome)
     {
-        var isFinal = end.Failure is not null ? !status.State.IsTerminal() : IsLast(cells, task, status, end);
+        var isFinal = outcome.Failure is not null ? !status.State.IsTerminal() : IsLast(cells, task, status, outcome);
 
         // A finished task keeps its failure, except that a rejection that was sent in time replaces a timeout after a merge.
-        if (isFinal == true) Write(cells, task, status, end, status.Detail.Token);
-        else if ((status.Detail.Failure.Code, end.Failure?.Code) is (FlowCodes.Timeout, FlowCodes.Rejected))
-            WriteInNewGeneration(cells, task, status, end, status.Detail.Token);
+        if (isFinal == true) Write(cells, task, status, outcome, status.Detail.Token);
+        else if ((status.Detail.Failure.Code, outcome.Failure?.Code) is (FlowCodes.Timeout, FlowCodes.Rejected))
+            WriteInNewGeneration(cells, task, status, outcome, status.Detail.Token);
         return isFinal is not null;
     }
 
-    private bool? IsLast(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome end) =>
+    private bool? IsLast(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome outcome) =>
         untilLoop.IsLast(
-            cells, task, status, values => end.NamesChild ? values.Results(cells.ChildOf(task.Index)) : ValueNodes.Of(end.Json));
+            cells, task, status, values => outcome.NamesChild ? values.Results(cells.ChildOf(task.Index)) : ValueNodes.Of(outcome.Json));
 
     // Replaces a stored success if the child or event now gives a different outcome.
-    private bool Correct(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome end)
+    private bool Correct(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome outcome)
     {
         if (cells.WinnerOf(task.Index) is not { } cell) return true;
         if (Generations.HasFinalResult(cells, task)) return true;
         var result = RunPayloads.Result(cell);
-        if (end.Failure is null && result.Hash == Blob.FingerprintOf(end.Json)) return true;
+        if (outcome.Failure is null && result.Hash == Blob.FingerprintOf(outcome.Json)) return true;
         // The cells that the result's writer had seen may still be in transit.
         if (!cells.OwningBucket!.Context.Contains(cell.Dot)) return false;
-        var isFinal = end.Failure is null ? IsLast(cells, task, status, end) : true;
-        if (isFinal == true) WriteInNewGeneration(cells, task, status, end, result.Token);
+        var isFinal = outcome.Failure is null ? IsLast(cells, task, status, outcome) : true;
+        if (isFinal == true) WriteInNewGeneration(cells, task, status, outcome, result.Token);
         return isFinal is not null;
     }
 
-    private void WriteInNewGeneration(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome end, ulong token)
+    private void WriteInNewGeneration(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome outcome, ulong token)
     {
         if (Assertions.Enabled)
             Assertions.Check(status.State.IsTerminal(), "only a finished control task is corrected in a new generation");
         DisplacedOutcomeRecorder.RecordBeforeNewGeneration(writes, cells.Id, task.Index, status);
         var next = new AttemptId(cells.Id, task.Index, status.Generation + 1, status.Attempt, token);
         writes.WriteInputs(next, NodeId.None, StaleInputs.RecordedInputsOf(cells, task)?.Inputs ?? []);
-        Write(cells, task, status with { Generation = next.Generation }, end, token);
+        Write(cells, task, status with { Generation = next.Generation }, outcome, token);
     }
 
-    private void Write(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome end, ulong token)
+    private void Write(WorkflowCells cells, TaskDefinition task, TaskStatus status, ControlOutcome outcome, ulong token)
     {
         var detail = status.Detail with { Token = token, Result = default, Failure = TaskFailure.None };
-        if ((end.Failure ?? writes.Memory.FindResultFailure(cells, end.Json.Length)) is { } failure)
+        if ((outcome.Failure ?? writes.Memory.FindResultFailure(cells, outcome.Json.Length)) is { } failure)
         {
             outcomes.Fail(cells.Id, task.Index, status with { State = TaskState.Running, Detail = detail }, failure.Code, failure.Message);
             return;
         }
 
-        var result = new ResultValue(status.Generation, status.Attempt, NodeId.None, token, Blob.Of(end.Json))
+        var result = new ResultValue(status.Generation, status.Attempt, NodeId.None, token, Blob.Of(outcome.Json))
         {
-            RefersToChild = end.NamesChild,
+            RefersToChild = outcome.NamesChild,
         };
-        writes.WriteSuccess(cells.Id, task.Index, result, end.Json, detail with { Token = 0 });
+        writes.WriteSuccess(cells.Id, task.Index, result, outcome.Json, detail with { Token = 0 });
     }
 }

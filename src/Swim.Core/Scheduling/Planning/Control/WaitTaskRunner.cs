@@ -48,16 +48,16 @@ internal sealed class WaitTaskRunner(
     /// <summary>Replans the waits in a workflow's tree that are listening for its new events.</summary>
     public void Deliver(WorkflowCells root)
     {
-        var memory = root.Run!.Cache;
+        var cache = root.Run!.Cache;
 
         // NewEvents is null if the listeners may be incomplete, as after a takeover. All waits are then checked.
-        var due = memory.NewEvents?.SelectMany(name => memory.Listeners.GetValueOrDefault(name) ?? []) ?? root.Tree().SelectMany(WaitsOf);
+        var due = cache.NewEvents?.SelectMany(name => cache.Listeners.GetValueOrDefault(name) ?? []) ?? root.Tree().SelectMany(WaitsOf);
         foreach (var (workflow, task) in due)
         {
             if (root.FindRelative(workflow) is { } cells) replans.AddNow(cells, task);
         }
 
-        memory.NewEvents = [];
+        cache.NewEvents = [];
     }
 
     // A debounced job with a maximum delay has a deadline that also ends its initial delay.

@@ -17,7 +17,7 @@ internal sealed class CircuitBreakerTable(TurnContext turn, DeadlineQueue timers
     private static readonly TimeSpan IdleExpiry = TimeSpan.FromMinutes(10);
 
     private readonly Dictionary<BreakerName, Entry> _breakers = [];
-    private readonly Dictionary<TaskRef, (Entry Entry, BlockedTask Place)> _blockedTasks = [];
+    private readonly Dictionary<TaskRef, (Entry Entry, BlockedTask Blocked)> _blockedTasks = [];
 
     /// <summary>The times at which blocked tasks may become probes.</summary>
     public IEnumerable<long> ProbeTicks => _breakers.Values.Where(static entry => entry.Waiting.Count > 0)
@@ -27,26 +27,27 @@ internal sealed class CircuitBreakerTable(TurnContext turn, DeadlineQueue timers
     public IEnumerable<TaskRef> BlockedTasks => _blockedTasks.Keys;
 
     /// <summary>Returns true if the task has no breaker, or its breaker allows the attempt.</summary>
-    public bool Allows(ResolvedTaskOptions terms, int attempt) =>
-        FindOrCreate(terms.Breaker) is not { } entry || entry.Breaker.Allows(turn.Now, isRetry: attempt > 1 && entry.Probe != terms.Ref);
+    public bool Allows(ResolvedTaskOptions options, int attempt) =>
+        FindOrCreate(options.Breaker) is not { } entry
+            || entry.Breaker.Allows(turn.Now, isRetry: attempt > 1 && entry.Probe != options.Ref);
 
     /// <summary>Blocks a task until its breaker closes or chooses it as a probe. The caller has released the task's limits.</summary>
-    public void Block(ResolvedTaskOptions terms, int attempt)
+    public void Block(ResolvedTaskOptions options, int attempt)
     {
-        var entry = FindOrCreate(terms.Breaker)!;
-        Leave(terms.Ref);
-        _blockedTasks[terms.Ref] = (entry, entry.Waiting.Add(terms.Ref, attempt));
+        var entry = FindOrCreate(options.Breaker)!;
+        Leave(options.Ref);
+        _blockedTasks[options.Ref] = (entry, entry.Waiting.Add(options.Ref, attempt));
     }
 
     public void Leave(TaskRef task)
     {
-        if (_blockedTasks.Count > 0 && _blockedTasks.Remove(task, out var blocked)) blocked.Entry.Waiting.Remove(blocked.Place);
+        if (_blockedTasks.Count > 0 && _blockedTasks.Remove(task, out var blocked)) blocked.Entry.Waiting.Remove(blocked.Blocked);
     }
 
     /// <summary>Records that an attempt was claimed. Returns the callback for its outcome, or null if the task has no breaker.</summary>
-    public Action<AttemptHealth>? OnClaimed(ResolvedTaskOptions terms, int attempt)
+    public Action<AttemptHealth>? OnClaimed(ResolvedTaskOptions options, int attempt)
     {
-        if (FindOrCreate(terms.Breaker) is not { } claimedUnder) return null;
+        if (FindOrCreate(options.Breaker) is not { } claimedUnder) return null;
         claimedUnder.Probe = null;
         var era = claimedUnder.Breaker.OnClaimed(turn.Now);
         return health =>
@@ -63,7 +64,7 @@ internal sealed class CircuitBreakerTable(TurnContext turn, DeadlineQueue timers
     public string? DescribeWait(TaskRef task) => !_blockedTasks.TryGetValue(task, out var blocked) ? null : blocked.Entry switch
     {
         { Breaker.State: BreakerState.Open } open =>
-            $"the circuit breaker '{open.Name.Rule.Category}', which is open for {SecondsUntilProbe(open.Breaker, blocked.Place)} s more.",
+            $"the circuit breaker '{open.Name.Rule.Category}', which is open for {SecondsUntilProbe(open.Breaker, blocked.Blocked)} s more.",
         var probing => $"the circuit breaker '{probing.Name.Rule.Category}', which is half-open: one attempt goes at a time.",
     };
 

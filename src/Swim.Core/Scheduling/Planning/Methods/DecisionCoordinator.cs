@@ -42,7 +42,7 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
         var deliveredInputs = inputs.Take(dispatch.Attempt, dispatch.Arguments);
         var request = new DecisionRequest(IdOf(dispatch.Attempt.Token), previousId, inputs.TimeMs, deliveredInputs)
         {
-            MinVersion = method.Journal.Needs,
+            MinVersion = method.Journal.MinVersion,
         };
         method.RequestedDecision = new PendingDecision(dispatch.Attempt, proposer.FindOpenTerm(root)?.Term ?? default, request);
         method.WorkersAtLastTry = offers.Directory;

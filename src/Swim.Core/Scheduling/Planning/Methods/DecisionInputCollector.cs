@@ -99,7 +99,7 @@ internal sealed class DecisionInputCollector(WorkflowCells root, Journal journal
     private long DeadlineOf(DecisionInput due) => journal.FindStep(due.Step)!.DeadlineMs;
 
     // Results may be large, so each input is created only if it is needed.
-    private IEnumerable<(long AtMs, Func<DecisionInput?> Make)> Candidates()
+    private IEnumerable<(long AtMs, Func<DecisionInput?> Create)> Candidates()
     {
         foreach (var (atMs, step) in journal.Calls?.Finished.Take(CountMax) ?? [])
             yield return (atMs, () => OutcomeInput(journal.FindStep(step)!));

@@ -215,12 +215,12 @@ internal sealed class MethodPlanner(
     private NextAction AdvanceSteps(WorkflowCells root, MethodRun method, TaskStatus? status)
     {
         var journal = method.Journal;
-        var work = _children.Reconcile(root, journal);
-        if (work.Touched.Count > 0) root.Run!.Touch(method.Task.Index);
+        var calls = _children.Reconcile(root, journal);
+        if (calls.Touched.Count > 0) root.Run!.Touch(method.Task.Index);
         var mustHandOver = journal.Successor is not null && method.Handover?.Stage != HandoverStage.Done;
         var isDue = journal.FinalCommand is null
             ? new DecisionInputCollector(root, journal, turn.Now.WallMs).HasAny
-            : work.IsDone || mustHandOver;
+            : calls.IsDone || mustHandOver;
 
         // `Chain.Head` is the newest stored entry, which may be uncommitted. If it differs from `Tail`, a term is needed to settle it.
         if (!isDue && MethodStatusWriter.IsWaiting(method, status) && method.Chain.Head == journal.Tail) return NextAction.Sleep;

@@ -38,17 +38,17 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
     /// </summary>
     public CallTracker Reconcile(WorkflowCells root, Journal journal)
     {
-        var work = journal.Calls ??= new CallTracker(journal.Steps.Where(step => MayNeedWork(root, step)));
+        var calls = journal.Calls ??= new CallTracker(journal.Steps.Where(step => MayNeedWork(root, step)));
         StoredDecision? decision = null;
         // Calls are visited in ascending order, so every stopped child is known before a call that has to wait for it.
-        while ((work.Touched.Count > 0 || work.TryRelease()) && !store.Budget.IsExhausted)
+        while ((calls.Touched.Count > 0 || calls.TryRelease()) && !store.Budget.IsExhausted)
         {
-            var step = journal.FindStep(work.Touched.Min)!;
-            work.Touched.Remove(step.Number);
+            var step = journal.FindStep(calls.Touched.Min)!;
+            calls.Touched.Remove(step.Number);
             store.Budget.Spend(TurnBudget.ItemCost);
             if (!MayNeedWork(root, step)) continue;
-            if (root.Child(step.Child!.Value) is { } child) ReconcileChild(root, work, step, child);
-            else if (step.State == StepState.Open && work.FindBlocker(step) is not null) work.Blocked[step.Number] = step;
+            if (root.Child(step.Child!.Value) is { } child) ReconcileChild(root, calls, step, child);
+            else if (step.State == StepState.Open && calls.FindBlocker(step) is not null) calls.Blocked[step.Number] = step;
             else if (step.State == StepState.Open)
             {
                 if (decision?.Decision.Id != step.OpenedBy.Id) decision = StoredDecision.Of(root, step.OpenedBy);
@@ -56,7 +56,7 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
             }
         }
 
-        return work;
+        return calls;
     }
 
     // In the lineage of a step's child, `Round` is the step's number, and `Attempt` is one more than the journal's generation at the call.
@@ -68,7 +68,7 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
         step.State is StepState.Open or StepState.Stopped
             || (step.Child is { } id && root.OwningBucket!.Find(id)?.Lineage?.BeginsSaga == true);
 
-    private void ReconcileChild(WorkflowCells root, CallTracker work, Step step, WorkflowCells child)
+    private void ReconcileChild(WorkflowCells root, CallTracker calls, Step step, WorkflowCells child)
     {
         if (step.ReopenedAfter is not null && child is { AwaitsReopening: true, IsOpen: false }) Reopen(child);
         var summary = DerivedRun.Of(child).Summary!;
@@ -83,19 +83,19 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
         if (hasFinished && child is { IsCalledWorkflow: true, Effects: { } effects }
             && child.OwnSagas().LastOrDefault(effects.IsCompensating) is > 0 and var saga)
         {
-            work.Compensating[step.Number] = saga;
-            if (step.State == StepState.Stopped) work.AwaitedStops.Add((step.ClosedIn, step.Number));
+            calls.Compensating[step.Number] = saga;
+            if (step.State == StepState.Stopped) calls.AwaitedStops.Add((step.ClosedIn, step.Number));
             ReevaluateSaga(child, saga);
         }
         else if (step.State == StepState.Open)
         {
-            if (hasFinished) work.OnChildFinished(step, summary.FinishedMs);
+            if (hasFinished) calls.OnChildFinished(step, summary.FinishedMs);
         }
         else if (!hasFinished)
         {
-            work.Stopping.Add(step.Number);
+            calls.Stopping.Add(step.Number);
             if (step.State == StepState.Stopped && (child.IsCalledWorkflow || step.WaitsForStop))
-                work.AwaitedStops.Add((step.ClosedIn, step.Number));
+                calls.AwaitedStops.Add((step.ClosedIn, step.Number));
             replans.AddNow(child.Id);
         }
     }
@@ -103,13 +103,13 @@ internal sealed class StepChildSupervisor(TurnContext turn, CellStore store, Run
     // The generation increases even if nothing can run again. The method then receives the same outcome as before.
     private void Reopen(WorkflowCells child)
     {
-        var choice = MethodRetry.SelectionFor(child);
+        var selection = MethodRetry.SelectionFor(child);
 
         // `Select` chooses the tasks to retry, and returns null unless it rejects the retry.
-        if (choice.Select() is null) _reopener.Reopen([.. choice.Tasks]);
+        if (selection.Select() is null) _reopener.Reopen([.. selection.Tasks]);
         else if (child.Generation < PhaseEntry.GenerationMax) _reopener.Activate(child);
         store.Budget.Spend(TurnBudget.EvaluationCost);
-        foreach (var task in choice.Tasks) replans.AddNow(task.Cells.Id);
+        foreach (var task in selection.Tasks) replans.AddNow(task.Cells.Id);
     }
 
     private void ReevaluateSaga(WorkflowCells child, ulong saga)

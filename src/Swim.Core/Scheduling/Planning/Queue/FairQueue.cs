@@ -21,7 +21,7 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
     where TLine : notnull
 {
     // The minimum interval between two passes of `Age`.
-    private const long AgingPeriodMs = 500;
+    private const long AgingCheckIntervalMs = 500;
     private const int KeptCapacityMax = 4_096;
     private readonly Dictionary<TItem, Entry> _entries = [];
     private readonly Dictionary<TLine, Line> _lines = [];
@@ -101,7 +101,7 @@ internal sealed partial class FairQueue<TItem, TLine>(TimeSpan aging, Func<TLine
     /// </summary>
     public void Age(long nowMs)
     {
-        if (Math.Abs(nowMs - _nowMs) < AgingPeriodMs) return;
+        if (Math.Abs(nowMs - _nowMs) < AgingCheckIntervalMs) return;
         _nowMs = nowMs;
         foreach (var lane in Lines.SelectMany(static line => line.Lanes).Where(lane => AgedPriorityOf(lane.Head) != lane.Order.Priority)
             .ToList())

@@ -45,7 +45,7 @@ internal sealed class ResolvedTaskOptions
     public Precedence Precedence { get; }
 
     /// <inheritdoc cref="SlotPreference.Version"/>
-    public int Version => Task.IsReplayed ? _cells.Method!.Journal.Needs : 0;
+    public int Version => Task.IsReplayed ? _cells.Method!.Journal.MinVersion : 0;
 
     /// <summary>The position on the ring that selects the task's home node, or null if the task has no affinity.</summary>
     public ulong? Affinity { get; }

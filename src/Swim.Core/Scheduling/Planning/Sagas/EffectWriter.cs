@@ -195,9 +195,9 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
         if (cells.Effects!.ClaimOf(attempt) is not null)
             return new EffectId(cells.SagaId, KeyOf(cells, attempt));
         var known = cells.StatusOf(attempt.Task)?.Generation ?? 0;
-        var lacksKey = Generations.IsRetryCellMissing(cells, cells.Definition!.Tasks[attempt.Task], attempt.Generation);
-        if ((lacksKey || known < attempt.Generation) && turn.Placement.OtherHolders.Any(turn.Placement.IsDown)) return null;
-        var generation = lacksKey ? Generations.LastRetry(cells, attempt.Task, attempt.Generation) : attempt.Generation;
+        var isKeyMissing = Generations.IsRetryCellMissing(cells, cells.Definition!.Tasks[attempt.Task], attempt.Generation);
+        if ((isKeyMissing || known < attempt.Generation) && turn.Placement.OtherHolders.Any(turn.Placement.IsDown)) return null;
+        var generation = isKeyMissing ? Generations.LastRetry(cells, attempt.Task, attempt.Generation) : attempt.Generation;
         return new EffectId(cells.SagaId, TaskKeys.Of(cells, attempt.Task, generation));
     }
 

@@ -162,9 +162,9 @@ internal sealed class RollbackPlanner(TurnContext turn, CellStore store, RunWrit
     // A workflow method receives the outcome of a called workflow only after that workflow's compensations have finished.
     private void WakeCaller(WorkflowCells? called, ulong saga)
     {
-        if (called is not { ParentStep: { } step, Parent: { Method: { Journal.Calls: { } work } method } caller }) return;
-        if (work.Compensating.GetValueOrDefault(step.Number) != saga) return;
-        work.Touch(step);
+        if (called is not { ParentStep: { } step, Parent: { Method: { Journal.Calls: { } calls } method } caller }) return;
+        if (calls.Compensating.GetValueOrDefault(step.Number) != saga) return;
+        calls.Touch(step);
         replans.AddNow(caller, method.Task.Index);
     }
 

@@ -19,7 +19,7 @@ namespace Swim.Core.Sealing.Search;
 /// </remarks>
 internal sealed class HistoryLister(
     TurnContext turn, CellStore store, WorkflowLister lister, OverviewCache overviews, RunScanner scans, HistoryJobRunner jobs,
-    ArchiveLoader loads)
+    ArchiveLoader loader)
 {
     private const int QueuedSearchesMax = 64;
 
@@ -35,13 +35,15 @@ internal sealed class HistoryLister(
 
     public PageReply? List(ListCommand list, BucketSet served, BucketSet missing, Action<PageReply?> onCompleted)
     {
-        var needsArchive = store.History.HasLiveEntries && SearchArchivedJob.SectionsFor(list).Length > 0;
+        var needsArchive = store.History.HasLiveEntries && ArchiveSearchJob.SectionsFor(list).Length > 0;
 
         // A narrow ID prefix is answered by loading its few archive entries into memory, and then listing again.
         if (needsArchive && EntriesForIdPrefix(list, served) is { } entries)
         {
             if (entries.TrueForAll(entry => store.Find(entry.Bucket)!.IsLoaded(entry))) return lister.ListById(list, served, missing);
-            return loads.TryLoad(entries, 0, isRead => ListAgain(isRead && IsServed(entries[0].Bucket))) ? null : AllMissingPage(list);
+            return loader.TryLoad(entries, 0, wereReadable => ListAgain(wereReadable && IsServed(entries[0].Bucket)))
+                ? null
+                : AllMissingPage(list);
         }
 
         if (lister.ListById(list, served, missing) is { } byId)
@@ -93,7 +95,7 @@ internal sealed class HistoryLister(
         PageReply? AddArchived(OverviewCache.Scan count, List<FileSnapshot>? files)
         {
             if (files is null) return CacheOverview(count, 0);
-            var job = new CountArchivedJob(overview.Namespace, served, files, count.Tally);
+            var job = new ArchiveCountJob(overview.Namespace, served, files, count.Tally);
             return TrySearch(job, result => onCompleted(result?.Rows is { } rows ? CacheOverview(count, rows) : null))
                 ? null
                 : AllMissingPage(overview);
@@ -106,13 +108,13 @@ internal sealed class HistoryLister(
     private List<FileSnapshot>? SnapshotFiles() => store.History.HasLiveEntries ? store.History.Snapshot() : null;
 
     private List<FileSnapshot>? SnapshotFilesFor(ListCommand list) =>
-        SearchArchivedJob.SectionsFor(list).Length > 0 ? SnapshotFiles() : null;
+        ArchiveSearchJob.SectionsFor(list).Length > 0 ? SnapshotFiles() : null;
 
     private PageReply? WithArchived(
         ListCommand list, BucketSet served, Listed inMemory, List<FileSnapshot>? files, Action<PageReply?> onCompleted)
     {
         if (files is null) return inMemory;
-        var job = new SearchArchivedJob(list, served, files);
+        var job = new ArchiveSearchJob(list, served, files);
         return TrySearch(job, searchResult => onCompleted(searchResult is null ? null : MergeResults(list, served, inMemory, searchResult)))
             ? null
             : AllMissingPage(list);

@@ -12,7 +12,7 @@ namespace Swim.Core.Cells;
 internal static class ScheduleVersions
 {
     /// <summary>Returns true for a schedule's ID, whose second half is a fixed value.</summary>
-    public static bool IsSchedule(WorkflowId id) => id.Content == ScheduleCommand.Content;
+    public static bool IsSchedule(WorkflowId id) => id.Content == ScheduleCommand.IdContent;
 
     /// <summary>Returns true for the cell that saving or deleting a schedule writes.</summary>
     public static bool IsVersion(Cell cell) =>

@@ -74,7 +74,7 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
     {
         if (ObjectFields.Of(context, location, "A stage", StageFields) is not { } fields) return null;
         var dependencies = new List<TaskDependency>();
-        var stage = TaskReader.CreateControlDraft(TaskReader.ReadId(context, fields), fields, ControlTools.Run, dependencies);
+        var stage = TaskReader.CreateBlankDraft(TaskReader.ReadId(context, fields), fields, ControlTools.Run, dependencies);
         stage = stage with { Flow = ReadBody(GroupKind.Stage, fields, dependencies, null) };
         return stage with { Flow = new FlowReader(context, fields, dependencies).Read(stage) };
     }
@@ -85,7 +85,7 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
     {
         context.RequireLevel(LanguageLevel.OfFailures);
         var dependencies = new List<TaskDependency>();
-        return TaskReader.CreateControlDraft(id, fields, ControlTools.Run, dependencies) with
+        return TaskReader.CreateBlankDraft(id, fields, ControlTools.Run, dependencies) with
         {
             Flow = ReadBody(GroupKind.Saga, fields, dependencies, readSingleTask),
         };

@@ -51,13 +51,13 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
     public static void CheckDefaults(ReadingContext context, TaskDefaults defaults)
     {
         if (defaults.Fields is not { Location: var location }) return;
-        var trialContext = new ReadingContext(context.Options) { Known = context.Known };
-        var fields = ObjectFields.Of(trialContext, location, "defaults", Settings)!;
-        var reader = new TaskReader(trialContext, defaults);
-        trialContext.WithScope(
-            Scope.Item | Scope.Error, () => reader.ReadSettings(CreateControlDraft(null, fields, "", []), "", fields, []));
+        var scratchContext = new ReadingContext(context.Options) { Known = context.Known };
+        var fields = ObjectFields.Of(scratchContext, location, "defaults", Settings)!;
+        var reader = new TaskReader(scratchContext, defaults);
+        scratchContext.WithScope(
+            Scope.Item | Scope.Error, () => reader.ReadSettings(CreateBlankDraft(null, fields, "", []), "", fields, []));
         // Errors for the object as a whole are about combinations of fields, which can be judged only for a real task.
-        foreach (var error in trialContext.Errors.Where(error => error.Path != location.Path))
+        foreach (var error in scratchContext.Errors.Where(error => error.Path != location.Path))
             context.Report(error);
     }
 
@@ -66,7 +66,7 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
     /// an ordinary tool, the caller fills in the rest. The draft keeps the list <paramref name="dependencies"/>, so later additions apply
     /// too.
     /// </summary>
-    public static TaskDraft CreateControlDraft(string? id, ObjectFields fields, string tool, List<TaskDependency> dependencies) => new(
+    public static TaskDraft CreateBlankDraft(string? id, ObjectFields fields, string tool, List<TaskDependency> dependencies) => new(
         id, fields.Location, fields.LocationOf("id"), new TaskNeed(tool), [], dependencies, WorkflowDefaults.NoRetry,
         WorkflowDefaults.Timeout, AtMostOnce: false, StrictFencing: false);
 
@@ -74,7 +74,7 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
     public TaskDraft ReadTool(string id, ObjectFields fields)
     {
         var dependencies = new List<TaskDependency>();
-        return ReadTool(CreateControlDraft(id, fields, "", dependencies), fields, dependencies);
+        return ReadTool(CreateBlankDraft(id, fields, "", dependencies), fields, dependencies);
     }
 
     private TaskDraft Read(ObjectFields fields, string? id)
@@ -84,7 +84,7 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
 
         // The tool starts as `flow:run`, which is correct for loops, groups and `run`. Reading a tool or a wait replaces it.
         var draft =
-            CreateControlDraft(id, fields, ControlTools.Run, dependencies) with { IsReplayed = MethodReader.ReadReplay(context, fields) };
+            CreateBlankDraft(id, fields, ControlTools.Run, dependencies) with { IsReplayed = MethodReader.ReadReplay(context, fields) };
         if (loop is null) fields.Reject(["rollback"], "goes with a loop. A workflow rolls back by itself if a task has 'compensate'.");
         if (loop is not null && action != "tasks")
         {

@@ -61,9 +61,9 @@ internal static class HistoryPages
         // This includes the children of earlier rounds, and children that were superseded.
         var tree = workflow.OwningBucket!.Workflows.Where(cells => IsWithin(cells, workflow) && cells.Definition is not null).ToList();
         var (cache, version) = (workflow.Run!.Cache, tree.Max(static cells => cells.Version));
-        if (cache.History.Version == version) return cache.History.Marks;
+        if (cache.History.Version == version) return cache.History.Entries;
         var entryRefs = tree.SelectMany(static cells => cells.All.SelectMany(cell => new CellHistory(cells, cell).EntryRefs()));
-        return (cache.History = (version, [.. entryRefs.OrderBy(static entryRef => entryRef.Timestamp)])).Marks;
+        return (cache.History = (version, [.. entryRefs.OrderBy(static entryRef => entryRef.Timestamp)])).Entries;
     }
 
     private static bool IsWithin(WorkflowCells? cells, WorkflowCells workflow) =>

@@ -77,7 +77,7 @@ internal sealed class Journal
     public long TimeMs { get; private set; }
 
     /// <inheritdoc cref="Decision.MinVersion"/>
-    public int Needs { get; private set; }
+    public int MinVersion { get; private set; }
 
     /// <summary>
     /// How far the run's time is ahead of the wall clock. It is 0 unless a wrong clock gave a decision a time in the future, and an
@@ -192,7 +192,7 @@ internal sealed class Journal
         _decisions.Add(entry);
         _positionByDecision[entry.Id] = _decisions.Count;
         Bytes += entry.BodyBytes;
-        Needs = Math.Max(Needs, decision.MinVersion);
+        MinVersion = Math.Max(MinVersion, decision.MinVersion);
         TimeMs = Math.Max(TimeMs, decision.TimeMs);
         Inbox.AheadMs = Math.Max(AheadMs, TimeMs - _run.Find(CellKind.JournalEntry, entry.Key)!.Timestamp.PhysicalMs);
 

@@ -98,7 +98,7 @@ internal readonly record struct CompensationCounts(int Undone, int Pending, int 
 
     public static CompensationCounts operator -(CompensationCounts left, CompensationCounts right) => left.With(right, -1);
 
-    public static CompensationCounts Of(EffectStanding standing) => standing switch
+    public static CompensationCounts Of(EffectStanding status) => status switch
     {
         EffectStanding.Owed => new(0, 1, 0, 0, 0),
         EffectStanding.Failed => new(0, 0, 1, 0, 0),

@@ -12,7 +12,7 @@ namespace Swim.Core.Sealing.Search;
 /// Each history file has a section of summary rows for successful workflows, and another for the rest. The job reads the sections newest
 /// first, and skips those whose times, buckets, kinds (namespace, name and state) or labels rule out a match.
 /// </summary>
-internal sealed record SearchArchivedJob(ListCommand List, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files)
+internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files)
     : HistoryJob<ArchiveSearchResult>
 {
     /// <summary>A job gives up after this many rows, which take about as long to read as a list's timeout.</summary>

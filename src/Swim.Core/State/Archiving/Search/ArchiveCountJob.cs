@@ -11,21 +11,21 @@ namespace Swim.Core.Sealing.Search;
 /// history files. It counts only <c>ServedBuckets</c>, the buckets for which this node answers. The core must not touch the tally until the
 /// job has finished.
 /// </summary>
-internal sealed record CountArchivedJob(string Namespace, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files, OverviewTally Tally)
-    : HistoryJob<ArchivedCountResult>
+internal sealed record ArchiveCountJob(string Namespace, BucketSet ServedBuckets, IReadOnlyList<FileSnapshot> Files, OverviewTally Tally)
+    : HistoryJob<ArchiveCountResult>
 {
     public override HistoryLane Lane => HistoryLane.Searches;
 
-    protected override ArchivedCountResult Execute(HistoryDisk disk)
+    protected override ArchiveCountResult Execute(HistoryDisk disk)
     {
         var rows = 0L;
         foreach (var file in Files.Where(file => file.File.Table!.Buckets.Overlaps(ServedBuckets)))
         {
-            if (rows > SearchArchivedJob.RowsMax) return new ArchivedCountResult(null);
+            if (rows > ArchiveSearchJob.RowsMax) return new ArchiveCountResult(null);
             rows += Count(disk, file);
         }
 
-        return new ArchivedCountResult(rows);
+        return new ArchiveCountResult(rows);
     }
 
     // An unreadable file is skipped, because an incomplete overview is more useful than none.
@@ -33,8 +33,8 @@ internal sealed record CountArchivedJob(string Namespace, BucketSet ServedBucket
     {
         try
         {
-            return Count(new RowReader(disk, file, SectionKind.Unsuccessful), includesOld: true)
-                + Count(new RowReader(disk, file, SectionKind.Succeeded), includesOld: false);
+            return Count(new RowReader(disk, file, SectionKind.Unsuccessful), isFailureSection: true)
+                + Count(new RowReader(disk, file, SectionKind.Succeeded), isFailureSection: false);
         }
         catch (UnreadableHistoryException)
         {
@@ -44,12 +44,12 @@ internal sealed record CountArchivedJob(string Namespace, BucketSet ServedBucket
 
     // Returns the number of rows read. Unsuccessful workflows count for as long as they are retained, and successes only while they are
     // recent. A row's kind is its namespace, name and state.
-    private int Count(RowReader reader, bool includesOld)
+    private int Count(RowReader reader, bool isFailureSection)
     {
         if (reader.IsEmpty) return 0;
         var namespaces = reader.Kinds.Select(static kind => kind.Namespace).ToHashSet();
         foreach (var other in namespaces.Where(name => name != Namespace)) Tally.AddNamespace(other);
-        if (!namespaces.Contains(Namespace) || (!includesOld && !Tally.IsRecent(reader.Section.LastFinishedMs))) return 0;
+        if (!namespaces.Contains(Namespace) || (!isFailureSection && !Tally.IsRecent(reader.Section.LastFinishedMs))) return 0;
         foreach (var row in reader.ReadRows(ServedBuckets).Where(row => row.Kind.Namespace == Namespace && !row.Kind.IsChild))
         {
             // A finished workflow has the same state as its outcome and for display. The three task counts are 0, because the tally doesn't
@@ -58,7 +58,7 @@ internal sealed record CountArchivedJob(string Namespace, BucketSet ServedBucket
             {
                 DelayEndMs = DelayEndOf(row),
             };
-            var failure = includesOld ? row.ReadDetails().Failure : null;
+            var failure = isFailureSection ? row.ReadDetails().Failure : null;
             Tally.Add(row.ListPosition.Created.PhysicalMs, summary, failure, ConcernFinder.OfState(row.Kind.State));
         }
 
@@ -75,4 +75,4 @@ internal sealed record CountArchivedJob(string Namespace, BucketSet ServedBucket
 }
 
 /// <summary>The number of rows that were read, or null if the job gave up because there were too many.</summary>
-internal sealed record ArchivedCountResult(long? Rows);
+internal sealed record ArchiveCountResult(long? Rows);
