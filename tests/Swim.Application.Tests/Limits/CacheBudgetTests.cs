@@ -19,6 +19,25 @@ public sealed class CacheBudgetTests
         Assert.InRange(MemoryBudget.CacheLimitOf(limit.Item, used.Item, more.Item), 0, cache);
     }
 
+    [Fact]
+    public void By_default_the_cache_uses_at_most_a_quarter_of_the_heap() =>
+        Assert.InRange(new InstanceCache().Budget(), 0, MemoryBudget.HeapLimit / 4);
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1 << 20, false)]
+    public async Task A_new_instance_evicts_an_older_one_when_memory_is_short(long budget, bool isEvicted)
+    {
+        var worker = PlayedRun.NewWorker(new InstanceCache { Budget = () => budget, Clock = new SecondsClock() });
+        var older = new PlayedRun(static wf => wf.WaitForAsync(Scripted.Number)) { Worker = worker };
+        await older.DecideAsync();
+
+        await new PlayedRun(static wf => wf.WaitForAsync(Scripted.Number)) { Worker = worker }.DecideAsync();
+
+        Assert.NotNull((await older.DecideAsync()).Decided);
+        Assert.Equal(isEvicted ? 1 : 0, older.DecisionsRead);
+    }
+
     [Theory]
     [InlineData(0, 0, false)]
     [InlineData(0, 1, true)]

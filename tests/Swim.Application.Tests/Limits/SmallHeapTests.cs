@@ -18,10 +18,13 @@ public sealed class SmallHeapTests(ITestOutputHelper output)
     private static readonly SemaphoreSlim Loaded = new(0);
 
     [Theory, Trait("Speed", "Long")]
-    [InlineData("waiting-methods")]
     [InlineData("large-results")]
     [InlineData("slow-readers")]
     public Task The_application_never_runs_out_of_memory(string load) => AssertChildSucceedsAsync(load, heapMib: 256);
+
+    // In CI, CacheBudgetTests check that the cache of workflow instances stays within its budget.
+    [Fact, Trait("Speed", "Long"), Trait("Runs", "Release")]
+    public Task Waiting_methods_never_exhaust_the_heap() => AssertChildSucceedsAsync("waiting-methods", heapMib: 256);
 
     [Fact, Trait("Speed", "Long")]
     public Task Escape_tracking_survives_a_full_heap() => AssertChildSucceedsAsync(FullHeapPool.Load, heapMib: 32);

@@ -18,8 +18,10 @@ public sealed class SharingLimitTests
 
     private readonly KernelCluster _cluster = new(1, adjust: static (_, usual) => usual with { MemoryBytes = Shares.Bytes });
 
+    // In CI, Templates_are_not_used_once_they_save_a_quarter_of_the_memory covers the limit.
     [Fact]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Release")]
     public void A_full_node_would_fit_without_its_templates()
     {
         var replica = _cluster.Replicas[new NodeId(1)];
@@ -29,6 +31,20 @@ public sealed class SharingLimitTests
 
         var wholeBytes = replica.HeldBytes + ids.Sum(id => (long)replica.Find(id)!.TemplateSavedBytes);
         Assert.InRange(wholeBytes, Shares.ThresholdOf(MemoryPressure.Severe), Shares.ThresholdOf(MemoryPressure.Critical) + 20_000);
+    }
+
+    [Fact]
+    public void Templates_are_not_used_once_they_save_a_quarter_of_the_memory()
+    {
+        _cluster.Ask(1, KernelCluster.Submission(Job, "candidate"));
+        var memory = Submit("template").OwningBucket!.Resources.Memory;
+
+        memory.TemplateSavedBytes = (Shares.Bytes / 4) - 1_000;
+        Assert.InRange(Submit("below").TemplateSavedBytes, 1_000, 4_096);
+        Assert.Equal(0, Submit("above").TemplateSavedBytes);
+
+        WorkflowCells Submit(string key) =>
+            _cluster.Replicas[new NodeId(1)].Find(Assert.IsType<Submitted>(_cluster.Ask(1, KernelCluster.Submission(Job, key))).Id)!;
     }
 
     [Fact]

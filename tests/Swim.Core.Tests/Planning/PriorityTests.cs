@@ -24,22 +24,15 @@ public sealed class PriorityTests
         Assert.Equal(["blocker", "4", "6", "1", "3", "5", "2", "0"], cluster.Labels);
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
+    [Fact]
     [Trait("Speed", "Long")]
-    public void An_urgent_task_overtakes_ten_thousand_that_have_waited_for_an_hour(int planner)
-    {
-        var cluster = new ScheduledCluster(2, 1);
-        var bulk = cluster.Submit("bulk", 10_300, 29_000, planner: 1);
-        cluster.Pass(3_600_000);
-        Assert.Contains("Priority normal, by now high.", cluster.Explain(bulk, "t10299").Text, StringComparison.Ordinal);
-        Assert.InRange(cluster.Nodes.Replicas[new(1)].WaitingCount, 10_000, 10_100);
-        cluster.Starts.Clear();
-        cluster.Submit("urgent", 1, 60_000, Critical, planner: planner);
-        cluster.Pass(29_000);
-        Assert.Contains("urgent", cluster.Labels.Take(2));
-    }
+    public void An_urgent_task_overtakes_ten_thousand_that_have_waited_for_an_hour() => AssertUrgentTaskOvertakes(planner: 2);
+
+    // In CI, the test above covers the same backlog, and A_background_task_is_high_after_three_minutes covers aging.
+    [Fact]
+    [Trait("Speed", "Long")]
+    [Trait("Runs", "Release")]
+    public void An_urgent_task_overtakes_ten_thousand_of_its_own_planner() => AssertUrgentTaskOvertakes(planner: 1);
 
     [Fact]
     public void A_background_task_is_high_after_three_minutes()
@@ -158,6 +151,19 @@ public sealed class PriorityTests
         cluster.Submit(second);
         cluster.Pass(10_000);
         Assert.Equal((401, 0), (cluster.Starts.Count, cluster.Nodes.Replicas[new(2)].BacklogCount));
+    }
+
+    private static void AssertUrgentTaskOvertakes(int planner)
+    {
+        var cluster = new ScheduledCluster(2, 1);
+        var bulk = cluster.Submit("bulk", 10_300, 29_000, planner: 1);
+        cluster.Pass(3_600_000);
+        Assert.Contains("Priority normal, by now high.", cluster.Explain(bulk, "t10299").Text, StringComparison.Ordinal);
+        Assert.InRange(cluster.Nodes.Replicas[new(1)].WaitingCount, 10_000, 10_100);
+        cluster.Starts.Clear();
+        cluster.Submit("urgent", 1, 60_000, Critical, planner: planner);
+        cluster.Pass(29_000);
+        Assert.Contains("urgent", cluster.Labels.Take(2));
     }
 
     private static ScheduledCluster OneSlot() => new(3, 1, static (node, meta) => meta with { Slots = node == 1 ? 1 : 0 });

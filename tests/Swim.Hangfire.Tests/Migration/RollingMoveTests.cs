@@ -36,7 +36,8 @@ public sealed class RollingMoveTests(OldStorages storages, ITestOutputHelper out
         _data.Delete(recursive: true);
     }
 
-    [PostgreSqlFact, Trait("Speed", "Long")]
+    // In CI, InterruptedImportTests, SideBySideTests and ImportReportTests cover interruptions, live servers and locked jobs.
+    [PostgreSqlFact, Trait("Speed", "Long"), Trait("Runs", "Release")]
     public async Task Every_acknowledged_job_runs_although_an_instance_is_killed_during_the_import()
     {
         _database = storages.Postgres.NewDatabase();

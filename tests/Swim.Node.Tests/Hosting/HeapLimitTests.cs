@@ -45,8 +45,10 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : IDisposable
         Assert.Equal(WorkflowState.Succeeded, (await (await Client.StartAsync(Echo)).EndAsync()).State);
     }
 
+    // In CI, the simulator's FullNodeTests cover archiving on a small node, and HistoryTests cover listing archived workflows.
     [Fact]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Release")]
     public async Task Ended_workflows_that_would_fill_the_heap_go_to_the_disk_and_are_there_after_a_restart()
     {
         const string Document = "tasks: [{ id: t, foreach: '${{ range(4) }}', tool: 'builtin:echo', arguments: { value: $INPUT } }]";
@@ -68,11 +70,32 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : IDisposable
     }
 
     [Theory]
-    [InlineData("{ id: t, foreach: '${{ range(40) }}', tool: 'builtin:echo', arguments: { value: $INPUT } }", 3_000)]
     [InlineData("{ id: t, foreach: '${{ range(300) }}', tool: 'flow:fail', arguments: { message: $INPUT } }", 10)]
     [InlineData("{ id: t, foreach: '${{ range(300) }}', tool: 'nobody:serves', arguments: { value: $INPUT } }", 10)]
     [Trait("Speed", "Long")]
-    public async Task A_full_node_refuses_new_work_serves_reads_and_deletes_and_opens_again(string task, int inputLength)
+    public Task A_full_node_refuses_new_work_serves_reads_and_deletes_and_opens_again(string task, int inputLength) =>
+        AssertFullNodeRecoversAsync(task, inputLength);
+
+    // In CI, MemoryTests.A_workflow_fails_at_a_quarter_of_its_smallest_owner_and_cleans_up checks that large values are counted.
+    [Fact]
+    [Trait("Speed", "Long")]
+    [Trait("Runs", "Release")]
+    public Task A_node_that_is_full_of_large_values_refuses_new_work_and_opens_again() =>
+        AssertFullNodeRecoversAsync("{ id: t, foreach: '${{ range(40) }}', tool: 'builtin:echo', arguments: { value: $INPUT } }", 3_000);
+
+    [Fact]
+    public async Task A_document_that_the_heap_cannot_check_is_refused_before_it_is_read()
+    {
+        await StartAsync();
+
+        var refusal = await Assert.ThrowsAsync<SwimException>(() => Client.StartAsync(Echo, new int[900_000]));
+
+        Assert.Equal("NOT_ENOUGH_MEMORY", refusal.Code);
+        var together = Enumerable.Range(0, 8).Select(async _ => await (await Client.StartAsync(Echo, new int[60_000])).EndAsync());
+        Assert.All(await Task.WhenAll(together).WaitAsync(Patience), static end => Assert.Equal(WorkflowState.Succeeded, end.State));
+    }
+
+    private async Task AssertFullNodeRecoversAsync(string task, int inputLength)
     {
         _hasHistoryFiles = false;
         await StartAsync();
@@ -94,18 +117,6 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : IDisposable
         await StartAsync();
         await DeleteAsync(stored.Take(stored.Count / 4));
         Assert.Equal(WorkflowState.Succeeded, (await (await Client.StartAsync(Echo)).EndAsync()).State);
-    }
-
-    [Fact]
-    public async Task A_document_that_the_heap_cannot_check_is_refused_before_it_is_read()
-    {
-        await StartAsync();
-
-        var refusal = await Assert.ThrowsAsync<SwimException>(() => Client.StartAsync(Echo, new int[900_000]));
-
-        Assert.Equal("NOT_ENOUGH_MEMORY", refusal.Code);
-        var together = Enumerable.Range(0, 8).Select(async _ => await (await Client.StartAsync(Echo, new int[60_000])).EndAsync());
-        Assert.All(await Task.WhenAll(together).WaitAsync(Patience), static end => Assert.Equal(WorkflowState.Succeeded, end.State));
     }
 
     private async Task DeleteAsync(IEnumerable<string> ids)

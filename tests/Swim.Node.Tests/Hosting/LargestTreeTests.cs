@@ -32,8 +32,10 @@ public sealed class LargestTreeTests : IDisposable
             _first.Dispose();
     }
 
+    // In CI, MemoryTests cover a tree's share of the memory, and the simulator's FullNodeTests cover reading large archived trees.
     [Fact]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Release")]
     public async Task Trees_that_take_their_whole_share_are_run_sealed_copied_read_backed_up_and_restored()
     {
         await _first.StartAsync();

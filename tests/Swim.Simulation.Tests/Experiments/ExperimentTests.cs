@@ -6,8 +6,10 @@ namespace Swim.Simulation.Tests.Experiments;
 /// <summary>One seed of each experiment of <c>bench.sh adapt</c>, without the runs whose result is known.</summary>
 public sealed class ExperimentTests
 {
+    // In CI, RetryAndBreakerTests and WorkerBreakerTests check that a breaker opens after timeouts and doubles its pause.
     [Fact]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Release")]
     public void A_breaker_saves_nine_calls_of_ten_and_slows_nobody()
     {
         const int AttemptsWithout = 1_000;
@@ -18,8 +20,10 @@ public sealed class ExperimentTests
         Assert.Equal(0, guarded.AgentsFailed);
     }
 
+    // In CI, AdaptiveLimitTests check how the limit shrinks and grows.
     [Fact]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Release")]
     public void An_adaptive_limit_follows_a_service()
     {
         var run = ChangingService.Run(1, 40, isAdaptive: true);
@@ -28,8 +32,10 @@ public sealed class ExperimentTests
         Assert.InRange(run.Refused, 1, run.Served / 20);
     }
 
+    // In CI, LearnedRoutingTests check which nodes are avoided.
     [Fact]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Release")]
     public void Learned_routing_avoids_slow_nodes_within_a_minute()
     {
         static TimeSpan Mean(string strategy) => UnequalNodes.MeanLatencies(1, strategy, areEqual: false, minutes: 1)[0];

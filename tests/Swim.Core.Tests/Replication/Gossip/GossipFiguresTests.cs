@@ -9,20 +9,19 @@ public class GossipFiguresTests
 {
     private static readonly TimeSpan _round = TimeSpan.FromMilliseconds(3);
 
+    [Fact]
+    [Trait("Speed", "Long")]
+    public void A_rumour_reaches_99_of_100_nodes_in_six_rounds_with_900_messages() => AssertReaches99Of100Nodes(seed: 1);
+
+    // In CI, the test above covers seed 1, and GossipQueueTests cover the number of peers and rounds.
     [Theory]
-    [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(5)]
     [Trait("Speed", "Long")]
-    public void A_rumour_reaches_99_of_100_nodes_in_six_rounds_with_900_messages(int seed)
-    {
-        var cluster = GossipRuns.Hundred((ulong)seed);
-
-        Assert.True(cluster.Reached[98] <= 6 * _round, $"the 99th of 100 nodes after {cluster.Reached[98].TotalMilliseconds} ms; seed {seed}");
-        Assert.InRange(cluster.RumourMessages, 99, 900);
-    }
+    [Trait("Runs", "Release")]
+    public void A_rumour_reaches_99_of_100_nodes_with_other_seeds_too(int seed) => AssertReaches99Of100Nodes(seed);
 
     [Theory]
     [InlineData(1)]
@@ -48,5 +47,13 @@ public class GossipFiguresTests
 
         Assert.Equal(100, cluster.Reached.Count);
         Assert.Single(Enumerable.Range(0, 100).Select(node => cluster[node].DigestOf(Buckets.System)).Distinct());
+    }
+
+    private static void AssertReaches99Of100Nodes(int seed)
+    {
+        var cluster = GossipRuns.Hundred((ulong)seed);
+
+        Assert.True(cluster.Reached[98] <= 6 * _round, $"the 99th of 100 nodes after {cluster.Reached[98].TotalMilliseconds} ms; seed {seed}");
+        Assert.InRange(cluster.RumourMessages, 99, 900);
     }
 }
