@@ -13,8 +13,30 @@
 # 0.6.0
 readonly LAST_RELEASE=989e76d1
 
-# These run on virtual time, so they can use whatever CPU time the checks with real clusters leave.
-readonly BACKGROUND_CHECKS=(sweeps large-clusters planted-bugs more-seeds)
+# A check's stage says when it runs within one run of check.sh. Hosted CI runs each stage as a job of its own.
+#   static       during the build; a failure stops the run before any test
+#   tests        next
+#   long-tests   next
+#   packages     beside the long tests, at a lower priority
+#   clusters     last and one at a time, because they measure real time
+#   background   from the end of the build, on whatever CPU time the others leave; these have no timeouts
+readonly STAGES=(static tests long-tests packages clusters background)
+
+stage_of() {
+  case "$1" in
+    format | lint | patches) echo static ;;
+    # Coverlet rewrites the test assemblies in place, so it can't run beside other tests.
+    tests | affected-tests | repository-tests | coverlet) echo tests ;;
+    long-tests | affected-long-tests) echo long-tests ;;
+    packages | docs | demo) echo packages ;;
+    site | sweeps | wide-sweeps | large-clusters | planted-bugs | more-seeds) echo background ;;
+    *) echo clusters ;;
+  esac
+}
+
+# The long tests of every CI run. The others are in the checks long-history, long-scenarios and release-tests.
+readonly HISTORY_TESTS=Simulation.Tests.History. SCENARIO_TESTS=Simulation.Tests.Scenarios.
+readonly LONG_TESTS="Runs!=Release&FullyQualifiedName!~$HISTORY_TESTS&FullyQualifiedName!~$SCENARIO_TESTS"
 
 CHECKS=()
 declare -A CHECK_GROUP=() CHECK_COMMAND=()
@@ -45,22 +67,24 @@ chaos_group_of() {
 }
 
 define_checks() {
-  local name group scenarios history=Simulation.Tests.History. promises=Simulation.Tests.Scenarios.
+  local name group scenarios
   define_check always format check_format
   define_check always lint scripts/lint.sh
   define_check always patches scripts/planted-bugs.sh --check
-  define_check always tests scripts/test.sh --strict
-  define_check always long-tests scripts/test.sh --strict --long --filter "FullyQualifiedName!~$history&FullyQualifiedName!~$promises"
+  define_check always tests readme_test_command
+  define_check always long-tests scripts/test.sh --strict --long --filter "$LONG_TESTS"
   define_check always coverlet under_coverlet
   define_check always packages scripts/package.sh --built
   define_check always docs scripts/docs.sh
   define_check always site scripts/site.sh
   define_check always demo scripts/demo.sh
-  define_check always sweeps scripts/sweeps.sh
+  define_check always sweeps scripts/sweeps.sh --planted
 
-  define_check simulation long-history scripts/test.sh --long --filter "$history" Swim.Simulation.Tests
-  define_check simulation long-scenarios scripts/test.sh --long --filter "$promises" Swim.Simulation.Tests
+  define_check simulation long-history scripts/test.sh --long --filter "$HISTORY_TESTS" Swim.Simulation.Tests
+  define_check simulation long-scenarios scripts/test.sh --long --filter "$SCENARIO_TESTS" Swim.Simulation.Tests
   define_check simulation large-clusters scripts/sweeps.sh --large
+  define_check simulation wide-sweeps scripts/sweeps.sh
+  define_check release release-tests scripts/test.sh --strict --long --filter Runs=Release
   define_check release sabotage scripts/sweeps.sh --sabotage
 
   for name in actionlint foreign workers mcp prometheus nginx kubernetes wine; do define_check integration "$name" "scripts/$name.sh"; done
@@ -87,6 +111,9 @@ define_checks() {
   for name in split-48h rollouts-100; do define_check experiment "$name" scripts/sim.sh --scenario "$name" --nodes 3; done
   for name in cut-48h sweep-full calm-10k join-storm; do define_check experiment "$name" scripts/sim.sh --membership "$name"; done
 }
+
+# Runs the script as a user would, including its build, which finds that everything is up to date.
+readme_test_command() { SWIM_BUILT='' RunAnalyzers=true scripts/test.sh --strict; }
 
 # Only layout needs this tool: the build itself enforces code style and analyzers. Without loading projects it takes seconds.
 check_format() { dotnet format whitespace . --folder --verify-no-changes --exclude '**/obj/**' '**/bin/**' artifacts --verbosity quiet; }

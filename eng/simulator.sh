@@ -13,13 +13,18 @@ copy_working_tree() {
   git -C "$ROOT" ls-files -z --cached --others --exclude-standard | tar -c -C "$ROOT" --null --ignore-failed-read -T - | tar -x -C "$1"
 }
 
+# simulator_in FOLDER: prints the simulator's project folder. Up to release 0.6.0, that was in src.
+simulator_in() {
+  if [[ -d $1/tests/Swim.Simulation ]]; then echo "$1/tests/Swim.Simulation"; else echo "$1/src/Swim.Simulation"; fi
+}
+
 # build_simulator FOLDER [OPTION...]: prints the output of the build only if it fails.
 build_simulator() {
-  dotnet build "$1/tests/Swim.Simulation" -c Release -p:RunAnalyzers=false --tl:off -nologo -v:quiet "${@:2}" >"$1/build.log" 2>&1 || {
+  dotnet build "$(simulator_in "$1")" -c Release -p:RunAnalyzers=false --tl:off -nologo -v:quiet "${@:2}" >"$1/build.log" 2>&1 || {
     cat "$1/build.log" >&2
     return 1
   }
 }
 
 # run_simulator FOLDER ARGUMENT...
-run_simulator() { dotnet "$1/tests/Swim.Simulation/bin/Release/net10.0/swim-sim.dll" "${@:2}"; }
+run_simulator() { dotnet "$(simulator_in "$1")/bin/Release/net10.0/swim-sim.dll" "${@:2}"; }

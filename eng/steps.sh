@@ -7,6 +7,7 @@ processor_seconds() {
   awk -v hz="$(getconf CLK_TCK)" '$1 == "cpu" { print ($2 + $4 + $7 + $8) / hz, $3 / hz, ($5 + $6) / hz }' OFMT=%.2f /proc/stat
 }
 
+# If STEP_IS_PARALLEL is 1, the step overlaps others, so only its wall time is reported, and it is left out of the total.
 # step WHAT COMMAND...: has the command's exit code. As in any condition, `set -e` does not hold inside a function that is the command.
 step() {
   local what="$1" started=$SECONDS status=0 before
@@ -14,7 +15,7 @@ step() {
   echo "== $what"
   "${@:2}" || status=$?
   echo "== $what: $((SECONDS - started)) s"
-  echo "$((SECONDS - started)) $before $(processor_seconds) $status|$what" >>"${SWIM_STEP_TIMES:-/dev/null}"
+  echo "$((SECONDS - started)) $before $(processor_seconds) $status ${STEP_IS_PARALLEL:-0}|$what" >>"${SWIM_STEP_TIMES:-/dev/null}"
   return "$status"
 }
 
@@ -24,7 +25,12 @@ print_step_times() {
     BEGIN { printf "%6s %10s %7s %6s  %s\n", "wall", "processor", "niced", "idle", "seconds, of the whole machine" }
     {
       split($1, n, " ")
-      row(n[1], n[5] - n[2], n[6] - n[3], n[7] - n[4], $2 (n[8] == 0 ? "" : n[8] == 77 ? ": NOT RUN" : ": FAILED"))
+      what = $2 (n[8] == 0 ? "" : n[8] == 77 ? ": NOT RUN" : ": FAILED")
+      if (n[9]) {
+        printf "%6.0f %25s  %s\n", n[1], "(in parallel)", what
+        next
+      }
+      row(n[1], n[5] - n[2], n[6] - n[3], n[7] - n[4], what)
       wall += n[1]
       busy += n[5] - n[2]
       niced += n[6] - n[3]

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Tests the simulator's checkers: plants each bug of tests/planted-bugs in a copy of the sources, and tries seeds until it is caught.
 #   scripts/planted-bugs.sh [--check] [NAME...]
+# A bug counts as caught only if its checker notices with assertions disabled. The report also says whether an assertion fails first.
 # NAME is the name of a patch file without .patch; the default is all of them.
 # --check: only verifies that the patches still apply.
 set -euo pipefail
@@ -17,7 +18,7 @@ header() { sed -n "/^--- /q; s/^$2: //p" "$PATCHES/$1.patch" | grep .; }
 
 check_patch() {
   local field
-  for field in Run Checker Seeds; do
+  for field in Run Checker Seeds Caught; do
     if ! header "$1" "$field" >/dev/null; then
       echo "$1.patch has no line '$field: ...'."
       return 1
@@ -31,6 +32,17 @@ seeds_caught_by() {
   awk -v checker="$1:" '/^FAIL / && match($0, /seed [0-9]+/) { seed = substr($0, RSTART + 5, RLENGTH - 5) } $1 == checker { print seed }'
 }
 
+# first_assertion CHECKER SEED OPTION...: repeats the seeds up to SEED with assertions. A failed assertion ends its run, so it has noticed
+# the bug first unless the checker has also failed in that run.
+first_assertion() {
+  run_simulator "$WORK/planted" "${@:3}" --seeds "1-$2" >"$WORK/asserted" || true
+  awk -v checker="$1:" '
+    /^(FAIL|ok) / { has_checker_failed = 0 }
+    $1 == checker { has_checker_failed = 1 }
+    match($0, /the assertion that .*[^.]/) { print (has_checker_failed ? "; later also by " : "; first by ") substr($0, RSTART, RLENGTH); exit }
+  ' "$WORK/asserted"
+}
+
 # Most bugs show within a few seeds, so the batches start small and double.
 hunt() {
   local options checker budget first last seed
@@ -39,15 +51,18 @@ hunt() {
   for ((first = 1; first <= budget; first = last + 1)); do
     last=$((2 * first < budget ? 2 * first : budget))
     # Exit code 1 means that a run has failed. Any other error is the simulator's own.
-    run_simulator "$WORK/planted" "${options[@]}" --seeds "$first-$last" >"$WORK/report" || (($? == 1)) || return
+    run_simulator "$WORK/planted" "${options[@]}" --no-assertions --seeds "$first-$last" >"$WORK/report" || (($? == 1)) || return
     for seed in $(seeds_caught_by "$checker" <"$WORK/report"); do
       if ! run_simulator "$WORK/clean" "${options[@]}" --seed "$seed" >"$WORK/output"; then
         echo "$1: seed $seed also fails without the planted bug:"
         cat "$WORK/output"
         return 1
       fi
-      echo "$1: caught by $checker at seed $seed of $budget"
-      return 0
+      echo "$1: caught by $checker at seed $seed of $budget$(first_assertion "$checker" "$seed" "${options[@]}")"
+      # scripts/sweeps.sh --planted relies on this seed.
+      [[ $seed == "$(header "$1" Caught)" ]] && return 0
+      echo "$1: change its header to 'Caught: $seed'."
+      return 1
     done
   done
   echo "$1: NOT caught by $checker in $budget seeds of: scripts/sim.sh ${options[*]}"
@@ -72,7 +87,7 @@ names=("$@")
 if (($# == 0)); then mapfile -t names < <(basename -s .patch "$PATCHES"/*.patch); fi
 for name in "${names[@]}"; do
   if [[ ! -f $PATCHES/$name.patch ]]; then
-    sed -n '2,5s/^# //p' scripts/planted-bugs.sh >&2
+    sed -n '2,6s/^# //p' scripts/planted-bugs.sh >&2
     exit 2
   fi
 done

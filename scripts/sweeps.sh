@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# The runs of the simulator that every change must pass, beyond those of the tests. Exits 0 only if all held.
+# The sweeps of the simulator, beyond the runs of the tests. Exits 0 only if all held.
 # It takes the first fifth of each range of seeds, or with --all-seeds the whole range.
 # Clusters of 100 nodes run only with --all-seeds, or on their own with --large.
+# With --planted: only the runs that catch the planted bugs, which every CI run includes.
 # With --sabotage: each kind of sabotage, which the checkers must catch.
 # With --release: every planted bug and the long simulations, through scripts/check.sh.
 set -euo pipefail
@@ -10,8 +11,8 @@ source "$ROOT/eng/frugal.sh"
 cd "$ROOT"
 
 readonly MODE="$*"
-if [[ $MODE != @(|--all-seeds|--large|--sabotage|--release) ]]; then
-  echo "usage: scripts/sweeps.sh [--all-seeds | --large | --sabotage | --release]" >&2
+if [[ $MODE != @(|--all-seeds|--large|--planted|--sabotage|--release) ]]; then
+  echo "usage: scripts/sweeps.sh [--all-seeds | --large | --planted | --sabotage | --release]" >&2
   exit 2
 fi
 
@@ -32,6 +33,12 @@ sweep() {
 seeds() {
   if [[ $MODE == --all-seeds ]]; then echo "$1-$2"; else echo "$1-$(($1 + ($2 - $1) / 5))"; fi
 }
+
+if [[ $MODE == --planted ]]; then
+  awk '/^Run: / { run = substr($0, 6) } /^Caught: / { print run, "--seed", $2 }' tests/planted-bugs/*.patch | sort -u >"$WORK/runs"
+  sweep --runs "$WORK/runs"
+  exit
+fi
 
 if [[ $MODE == --sabotage ]]; then
   for kind in lose-run lose-signal double-effect ignore-cancel skip-undo; do

@@ -21,6 +21,15 @@ concurrency:
 
 jobs:
   linux:
+    name: linux (${{ matrix.checks }})
+    strategy:
+      fail-fast: false
+      matrix:
+        # The stages are those of eng/checks.sh. The jobs run in parallel, so there is also time for two checks that .ci/run leaves out.
+        # A release runs as one job, because scripts/publish.sh needs the results of all checks.
+        checks: >-
+          ${{ fromJSON(inputs.release && '["--release"]' || '["--stage static", "--stage tests", "--stage long-tests", "--stage packages",
+          "--stage clusters", "--stage background", "release-tests wide-sweeps"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ inputs.release && 300 || 90 }}
     # The checks expect root on Debian 12. They make networks and mounts, and their container engine needs a /tmp that is no overlay.
@@ -43,9 +52,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run
-        if: ${{ !inputs.release }}
-      - run: .ci/run --release && scripts/publish.sh
+      - run: .ci/run ${{ matrix.checks }}
+      - run: scripts/publish.sh
         if: ${{ inputs.release }}
       - uses: actions/upload-artifact@v4
         if: ${{ inputs.release }}
@@ -56,7 +64,7 @@ jobs:
       - uses: actions/upload-artifact@v4
         if: ${{ failure() }}
         with:
-          name: test-results
+          name: test-results-${{ strategy.job-index }}
           path: |
             artifacts/tests*
             artifacts/checks

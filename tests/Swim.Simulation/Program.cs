@@ -29,6 +29,7 @@ public static class Program
             args = [.. args.Where(static argument => argument != NoAssertionsFlag)];
         }
 
+        if (args is ["--runs", var file]) return RunListed(file);
         if (args.Contains(FleetCommand.Flag)) return FleetCommand.Run(args, Console.Out, Console.Error);
         if (CommandLine.TryRead(args, out var fault) is not { } line)
         {
@@ -40,12 +41,33 @@ public static class Program
         if (line.HuntTime is { } time) return Hunt(line, time);
         if (line.Shrinks) return Shrink(line, line.Spec(line.First));
         var watch = Stopwatch.StartNew();
-        var runs = RunAll(line);
+        var runs = RunAll([line]);
         var isSabotage = runs[0].Sabotage is not null;
         if (isSabotage) SabotageReport.WriteSum(Console.Out, runs);
         else if (runs.Count > 1) TextReport.WriteSum(Console.Out, runs, watch.Elapsed);
         if (line.Json) Console.Out.WriteLine(JsonReport.Line(runs));
         return (isSabotage ? SabotageReport.Passes(runs) : runs.All(run => run.IsOk)) ? 0 : 1;
+    }
+
+    // One process serves all the lines, because compiling the simulator's code takes longer than most runs.
+    private static int RunListed(string file)
+    {
+        var lines = new List<CommandLine>();
+        foreach (var text in File.ReadLines(file))
+        {
+            if (CommandLine.TryRead(text.Split(' ', StringSplitOptions.RemoveEmptyEntries), out var error) is not { } line)
+            {
+                Console.Error.WriteLine($"{file}: {text}: {error}");
+                return 2;
+            }
+
+            lines.Add(line);
+        }
+
+        var watch = Stopwatch.StartNew();
+        var runs = RunAll(lines);
+        TextReport.WriteSum(Console.Out, runs, watch.Elapsed);
+        return runs.Count > 0 && runs.All(static run => run.IsOk) ? 0 : 1;
     }
 
     private static int Hunt(CommandLine line, TimeSpan time)
@@ -77,12 +99,16 @@ public static class Program
 
     // Runs share nothing, so that many of them use every core. Whoever is free takes the next seed: no core waits for another, and each run is
     // told of soon, in the order of the seeds.
-    private static List<RunResult> RunAll(CommandLine line)
+    private static List<RunResult> RunAll(List<CommandLine> lines)
     {
-        var specs = line.Scenarios.SelectMany(scenario => line.Seeds.Select((line with { Scenarios = [scenario] }).Spec));
+        var specs =
+            from line in lines
+            from scenario in line.Scenarios
+            from seed in line.Seeds
+            select (Line: line, Spec: (line with { Scenarios = [scenario] }).Spec(seed));
         var runs = new List<RunResult>();
         foreach (var run in Partitioner.Create(specs, EnumerablePartitionerOptions.NoBuffering).AsParallel().AsOrdered()
-            .WithMergeOptions(ParallelMergeOptions.NotBuffered).Select(spec => RunOne(line, spec)))
+            .WithMergeOptions(ParallelMergeOptions.NotBuffered).Select(static run => RunOne(run.Line, run.Spec)))
         {
             if (run.Sabotage is null) TextReport.Write(Console.Out, run);
             else SabotageReport.Write(Console.Out, run);

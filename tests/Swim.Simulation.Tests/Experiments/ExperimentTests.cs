@@ -32,10 +32,8 @@ public sealed class ExperimentTests
         Assert.InRange(run.Refused, 1, run.Served / 20);
     }
 
-    // In CI, LearnedRoutingTests check which nodes are avoided.
     [Fact]
     [Trait("Speed", "Long")]
-    [Trait("Runs", "Release")]
     public void Learned_routing_avoids_slow_nodes_within_a_minute()
     {
         static TimeSpan Mean(string strategy) => UnequalNodes.MeanLatencies(1, strategy, areEqual: false, minutes: 1)[0];

@@ -18,6 +18,7 @@ public sealed record CommandLine
         usage: sim.sh [--scenario NAME,...] [--nodes N] [--seed S | --seeds A-B] [--json] [--trace]
                sim.sh --shrink --scenario NAME --nodes N --seed S [--json]
                sim.sh --minutes M --scenario NAME [--nodes N] [--seed FIRST]
+               sim.sh --runs FILE    each line of the file has the options --scenario, --nodes and --seed or --seeds
           --scenario  one or more of those below (default {Scenario.Default})
           --nodes     how many nodes, 1 to 1000 (default 30; in everything, methods and entities 1, 2, 3 or 5, by the seed)
           --seed      one run (default 1)

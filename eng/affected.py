@@ -1,0 +1,134 @@
+"""Prints the checks that the changes since a commit can affect, for scripts/check.sh --affected.
+
+Usage: affected.py COMMIT
+Each line is a check's name, followed by the arguments for scripts/test.sh if the check runs only some tests.
+
+A file affects the project whose folder contains it, the projects that link or import it, and every project that references one of those.
+If a file has no known readers, as with the scripts and the shared build settings, every check is affected.
+"""
+
+import fnmatch
+import os
+import pathlib
+import re
+import subprocess
+import sys
+from xml.etree import ElementTree
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+
+# The checks other than tests, each with patterns for the project files and other files that it depends on.
+CLUSTER_INPUTS = ["src/Swim.Cli/*.csproj", "chaos/*", "samples/shop/*"]
+CHECK_INPUTS = {
+    "coverlet": ["tests/Swim.Client.Tests/*.csproj", "tests/Swim.Application.Tests/*.csproj"],
+    "packages": ["src/*", "samples/shop/*", "tests/analyzer/*", "README.md", "docs/guide/*"],
+    "docs": ["src/Swim.Cli/*.csproj", "samples/*", "docs/guide/*", "docs/operations/*", "docs/reference/*"],
+    "site": ["src/*", "*.md", "docs/*"],
+    "demo": ["src/Swim.Cli/*.csproj", "samples/text-statistics/*"],
+    "kill-loop": CLUSTER_INPUTS,
+    "payments": CLUSTER_INPUTS,
+    "sweeps": ["tests/Swim.Simulation/*.csproj", "tests/planted-bugs/*"],
+}
+
+# These optional checks run only if one of their own files has changed.
+OPTIONAL_CHECK_INPUTS = {
+    "actionlint": [".github/*"],
+    "foreign": ["tests/foreign/*"],
+    "peers": ["tests/peers/*"],
+    "workers": ["samples/workers/*"],
+    "kubernetes": ["samples/kubernetes/*"],
+    "lowest-versions": ["tests/Swim.LowestVersions/*"],
+}
+
+# Tests read these files from the checkout at run time, so the project graph doesn't show that they depend on them.
+READ_BY_TESTS = ["*.md", "docs/*", "samples/*", "tests/doc-examples/*"]
+FINDS_CHECKOUT = re.compile(r"\bRepository(Root)?\b|Swim\.Orchestrator\.sln")
+
+# The conventions in Tidy apply to every file of the repository.
+CONVENTION_TESTS = ("Swim.Core.Tests", "Tests.Tidy.")
+
+
+def git(*arguments: str) -> list[str]:
+    output = subprocess.check_output(["git", "-C", str(ROOT), *arguments], encoding="utf-8")
+    return [path for path in output.split("\0") if path]
+
+
+def files_matching(pattern: str) -> list[str]:
+    return [file for file in git("ls-files", "-z", "--cached", "--others", "--exclude-standard", pattern) if (ROOT / file).exists()]
+
+
+def matches(path: str, patterns: list[str]) -> bool:
+    return any(fnmatch.fnmatchcase(path, pattern) for pattern in patterns)
+
+
+def inputs_of(project: str) -> list[str]:
+    """Returns patterns for the files that a project file names, including the projects that it references."""
+    folder = os.path.dirname(project)
+    patterns: list[str] = []
+    for element in ElementTree.parse(ROOT / project).iter():
+        for item in (element.get("Include") or element.get("Project") or "").split(";"):
+            if item.startswith("../"):
+                patterns.append(os.path.normpath(os.path.join(folder, item)))
+    # Directory.Build.props gives every sample the analyzer.
+    return [*patterns, "src/Swim.Analyzers/Swim.Analyzers.csproj"] if project.startswith("samples/") else patterns
+
+
+def projects_using(file: str, inputs: dict[str, list[str]]) -> set[str]:
+    """Returns the projects that are built from the file, directly or through a project reference."""
+    found = {project for project in inputs if file.startswith(os.path.dirname(project) + "/") and not file.endswith(".md")}
+    pending = [file, *found]
+    while pending:
+        used = pending.pop()
+        users = {project for project, patterns in inputs.items() if matches(used, patterns)} - found
+        found |= users
+        pending.extend(users)
+    return found
+
+
+def tests_reading_checkout(project: str) -> list[str]:
+    """Returns the project's test classes that locate the checkout, by themselves or through a helper class."""
+    files = files_matching(os.path.dirname(project) + "/*.cs")
+    sources = [(pathlib.Path(file).stem, (ROOT / file).read_text(encoding="utf-8")) for file in files]
+    readers = {name for name, text in sources if FINDS_CHECKOUT.search(text)}
+    helpers = [name for name in readers if not name.endswith("Tests")]
+    readers |= {name for name, text in sources if any(re.search(rf"\b{helper}\b", text) for helper in helpers)}
+    return sorted(f".{name}." for name in readers if name.endswith("Tests"))
+
+
+def affected_checks(changed: list[str]) -> list[str]:
+    projects = files_matching("*.csproj")
+    inputs = {project: inputs_of(project) for project in projects}
+    known = READ_BY_TESTS + [pattern for table in (CHECK_INPUTS, OPTIONAL_CHECK_INPUTS) for row in table.values() for pattern in row]
+    affected = set(changed)
+    for file in changed:
+        users = projects_using(file, inputs)
+        is_shared = file.startswith("eng/") or not (users or matches(file, known))
+        affected |= set(projects) if is_shared else users
+
+    test_projects = {pathlib.Path(project).stem: project for project in projects if matches(project, ["tests/*.Tests.csproj"])}
+    whole = sorted(name for name, project in test_projects.items() if project in affected)
+    filters = {} if CONVENTION_TESTS[0] in whole else {CONVENTION_TESTS[0]: [CONVENTION_TESTS[1]]}
+    if any(matches(file, READ_BY_TESTS) for file in changed):
+        for name in sorted(test_projects.keys() - set(whole)):
+            if classes := tests_reading_checkout(test_projects[name]):
+                filters.setdefault(name, []).extend(classes)
+
+    checks = [f"affected-tests {' '.join(whole)}"] if whole else []
+    if filters:
+        terms = "|".join(f"FullyQualifiedName~{term}" for terms in filters.values() for term in terms)
+        checks.append(f"repository-tests --filter ({terms})&FullyQualifiedName!~LayersTests&Runs!=Release {' '.join(filters)}")
+    checks += [name for name, patterns in CHECK_INPUTS.items() if any(matches(path, patterns) for path in affected)]
+    return checks + [name for name, patterns in OPTIONAL_CHECK_INPUTS.items() if any(matches(file, patterns) for file in changed)]
+
+
+def main(commit: str) -> None:
+    # Without rename detection, a file that has moved counts in both its old and its new project.
+    changed = git("diff", "-z", "--name-only", "--no-renames", commit, "--") + git("ls-files", "-z", "--others", "--exclude-standard")
+    if changed:
+        print("\n".join(affected_checks(changed)))
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 2:
+        sys.exit(__doc__)
+    main(sys.argv[1])
