@@ -33,7 +33,8 @@ public sealed record SwimTestOptions
 
     /// <summary>
     /// Gets a value indicating whether the clock can pass delays, timeouts and occurrences of recurring jobs when it automatically advances
-    /// to a retry. The default is <see langword="false"/>.
+    /// to a retry. The default is <see langword="false"/>: the clock stops before such a timer, and the retry stays pending until the test
+    /// advances the clock or awaits the job's result.
     /// </summary>
     public bool RetriesPassTimers { get; init; }
 

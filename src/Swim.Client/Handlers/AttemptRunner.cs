@@ -43,6 +43,7 @@ internal sealed class AttemptRunner(
         return outcome;
     }
 
+    // Returns true if the task is a failure report, which is a job whose handler takes a `JobFailure` as its only input.
     private bool IsReport(Assignment task) =>
         task.TaskId == JobDocument.TaskId && handlers.Find(task.Tool)?.Inputs.All is [var input]
             && input.ParameterType == typeof(JobFailure);
@@ -106,9 +107,10 @@ internal sealed class AttemptRunner(
         },
     };
 
-    // Decides whether an exception during shutdown is an interruption instead of a failure. A handler's services stop before its token is
-    // cancelled, so until then, only a `TaskFailedException` is a real failure. After that, only a rejected result is, because that handler
-    // has returned and must not run again.
+    // Returns true if an exception during shutdown is an interruption instead of a failure. Any exception other than a
+    // `TaskFailedException` is an interruption, because a handler's services stop even before its token is cancelled. Once the token is
+    // cancelled (`isStopped`), a `TaskFailedException` is one too. A rejected result is always a failure, because that handler has returned
+    // and must not run again.
     private static bool IsInterruption(TaskFailedException? explicitFailure, bool isStopped) =>
         explicitFailure is null
             || (isStopped && explicitFailure.Code is not ("RESULT_TOO_LARGE" or "INVALID_RESULT" or "INVALID_WORKFLOW"));

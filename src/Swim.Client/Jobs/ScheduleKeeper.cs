@@ -18,6 +18,7 @@ internal sealed class ScheduleKeeper : PeriodicService
 
     private readonly List<ScheduleReconciler> _reconcilers;
     private readonly OrphanScheduleFinder _orphans;
+    // The schedule changes that the application made before its node started.
     private readonly EarlySchedules? _early;
     private volatile string? _problem;
     private int _failures;

@@ -92,6 +92,7 @@ internal sealed partial class SwimJobs
     public async Task<ScheduleInfo> SetScheduleCronAsync(
         string name, string cron, string @namespace = "", CancellationToken cancel = default)
     {
+        // This call is only a check. It throws if an application declares the schedule in code.
         await RunTimeSchedules.FindUndeclaredAsync(client, new() { Namespace = @namespace, Name = name }, cancel).ConfigureAwait(false);
         var request = new V1.SetScheduleCronRequest { Namespace = @namespace, Name = name, Cron = cron };
         return ScheduleInfo.Of(await client.SetScheduleCronAsync(request, cancel).ConfigureAwait(false));

@@ -39,6 +39,7 @@ internal sealed class ParkedCommandTable(TurnContext turn, CellStore store)
             var reply = run is null ? OwnerRejections.NotOwner : parked.LastProgress == progress ? null : parked.Poll(run);
             parked.LastProgress = progress;
             if (turn.Now.Ticks >= parked.Deadline) reply ??= parked.TimeoutReply;
+            // A null reply isn't sent, and the command stays parked.
             parked.Caller.SendReply(turn, reply);
             return reply is not null;
         });
@@ -52,6 +53,7 @@ internal sealed class ParkedCommandTable(TurnContext turn, CellStore store)
     }
 
     // Commands are polled only when this value changes. Most changes of a run can't complete a command, and one run may have thousands.
+    // `IsLinked` is true once the run has a successor.
     private static (ulong Entry, bool IsLinked, bool HasFinished) ProgressOf(WorkflowCells run) =>
         (run.Method!.Journal.Tail?.Id ?? 0, run.NextRun is not null, run.Method!.HasFinished);
 

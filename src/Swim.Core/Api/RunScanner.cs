@@ -14,8 +14,8 @@ internal interface IRunScan
 
 /// <summary>
 /// Runs scans, such as lists and counts, over the runs in memory without blocking the state loop. A scan that needs more than one step
-/// continues in later turns, and only one such scan runs at a time. Nothing is archived during a scan, so every workflow is either seen in
-/// memory or is in a history file that existed at the start.
+/// continues in later turns, and only one such scan runs at a time. No workflow moves from memory to a history file during a scan, so every
+/// workflow is either seen in memory or is in a history file that existed at the start.
 /// </summary>
 internal sealed class RunScanner(TurnContext turn, CellStore store, RunTable runs)
 {
@@ -54,7 +54,9 @@ internal sealed class RunScanner(TurnContext turn, CellStore store, RunTable run
     {
         _isTimerSet = false;
 
-        // `IsIndexing` is true while newly archived workflows are waiting to leave memory.
+        // Archiving first writes a history file, and then removes the file's workflows from memory. `IsIndexing` is true from the end of
+        // the first step to the end of the second. No scan starts in that time. A scan that is already running delays the second step, so
+        // it is abandoned if memory is full.
         if (_current is null && !store.History.IsIndexing && _waiting.TryDequeue(out var next))
             _current = next.Begin(turn.Now.Ticks < next.UntilTicks);
         if (_current is { } current)

@@ -20,7 +20,8 @@ internal readonly record struct CallId(long UnixUs, ulong Random) : IComparable<
     /// <summary>Reads the 32 hexadecimal digits that <see cref="ToString"/> writes.</summary>
     public static bool TryParse(string text, out CallId id)
     {
-        // The text has the same format as a workflow ID, which also consists of two 64-bit halves.
+        // The text has the same format as a workflow ID, which also consists of two 64-bit halves. Here, `Place` holds the time, and
+        // `Content` the random bits.
         var isValid = WorkflowId.TryParse(text, out var halves) && halves.Place is > 0 and <= UnixUsMax;
         id = isValid ? new CallId((long)halves.Place, halves.Content) : default;
         return isValid;

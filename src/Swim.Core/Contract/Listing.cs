@@ -75,7 +75,8 @@ public sealed record ListCommand(
     public bool WithDetails { get; init; }
 
     /// <summary>
-    /// Filters by concerns (reasons why a workflow needs attention), part of the name and first failure, or null for none.
+    /// Three further filters, or null for none: by concerns (reasons why a workflow needs attention), by a part of the name, and by the
+    /// first failure.
     /// </summary>
     public RunFocus? Focus { get; init; }
 

@@ -54,7 +54,8 @@ internal sealed class RandomKeyGenerator(Predicate<int> isPreferred)
     {
         var keys = new Guid[count];
         RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(keys.AsSpan()));
-        // A process rarely uses up its last supply, so always starting at the first bucket would overload the low buckets.
+        // The keys are sorted by placement hash, which determines the bucket. Subtracting `start` makes the order begin at a random hash
+        // and wrap around. A process rarely uses up its last supply, so always starting at the first bucket would overload the low buckets.
         var start = WorkflowId.PlaceOf(@namespace, keys[0].ToString("N"));
         Array.Sort(Array.ConvertAll(keys, key => unchecked(WorkflowId.PlaceOf(@namespace, key.ToString("N")) - start)), keys);
         (_supply, _namespace, _next) = (keys, @namespace, 0);

@@ -13,6 +13,7 @@ namespace Swim.Node.Hosting;
 /// </summary>
 internal sealed class InputLoop : IDisposable
 {
+    // The longest time for which `RunInputs` keeps starting turns before the timers run again.
     private const long InputPhaseMsMax = 500;
 
     // A turn is limited, so that a flood of inputs can't delay timers and planning.
@@ -166,8 +167,9 @@ internal sealed class InputLoop : IDisposable
         // A finally block can replace an OutOfMemoryException with another exception, which then comes here too.
         _wasHeapFilledByOthers |= OutOfMemory.Caused(failure) && IsHeapFilledByOthers();
 
-        // No workflow is to blame for a failing disk or for a heap that other code has filled. The directory of an abandoned loop may
-        // belong to another node by now.
+        // `OnThrowing` lets the host blame the current workflow, which it records in the data directory. No workflow is to blame for a
+        // failing disk or for a heap that other code has filled. If the loop was abandoned, the directory may belong to another node by
+        // now.
         if (failure is not DiskException && !_isAbandoned && !_wasHeapFilledByOthers)
         {
             try
@@ -183,7 +185,8 @@ internal sealed class InputLoop : IDisposable
         return true;
     }
 
-    // Returns true if the current input has allocated too little to be the cause of an OutOfMemoryException.
+    // Returns true if other code probably caused an OutOfMemoryException. The current input must have allocated less than an eighth of the
+    // heap limit, and the heap must be either shared with an application or more than half full.
     private bool IsHeapFilledByOthers() => GC.GetAllocatedBytesForCurrentThread() - _allocatedBeforeStep < _heapLimit / 8
         && (IsInApplication || GC.GetTotalMemory(forceFullCollection: false) > _heapLimit / 2);
 

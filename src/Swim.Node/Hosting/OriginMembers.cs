@@ -5,16 +5,28 @@ using Swim.Core.Storage;
 namespace Swim.Node.Hosting;
 
 /// <summary>
-/// Saves the members that a node knew when it started with old workflows and without an origin. An origin is a replicated record of a
-/// cluster's members, by which nodes detect that two separate clusters have joined. If the node joined another cluster and stopped before
-/// it wrote its origin, neither its log nor its member list could tell the two clusters apart. See docs/internals/state.md.
+/// Keeps a copy of a node's member list from before it could have joined another cluster, so that the node can still write its cluster's
+/// origin after a restart. An origin is a replicated record of a cluster's members.
 /// </summary>
+/// <remarks>
+/// <para>
+/// A node rejects unknown workflows that are old enough, because it assumes that they were deleted. If two separate clusters join, each
+/// would therefore reject the other's old workflows. Two origins without a common member reveal such a join, and suspend the rejections. A
+/// cluster needs an origin once it has work that is older than half of the time for which deletions are remembered.
+/// </para>
+/// <para>
+/// A node that starts with such work and without an origin writes one, but only once it is ready. It may join another cluster and stop
+/// before then. Without this file, its next start would find only a member list that mixes both clusters. The file is written once and
+/// isn't deleted. See docs/internals/state.md.
+/// </para>
+/// </remarks>
 internal static class OriginMembers
 {
     public const string FileName = "origin-members";
 
     /// <summary>
-    /// Returns the settings with the members from the file, or with the node's last known members if there is no such file.
+    /// Returns the settings with the members from the file, and with <c>HasPendingOrigin</c> set, which makes the node record an origin
+    /// with those members. If there is no such file, the settings get the node's last known members.
     /// </summary>
     public static ReplicaSettings Load(IDisk disk, NodeIdentity identity, ReplicaSettings settings) =>
         AtomicFile.TryRead(disk, FileName) is { } bytes && KnownMembers.TryDecode(bytes, out var saved)

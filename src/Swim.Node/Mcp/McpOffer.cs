@@ -45,6 +45,7 @@ internal sealed class McpOffer
 
     private string? Add(Tool tool)
     {
+        // `WorkerTool.Is` returns true if the text is a valid name for a worker's tool.
         if (!WorkerTool.Is($"{Pool.Name}:{tool.Name}")) return $"is left out: its name must have {WorkerTool.McpNameRule}";
         if (Pool.Tasks.Count == HelloRules.HandlersMax) return $"is left out: a server can have {HelloRules.HandlersMax} tools";
         Pool.Tasks.Add(new V1.WorkerTask { Name = tool.Name });

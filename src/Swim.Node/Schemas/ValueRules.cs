@@ -79,6 +79,7 @@ internal static class ValueRules
         return isExact && number >= NumberOf(schema["exclusiveMaximum"]) ? $"must be less than {schema["exclusiveMaximum"]}." : null;
     }
 
+    // `minSize` and `maxSize` are the smallest and the largest way to measure the value. The limits come from the schema.
     private static string? CheckSize(int minSize, int maxSize, JsonObject schema, string keyword, string units)
     {
         var (min, max) = (schema["min" + keyword], schema["max" + keyword]);

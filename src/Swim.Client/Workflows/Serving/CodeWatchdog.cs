@@ -6,8 +6,9 @@ using Swim.Client.Workflows.Replay;
 namespace Swim.Client.Workflows.Serving;
 
 /// <summary>
-/// Runs a workflow method's code on a thread pool thread, and blocks the run if a decision takes longer than the timeout. A thread can't be
-/// aborted safely, so this class also limits how many stuck threads one faulty method can hold.
+/// Runs a workflow method's code on a thread pool thread, and marks the run as blocked (a status that halts its code) if a decision, which
+/// is one stretch of that code, takes longer than the timeout. A thread can't be aborted safely, so this class also limits how many stuck
+/// threads one faulty method can hold.
 /// </summary>
 internal sealed class CodeWatchdog(TimeSpan timeout)
 {
@@ -38,7 +39,8 @@ internal sealed class CodeWatchdog(TimeSpan timeout)
         _ = TrackAsync(instance, running);
     }
 
-    // The execution context doesn't flow, because the method outlives this attempt, and must neither see nor keep its ambient values.
+    // The execution context doesn't flow, because the method outlives this attempt, and must neither see nor keep its ambient values. The
+    // scheduler gets the attempt's context separately, for code that it runs outside the method, and drops it when the work returns.
     private static Task Start(WorkflowScheduler scheduler, Action work)
     {
         var attempt = ExecutionContext.Capture();
@@ -50,6 +52,7 @@ internal sealed class CodeWatchdog(TimeSpan timeout)
     private BlockReason? FindBlockReason(WorkflowInstance instance)
     {
         var sameMethod = _stuck.Where(stuck => stuck.Key.Method == instance.Method).ToList();
+        // If no stuck instance belongs to the same run, `Find` returns a default pair, whose `Value` is null.
         return sameMethod.Find(stuck => stuck.Key.Key == instance.Key).Value
             ?? (sameMethod.Count >= StuckPerMethodMax ? BlockReason.OthersStuck(sameMethod.Count, sameMethod[0].Value) : null);
     }
@@ -57,6 +60,7 @@ internal sealed class CodeWatchdog(TimeSpan timeout)
     private async Task TrackAsync(WorkflowInstance instance, Task running)
     {
         _stuck[instance] = instance.Scheduler.BlockReason!;
+        // The stuck thread still occupies the thread pool, so `ThreadReserve` must keep watching the pool for starvation.
         ThreadReserve.Enter();
         await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         ThreadReserve.Leave();

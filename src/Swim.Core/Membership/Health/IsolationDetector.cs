@@ -23,12 +23,16 @@ internal sealed class IsolationDetector(Roster roster, SwimOptions options, Loop
     public bool IsIsolated(Now now) =>
         _isolatedSinceTicks == roster.LastHeard.LatestTicks && now.Since(roster.LastHeard.LatestTicks) <= options.DeafnessMax;
 
-    /// <summary>Records an ack over gRPC. If only UDP is blocked, silent helpers don't show that this node is isolated.</summary>
+    /// <summary>
+    /// Records an ack over gRPC. Helpers are the members that this node asks to probe a peer on its behalf. If only UDP is blocked, their
+    /// silence doesn't show that this node is isolated.
+    /// </summary>
     public void OnGrpcAck(Now now) => _lastGrpcAckTicks = now.Ticks;
 
     /// <summary>
     /// Handles a failed probe. This node is isolated if none of the probe's helpers responded either, and no member has been heard from
-    /// during the probe or the last two periods.
+    /// during the probe or the last two periods. In addition, the option <c>DoubtsItself</c> must be on, there must be at least
+    /// <c>DoubtedFailures</c> live members, and no gRPC ack may have arrived within <c>DeafnessMax</c>.
     /// </summary>
     public void OnProbeFailed(Probe probe, Now now, Outbox outbox)
     {

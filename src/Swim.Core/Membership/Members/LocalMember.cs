@@ -32,9 +32,9 @@ internal sealed class LocalMember
     public byte[] Bytes { get; private set; }
 
     /// <summary>
-    /// Returns a local record that overrides <paramref name="reported"/>. Normally it has a higher incarnation. It has a new epoch if the
-    /// peers know a higher epoch, as after a data directory was restored from a copy. The same applies if they believe that this node has
-    /// left, because that is final within an epoch.
+    /// Returns a local record that overrides <paramref name="reported"/>, which must not be from an earlier epoch. Normally the record has
+    /// a higher incarnation. If the reported epoch differs, as after a data directory was restored from a copy, the record takes the epoch
+    /// after the reported one. The same applies if the peers believe that this node has left, because that is final within an epoch.
     /// </summary>
     public MemberRecord Refute(Standing reported, Outbox outbox)
     {

@@ -31,8 +31,8 @@ public sealed class RingWindow(TimeSpan quiet, TimeSpan longest, TimeSpan alone)
     public bool Waits => _hasPendingChange;
 
     /// <summary>
-    /// Returns the members of the ring to use now. <c>wanted</c> lists the current members, and <c>isAgreed</c> says whether other nodes
-    /// compute the same ring from them. If <paramref name="atOnce"/> is true, a change is applied without waiting.
+    /// Updates the ring in use if a change is due, and returns its members. <c>wanted</c> lists the current members, and <c>isAgreed</c>
+    /// says whether other nodes compute the same ring from them. If <paramref name="atOnce"/> is true, a change is applied without waiting.
     /// </summary>
     public RingMember[] Follow(Now now, RingMember[] wanted, bool isAgreed, bool atOnce)
     {

@@ -13,10 +13,17 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Defines the wire format of the messages for repair and handoff, and of the related rejections. The first argument of each
+/// Defines the wire format of the messages for repair (anti-entropy) and handoff, and of the related rejections. The first argument of each
 /// <c>WireForm</c> is its number of required fields. Fields that are added with <c>Then</c> are optional, and are sent only to nodes of the
-/// given language level (feature version), where 0 means all nodes. See docs/internals/protocol.md.
+/// given language level (feature version), where 0 means all nodes. A level such as <c>OfMethods</c> is only a version number, so its name
+/// may be unrelated to the field.
 /// </summary>
+/// <remarks>
+/// In a repair, two nodes compare hashes (digests) of the data that they share: first of everything, then of groups of buckets, and then of
+/// single buckets. For a bucket that differs, a node sends its causal context (the set of writes that it has seen), and receives the cells
+/// (replicated values) that it is missing. In a handoff, a former owner offers a bucket to the bucket's home owners. See
+/// docs/internals/protocol.md.
+/// </remarks>
 internal static class RepairCodec
 {
     private const int KeyFields = 6;
@@ -30,6 +37,9 @@ internal static class RepairCodec
 
     private static void AddExchanges(WireTable<MessageType, PeerMessage> table)
     {
+        // Opens an exchange with the hash of all shared buckets. `Asked` lists buckets that the sender has just gained, and `Groups` the
+        // groups whose bucket digests it requests. `IsOfDrainingPartner` says that the sender is one of two members, and is preparing to
+        // shut down.
         table.Add(MessageType.RepairOpen, new WireForm<RepairOpen>(
             2,
             static (ref to, open) =>
@@ -54,6 +64,8 @@ internal static class RepairCodec
                 static (ref to, open) => to.Write(open.IsOfDrainingPartner),
                 static (ref from, open) => open with { IsOfDrainingPartner = from.ReadBoolean() }));
 
+        // This message and the next are the responses. `Ring` is the fingerprint of the sender's hash ring. `Newest` is the opener's newest
+        // writer ID that the sender knows, from which the opener can tell that its disk was restored from an old copy.
         table.Add(MessageType.RepairGroups, new WireForm<RepairGroups>(
             4,
             static (ref to, groups) =>
@@ -87,6 +99,7 @@ internal static class RepairCodec
                 static (ref to, digests) => to.Write(digests.Newest),
                 static (ref from, digests) => digests with { Newest = from.ReadUInt64() }));
 
+        // Tells the receiver to repair a bucket with the sender. If `Whole` is true, the receiver must request every cell.
         table.Add(MessageType.RepairNudge, new WireForm<RepairNudge>(
             2,
             static (ref to, nudge) =>
@@ -99,6 +112,8 @@ internal static class RepairCodec
 
     private static void AddBuckets(WireTable<MessageType, PeerMessage> table)
     {
+        // Requests the page of cells after the key `After`. `Wants` has the digests of cells that the sender is missing although it has
+        // seen their writes. `OldWorkflows` lists its old open workflows, so that the receiver can reject those that it has purged.
         table.Add(MessageType.RepairAsk, new WireForm<RepairAsk>(
             5,
             static (ref to, request, level) =>
@@ -122,6 +137,8 @@ internal static class RepairCodec
                 static (ref to, request) => ContextRanges.Write(ref to, request.Context),
                 static (ref from, request) => request with { Context = ContextRanges.Read(ref from, request.Context) }));
 
+        // Carries a page of cells. If the page is unrequested, `Since` is the receiver's last reported context, whose cells were left out.
+        // `Pause` has the cells that pause the cluster or its pools. Unknown workflows that are older than `LowWaterMark` count as deleted.
         table.Add(MessageType.RepairCells, new WireForm<RepairCells>(
             5,
             static (ref to, cells) =>
@@ -148,6 +165,8 @@ internal static class RepairCodec
                 static (ref to, cells) => to.Write(cells.LowWaterMark.Value),
                 static (ref from, cells) => cells with { LowWaterMark = new HlcTimestamp(from.ReadUInt64()) }));
 
+        // If the cells differ although the contexts are equal, this message and the next find the difference with a sketch, which is a
+        // sequence of coded symbols over the cells' digests.
         table.Add(MessageType.RepairSketchAsk, new WireForm<RepairSketchAsk>(
             5,
             static (ref to, request) =>
@@ -172,6 +191,7 @@ internal static class RepairCodec
             },
             ReadSymbols));
 
+        // Rejects workflows as already deleted. `Origins` is a digest of the cluster origins (records of members) that the sender knows.
         table.Add(MessageType.WorkflowsRefused, new WireForm<WorkflowsRefused>(
             2,
             static (ref to, refused) =>
@@ -186,6 +206,7 @@ internal static class RepairCodec
                 static (ref to, refused) => to.Write(refused.Origins),
                 static (ref from, refused) => refused with { Origins = from.ReadUInt64() }));
 
+        // Lists superseded writer IDs that the sender has dropped from its context. `Nexts` has the ID that superseded each of them.
         table.Add(MessageType.WritersRetired, new WireForm<WritersRetired>(
             3,
             static (ref to, retired) =>
@@ -210,6 +231,7 @@ internal static class RepairCodec
             },
             static (ref from) => new(from.ReadInt64(), Buckets.Read(ref from))));
 
+        // Summarizes what the sender has on disk for the offered bucket. `IsHome` says that it considers itself a home owner.
         table.Add(MessageType.HandoffAnswer, new WireForm<HandoffAnswer>(
             5,
             static (ref to, answer) =>
@@ -223,6 +245,7 @@ internal static class RepairCodec
             static (ref from) =>
                 new(from.ReadInt64(), Buckets.Read(ref from), from.ReadBoolean(), ReadDigest(ref from), DotContext.Read(ref from))));
 
+        // A node that was removed from the cluster requests a bucket's context to check its old data. `ContextTell` is the response.
         table.Add(MessageType.ContextAsk, new WireForm<ContextAsk>(
             1,
             static (ref to, request) => to.Write(request.Bucket),
@@ -238,6 +261,7 @@ internal static class RepairCodec
             static (ref from) => new(Buckets.Read(ref from), DotContext.Read(ref from))));
     }
 
+    // In this class, the text of an error states the rule that the malformed message has violated.
     private static WritersRetired ReadRetired(ref MessagePackReader reader)
     {
         var retired = new WritersRetired(Buckets.Read(ref reader), ReadDigests(ref reader), ReadDigests(ref reader));
@@ -280,6 +304,7 @@ internal static class RepairCodec
     private static void WriteGroupNumbers(ref MessagePackWriter writer, IReadOnlyCollection<int> groups) =>
         writer.WriteList<int>([.. groups], static (ref to, group) => to.Write(group));
 
+    // Writes the 128-bit digest of a bucket's cells. In contrast, `WriteDigests` writes a list of 64-bit values.
     private static void WriteDigest(ref MessagePackWriter writer, UInt128 digest)
     {
         writer.WriteBinHeader(16);

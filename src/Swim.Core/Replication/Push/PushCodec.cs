@@ -11,7 +11,8 @@ namespace Swim.Core.Replication.Push;
 /// <summary>
 /// Defines the wire format of the messages that spread new writes, and of memory reports. The first argument of each <c>WireForm</c> is its
 /// number of required fields. Fields that are added with <c>Then</c> are optional, and are sent only to nodes of the given language level
-/// (feature version). See <c>ReplicationAcks</c> for the push protocol.
+/// (feature version). A level such as <c>OfLongOperation</c> is only a version number, so its name may be unrelated to the field. See
+/// <c>ReplicationAcks</c> for the push protocol.
 /// </summary>
 internal static class PushCodec
 {
@@ -22,6 +23,7 @@ internal static class PushCodec
             static (ref to, push) => to.WriteList(push.Frames, DeltaFrameCodec.Write),
             static (ref from) => new(from.ReadList(DeltaFrameCodec.Read))));
 
+        // `BeyondGap` is a range of later writes that the sender has too, while it is still copying the writes in between.
         table.Add(MessageType.PushAck, new WireForm<PushAck>(
             3,
             static (ref to, ack) =>
@@ -37,6 +39,7 @@ internal static class PushCodec
                 static (ref to, ack) => WriteRange(ref to, ack.BeyondGap),
                 static (ref from, ack) => ack with { BeyondGap = ReadRange(ref from) }));
 
+        // `IsMakingRoom` says that new work must wait briefly, until finished workflows have been archived.
         table.Add(MessageType.MemoryReport, new WireForm<MemoryReport>(
             2,
             static (ref to, report) =>

@@ -8,9 +8,10 @@ using Swim.Core.Runs.Control;
 namespace Swim.Core.Planning;
 
 /// <summary>
-/// Records the outcome that a task had before a merge replaced it with another. A client may have seen that outcome, so the merge report
-/// must show it, although its status cell is overwritten. A replaced success needs no record, because its result cell remains. Every owner
-/// that had the outcome writes the same cell, and defers the write while it isn't allowed to write.
+/// Records the outcome that a task had before a merge replaced (displaced) it with another. A task has one status cell. If both sides of a
+/// network partition finish the task, the merge keeps the winning status and overwrites the other. A client may have seen the losing
+/// outcome, so it is saved in a <c>Displaced</c> cell for the merge report. A replaced success needs no record, because its result cell
+/// remains. Every owner that had the outcome writes the same cell, and defers the write while <c>mayWrite</c> returns false.
 /// </summary>
 internal sealed partial class DisplacedOutcomeRecorder(TurnContext turn, CellStore store, RunWriter writes, Func<WorkflowId, bool> mayWrite)
 {
@@ -30,6 +31,7 @@ internal sealed partial class DisplacedOutcomeRecorder(TurnContext turn, CellSto
     /// <summary>Records a failure or cancellation that this node is about to replace with a later generation.</summary>
     public static void RecordBeforeNewGeneration(RunWriter writes, WorkflowId workflow, int task, TaskStatus status)
     {
+        // Rank 1 means failed or cancelled.
         if (status.Rank == 1) writes.Write(KeyOf(workflow, task, status), RunPayloads.Encode(ValueOf(status)));
     }
 
@@ -41,6 +43,7 @@ internal sealed partial class DisplacedOutcomeRecorder(TurnContext turn, CellSto
     /// </summary>
     public void Flush()
     {
+        // In the key of a task's cell, `Subkey.A` is the task's index.
         foreach (var (before, after) in store.TakeReplacedOutcomes())
             OnWinnerChanged(after.Key.Workflow, (int)after.Key.Subkey.A, before.Status, after.Status);
         if (_new.Count > 0) FlushNew();

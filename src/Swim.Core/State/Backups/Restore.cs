@@ -54,16 +54,22 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     public Restored Run(Stream file, Now now, Prng prng)
     {
         var reader = new BackupReader(file);
+        // Pages of the archive index that don't fit in memory go to a temporary swap file.
         using var swap = _store.Resources.IndexPages.Swap = new IndexSwap(disk);
         _store.ReadHistoryFrom(disk);
         using var log = CellLog.Open(disk, new CellLogOptions { Owner = self, SegmentBytes = SegmentBytes }, _store.Receiver, out _);
         var archiver = new OfflineArchiver(_store, disk, BatchBytes);
         Bucket? current = null;
-        // The file interleaves buckets. In this order, only one archived tree is in memory at a time, and all of them come before any
-        // unfinished work.
+        // The file interleaves the pages of different buckets (shards). They are read by bucket, first all archived pages and then the
+        // others. A tree (a workflow with its children) that was archived is thus in memory only one at a time, and before any unfinished
+        // work.
         foreach (var cells in reader.ReadSorted(static page => (!page.IsArchived, page.Frame.Bucket), OnProgress))
         {
-            // A bucket is complete once the next one's unfinished work begins, unless the stream can't seek and the pages are unsorted.
+            // A backup can contain later runs of a workflow method that the restored state hasn't reached yet. `LateSuccessorRemover`
+            // deletes them, because the method creates its own successors when it resumes. It needs all pages of a bucket.
+            // `current` is the bucket whose unarchived pages are being read, so it is complete when another bucket begins. If the stream
+            // can't seek, the pages are unsorted and `current` stays null. The loop after this one covers those buckets, and the last
+            // bucket.
             if (current is not null && current.Number != cells.Frame.Bucket) LateSuccessorRemover.Remove(current);
             var bucket = Merge(cells);
             if (!cells.IsArchived && file.CanSeek) current = bucket;
@@ -80,11 +86,13 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         restored ??= CountWithin(MemoryBytesMax) ?? throw TooLargeException();
         InitializeCluster(reader.Head, now, prng);
         _store.MarkDirty(_store.Buckets.Select(static bucket => bucket.Number));
+        // Nothing is unarchived here. The offline tools merely share this method.
         Unsealing.WriteCheckpoint(_store, log);
         return restored;
     }
 
     internal static CellStore CreateStore(long memory) =>
+        // `Spoken` is the highest language level (feature version) that this release supports.
         new(new HybridLogicalClock(), new StoreResources(LanguageLevel.Spoken, memory, new IndexLimits(Math.Min(16 << 20, memory / 16))));
 
     /// <summary>Keeps only as much derived state as a running node does, so that the workflow uses the same memory.</summary>
@@ -102,11 +110,12 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         var bucket = _store.Find(cells.Frame.Bucket)!;
         var newCells = cells.IsArchived ? cells.Frame.Cells : WithoutArchived(bucket, cells.Frame.Cells);
 
-        // Archived workflows that the new cells belong to must be in memory before the merge.
+        // Archived workflows that the new cells belong to must be in memory before the merge. They are loaded by placement hash (place).
         _store.ArchiveRecovery.LoadAt(bucket, AffectedPlaces.Of(newCells));
         foreach (var cell in newCells.Where(static cell => !DescribesOldMembers(cell)))
         {
-            // A schedule's tombstone would discard a schedule of the same name that was created during the backup.
+            // Every cell is merged except a schedule's tombstone, which would discard a schedule of the same name that was created during
+            // the backup.
             if (cell.Key.Kind != CellKind.Tombstone || !ScheduleVersions.IsSchedule(cell.Key.Workflow)) bucket.Merge(WithLocalVoter(cell));
             // The context records which writes the bucket has seen, as ranges of sequence numbers for each writer. The old cluster's
             // writers never write again, so any gap below their last cell would never be filled, and counts as seen.
@@ -127,6 +136,8 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     private List<Cell> WithoutArchived(Bucket bucket, IReadOnlyList<Cell> cells)
     {
         var newCells = cells.Select(static cell => (cell.Key, cell.Dot)).ToHashSet();
+        // Scan each archive entry that the merge would have to load, and drop the cells that it already contains. A cell is identified by
+        // its key and its dot (the ID of its write).
         foreach (var entry in AffectedPlaces.Of(cells).Where(bucket.MustLoad).SelectMany(place => bucket.Archive!.EntriesAt(place))
             .Distinct())
             newCells.ExceptWith(_files.Scan(entry, (all, _) => all.Select(cell => (cell.Key, cell.Dot)).Where(newCells.Contains).ToList())
@@ -161,7 +172,8 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         }
     }
 
-    // Counts the restored workflows and schedules. Returns null if they need more than `bytesMax` of memory.
+    // Counts the restored workflows and schedules, and trims each workflow's derived state, so that the memory in use is what a running
+    // node would need. Returns null as soon as that exceeds `bytesMax`.
     private Restored? CountWithin(long bytesMax)
     {
         var (workflows, open, schedules) =

@@ -9,14 +9,27 @@ namespace Swim.Core.Runs;
 /// <summary>
 /// Derives a workflow's merge report from its cells (replicated values). Both sides of a network partition may run the same task, and only
 /// one outcome wins when they merge. The report lists the tasks that ran more than once, and the attempts (consumers) that used a result
-/// which then lost. In a task's cells, <c>Subkey.A</c> is the task's index. In the cells of an attempt's end, <c>B</c> holds the generation
-/// and the attempt number, and <c>C</c> the executor.
+/// which then lost.
 /// </summary>
+/// <remarks>
+/// <para>
+/// A generation is one series of attempts of a task, and a finished task runs again only as a new generation. Normally a generation has at
+/// most one success, which follows any failed attempts, and nothing is reported. After a merge, it can have several outcomes. A success
+/// then wins over a failure or cancellation, and otherwise the earlier outcome wins. The losers remain in <c>Result</c> and
+/// <c>Duplicate</c> cells (successes), <c>AttemptEnd</c> cells (failed attempts) and <c>Displaced</c> cells (failures and cancellations
+/// that were once the task's outcome).
+/// </para>
+/// <para>
+/// In a task's cells, <c>Subkey.A</c> is the task's index. In the cells of an attempt's end, <c>B</c> holds the generation and the attempt
+/// number, and <c>C</c> the executor.
+/// </para>
+/// </remarks>
 internal static partial class MergeReports
 {
     private static readonly MergeReport None = new([], [], null, 0, 0, 0);
 
-    // This report is empty too, but it is a separate instance because any further cell may change it. `StaysEmpty` compares by reference.
+    // The empty report of a workflow that has possible conflicts, which all turned out to be harmless, such as ordinary retries. Any
+    // further cell may change that, so it is a separate instance from `None`, which `StaysEmpty` recognizes by reference.
     private static readonly MergeReport OnlyRetries = None with { };
 
     /// <summary>
@@ -212,7 +225,9 @@ internal static partial class MergeReports
         return new FedConsumer(task.Id, generation, attempt, value.Executor, stale, FindPolicyAction(cells, run, task, generation, value));
     }
 
-    // Determines how the `on_winner_change` policy has treated an attempt that used a replaced result.
+    // Determines how the workflow's `on_winner_change` policy has treated an attempt that used a replaced result. The policy accepts the
+    // attempt, or starts a new generation that reruns or fails the task. `Discarded` means that the attempt is no longer the one that
+    // counts, and `Open` that the policy has yet to act.
     private static FlipAnswer FindPolicyAction(WorkflowCells cells, RunState run, TaskDefinition task, int generation, InputsValue value)
     {
         var status = cells.StatusOf(task.Index);

@@ -21,7 +21,8 @@ internal static class RunBriefs
     }
 
     /// <summary>
-    /// Returns the key that a user chose, or an empty string if the client generated a random key. A reusable job key is never generated.
+    /// Returns the key that a user chose, or an empty string if the client generated a random key. A reusable job key (one whose policy
+    /// isn't <c>KeyPolicy.Once</c>) is never generated.
     /// </summary>
     public static string UserKeyOf(DefinitionValue submission) =>
         submission.Options?.IsReusable != true && GeneratedKeyFormat.Matches(submission.Key) ? "" : submission.Key;

@@ -10,7 +10,7 @@ namespace Swim.Node.Web.Screens;
 /// <summary>Formats numbers, lists and JSON for the dashboard. The results are plain text, which the views escape.</summary>
 internal static partial class DisplayText
 {
-    /// <summary>The maximum length of one value on a page.</summary>
+    /// <summary>The length at which a value is truncated. Indented JSON may be up to four times as long.</summary>
     private const int LengthMax = 64 * 1024;
 
     private const int DepthMax = 128;

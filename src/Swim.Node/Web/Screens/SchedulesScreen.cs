@@ -18,6 +18,7 @@ internal sealed record SchedulesScreen(ListSchedulesResponse List, IReadOnlyList
 
     public static async Task<SchedulesScreen> ReadAsync(Visit visit)
     {
+        // `visit` is the page request. `Visitor.Schedules` is an API client, and `Address` has the query parameters.
         var (api, namespaceName) = (visit.Visitor.Schedules, visit.Namespace);
         var (search, after) = (visit.Address["q"].Trim(), visit.Address["after"]);
         var list = await api.ListSchedulesAsync(

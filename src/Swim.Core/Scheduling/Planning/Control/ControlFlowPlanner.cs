@@ -60,13 +60,16 @@ internal sealed class ControlFlowPlanner
         if (run.HasCache && !cells.IsPaused) Resume(cells, run.Cache.Paused);
         if (cells.IsSagaElement) Rollbacks.ApplyRollbackPhase(cells);
 
-        // A child may have to stop or wait because of its parent. `MayPlan` writes the stop. An undo is a child that runs a compensation.
+        // A child may have to stop or wait because of its parent. `MayPlan` writes the stop if one is needed, and returns false if the
+        // child must wait. An undo (a child that runs a compensation) depends on its saga's rollback instead, so it has its own `MayPlan`.
         if (cells.Lineage is { } lineage && !(cells.IsUndo ? Rollbacks.MayPlan(cells) : _children.MayPlan(cells, lineage)))
         {
             if (cells.IsOpen) Replans.AddDelayed(cells.Id);
             return false;
         }
 
+        // The timeout no longer applies once the workflow is stopping, or its main tasks (those outside `on_failure` and `finally`) have
+        // finished. `Remove` cancels only the timeout's timer.
         if (cells.Phase != WorkflowPhase.Active || run.Rules.HasMainEnded) Replans.Remove(cells.Id);
         else if (run.Definition.Group?.Completion.EndsEarly == true && new ChildEvaluator(cells).IsRuleMet)
             _writes.WriteStop(cells, StopCause.NotNeeded);
@@ -82,6 +85,8 @@ internal sealed class ControlFlowPlanner
     public WorkflowCells? Conclude(WorkflowCells cells, RunState run)
     {
         if (cells.IsPaused) UnpauseIfFinished(cells.Root!);
+        // A touched run still has tasks for the planner to examine. Otherwise, the run is marked as examined in its current state, which
+        // clears `NeedsReview`.
         if (run.IsTouched) Replans.AddNow(cells.Id);
         else DerivedRun.Of(cells).MarkReviewed();
         if (cells is not { Lineage: { } lineage, Parent: { } parent, IsOpen: false }) return null;
@@ -98,6 +103,8 @@ internal sealed class ControlFlowPlanner
     /// </summary>
     public bool TryReconcile(WorkflowCells cells, RunState run, TaskDefinition task)
     {
+        // A late success of an earlier generation completes the task. It takes precedence over a later round of `until`, and also over a
+        // manual retry with the same idempotency key.
         if (task.Flow.Until is not null || (cells.HasRetries && cells.ChildIdOf(task.Index) is null))
             Until.CarrySuccessForward(cells, task);
         if (run.HasCache && run.Cache.Children.Count > 0) _children.Wake(run, task.Index);
@@ -117,6 +124,8 @@ internal sealed class ControlFlowPlanner
     /// </summary>
     public static bool TryWaitForLoopCapacity(WorkflowCells cells, TaskDefinition task)
     {
+        // `holder` is the index of the loop's task that hasn't been admitted. `BlockedByTask` lists the workflows held behind each such
+        // task.
         if (RetriedElements.FindBlockingLoop(cells, task.Index) is not var (loop, holder)) return false;
         var held = loop.Cache.BlockedByTask ??= [];
         if (!held.TryGetValue(holder, out var workflows)) held[holder] = workflows = [];
@@ -153,6 +162,7 @@ internal sealed class ControlFlowPlanner
         var scope = new ValueScope(cells, task.Index) { Generation = generation };
         if (task.Tool == ControlTools.Run) _starter.Begin(scope, task, generation);
         else if (task.Tool == ControlTools.Wait) _waits.Begin(scope);
+        // The remaining control task is the one whose purpose is to fail.
         else _controls.FailToStart(scope, FailureOf(scope));
     }
 
@@ -179,6 +189,8 @@ internal sealed class ControlFlowPlanner
         var (started, run) = (cells.EnteredPhase?.Timestamp ?? cells.Created, cells.Run!);
         if (cells.Find(CellKind.Released, default) is { } released && released.Timestamp > started) started = released.Timestamp;
         var ageMs = _turn.Now.WallMs - started.PhysicalMs;
+        // The first comparison is true if `started` is in the future, which a wrong clock can cause. `FutureStart` then remembers that
+        // timestamp, and the monotonic time at which this node first saw it.
         if (_writes.TimeOf(started) < started.PhysicalMs && run.Cache.FutureStart.Stamp != started.Value)
             run.Cache.FutureStart = (started.Value, _turn.Now.Ticks);
         if (!run.HasCache || run.Cache.FutureStart.Stamp != started.Value) return ageMs;
@@ -192,6 +204,7 @@ internal sealed class ControlFlowPlanner
         if (held.Remove(task, out var workflows)) Resume(loop, workflows);
     }
 
+    // Replans the children that a pause or a loop's concurrency limit has held. Here, `holder` is the workflow that kept the list.
     private void Resume(WorkflowCells holder, SortedSet<WorkflowId> held)
     {
         foreach (var id in held)
@@ -203,7 +216,8 @@ internal sealed class ControlFlowPlanner
         held.Clear();
     }
 
-    // A merge can reopen a child of a finished workflow. That workflow isn't shown as paused, so no user would resume it.
+    // Lifts the pause of a finished top-level workflow if the pause is holding an open child. That happens when a merge reopens the child.
+    // A finished workflow isn't shown as paused, so no user would resume it, and the child would wait forever.
     private void UnpauseIfFinished(WorkflowCells root)
     {
         if (root.IsOpen) return;

@@ -44,10 +44,14 @@ internal sealed class ReplanQueue(DeadlineQueue deadlines, TimeSpan sleepMax)
     public void AddDelayed(WorkflowId workflow, int task = ReplanIndex) => deadlines.Add(new TaskRef(workflow, task), RetryDelay);
 
     /// <summary>
-    /// Plans the workflow or task after a delay, which is capped at <c>sleepMax</c>. By default, this sets the workflow's timeout timer.
+    /// Plans the workflow or task after a delay, which is capped at <c>sleepMax</c>. By default, this sets the workflow's timeout timer. A
+    /// critical timer doesn't wait behind a burst of other timers.
     /// </summary>
     public void AddAfter(long delayMs, WorkflowId workflow, int task = TimeoutIndex, bool isCritical = false) =>
         deadlines.Add(new TaskRef(workflow, task), TimeSpan.FromMilliseconds(Math.Min(delayMs, sleepMax.TotalMilliseconds)), isCritical);
 
+    /// <summary>
+    /// Cancels one timer. By default, that is the workflow's timeout timer, and not the timer of <c>AddNow</c> or <c>AddDelayed</c>.
+    /// </summary>
     public void Remove(WorkflowId workflow, int task = TimeoutIndex) => deadlines.Remove(new TaskRef(workflow, task));
 }

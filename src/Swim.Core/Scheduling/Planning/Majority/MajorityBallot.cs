@@ -62,6 +62,7 @@ internal sealed class MajorityBallot(AttemptId attempt, IReadOnlyList<NodeId> vo
     /// to have stopped.
     /// </summary>
     public AskedLease CreateRequest(Placement placement, IReadOnlyList<ulong> ended) =>
+        // `CountingOf` is a hash of the voters that `CountedOf` returns.
         new(attempt, ended, voters, MajorityVoter.CountingOf(placement, voters));
 
     /// <summary>Records a vote. Returns true only for the vote that wins the round.</summary>

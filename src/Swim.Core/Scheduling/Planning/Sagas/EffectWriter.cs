@@ -15,10 +15,20 @@ namespace Swim.Core.Planning.Sagas;
 
 /// <summary>
 /// Records the facts from which the pending compensations (undos) of a saga are derived. A saga is a workflow, or part of one, whose
-/// effects are reversed if it fails. An effect is what a task did under one idempotency key, and a fact is a cell about it, such as a
-/// claim, a success or the outcome of its undo. All facts are written to the top-level workflow. Task statuses can't be used instead,
-/// because a merge replaces them, and nothing tracks a superseded child.
+/// effects are reversed if it fails. An effect is what a task did under one idempotency key, such as charging a card, and a fact is a cell
+/// (replicated value) about it.
 /// </summary>
+/// <remarks>
+/// <para>
+/// Normally an effect gets one fact when an attempt is claimed (assigned to an executor), and one when the attempt succeeds. A rollback
+/// adds facts for the start and the outcome of the undo. An attempt that never reports a success may still have had its effect, and the
+/// compensation's <c>IfUnknown</c> setting decides whether the undo runs in that case.
+/// </para>
+/// <para>
+/// All facts are written to the top-level workflow. Task statuses can't be used instead, because a merge after a network partition replaces
+/// them, and nothing tracks a superseded child.
+/// </para>
+/// </remarks>
 internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
 {
     private const string BrokenConnection = "HTTP_UNREACHABLE";

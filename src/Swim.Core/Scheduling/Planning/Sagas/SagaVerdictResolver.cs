@@ -9,10 +9,15 @@ using Swim.Core.Runs.Sagas;
 namespace Swim.Core.Planning.Sagas;
 
 /// <summary>
-/// Decides whether each nested saga of a top-level workflow is kept or rolled back. A nested saga, or element, is an element of a loop with
-/// <c>rollback: each</c> or a workflow that a method has called. Both sides of a partition may have started a child for it, and the child
-/// that the top-level workflow follows decides. An instance caches what it reads, so use it for one planning pass only.
+/// Decides whether each nested saga of a top-level workflow is kept or rolled back. A saga is a set of effects, such as charging a card,
+/// that are compensated together. A nested saga, or element, is an element of a loop with <c>rollback: each</c> or a workflow that a method
+/// has called. An instance caches what it reads, so use it for one planning pass only.
 /// </summary>
+/// <remarks>
+/// Normally an element runs in one child workflow. Its effects are kept if that child succeeds, and rolled back if the child finishes in
+/// any other way. However, both sides of a network partition may have started a child for the same element. After the merge, the top-level
+/// workflow follows (takes its result from) only one of them, and that child decides for the effects of both.
+/// </remarks>
 internal sealed class SagaVerdictResolver(TurnContext turn, RunWriter writes, WorkflowCells root)
 {
     private readonly EffectTracker _effects = root.Run!.Effects!;
@@ -54,6 +59,9 @@ internal sealed class SagaVerdictResolver(TurnContext turn, RunWriter writes, Wo
     private SagaVerdict? Compute(Saga saga)
     {
         if (DecidingChildOf(saga) is { } deciding) return MayBeReopened(deciding) ? null : VerdictOf(deciding);
+        // No child with effects is followed. Once the main tasks have finished, a followed child without effects decides instead. Until
+        // then, or if there is none, any success keeps the effects. Without a success, the rollback waits for a complete tree, or for a
+        // timeout.
         var hasSucceeded = saga.Decision == SagaVerdict.Kept || ChildrenOf(saga).Any(static child => VerdictOf(child) == SagaVerdict.Kept);
         if (!root.Run!.Rules.HasMainEnded) return hasSucceeded ? SagaVerdict.Kept : SagaVerdict.Open;
         if (FollowedElements().TryGetValue(saga.Id, out var other)) return other.IsOpen ? null : VerdictOf(other);

@@ -7,7 +7,8 @@ namespace Swim.Core.Planning.Sagas;
 
 /// <summary>
 /// Limits the memory of the compensations (undos) that this planner has open. Each runs as a child workflow, and a large rollback could
-/// otherwise start more of them than fit in memory. Design: docs/internals/execution.md.
+/// otherwise start more of them than fit in memory. <c>RollbackPlanner</c> calls <c>HasCapacity</c> before it starts the next undo of a
+/// saga, and defers the saga while that returns false. Design: docs/internals/execution.md.
 /// </summary>
 internal sealed class UndoMemoryLimiter(TurnContext turn, CellStore store, OwnerMemoryMonitor memory)
 {

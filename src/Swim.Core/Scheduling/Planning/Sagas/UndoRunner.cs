@@ -12,8 +12,10 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Sagas;
 
 /// <summary>
-/// Starts the child workflow (an undo) that compensates an effect, and records its outcome as a fact in the top-level workflow. The limits
-/// on the size of a tree never reject an undo. If memory is low, the undo is deleted after it finishes instead.
+/// Starts the child workflow (an undo) that compensates an effect, such as the refund of a charge, when <c>RollbackPlanner</c> decides that
+/// it is next. It records the undo's start and outcome as facts, which are cells of the top-level workflow. Only those facts determine
+/// which undos are pending, so a finished undo can be deleted. The limits on the size of a workflow tree never reject an undo. If memory is
+/// low, the undo is deleted after it finishes instead.
 /// </summary>
 internal sealed class UndoRunner(TurnContext turn, CellStore store, RunWriter writes, ReplanQueue replans)
 {

@@ -5,8 +5,8 @@ namespace Swim.Core.Pools.Elastic;
 
 /// <summary>
 /// Decides how many worker processes an elastic pool runs. The pool keeps as many as it needed at once within its idle timeout, and grows
-/// when tasks are waiting. Time advances only with each call of <c>Tick</c>, so a node that stalled doesn't blame its processes for the
-/// silence.
+/// when tasks are waiting. Time advances only with each call of <c>Tick</c>, so the time for which the node itself stalled doesn't count
+/// toward the timeouts of its processes.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PoolScaler(PoolSettings pool)
@@ -62,6 +62,7 @@ public sealed class PoolScaler(PoolSettings pool)
     // The pool at most doubles in one step, because the tasks may be short, and other nodes see the same backlog.
     private int NeededCount()
     {
+        // `IsHeard` is true while the worker answers pings.
         var loads = ActiveProcesses.Select(static process => process.Load).Where(static load => load.IsHeard).ToList();
         var backlog = loads.Select(static load => load.Backlog).DefaultIfEmpty().Max();
         _backlogTicks = backlog > 0 && loads.Count == ActiveProcesses.Count() ? Math.Min(_backlogTicks + 1, BacklogTicksMin) : 0;

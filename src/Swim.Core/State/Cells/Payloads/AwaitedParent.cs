@@ -12,6 +12,7 @@ internal sealed record AwaitedParent(WorkflowId Id, ParentState State)
     public static AwaitedParent Read(ref MessagePackReader reader)
     {
         CellPayloads.Expect(reader.ReadArrayHeader() >= 2);
+        // `ReadOneOf` takes the lowest and the highest valid value.
         return new AwaitedParent(reader.ReadId(), reader.ReadOneOf(ParentState.Open, ParentState.Unknown));
     }
 

@@ -11,7 +11,7 @@ internal sealed class DiskRollbackDetector
 
     /// <summary>
     /// Checks a received frame. <paramref name="nextSeq"/> is the sequence number that this node would give its next write to the frame's
-    /// bucket.
+    /// bucket. <c>Names</c> returns true if the frame mentions a write of this writer with that number or a higher one.
     /// </summary>
     public void Inspect(DeltaFrame frame, ulong writerId, ulong nextSeq) => _isDetected |= frame.Names(writerId, nextSeq);
 

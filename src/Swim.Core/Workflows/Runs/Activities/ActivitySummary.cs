@@ -7,8 +7,9 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Runs.Activities;
 
 /// <summary>
-/// Summarizes what the tasks of one open workflow are doing, excluding its child workflows. <c>TreeActivity</c> combines these summaries
-/// into the activity that lists show. A summary doesn't depend on the current time, so it is cached until a cell changes.
+/// Summarizes what the tasks of one open workflow are doing, excluding its child workflows. The activities rank in this order: running,
+/// queued, retrying, scheduled and waiting. <c>TreeActivity</c> combines these summaries into the activity that lists show. A summary
+/// doesn't depend on the current time, so it is cached until a cell changes.
 /// </summary>
 internal sealed class ActivitySummary
 {
@@ -17,7 +18,8 @@ internal sealed class ActivitySummary
     private List<WorkflowId>? _children;
     private bool _isRunning;
 
-    // The earliest time of any task with each activity, in Unix milliseconds, or `Never` if no task has that activity.
+    // The earliest time among the examined tasks with each activity, in Unix milliseconds, or `Never` if there is none. `Of` skips pending
+    // tasks once one is queued, so `_queuedMs` may not be the earliest of all queued tasks.
     private long _queuedMs = Never;
     private long _retryingMs = Never;
     private long _scheduledMs = Never;
@@ -53,7 +55,9 @@ internal sealed class ActivitySummary
         return summary;
     }
 
-    /// <summary>Returns what one open task is doing, according to its workflow's cells alone. All activities are determined here.</summary>
+    /// <summary>
+    /// Returns what one open task is doing, according to its workflow's cells alone. <c>At</c> applies the current time and a pause.
+    /// </summary>
     public static DueActivity OfTask(WorkflowCells cells, RunState run, TaskDefinition task)
     {
         var status = cells.StatusOf(task.Index);
@@ -61,8 +65,8 @@ internal sealed class ActivitySummary
         {
             TaskState.Claimed or TaskState.Running => cells.TargetOf(task.Index, status) switch
             {
-                null => DueActivity.Running,
                 // `TargetOf` is null for an ordinary attempt. Any other task waits for a time, an event, a child or the steps of a method.
+                null => DueActivity.Running,
                 WaitTarget wait when !task.Arguments.ContainsKey("event") => new(RunActivity.Scheduled, wait.DeadlineMs),
                 // The task runs a workflow method. A timer without an event is a delay.
                 StepsTarget when run.Method!.Journal.Timers.FirstOrDefault(static timer => !timer.AwaitsEvent) is { } delay =>

@@ -20,6 +20,7 @@ internal static class MethodRetry
     {
         { Lineage: not null } => Reject("IS_CHILD", $"A step is retried with its run: swim retry {cells.RootId}"),
         { IsOpen: true } => Reject("NOTHING_TO_RETRY", "The run has not ended. If it is blocked, it tries again by itself."),
+        // This pattern matches only if the run has continued as a new run, because `NewestRun` is null otherwise.
         { NewestRun.Id: var newest } => Reject("NOTHING_TO_RETRY", $"The run has continued. To retry a later run: swim retry {newest}"),
         { Run.Outcome: WorkflowState.Succeeded } => Reject("NOTHING_TO_RETRY", "The run has succeeded."),
         _ when command.NewKey || (command.Task.Length > 0 && command.Task != cells.Method!.Task.Id) =>
@@ -52,6 +53,7 @@ internal static class MethodRetry
                 return TooLate(run, $"during the expired wait {stepName}");
         }
 
+        // The inner `Select()` isn't LINQ. It returns the reason why a child that isn't a method can't be retried, or null.
         return ChildrenToReopen(run).Select(static child => child.Method is null ? SelectionFor(child).Select() : ValidateRewind(child))
             .FirstOrDefault(static rejection => rejection is not null);
     }

@@ -61,7 +61,8 @@ internal sealed class Step(DecisionCommand command, JournalEntry openedBy, int c
     public int Generation { get; init; }
 
     /// <summary>
-    /// Set by a manual retry to the generation of the call's child. The child must be reopened as long as it is still in that generation.
+    /// The generation that the call's child had when the run was retried manually, or null. As long as the child is still in that
+    /// generation, the retry hasn't reached it, and it has yet to be reopened.
     /// </summary>
     public int? ReopenedAfter { get; set; }
 

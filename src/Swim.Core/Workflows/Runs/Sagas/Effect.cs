@@ -83,7 +83,10 @@ internal sealed class Effect
     /// <summary>True if an undo has succeeded since the effect's latest attempt started or finished.</summary>
     public bool HasUndoSucceeded => CurrentFactsOf(EffectFactKind.Undone).Any();
 
-    /// <summary>True while the undos of earlier effects must wait for this effect.</summary>
+    /// <summary>
+    /// True while the undos of earlier effects must wait for this effect. That is so while its undo is pending. It is also so if the effect
+    /// succeeded and its undo failed, unless the failure's code is one of <c>ValueFailures</c>.
+    /// </summary>
     public bool BlocksEarlierUndos => Status == EffectStanding.Owed
         || (Status == EffectStanding.Failed && HasSucceeded && !ValueFailures.Contains(Failure!.Code));
 
@@ -114,6 +117,8 @@ internal sealed class Effect
         return Attempts.Any(fact => fact.End == ClaimEndState.Awaited && !ended.Contains((fact.Workflow, fact.Token)));
     }
 
+    // An effect needs an undo if it has succeeded, or if its outcome is unknown and its task asks for an undo in that case. A successful
+    // undo settles the effect, unless no attempt has succeeded and one may still take effect.
     private EffectStanding DetermineStatus()
     {
         if (HasUndoSucceeded && (HasSucceeded || !MayStillHappen())) return EffectStanding.Undone;

@@ -6,11 +6,16 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Runs.Sagas;
 
 /// <summary>
-/// Tracks the pending compensations (undos) of a top-level workflow and its whole tree. They are derived from the facts about each effect,
-/// which are all stored as cells of the top-level workflow, so every owner derives the same. Effects are grouped into sagas: one for the
-/// whole workflow, and one for each loop element or called workflow that rolls back separately, here called an element. A saga is due if it
-/// has to roll back. See docs/internals/execution.md.
+/// Tracks the pending compensations (undos) of a top-level workflow and its whole tree. An effect is what a task with <c>compensate</c>
+/// did, such as charging a card. The undos are derived from the facts about each effect, which are all stored as cells of the top-level
+/// workflow, so every owner derives the same. Effects are grouped into sagas: one for the whole workflow, and one for each loop element or
+/// called workflow that rolls back separately, here called an element.
 /// </summary>
+/// <remarks>
+/// A saga is undecided while it runs. If it finishes without success, it becomes due (<c>IsDue</c>), which means that it has to roll back.
+/// A manual retry or a merge can still call that off. Once the first undo is claimed for execution, the rollback has started and is
+/// irrevocable (<c>RollbackCauseOf</c>). See docs/internals/execution.md.
+/// </remarks>
 internal sealed class EffectTracker
 {
     private const int BytesOfSaga = 700, BytesOfFact = 300;
@@ -72,8 +77,10 @@ internal sealed class EffectTracker
     // and would otherwise be compensated twice.
     private bool AreAllSagasDue => _root is { Cause: StopCause.RolledBack, Definition.Kind: not WorkflowKind.Method };
 
+    // True if the workflow was stopped with the request to keep its effects. Only rollbacks that have already started continue.
     private bool KeepsEffects => _root.Cause == StopCause.KeepEffects;
 
+    /// <summary>Returns true if the saga has to roll back, whether or not its rollback is already irrevocable.</summary>
     public bool IsDue(Saga saga) => saga.Id == Saga.Whole
         ? IsWholeDue
         : RollbackCauseOf(saga.Id) != StopCause.None || (saga.Decision == SagaVerdict.Due && !KeepsEffects);

@@ -5,9 +5,10 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Runs.Sagas;
 
 /// <summary>
-/// A set of effects that roll back together, and the order of their compensations (undos). Undos run in reverse order of time: if effect B
-/// was first claimed after effect A first succeeded, the undo of A waits for the undo of B. Effects that overlapped can be compensated in
-/// parallel.
+/// A set of effects that roll back together, and the order of their compensations (undos). An effect is what a task with <c>compensate</c>
+/// did, such as charging a card, and it begins when an attempt is claimed (assigned to an executor). Undos run in reverse order of time: if
+/// effect B was first claimed after effect A first succeeded, the undo of A waits for the undo of B. Effects that overlapped can be
+/// compensated in parallel.
 /// </summary>
 internal sealed class Saga(ulong id)
 {
@@ -19,9 +20,9 @@ internal sealed class Saga(ulong id)
 
     private readonly SortedDictionary<ulong, Effect> _effects = [];
 
-    // `_blocking` holds the effects that block earlier undos, ordered by the timestamp of their first claim. The other two sets are ordered
-    // by first success. `_pending` holds the effects with a pending undo (status `Owed`), and `_unstarted` those whose undo hasn't started
-    // yet.
+    // `_blocking` holds the effects for which earlier undos must wait, because their own undo is pending or has failed (see
+    // `Effect.BlocksEarlierUndos`). It is ordered by the timestamp of their first claim. The other two sets are ordered by first success.
+    // `_pending` holds the effects with a pending undo (status `Owed`), and `_unstarted` those whose undo hasn't started yet.
     private readonly SortedSet<(ulong Claim, ulong Key)> _blocking = [];
     private readonly SortedSet<(ulong Success, ulong Key)> _pending = [];
     private readonly SortedSet<(ulong Success, ulong Key)> _unstarted = [];
@@ -103,6 +104,7 @@ internal readonly record struct CompensationCounts(int Undone, int Pending, int 
         EffectStanding.Owed => new(0, 1, 0, 0, 0),
         EffectStanding.Failed => new(0, 0, 1, 0, 0),
         EffectStanding.Unknown => new(0, 0, 0, 1, 0),
+        // A waived undo counts as done, like a successful one.
         _ => new(1, 0, 0, 0, 0),
     };
 

@@ -7,7 +7,10 @@ namespace Swim.Core.Workflows.Expressions.Syntax;
 /// </summary>
 internal static class SyntaxHints
 {
-    /// <summary>Returns the hint for an unexpected token. It is a sentence that starts with a space, or is empty.</summary>
+    /// <summary>
+    /// Returns the hint for an unexpected token. It is a sentence that starts with a space, or is empty. <c>Wording.Asking</c> builds the
+    /// question "Did you mean ...?".
+    /// </summary>
     public static Wording For(string written) => written.ToLowerInvariant() switch
     {
         "and" or "&" => Wording.Asking("&&"),
