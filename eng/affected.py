@@ -1,7 +1,8 @@
 """Prints the checks that the changes since a commit can affect, for scripts/check.sh --affected.
 
 Usage: affected.py COMMIT
-Each line is a check's name, followed by the arguments for scripts/test.sh if the check runs only some tests.
+Each line is the name of a check or a changed script, followed by the arguments for scripts/test.sh
+if the check runs only some tests.
 
 A file affects the project whose folder contains it, the projects that link or import it, and every project that references one of those.
 If a file has no known readers, as with the scripts and the shared build settings, every check is affected.
@@ -30,9 +31,13 @@ CHECK_INPUTS = {
     "sweeps": ["tests/Swim.Simulation/*.csproj", "tests/planted-bugs/*"],
 }
 
-# These optional checks run only if one of their own files has changed.
+# Optional checks run only if one of their own files has changed: one of these, or a script with the check's name.
+CHECK_SCRIPTS = ["scripts/*.sh", "chaos/scenarios/*.sh"]
 OPTIONAL_CHECK_INPUTS = {
     "actionlint": [".github/*"],
+    "aspire": ["samples/aspire/*"],
+    "long-history": ["tests/Swim.Simulation.Tests/History/*"],
+    "long-scenarios": ["tests/Swim.Simulation.Tests/Scenarios/*"],
     "foreign": ["tests/foreign/*"],
     "peers": ["tests/peers/*"],
     "workers": ["samples/workers/*"],
@@ -44,8 +49,11 @@ OPTIONAL_CHECK_INPUTS = {
 READ_BY_TESTS = ["*.md", "docs/*", "samples/*", "tests/doc-examples/*"]
 FINDS_CHECKOUT = re.compile(r"\bRepository(Root)?\b|Swim\.Orchestrator\.sln")
 
-# The conventions in Tidy apply to every file of the repository.
-CONVENTION_TESTS = ("Swim.Core.Tests", "Tests.Tidy.")
+# These tests check conventions in the files of other projects too, so they run after any change.
+CONVENTION_TESTS = {"Swim.Core.Tests": [".Tidy.", ".AssertionsTests."], "Swim.Node.Tests": [".Tidy."]}
+
+# The tests of layers are slow, and read only their own project.
+NOT_LAYER_TESTS = "FullyQualifiedName!~.No_folder_uses_a_later_one&FullyQualifiedName!~.A_use_of_a_later_folder"
 
 
 def git(*arguments: str) -> list[str]:
@@ -107,7 +115,7 @@ def affected_checks(changed: list[str]) -> list[str]:
 
     test_projects = {pathlib.Path(project).stem: project for project in projects if matches(project, ["tests/*.Tests.csproj"])}
     whole = sorted(name for name, project in test_projects.items() if project in affected)
-    filters = {} if CONVENTION_TESTS[0] in whole else {CONVENTION_TESTS[0]: [CONVENTION_TESTS[1]]}
+    filters = {name: list(terms) for name, terms in CONVENTION_TESTS.items() if name not in whole}
     if any(matches(file, READ_BY_TESTS) for file in changed):
         for name in sorted(test_projects.keys() - set(whole)):
             if classes := tests_reading_checkout(test_projects[name]):
@@ -116,8 +124,9 @@ def affected_checks(changed: list[str]) -> list[str]:
     checks = [f"affected-tests {' '.join(whole)}"] if whole else []
     if filters:
         terms = "|".join(f"FullyQualifiedName~{term}" for terms in filters.values() for term in terms)
-        checks.append(f"repository-tests --filter ({terms})&FullyQualifiedName!~LayersTests&Runs!=Release {' '.join(filters)}")
+        checks.append(f"repository-tests --filter ({terms})&{NOT_LAYER_TESTS}&Runs!=Release {' '.join(filters)}")
     checks += [name for name, patterns in CHECK_INPUTS.items() if any(matches(path, patterns) for path in affected)]
+    checks += [pathlib.Path(file).stem for file in changed if matches(file, CHECK_SCRIPTS)]
     return checks + [name for name, patterns in OPTIONAL_CHECK_INPUTS.items() if any(matches(file, patterns) for file in changed)]
 
 

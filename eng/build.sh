@@ -9,7 +9,7 @@ build_project() (
   dotnet build "$1" -c Release "-p:RunAnalyzers=${RunAnalyzers:-false}" --tl:off -nologo -v:quiet
 )
 
-build_swim() { build_program Swim.Cli swim "$ROOT/src" "$ROOT/protos"; }
+build_swim() { build_program src/Swim.Cli swim "$ROOT/src" "$ROOT/protos"; }
 
 # Replaces the assemblies that build_swim has made with native ones, unless that is done. Any build may have put the plain ones back.
 compile_swim_ahead() (
@@ -27,12 +27,12 @@ is_compiled_ahead() {
   [[ -f $mark && -z "$(find "${PROGRAM%/*}" -name '*.dll' -cnewer "$mark" -print -quit)" ]]
 }
 
-# build_program PROJECT NAME SOURCE...: builds src/PROJECT, which makes NAME.dll, if a file in the folders SOURCE has changed since the last
+# build_program PROJECT NAME SOURCE...: builds that folder, which makes NAME.dll, if a file in the folders SOURCE has changed since the last
 # build. Says so on standard error, and shows the errors of the build there. Sets PROGRAM to the built file.
 build_program() {
   local project="$1" name="$2"
   shift 2
-  PROGRAM="$ROOT/src/$project/bin/Release/net10.0/$name.dll"
+  PROGRAM="$ROOT/$project/bin/Release/net10.0/$name.dll"
   if [[ -z ${SWIM_BUILT:-} ]] && ! is_built "$name" "$@"; then (build_once "$project" "$name" "$@"); fi
 }
 
@@ -62,7 +62,7 @@ build_once() {
   if is_built "${@:2}"; then return; fi
   echo "Building $2: about a minute the first time, less after a change." >&2
   touch "$mark.new"
-  build_project "src/$project" >"$mark.build.log" 2>&1 9>&- || {
+  build_project "$project" >"$mark.build.log" 2>&1 9>&- || {
     cat "$mark.build.log" >&2
     echo "$2 was not built: see the errors above." >&2
     return 1

@@ -27,7 +27,7 @@ stage_of() {
     format | lint | patches) echo static ;;
     # Coverlet rewrites the test assemblies in place, so it can't run beside other tests.
     tests | affected-tests | repository-tests | coverlet) echo tests ;;
-    long-tests | affected-long-tests) echo long-tests ;;
+    long-tests) echo long-tests ;;
     packages | docs | demo) echo packages ;;
     site | sweeps | wide-sweeps | large-clusters | planted-bugs | more-seeds) echo background ;;
     *) echo clusters ;;

@@ -101,7 +101,7 @@ internal sealed class RetrySelection(WorkflowCells target, RetryCommand command)
 
     private void AddNamed(WorkflowCells cells, int task)
     {
-        // If the task has a child with failed tasks, `AddFailed` selects those, and the task keeps its child. Otherwise the task runs anew.
+        // If the task has a child with failed tasks, `AddFailed` selects those, and the task keeps its child. Otherwise, it runs again.
         if (cells.ChildOf(task) is not { } child || command.WithDependents || !AddFailed(child)) Add(cells, task, command.NewKey);
         if (command.WithDependents) AddDependents(cells, task);
     }
