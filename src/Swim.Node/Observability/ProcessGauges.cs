@@ -29,7 +29,7 @@ internal static class ProcessGauges
             static () =>
                 Enumerable.Range(0, Generations)
                     .Select(static generation => NodeMetrics.Labelled(GC.CollectionCount(generation), "generation", $"{generation}")),
-                        description: "Garbage collections, by generation.");
+            description: "Garbage collections, by generation.");
         meter.CreateObservableGauge(
             "dotnet_thread_pool_threads", static () => ThreadPool.ThreadCount, description: "Threads in the thread pool.");
         meter.CreateObservableGauge("dotnet_thread_pool_queue_length", static () => ThreadPool.PendingWorkItemCount,

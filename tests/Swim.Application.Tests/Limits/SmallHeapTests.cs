@@ -17,10 +17,13 @@ public sealed class SmallHeapTests(ITestOutputHelper output)
 
     private static readonly SemaphoreSlim Loaded = new(0);
 
-    [Theory, Trait("Speed", "Long")]
-    [InlineData("large-results")]
-    [InlineData("slow-readers")]
-    public Task The_application_never_runs_out_of_memory(string load) => AssertChildSucceedsAsync(load, heapMib: 256);
+    [Fact, Trait("Speed", "Long")]
+    public Task Slow_readers_never_exhaust_the_heap() => AssertChildSucceedsAsync("slow-readers", heapMib: 256);
+
+    // This test finds a known bug that no cheaper test covers: on an idle machine, the heap runs out in about half of the runs. It blocks a
+    // release instead of failing unrelated changes at random. Remove the Runs trait together with the fix.
+    [Fact, Trait("Speed", "Long"), Trait("Runs", "Release")]
+    public Task Large_results_never_exhaust_the_heap() => AssertChildSucceedsAsync("large-results", heapMib: 256);
 
     // In CI, CacheBudgetTests check that the cache of workflow instances stays within its budget.
     [Fact, Trait("Speed", "Long"), Trait("Runs", "Release")]
