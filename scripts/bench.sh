@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A benchmark on one node, then on three that replicate:
-#   scripts/bench.sh peers [PART...]                             an application against 0.5.0 and other engines, as ratios
+#   scripts/bench.sh peers [PART...]                             an application against the last release and other engines, as ratios
 #                                                               parts: one, three, fresh, even, sustained, waiting, million, burst, idle,
 #                                                               defaults, methods, hangfire, bullmq, restate, dbos, temporal,
 #                                                               bulk (job batches, against Graphile Worker), bulk-three (on three nodes),
@@ -9,7 +9,7 @@
 #                                                               regression (single jobs, DAGs and workflow methods; included in one)
 #   scripts/bench.sh cluster [OPTION...]                         the cost of jobs and workflow methods on 1, 3, 6 and 12 nodes; options:
 #                                                               --nodes N,... --work jobs,keyed,grpc,one-node,methods --rounds N
-#                                                               --seconds N --warm-up-limit SECONDS --compare (with 0.6.0) --tls
+#                                                               --seconds N --warm-up-limit SECONDS --compare (with the last release) --tls
 #   scripts/bench.sh hangfire-adapter                            one Hangfire application on PostgreSQL and on Swim.Hangfire, as a ratio;
 #                                                               100 synchronous callers on the thread pool of a new process
 #   scripts/bench.sh workflow [SECONDS per level, default 10]    small workflows of tasks that do nothing, 1, 64 and 200 in flight:
@@ -54,13 +54,14 @@ WORK="$(mktemp -d "$ROOT/artifacts/bench/XXXXXX")"
 trap 'stop_nodes; rm -rf "$WORK"' EXIT
 
 COMMIT="$(git describe --always --dirty 2>/dev/null || echo unknown)"
+LAST_RELEASE="$(sed -n 's/^readonly LAST_RELEASE=//p' eng/checks.sh)"
 
 if [[ $NAME == cluster ]]; then
   # The driver and the swim command run no nodes here, so a change to the product rebuilds only the application.
   build_program tests/Swim.Benchmarks swim-bench "$ROOT/tests/Swim.Benchmarks"
   driver="$PROGRAM" release=none
   current="$(tests/peers/build.sh)"
-  if [[ " $* " == *' --compare '* ]]; then release="$(tests/peers/build.sh 989e76d1)"; fi
+  if [[ " $* " == *' --compare '* ]]; then release="$(tests/peers/build.sh "$LAST_RELEASE")"; fi
   if [[ " $* " == *' --tls '* ]]; then
     [[ -f $NODE_PROGRAM ]] || build_swim
     (umask 077 && head -c 32 /dev/urandom | base64 >"$WORK/keys")
@@ -93,7 +94,7 @@ if [[ $NAME == peers ]]; then
   today="$(tests/peers/build.sh)"
   last=none
   for part in "${2:-all}" "${@:3}"; do
-    if [[ $part != @(defaults|methods|entities|bulk-tuned) ]]; then last="$(tests/peers/build.sh 5b071e7c)"; fi
+    if [[ $part != @(defaults|methods|entities|bulk-tuned) ]]; then last="$(tests/peers/build.sh "$LAST_RELEASE")"; fi
   done
   dotnet build-server shutdown >/dev/null
   dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll peers "$COMMIT" "$WORK" "$today" "$last" \

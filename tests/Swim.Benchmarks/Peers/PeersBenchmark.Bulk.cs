@@ -26,7 +26,7 @@ internal sealed partial class PeersBenchmark
         var large = new BulkWork("bulk/4000", 30_000, 4_000);
         var own = await CompareWithGraphileAsync(large);
         var old = await BulkOnSwimAsync(large, "older", last, instances: 1);
-        Add($"{large.Id}/peak_memory_to_older", own.PeakMiB / old.PeakMiB, "times", Better.Lower, 0.5);
+        Add($"{large.Id}/peak_memory_to_older", own.PeakMiB / old.PeakMiB, "times", Better.Lower, RegressionMax);
     }
 
     private async Task BulkTunedAsync() =>
@@ -38,7 +38,7 @@ internal sealed partial class PeersBenchmark
         var own = await BulkOnSwimAsync(work, "today", today, instances: 3);
         var old = await BulkOnSwimAsync(work, "older", last, instances: 3);
         Add($"{work.Id}/cold_to_older", own.ColdPerSecond / old.ColdPerSecond, "times", Better.Higher);
-        Add($"{work.Id}/warm_to_older", own.WarmPerSecond / old.WarmPerSecond, "times", Better.Higher, 1.5);
+        Add($"{work.Id}/warm_to_older", own.WarmPerSecond / old.WarmPerSecond, "times", Better.Higher, 1 / RegressionMax);
     }
 
     private async Task<BulkFigures> CompareWithGraphileAsync(BulkWork work)
