@@ -58,7 +58,7 @@ public sealed class LinuxDisk : IDisk, IDisposable
         catch (DiskException error) when (error.GetType() == typeof(DiskException))
         {
             throw new DiskException(
-                $"{error.Message.TrimEnd('.')}. Choose a data directory that this user can write to, "
+                $"{error.Message.TrimEnd('.')}. Give this user write access to the data directory, or choose another one "
                 + "with Swim:Node:Data in an application or with 'swim node --data'.",
                 error.InnerException);
         }
