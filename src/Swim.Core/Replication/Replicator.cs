@@ -194,7 +194,8 @@ internal sealed class Replicator
         if (previous is null) Start(isAlone: awaited.Count == 0);
         else Origins.OnPlacement(previous);
         Readiness.WaitFor(awaited);
-        if (MayHaveMissedWork(previous, returned)) Readiness.DelayWrites();
+        // A node that is configured to decide alone prefers availability to avoiding repeated work.
+        if (_turn.Settings.DecideAloneAfter != TimeSpan.Zero && MayHaveMissedWork(previous, returned)) Readiness.DelayWrites();
         var peersToSync = InitialSync.OnPlacement(isStarting ? null : previous);
         if (previous is not null) peersToSync.UnionWith(Takeover.OnPlacement(previous));
         FinishInitialSyncs();

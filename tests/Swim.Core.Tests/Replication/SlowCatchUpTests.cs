@@ -60,6 +60,23 @@ public sealed class SlowCatchUpTests
     });
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void After_a_partition_a_node_accepts_jobs_before_it_has_repaired_only_if_it_decides_alone(bool decidesAlone)
+    {
+        var cluster = new KernelCluster(2, adjust: decidesAlone ? KernelCluster.DecidingAlone : null);
+        cluster.RunFor(3_000);
+        cluster.Cut(2);
+        cluster.RunFor(5_000);
+        cluster.IsLost = static (_, _, _) => true;
+        cluster.Heal();
+        cluster.RunFor(2_000);
+
+        var job = KernelCluster.Submission("""{"tasks":[{"id":"a","tool":"builtin:echo","arguments":{"value":1}}]}""");
+        Assert.Equal(decidesAlone, cluster.Ask(1, job) is Submitted);
+    }
+
+    [Theory]
     [InlineData(3, false)]
     [InlineData(2, true)]
     public void A_slow_member_that_returns_stalls_neither_a_majority_nor_the_survivor_of_its_restart(int nodes, bool restarts)
