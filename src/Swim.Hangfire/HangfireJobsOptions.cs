@@ -77,7 +77,10 @@ public sealed class HangfireJobsOptions
     }
 
     /// <summary>Declares that a filter elects no custom state, and keeps no locks or data of its own in Hangfire's storage.</summary>
-    /// <remarks>Swim then doesn't warn about the filter, or ask you to keep the storage for it. Filters run either way.</remarks>
+    /// <remarks>
+    /// Swim then doesn't warn about the filter, or ask you to keep the storage for it. Filters run either way. Pass <c>Hangfire.Tags</c> to
+    /// let a process start with that extension, although the extension can't create jobs on Swim.
+    /// </remarks>
     /// <param name="name">The class name of a filter or a filter provider, with or without its namespace.</param>
     /// <returns>The same options, so that you can chain calls.</returns>
     public HangfireJobsOptions TrustFilter(string name)

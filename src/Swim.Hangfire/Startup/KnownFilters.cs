@@ -9,7 +9,7 @@ namespace Swim.Hangfire.Startup;
 /// <summary>Tells what a filter or a filter provider needs, as far as that is known from its type.</summary>
 internal static class KnownFilters
 {
-    private const string Tags = "Hangfire.Tags";
+    public const string Tags = "Hangfire.Tags";
 
     private static readonly Type[] FilterInterfaces =
     [

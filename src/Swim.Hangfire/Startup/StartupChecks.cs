@@ -14,6 +14,9 @@ internal sealed class StartupChecks(IServiceCollection registrations, HangfireJo
     private const string InTests =
         "In a test host that sets up Hangfire itself, call services.RemoveHangfireJobs() in ConfigureTestServices to turn the adapter off.";
 
+    private const string RemoveTags = "Remove the extension. If this process never creates jobs, you can call "
+        + $"TrustFilter(\"{KnownFilters.Tags}\") instead.";
+
     public static bool IsFromHangfire(Assembly assembly) => assembly.GetName().Name is "Hangfire.NetCore" or "Hangfire.AspNetCore";
 
     public void CheckOrder()
@@ -37,8 +40,8 @@ internal sealed class StartupChecks(IServiceCollection registrations, HangfireJo
         foreach (var (extension, need) in filters.Select(static filter => (KnownFilters.ExtensionOf(filter), KnownFilters.NeedOf(filter))))
         {
             if (need == FilterNeed.Server) yield return new($"{extension}, which needs Hangfire's own server", "Remove the extension.");
-            if (need == FilterNeed.JobsInStorage)
-                yield return new($"{extension}, which works only on jobs in Hangfire's own storage", "Remove the extension.");
+            if (need == FilterNeed.JobsInStorage && !options.TrustedFilters.Contains(KnownFilters.Tags))
+                yield return new($"{extension}, which works only on jobs in Hangfire's own storage", RemoveTags);
             if (need != FilterNeed.Storage || hasStorage) continue;
             yield return new(
                 $"{extension} without a Hangfire storage, in which it keeps its data",

@@ -111,6 +111,17 @@ public sealed class FilterInspectionTests : IDisposable
         Assert.EndsWith(error.Message, Assert.Single(Logged(host, WouldNotStart)));
     }
 
+    [Theory, InlineData("FaceIT.Hangfire.Tags", "Other"), InlineData("Fork", "Hangfire.Tags.States")]
+    public async Task A_process_that_trusts_Tags_starts_with_a_warning(string assembly, string space)
+    {
+        AddGlobal(FilterFrom(assembly, space));
+
+        await using var host = await StartAsync(hasStorage: false, static o => o.TrustFilter("Hangfire.Tags"));
+
+        await Wait.UntilAsync(() => Logged(host, Unverified).Count > 0);
+        Assert.Contains("It works only on jobs in Hangfire's own storage", Assert.Single(Logged(host, Unverified)));
+    }
+
     [Theory, InlineData("Hangfire.Pro"), InlineData("Hangfire.Throttling"), InlineData(nameof(Cleaner))]
     public async Task A_dry_run_reports_what_would_stop_the_next_start(string cause)
     {
