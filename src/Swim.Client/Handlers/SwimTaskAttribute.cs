@@ -187,6 +187,9 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     /// <inheritdoc cref="Workflows.SwimWorkflowAttribute.FollowChain"/>
     internal bool FollowsChain { get; init; }
 
+    /// <summary>Gets whether a workflow method has turned off <see cref="Workflows.SwimWorkflowAttribute.IsolateRequests"/>.</summary>
+    internal bool KeepsRequestsInRun { get; init; }
+
     /// <inheritdoc cref="Workflows.SwimWorkflowAttribute.Grants"/>
     internal string? Grants { get; init; }
 
@@ -235,6 +238,7 @@ public sealed class SwimTaskAttribute(string name) : Attribute
         Version = Version,
         HasStrictState = HasStrictState,
         FollowsChain = FollowsChain,
+        KeepsRequestsInRun = KeepsRequestsInRun,
         Grants = Grants,
     };
 }

@@ -69,6 +69,17 @@ public sealed class SwimWorkflowAttribute(string name) : Attribute
     public bool FollowChain { get; set; }
 
     /// <summary>
+    /// Gets or sets a value indicating whether each request that the method handles is a separate piece of work. The default is
+    /// <see langword="true"/>.
+    /// </summary>
+    /// <remarks>
+    /// If this is <see langword="false"/>, the steps of a request belong to the run, like those of an ordinary signal. They have the run's
+    /// headers, and are compensated only with the run. An unexpected exception in a request's handler blocks the run, which keeps the
+    /// request until you deploy a fix. See docs/guide/entities.md.
+    /// </remarks>
+    public bool IsolateRequests { get; set; } = true;
+
+    /// <summary>
     /// Gets or sets the handlers that the method's steps may use even if the token that submitted the run has no grant for them, such as
     /// <c>"bank:charge depot:*"</c>. By default, a step needs the submitter's grant.
     /// </summary>
@@ -86,6 +97,7 @@ public sealed class SwimWorkflowAttribute(string name) : Attribute
         Version = Version,
         HasStrictState = StrictState,
         FollowsChain = FollowChain,
+        KeepsRequestsInRun = !IsolateRequests,
         Grants = Grants,
     };
 }

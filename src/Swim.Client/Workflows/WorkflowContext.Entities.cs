@@ -91,8 +91,9 @@ public sealed partial class WorkflowContext
     /// <remarks>
     /// Requests take their turn with signals. If the handler throws <see cref="TaskFailedException"/> or <see cref="StepFailedException"/>,
     /// the sender gets that error and the method continues. For another exception that the method doesn't catch, the sender gets
-    /// <c>HANDLER_FAILED</c>. The steps of a failed request are compensated, and those of a successful request never are. Swim rejects a
-    /// payload that is <see langword="null"/> or can't be deserialized without calling the handler. A reply can have up to 32 KiB of JSON.
+    /// <c>HANDLER_FAILED</c>. The steps of a failed request are compensated, and those of a successful request never are. To change these
+    /// two rules, see <see cref="SwimWorkflowAttribute.IsolateRequests"/>. Swim rejects a payload that is <see langword="null"/> or can't
+    /// be deserialized without calling the handler. A reply can have up to 32 KiB of JSON.
     /// </remarks>
     public void On<TPayload, TReply>(
         SwimRequest<TPayload, TReply> request, Func<TPayload, TReply> handler,
@@ -213,6 +214,6 @@ public sealed partial class WorkflowContext
             signal, location, (payload, run) => _run.Replies.HandleAsync(run, () => handler(payload)))
         {
             IsRequest = true,
-            HasOwnScope = true,
+            HasOwnScope = !_run.Method.Settings.KeepsRequestsInRun,
         });
 }

@@ -147,7 +147,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     public void Abort(HandlerRun handler)
     {
         Draft.Cancel(handler.Wait);
-        if (handler.HasOwnScope && Draft.Rejected is { } rejected) Draft.Reply(handler.Wait, rejected.Reply);
+        if ((handler.HasOwnScope || handler.Wait.IsRequest) && Draft.Rejected is { } rejected) Draft.Reply(handler.Wait, rejected.Reply);
         foreach (var step in _open.Where(step => step.StartedBy == handler).OrderBy(static step => step.Order).ToList())
         {
             Close(step);
