@@ -23,7 +23,7 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
     public object?[] Read(IgnoredArgumentLog ignored)
     {
         if (handler.Inputs.All.Count == 0 && task.ArgumentsJson is "" or "{}") return [];
-        using var document = JsonDocument.Parse(task.ArgumentsJson.Length > 0 ? task.ArgumentsJson : "{}", AnyDepth);
+        using var document = LongJson.Parse(task.ArgumentsJson.Length > 0 ? task.ArgumentsJson : "{}", AnyDepth);
         var values = Read(document.RootElement, ignored);
         if (handler.Declared.IsWorkflow || task.TaskId is StepDocument.TaskId or CompensationId) WarnOfNestedMembers(document.RootElement);
         return values;

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Swim.Client.Handlers;
 
 /// <summary>
@@ -27,7 +29,7 @@ internal sealed class HandlerThreadScheduler(TimeSpan idleTime) : TaskScheduler
             }
         }
 
-        new Thread(RunThread) { IsBackground = true, Name = "Swim handler" }.UnsafeStart(task);
+        new Thread(RunThread) { IsBackground = true, Name = "Swim handler" }.UnsafeStart(new StrongBox<Task?>(task));
     }
 
     protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) => false;
@@ -38,7 +40,7 @@ internal sealed class HandlerThreadScheduler(TimeSpan idleTime) : TaskScheduler
     {
         try
         {
-            RunAll(first);
+            while (TryRunNext((StrongBox<Task?>)first!)) continue;
         }
         catch (OutOfMemoryException)
         {
@@ -46,15 +48,15 @@ internal sealed class HandlerThreadScheduler(TimeSpan idleTime) : TaskScheduler
         }
     }
 
-    private void RunAll(object? first)
+    // A finished task refers to the handler's result, which may be large. This is a separate method, and it empties the box, so that no
+    // stack frame keeps that result alive while the thread waits or runs other handlers.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private bool TryRunNext(StrongBox<Task?> first)
     {
-        for (var task = (Task?)first; task is not null; task = TakeNext())
-        {
-            TryExecuteTask(task);
-            // The thread exits if a handler has changed its priority or made it a foreground thread, so that the next handler isn't
-            // affected.
-            if (Thread.CurrentThread is not { IsBackground: true, Priority: ThreadPriority.Normal }) return;
-        }
+        if ((Interlocked.Exchange(ref first.Value, null) ?? TakeNext()) is not { } task) return false;
+        TryExecuteTask(task);
+        // The thread exits if a handler has changed its priority or made it a foreground thread, so that the next handler isn't affected.
+        return Thread.CurrentThread is { IsBackground: true, Priority: ThreadPriority.Normal };
     }
 
     private Task? TakeNext()

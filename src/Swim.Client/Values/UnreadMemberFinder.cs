@@ -31,7 +31,7 @@ internal sealed class UnreadMemberFinder(ValueJson json)
     public static IReadOnlyCollection<UnreadMember> Find(string stored, Type type, ValueJson json)
     {
         if (type == typeof(string) || type == typeof(JsonElement) || !stored.Contains('{', StringComparison.Ordinal)) return [];
-        using var document = JsonDocument.Parse(stored, AnyDepth);
+        using var document = LongJson.Parse(stored, AnyDepth);
         var finder = new UnreadMemberFinder(json);
         finder.Visit(document.RootElement, type);
         return finder.Found;

@@ -22,6 +22,7 @@ internal sealed class ValueJson
     private readonly JsonSerializerOptions _plain;
     private readonly JsonSerializerOptions _writing;
     private readonly JsonSerializerOptions _reading;
+    private readonly ReusableJsonWriter _writer;
     private readonly ILogger _log;
 
     /// <summary>Creates a serializer. The options must be read-only.</summary>
@@ -33,18 +34,22 @@ internal sealed class ValueJson
         _writing = new(appOptions)
         {
             TypeInfoResolver = appOptions.TypeInfoResolver!.WithAddedModifier(new WriteRules(Warn).Apply)
-                .WithAddedModifier(contract => LostDataDetector.Watch(contract, _plain, OnLostData, Warn)),
+                .WithAddedModifier(contract => LostDataDetector.Watch(contract, _plain, OnLostData, Warn))
+                .WithAddedModifier(LongStringConverter.ClearNumberHandling),
+            Converters = { new LongStringConverter() },
         };
         _reading = new(appOptions)
         {
-            TypeInfoResolver = appOptions.TypeInfoResolver!.WithAddedModifier(new ReadRules(appOptions, Warn).Apply),
+            TypeInfoResolver = appOptions.TypeInfoResolver!.WithAddedModifier(new ReadRules(appOptions, Warn).Apply)
+                .WithAddedModifier(LongStringConverter.ClearNumberHandling),
             // Nodes sort members by name, so the type discriminator may not be the first member.
             AllowOutOfOrderMetadataProperties = true,
-            Converters = { new CollectionReaders() },
+            Converters = { new CollectionReaders(), new LongStringConverter() },
         };
         _reading.Converters.Insert(0, new EnumReaders(appOptions));
         _writing.MakeReadOnly();
         _reading.MakeReadOnly();
+        _writer = new ReusableJsonWriter(_writing);
     }
 
     /// <summary>Gets the options that were passed to the constructor, without Swim's additions.</summary>
@@ -80,7 +85,7 @@ internal sealed class ValueJson
     public byte[] WriteUtf8(object? value, Type type)
     {
         _hasLostData = false;
-        var written = JsonSerializer.SerializeToUtf8Bytes(value, _writing.GetTypeInfo(type));
+        var written = _writer.Write(value, _writing.GetTypeInfo(type));
         // This second pass throws only if the loss matters. It skips the members that the handler may never read.
         if (_hasLostData && RejectsLostData) JsonSerializer.Serialize(Stream.Null, value, type, RejectingOptions);
         return ForNode(written, Options);
@@ -89,12 +94,13 @@ internal sealed class ValueJson
     /// <summary>Returns true if the value's JSON is short, and is written without any application code that might fail.</summary>
     public bool IsSmallScalar(object value, Type type) =>
         value is bool or int or long or Guid or string { Length: <= 1_024 } && value.GetType() == type
-        && _writing.TryGetTypeInfo(type, out var contract) && contract.Converter.GetType().Assembly == typeof(JsonSerializer).Assembly;
+        && _writing.TryGetTypeInfo(type, out var contract)
+        && (contract.Converter is LongStringConverter || contract.Converter.GetType().Assembly == typeof(JsonSerializer).Assembly);
 
     /// <summary>
-    /// Serializes a value to a stream. This also supports asynchronous sequences, which receive <paramref name="cancel"/>.
+    /// Serializes a value to a buffer. This also supports asynchronous sequences, which receive <paramref name="cancel"/>.
     /// </summary>
-    public Task WriteAsync(Stream target, object? value, Type type, CancellationToken cancel) =>
+    public Task WriteAsync(JsonBuffer target, object? value, Type type, CancellationToken cancel) =>
         JsonSerializer.SerializeAsync(target, value, _writing.GetTypeInfo(type), cancel);
 
     /// <summary>Converts serialized bytes into text that a node accepts.</summary>
@@ -106,7 +112,7 @@ internal sealed class ValueJson
     public T? Read<T>(string json) => (T?)Read(json, typeof(T));
 
     public object? Read(string json, Type type) =>
-        JsonSerializer.Deserialize(KeepsReferences ? ReferenceOrder.Repair(json, Options.MaxDepth) : json, _reading.GetTypeInfo(type));
+        LongJson.Deserialize(KeepsReferences ? ReferenceOrder.Repair(json, Options.MaxDepth) : json, _reading.GetTypeInfo(type));
 
     public object? Read(JsonElement json, Type type) =>
         KeepsReferences ? Read(json.GetRawText(), type) : json.Deserialize(_reading.GetTypeInfo(type));

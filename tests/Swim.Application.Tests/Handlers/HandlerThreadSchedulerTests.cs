@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Swim.Client.Handlers;
 
 namespace Swim.Application.Tests.Handlers;
@@ -34,4 +35,21 @@ public sealed class HandlerThreadSchedulerTests
             return Thread.CurrentThread;
         }
     }
+
+    [Fact]
+    public void An_idle_thread_keeps_no_result_alive()
+    {
+        var result = RunOne(new HandlerThreadScheduler(4 * Patience));
+
+        Assert.True(SpinWait.SpinUntil(IsCollected, Patience));
+
+        bool IsCollected()
+        {
+            GC.Collect();
+            return !result.IsAlive;
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static WeakReference RunOne(HandlerThreadScheduler threads) => new(threads.RunAsync(static () => new object()).Result);
 }

@@ -20,10 +20,11 @@ public sealed class SmallHeapTests(ITestOutputHelper output)
     [Fact, Trait("Speed", "Long")]
     public Task Slow_readers_never_exhaust_the_heap() => AssertChildSucceedsAsync("slow-readers", heapMib: 256);
 
-    // This test finds a known bug that no cheaper test covers: on an idle machine, the heap runs out in about half of the runs. It blocks a
-    // release instead of failing unrelated changes at random. Remove the Runs trait together with the fix.
-    [Fact, Trait("Speed", "Long"), Trait("Runs", "Release")]
+    [Fact, Trait("Speed", "Long")]
     public Task Large_results_never_exhaust_the_heap() => AssertChildSucceedsAsync("large-results", heapMib: 256);
+
+    [Fact, Trait("Speed", "Long")]
+    public Task Large_results_that_need_escaping_never_exhaust_the_heap() => AssertChildSucceedsAsync("escaped-results", heapMib: 256);
 
     // In CI, CacheBudgetTests check that the cache of workflow instances stays within its budget.
     [Fact, Trait("Speed", "Long"), Trait("Runs", "Release")]
@@ -64,12 +65,16 @@ public sealed class SmallHeapTests(ITestOutputHelper output)
         {
             if (thrown.Exception is OutOfMemoryException) Environment.FailFast("The heap is full.");
         };
+        // Each slot can hold a handler's return value, which is the application's own memory. The default is 16 slots on up to four cores,
+        // and more than this heap can hold on a large machine.
         await using var app = await TestApp.NodeAsync(
-            static swim => swim.AddTasks<Texts>().AddWorkflows<Approvals>(), static web => web.MapSwim().AllowAnonymous());
+            static swim => swim.AddTasks<Texts>().AddWorkflows<Approvals>().Configure(static worker => worker.Slots = 16),
+            static web => web.MapSwim().AllowAnonymous());
         var outcome = await (load switch
         {
             "waiting-methods" => StartMethodsAsync(app),
-            "large-results" => ReturnResultsAsync(app),
+            "large-results" => ReturnResultsAsync(app, "texts:report"),
+            "escaped-results" => ReturnResultsAsync(app, "texts:lines"),
             _ => LeaveResponsesUnreadAsync(app),
         });
         await Console.Error.WriteLineAsync($"{outcome}; {GC.GetTotalMemory(true) >> 20} MiB in use");
@@ -90,9 +95,9 @@ public sealed class SmallHeapTests(ITestOutputHelper output)
         return $"{runs} runs were accepted";
     }
 
-    private static async Task<string> ReturnResultsAsync(TestApp app)
+    private static async Task<string> ReturnResultsAsync(TestApp app, string tool)
     {
-        var jobs = await Task.WhenAll(Enumerable.Range(0, 64).Select(_ => app.Client.StartAsync(TestApp.One("texts:report"))));
+        var jobs = await Task.WhenAll(Enumerable.Range(0, 64).Select(_ => app.Client.StartAsync(TestApp.One(tool))));
         var codes = new List<string?>();
         foreach (var job in jobs) codes.Add((await TestApp.EndOfAsync(job)).Error?.Code);
         Assert.Empty(codes.Except([null, "NOT_ENOUGH_MEMORY"]));
@@ -155,6 +160,13 @@ public sealed class SmallHeapTests(ITestOutputHelper output)
 
         [SwimTask("texts:report")]
         public Report Write() => new(new string('x', 1_900_000));
+
+        [SwimTask("texts:lines")]
+        public Report WriteLines() => new(string.Create(1_900_000, 100, static (text, lineLength) =>
+        {
+            text.Fill('x');
+            for (var index = 0; index < text.Length; index += lineLength) text[index] = '\n';
+        }));
     }
 
     public sealed class Approvals(WorkflowContext wf)

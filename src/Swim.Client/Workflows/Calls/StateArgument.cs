@@ -41,7 +41,7 @@ internal static class StateArgument
     public static (string Arguments, JsonElement? Patch) Split(string stored, HandlerInputs inputs, JsonSerializerOptions json)
     {
         if (!stored.Contains(Name, StringComparison.Ordinal) || !ContractsOf(inputs, json).All(IsNameFree)) return (stored, null);
-        using var document = JsonDocument.Parse(stored, AnyDepth);
+        using var document = LongJson.Parse(stored, AnyDepth);
         if (!document.RootElement.TryGetProperty(Name, out var patch) || patch.ValueKind != JsonValueKind.Object) return (stored, null);
         var others = document.RootElement.EnumerateObject().Where(static member => !member.NameEquals(Name));
         return ($"{{{string.Join(',', others)}}}", patch.Clone());

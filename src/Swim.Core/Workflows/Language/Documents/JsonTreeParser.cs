@@ -12,6 +12,9 @@ internal ref struct JsonTreeParser
     // Up to this many names, a linear search for duplicates is faster than a hash set.
     private const int LinearSearchMax = 8;
 
+    // The reader unescapes a string in a rented array, which the shared pool then keeps for every thread. A longer string gets its own.
+    private const int RentedBytesMax = 16 << 10;
+
     [ThreadStatic]
     private static List<(string? Name, int Index)>? _cachedPath;
 
@@ -136,7 +139,9 @@ internal ref struct JsonTreeParser
     {
         try
         {
-            return _reader.GetString();
+            if (!_reader.ValueIsEscaped || _reader.ValueSpan.Length <= RentedBytesMax) return _reader.GetString();
+            var unescaped = new byte[_reader.ValueSpan.Length];
+            return System.Text.Encoding.UTF8.GetString(unescaped, 0, _reader.CopyString(unescaped));
         }
         catch (InvalidOperationException)
         {
