@@ -164,11 +164,15 @@ internal sealed class ClaimGranter(
     // Returns null if the attempt must wait for something other than a slot, or has just been claimed after a successful majority vote.
     private ResolvedTaskOptions? Admit(NextAttempt next, bool hasSlot)
     {
-        var (cells, task, generation, number) = next;
-
         // Each of these checks has effects: it parks a task that must wait, and `MayRequestVotes` may claim the attempt.
-        if (TryHold(cells, task) || TryHoldLarge(cells, task) || (next.NeedsVotes && !MayRequestVotes(next))) return null;
-        if (!Exclusive.Admit(next)) return null;
+        if (TryHold(next.Cells, next.Task) || TryHoldLarge(next.Cells, next.Task)) return null;
+        return (!next.NeedsVotes || MayRequestVotes(next)) && Exclusive.Admit(next) ? PassLimits(next, hasSlot) : null;
+    }
+
+    // Returns null if the attempt must wait for its circuit breaker, a permit or a value.
+    private ResolvedTaskOptions? PassLimits(NextAttempt next, bool hasSlot)
+    {
+        var (cells, task, generation, number) = next;
         var options = waiting.OptionsOf(cells, task, store.System.Pause.Pools.ThrottlesOf(cells, task));
 
         // A task that nothing can run would keep its permits from the tasks behind it. So it waits for a slot first, and comes back here
@@ -193,18 +197,25 @@ internal sealed class ClaimGranter(
         waiting.Breakers.Block(options, attempt);
     }
 
-    // Returns true if a new vote may start. If the vote has already been won, this claims the attempt and returns false.
+    // Returns true if a new vote may start. If the vote has already been won, this tries to claim the attempt, and returns false.
     private bool MayRequestVotes(NextAttempt next)
     {
         var (cells, task, generation, number) = next;
         if (majority.TakeWon(cells.Id, task.Index, generation, number) is not { } won)
             return !majority.IsInProgress(cells.Id, task.Index, generation, number)
                 && majority.CheckVotersReachable(cells, task.Index, generation, number);
-        // The arguments are resolved again, because results may have changed during the vote.
-        if (Resolve(next) is { } arguments)
-            _writer.Send(next, _writer.Write(next, new ClaimParameters(won.Slot, won.Home, new(won.Attempt.Token), 0, arguments)));
-        else waiting.Credits.Unreserve(won.Slot);
+        if (!TryClaimWon(next, won)) majority.Abandon(won);
         return false;
+    }
+
+    // The breaker, the limits and the arguments are checked again, because each of them may have changed during the vote.
+    private bool TryClaimWon(NextAttempt next, PendingMajorityClaim won)
+    {
+        if (PassLimits(next, hasSlot: true) is not { } options) return false;
+        if (options.Failure is not null) waiting.Queue.Enter(options);
+        if (options.Failure is not null || Resolve(next) is not { } arguments) return false;
+        _writer.Send(next, _writer.Write(next, new ClaimParameters(won.Slot, won.Home, new(won.Attempt.Token), 0, arguments)));
+        return true;
     }
 
     private void ClaimTask(NextAttempt next, SlotPreference preference, Priority priority)

@@ -24,7 +24,8 @@ namespace Swim.Core.Planning.Majority;
 /// generation.</item>
 /// <item><c>OnVote</c> counts the replies. If the vote fails or times out, the credit is released and the task returns to step 1 later. If
 /// it is won, the task is planned again.</item>
-/// <item><c>ClaimGranter</c> takes the result with <c>TakeWon</c>, and writes the claim with the token as its timestamp.</item>
+/// <item><c>ClaimGranter</c> takes the result with <c>TakeWon</c>, and writes the claim with the token as its timestamp. If a limit or a
+/// circuit breaker now blocks the task, it calls <c>Abandon</c> instead, and the task returns to step 1 later.</item>
 /// <item><c>DispatchWhenDurable</c> holds the dispatch until most home owners have that write on disk (<c>OnAcked</c>), and then sends it
 /// with the lease's expiry time.</item>
 /// <item>While the executor sends heartbeats, <c>MajorityLeaseRenewer</c> repeats the vote four times per lease, and sends
@@ -89,8 +90,15 @@ internal sealed class MajorityClaimCoordinator(
             return claim;
         }
 
-        Fail((workflow, task), claim, TimeSpan.Zero);
+        Fail(claim, TimeSpan.Zero);
         return null;
+    }
+
+    /// <summary>Releases the credit and the lease of a vote whose token was never dispatched, and never will be.</summary>
+    public void Abandon(PendingMajorityClaim claim)
+    {
+        credits.Unreserve(claim.Slot);
+        RecordEnded(claim.Attempt);
     }
 
     /// <summary>Returns true if enough voters appear to be up. Otherwise, schedules a retry of the claim.</summary>
@@ -123,7 +131,7 @@ internal sealed class MajorityClaimCoordinator(
         if (!_pending.TryGetValue(key, out var claim) || claim.Phase != MajorityPhase.Voting || claim.Attempt != vote.Attempt) return null;
         var isWon = claim.Ballot!.RecordVote(from, round, vote, turn.Now.Ticks);
         if (isWon) claim.Phase = MajorityPhase.Won;
-        else if (claim.Ballot.IsLost) Fail(key, claim, RetryDelayAfter(claim.Ballot));
+        else if (claim.Ballot.IsLost) Fail(claim, RetryDelayAfter(claim.Ballot));
         if (!isWon) return null;
         store.Find(vote.Attempt.Workflow)?.Run?.Touch(vote.Attempt.Task);
         return vote.Attempt.Workflow;
@@ -186,7 +194,7 @@ internal sealed class MajorityClaimCoordinator(
             if (!plans(key.Workflow)) Remove(key, claim);
             else if (claim.Phase == MajorityPhase.Waiting && turn.Now.Ticks >= claim.RetryTicks) Retry(key, touched);
             else if (claim.Phase != MajorityPhase.Waiting && turn.Now.Since(claim.Ballot!.RequestedTicks) >= MajorityTiming.VoteTimeout)
-                Fail(key, claim, RetryDelayAfter(claim.Ballot));
+                Fail(claim, RetryDelayAfter(claim.Ballot));
         }
 
         foreach (var attempt in _awaitingDurability.Keys.Where(attempt => claims.Find(attempt) is null).ToList()) CancelDispatch(attempt);
@@ -258,17 +266,15 @@ internal sealed class MajorityClaimCoordinator(
         return _pending[key] = new PendingMajorityClaim(generation, number, turn.Now.WallMs);
     }
 
-    // The token was never dispatched and never will be, so it is recorded as ended.
-    private void Fail((WorkflowId Workflow, int Task) key, PendingMajorityClaim claim, TimeSpan wait)
+    private void Fail(PendingMajorityClaim claim, TimeSpan wait)
     {
-        credits.Unreserve(claim.Slot);
-        RecordEnded(claim.Attempt);
+        Abandon(claim);
         (claim.Phase, claim.RetryTicks) = (MajorityPhase.Waiting, turn.Now.After(wait));
     }
 
     private void Remove((WorkflowId Workflow, int Task) key, PendingMajorityClaim claim)
     {
-        if (claim.Phase != MajorityPhase.Waiting) Fail(key, claim, TimeSpan.Zero);
+        if (claim.Phase != MajorityPhase.Waiting) Fail(claim, TimeSpan.Zero);
         _pending.Remove(key);
     }
 }
