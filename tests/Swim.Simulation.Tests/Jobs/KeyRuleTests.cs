@@ -70,6 +70,26 @@ public sealed class KeyRuleTests
         Assert.Null(cluster.View(first).Merges);
     }
 
+    [Theory]
+    [InlineData(true, "")]
+    [InlineData(false, "")]
+    [InlineData(true, "\"priority\":\"high\",")]
+    [InlineData(false, "\"priority\":\"high\",")]
+    public void A_job_that_is_replaced_while_it_runs_gets_no_other_attempt_after_a_crash(bool hasKeyRule, string fields)
+    {
+        var (cluster, json) = (new JobCluster(), Slow.Insert(1, fields));
+        var first = hasKeyRule ? cluster.Enqueue(KeyPolicy.Replace, json).Id : cluster.Submit(Key, json);
+        cluster.Run(2);
+        var second = cluster.Enqueue(KeyPolicy.Replace).Id;
+
+        cluster.Nodes.Restart();
+        cluster.Run(10);
+
+        var replaced = cluster.View(first);
+        Assert.Equal((WorkflowState.Cancelled, second, 1), (replaced.State, replaced.SupersededBy, replaced.Tasks[0].Attempt));
+        Assert.Equal(WorkflowState.Succeeded, cluster.StateOf(second));
+    }
+
     [Fact]
     public void Concurrent_callers_on_all_nodes_store_one_job()
     {

@@ -503,8 +503,10 @@ internal sealed class Planner
     {
         if (Assertions.Enabled) Assertions.Check(!task.AtMostOnce, "a task that runs at most once is not retried after a loss");
         var delay = LossPolicy.RetryDelayOf(cells, task, status.Generation);
-        // The next attempt may wait long for votes or a slot, and the task must not appear to be running meanwhile.
-        if (cells.Level >= Scheduling.Level || cells.Definition!.Consistency == WorkflowConsistency.Majority)
+        // The next attempt may wait long for votes or a slot, and the task must not appear to be running meanwhile. Nor can the key rules
+        // supersede a job that appears to be running.
+        if (cells.Level >= Scheduling.Level || cells.Definition!.Consistency == WorkflowConsistency.Majority
+            || JobKeyEnforcer.MayStop(cells))
         {
             var (timestamp, dueMs) = (_writes.NextTimestamp(), _turn.Now.WallMs + (long)delay.TotalMilliseconds);
             var detail = TaskStatusDetail.Empty with { Executor = status.Detail.Executor, RetryAtUnixMs = dueMs };
@@ -512,7 +514,7 @@ internal sealed class Planner
             if (status.State is TaskState.Claimed or TaskState.Running) _writes.WriteStatus(cells.Id, task.Index, timestamp, retryWait);
             // A job that is waiting to retry is superseded if another job has replaced it in the meantime.
             JobKeys.OnChanged(cells.Id);
-            if (cells.HasReusableKey && cells.Run!.MustStop(task)) return null;
+            if (cells.Run!.MustStop(task)) return null;
         }
 
         return RetryAfter(delay, cells, task, status);

@@ -59,6 +59,9 @@ internal sealed class ClaimTracker(
         if (_claims.TryGetValue(attempt, out var claim))
         {
             if (task is { Need.IsForWorker: true }) claim.MoveTo(executor, epoch);
+
+            // `OnHandedBack` applies the same rule if the status arrives first. A new claim with this number would lose to the status.
+            if (status.State == TaskState.Running) claim.HandedBack = false;
             return claim;
         }
 

@@ -35,7 +35,7 @@ internal sealed class ClaimWriter(
             Assertions.Check(
                 !cells.IsHeldByPause && !store.System.Pause.IsPaused && store.System.Pause.Pools.PauseOf(cells, task) is null,
                 "a paused workflow, pool or handler is not claimed");
-            Assertions.Check(number > 1 || !cells.Run!.MustStop(task), "a task does not start after its workflow was stopped");
+            Assertions.Check(!cells.Run!.MustStop(task), "no attempt starts after its workflow was stopped");
             Assertions.Check(
                 cells.StatusOf(task.Index) is not { } prior
                     || (prior.Rank == 0 && prior.Generation == generation && prior.Attempt <= number),
@@ -55,7 +55,7 @@ internal sealed class ClaimWriter(
             RecordSteal(cells, task, attempt, parameters.Slot.Executor, home);
         var claim = claims.Track(attempt, status);
         claim.OutcomeObservers = OutcomeObserversOf(next, parameters.Slot);
-        if (Assertions.Enabled) Assertions.Check(cells.StatusOf(task.Index)?.CompareTo(status) >= 0, "a dispatch follows its stored claim");
+        if (Assertions.Enabled) Assertions.Check(cells.StatusOf(task.Index)?.CompareTo(status) == 0, "no status outranks a new claim");
         var dispatch = DispatchBuilder.Build(turn, cells, attempt, parameters.Slot, parameters.Arguments) with
         {
             CreditsUsed = parameters.CreditsUsed,
