@@ -23,13 +23,18 @@ internal sealed record LimitedJob(string Name, string Tool, string Tenant, int M
     /// <summary>True if the job also stores an outdated copy of its handler's limits, as a C# job does. The copy must be ignored.</summary>
     public bool HasOutdatedCopy { get; init; }
 
+    /// <summary>The ID of the job's task. Only a task with the ID of a C# job can have copies, so that ID is used if it has one.</summary>
+    public string TaskId { get => HasOutdatedCopy ? JobConventions.TaskId : field; init; } = "t";
+
     public byte[] ToDocument()
     {
         List<Limit> stored = [.. OwnLimits];
-        if (HasOutdatedCopy) stored.Add(new Limit(Tool, 1, TimeSpan.Zero, OnLimit.Queue));
+
+        // On its own, a limit of 1 could be the job's `ConcurrencyKey`, which must not be ignored.
+        if (HasOutdatedCopy) stored.Insert(0, new Limit(Tool, stored.TrueForAll(static limit => limit.IsRate) ? 2 : 1, TimeSpan.Zero, OnLimit.Queue));
         var value = Formula.Fields(("effect", Name), ("run", "${{ $RUN.id }}"));
         var task = Formula.Fields(
-            ("id", HasOutdatedCopy ? JobConventions.TaskId : "t"), ("tool", Tool),
+            ("id", TaskId), ("tool", Tool),
             ("arguments", Formula.Fields((ByTenant, Tenant), ("value", value))),
             ("retry", Formula.Fields(("max_attempts", 50), ("policy", "fixed"), ("backoff_ms", (int)RetryDelay.TotalMilliseconds))));
         foreach (var limits in stored.GroupBy(static limit => limit.IsRate))

@@ -14,6 +14,8 @@ namespace Swim.Core.Planning.Queue;
 /// </param>
 internal sealed class DeclaredLimits(IReadOnlyList<HandlerLimits> all, bool replacesCopies)
 {
+    private static readonly string[] ValueReferences = ["$INPUT", "$HEADERS", "$RUN."];
+
     public IReadOnlyList<HandlerLimits> All => all;
 
     public bool ReplacesCopies => replacesCopies;
@@ -37,20 +39,41 @@ internal sealed class DeclaredLimits(IReadOnlyList<HandlerLimits> all, bool repl
     /// <summary>Returns true if the task's stored fairness key and circuit breaker are copies that the declarations replace.</summary>
     public bool ReplacesRulesOf(TaskDefinition task) => replacesCopies && task.Id == JobConventions.TaskId;
 
-    /// <summary>Returns true if a stored limit is a copy that the .NET client made from the handler's attribute, and is replaced.</summary>
+    /// <summary>Returns a task's stored limits, except for the copies that the .NET client made from the handler's attribute.</summary>
     /// <remarks>
     /// The key of a job's copy is the name of the handler or a group, alone or followed by a reference. A step's own limit can have such a
     /// key too, so the key of a step's copy begins with an empty expression. In any other task, a limit counts as the task's own.
     /// </remarks>
-    public bool Replaces(Limit stored, WorkflowCells cells, TaskDefinition task)
+    public IEnumerable<Limit> OwnLimitsOf(WorkflowCells cells, TaskDefinition task) => task.Id switch
     {
-        if (!replacesCopies) return false;
-        if (task.Id == JobConventions.StepTaskId) return cells.Lineage is not null && stored.Key.StartsWith('$');
-        if (task.Id != JobConventions.TaskId) return false;
-        var parts = stored.Key.Split('/', 2);
-        return parts is [_] or [_, "null" or ['$', ..]] && (parts[0] == task.Tool || all.Any(limits => limits.Name == parts[0])
-            || parts[0].StartsWith(HandlerLimits.GroupPrefix, StringComparison.Ordinal));
+        JobConventions.TaskId when replacesCopies => task.Scheduling.Limits.Where((_, index) => !IsCopyInJob(task, index)),
+        JobConventions.StepTaskId when replacesCopies && cells.Lineage is not null =>
+            task.Scheduling.Limits.Where(static limit => !limit.Key.StartsWith('$')),
+        _ => task.Scheduling.Limits,
+    };
+
+    // A job stores the copy of the concurrency limit first, then its own `ConcurrencyKey`, and then the copy of the rate limit.
+    private bool IsCopyInJob(TaskDefinition job, int index)
+    {
+        var stored = job.Scheduling.Limits[index];
+        if (!HasKeyOfCopy(stored, job)) return false;
+        if (stored.IsRate) return true;
+        if (index > 0) return false;
+
+        // Dropping a `ConcurrencyKey` would let jobs overlap, whereas keeping an outdated copy only slows them down. So a limit that could
+        // be either is replaced only by a declared limit with the same key.
+        return job.Scheduling.Limits is [_, { IsRate: false }, ..] || !MayBeConcurrencyKey(stored)
+            || ConcurrencyKeys.Contains((stored.Key, ""));
     }
+
+    private bool HasKeyOfCopy(Limit stored, TaskDefinition job) => stored.Key.Split('/', 2) is var parts
+        && parts is [_] or [_, "null" or ['$', ..]]
+        && (parts[0] == job.Tool || all.Any(limits => limits.Name == parts[0])
+            || parts[0].StartsWith(HandlerLimits.GroupPrefix, StringComparison.Ordinal));
+
+    // A `ConcurrencyKey` is stored exactly like the copy of `Concurrency = 1`, except that it never refers to the job's values.
+    private static bool MayBeConcurrencyKey(Limit stored) =>
+        stored.Max == 1 && !ValueReferences.Any(reference => stored.Key.Contains(reference, StringComparison.Ordinal));
 
     private static IEnumerable<(Limit, string)> LimitsOf(HandlerLimits limits)
     {

@@ -87,7 +87,7 @@ internal sealed class ResolvedTaskOptions
     // A declared limit lowers the maximum of the task's own limit with the same key, and leaves its other settings as they are.
     private Limit[] WithDeclared(DeclaredLimits declared)
     {
-        var own = Sort(Task.Scheduling.Limits.Where(limit => !declared.Replaces(limit, _cells, Task)).Select(Resolve));
+        var own = Sort(declared.OwnLimitsOf(_cells, Task).Select(Resolve));
         var added = declared.Limits.Select(one => one.Limit with { Key = ResolveDeclared(one.Limit.Key, one.By) });
         return [.. Sort(own.Concat(added).GroupBy(static limit => (limit.Key, limit.Period))
             .Select(static same => same.First() with { Max = same.Min(static limit => limit.Max) }))];
