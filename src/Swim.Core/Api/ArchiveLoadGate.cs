@@ -46,7 +46,8 @@ internal sealed class ArchiveLoadGate(TurnContext turn, ArchiveLoader loads, Key
     {
         var bytes = command is SubmitCommand submit ? submit.Definition.Length + submit.Input.Length : 0;
         var places = new[] { PlaceOf(command), ParentPlaceOf(command) }.OfType<ulong>().Concat(keyHistory.PlacesFor(command));
-        if (loads.TryLoad(places, bytes, wasLoaded => caller.SendReply(turn, OnRead(wasLoaded)))) return null;
+        var isUrgent = command is GetCommand { IsUrgent: true };
+        if (loads.TryLoad(places, bytes, wasLoaded => caller.SendReply(turn, OnRead(wasLoaded)), isUrgent)) return null;
         return RejectAsBusy(command);
 
         Reply? OnRead(bool wasLoaded) => wasLoaded || readsLeft == 1 || IsWorkflowArchived(command)

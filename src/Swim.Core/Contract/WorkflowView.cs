@@ -34,6 +34,9 @@ public sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait, 
     /// <summary>True to be redirected to a later run if the run has continued in a chain that counts as one piece of work.</summary>
     internal bool FollowsChain { get; init; }
 
+    /// <summary>True if an occurrence of a schedule waits for the reply. An archived workflow is then loaded ahead of others.</summary>
+    internal bool IsUrgent { get; init; }
+
     internal override bool IsRead => true;
 
     internal override int OwnerLevel => 0;

@@ -66,6 +66,7 @@ internal static class PeerSamples
         }]),
         new CreditDemand(1, 2, 3, 0, 4, 5) { Bids = [new Bid(new Precedence(Priority.High, 7, 8), 3) { AgedBy = 1 }] },
         new Forward(1, new GetCommand("default", Workflow, default) { FollowsChain = true }),
+        new Forward(1, new GetCommand("default", Workflow, default) { Page = (0, 0), IsUrgent = true }),
         new Forward(1, new RunStatusCommand("default", Workflow) { FollowsChain = true }),
         new Forward(1, new SignalCommand("default", Workflow, "ask", "1", "2"u8.ToArray())
         {

@@ -2,6 +2,7 @@ using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Tools;
 
@@ -91,7 +92,12 @@ internal static class ViewCodec
             JournalLimits.LevelOfMessages,
             static get => get.FollowsChain,
             static (ref to, get) => to.Write(get.FollowsChain),
-            static (ref from, get) => get with { FollowsChain = from.ReadBoolean() });
+            static (ref from, get) => get with { FollowsChain = from.ReadBoolean() })
+        .Then(
+            LanguageLevel.OfUrgentReads,
+            static get => get.IsUrgent,
+            static (ref to, get) => to.Write(get.IsUrgent),
+            static (ref from, get) => get with { IsUrgent = from.ReadBoolean() });
 
     private static WireForm<Shown> ShownForm(bool isDelta) => new WireForm<Shown>(
         14,

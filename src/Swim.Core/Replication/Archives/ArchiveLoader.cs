@@ -15,6 +15,7 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
     private const int RunningMax = 4;
 
     private readonly Queue<Waiter> _waiting = [];
+    private readonly Queue<Waiter> _urgent = [];
     private readonly Queue<(Func<ReadArchiveEntries?> ChooseJob, Action<ArchiveReadResult?> OnDone)> _background = [];
     private readonly Queue<(LoadedEntry Entry, long UntilTicks)> _loaded = [];
 
@@ -25,6 +26,7 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
     private long _loadedBytes;
     private int _running;
     private int _waitingForMemory;
+    private bool _wasUrgentLast;
     private bool _isBackgroundRunning;
     private bool _isReportingNoMemory;
 
@@ -46,21 +48,24 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
     /// <summary>
     /// Starts to load the archive entries for these placement hashes, on behalf of an input of the given size. Returns false if too many
     /// inputs are already waiting. Otherwise <paramref name="onDone"/> is called later, with true if all entries were readable. The
-    /// callback must check <see cref="MustLoad"/> again.
+    /// callback must check <see cref="MustLoad"/> again. Urgent inputs have a queue of their own, which takes turns with the other.
     /// </summary>
-    public bool TryLoad(IEnumerable<ulong> places, long bytes, Action<bool> onDone) =>
-        TryLoad(places.Distinct().SelectMany(place => store.Find(Buckets.BucketOf(place))?.Archive?.EntriesAt(place) ?? []), bytes, onDone);
+    public bool TryLoad(IEnumerable<ulong> places, long bytes, Action<bool> onDone, bool isUrgent = false) => TryLoad(
+        places.Distinct().SelectMany(place => store.Find(Buckets.BucketOf(place))?.Archive?.EntriesAt(place) ?? []), bytes, onDone,
+        isUrgent);
 
     /// <summary>
     /// Does the same for the given archive entries. If any of them has to be read, those that are already loaded are read too, because they
     /// may be evicted in the meantime.
     /// </summary>
-    public bool TryLoad(IEnumerable<ArchiveAddress> addresses, long bytes, Action<bool> onDone)
+    public bool TryLoad(IEnumerable<ArchiveAddress> addresses, long bytes, Action<bool> onDone, bool isUrgent = false)
     {
         if (_isReportingNoMemory) return false;
-        if (_waiting.Count + _running + _waitingForMemory >= Options.WaitingMax || _waitingBytes >= store.Resources.Shares.OfBuffer)
-            return false;
-        _waiting.Enqueue(new Waiter([.. addresses.Distinct()], bytes, onDone));
+        var isFull = isUrgent
+            ? _urgent.Count + _waitingForMemory >= Options.WaitingMax
+            : _waiting.Count + _running + _waitingForMemory >= Options.WaitingMax || _waitingBytes >= store.Resources.Shares.OfBuffer;
+        if (isFull) return false;
+        (isUrgent ? _urgent : _waiting).Enqueue(new Waiter([.. addresses.Distinct()], bytes, onDone));
         _waitingBytes += bytes;
         StartWaiting();
         return true;
@@ -118,7 +123,7 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
 
     private void StartWaiting()
     {
-        while (_running < RunningMax && _waiting.TryDequeue(out var waiter))
+        while (_running < RunningMax && TakeWaiter() is { } waiter)
         {
             _running++;
             var job = new ReadArchiveEntries(IsNeeded(waiter) ? waiter.Addresses : [], long.MaxValue);
@@ -130,6 +135,12 @@ internal sealed class ArchiveLoader(TurnContext turn, CellStore store, HistoryJo
                 StartWaiting();
             });
         }
+    }
+
+    private Waiter? TakeWaiter()
+    {
+        _wasUrgentLast = _urgent.Count > 0 && (!_wasUrgentLast || _waiting.Count == 0);
+        return (_wasUrgentLast ? _urgent : _waiting).TryDequeue(out var waiter) ? waiter : null;
     }
 
     private void WaitForMemory(Waiter waiter, ReadArchiveEntries job, long bytes)

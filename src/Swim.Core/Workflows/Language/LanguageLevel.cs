@@ -64,6 +64,9 @@ public static class LanguageLevel
     /// <summary>From this level on, a node searches the arguments, headers and keys of workflows for a text.</summary>
     internal const int OfTextSearch = 6;
 
+    /// <summary>The level at which a node can ask an owner to load an archived workflow ahead of others.</summary>
+    internal const int OfUrgentReads = 6;
+
     /// <summary>The next level, which is used to test upgrades. Only nodes in tests and in the simulator support it.</summary>
     internal const int Trial = Spoken + 1;
 }

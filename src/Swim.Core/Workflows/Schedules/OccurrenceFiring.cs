@@ -109,8 +109,9 @@ internal sealed class OccurrenceFiring(
 
     private void CheckRun(WorkflowId run)
     {
-        // The empty page requests the run's state without any of its tasks.
-        var get = new GetCommand(_namespace, run, TimeSpan.Zero) { Page = (0, 0) };
+        // The empty page requests the run's state without any of its tasks. Behind a backlog of other reads, an archived run could keep
+        // the occurrence waiting until it counts as missed.
+        var get = new GetCommand(_namespace, run, TimeSpan.Zero) { Page = (0, 0), IsUrgent = true };
         send(get, reply =>
         {
             // A workflow method that has finished may have continued as a new run. Its chain is still known by the ID and the creation time
