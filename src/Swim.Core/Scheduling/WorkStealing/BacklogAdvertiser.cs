@@ -152,10 +152,42 @@ internal sealed class BacklogAdvertiser(TurnContext turn, CellStore store, SlotO
         var (node, _, group) = offer.Source;
         var reserve = turn.Now.Ticks < offer.Reserve.UntilTicks ? Math.Min(Math.Min(ReserveMax, offer.Slots), ReserveOf(offer)) : 0;
         var need = new CreditNeed(offer.WaitingCount, reserve, BidsFor(offer));
-        if (offer.Account.Reconcile(turn.Now, turn.Placement.Epoch, need,
-            Math.Min(RefreshFactorMax, 1 + (_asked.Count / EagerOffersMax))) is { } demand)
+
+        // The executor would keep granting credits for a fairness key that has no tasks left here, and the planner's other keys would get
+        // those turns. With a factor of 0, the demand is sent at once.
+        var refreshFactor = HasKeyRunOut(offer.SentBids, need.Bids) ? 0 : Math.Min(RefreshFactorMax, 1 + (_asked.Count / EagerOffersMax));
+        if (offer.Account.Reconcile(turn.Now, turn.Placement.Epoch, need, refreshFactor) is { } demand)
+        {
+            offer.SentBids = demand.Bids;
             turn.Send(node, demand with { Group = group });
+        }
+
         _hasPendingUpdates |= offer.Account.HasDeferredUpdate;
+    }
+
+    // Returns true if a key had a backlog at the highest waiting priority, and has none now. Keys with a single task come and go too often
+    // for a message each, and a full list of bids may omit a key that is still waiting.
+    private static bool HasKeyRunOut(IReadOnlyList<Bid> sent, Bid[] bids)
+    {
+        if (bids.Length is 0 or >= Bid.ToldMax) return false;
+        var priority = bids[0].Precedence.Priority;
+        for (var index = 0; index < sent.Count; index++)
+        {
+            var (precedence, count) = sent[index];
+            if (count > 1 && precedence.Priority == priority && !HasBidFor(bids, precedence)) return true;
+        }
+
+        return false;
+    }
+
+    private static bool HasBidFor(Bid[] bids, Precedence wanted)
+    {
+        foreach (var (precedence, _) in bids)
+        {
+            if ((precedence.Priority, precedence.Key) == (wanted.Priority, wanted.Key)) return true;
+        }
+
+        return false;
     }
 
     // A bid summarizes waiting tasks with their priority, so that an executor can rank planners. Until the cluster's language level has

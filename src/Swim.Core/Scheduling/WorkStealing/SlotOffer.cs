@@ -38,6 +38,9 @@ internal sealed class SlotOffer(SlotSource source)
     /// <summary>The planner's count of placed tasks when this offer last received one.</summary>
     public long LastPlacement { get; set; }
 
+    /// <summary>The bids that the executor was last sent.</summary>
+    public IReadOnlyList<Bid> SentBids { get; set; } = [];
+
     /// <summary>The cost of each tool on these slots, for the <c>learned</c> strategy.</summary>
     public ToolCostEstimator Costs => field ??= new();
 
