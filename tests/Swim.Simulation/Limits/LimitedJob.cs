@@ -31,7 +31,8 @@ internal sealed record LimitedJob(string Name, string Tool, string Tenant, int M
         List<Limit> stored = [.. OwnLimits];
 
         // On its own, a limit of 1 could be the job's `ConcurrencyKey`, which must not be ignored.
-        if (HasOutdatedCopy) stored.Insert(0, new Limit(Tool, stored.TrueForAll(static limit => limit.IsRate) ? 2 : 1, TimeSpan.Zero, OnLimit.Queue));
+        if (HasOutdatedCopy)
+            stored.Insert(0, new Limit(Tool, stored.TrueForAll(static limit => limit.IsRate) ? 2 : 1, TimeSpan.Zero, OnLimit.Queue));
         var value = Formula.Fields(("effect", Name), ("run", "${{ $RUN.id }}"));
         var task = Formula.Fields(
             ("id", TaskId), ("tool", Tool),
