@@ -18,8 +18,9 @@ internal sealed class GetServer(TurnContext turn, CellStore store, ReplicationAc
 {
     private readonly WaitsByWorkflow<Wait> _waits = new();
 
-    // For each finished workflow whose outcome isn't durable enough to show yet, the time at which this was first noticed.
-    private readonly Dictionary<WorkflowId, long> _finishSeenTicks = [];
+    // The outcomes that aren't durable enough to show yet, each with the time at which this was first noticed. `FinishedMs` tells a retried
+    // run's outcomes apart, because a replica may receive the retry and its result together.
+    private readonly Dictionary<WorkflowId, (long FinishedMs, long SeenTicks)> _hiddenOutcomes = [];
     private readonly WatchTracker _watches = new(turn, store);
 
     /// <summary>The number of workflows that callers are waiting for.</summary>
@@ -42,6 +43,8 @@ internal sealed class GetServer(TurnContext turn, CellStore store, ReplicationAc
     public void Reevaluate(WorkflowId workflow)
     {
         if (_waits.Of(workflow) is not { } waits || !turn.MayServeReads(Buckets.BucketOf(workflow.Place))) return;
+        if (_hiddenOutcomes.ContainsKey(workflow) && store.Find(workflow)?.Run?.Outcome.IsTerminal() != true)
+            _hiddenOutcomes.Remove(workflow);
         if (store.Find(workflow)?.Observer is DerivedRun { IsIdleJob: true } && !MayNeedEarlyReply(waits)) return;
         if (store.Find(workflow) is { Run: { } run } cells) ReplyIfDue(cells, run, waits);
         // The workflow was deleted while a caller waited for its outcome to become durable.
@@ -67,7 +70,7 @@ internal sealed class GetServer(TurnContext turn, CellStore store, ReplicationAc
     {
         foreach (var wait in _waits.Of(workflow)!) wait.Caller.SendReply(turn, rejectionOf(wait.Get));
         _waits.Remove(workflow);
-        _finishSeenTicks.Remove(workflow);
+        _hiddenOutcomes.Remove(workflow);
     }
 
     private void ReplyIfDue(WorkflowCells cells, RunState run, List<Wait> waits)
@@ -153,11 +156,17 @@ internal sealed class GetServer(TurnContext turn, CellStore store, ReplicationAc
     {
         if (level < cells.Submission!.Ack.OrDefault() && !acks.LacksOnlyDownOwners(cells.Bucket, cells.LastWrites))
         {
-            if (_finishSeenTicks.TryAdd(cells.Id, turn.Now.Ticks)) pusher.Expedite(cells.Bucket, cells.Submission.Ack);
-            if (turn.Now.Since(_finishSeenTicks[cells.Id]) < turn.Settings.AckTimeout) return false;
+            var finishedMs = DerivedRun.Of(cells).Summary!.FinishedMs;
+            if (!_hiddenOutcomes.TryGetValue(cells.Id, out var hidden) || hidden.FinishedMs != finishedMs)
+            {
+                _hiddenOutcomes[cells.Id] = hidden = (finishedMs, turn.Now.Ticks);
+                pusher.Expedite(cells.Bucket, cells.Submission.Ack);
+            }
+
+            if (turn.Now.Since(hidden.SeenTicks) < turn.Settings.AckTimeout) return false;
         }
 
-        _finishSeenTicks.Remove(cells.Id);
+        _hiddenOutcomes.Remove(cells.Id);
         return true;
     }
 
