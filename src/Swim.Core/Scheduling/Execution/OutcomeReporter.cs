@@ -22,8 +22,8 @@ internal sealed class OutcomeReporter
 
     private readonly Dictionary<AttemptId, PendingOutcome> _pending = [];
 
-    /// <summary>The pending outcomes that belong to workers' attempts instead of built-in tools.</summary>
-    private readonly HashSet<AttemptId> _fromWorkers = [];
+    /// <summary>The attempts of built-in tools whose outcomes are pending, oldest first.</summary>
+    private readonly LinkedList<AttemptId> _builtInOrder = [];
     private readonly HashSet<AttemptId> _done = [];
     private readonly Queue<AttemptId> _doneOrder = new();
 
@@ -38,12 +38,14 @@ internal sealed class OutcomeReporter
     /// <summary>Returns true for an attempt that must not start again.</summary>
     public bool IsDone(AttemptId attempt) => _done.Contains(attempt);
 
-    /// <summary>Reports the outcome of a built-in tool, first to the planner that dispatched it.</summary>
+    /// <summary>
+    /// Reports the outcome of a built-in tool, first to the planner that dispatched it. If too many are pending, the oldest is dropped.
+    /// </summary>
     public void Add(ExecutorContext context, AttemptEnded end, NodeId planner)
     {
-        while (_pending.Count - _fromWorkers.Count >= SchedulerCore.UnackedMax)
-            Withdraw(_pending.Keys.First(id => !_fromWorkers.Contains(id)));
-        Report(context, _pending[end.Attempt] = new PendingOutcome(end, planner));
+        Withdraw(end.Attempt);
+        if (_builtInOrder.Count >= SchedulerCore.UnackedMax) Withdraw(_builtInOrder.First!.Value);
+        Report(context, _pending[end.Attempt] = new PendingOutcome(end, planner) { BuiltInEntry = _builtInOrder.AddLast(end.Attempt) });
     }
 
     /// <summary>
@@ -60,7 +62,7 @@ internal sealed class OutcomeReporter
         // A worker repeats its result if its connection broke before the attempt was released.
         if (_done.Contains(end.Attempt) && !_moved.Contains(end.Attempt)) notice = null;
         if (notice is not null && end.IsFromWorker) context.Outbox.Notify(notice);
-        _fromWorkers.Add(end.Attempt);
+        Withdraw(end.Attempt);
         Report(context, _pending[end.Attempt] = new PendingOutcome(end, planner) { Notice = end.IsFromWorker ? null : notice });
     }
 
@@ -74,8 +76,9 @@ internal sealed class OutcomeReporter
     /// <summary>Stops resending the outcome. Returns false if none was pending.</summary>
     public bool Withdraw(AttemptId attempt)
     {
-        _fromWorkers.Remove(attempt);
-        return _pending.Remove(attempt);
+        if (!_pending.Remove(attempt, out var pending)) return false;
+        if (pending.BuiltInEntry is { } entry) _builtInOrder.Remove(entry);
+        return true;
     }
 
     public void OnAck(ExecutorContext context, AttemptEndedAck ack)
@@ -139,6 +142,7 @@ internal sealed class OutcomeReporter
         public AttemptEnded End => end;
         public NodeId Planner => planner;
         public WorkerAttemptEnded? Notice { get; init; }
+        public LinkedListNode<AttemptId>? BuiltInEntry { get; init; }
         public int Tries { get; set; }
         public long DueTicks { get; set; }
     }
