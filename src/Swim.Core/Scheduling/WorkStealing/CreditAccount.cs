@@ -1,3 +1,4 @@
+using Swim.Core.Membership;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
@@ -48,14 +49,16 @@ internal sealed class CreditAccount(ulong epoch)
     /// <summary>The credits that are reserved for claims whose dispatch is waiting for votes or a quorum.</summary>
     public int Reserved { get; set; }
 
-    /// <summary>The credits that can be spent now.</summary>
-    public int Available => (int)(_granted - Used - _returned) - Reserved;
+    /// <summary>The credits that can be spent now. No executor has more than <c>SlotsMax</c> slots, whatever total it reports.</summary>
+    public int Available => (int)Math.Min(Balance, MemberMeta.SlotsMax);
 
     /// <summary>True if the planner has no credits, and has told the executor that it wants none.</summary>
     public bool IsIdle => Available == 0 && Reserved == 0 && _lastSent is { Demand: 0, Reserve: 0 };
 
     /// <summary>True if the last message told the executor that tasks are waiting.</summary>
     public bool HasAdvertisedDemand => _lastSent.Demand > 0;
+
+    private long Balance => _granted - Used - _returned - Reserved;
 
     /// <summary>Spends a credit. Returns the new total of used credits, or 0 if none is available.</summary>
     public long TryUse() => Available > 0 ? ++Used : 0;
@@ -96,7 +99,7 @@ internal sealed class CreditAccount(ulong epoch)
     {
         var (waiting, reserve, bids) = need;
         var isOutbid = bids is [var best, ..] && !MaySpendOn(best.Precedence.Priority);
-        _returned += Math.Max(0, Available - (_isRecalled || isOutbid ? 0 : waiting + reserve));
+        _returned += Math.Max(0, Balance - (_isRecalled || isOutbid ? 0 : waiting + reserve));
         if (Assertions.Enabled)
         {
             Assertions.Check(

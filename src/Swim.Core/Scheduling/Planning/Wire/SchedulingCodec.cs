@@ -155,7 +155,7 @@ internal static class SchedulingCodec
     }
 
     private static CreditDemand ReadDemand(ref MessagePackReader reader) =>
-        new(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt64());
+        new(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadInt32(), reader.ReadInt32(), reader.ReadCount(), reader.ReadCount());
 
     private static void WriteGrant(ref MessagePackWriter writer, CreditGrant grant)
     {
@@ -166,7 +166,7 @@ internal static class SchedulingCodec
     }
 
     private static CreditGrant ReadGrant(ref MessagePackReader reader) =>
-        new(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadInt64(), reader.ReadBoolean());
+        new(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadCount(), reader.ReadBoolean());
 
     private static void WritePrecedence(ref MessagePackWriter writer, Precedence precedence)
     {
