@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Swim.Node.Platform;
 
 namespace Swim.Node.Embedding;
 
@@ -18,7 +19,7 @@ internal sealed class WaitingInvoker(Task started, Func<CallInvoker?> next, stri
         async Task<TResponse> GetResponseAsync()
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(options.CancellationToken, closed);
-            if (options.Deadline is { } deadline) limit.CancelAfter(new TimeSpan(Math.Max(0, (deadline - DateTime.UtcNow).Ticks)));
+            if (options.Deadline is { } deadline) limit.CancelAt(deadline);
             await started.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (limit.IsCancellationRequested || next() is not { } invoker) throw Unavailable();
             using var call = invoker.AsyncUnaryCall(method, host, options, request);

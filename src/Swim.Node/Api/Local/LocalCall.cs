@@ -8,6 +8,7 @@ using Swim.Node.Calls;
 using Swim.Node.Configuration;
 using Swim.Node.Grpc;
 using Swim.Node.Http;
+using Swim.Node.Platform;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
 
@@ -43,8 +44,7 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
     {
         using var byCaller = options.CancellationToken.Register(Cancel);
         using var byClient = closed.Register(Cancel);
-        if (options.Deadline is { } deadline && node.HasDeadlines)
-            _cancellation.CancelAfter(Max(deadline - DateTime.UtcNow, TimeSpan.Zero));
+        if (options.Deadline is { } deadline && node.HasDeadlines) _cancellation.CancelAt(deadline);
         var bytes = request.ToByteArray();
         var remoteAddress = Visitor is null ? IPAddress.Loopback : Visitor.RemoteAddress;
         // Validating a large document is slow, and the caller may be on a UI thread.
@@ -63,8 +63,6 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
         error.Message = SettingNames.ReplaceFlags(error.Message);
         return ApiErrors.Of(failure.StatusCode, error);
     }
-
-    private static TimeSpan Max(TimeSpan first, TimeSpan second) => first > second ? first : second;
 
     private async Task<RpcException?> AuthorizeAndServeAsync(byte[] request, IPAddress? remoteAddress, ServiceCall serve)
     {
