@@ -16,12 +16,20 @@ internal sealed class IdentityConflictMonitor(SwimOptions options)
     private long _nextContestTicks = long.MinValue;
     private int _waitPeriods = FirstWaitPeriods;
 
+    /// <summary>The number of members for which the time of the last warning is stored.</summary>
+    public int Count => _nextWarningTicksByMember.Count;
+
     /// <summary>
     /// Warns that <paramref name="id"/> is used at two addresses. By default, the warning is issued once in five minutes for each member.
     /// </summary>
     public void Report(NodeId id, MemberMeta first, MemberMeta second, Now now, Outbox outbox)
     {
         if (_nextWarningTicksByMember.TryGetValue(id, out var nextWarningTicks) && now.Ticks < nextWarningTicks) return;
+        foreach (var (member, dueTicks) in _nextWarningTicksByMember)
+        {
+            if (now.Ticks >= dueTicks) _nextWarningTicksByMember.Remove(member);
+        }
+
         _nextWarningTicksByMember[id] = now.After(WaitPeriodsMax * options.ProtocolPeriod);
         outbox.Notify(new IdentityConflict(id, first.GrpcAddress, second.GrpcAddress));
     }

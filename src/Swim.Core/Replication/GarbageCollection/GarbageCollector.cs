@@ -171,6 +171,7 @@ internal sealed class GarbageCollector(
 
         UpdateLag(horizon);
         origins.OnTick();
+        store.QuarantinedUses.OnTick();
         if (store.System.Pause.IsPaused) return;
         if (_offeredMarksByBucket.Count > 0 && horizon != HlcTimestamp.Zero) AdoptOfferedMarks(horizon);
         if (HasExpeditedBuckets) VisitExpeditedBuckets(horizon, isComplete);

@@ -33,10 +33,6 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
     private const ulong RangeBeyondGapMax = 4_096;
     private const int MetaFields = 5;
 
-    // The submission time of each workflow that has been quarantined since startup, which means that its cells were moved out of the
-    // bucket's replicated state. A later submission can have the same ID, and the time tells the two uses of the ID apart.
-    private readonly Dictionary<WorkflowId, HlcTimestamp> _quarantinedUses = [];
-
     // The same buckets as in `_buckets`, for lookups in constant time.
     private readonly Bucket?[] _bucketByNumber = new Bucket?[Swim.Core.Primitives.Buckets.CountOfAll];
     private readonly SortedList<int, Bucket> _buckets = [];
@@ -296,7 +292,7 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
     {
         foreach (var id in purge.Quarantined)
         {
-            if (Find(id) is { Submission: not null } cells) _quarantinedUses[id] = cells.Created;
+            if (Find(id) is { Submission: not null } cells) QuarantinedUses.Add(id, cells.Created);
         }
 
         Apply(purge);
@@ -316,12 +312,14 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
         foreach (var cell in cells) Apply(bucket, cell, isLocal: false);
     }
 
-    /// <summary>Returns true if a different use of the workflow's ID has been quarantined on this node since startup.</summary>
-    internal bool FollowsQuarantined(WorkflowCells cells) =>
-        _quarantinedUses.TryGetValue(cells.Id, out var quarantinedAt) && quarantinedAt != cells.Created;
+    /// <summary>The workflows that this node has recently quarantined.</summary>
+    internal QuarantinedUseTable QuarantinedUses { get; } = new();
 
-    /// <summary>Returns true if any use of this ID has been quarantined on this node since startup.</summary>
-    internal bool HasQuarantined(WorkflowId id) => _quarantinedUses.ContainsKey(id);
+    /// <summary>Returns true if a different use of the workflow's ID has recently been quarantined on this node.</summary>
+    internal bool FollowsQuarantined(WorkflowCells cells) => QuarantinedUses.Find(cells.Id) is { } created && created != cells.Created;
+
+    /// <summary>Returns true if any use of this ID has recently been quarantined on this node.</summary>
+    internal bool HasQuarantined(WorkflowId id) => QuarantinedUses.Find(id) is not null;
 
     /// <summary>Drops tombstones because new workflows with the same IDs are about to be stored.</summary>
     public void DropReusedTombstones(int bucket, IReadOnlyList<WorkflowId> workflows) =>
