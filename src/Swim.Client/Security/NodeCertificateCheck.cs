@@ -19,10 +19,12 @@ internal sealed record NodeCertificateCheck(string Node, string Pin, string? Err
     /// <summary>The end of the error for a certificate that has expired or isn't valid yet.</summary>
     public const string WrongClock = "one of the two clocks is wrong";
 
+    /// <summary>The error for a node's certificate that is derived from another cluster key.</summary>
+    public const string OtherKey = "is not signed with a known key: it is of another cluster, or keys were changed";
+
     private const string AlternativeNamesOid = "2.5.29.17";
     private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
-    private static readonly NodeCertificateCheck UnknownRoot =
-        new("", "", "is not signed with a known key: it is of another cluster, or keys were changed");
+    private static readonly NodeCertificateCheck UnknownRoot = new("", "", OtherKey);
 
     private static readonly NodeCertificateCheck NotANode =
         new("", "", "is not signed with a known key, and is not that of a node. If a proxy ends TLS there, let it pass TCP through");

@@ -26,6 +26,9 @@ internal sealed class InputLoop : IDisposable
     private readonly long _heapLimit = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
     private readonly object _gate = new();
     private readonly Queue<Action<Now>> _inputs = new();
+
+    // For each call whose input hasn't returned yet, an action that completes the call without a result.
+    private readonly HashSet<Action> _openCalls = [];
     private readonly TimerQueue _timers = new();
     private readonly Action<Now, NodeTimer> _onTimer;
     private readonly Action<Exception> _onFatal;
@@ -105,6 +108,15 @@ internal sealed class InputLoop : IDisposable
     public bool Post(Action<Now> input) => Post(input, int.MaxValue);
 
     /// <summary>
+    /// Queues an input regardless of the queue's capacity, and returns its result. Returns the default value if the loop stops first. The
+    /// task doesn't complete while the loop is stalled.
+    /// </summary>
+    public Task<T?> CallAsync<T>(Func<Now, T?> input) => CallAsync(input, int.MaxValue);
+
+    /// <summary>Like <c>CallAsync</c>, but also returns the default value if the queue is full.</summary>
+    public Task<T?> TryCallAsync<T>(Func<Now, T?> input) => CallAsync(input, _capacity);
+
+    /// <summary>
     /// Keeps the loop from taking an input until <paramref name="post"/> returns, so that the inputs that it posts can share a turn.
     /// </summary>
     public void PostTogether(Action post)
@@ -123,6 +135,7 @@ internal sealed class InputLoop : IDisposable
             _isStopping = true;
             _inputs.Clear();
             Monitor.Pulse(_gate);
+            CompleteOpenCalls();
         }
 
         if (Thread.CurrentThread != _thread && _thread.IsAlive) _isAbandoned = !_thread.Join(StopTimeout);
@@ -136,6 +149,41 @@ internal sealed class InputLoop : IDisposable
             _inputs.Enqueue(input);
             if (_inputs.Count == 1) Monitor.Pulse(_gate);
             return true;
+        }
+    }
+
+    private Task<T?> CallAsync<T>(Func<Now, T?> input, int capacity)
+    {
+        var result = new TaskCompletionSource<T?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Action giveUp = () => result.TrySetResult(default);
+        lock (_gate)
+        {
+            if (Post(Serve, capacity)) _openCalls.Add(giveUp);
+            else giveUp();
+        }
+
+        return result.Task;
+
+        void Serve(Now now)
+        {
+            result.TrySetResult(input(now));
+            lock (_gate) _openCalls.Remove(giveUp);
+        }
+    }
+
+    private void CompleteOpenCalls()
+    {
+        try
+        {
+            lock (_gate)
+            {
+                foreach (var giveUp in _openCalls) giveUp();
+                _openCalls.Clear();
+            }
+        }
+        catch (OutOfMemoryException)
+        {
+            // The loop may be stopping because the heap is full, and another exception on its thread would end the process.
         }
     }
 
@@ -157,6 +205,7 @@ internal sealed class InputLoop : IDisposable
         {
             lock (_gate) _isStopping = true;
             if (!_isAbandoned) _onFatal(failure);
+            CompleteOpenCalls();
         }
     }
 

@@ -16,6 +16,7 @@ internal static class JoinAdvice
                 + "To continue alone, restart this node without WaitForPeer (--wait-for-peer).";
         }
 
+        if (ForUntrustedSeed(options, membership) is { } advice) return advice;
         var known = membership.Members.Members.Count;
         if (known < options.InitialMembers)
             return $"it knows {known} of {options.InitialMembers} initial members. Start the others, or check the seeds.";
@@ -28,5 +29,15 @@ internal static class JoinAdvice
         return options.InitialMembers is not null
             ? Unanswered
             : $"{Unanswered} If this is the first node of a new cluster, start a second one, or set --bootstrap on this one.";
+    }
+
+    /// <summary>Returns the advice for a node whose seed responds but can't be trusted. Returns null for any other node.</summary>
+    public static string? ForUntrustedSeed(NodeOptions options, MembershipLoop membership)
+    {
+        if (options.Seeds.Count == 0 || membership.HasReachedPeer || membership.UntrustedPeer is not { } peer) return null;
+        return peer.HasOtherKey
+            ? $"the node at {peer.Address} has a different cluster key. Give every node of the cluster the same key, in --keys-file or "
+                + "--keys. If that node belongs to another cluster, correct --seeds."
+            : $"the certificate of the node at {peer.Address} isn't valid at this node's time. Correct the clocks of both machines.";
     }
 }

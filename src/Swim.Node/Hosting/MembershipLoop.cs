@@ -10,6 +10,7 @@ using Swim.Node.Hosting.Discovery;
 using Swim.Node.Observability;
 using Swim.Node.Platform;
 using Swim.Node.Transport;
+using Swim.Node.Trust;
 
 namespace Swim.Node.Hosting;
 
@@ -84,6 +85,9 @@ internal sealed class MembershipLoop : IDisposable
 
     /// <summary>True once another member has responded. It is read outside the loop, so it may lag briefly.</summary>
     public bool HasReachedPeer => _core.HasJoined;
+
+    /// <inheritdoc cref="NodeTls.UntrustedPeer"/>
+    public UntrustedPeer? UntrustedPeer => _pushPull.UntrustedPeer;
 
     /// <summary>The resolver for the seeds' host names.</summary>
     public required SeedResolver Seeds { get; init; }
@@ -171,14 +175,11 @@ internal sealed class MembershipLoop : IDisposable
     /// <summary>Returns the latest measured round-trip time to a member, or null if there is none. Any thread can call this.</summary>
     public TimeSpan? RoundTripTo(NodeId id) => _roundTrips.TryGetValue(id, out var roundTrip) ? roundTrip : null;
 
-    /// <summary>Runs <paramref name="read"/> against the core on the loop's thread. Returns null if the loop's queue is full.</summary>
+    /// <summary>
+    /// Runs <paramref name="read"/> against the core on the loop's thread. Returns null if the loop's queue is full or it has stopped.
+    /// </summary>
     public Task<T?> InspectAsync<T>(Func<MembershipCore, Now, T> read)
-        where T : class
-    {
-        var response = new TaskCompletionSource<T?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (!_loop.TryPost(now => response.SetResult(read(_core, now)))) response.SetResult(null);
-        return response.Task;
-    }
+        where T : class => _loop.TryCallAsync(now => read(_core, now));
 
     private Task<ReadOnlyMemory<byte>?> HandleRequestAsync(Action<Now, long> input)
     {
@@ -226,12 +227,7 @@ internal sealed class MembershipLoop : IDisposable
         });
 
     /// <summary>Returns true if another member knows this node's latest announcement.</summary>
-    public Task<bool> IsAnnouncementKnownAsync()
-    {
-        var result = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _loop.Post(_ => result.SetResult(_core.IsHeard));
-        return result.Task;
-    }
+    public Task<bool> IsAnnouncementKnownAsync() => _loop.CallAsync(_ => _core.IsHeard);
 
     /// <summary>Tells the other members that this node has left the cluster.</summary>
     public void Leave()
@@ -357,7 +353,18 @@ internal sealed class MembershipLoop : IDisposable
     {
         _members = members;
         Links.OnMembers(members);
+        ForgetFormerMembers(members);
         if (_isReady) Changed?.Invoke(members);
+    }
+
+    // A member that has left keeps its address while it is listed, because it still gets replies to its packets.
+    private void ForgetFormerMembers(MembersSnapshot members)
+    {
+        _udp.RetainOnly(members.Members.Values.Select(static member => (member.Meta.Host, (int)member.Meta.UdpPort)).ToHashSet());
+        foreach (var (id, _) in _roundTrips)
+        {
+            if (members.Members.GetValueOrDefault(id) is null or { State: MemberState.Left }) _roundTrips.TryRemove(id, out _);
+        }
     }
 
     private void Complete(long request, ReadOnlyMemory<byte>? body)

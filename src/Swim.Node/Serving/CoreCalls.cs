@@ -34,13 +34,7 @@ internal sealed class CoreCalls(IApiNode node)
     /// </summary>
     public async Task<T> SendAsync<T>(Command command, ServerCallContext context, TimeSpan wait = default) where T : Reply
     {
-        // `NodeParts` is a real running node, which can give a more specific reason why it has not joined.
-        if (node is NodeParts { HasJoined: false } joining
-            && (joining.Options.Discovery is not null || joining.Membership.HadLeft || joining.Membership.MustReachPeer))
-            throw ApiErrors.Of(StatusCode.Unavailable, "NOT_READY", joining.NotJoinedReason, true);
-        if (!node.HasJoined)
-            throw ApiErrors.Of(StatusCode.Unavailable, "NOT_READY",
-                "This node has not joined the cluster: no address in --seeds answered. Check --seeds, or use another node.", true);
+        if (!node.HasJoined) throw ApiErrors.Of(StatusCode.Unavailable, "NOT_READY", DescribeNotJoined(), true);
         using var deadline = DeadlineOf(context, wait);
         var cancel = deadline?.Token ?? context.CancellationToken;
 
@@ -73,6 +67,17 @@ internal sealed class CoreCalls(IApiNode node)
         {
             if (transfer is null) lease?.Close();
         }
+    }
+
+    // `NodeParts` is a real running node, which can give a more specific reason why it has not joined.
+    private string DescribeNotJoined()
+    {
+        const string Unanswered =
+            "This node has not joined the cluster: no address in --seeds answered. Check --seeds, or use another node.";
+        if (node is not NodeParts parts) return Unanswered;
+        var hasOtherReason = parts.Options.Discovery is not null || parts.Membership.HadLeft || parts.Membership.MustReachPeer
+            || JoinAdvice.ForUntrustedSeed(parts.Options, parts.Membership) is not null;
+        return hasOtherReason ? parts.NotJoinedReason : parts.WithOwnSettingNames(Unanswered);
     }
 
     private static bool MayHaveLargeAnswer(Command command) =>

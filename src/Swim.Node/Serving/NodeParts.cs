@@ -77,7 +77,7 @@ internal sealed record NodeParts(
     /// </summary>
     public string? NotSettledReason => NotReadyReason ?? State.UnsettledReason;
 
-    public string NotJoinedReason => $"The node has not joined the cluster: {JoinAdvice.For(Options, Membership)}";
+    public string NotJoinedReason => WithOwnSettingNames($"The node has not joined the cluster: {JoinAdvice.For(Options, Membership)}");
 
     public IReadOnlySet<string> ApplicationTools => Options.ApplicationTools;
 
@@ -111,6 +111,9 @@ internal sealed record NodeParts(
     /// <summary>Returns the real node behind an interface, for calls that a simulated node can't serve.</summary>
     public static NodeParts Of(IApiNode node) => node as NodeParts ?? throw ApiErrors.Of(
         StatusCode.Unimplemented, "UNIMPLEMENTED", "A simulated node serves workflows, schedules and namespaces, but not this call.");
+
+    /// <summary>Replaces the flags in a message with configuration keys if the node runs in an application.</summary>
+    public string WithOwnSettingNames(string message) => State.Loop.IsInApplication ? SettingNames.ReplaceFlags(message) : message;
 
     public MemberRecord? FindMember(NodeId node) => Membership.Members.Members.GetValueOrDefault(node);
 

@@ -5,6 +5,7 @@ using Grpc.Core;
 using Swim.Core.Primitives;
 using Swim.Node.Configuration;
 using Swim.Node.Platform;
+using Swim.Node.Trust;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
 
@@ -20,6 +21,9 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
     private const int AddressesMax = 16;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(3);
+
+    /// <inheritdoc cref="NodeTls.UntrustedPeer"/>
+    public UntrustedPeer? UntrustedPeer => channels.Tls?.UntrustedPeer;
 
     /// <summary>
     /// Sends a push-pull, and returns the responses, which are empty if no node responded. If any nodes are <paramref name="expected"/>,

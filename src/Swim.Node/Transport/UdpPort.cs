@@ -85,6 +85,20 @@ internal sealed class UdpPort : IDisposable
         if (_addresses.ContainsKey((host, port))) Resolve(host, port);
     }
 
+    /// <summary>Forgets all other destinations. A later packet to one of them resolves it again. Call this on the sending thread.</summary>
+    public void RetainOnly(IReadOnlySet<(string Host, int Port)> destinations)
+    {
+        foreach (var (destination, _) in _addresses)
+        {
+            if (!destinations.Contains(destination)) _addresses.TryRemove(destination, out _);
+        }
+
+        foreach (var destination in _fastRefreshSince.Keys)
+        {
+            if (!destinations.Contains(destination)) _fastRefreshSince.Remove(destination);
+        }
+    }
+
     public void Dispose()
     {
         _isStopping = true;

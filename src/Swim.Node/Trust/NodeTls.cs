@@ -29,11 +29,15 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
     private readonly Lock _lock = new();
     private readonly Queue<(NodeTrust Trust, long Timestamp)> _replaced = [];
     private volatile NodeTrust _trust = new(keys, self, options);
+    private volatile UntrustedPeer? _untrustedPeer;
 
     /// <summary>Raised after the certificates have been replaced. It is never raised concurrently.</summary>
     public event Action? Renewed;
 
     public NodeTrust Trust => _trust;
+
+    /// <summary>A node whose certificate was rejected when this node last connected to it, or null if none is known.</summary>
+    public UntrustedPeer? UntrustedPeer => _untrustedPeer;
 
     public void OnKeysChanged(KeyRing ring)
     {
@@ -74,16 +78,23 @@ internal sealed class NodeTls(NodeOptions options, NodeId self, KeyRing keys, Se
         {
             ClientCertificate = trust.Certificate,
         };
+        var address = $"{new HostPort(target.Host, target.Port)}";
+        UntrustedPeer? untrusted = null;
         try
         {
             return await dial.ConnectAsync(target, cancel).ConfigureAwait(false);
         }
         catch (HandshakeException failure)
         {
-            if (failure.HasCertificate || options.Tls == TlsMode.On)
-                log.NoTrust($"{new HostPort(target.Host, target.Port)}", failure.Message);
+            untrusted = UntrustedPeer.Of(address, failure);
+            if (failure.HasCertificate || options.Tls == TlsMode.On) log.NoTrust(address, failure.Message);
             if (options.Tls == TlsMode.On) throw;
             return await TlsConnector.ConnectTcpAsync(target, cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            // The first such node is kept while it stays untrusted, so that messages about it don't change with every connection.
+            Interlocked.CompareExchange(ref _untrustedPeer, untrusted, _untrustedPeer is { } kept && kept.Address == address ? kept : null);
         }
     }
 
