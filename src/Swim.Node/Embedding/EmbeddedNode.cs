@@ -364,7 +364,7 @@ internal sealed class EmbeddedNode(
         await _otherServicesStopped.Task.WaitAsync(worker.Value.DrainTimeout,
             cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_otherServicesStopped.Task.IsCompleted || Running is not { } node) return;
-        if ((await node.Parts.State.GetSnapshotAsync().ConfigureAwait(false)).WorkerAttempts > 0) new NodeDrain(node.Parts).Begin();
+        if (await node.Parts.State.GetSnapshotAsync().ConfigureAwait(false) is { WorkerAttempts: > 0 }) new NodeDrain(node.Parts).Begin();
     }
 
     private async Task StopNodeAsync(CancellationToken cancel)

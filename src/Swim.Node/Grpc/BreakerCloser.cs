@@ -64,6 +64,7 @@ internal sealed class BreakerCloser(NodeParts parts, ServerCallContext context)
         {
             var previous = await parts.State.CloseBreakersAsync(request.Namespace, request.Category)
                 .WaitAsync(CallTimeout, context.CancellationToken).ConfigureAwait(false);
+            if (previous is null) throw CoreCalls.NotAccepted(parts);
             result.Found = previous.Count > 0;
             result.Closed = previous.Exists(static breaker => breaker.State != BreakerState.Closed);
             result.Released = previous.Sum(static breaker => breaker.Waiting);

@@ -14,6 +14,7 @@ internal static class HandoffMapping
     {
         var snapshot = await parts.State.GetSnapshotAsync().WaitAsync(cancel).ConfigureAwait(false);
         var missing = await parts.State.GetPendingHandoffAsync().WaitAsync(cancel).ConfigureAwait(false);
+        if (snapshot is null || missing is null) throw CoreCalls.NotAccepted(parts);
         var response = new LeaveResponse { Leaving = isLeaving, TasksRunning = snapshot.TasksRunning, Buckets = snapshot.HandoffBuckets };
         var members = parts.Membership.Members.Members;
         foreach (var (node, buckets) in missing)

@@ -68,7 +68,8 @@ internal sealed class NodeReportCollector(NodeParts parts, string @namespace, St
         var report = await parts.State.InspectRingAsync((_, replica) => BuildReport(replica)).ConfigureAwait(false);
         var running = await parts.State.InspectSchedulerAsync(static core => Tuple.Create(core.Running + core.WorkerAttempts))
             .ConfigureAwait(false);
-        if (report is null) return new NodeReport { Problem = "It has not joined yet." };
+        if (report is null)
+            return new NodeReport { Problem = parts.Stopping.IsCancellationRequested ? "It is stopping." : "It has not joined yet." };
         report.TasksRunning = running?.Item1 ?? 0;
         report.Troubled.Add(reach.Members.Where(HasConnectivityProblem).Take(ListedMax));
         report.BrokenLinks.Add(reach.BrokenLinks.Where(link => link.FromNodeId == $"{parts.Self}"));

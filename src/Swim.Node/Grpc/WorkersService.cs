@@ -36,7 +36,8 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
 
     public override async Task<V1.ListWorkersResponse> ListWorkers(V1.ListWorkersRequest request, ServerCallContext context)
     {
-        var localGroups = await node.GetWorkersAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false) ?? [];
+        var localGroups = await node.GetWorkersAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false)
+            ?? (node.Stopping.IsCancellationRequested ? throw CoreCalls.Stopping() : []);
         var remoteGroups =
             from catalog in node.Pools.Catalogs
             let member = node.FindMember(catalog.Key)

@@ -150,9 +150,10 @@ internal sealed class LeaveCoordinator(
         var missing = state.GetPendingHandoffAsync();
         await Task.WhenAny(missing, Task.Delay(ResponseTime, CancellationToken.None)).ConfigureAwait(false);
         if (!missing.IsCompletedSuccessfully) return "it is too busy to say what is left";
+        if (await missing.ConfigureAwait(false) is not { } owners || await snapshot.ConfigureAwait(false) is not { } current)
+            return "it has stopped, and can't say what is left";
         var members = membership.Members.Members;
-        var names = (await missing.ConfigureAwait(false)).Keys.Select(id => members.GetValueOrDefault(id)?.Meta.Name ?? id.ToString());
-        var current = await snapshot.ConfigureAwait(false);
+        var names = owners.Keys.Select(id => members.GetValueOrDefault(id)?.Meta.Name ?? id.ToString());
         return $"{current.HandoffBuckets} buckets wait for {string.Join(", ", names.DefaultIfEmpty("an owner"))}, and {current.TasksRunning} tasks still run";
     }
 
@@ -220,6 +221,7 @@ internal sealed class LeaveCoordinator(
     {
         var snapshot = await state.GetSnapshotAsync().WaitAsync(stopping).ConfigureAwait(false);
         // If no other member knew that this node is leaving, the cluster would consider it dead, and keep it on the ring forever.
-        return await membership.IsAnnouncementKnownAsync().WaitAsync(stopping).ConfigureAwait(false) && snapshot.IsHandoffComplete;
+        return await membership.IsAnnouncementKnownAsync().WaitAsync(stopping).ConfigureAwait(false)
+            && snapshot is { IsHandoffComplete: true };
     }
 }

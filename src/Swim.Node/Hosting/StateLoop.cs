@@ -184,10 +184,10 @@ internal sealed class StateLoop : IDisposable
     /// <summary>The members that have been removed. Any thread can read this.</summary>
     public IReadOnlyList<Removal> Removals => _removals;
 
-    /// <summary>Returns the workers that are connected to this node, or null before the node has a ring.</summary>
+    /// <summary>Returns the workers that are connected to this node, or null if it has no ring yet or has stopped.</summary>
     public Task<IReadOnlyList<WorkerGroup>?> GetWorkersAsync() => InspectRingAsync((_, _) => _scheduler.WorkerGroups);
 
-    /// <summary>Runs a callback against the scheduler on the loop's thread. Returns null before the node has a ring.</summary>
+    /// <summary>Runs a callback against the scheduler on the loop's thread. Returns null like <see cref="InspectRingAsync"/>.</summary>
     public Task<T?> InspectSchedulerAsync<T>(Func<SchedulerCore, T> inspect) where T : class =>
         InspectRingAsync((_, _) => inspect(_scheduler));
 
@@ -287,13 +287,10 @@ internal sealed class StateLoop : IDisposable
     /// <summary>Reports that the log has been replayed, with the position of its last record.</summary>
     public void OnRecovered(long position) => _kernel.OnRecovered(position);
 
-    /// <summary>Takes a snapshot of the loop's statistics. The task never completes if the loop has stalled or stopped.</summary>
-    public Task<StateSnapshot> GetSnapshotAsync()
-    {
-        var snapshot = new TaskCompletionSource<StateSnapshot>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Post(_ => snapshot.SetResult(TakeSnapshot()));
-        return snapshot.Task;
-    }
+    /// <summary>
+    /// Takes a snapshot of the loop's statistics. Returns null if the loop has stopped. The task doesn't complete while it is stalled.
+    /// </summary>
+    public Task<StateSnapshot?> GetSnapshotAsync() => _loop.CallAsync(_ => TakeSnapshot());
 
     /// <summary>The number of queued inputs.</summary>
     public int InputsWaiting => _loop.QueueLength;
@@ -308,31 +305,22 @@ internal sealed class StateLoop : IDisposable
         announce(isDraining);
     });
 
-    /// <inheritdoc cref="StateKernel.CloseBreakers"/>
-    public Task<List<BreakerLook>> CloseBreakersAsync(string @namespace, string category)
-    {
-        var result = new TaskCompletionSource<List<BreakerLook>>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Post(now => result.SetResult(_kernel.CloseBreakers(now, @namespace, category)));
-        return result.Task;
-    }
-
-    /// <summary>Returns, for each owner, the number of buckets that this node still has to hand over to it.</summary>
-    public Task<IReadOnlyDictionary<NodeId, int>> GetPendingHandoffAsync()
-    {
-        var result = new TaskCompletionSource<IReadOnlyDictionary<NodeId, int>>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Post(_ => result.SetResult(_replica.HandoffMissing));
-        return result.Task;
-    }
+    /// <summary>Calls <see cref="StateKernel.CloseBreakers"/>. Returns null if the loop has stopped.</summary>
+    public Task<List<BreakerLook>?> CloseBreakersAsync(string @namespace, string category) =>
+        _loop.CallAsync(now => _kernel.CloseBreakers(now, @namespace, category));
 
     /// <summary>
-    /// Runs a callback against the current ring and the replica core on the loop's thread. Returns null before the node has a ring.
+    /// Returns, for each owner, the number of buckets that this node still has to hand over to it. Returns null if the loop has stopped.
     /// </summary>
-    public Task<T?> InspectRingAsync<T>(Func<Placement, ReplicaCore, T> inspect) where T : class
-    {
-        var result = new TaskCompletionSource<T?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Post(_ => result.SetResult(_replica.Placement is { } placement ? inspect(placement, _replica) : null));
-        return result.Task;
-    }
+    public Task<IReadOnlyDictionary<NodeId, int>?> GetPendingHandoffAsync() =>
+        _loop.CallAsync<IReadOnlyDictionary<NodeId, int>>(_ => _replica.HandoffMissing);
+
+    /// <summary>
+    /// Runs a callback against the current ring and the replica core on the loop's thread. Returns null before the node has a ring, and
+    /// if the loop has stopped.
+    /// </summary>
+    public Task<T?> InspectRingAsync<T>(Func<Placement, ReplicaCore, T> inspect) where T : class =>
+        _loop.CallAsync(_ => _replica.Placement is { } placement ? inspect(placement, _replica) : null);
 
     public void Start(DiskWriter disk, PeerStreams peers)
     {

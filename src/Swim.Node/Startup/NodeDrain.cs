@@ -47,6 +47,6 @@ internal sealed class NodeDrain(NodeParts node)
     {
         var snapshot = node.State.GetSnapshotAsync();
         var first = await Task.WhenAny(snapshot, Task.Delay(SnapshotTimeout)).ConfigureAwait(false);
-        return first != snapshot || (await snapshot.ConfigureAwait(false)).SlotsBusy > 0;
+        return first != snapshot || await snapshot.ConfigureAwait(false) is { SlotsBusy: > 0 };
     }
 }

@@ -38,6 +38,20 @@ public sealed class InputLoopTests
         Assert.Equal(!isOfDisk, isBlamed);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Calls_return_null_when_the_loop_fails_or_is_disposed(bool fails)
+    {
+        using var loop = new InputLoop("test", 8, ThreadPriority.Normal, static (_, _) => { }, static _ => { });
+        Task<string?>[] queued =
+            [loop.CallAsync<string>(static _ => throw new InvalidOperationException()), loop.TryCallAsync(static _ => "served")];
+
+        if (fails) loop.Start();
+        else loop.Dispose();
+
+        Assert.All(await Task.WhenAll(queued).WaitAsync(TimeSpan.FromMinutes(1)), Assert.Null);
+        Assert.Null(await loop.CallAsync(static _ => "served").WaitAsync(TimeSpan.FromMinutes(1)));
+    }
+
     [Fact]
     public async Task A_coalesced_timer_is_served_once_however_often_it_is_due()
     {

@@ -51,7 +51,7 @@ public sealed class NodeCounterTests
         for (var job = 0; job < 3; job++) await node.RunAsync(Job);
 
         await MeteredNode.ExpectAsync("The difference from the log's position", async () =>
-            await node.ReadAsync("swim_log_records_total") - (await node.Host.Parts.State.GetSnapshotAsync()).LogPosition, 0, 0);
+            await node.ReadAsync("swim_log_records_total") - (await node.Host.Parts.State.GetSnapshotAsync())!.LogPosition, 0, 0);
         var before = await node.ReadAsync("swim_log_written_bytes_total");
         await node.RunAsync(LargeJob(100_000));
         Assert.InRange(await node.ReadAsync("swim_log_written_bytes_total") - before, 100_000, 400_000);

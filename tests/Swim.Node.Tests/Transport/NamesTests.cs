@@ -37,6 +37,34 @@ public sealed class NamesTests
         Assert.NotEqual(0, member.Available);
     }
 
+    [Fact]
+    public void The_address_of_a_former_member_is_forgotten()
+    {
+        using var meter = new Meter("test");
+        using var member = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        var port = ((IPEndPoint)member.Client.LocalEndPoint!).Port;
+        var lookups = new List<string>();
+        using var udp = new UdpPort(IPAddress.Loopback, 0, new Counters(), new PeerMetrics(meter)) { Lookup = LookupAsync };
+        SendToBoth();
+
+        udp.RetainOnly(new HashSet<(string, int)> { ("current", port) });
+        SendToBoth();
+
+        Assert.Equal(["current", "former", "former"], lookups);
+
+        void SendToBoth()
+        {
+            udp.Send("current", port, new byte[1]);
+            udp.Send("former", port, new byte[1]);
+        }
+
+        Task<IPAddress[]> LookupAsync(string host, AddressFamily family)
+        {
+            lookups.Add(host);
+            return Task.FromResult<IPAddress[]>([IPAddress.Loopback]);
+        }
+    }
+
     [Theory]
     [InlineData("localhost:7400", "127.0.0.1:7400", true)]
     [InlineData("localhost:7400,localhost:7410", "127.0.0.1:7400,127.0.0.1:7410", false)]

@@ -14,7 +14,7 @@ internal sealed class NodeGauges
 {
     private readonly Func<NodeParts?> _parts;
     private readonly MembershipGauges _membership;
-    private readonly RecentSnapshot<StateSnapshot> _snapshot;
+    private readonly RecentSnapshot<StateSnapshot?> _snapshot;
 
     /// <summary>Registers the gauges. The <paramref name="parts"/> callback returns null until the node has started.</summary>
     public NodeGauges(Meter meter, Func<NodeParts?> parts, int slots)
