@@ -28,7 +28,8 @@ internal sealed class BulkCommand(WorkflowFilter filter)
             HelpName = "CODE",
         };
     private readonly Option<bool> _yes = new("--yes") { Description = "Applies the action without confirmation, for scripts." };
-    private readonly Option<string> _reason = OperateCommands.ReasonOption();
+    private readonly Option<string> _reason =
+        new("--reason") { Description = "Reason to record in the history. 'cancel' and 'delete' don't record one.", HelpName = "TEXT" };
 
     public static Command Create(CommandRunner runner)
     {
@@ -45,6 +46,13 @@ internal sealed class BulkCommand(WorkflowFilter filter)
     {
         filter.RejectEmptyOptions(parsed);
         var action = parsed.GetRequiredValue(_action);
+        if (action is "cancel" or "delete" && parsed.GetValue(_reason) is { Length: > 0 })
+        {
+            await run.Terminal.Error.WriteLineAsync(
+                $"swim: --reason is ignored, because '{action}' doesn't record a reason. Only retry, run-now, pause and resume do.")
+                .ConfigureAwait(false);
+        }
+
         var request = filter.BuildRequest(parsed, TimeProvider.System);
         var workflows = await FindAsync(run, request, action, cancel).ConfigureAwait(false);
         var (previews, confirmationCode) = (new BulkPreviews(action, run.Terminal.Environment), parsed.GetValue(_confirm));
