@@ -48,6 +48,8 @@ internal sealed class NodeArgument
     {
         var member = MemberLookup.Find(nameOrId, members);
         if (member.State is MemberState.Alive or MemberState.Suspect) return member;
+        if (member.State == MemberState.Left)
+            throw new BadInputException($"Member {nameOrId} has already left the cluster. 'swim members' shows which nodes are running.");
         var argument = ShellText.Argument(nameOrId) == nameOrId ? nameOrId : member.NodeId;
         throw new BadInputException(
             $"Member {nameOrId} is {EnumText.Of(member.State)}. Start it again, or remove it with 'swim remove {argument}'.");

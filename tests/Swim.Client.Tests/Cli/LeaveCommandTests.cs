@@ -85,6 +85,19 @@ public sealed class LeaveCommandTests : IAsyncLifetime
         Assert.Equal([force, force, force], _asked.Select(static request => request.Force));
     }
 
+    [Theory]
+    [InlineData(MemberState.Left, "Member app-3 has already left the cluster.")]
+    [InlineData(MemberState.Dead, "Start it again, or remove it with 'swim remove app-3'.")]
+    public async Task A_member_that_is_not_running_is_described_by_its_state(MemberState state, string message)
+    {
+        _node.Answers.MoreMembers.Add(new Member { NodeId = "00000000000000cc", Name = "app-3", State = state });
+
+        var run = await CliRun.OfAsync(["leave", "app-3", "-s", Server]);
+
+        Assert.Contains(message, run.Error, StringComparison.Ordinal);
+        Assert.Empty(_asked);
+    }
+
     [Fact]
     public async Task A_host_selects_its_member()
     {

@@ -63,6 +63,9 @@ internal sealed class FakeAnswers
     /// <summary>Where the members say the nodes answer.</summary>
     public int GrpcPort { get; set; } = 7400;
 
+    /// <summary>Members that are listed after the usual two.</summary>
+    public List<Member> MoreMembers { get; } = [];
+
     public bool IsReady { get; set; } = true;
 
     public string NotReadyReason { get; set; } = "";
@@ -239,6 +242,7 @@ internal sealed class FakeCluster(FakeAnswers answers) : ClusterMethods
         var members = new GetMembersResponse { ViewFingerprint = "f00d" };
         members.Members.Add(new Member { NodeId = FakeNode.NodeId, Name = "alpha", State = MemberState.Alive, Host = "127.0.0.1", GrpcPort = answers.GrpcPort, Self = true, ProtocolOldest = 1, ProtocolNewest = 2, Tags = { ["rack"] = "r7", ["owner"] = "a=b" } });
         members.Members.Add(new Member { NodeId = "00000000000000bb", Name = "beta\u001b[31m", State = MemberState.Dead, Host = "::1", GrpcPort = 7410, Flapping = true });
+        members.Members.Add(answers.MoreMembers);
         return members;
     }
 
