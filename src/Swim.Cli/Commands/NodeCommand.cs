@@ -166,7 +166,7 @@ internal static class NodeCommand
         var knownMembers = node.Parts.Membership.Members.Members.Count;
         var reason = knownMembers > 1 && knownMembers < options.InitialMembers
             ? $"--initial-members is {options.InitialMembers}, and only {knownMembers} members are known yet."
-            : JoinAdvice.ForUntrustedSeed(options, node.Parts.Membership) ?? await HttpPortDetector.FindHintAsync(
+            : JoinAdvice.ForMismatchedSeed(options, node.Parts.Membership) ?? await HttpPortDetector.FindHintAsync(
                 [.. options.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port))], cancel)
                 .ConfigureAwait(false)
             ?? $"no address in --seeds has answered yet: {string.Join(", ", options.Seeds)}. Each must be the gRPC address of another node.";

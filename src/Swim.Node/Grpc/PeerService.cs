@@ -83,6 +83,6 @@ internal sealed class PeerService(NodeParts parts) : Peer.PeerBase
             && id == parts.ClusterId;
         if (isSameCluster && NodeId.TryParse(context.RequestHeaders.GetValue(PeerStreams.NodeHeader), out var node)) return node;
         parts.Counters.Add("peer_calls_refused");
-        throw new RpcException(new Status(StatusCode.PermissionDenied, "Only nodes of this cluster may call."));
+        throw new RpcException(new Status(StatusCode.PermissionDenied, PeerStreams.OtherClusterMessage));
     }
 }

@@ -16,7 +16,7 @@ internal static class JoinAdvice
                 + "To continue alone, restart this node without WaitForPeer (--wait-for-peer).";
         }
 
-        if (ForUntrustedSeed(options, membership) is { } advice) return advice;
+        if (ForMismatchedSeed(options, membership) is { } advice) return advice;
         var known = membership.Members.Members.Count;
         if (known < options.InitialMembers)
             return $"it knows {known} of {options.InitialMembers} initial members. Start the others, or check the seeds.";
@@ -31,10 +31,18 @@ internal static class JoinAdvice
             : $"{Unanswered} If this is the first node of a new cluster, start a second one, or set --bootstrap on this one.";
     }
 
-    /// <summary>Returns the advice for a node whose seed responds but can't be trusted. Returns null for any other node.</summary>
-    public static string? ForUntrustedSeed(NodeOptions options, MembershipLoop membership)
+    /// <summary>Returns the advice for a node whose seed has another cluster name, key or time, and null for any other node.</summary>
+    public static string? ForMismatchedSeed(NodeOptions options, MembershipLoop membership)
     {
-        if (options.Seeds.Count == 0 || membership.HasReachedPeer || membership.UntrustedPeer is not { } peer) return null;
+        if (options.Seeds.Count == 0 || membership.HasReachedPeer) return null;
+        if (membership.OtherClusterAddress is { } address)
+        {
+            return $"the node at {address} has a different cluster name than this node's '{options.Cluster}'. Give every node of the "
+                + "cluster the same name in --cluster, and note that a restore changes the name. If that node belongs to another cluster, "
+                + "correct --seeds.";
+        }
+
+        if (membership.UntrustedPeer is not { } peer) return null;
         return peer.HasOtherKey
             ? $"the node at {peer.Address} has a different cluster key. Give every node of the cluster the same key, in --keys-file or "
                 + "--keys. If that node belongs to another cluster, correct --seeds."

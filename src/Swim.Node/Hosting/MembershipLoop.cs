@@ -89,6 +89,9 @@ internal sealed class MembershipLoop : IDisposable
     /// <inheritdoc cref="NodeTls.UntrustedPeer"/>
     public UntrustedPeer? UntrustedPeer => _pushPull.UntrustedPeer;
 
+    /// <inheritdoc cref="PushPullClient.OtherClusterAddress"/>
+    public string? OtherClusterAddress => _pushPull.OtherClusterAddress;
+
     /// <summary>The resolver for the seeds' host names.</summary>
     public required SeedResolver Seeds { get; init; }
 

@@ -76,7 +76,7 @@ internal sealed class CoreCalls(IApiNode node)
             "This node has not joined the cluster: no address in --seeds answered. Check --seeds, or use another node.";
         if (node is not NodeParts parts) return Unanswered;
         var hasOtherReason = parts.Options.Discovery is not null || parts.Membership.HadLeft || parts.Membership.MustReachPeer
-            || JoinAdvice.ForUntrustedSeed(parts.Options, parts.Membership) is not null;
+            || JoinAdvice.ForMismatchedSeed(parts.Options, parts.Membership) is not null;
         return hasOtherReason ? parts.NotJoinedReason : parts.WithOwnSettingNames(Unanswered);
     }
 

@@ -25,6 +25,9 @@ internal sealed class PeerStreams(
     /// <summary>The header that holds the sender's cluster ID.</summary>
     public const string ClusterHeader = "swim-cluster-id";
 
+    /// <summary>The message with which a node rejects a call from another cluster. It is the same in every release.</summary>
+    public const string OtherClusterMessage = "Only nodes of this cluster may call.";
+
     /// <summary>The header that holds the intended recipient's node ID. Nodes before version 0.4 don't send it.</summary>
     public const string RecipientHeader = "swim-recipient-id";
 

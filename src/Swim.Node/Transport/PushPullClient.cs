@@ -22,8 +22,13 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(3);
 
+    private string? _otherClusterAddress;
+
     /// <inheritdoc cref="NodeTls.UntrustedPeer"/>
     public UntrustedPeer? UntrustedPeer => channels.Tls?.UntrustedPeer;
+
+    /// <summary>An address that rejected its latest push-pull because it has another cluster name, or null if none is known.</summary>
+    public string? OtherClusterAddress => Volatile.Read(ref _otherClusterAddress);
 
     /// <summary>
     /// Sends a push-pull, and returns the responses, which are empty if no node responded. If any nodes are <paramref name="expected"/>,
@@ -81,6 +86,7 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
 
     private async Task<ReadOnlyMemory<byte>?> CallOneAsync(string target, ReadOnlyMemory<byte> body, Metadata headers)
     {
+        var isOtherCluster = false;
         try
         {
             var request = new PeerBody { Body = UnsafeByteOperations.UnsafeWrap(body) };
@@ -90,8 +96,15 @@ internal sealed class PushPullClient(PeerChannels channels, Metadata identity, A
         }
         catch (RpcException failure)
         {
+            isOtherCluster = failure.Status is { StatusCode: StatusCode.PermissionDenied, Detail: PeerStreams.OtherClusterMessage };
             onFailed(target, failure);
             return null;
+        }
+        finally
+        {
+            // The first such address is kept while it rejects this node, so that messages about it don't change with every call.
+            var replaceable = OtherClusterAddress is { } kept && kept == target ? kept : null;
+            Interlocked.CompareExchange(ref _otherClusterAddress, isOtherCluster ? target : null, replaceable);
         }
     }
 

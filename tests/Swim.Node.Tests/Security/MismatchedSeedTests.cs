@@ -7,9 +7,9 @@ using static Swim.Node.Tests.Security.ClosedCluster;
 
 namespace Swim.Node.Tests.Security;
 
-/// <summary>A node whose seed responds, but can't be trusted, names the real cause.</summary>
+/// <summary>A node whose seed responds, but has another cluster name, key or time, names the real cause.</summary>
 [Trait("Speed", "Slow")]
-public sealed class UntrustedSeedTests
+public sealed class MismatchedSeedTests
 {
     private const string OtherKey = "has a different cluster key";
 
@@ -26,6 +26,20 @@ public sealed class UntrustedSeedTests
 
         Assert.Contains(OtherKey, (await client.StatusAsync()).NotReadyReason);
         Assert.Contains(OtherKey, (await Assert.ThrowsAsync<SwimException>(() => client.ListAsync(new()))).Message);
+        await cluster.StopNodeAsync(0);
+        await UntilAsync(() => cluster[1].Parts.NotJoinedReason.Contains("none of its seeds has answered"));
+    }
+
+    [Fact]
+    public async Task A_wrong_cluster_name_is_named_until_the_seed_is_gone()
+    {
+        await using var cluster = await StartAsync(1);
+
+        await cluster.StartNodeAsync(1, static options => options with { Cluster = "shop-1" });
+
+        var expected = $"{cluster.Address()} has a different cluster name than this node's 'shop-1'";
+        await UntilAsync(() => cluster[1].Parts.NotJoinedReason.Contains(expected));
+        Assert.DoesNotContain("--bootstrap", cluster[1].Parts.NotJoinedReason);
         await cluster.StopNodeAsync(0);
         await UntilAsync(() => cluster[1].Parts.NotJoinedReason.Contains("none of its seeds has answered"));
     }
