@@ -1,14 +1,15 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Finds the text of a search in a workflow, ignoring case. Workflows in memory and rows in history files use the same method, so that a
-/// search doesn't depend on where a workflow is stored. The class isn't thread-safe.
+/// Finds the text of a search in a workflow, ignoring case and how accents are composed. Workflows in memory and rows in history files use
+/// the same method, so that a search doesn't depend on where a workflow is stored. The class isn't thread-safe.
 /// </summary>
 internal sealed class TextMatcher
 {
@@ -25,7 +26,7 @@ internal sealed class TextMatcher
     public TextMatcher(string text)
     {
         string[] spellings = [text, CanonicalJson.ToText(text)[1..^1], Unescape(text)];
-        _spellings = [.. spellings.Select(SearchableValues.EscapeSeparator).Distinct()];
+        _spellings = [.. spellings.Select(SearchableValues.EscapeSeparator).Select(UnicodeComposer.Compose).Distinct()];
         var runs = Array.ConvertAll(_spellings, LongestAsciiRunOf);
         if (runs.Zip(_spellings).All(static pair => pair.First.Length >= Math.Min(AsciiRunMin, pair.Second.Length))) _asciiRuns = runs;
     }
@@ -34,7 +35,7 @@ internal sealed class TextMatcher
     public bool Matches(string name, string key, IReadOnlyList<string> labels, string inputSummary, string values) =>
         IsIn(name) || IsIn(key) || IsIn(inputSummary) || IsIn(values) || (labels.Count > 0 && labels.Any(IsIn));
 
-    public bool IsIn(string text) => ContainsAny(text, _spellings);
+    public bool IsIn(string text) => ContainsAny(UnicodeComposer.Compose(text), _spellings);
 
     /// <summary>
     /// Returns false if none of the UTF-8 strings in a serialized structure contains the text. That is much faster than deserializing it.
@@ -46,7 +47,9 @@ internal sealed class TextMatcher
         // Widening the bytes preserves ASCII text, and is faster than decoding data of which much isn't UTF-8.
         if (_asciiRuns is not null) return ContainsAny(_buffer.AsSpan(0, Encoding.Latin1.GetChars(serialized, _buffer)), _asciiRuns);
         Utf8.ToUtf16(serialized, _buffer, out _, out var length);
-        return ContainsAny(_buffer.AsSpan(0, length), _spellings);
+
+        // The text can't be composed here, because the bytes that follow a string may look like an accent.
+        return ContainsAny(_buffer.AsSpan(0, length), _spellings) || UnicodeComposer.MayChange(_buffer.AsSpan(0, length));
     }
 
     private static bool ContainsAny(ReadOnlySpan<char> text, string[] parts)

@@ -24,6 +24,12 @@ public sealed class TextMatcherTests
     [InlineData(@"C:\temp\new", @"c:\temp\new")]
     [InlineData(@"C:\temp\new", @"C:\\temp\\new")]
     [InlineData("a+b@café.fr", @"a\u002Bb@caf\u00E9.fr")]
+    [InlineData("Mu\u0308nchen", "M\u00DCNCHEN")]
+    [InlineData("M\u00FCnchen", "mu\u0308nchen")]
+    [InlineData("Zoe\u0308", "ZO\u00CB")]
+    [InlineData("Vie\u0302\u0323t", "vi\u1EC7t")]
+    [InlineData("\u1112\u1161\u11AB\u1100\u1173\u11AF", "\uD55C")]
+    [InlineData("caf\u00E9", @"cafe\u0301")]
     public void A_value_is_found_as_it_is_typed_or_displayed(string value, string text)
     {
         JsonNode[] inputs =
@@ -38,6 +44,9 @@ public sealed class TextMatcherTests
         Assert.True(Finds(text, null, new JsonObject { ["tenant"] = value }));
         Assert.False(Finds($"{text}?", inputs[0]));
     }
+
+    [Theory, InlineData("caf\u00E9"), InlineData("cafe\u0301")]
+    public void An_accent_counts_however_it_is_composed(string value) => Assert.False(Finds("cafe", JsonValue.Create(value)));
 
     [Theory]
     [InlineData("4711", true)]
