@@ -7,7 +7,7 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// The searchable parts of a workflow in memory. None of them ever changes, so another thread can look for a search's text in them.
+/// The searchable parts of a workflow. None of them ever changes, so another thread can look for a search's text in them.
 /// </summary>
 internal readonly record struct SearchCandidate(
     ListPlace Position, string Name, IReadOnlyList<string> Labels, string Key, ReadOnlyMemory<byte> Headers)
@@ -34,6 +34,27 @@ internal readonly record struct SearchCandidate(
             SensitivePaths = RunMasks.PathsOf(cells),
             Headers = submission.Options?.Headers ?? default,
         };
+    }
+
+    /// <summary>
+    /// Returns the key, input and headers of a top-level workflow from the sorted cells of its archive entry, or nothing if it isn't there.
+    /// </summary>
+    public static IEnumerable<SearchCandidate> InArchiveEntry(ListPlace position, IEnumerable<Cell> cells)
+    {
+        DefinitionValue? submission = null;
+        foreach (var cell in cells.Where(cell => cell.Key.Workflow == position.Id))
+        {
+            if (cell.Key.Kind == CellKind.Definition) submission ??= CellPayloads.Definition(cell);
+            if (submission?.Input is not { } input) continue;
+            if (input.ChunkCount > 0 && (cell.Key.Kind != CellKind.Chunk || cell.Key.Subkey != input.KeyOf(0))) continue;
+            var headers = submission.Options?.Headers ?? default;
+            yield return new SearchCandidate(position, "", [], RunBriefs.UserKeyOf(submission), headers)
+            {
+                Input = input.ChunkCount > 0 ? cell.Payload : input.Inline,
+                SensitivePaths = RunMasks.PathsIn(headers),
+            };
+            yield break;
+        }
     }
 
     /// <summary>Returns the <see cref="SearchableValues"/> that the workflow's summary doesn't contain.</summary>

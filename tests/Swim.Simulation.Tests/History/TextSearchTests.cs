@@ -1,6 +1,11 @@
+using System.Collections;
 using System.Text;
+using Swim.Core.Cells;
+using Swim.Core.Cells.Packs;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Sealing;
+using Swim.Core.Sealing.Rows;
 using Xunit;
 using static Swim.Simulation.Tests.History.SealingCluster;
 
@@ -28,6 +33,7 @@ public sealed class TextSearchTests
             Assert.Equal([ids[33]], Search(cluster, node, All with { Text = "900033" }, out var slices));
             Assert.True(slices > 1);
             Assert.Equal([ids[34]], Search(cluster, node, All with { Text = "JÜRGEN.34@" }, out _));
+            Assert.Equal([ids[33]], Search(cluster, node, All with { Text = "ju\u0308rgen.33@" }, out _));
             Assert.Equal(Newest(job => job % 7 == 3), Search(cluster, node, All with { Text = "Shop-3", Limit = 4 }, out _));
             Assert.Equal(Newest(job => job / 10 == 12), Search(cluster, node, All with { Text = "order/012", Limit = 3 }, out _));
         }
@@ -53,6 +59,70 @@ public sealed class TextSearchTests
         }
     }
 
+    [Fact]
+    [Trait("Speed", "Slow")]
+    public void Workflows_that_release_0_6_archived_are_searched_in_full()
+    {
+        var cluster = new SealingCluster(adjust: static world =>
+        {
+            WithSmallSteps(world);
+            world.Archiving = AtOnce with { BeginBytes = 30_000, BatchBytes = 60_000 };
+        });
+        var ids = Enumerable.Range(0, 300).Select(job => Submit(cluster, job, job % 10 == 9 ? Fails : Succeeds)).ToList();
+        var large = Submit(cluster, 300, Succeeds, filler: 50_000);
+        var marked = Submit(cluster, 301, Succeeds, filler: 50_000, sensitive: "to");
+        cluster.Run(5);
+        Assert.InRange(cluster[0].History.Workflows, 250, 302);
+        RemoveSearchableValues(cluster);
+        ids.AddRange([large, marked, .. Enumerable.Range(302, 80).Select(job => Submit(cluster, job, Succeeds))]);
+        cluster.Run(5);
+
+        Assert.Equal([ids[34]], Search(cluster, 0, All with { Text = "JÜRGEN.34@" }, out var slices));
+        Assert.True(slices > 3);
+        Assert.Equal([large], Search(cluster, 0, All with { Text = "jürgen.300@" }, out _));
+        Assert.Equal(Newest(job => job % 7 == 0), Search(cluster, 0, All with { Text = "tenant: shop-0", Limit = 4 }, out _));
+        Assert.Equal(Newest(job => job != 301), Search(cluster, 0, All with { Text = "@example.com" }, out _));
+        var failed = All with { Text = "shop-3", States = 1 << (int)WorkflowState.Failed };
+        Assert.Equal(Newest(job => job % 7 == 3 && job % 10 == 9 && job < 300), Search(cluster, 0, failed, out _));
+
+        IEnumerable<WorkflowId> Newest(Func<int, bool> matches) => ids.Where((_, job) => matches(job)).Reverse();
+    }
+
+    [Fact]
+    public void A_search_is_incomplete_if_it_needs_an_archive_entry_that_is_damaged()
+    {
+        var cluster = new SealingCluster();
+        Submit(cluster, 1, Succeeds);
+        cluster.Run(5);
+        RemoveSearchableValues(cluster);
+        cluster.DamagePacks();
+
+        Assert.False(Assert.IsType<Listed>(cluster.Ask(All with { Text = "shop-1" })).Missing.IsEmpty);
+    }
+
+    // Rewrites the history files as release 0.6 wrote them.
+    private static void RemoveSearchableValues(SealingCluster cluster)
+    {
+        cluster.Nodes[0].Crash(losesPower: false);
+        var disk = new HistoryDisk(cluster.Nodes[0].Disk, 0);
+        foreach (var file in disk.ReadTables().ToList())
+        {
+            var (content, all) = (new HistoryFileContent(), new FileSnapshot(file, new BitArray(file.Table!.EntryCount, true)));
+            var rows = Enum.GetValues<SectionKind>().SelectMany(kind => new RowReader(disk, all, kind).ReadRows(BucketSet.All()));
+            foreach (var row in rows.OrderBy(static row => row.EntryOrdinal))
+            {
+                var older = row with { Details = CellPayloads.Write((row.ReadDetails() with { Values = null }).Write) };
+                content.Add(disk.ReadEntry(new ArchiveAddress(row.Bucket, file, row.EntryOrdinal))!.Cells, [older]);
+            }
+
+            disk.Disk.Delete(file.Name);
+            Assert.NotNull(new WriteFileJob(file.Number, content).Run(disk).Result);
+        }
+
+        cluster.Nodes[0].Start();
+        cluster.Run(3);
+    }
+
     private static void WithSmallSteps(SimWorld world)
     {
         var usual = world.Settings;
@@ -60,15 +130,18 @@ public sealed class TextSearchTests
     }
 
     // The long first argument keeps the email address out of the summary that lists show.
-    private static WorkflowId Submit(SealingCluster cluster, int job, string document)
+    private static WorkflowId Submit(SealingCluster cluster, int job, string document, int filler = 300, string sensitive = "")
     {
         var (key, definition) = ($"order/{job:D4}", Submission("", document).Definition);
         var input = Encoding.UTF8.GetBytes(
-            $$$"""{"id":{{{900_000 + job}}},"mail":{"body":"{{{new string('x', 300)}}}","to":"jürgen.{{{job}}}@example.com"}}""");
+            $$$"""{"id":{{{900_000 + job}}},"mail":{"body":"{{{new string('x', filler)}}}","to":"jürgen.{{{job}}}@example.com"}}""");
         var id = WorkflowId.FromKey("default", key, definition.Span, input);
         Assert.IsType<Submitted>(cluster.Ask(new SubmitCommand(id, "default", key, definition, input, AckLevel.K)
         {
-            Options = new SubmissionOptions { Headers = Encoding.UTF8.GetBytes($$"""{"tenant":"shop-{{job % 7}}"}""") },
+            Options = new SubmissionOptions
+            {
+                Headers = Encoding.UTF8.GetBytes($$"""{"swim-sensitive":"{{sensitive}}","tenant":"shop-{{job % 7}}"}"""),
+            },
         }));
         return id;
     }

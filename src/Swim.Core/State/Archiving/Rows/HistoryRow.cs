@@ -107,7 +107,7 @@ internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks,
             static (ref from, row) => row with { DelayMs = from.ReadInt64() })
         .Then(
             0,
-            static row => row.Values.Length > 0,
+            static row => row.Values is not null,
             static (ref to, row) => to.Write(row.Values),
             static (ref from, row) => row with { Values = from.ReadText() });
 
@@ -126,8 +126,8 @@ internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks,
     /// <summary>How long the job was delayed.</summary>
     public long DelayMs { get; init; }
 
-    /// <summary>The <see cref="SearchableValues"/>. Rows that release 0.6 or an earlier one wrote don't have them.</summary>
-    public string Values { get; init; } = "";
+    /// <summary>The <see cref="SearchableValues"/>. The value is null if release 0.6 or an earlier one wrote the row.</summary>
+    public string? Values { get; init; }
 
     public static RowDetails Read(ref MessagePackReader reader) => Form.Read(ref reader);
 

@@ -26,6 +26,16 @@ internal sealed class RowReader(HistoryDisk disk, FileSnapshot snapshot, Section
     /// </summary>
     public IReadOnlyList<RunKind> Kinds => field ??= ReadKinds();
 
+    /// <summary>
+    /// Returns true if the rows have <see cref="RowDetails.Values"/>. One release writes a whole file, so the first row stands for all.
+    /// </summary>
+    public bool HasSearchableValues()
+    {
+        var rows = new List<HistoryRow>();
+        RowCodec.ReadBlock(disk.ReadBlock(File, Section.FirstBlock + 2), Kinds, rows);
+        return rows[0].ReadDetails().Values is not null;
+    }
+
     /// <summary>Returns false if certainly no row has all of these labels.</summary>
     public bool MayHaveLabels(IReadOnlyList<string> labels)
     {

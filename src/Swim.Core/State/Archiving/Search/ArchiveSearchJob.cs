@@ -26,6 +26,9 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
     /// <summary>The last position to search, or null to search to the end of the list.</summary>
     public ListPlace? End { get; init; }
 
+    /// <summary>The workflows whose archive entries contain the text, although their rows may not.</summary>
+    public IReadOnlySet<ListPlace> EntryMatches { get; init; } = new HashSet<ListPlace>();
+
     // The page starts at the end of the previous page, or at the end of the requested time range if that is older.
     private HlcTimestamp Newest => List.Search?.UntilUnixMs is > 0 and long untilMs && untilMs <= List.After.Created.PhysicalMs
         ? HlcTimestamp.From(untilMs, 0)
@@ -76,9 +79,32 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
         return new ArchiveSearchResult([.. matches.Values], damagedFiles);
     }
 
-    protected override ArchiveSearchResult Execute(HistoryDisk disk) => Search(disk);
+    /// <summary>
+    /// Returns the first rows of a section that pass the list's other filters, but that can't show whether their workflows have the text.
+    /// </summary>
+    public List<HistoryRow> RowsWithoutValues(RowReader reader, int countMax, ISet<HistoryFile> damagedFiles)
+    {
+        try
+        {
+            if (IsPastEnd(new ListPlace(reader.Section.NewestByBlock[0], default)) || !MayMatch(reader) || reader.HasSearchableValues())
+                return [];
 
-    private IEnumerable<RowReader> ReadersOf(HistoryDisk disk)
+            // The input and headers of a child workflow aren't searched.
+            return
+            [
+                .. reader.ReadRows(ServedBuckets, Newest, first => IsPastEnd(new ListPlace(first, default)), null)
+                    .TakeWhile(row => !IsPastEnd(row.ListPosition))
+                    .Where(row => !row.Kind.IsChild && MatchesOutline(row) && MatchesDetails(row, row.ReadDetails())).Take(countMax),
+            ];
+        }
+        catch (UnreadableHistoryException)
+        {
+            damagedFiles.Add(reader.File);
+            return [];
+        }
+    }
+
+    public IEnumerable<RowReader> ReadersOf(HistoryDisk disk)
     {
         var (sections, newest) = (SectionsFor(List), Newest);
         return Files.Where(file => file.File.Table!.Buckets.Overlaps(ServedBuckets))
@@ -87,14 +113,20 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
                 !reader.IsEmpty && reader.Section.Oldest <= newest && reader.Section.LastFinishedMs >= List.Finished.SinceUnixMs);
     }
 
+    protected override ArchiveSearchResult Execute(HistoryDisk disk) => Search(disk);
+
+    private bool MayMatch(RowReader reader) =>
+        reader.Kinds.Any(kind => List.Matches(kind)) && reader.MayHaveLabels(List.Search?.Labels ?? []);
+
     private bool TrySearch(RowReader reader, SortedList<ListPlace, WorkflowSummary> matches)
     {
         try
         {
-            if (!reader.Kinds.Any(kind => List.Matches(kind)) || !reader.MayHaveLabels(List.Search?.Labels ?? [])) return true;
+            if (!MayMatch(reader)) return true;
 
             // A block contains all searchable text except the names.
-            var canSkipBlocks = Text is not null && !reader.Kinds.Any(kind => List.Matches(kind) && Text.IsIn(kind.Name));
+            var canSkipBlocks = Text is not null && EntryMatches.Count == 0
+                && !reader.Kinds.Any(kind => List.Matches(kind) && Text.IsIn(kind.Name));
             var rows = reader.ReadRows(
                 ServedBuckets, Newest, first => IsPastPage(new ListPlace(first, default), matches),
                 canSkipBlocks ? block => Text!.MayBeIn(block) : null);
@@ -107,22 +139,21 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
         }
     }
 
-    // Returns true if a position is older than the requested time range, or comes after the end of the job or of a page that is full.
+    // Returns true if a position is older than the requested time range, or comes after the end of the job.
+    private bool IsPastEnd(ListPlace position) => position.Created.PhysicalMs < List.Search?.SinceUnixMs || position > End;
+
     private bool IsPastPage(ListPlace position, SortedList<ListPlace, WorkflowSummary> matches) =>
-        position.Created.PhysicalMs < List.Search?.SinceUnixMs || position > End
-            || (matches.Count > List.Limit && position > matches.GetKeyAtIndex(List.Limit));
+        IsPastEnd(position) || (matches.Count > List.Limit && position > matches.GetKeyAtIndex(List.Limit));
 
     private void AddIfMatch(in HistoryRow row, SortedList<ListPlace, WorkflowSummary> matches)
     {
-        if (row.ListPosition <= List.After || !List.Matches(row.Kind) || !List.Matches(row.ListPosition)
-            || !List.Finished.Matches(row.FinishedMs))
-            return;
-        if (Text is not null && !Text.IsIn(row.Kind.Name) && !Text.MayBeIn(row.Details.Span)) return;
+        if (!MatchesOutline(row)) return;
+        var text = EntryMatches.Contains(row.ListPosition) ? null : Text;
+        if (text is not null && !text.IsIn(row.Kind.Name) && !text.MayBeIn(row.Details.Span)) return;
         var (details, concerns) = (row.ReadDetails(), ConcernFinder.OfState(row.Kind.State));
-        if (!MatchesDetails(details, concerns) || !List.MatchesKey(row.ListPosition.Id, details.Brief?.Key ?? "")) return;
-        if (Text?.Matches(row.Kind.Name, details.Brief?.Key ?? "", details.Facts?.Labels ?? [], details.Brief?.Input ?? "", details.Values)
-            == false)
-            return;
+        if (!MatchesDetails(row, details)) return;
+        var (key, labels) = (details.Brief?.Key ?? "", details.Facts?.Labels ?? []);
+        if (text?.Matches(row.Kind.Name, key, labels, details.Brief?.Input ?? "", details.Values ?? "") == false) return;
 
         // The workflow has finished, so all of its generated helper tasks have finished too.
         var added = new AddedTaskCount(details.AddedTaskCount, details.AddedTaskCount);
@@ -133,14 +164,19 @@ internal sealed record ArchiveSearchJob(ListCommand List, BucketSet ServedBucket
             // A negative `MergedSinceUnixMs` means that the list doesn't ask about work that was duplicated during a partition.
             Merges = List.MergedSinceUnixMs >= 0 ? details.Merges : null,
             Details = List.WithDetails ? new RunDetails(concerns, details.Failure, [], 0, details.HasUndos) { Added = added } : null,
-            Brief = List.WithDetails ? details.Brief : RunBrief.Of(RunActivity.None, 0, details.Brief?.Key ?? "", ""),
+            Brief = List.WithDetails ? details.Brief : RunBrief.Of(RunActivity.None, 0, key, ""),
         };
         if (matches.Count > List.Limit + 1) matches.RemoveAt(List.Limit + 1);
     }
 
-    private bool MatchesDetails(RowDetails details, Concerns concerns) =>
-        (List.MergedSinceUnixMs < 0 || details.Merges?.LatestUnixMs >= List.MergedSinceUnixMs)
-        && (List.Focus is not { } focus || (focus.Matches(details.Failure) && (concerns & focus.Concerns) == focus.Concerns))
+    private bool MatchesOutline(in HistoryRow row) =>
+        row.ListPosition > List.After && List.Matches(row.Kind) && List.Matches(row.ListPosition) && List.Finished.Matches(row.FinishedMs);
+
+    private bool MatchesDetails(in HistoryRow row, RowDetails details) =>
+        List.MatchesKey(row.ListPosition.Id, details.Brief?.Key ?? "")
+        && (List.MergedSinceUnixMs < 0 || details.Merges?.LatestUnixMs >= List.MergedSinceUnixMs)
+        && (List.Focus is not { } focus
+            || (focus.Matches(details.Failure) && (ConcernFinder.OfState(row.Kind.State) & focus.Concerns) == focus.Concerns))
         && (List.Search is not { } search || (search.Matches(details.Facts)
             && (search.Error.Length == 0 || details.Errors.Any(error => search.MatchesError(error.Code, error.Message)))));
 }

@@ -12,6 +12,9 @@ internal sealed record TextSearchJob(
     ArchiveSearchJob Archive, IReadOnlyList<SearchCandidate> Candidates, ListPlace? MemoryEnd, int BlocksMax)
     : HistoryJob<TextSearchResult>
 {
+    // Reading archive entries is much slower than reading rows, so a request reads only this many for each block that it may read.
+    private const int EntriesPerBlock = 16;
+
     public override HistoryLane Lane => HistoryLane.Searches;
 
     protected override TextSearchResult Execute(HistoryDisk disk)
@@ -27,7 +30,10 @@ internal sealed record TextSearchJob(
             if (matches.Count > Archive.List.Limit) end = Candidates[index].Position;
         }
 
-        return new TextSearchResult(matches, (Archive with { Text = text, End = end }).Search(disk), end);
+        var entries = EntrySearch.Run(disk, Archive with { Text = text, End = end }, BlocksMax * EntriesPerBlock);
+        var archived = (Archive with { Text = text, End = entries.End, EntryMatches = entries.Matches }).Search(disk);
+        archived = archived with { DamagedFiles = [.. archived.DamagedFiles.Union(entries.DamagedFiles)] };
+        return new TextSearchResult(matches.FindAll(index => !(Candidates[index].Position > entries.End)), archived, entries.End);
     }
 }
 

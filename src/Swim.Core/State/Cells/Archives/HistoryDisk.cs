@@ -81,10 +81,7 @@ public sealed class HistoryDisk(IDisk disk, long cacheBytes)
         where T : class
     {
         if (address.File.Table is not { } table || address.Ordinal >= table.EntryCount) return null;
-
-        // Find the block that contains the entry, and the number of entries that precede it in that block.
-        var searchResult = Array.BinarySearch(table.FirstOrdinals, address.Ordinal);
-        var blockIndex = searchResult >= 0 ? searchResult : ~searchResult - 1;
+        var blockIndex = table.BlockOf(address.Ordinal);
         var entriesBefore = address.Ordinal - table.FirstOrdinals[blockIndex];
         if (_cache.TryGetValue((address.File, blockIndex), out var cached)) return FromBlock(cached);
         try

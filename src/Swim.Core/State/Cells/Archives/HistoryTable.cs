@@ -33,6 +33,9 @@ internal sealed record HistoryTable(
             [.. reader.ReadList(static (ref from) => from.ReadIndex())], reader.ReadBuckets(), reader.ReadList(RowSection.Read));
     }
 
+    /// <summary>Returns the index of the block that contains an archive entry.</summary>
+    public int BlockOf(int ordinal) => Array.BinarySearch(FirstOrdinals, ordinal) is var index && index >= 0 ? index : ~index - 1;
+
     public void Write(ref MessagePackWriter writer)
     {
         writer.WriteArrayHeader(Fields);
