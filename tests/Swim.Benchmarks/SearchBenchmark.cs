@@ -108,7 +108,7 @@ internal sealed class SearchBenchmark(SwimClient client, HttpClient http, int jo
     // If the first response shows a search in progress, a browser gets the result from the page's live updates.
     private async Task OpenDashboardAsync(string text)
     {
-        var (query, row) = ($"?q={text}&since=1d", EmailOf(Wanted));
+        var (query, row) = ($"?search={text}&since=1d", EmailOf(Wanted));
         if ((await http.GetStringAsync(query)).Contains(row, StringComparison.Ordinal)) return;
         using var request = new HttpRequestMessage(HttpMethod.Get, query) { Headers = { Accept = { new("text/event-stream") } } };
         using var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);

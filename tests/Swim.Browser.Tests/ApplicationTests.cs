@@ -102,7 +102,7 @@ public sealed class ApplicationTests(Chromium chromium)
         await using var tab = await chromium.OpenAsync(app.Web.Urls.Single() + Outside);
 
         var own = $"?run={run.WorkflowId}";
-        var search = $"?q={Uri.EscapeDataString(Markup)}&do=retry";
+        var search = $"?q={Uri.EscapeDataString(Markup)}&search={Uri.EscapeDataString(Markup)}&do=retry";
         foreach (var screen in new[] { "", search, own, $"{own}&task=say", $"{own}&tab=history", $"{own}&tab=input" })
         {
             var answer = await tab.GoAsync(screen);

@@ -69,6 +69,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
         [
             ("q=NAIL", ["thumbnails"]),
             ("q=receipt-7", ["send-receipt"]),
+            ("search=CEIPT-7", ["send-receipt"]),
             ("label=order%3D4711", ["checkout"]),
             ("error=has+answered+503", ["checkout"]),
             ("state=FAILED&since=1h", ["checkout", "thumbnails"]),

@@ -30,6 +30,7 @@ internal sealed class LivePages
     // Relaxed escaping is safe, because the browser parses the event's data as JSON and not as markup.
     private static readonly JsonSerializerOptions Json = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
+    private readonly OpenSearches _searches = new(StreamsMax);
     private int _streamCount;
 
     public async Task FollowAsync(HttpContext http, Visitor visitor, PageAddress address)
@@ -55,7 +56,7 @@ internal sealed class LivePages
         StatusCodes.Status429TooManyRequests,
         new V1.Error { Code = "BUSY", Message = $"{StreamsMax} pages are open here.", Retryable = true, RetryAfterMs = RetryAfterMs });
 
-    private static async Task StreamAsync(HttpContext http, EventStream stream, Visitor visitor, PageAddress address)
+    private async Task StreamAsync(HttpContext http, EventStream stream, Visitor visitor, PageAddress address)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, visitor.Stopping);
         var events = Channel.CreateBounded<ServerEvent>(1);
@@ -71,10 +72,11 @@ internal sealed class LivePages
         }
     }
 
-    private static async Task RenderLoopAsync(
+    private async Task RenderLoopAsync(
         HttpRequest request, Visitor visitor, PageAddress address, ChannelWriter<ServerEvent> events, CancellationToken stop)
     {
-        var (openedAt, lastHtml, search, isSearching) = (Stopwatch.GetTimestamp(), "", new SearchProgress(), false);
+        var (openedAt, lastHtml, isSearching) = (Stopwatch.GetTimestamp(), "", false);
+        var (eventId, search) = _searches.Resume(request.Headers["Last-Event-ID"].ToString(), address);
         try
         {
             while (Stopwatch.GetElapsedTime(openedAt) < StreamLifetime || isSearching)
@@ -87,7 +89,7 @@ internal sealed class LivePages
                 var delay = Stopwatch.GetElapsedTime(renderStartedAt) * (html == lastHtml ? UnchangedDelayFactor : DelayFactor);
                 stop.ThrowIfCancellationRequested();
                 if (html != lastHtml)
-                    await events.WriteAsync(new("page", "", JsonSerializer.Serialize(html, Json)), stop).ConfigureAwait(false);
+                    await events.WriteAsync(new("page", eventId, JsonSerializer.Serialize(html, Json)), stop).ConfigureAwait(false);
                 lastHtml = html;
 
                 // A search that the user is waiting for advances only during a render.

@@ -57,6 +57,6 @@ internal sealed class PageAddress(ImmutableSortedDictionary<string, string> fiel
     private PageAddress WithInput(string name, StringValues values)
     {
         var text = name == "selected" ? values.ToString() : values[^1] ?? "";
-        return With(name, name == "q" ? text : IsNameField(name) ? TypedName.Parse(text) : text.Trim());
+        return With(name, name is "q" or "search" ? text : IsNameField(name) ? TypedName.Parse(text) : text.Trim());
     }
 }

@@ -21,6 +21,7 @@ public sealed class LongSearchTests : IAsyncLifetime, IDisposable
     private FakeNode _node = null!;
     private Task _dashboard = Task.CompletedTask;
     private volatile bool _mayFinish = true;
+    private string? _lastEventId;
 
     private string Server => _node.Address.ToString();
 
@@ -72,7 +73,7 @@ public sealed class LongSearchTests : IAsyncLifetime, IDisposable
     [Trait("Speed", "Slow")]
     public async Task The_dashboard_of_an_older_node_says_that_it_searched_only_names()
     {
-        var page = await _http.GetStringAsync($"{await ServeDashboardAsync()}?q=hell");
+        var page = await _http.GetStringAsync($"{await ServeDashboardAsync()}?search=hell");
 
         Assert.Contains("Only IDs, whole keys and names were searched.", page);
         Assert.Contains($"run-{FakeNode.WorkflowId}", page);
@@ -83,7 +84,7 @@ public sealed class LongSearchTests : IAsyncLifetime, IDisposable
     public async Task The_dashboard_shows_the_progress_and_then_the_result()
     {
         (_node.Answers.List, _mayFinish) = (Search, false);
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"{await ServeDashboardAsync()}?q=acme");
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"{await ServeDashboardAsync()}?search=acme");
         request.Headers.Accept.Add(new("text/event-stream"));
         using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         using var events = new StreamReader(await response.Content.ReadAsStreamAsync());
@@ -93,9 +94,36 @@ public sealed class LongSearchTests : IAsyncLifetime, IDisposable
         var finished = await NextPageAsync(events, $"run-{Second}");
 
         Assert.Contains($"run-{First}", searching);
-        Assert.Contains($"?found={First}&amp;q=acme&amp;stopped={ReachedMs}", searching);
+        Assert.Contains($"?found={First}&amp;search=acme&amp;stopped={ReachedMs}", searching);
         Assert.Contains($"run-{First}", finished);
         Assert.DoesNotContain("Searching", finished);
+    }
+
+    [Fact]
+    [Trait("Speed", "Long")]
+    public async Task A_page_that_reconnects_keeps_its_result()
+    {
+        _node.Answers.List = Search;
+        var address = $"{await ServeDashboardAsync()}?search=acme";
+        await ReadUntilAsync(Second);
+        _mayFinish = false;
+
+        var resumed = await ReadUntilAsync(First);
+        _lastEventId = "unknown";
+
+        Assert.Contains($"run-{Second}", resumed);
+        Assert.DoesNotContain("Searching", resumed);
+        Assert.Contains("Searching", await ReadUntilAsync(First));
+
+        async Task<string> ReadUntilAsync(string id)
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Get, address);
+            request.Headers.Accept.Add(new("text/event-stream"));
+            if (_lastEventId is not null) request.Headers.Add("Last-Event-ID", _lastEventId);
+            using var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+            using var events = new StreamReader(await response.Content.ReadAsStreamAsync());
+            return await NextPageAsync(events, $"run-{id}");
+        }
     }
 
     [Fact]
@@ -104,7 +132,7 @@ public sealed class LongSearchTests : IAsyncLifetime, IDisposable
     {
         _node.Answers.List = static _ => new() { FilteredBySearch = true, NextPageToken = "more", SearchedToUnixMs = ReachedMs };
 
-        var page = await _http.GetStringAsync($"{await ServeDashboardAsync()}?q=acme");
+        var page = await _http.GetStringAsync($"{await ServeDashboardAsync()}?search=acme");
 
         Assert.Contains("Searching: 0 runs found", page);
         Assert.DoesNotContain("No matching runs", page);
@@ -132,9 +160,10 @@ public sealed class LongSearchTests : IAsyncLifetime, IDisposable
 
     private async Task<string> NextPageAsync(StreamReader events, string text)
     {
-        const string Data = "data: ";
+        const string Id = "id: ", Data = "data: ";
         while (await events.ReadLineAsync(_end.Token) is { } line)
         {
+            if (line.StartsWith(Id, StringComparison.Ordinal)) _lastEventId = line[Id.Length..];
             if (line.StartsWith(Data, StringComparison.Ordinal) && line.Contains(text, StringComparison.Ordinal))
                 return JsonSerializer.Deserialize<string>(line[Data.Length..])!;
         }

@@ -54,6 +54,7 @@ public sealed class NamePropertyTests(NodeFixture node) : IClassFixture<NodeFixt
 
         AssertOnlyFirst(ids, await node.GetAsync(LinkIn(await node.GetAsync($"?namespace={space}"), ("key", key))));
         AssertOnlyFirst(ids, await node.GetAsync($"?namespace={space}&q={Escape(key)}"));
+        AssertOnlyFirst(ids, await node.GetAsync($"?namespace={space}&search={Escape(key)}"));
         AssertOnlyFirst(ids, await node.GetAsync($"/v1/find?namespace={space}&key={Escape(key)}"));
         AssertOnlyFirst(ids, await node.CliAsync(["get", "--namespace", space, $"--key={key}"]));
         AssertOnlyFirst(ids, await node.CliAsync(["bulk", "cancel", "--namespace", space, $"--key={key}"]));
@@ -198,7 +199,7 @@ public sealed class NamePropertyTests(NodeFixture node) : IClassFixture<NodeFixt
             IfKeyExists = IfKeyExists.Replace,
             Labels = { ["tag"] = one },
         });
-        string[] filters = ["q=+order-7+", "key=+order-7+", "label=+tag=order-7+"];
+        string[] filters = ["q=+order-7+", "search=+order-7+", "key=+order-7+", "label=+tag=order-7+"];
         foreach (var filter in filters) AssertOnlyFirst(ids, await node.GetAsync($"?namespace=+{space}+&{filter}"));
 
         var run = (await Client.SubmitAsync(new() { Namespace = space, Document = Waiting, IdempotencyKey = "once" })).WorkflowId;

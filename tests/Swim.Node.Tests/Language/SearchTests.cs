@@ -24,6 +24,7 @@ public sealed partial class SearchTests(TwoNodes nodes) : IDisposable
     [InlineData("  880417 ")]
     [InlineData("orderId: 880417")]
     [InlineData("ZOË+shop@Example.com")]
+    [InlineData("zoe\u0308+shop")]
     [InlineData("Invoice-2027-")]
     [InlineData("tenant: Acme")]
     public async Task Every_interface_finds_the_same_runs(string text)
@@ -40,8 +41,8 @@ public sealed partial class SearchTests(TwoNodes nodes) : IDisposable
         Assert.Equal(expected, json.Workflows.Select(static run => run.WorkflowId).Order());
         Assert.Equal((true, 0, ""), (json.FilteredBySearch, json.SearchedToUnixMs, json.NextPageToken));
         Assert.Equal(expected, IdsIn(await SwimAsync("list", "--search", text)).Order());
-        Assert.Equal(expected, IdsIn(await PageAsync($"q={query}")).Order());
-        Assert.Equal([open], TargetsIn(await PageAsync($"q={query}&do=cancel")));
+        Assert.Equal(expected, IdsIn(await PageAsync($"search={query}")).Order());
+        Assert.Equal([open], TargetsIn(await PageAsync($"search={query}&do=cancel")));
 
         var cancelled = await SwimAsync("bulk", "cancel", "--search", text, "--yes");
         Assert.Equal([open], IdsIn(cancelled));
@@ -54,12 +55,33 @@ public sealed partial class SearchTests(TwoNodes nodes) : IDisposable
         var exact = await SubmitAsync(Waiting, "1", "order-12");
         var longer = await SubmitAsync(Waiting, "1", "order-123");
 
-        var page = await PageAsync("q=order-12");
+        var page = await PageAsync("search=order-12");
 
         Assert.Equal([exact], IdsIn(page));
         Assert.Contains("match=text", page);
-        Assert.Equal([exact], TargetsIn(await PageAsync("q=order-12&do=cancel")));
-        Assert.Equal(new[] { exact, longer }.Order(), IdsIn(await PageAsync("q=order-12&match=text")).Order());
+        Assert.Equal([exact], TargetsIn(await PageAsync("search=order-12&do=cancel")));
+        Assert.Equal(new[] { exact, longer }.Order(), IdsIn(await PageAsync("search=order-12&match=text")).Order());
+    }
+
+    [Fact]
+    public async Task A_saved_link_still_matches_only_a_name_a_whole_key_or_an_ID()
+    {
+        var named = await SubmitAsync(Waiting, "1", "order-1", "acme");
+        var sibling = await SubmitAsync(Waiting, "1", "order-2");
+        var other = await SubmitAsync("{ name: bill, tasks: [{ id: a, wait_for: { event: go } }] }", "\"ship\"", "shipped-1", "acme");
+
+        var page = await PageAsync("q=SHIP");
+
+        Assert.Equal(new[] { named, sibling }.Order(), IdsIn(page).Order());
+        Assert.Equal(new[] { named, sibling }.Order(), TargetsIn(await PageAsync("q=SHIP&do=cancel")).Order());
+        Assert.Equal([named], IdsIn(await PageAsync("q=order-1")));
+        Assert.Equal([other], IdsIn(await PageAsync($"q={other[..8]}")));
+        Assert.Empty(IdsIn(await PageAsync("q=order-")));
+
+        // The search box narrows such a link, and never replaces it.
+        Assert.Matches("""<input type="hidden"[^>]* name="q" value="SHIP""", page);
+        Assert.Equal([named], IdsIn(await PageAsync("q=SHIP&search=acme")));
+        Assert.Empty(TargetsIn(await PageAsync($"q={other[..8]}&search={named[..8]}&do=cancel")));
     }
 
     [Fact]
@@ -67,7 +89,7 @@ public sealed partial class SearchTests(TwoNodes nodes) : IDisposable
     {
         await SubmitAsync(Waiting, "\"acme\"", "a");
         var found = await SubmitAsync(Waiting, "\"acme\"", "b");
-        var query = $"q=acme&stopped=1700000000000&found={found}";
+        var query = $"search=acme&stopped=1700000000000&found={found}";
 
         var page = await PageAsync(query);
 

@@ -8,10 +8,14 @@ namespace Swim.Node.Web.Screens;
 
 /// <summary>
 /// Converts the filter and search text in a dashboard URL to a list request, and reads pages of the matching runs. The search text is tried
-/// as a job key, then as an ID prefix, and finally as part of the arguments, headers, key, labels or name.
+/// as a job key, then as an ID prefix, and finally as part of the arguments, headers, key, labels or name. The parameter <c>q</c> is
+/// tried in the same order, but finally matches only names, because saved links select runs for bulk actions with it.
 /// </summary>
 internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
 {
+    /// <summary>The query parameter that holds the text of the search box.</summary>
+    public const string TextField = "search";
+
     // An ID prefix must have as many digits as the dashboard shows. Among many runs, almost any year or short word would match some ID.
     private const int IdDigitsMin = 8, IdDigits = 32;
     private const int PageSize = 30;
@@ -19,7 +23,7 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
     private SearchScope _scope;
 
     /// <summary>The query parameters that filter the list.</summary>
-    public static readonly string[] Fields = ["q", "state", "needs", "key", "label", "error", "tool", "code", "since", "until"];
+    public static readonly string[] Fields = [TextField, "q", "state", "needs", "key", "label", "error", "tool", "code", "since", "until"];
 
     /// <summary>
     /// The activities in the order in which a job goes through them. The <c>state</c> parameter also accepts their names.
@@ -100,27 +104,40 @@ internal sealed class RunSearch(Visit visit, ListWorkflowsRequest request)
     // Adds the search text to the request. Returns the first page of a text search if that had to be read.
     private async Task<ListWorkflowsResponse?> InterpretTextAsync(SearchProgress? progress)
     {
-        (_scope, var text, var firstPage) = await ClassifyAsync(visit.Address["q"], progress).ConfigureAwait(false);
-        if (_scope == SearchScope.Text) request.Search = text;
-        else if (_scope == SearchScope.Key) request.Key = text;
-        else if (_scope == SearchScope.Id) request.IdPrefix = text;
-        else request.NamePart = text;
+        var lookup = await ClassifyAsync(visit.Address["q"], isSearch: false, null).ConfigureAwait(false);
+        AddToRequest(lookup.Scope, lookup.Text);
+
+        // With `q`, the search text isn't tried as a key or an ID, because it would replace that filter instead of narrowing it.
+        var (text, match) = (visit.Address[TextField], lookup.Scope == SearchScope.None ? visit.Address["match"] : "text");
+        (_scope, text, var firstPage) = match switch
+        {
+            _ when StoppedAtMs(visit.Address) is not null => (SearchScope.Stopped, "", null),
+            "text" when TypedName.Parse(text) is [_, ..] typed => (SearchScope.Text, typed, null),
+            "name" when text.Length > 0 => (SearchScope.Names, text, null),
+            "text" => (SearchScope.None, "", null),
+            _ => await ClassifyAsync(text, isSearch: true, progress).ConfigureAwait(false),
+        };
+        AddToRequest(_scope, text);
         return firstPage;
     }
 
-    private async Task<(SearchScope Scope, string Text, ListWorkflowsResponse? FirstPage)> ClassifyAsync(
-        string text, SearchProgress? progress)
+    private void AddToRequest(SearchScope scope, string text)
     {
-        if (StoppedAtMs(visit.Address) is not null) return (SearchScope.Stopped, "", null);
-        if (visit.Address["match"] == "text" && TypedName.Parse(text) is [_, ..] typed) return (SearchScope.Text, typed, null);
-        if (visit.Address["match"] == "name" && text.Length > 0) return (SearchScope.Names, text, null);
+        if (scope == SearchScope.Text) request.Search = text;
+        else if (scope == SearchScope.Key) request.Key = text;
+        else if (scope == SearchScope.Id) request.IdPrefix = text;
+        else if (text.Length > 0) request.NamePart = text;
+    }
 
+    private async Task<(SearchScope Scope, string Text, ListWorkflowsResponse? FirstPage)> ClassifyAsync(
+        string text, bool isSearch, SearchProgress? progress)
+    {
         // Spaces around pasted text are ignored, unless a key has exactly those spaces.
         if (TypedName.Parse(text) is var name && name != text && !await IsKeyAsync(visit, text).ConfigureAwait(false)) text = name;
         if (text.Length == 0) return (SearchScope.None, "", null);
         var id = await FindIdAsync(visit, text).ConfigureAwait(false);
         var mayBeKey = id != text && (request.Key.Length == 0 || request.Key == text);
-        var isText = id is null && text == text.Trim();
+        var isText = isSearch && id is null && text == text.Trim();
         if (isText && await TrySearchAsync(text, progress, HasKey).ConfigureAwait(false) is { } page)
             return HasKey(page) || await HasKeyBeyondAsync(page).ConfigureAwait(false)
                 ? (SearchScope.Key, text, null)
