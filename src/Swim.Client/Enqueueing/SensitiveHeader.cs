@@ -1,5 +1,7 @@
 using Grpc.Core;
+using Swim.Client.Jobs;
 using Swim.Client.Syntax;
+using Swim.V1;
 
 namespace Swim.Client.Enqueueing;
 
@@ -8,6 +10,12 @@ internal static class SensitiveHeader
 {
     public static string PathsIn(IReadOnlyDictionary<string, string>? headers) =>
         headers?.GetValueOrDefault(SensitivePaths.Header) ?? "";
+
+    /// <summary>
+    /// Returns true if the task is a step of a run that has sensitive values. Any of the step's arguments can then be a copy of one, and
+    /// the worker can't tell which.
+    /// </summary>
+    public static bool MayHaveCopies(Assignment task) => task.TaskId != JobDocument.TaskId && PathsIn(task.Headers).Length > 0;
 
     /// <summary>Returns the headers with these paths added to any that they already list.</summary>
     public static IReadOnlyDictionary<string, string>? Add(IReadOnlyDictionary<string, string>? headers, string paths) => paths.Length == 0

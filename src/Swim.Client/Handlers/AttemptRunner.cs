@@ -100,7 +100,10 @@ internal sealed class AttemptRunner(
     {
         var declared = handlers.Find(task.Tool)?.Marks.PathsIn(handlers.Json) ?? "";
         var paths = SensitivePaths.Union(declared, SensitiveHeader.PathsIn(task.Headers));
-        return paths.Length == 0 ? null : SensitiveMask.Of(paths, Encoding.UTF8.GetBytes(task.ArgumentsJson));
+        if (paths.Length == 0) return null;
+        var arguments = Encoding.UTF8.GetBytes(task.ArgumentsJson);
+        var marked = SensitiveMask.Of(paths, arguments)!;
+        return SensitiveHeader.MayHaveCopies(task) ? marked.With(SensitivePaths.All, arguments) : marked;
     }
 
     private async ValueTask<WorkerMessage> DecideAsync(Assignment task, AttemptOutbox outbox, CancellationToken stop)

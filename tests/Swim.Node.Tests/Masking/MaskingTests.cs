@@ -159,6 +159,39 @@ public sealed class MaskingTests
         async Task<string> ListAsync() => (await node.Client.ListAsync(new() { Details = true })).ToString();
     }
 
+    [Theory, InlineData("input"), InlineData("result"), InlineData("child"), InlineData("document")]
+    public async Task The_logs_mask_a_value_that_a_step_receives_in_an_unmarked_parameter(string source)
+    {
+        await using var node = await MaskingNode.StartAsync(static swim => swim.AddTasks<Bank>().AddWorkflows<Forwarding>());
+        var run = source switch
+        {
+            "input" => await node.Client.EnqueueAsync<Forwarding>(f => f.FromInputAsync("hush-pin")),
+            "result" => await node.Client.EnqueueAsync<Forwarding>(f => f.FromResultAsync()),
+            "child" => await node.Client.EnqueueAsync<Forwarding>(f => f.ToChildAsync("hush-pin")),
+            _ => await node.Client.StartAsync(new V1.SubmitWorkflowRequest
+            {
+                Document = "tasks: [{ id: t, tool: 'bank:complain', arguments: { text: $INPUT.pin } }]",
+                InputJson = """{"pin":"hush-pin"}""",
+                Headers = { ["swim-sensitive"] = "pin" },
+            }),
+        };
+        await run.EndAsync().WaitAsync(MaskingNode.Timeout);
+
+        AssertMasked(node.Logs, "Using ***", "step saw ***");
+    }
+
+    [Fact]
+    public async Task A_job_logs_its_unmarked_arguments_and_so_does_a_step_of_a_run_without_marks()
+    {
+        await using var node = await MaskingNode.StartAsync(static swim => swim.AddTasks<Bank>());
+        var job = await node.Client.EnqueueAsync<Bank>(
+            b => b.Complain("order-1", default!), new() { Headers = new Dictionary<string, string> { ["swim-sensitive"] = "pin" } });
+        var run = await node.Client.StartAsync("tasks: [{ id: t, tool: 'bank:complain', arguments: { text: order-2 } }]");
+        await Task.WhenAll(job.EndAsync(), run.EndAsync()).WaitAsync(MaskingNode.Timeout);
+
+        AssertMasked(node.Logs, "step saw order-1", "step saw order-2");
+    }
+
     // A node archives only once it holds enough data, so this adds a large job, and waits until it and an earlier run are archived.
     private static async Task ArchiveAsync(MaskingNode node)
     {
@@ -206,6 +239,16 @@ public sealed class MaskingTests
         [SwimTask("bank:reject")]
         public void Reject(string text) => throw new IOException($"step saw {text}");
 
+        [SwimTask("bank:complain", Attempts = 1)]
+        public void Complain(string text, TaskContext context)
+        {
+            LogValue(context.Logger, text, null);
+            Reject(text);
+        }
+
+        [SwimTask("bank:login")]
+        public Session LogIn() => new("hush-session", "new");
+
         [SwimTask("bank:echo")]
         public string Echo(string text) => $"echo {text}";
     }
@@ -237,6 +280,29 @@ public sealed class MaskingTests
             var step = wf.CallAsync((Bank b) => b.Reject(pin), new StepOptions { Attempts = 1 });
             await wf.WaitForAsync(new SwimEvent<int>("resume"));
             await step;
+        }
+    }
+
+    public sealed class Forwarding(WorkflowContext wf)
+    {
+        [SwimWorkflow("from-input")]
+        public Task FromInputAsync([SwimSensitive] string pin) => wf.CallAsync((Bank b) => b.Complain(pin, default!));
+
+        [SwimWorkflow("from-result")]
+        public async Task FromResultAsync()
+        {
+            var session = await wf.CallAsync((Bank b) => b.LogIn());
+            await wf.CallAsync((Bank b) => b.Complain(session.Token, default!));
+        }
+
+        [SwimWorkflow("to-child")]
+        public Task ToChildAsync([SwimSensitive] string pin) => wf.CallAsync((Forwarding f) => f.ChildAsync(pin));
+
+        [SwimWorkflow("child")]
+        public Task ChildAsync(string text)
+        {
+            LogValue(wf.Logger, text, null);
+            return wf.CallAsync((Bank b) => b.Complain(text, default!));
         }
     }
 

@@ -28,11 +28,12 @@ internal sealed class RunMarks(JsonSerializerOptions json)
         if (paths.Length > 0 && _added.Add(paths)) Paths = SensitivePaths.Union(Paths, paths);
     }
 
-    /// <summary>Remembers the sensitive values in an input.</summary>
-    public void OnReceived(string input)
+    /// <summary>Remembers the sensitive values in an input, or all of its values if it may have unmarked copies of them.</summary>
+    public void OnReceived(string input, bool mayHaveCopies)
     {
         if (Paths.Length == 0) return;
         var bytes = Encoding.UTF8.GetBytes(input);
-        Mask = Mask?.With(Paths, bytes) ?? SensitiveMask.Of(Paths, bytes);
+        Mask = Mask?.With(Paths, bytes) ?? SensitiveMask.Of(Paths, bytes)!;
+        if (mayHaveCopies) Mask = Mask.With(SensitivePaths.All, bytes);
     }
 }

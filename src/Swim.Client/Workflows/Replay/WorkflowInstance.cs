@@ -29,6 +29,7 @@ internal sealed class WorkflowInstance
 
     private readonly WorkflowEnvironment _environment;
     private readonly EscapeMonitor _escapes;
+    private readonly bool _mayHaveSensitiveCopies;
 
     // The inputs that happened after the deadline of a pending condition, oldest first. See SignalLoop.MustPostpone.
     private readonly Queue<DecisionInput> _postponed = new();
@@ -62,6 +63,7 @@ internal sealed class WorkflowInstance
         Calls = new CallReader(environment.Handlers, environment.Json, call => environment.Find(call, Scheduler), Marks);
         Marks.Add(SensitiveHeader.PathsIn(task.Headers));
         Marks.Add(Method.Marks);
+        _mayHaveSensitiveCopies = SensitiveHeader.MayHaveCopies(task);
     }
 
     public RunKey Key { get; }
@@ -254,7 +256,7 @@ internal sealed class WorkflowInstance
 
     private void Feed(DecisionInput input, Decision? stored)
     {
-        Marks.OnReceived(input.Json);
+        Marks.OnReceived(input.Json, _mayHaveSensitiveCopies && input.Kind == InputKind.Started);
         ShareMask();
         var overdue = Signals.FindOverdue(input);
         if (overdue.Count > 0) RunMonitored(() => Scheduler.Post(() => overdue.RemoveAll(SignalLoop.IsMetNow)));

@@ -6,6 +6,7 @@ using Swim.Core.Planning.WorkStealing;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 
@@ -46,7 +47,8 @@ internal static class DispatchBuilder
         var trace = TraceOf(cells);
         return new WorkerTerms(slot.Group, task.Need.Capabilities, cells.Submission!.Namespace, trace, checkpoint?.Json ?? default)
         {
-            Headers = cells.Headers,
+            // A step's worker must know that the run has sensitive values, even if only the method's journal says so.
+            Headers = cells.Lineage is null ? cells.Headers : StepHeaders.WithSensitive(cells.Headers, RunMasks.PathsOf(cells)),
             CountedAttempt = cells.CountFailures(task.Index, attempt.Generation) + 1,
             MaxAttempts = task.Retry.MaxAttempts,
             HasJobDefaults = task.Scheduling.UsesHandlerSettings,
