@@ -36,13 +36,15 @@ internal static class UnicodeTables
 """
 
 
-def literal(entries):
+def literal(entries: list[tuple[int, int, int]]) -> str:
     digits = "".join(f"{number:04X}" for entry in entries for number in entry)
     return "\n        + ".join(f'"{line}"' for line in textwrap.wrap(digits, DIGITS_PER_LINE))
 
 
-def main():
-    composites, replaced, classes = [], [], []
+def main() -> None:
+    composites: list[tuple[int, int, int]] = []
+    replaced: list[tuple[int, int, int]] = []
+    classes = []
     for code in PLANE:
         mapping = unicodedata.decomposition(chr(code))
         if not mapping or mapping.startswith("<"):
