@@ -11,20 +11,19 @@ namespace Swim.Core.Replication.Repair;
 /// buckets aren't affected.
 /// </summary>
 /// <remarks>
-/// A member that sends no first response within <see cref="ReplicaSettings.ReadyTimeout"/> is no longer waited for. The longer
-/// <c>SlowPeerTimeout</c> applies once it has responded, and from the start if this node has old data or has lost data.
+/// Silence alone ends the wait for a member only after <c>SlowPeerTimeout</c>. The wait ends sooner if the member is down, if its disk is
+/// full, or if its link breaks before it has responded. Meanwhile, <c>MissingBucketTracker</c> lets another owner plan the bucket.
 /// </remarks>
 internal sealed class InitialSync(TurnContext turn, CellStore store)
 {
-    // This timeout applies to a member that has started to respond, and after a restart with old data. It is long because a busy node is
-    // slow, and planning with half of the cells would run finished tasks again.
+    // This timeout is long because a busy node is slow, and planning with half of the cells would run finished tasks again.
     private static readonly TimeSpan SlowPeerTimeout = Readiness.SlowMemberTimeout;
 
     private readonly SortedDictionary<NodeId, PeerWait> _waitsByPeer = [];
     private readonly Dictionary<int, BucketProgress> _progressByBucket = [];
     private readonly List<int> _finishedBuckets = [];
 
-    /// <summary>The live members that this node stopped waiting for before they had responded at all.</summary>
+    /// <summary>The live members that this node stopped waiting for because of a broken link.</summary>
     public SilentMemberTracker SilentMembers { get; } = new(turn);
 
     /// <summary>The number of buckets that are being synchronized.</summary>
@@ -88,7 +87,7 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
         return peersToSync;
     }
 
-    /// <summary>Restarts the long timeout for a member that is known to be responding.</summary>
+    /// <summary>Restarts the timeout for a member that is known to be responding.</summary>
     public void ExtendTimeout(NodeId peer)
     {
         SilentMembers.OnResponse(peer);
@@ -136,13 +135,13 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
         if (isOnSameRing) SilentMembers.OnDelivered(peer, equal);
     }
 
-    /// <summary>Stops waiting for members that are down or have timed out.</summary>
+    /// <summary>Stops waiting for members that are down, are behind a broken link, or have timed out.</summary>
     public void ExpireWaits()
     {
         foreach (var (peer, wait) in _waitsByPeer.ToList())
         {
-            if (!turn.Placement.IsDown(peer) && turn.Now.Ticks < wait.DeadlineTicks) continue;
-            if (wait.IsSilent) SilentMembers.Add(peer, wait.Buckets);
+            if (wait.IsSilent && IsLinkBroken(peer)) SilentMembers.Add(peer, wait.Buckets);
+            else if (!turn.Placement.IsDown(peer) && turn.Now.Ticks < wait.DeadlineTicks) continue;
             foreach (var bucket in wait.Buckets.Members) EndWait(peer, bucket, isAnswered: false);
         }
 
@@ -188,7 +187,8 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
     private void WaitFor(NodeId peer, int bucket, BucketProgress progress, SortedSet<NodeId> peersToSync)
     {
         if (peer == turn.Self || turn.Placement.IsDown(peer)) return;
-        if (!_waitsByPeer.TryGetValue(peer, out var wait)) _waitsByPeer[peer] = wait = new PeerWait();
+        if (!_waitsByPeer.TryGetValue(peer, out var wait))
+            _waitsByPeer[peer] = wait = new PeerWait { DeadlineTicks = turn.Now.After(SlowPeerTimeout) };
         wait.RingAgreementDeadline = turn.Now.After(turn.Settings.Ring.AloneAfter + turn.Settings.ReadyTimeout);
         wait.DeadlineTicks = Math.Max(wait.DeadlineTicks, turn.Now.After(turn.Settings.ReadyTimeout));
         if (wait.Buckets.Contains(bucket)) return;
@@ -196,6 +196,9 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
         progress.AwaitedPeerCount++;
         peersToSync.Add(peer);
     }
+
+    private bool IsLinkBroken(NodeId peer) => turn.Placement.Connectivity.BrokenLinks
+        .Any(link => (link.From.Id, link.To.Id) == (turn.Self, peer) || (link.From.Id, link.To.Id) == (peer, turn.Self));
 
     // The wait for the rings to agree is limited. Rings that differ for longer point to a partition or a bug, which must not stop planning.
     private bool IsOnOtherRing(NodeId peer) =>
@@ -222,7 +225,7 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
     {
         public BucketSet Buckets { get; } = new();
         public long DeadlineTicks { get; set; }
-        // True while the short timeout for a first response applies.
+        // True until the peer responds. It is false from the start if this node has old data or has lost data.
         public bool IsSilent { get; set; } = true;
         // Until this time, a response that is based on another ring doesn't end the wait.
         public long RingAgreementDeadline { get; set; }

@@ -43,12 +43,18 @@ public sealed class InitialSyncTests
         Assert.True(cluster.Replicas[new NodeId(4)].InitialSyncCount > 0);
     }
 
-    [Fact]
-    public void Who_gets_no_answer_at_all_goes_on_alone_after_a_second()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Silent_members_are_waited_for_until_they_are_dead_or_a_minute_has_passed(bool areDead)
     {
         var cluster = Joined(out _, out var unknown);
-        cluster.RunFor(1_300);
         var joined = cluster.Replicas[new NodeId(4)];
+        cluster.RunFor(areDead ? 5_000 : 59_000);
+        Assert.Equal(("NOT_YET_HERE", RefusalReason.Unavailable), CodeOf(cluster.AskOwner(4, unknown)));
+
+        if (areDead) cluster.Cut(4);
+        cluster.RunFor(areDead ? 200 : 1_200);
         Assert.Equal((true, 0), (joined.IsReady, joined.InitialSyncCount));
         Assert.IsType<Submitted>(cluster.AskOwner(4, unknown));
     }
@@ -132,7 +138,7 @@ public sealed class InitialSyncTests
         var cluster = new KernelCluster(5, absent: 2);
         cluster.Join(4, toldTo: [4]);
         cluster.RunFor(10_500);
-        cluster.Join(5, toldTo: [4]);
+        cluster.Join(5, toldTo: [4, 5]);
         cluster.RunFor(1_500);
         Assert.NotEqual(0, cluster.Replicas[new NodeId(4)].InitialSyncCount);
         cluster.RunFor(10_500);
