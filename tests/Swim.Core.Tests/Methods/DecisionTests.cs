@@ -92,7 +92,7 @@ public sealed class DecisionTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_step_that_runs_at_most_once_outlasts_the_end_of_a_term_unless_another_node_has_led(bool hasOtherLed)
+    public void A_step_that_runs_at_most_once_outlasts_the_end_of_a_term(bool hasOtherLed)
     {
         var run = new HandRun(5);
         var first = run.Take("method");
@@ -109,7 +109,8 @@ public sealed class DecisionTests
         run.Cluster.Heal();
         run.Cluster.Loses = static _ => false;
 
-        Assert.Equal(hasOtherLed, run.TryTake("step") is null);
+        Assert.NotNull(run.TryTake("step"));
+        Assert.Null(run.TryTake("step"));
     }
 
     [Fact]

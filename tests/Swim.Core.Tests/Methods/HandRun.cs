@@ -30,16 +30,17 @@ internal sealed class HandRun
 
     public HandRun(
         int nodes = 1, string document = Document, int replicas = 3, long memoryBytes = MemoryShares.Unbounded,
-        ForgettingOptions? forgetting = null)
+        ForgettingOptions? forgetting = null, int absent = 0, string key = "k")
     {
         Cluster = new KernelCluster(
-            nodes, replicas: replicas, forgetting: forgetting, adjust: (_, usual) => usual with { MemoryBytes = memoryBytes })
+            nodes, replicas: replicas, absent: absent, forgetting: forgetting,
+            adjust: (_, usual) => usual with { MemoryBytes = memoryBytes })
         {
             OnAssigned = (node, assignment) => _given.Add(new Given(node, assignment)),
         };
-        for (var node = 1; node <= nodes; node++) Connect(node);
+        for (var node = 1; node <= nodes - absent; node++) Connect(node);
         Cluster.RunFor(3_000);
-        Id = Assert.IsType<Submitted>(Cluster.Ask(1, KernelCluster.Submission(document))).Id;
+        Id = Assert.IsType<Submitted>(Cluster.Ask(1, KernelCluster.Submission(document, key))).Id;
     }
 
     public KernelCluster Cluster { get; }

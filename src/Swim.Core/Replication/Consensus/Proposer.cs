@@ -104,6 +104,13 @@ internal sealed class Proposer(
     }
 
     /// <summary>
+    /// Writes a proposal for a claim within the run. Because it is stored in the top-level workflow, every later confirmation on a node
+    /// that has received it without a gap also covers this node's earlier writes, whichever node asks for that confirmation.
+    /// </summary>
+    public void ProposeClaim(WorkflowCells root, Subkey key, byte[] payload) =>
+        writes.Write(new CellKey(root.Id, CellKind.ClaimProposal, key), payload);
+
+    /// <summary>
     /// Asks a quorum to confirm everything that this node has written so far for the run and its children, so that every later planner will
     /// have it. The callback gets true on success, and false after a timeout or if this node stops planning the run.
     /// </summary>

@@ -43,9 +43,12 @@ internal sealed class TrackedClaim(NodeId executor, ulong executorEpoch)
     // True while the dispatch waits for a quorum of owners to confirm the claim. Only claims within workflow methods do (`QuorumClaims`).
     public bool AwaitsQuorum { get; set; }
 
-    // For such a claim, the term (period of leadership over the method's run) in which this node made it. It is null for any other claim,
-    // and for one that was taken over.
+    // For such a claim, the term (period of leadership over the method's run) in which this node made or adopted it. It is null for any
+    // other claim.
     public Term? Term { get; set; }
+
+    // True if this node can't adopt such a claim, because it may hide another claim of the same attempt.
+    public bool MayHaveRival { get; set; }
 
     // The bytes that `LargePayloadLimiter` counts for this claim, or 0 for a small claim.
     public int LargeBytes { get; set; }

@@ -1,5 +1,6 @@
 using MessagePack;
 using Swim.Core.Cells;
+using Swim.Core.Contract;
 using Swim.Core.Planning.Claims;
 using Swim.Core.Planning.Queue;
 using Swim.Core.Primitives;
@@ -8,7 +9,10 @@ using Swim.Core.Runs.Sagas;
 
 namespace Swim.Core.Planning.Holds;
 
-/// <summary>The cell in which a node proposes to claim an attempt. The payload is <c>[[place, content], task]</c>.</summary>
+/// <summary>
+/// The cell in which a node proposes to claim an attempt. The payload is <c>[[place, content], task]</c>. Within a workflow method, the
+/// cell is written together with the claim, whose token follows as a third field.
+/// </summary>
 internal static class ClaimProposalCell
 {
     /// <summary>Returns the subkey of a node's proposal. Rival proposals have the same <c>A</c> and <c>B</c>.</summary>
@@ -22,6 +26,14 @@ internal static class ClaimProposalCell
         writer.WriteArrayHeader(2);
         writer.WriteId(task.Workflow);
         writer.Write(task.Task);
+    });
+
+    public static byte[] Encode(AttemptId claimed) => CellPayloads.Write((ref writer) =>
+    {
+        writer.WriteArrayHeader(3);
+        writer.WriteId(claimed.Workflow);
+        writer.Write(claimed.Task);
+        writer.Write(claimed.Token);
     });
 
     /// <summary>Returns the proposal's task, or null if the cell is malformed. Older nodes store it without validation.</summary>
