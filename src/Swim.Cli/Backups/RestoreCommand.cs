@@ -159,7 +159,32 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
         json["schedules"] = restored.Schedules;
         table.Add("workflows", FormattableString.Invariant($"{restored.Workflows}, {restored.Open} of them open"));
         table.Add("schedules", FormattableString.Invariant($"{restored.Schedules}"));
+        Describe(restored.DoubtfulMessages, json, table);
         table.Add("next", $"start 'swim node --data {node.DataDirectory} --cluster {node.Cluster}', then add empty nodes");
         table.Add("then", "stop the old cluster, then run 'swim cluster resume'; no task starts before that");
+    }
+
+    private static void Describe(IReadOnlyList<DoubtfulMessage> messages, JsonObject json, TextTable table)
+    {
+        var list = new JsonArray();
+        json["messages_to_review"] = list;
+        foreach (var message in messages)
+        {
+            var (risk, text) = message.Risk switch
+            {
+                MessageRisk.Lost => ("lost", "may be lost, because the backup lacks the recipient"),
+                MessageRisk.Repeated => ("repeated", "may be handled twice, because the backup lacks the sender's run"),
+                _ => ("repeated_if_changed", "is handled twice if the sender repeats it with another payload"),
+            };
+            list.Add((JsonNode)new JsonObject
+            {
+                ["signal"] = message.Name,
+                ["event_id"] = message.EventId,
+                ["sender"] = message.Sender.ToString(),
+                ["recipient"] = message.Recipient.ToString(),
+                ["risk"] = risk,
+            });
+            table.Add("review", $"signal '{message.Name}' ({message.EventId}) from {message.Sender} to {message.Recipient} {text}");
+        }
     }
 }

@@ -74,7 +74,7 @@ internal static class SignalStore
         if (IsBacklogFull(writes, mailbox, signalEvent.Name, sender)) return BacklogFull;
         if (Assertions.Enabled) Assertions.Check(!IsKnown(mailbox, signalEvent), "a repeated signal is not stored again");
         var timestamp = writes.NextTimestamp();
-        signalEvent = signalEvent.ArrivedAt(writes.TimeOf(timestamp), timestamp);
+        signalEvent = (signalEvent with { Sender = sender }).ArrivedAt(writes.TimeOf(timestamp), timestamp);
         writes.Write(timestamp, new CellKey(mailbox.Id, CellKind.Event, signalEvent.KeyAt(timestamp)), signalEvent.Encode());
         return null;
     }

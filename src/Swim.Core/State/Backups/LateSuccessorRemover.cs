@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Primitives;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Journals;
 
@@ -12,8 +13,11 @@ namespace Swim.Core.Backups;
 /// </summary>
 internal static class LateSuccessorRemover
 {
-    /// <summary>Removes a bucket's late successors. Call this method only after all of the bucket's pages have been merged.</summary>
-    public static void Remove(Bucket bucket)
+    /// <summary>
+    /// Removes a bucket's late successors, and passes each to <paramref name="onRemoved"/> together with the run that now has its signals.
+    /// Call this method only after all of the bucket's pages have been merged.
+    /// </summary>
+    public static void Remove(Bucket bucket, Action<WorkflowId, WorkflowId>? onRemoved = null)
     {
         // The second pass doesn't copy the cell that releases a successor, so only a successor that is still waiting can be late.
         var chainsWithWaitingRun = bucket.Workflows.Where(IsWaiting).Select(static run => run.FirstRunId).ToHashSet();
@@ -24,7 +28,11 @@ internal static class LateSuccessorRemover
         {
             if (FindCurrent([.. chain.OrderBy(static run => run.RunNumber)]) is not { } current) continue;
             var lateRuns = chain.Where(run => IsWaiting(run) && run.RunNumber > current.RunNumber);
-            foreach (var late in lateRuns) MoveSignalsAndRemove(late, current);
+            foreach (var late in lateRuns)
+            {
+                MoveSignalsAndRemove(late, current);
+                onRemoved?.Invoke(late.Id, current.Id);
+            }
         }
     }
 

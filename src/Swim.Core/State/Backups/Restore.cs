@@ -16,7 +16,11 @@ namespace Swim.Core.Backups;
 /// <param name="Open">The number of top-level workflows that haven't finished.</param>
 /// <param name="Schedules">The number of schedules that aren't deleted.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Restored(long Workflows, long Open, long Schedules);
+public sealed record Restored(long Workflows, long Open, long Schedules)
+{
+    /// <summary>The signals and requests between workflows that the restored cluster may lose or handle twice.</summary>
+    internal IReadOnlyList<DoubtfulMessage> DoubtfulMessages { get; init; } = [];
+}
 
 /// <summary>
 /// Restores a backup file into an empty data directory, from which the first node of a new, paused cluster can start. It merges the
@@ -59,6 +63,7 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
         _store.ReadHistoryFrom(disk);
         using var log = CellLog.Open(disk, new CellLogOptions { Owner = self, SegmentBytes = SegmentBytes }, _store.Receiver, out _);
         var archiver = new OfflineArchiver(_store, disk, BatchBytes);
+        var messages = new MessageReconciler(_store, reader.Head.BegunMs);
         Bucket? current = null;
         // The file interleaves the pages of different buckets (shards). They are read by bucket, first all archived pages and then the
         // others. A tree (a workflow with its children) that was archived is thus in memory only one at a time, and before any unfinished
@@ -70,21 +75,24 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
             // `current` is the bucket whose unarchived pages are being read, so it is complete when another bucket begins. If the stream
             // can't seek, the pages are unsorted and `current` stays null. The loop after this one covers those buckets, and the last
             // bucket.
-            if (current is not null && current.Number != cells.Frame.Bucket) LateSuccessorRemover.Remove(current);
+            if (current is not null && current.Number != cells.Frame.Bucket) LateSuccessorRemover.Remove(current, messages.OnRunRemoved);
             var bucket = Merge(cells);
+            messages.Collect(cells.Frame.Cells);
             if (!cells.IsArchived && file.CanSeek) current = bucket;
             if (bucket.Number != Buckets.System) archiver.OnMerged(bucket);
             if (_store.Resources.Memory.Bytes > MemoryBytesMax) archiver.ArchiveNow();
             if (_store.Resources.Memory.Bytes > MemoryBytesMax) throw TooLargeException();
         }
 
-        foreach (var bucket in _store.WorkflowBuckets) LateSuccessorRemover.Remove(bucket);
+        foreach (var bucket in _store.WorkflowBuckets) LateSuccessorRemover.Remove(bucket, messages.OnRunRemoved);
 
         // If the node would start so full that it rejects new work, archive what has finished, and then apply the hard limit.
         var restored = CountWithin(new MemoryShares(memoryBytes).RefusesAt);
         if (restored is null) archiver.ArchiveNow();
         restored ??= CountWithin(MemoryBytesMax) ?? throw TooLargeException();
         InitializeCluster(reader.Head, now, prng);
+        if (messages.Reconcile((key, payload) => Write(key, payload, Buckets.BucketOf(key.Workflow.Place), now)) is [_, ..] doubtful)
+            restored = restored with { DoubtfulMessages = doubtful };
         _store.MarkDirty(_store.Buckets.Select(static bucket => bucket.Number));
         // Nothing is unarchived here. The offline tools merely share this method.
         Unsealing.WriteCheckpoint(_store, log);
@@ -160,16 +168,16 @@ public sealed class Restore(IDisk disk, NodeId self, long memoryBytes)
     {
         _store.UseWriter(WriterId.Next(self, 0, isShared: false, now.WallMs, prng));
         var authorAndTime = SystemCells.Encode(self, now.WallMs);
-        Write(SystemCells.KeyOfLevel(LanguageLevel.OfBackups), authorAndTime);
-        Write(ClusterOriginTracker.KeyOfOrigin(self), authorAndTime);
-        Write(ClusterPause.Key, ClusterPause.Encode(isPaused: true));
-        foreach (var (id, epoch) in head.Members) Write(SystemCells.KeyOfRemoval(id, epoch), authorAndTime);
+        Write(SystemCells.KeyOfLevel(LanguageLevel.OfBackups), authorAndTime, Buckets.System, now);
+        Write(ClusterOriginTracker.KeyOfOrigin(self), authorAndTime, Buckets.System, now);
+        Write(ClusterPause.Key, ClusterPause.Encode(isPaused: true), Buckets.System, now);
+        foreach (var (id, epoch) in head.Members) Write(SystemCells.KeyOfRemoval(id, epoch), authorAndTime, Buckets.System, now);
+    }
 
-        void Write(CellKey key, byte[] payload)
-        {
-            var timestamp = _store.Clock.Tick(now);
-            _store.Write(self, timestamp, dot => new Cell(key, timestamp, self, dot, payload), Buckets.System);
-        }
+    private void Write(CellKey key, byte[] payload, int bucket, Now now)
+    {
+        var timestamp = _store.Clock.Tick(now);
+        _store.Write(self, timestamp, dot => new Cell(key, timestamp, self, dot, payload), bucket);
     }
 
     // Counts the restored workflows and schedules, and trims each workflow's derived state, so that the memory in use is what a running

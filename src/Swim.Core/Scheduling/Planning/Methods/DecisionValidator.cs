@@ -43,7 +43,10 @@ internal sealed class DecisionValidator(
             MinVersion = answer.MinVersion,
             Sensitive = SensitivePaths.Union(_journal.Sensitive, answer.Sensitive) == _journal.Sensitive ? "" : answer.Sensitive,
         },
-        _childDefinitions);
+        _childDefinitions)
+    {
+        MessagePrefix = answer.Commands.Any(static command => command.Kind == CommandKind.Send) ? root.Created.Value : 0,
+    };
 
     // A worker that ignored the times has decided without them, so its replay must not get them.
     private IReadOnlyList<DecisionInput> StoredInputs =>

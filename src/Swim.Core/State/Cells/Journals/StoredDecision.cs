@@ -13,6 +13,13 @@ internal sealed record StoredDecision(Decision Decision, IReadOnlyList<byte[]> D
     private const int Fields = 2;
 
     /// <summary>
+    /// The first half of the IDs of the decision's messages, or 0 if it sends none. It is the timestamp of the run's submission, so it
+    /// differs between the uses of a job key, but not between a run and its restored copy. It is stored because a merge can change that
+    /// timestamp.
+    /// </summary>
+    public ulong MessagePrefix { get; init; }
+
+    /// <summary>
     /// Reads an entry's decision. A malformed body, which no planner can have written, counts as a decision that does nothing.
     /// </summary>
     public static StoredDecision Of(WorkflowCells root, JournalEntry entry)
@@ -20,9 +27,10 @@ internal sealed record StoredDecision(Decision Decision, IReadOnlyList<byte[]> D
         try
         {
             var reader = new MessagePackReader(root.BytesOf(JournalEntry.Of(root.Find(CellKind.JournalEntry, entry.Key)!).Body) ?? default);
-            return reader.ReadFields(
-                Fields,
-                static (ref from) => new StoredDecision(Decision.Read(ref from), from.ReadList(static (ref item) => item.ReadBinary())));
+            var fields = reader.ReadArrayHeader();
+            CellPayloads.Expect(fields >= Fields);
+            var stored = new StoredDecision(Decision.Read(ref reader), reader.ReadList(static (ref item) => item.ReadBinary()));
+            return fields > Fields ? stored with { MessagePrefix = reader.ReadUInt64() } : stored;
         }
         catch (Exception exception) when (Malformed.IsParseError(exception))
         {
@@ -32,8 +40,9 @@ internal sealed record StoredDecision(Decision Decision, IReadOnlyList<byte[]> D
 
     public byte[] Encode() => CellPayloads.Write((ref writer) =>
     {
-        writer.WriteArrayHeader(Fields);
+        writer.WriteArrayHeader(MessagePrefix == 0 ? Fields : Fields + 1);
         Decision.Write(ref writer, Decision);
         writer.WriteList(Documents, static (ref to, document) => to.Write(document));
+        if (MessagePrefix != 0) writer.Write(MessagePrefix);
     });
 }

@@ -17,6 +17,7 @@ internal sealed record EventValue(string Name, string Id, byte[] Payload, string
     private const int Fields = 4;
     private const int FieldsWithTime = 5;
     private const int FieldsWithOptions = 8;
+    private const int FieldsWithSender = 9;
 
     /// <summary>The wall-clock time at which the signal arrived, or 0 if that is the time of the cell's timestamp.</summary>
     public long AtUnixMs { get; init; }
@@ -30,7 +31,10 @@ internal sealed record EventValue(string Name, string Id, byte[] Payload, string
     /// <inheritdoc cref="SignalCommand.Headers"/>
     public ReadOnlyMemory<byte> Headers { get; init; }
 
-    private bool HasOptions => DeadlineMs != 0 || HasCustomId || !Headers.IsEmpty;
+    /// <inheritdoc cref="SignalCommand.Sender"/>
+    public WorkflowId Sender { get; init; }
+
+    private bool HasOptions => DeadlineMs != 0 || HasCustomId || !Headers.IsEmpty || Sender != default;
 
     // The timestamp is part of the key, because a duplicate that is written later would otherwise overwrite the original.
     public Subkey KeyAt(HlcTimestamp timestamp) => new(StableHash.Of(Name), StableHash.Of(Id), timestamp.Value);
@@ -47,6 +51,7 @@ internal sealed record EventValue(string Name, string Id, byte[] Payload, string
             DeadlineMs = reader.ReadCount(),
             HasCustomId = reader.ReadBoolean(),
             Headers = reader.ReadBinary(SubmissionOptions.HeaderJsonBytesMax),
+            Sender = fields < FieldsWithSender ? default : reader.ReadId(),
         };
     }
 
@@ -79,7 +84,8 @@ internal sealed record EventValue(string Name, string Id, byte[] Payload, string
 
     public byte[] Encode() => CellPayloads.Write((ref writer) =>
     {
-        writer.WriteArrayHeader(HasOptions ? FieldsWithOptions : AtUnixMs == 0 ? Fields : FieldsWithTime);
+        writer.WriteArrayHeader(
+            Sender != default ? FieldsWithSender : HasOptions ? FieldsWithOptions : AtUnixMs == 0 ? Fields : FieldsWithTime);
         writer.Write(Name);
         writer.Write(Id);
         writer.Write(Payload);
@@ -89,5 +95,6 @@ internal sealed record EventValue(string Name, string Id, byte[] Payload, string
         writer.Write(DeadlineMs);
         writer.Write(HasCustomId);
         writer.Write(Headers.Span);
+        if (Sender != default) writer.WriteId(Sender);
     });
 }

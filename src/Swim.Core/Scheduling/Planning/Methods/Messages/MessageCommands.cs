@@ -20,10 +20,11 @@ internal static class MessageCommands
     private const int RunShift = 52;
 
     /// <summary>Returns the signal, which has no recipient yet, or null if the message only starts a workflow.</summary>
-    public static SignalCommand? SignalOf(WorkflowCells run, Step step, DecisionCommand send)
+    public static SignalCommand? SignalOf(WorkflowCells run, Step step, StoredDecision stored)
     {
+        var send = stored.Decision.Commands[step.CommandIndex];
         if (send.Outgoing is not { HasSignal: true } message) return null;
-        return new SignalCommand(run.Submission!.Namespace, default, message.Signal, IdOf(run, step), send.Json)
+        return new SignalCommand(run.Submission!.Namespace, default, message.Signal, IdOf(stored, step), send.Json)
         {
             By = run.Root!.Submitter,
             Sender = run.Id,
@@ -43,7 +44,7 @@ internal static class MessageCommands
         var send = stored.Decision.Commands[step.CommandIndex];
         if (send.Outgoing is not { StartsWorkflow: true } message) return null;
         var (root, @namespace) = (run.Root!, run.Submission!.Namespace);
-        var key = message.Key.Length > 0 ? message.Key : IdOf(run, step);
+        var key = message.Key.Length > 0 ? message.Key : IdOf(stored, step);
         var input = message.HasSignal ? message.Input : send.Json;
         var failureHandler = root.Submission!.Options?.FailureHandler ?? "";
         var options = (message.Options ?? new SubmissionOptions()) with
@@ -63,10 +64,14 @@ internal static class MessageCommands
         };
     }
 
-    // Reusing a job key repeats the run's ID and the keys of its steps, but not the ID of its first decision. The text has the format of a
-    // generated key, which needs no quorum check.
-    private static string IdOf(WorkflowCells run, Step step) =>
-        string.Create(CultureInfo.InvariantCulture, $"{run.Method!.Journal.Decisions[0].Id:x16}{step.Key:x16}");
+    /// <summary>Returns the key of the step that has sent the signal with this event ID, or null if the ID has another format.</summary>
+    public static ulong? StepKeyOf(string eventId) =>
+        eventId.Length == 32 && ulong.TryParse(eventId.AsSpan(16), NumberStyles.AllowHexSpecifier, null, out var key) ? key : null;
+
+    // Reusing a job key repeats the run's ID and the keys of its steps, but not the prefix. The text has the format of a generated key,
+    // which needs no quorum check.
+    private static string IdOf(StoredDecision stored, Step step) =>
+        string.Create(CultureInfo.InvariantCulture, $"{stored.MessagePrefix:x16}{step.Key:x16}");
 
     private static CallId CallIdOf(WorkflowCells run, Step step, long decidedMs)
     {

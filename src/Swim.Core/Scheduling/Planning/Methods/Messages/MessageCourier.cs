@@ -134,11 +134,10 @@ internal sealed class MessageCourier(
             store.Budget.Spend(step.OpenedBy.BodyBytes);
         }
 
-        var command = decision.Decision.Commands[step.CommandIndex];
-        var message = command.Outgoing!;
+        var message = decision.Decision.Commands[step.CommandIndex].Outgoing!;
         var name = message.StartsWorkflow ? store.ParseDefinition(message.Definition.ToArray())?.Name ?? "" : "";
         var delivery = new Delivery(
-            run.Submission!.Namespace, message, MessageCommands.SignalOf(run, step, command),
+            run.Submission!.Namespace, message, MessageCommands.SignalOf(run, step, decision),
             MessageCommands.SubmissionOf(run, step, decision, name), name);
         var pending = queue.Start(step.Number, delivery);
         if (message.HasSignal && DeliveryRecord.FindCell(run, step.Key) is { } cell && DeliveryRecord.Of(cell).Run is var addressed
