@@ -2,7 +2,6 @@ using System.Globalization;
 using Swim.Core.Cells;
 using Swim.Core.Cells.Journals;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Planning.Claims;
 using Swim.Core.Primitives;
 using Swim.Core.Runs.Journals;
