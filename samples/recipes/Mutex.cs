@@ -38,7 +38,7 @@ internal sealed class PrintJob(WorkflowContext wf)
         var lease = wf.Entity("printer", (Lease l) => l.RunAsync(0));
 
         // Cancellation doesn't withdraw a request, so a cancelled run must still receive its token in order to release it.
-        var token = await lease.AskAsync(Lease.Acquire, new SendOptions { Deadline = wf.Now.AddMinutes(10), Cleanup = true });
+        var token = await lease.AskAsync(Lease.Acquire, new SendStepOptions { Deadline = wf.Now.AddMinutes(10), Cleanup = true });
         try
         {
             var whileHeld = new StepOptions { TotalTimeout = TimeSpan.FromMinutes(4), WaitForStop = true };
@@ -46,7 +46,7 @@ internal sealed class PrintJob(WorkflowContext wf)
         }
         finally
         {
-            await lease.SignalAsync(Lease.Release, token, new SendOptions { Cleanup = true });
+            await lease.SignalAsync(Lease.Release, token, new SendStepOptions { Cleanup = true });
         }
     }
 }

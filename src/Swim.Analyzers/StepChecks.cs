@@ -74,7 +74,7 @@ internal static class StepChecks
     private static string? CleanupRemedy(IInvocationOperation step) => step.TargetMethod.Name switch
     {
         "CallAsync" or "SignalAsync" or "AskAsync" when LacksCleanup(step) => "Set Cleanup = true in its options",
-        "EnqueueAsync" when LacksCleanup(step, "step") => "Pass step: new SendOptions { Cleanup = true }",
+        "EnqueueAsync" when LacksCleanup(step, "step") => "Pass step: new SendStepOptions { Cleanup = true }",
         "DelayAsync" or "DelayUntilAsync" => "Use CleanupDelayAsync",
         "WaitForAsync" or "TryWaitForAsync" => "Move it into a child workflow, and call that with Cleanup = true",
         CallbackIndex.WaitUntil => "Move it out of the cleanup code, or skip it if the run's CancellationToken is cancelled",

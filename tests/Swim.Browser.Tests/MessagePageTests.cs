@@ -103,7 +103,7 @@ public sealed class MessagePageTests(Chromium chromium)
             // No worker has this handler, so the first job fills the queue, and the second is rejected until there is room.
             await wf.EnqueueAsync<IMailer>(mailer => mailer.Send("receipt"));
             await Task.WhenAll(
-                stock.AskAsync(Stock.Count, new SendOptions { Deadline = wf.Now.AddHours(1) }),
+                stock.AskAsync(Stock.Count, new SendStepOptions { Deadline = wf.Now.AddHours(1) }),
                 wf.EnqueueAsync<IMailer>(mailer => mailer.Send("survey")));
         }
     }

@@ -99,7 +99,7 @@ internal sealed partial class EnqueueWarnings(ILogger log)
     /// <summary>A request was sent without the headers from <c>OnEnqueue</c>, because a callback threw. Logged by the sender.</summary>
     [LoggerMessage(2126, LogLevel.Warning,
         "The request '{Name}' was sent without the headers from OnEnqueue, because a callback failed. Its steps run with the headers of "
-        + "the workflow's first caller. Fix the callback, or set RequestOptions.Headers")]
+        + "the workflow's first caller. Fix the callback, or set AskOptions.Headers")]
     private static partial void LogRequestHeadersMissing(ILogger log, string name, Exception exception);
 
     /// <summary>

@@ -27,14 +27,14 @@ internal sealed class SignalTarget(SwimClient client, string @namespace, Func<Ca
     /// </summary>
     public Task<SignalWorkflowResponse> SendAsync(
         string name, SignalPayload payload, string? eventId, bool waitsForReply, CancellationToken cancel) =>
-        SendAsync(name, payload, new RequestOptions { EventId = eventId }, waitsForReply, cancel);
+        SendAsync(name, payload, new AskOptions { EventId = eventId }, waitsForReply, cancel);
 
     /// <summary>Sends a request, and deserializes its reply.</summary>
     public Task<TReply> AskAsync<TReply>(string name, SignalPayload payload, string? eventId, CancellationToken cancel) =>
-        AskAsync<TReply>(name, payload, new RequestOptions { EventId = eventId }, cancel);
+        AskAsync<TReply>(name, payload, new AskOptions { EventId = eventId }, cancel);
 
     /// <inheritdoc cref="AskAsync{TReply}(string, SignalPayload, string?, CancellationToken)"/>
-    public async Task<TReply> AskAsync<TReply>(string name, SignalPayload payload, RequestOptions options, CancellationToken cancel)
+    public async Task<TReply> AskAsync<TReply>(string name, SignalPayload payload, AskOptions options, CancellationToken cancel)
     {
         var reply = (await SendAsync(name, payload, options, waitsForReply: true, cancel).ConfigureAwait(false)).Reply;
         return reply.Error is { } error
@@ -47,7 +47,7 @@ internal sealed class SignalTarget(SwimClient client, string @namespace, Func<Ca
         eventId is "" ? throw new ArgumentException("An event ID can't be empty. Pass null to generate one.", nameof(eventId)) : eventId;
 
     /// <summary>Returns the options that the application has passed, or throws if they are invalid.</summary>
-    public static RequestOptions Validate(RequestOptions options)
+    public static AskOptions Validate(AskOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         ValidateEventId(options.EventId);
@@ -55,7 +55,7 @@ internal sealed class SignalTarget(SwimClient client, string @namespace, Func<Ca
     }
 
     private async Task<SignalWorkflowResponse> SendAsync(
-        string name, SignalPayload payload, RequestOptions options, bool waitsForReply, CancellationToken cancel)
+        string name, SignalPayload payload, AskOptions options, bool waitsForReply, CancellationToken cancel)
     {
         var (eventId, headers) = (options.EventId, HeadersOf(name, payload, options, waitsForReply));
 
@@ -104,7 +104,7 @@ internal sealed class SignalTarget(SwimClient client, string @namespace, Func<Ca
     }
 
     // Only a request runs the enqueue callbacks. Most signals are handled with the headers of the run.
-    private Dictionary<string, string> HeadersOf(string name, SignalPayload payload, RequestOptions options, bool isRequest)
+    private Dictionary<string, string> HeadersOf(string name, SignalPayload payload, AskOptions options, bool isRequest)
     {
         var chosen = new Dictionary<string, string>(Headers ?? HeaderRules.None, StringComparer.Ordinal);
         foreach (var (header, value) in options.Headers ?? HeaderRules.None) chosen[header] = value;

@@ -120,7 +120,7 @@ public static class EntityCalls
     /// <exception cref="SwimException">The deadline has passed, the workflow has finished, or the cluster is unavailable.</exception>
     [OverloadResolutionPriority(-1)]
     public static Task<TReply> AskAsync<TPayload, TReply>(
-        this WorkflowHandle workflow, SwimRequest<TPayload, TReply> request, TPayload payload, RequestOptions options,
+        this WorkflowHandle workflow, SwimRequest<TPayload, TReply> request, TPayload payload, AskOptions options,
         CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(workflow);
@@ -140,7 +140,7 @@ public static class EntityCalls
     /// <exception cref="SwimException">The deadline has passed, the workflow has finished, or the cluster is unavailable.</exception>
     [OverloadResolutionPriority(-1)]
     public static Task<TReply> AskAsync<TReply>(
-        this WorkflowHandle workflow, SwimRequest<TReply> request, RequestOptions options, CancellationToken cancel = default)
+        this WorkflowHandle workflow, SwimRequest<TReply> request, AskOptions options, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(workflow);
         ArgumentNullException.ThrowIfNull(request);

@@ -123,7 +123,7 @@ public sealed class SwimEntity
     /// <exception cref="SwimException">The deadline has passed, the workflow has finished, or the cluster is unavailable.</exception>
     [OverloadResolutionPriority(-1)]
     public Task<TReply> AskAsync<TPayload, TReply>(
-        SwimRequest<TPayload, TReply> request, TPayload payload, RequestOptions options, CancellationToken cancel = default)
+        SwimRequest<TPayload, TReply> request, TPayload payload, AskOptions options, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
         var json = SignalPayload.Of(payload, _client.Json.ForHandlers);
@@ -139,7 +139,7 @@ public sealed class SwimEntity
     /// <exception cref="SwimRequestException">The workflow method replied with an error.</exception>
     /// <exception cref="SwimException">The deadline has passed, the workflow has finished, or the cluster is unavailable.</exception>
     [OverloadResolutionPriority(-1)]
-    public Task<TReply> AskAsync<TReply>(SwimRequest<TReply> request, RequestOptions options, CancellationToken cancel = default)
+    public Task<TReply> AskAsync<TReply>(SwimRequest<TReply> request, AskOptions options, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
         return EndedIfDeletedAsync(_signals.AskAsync<TReply>(request.Name, "", SignalTarget.Validate(options), cancel));

@@ -67,24 +67,24 @@ public sealed partial class WorkflowContext
     /// </code>
     /// </example>
     public Task<string> EnqueueAsync<TTasks>(
-        Expression<Action<TTasks>> call, JobOptions? options = null, SendOptions? step = null,
+        Expression<Action<TTasks>> call, JobOptions? options = null, SendStepOptions? step = null,
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
         Enqueue(call, options, step, new(file, line), cancel);
 
-    /// <inheritdoc cref="EnqueueAsync{TTasks}(Expression{Action{TTasks}}, JobOptions, SendOptions, CancellationToken, string, int)"/>
+    /// <inheritdoc cref="EnqueueAsync{TTasks}(Expression{Action{TTasks}}, JobOptions, SendStepOptions, CancellationToken, string, int)"/>
     public Task<string> EnqueueAsync<TTasks>(
-        Expression<Func<TTasks, Task>> call, JobOptions? options = null, SendOptions? step = null,
+        Expression<Func<TTasks, Task>> call, JobOptions? options = null, SendStepOptions? step = null,
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
         Enqueue(call, options, step, new(file, line), cancel);
 
-    /// <inheritdoc cref="EnqueueAsync{TTasks}(Expression{Action{TTasks}}, JobOptions, SendOptions, CancellationToken, string, int)"/>
+    /// <inheritdoc cref="EnqueueAsync{TTasks}(Expression{Action{TTasks}}, JobOptions, SendStepOptions, CancellationToken, string, int)"/>
     public Task<string> EnqueueAsync<TTasks>(
-        Expression<Func<TTasks, ValueTask>> call, JobOptions? options = null, SendOptions? step = null,
+        Expression<Func<TTasks, ValueTask>> call, JobOptions? options = null, SendStepOptions? step = null,
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0) =>
         Enqueue(call, options, step, new(file, line), cancel);
 
     private Task<string> Enqueue(
-        LambdaExpression call, JobOptions? options, SendOptions? step, SourceLine location, CancellationToken cancel)
+        LambdaExpression call, JobOptions? options, SendStepOptions? step, SourceLine location, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(call);
         return _run.Steps.Send<string>(() => _run.Messages.Enqueue(call, options ?? JobOptions.Default), step, location, cancel);

@@ -37,7 +37,7 @@ public sealed class WorkflowReference
     /// <exception cref="StepFailedException">The recipient doesn't exist, or has finished.</exception>
     /// <exception cref="OperationCanceledException">The step or the run was cancelled.</exception>
     public Task SignalAsync<T>(
-        SwimEvent<T> @event, T payload, SendOptions? options = null,
+        SwimEvent<T> @event, T payload, SendStepOptions? options = null,
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)
     {
         ArgumentNullException.ThrowIfNull(@event);
@@ -60,7 +60,7 @@ public sealed class WorkflowReference
     /// </exception>
     /// <exception cref="OperationCanceledException">The step or the run was cancelled.</exception>
     public Task<TReply> AskAsync<TPayload, TReply>(
-        SwimRequest<TPayload, TReply> request, TPayload payload, SendOptions? options = null,
+        SwimRequest<TPayload, TReply> request, TPayload payload, SendStepOptions? options = null,
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)
     {
         ArgumentNullException.ThrowIfNull(request);
@@ -82,7 +82,7 @@ public sealed class WorkflowReference
     /// </exception>
     /// <exception cref="OperationCanceledException">The step or the run was cancelled.</exception>
     public Task<TReply> AskAsync<TReply>(
-        SwimRequest<TReply> request, SendOptions? options = null,
+        SwimRequest<TReply> request, SendStepOptions? options = null,
         CancellationToken cancel = default, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)
     {
         ArgumentNullException.ThrowIfNull(request);

@@ -77,7 +77,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         }
     }
 
-    public Task<T> Send<T>(Func<StepMessage> write, SendOptions? options, SourceLine location, CancellationToken cancel)
+    public Task<T> Send<T>(Func<StepMessage> write, SendStepOptions? options, SourceLine location, CancellationToken cancel)
     {
         if (FindRejection<T>(options?.Cleanup == true, location, cancel) is { } rejected) return rejected;
         try

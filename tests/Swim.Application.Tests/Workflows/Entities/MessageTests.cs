@@ -113,7 +113,7 @@ public sealed class MessageTests
             }
             finally
             {
-                await Of(wf, "other").SignalAsync(Deposit, 7, new SendOptions { Cleanup = true });
+                await Of(wf, "other").SignalAsync(Deposit, 7, new SendStepOptions { Cleanup = true });
             }
         });
 
@@ -279,7 +279,7 @@ public sealed class MessageTests
         var blocked = await Assert.ThrowsAsync<InvalidOperationException>(() => cluster.RunAsync(
             wf => problem switch
             {
-                "deadline" => Of(wf).SignalAsync(Deposit, 1, new SendOptions { Deadline = wf.Now }),
+                "deadline" => Of(wf).SignalAsync(Deposit, 1, new SendStepOptions { Deadline = wf.Now }),
                 "namespace" => wf.EnqueueAsync<Tools>(t => t.Echo(1), new() { Namespace = "other" }),
                 "id" => wf.Workflow("wallet").SignalAsync(Deposit, 1),
                 _ => Of(wf).SignalAsync(new SwimEvent<string>("text"), new string('x', 40_000)),

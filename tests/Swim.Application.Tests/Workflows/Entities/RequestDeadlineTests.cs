@@ -15,7 +15,7 @@ public sealed class RequestDeadlineTests
         await wallet.SignalAsync(new SwimEvent<TimeSpan>(Sleep.Name), FromMinutes(10));
         await cluster.SettleAsync();
 
-        var reply = wallet.AskAsync(Add, 1, new RequestOptions { Deadline = cluster.Time.GetUtcNow().AddMinutes(1) });
+        var reply = wallet.AskAsync(Add, 1, new AskOptions { Deadline = cluster.Time.GetUtcNow().AddMinutes(1) });
         await cluster.AdvanceAsync(FromSeconds(55));
         Assert.False(reply.IsCompleted);
         await cluster.AdvanceAsync(FromSeconds(10));
@@ -31,7 +31,7 @@ public sealed class RequestDeadlineTests
         await using var cluster = StartCluster(new() { AutoAdvance = false });
         var run = await Of(cluster.Client).StartAsync();
         await run.SignalAsync(new SwimEvent<TimeSpan>(Sleep.Name), FromMinutes(10));
-        var first = run.AskAsync(Add, 1, new RequestOptions { EventId = "once", Deadline = cluster.Time.GetUtcNow().AddMinutes(1) });
+        var first = run.AskAsync(Add, 1, new AskOptions { EventId = "once", Deadline = cluster.Time.GetUtcNow().AddMinutes(1) });
         await cluster.AdvanceAsync(FromMinutes(2));
         await Assert.ThrowsAsync<SwimException>(() => first);
 
@@ -46,7 +46,7 @@ public sealed class RequestDeadlineTests
         await using var cluster = StartCluster();
         var run = await Of(cluster.Client).StartAsync();
 
-        var reply = run.AskAsync(Sleep, FromMinutes(5), new RequestOptions { Deadline = cluster.Time.GetUtcNow().AddMinutes(1) });
+        var reply = run.AskAsync(Sleep, FromMinutes(5), new AskOptions { Deadline = cluster.Time.GetUtcNow().AddMinutes(1) });
         await cluster.AdvanceAsync(FromMinutes(6));
 
         Assert.True(await reply);
@@ -59,7 +59,7 @@ public sealed class RequestDeadlineTests
         var run = await Of(cluster.Client).StartAsync();
         await run.SignalAsync(new SwimEvent<TimeSpan>(Sleep.Name), FromMinutes(10));
         using var giveUp = new CancellationTokenSource();
-        var reply = run.AskAsync(Add, 1, new RequestOptions { Deadline = cluster.Time.GetUtcNow().AddMinutes(1) }, giveUp.Token);
+        var reply = run.AskAsync(Add, 1, new AskOptions { Deadline = cluster.Time.GetUtcNow().AddMinutes(1) }, giveUp.Token);
         await cluster.AdvanceAsync(FromSeconds(1));
         await giveUp.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => reply);
@@ -101,7 +101,7 @@ public sealed class RequestDeadlineTests
                 await wf.DelayAsync(FromSeconds(1));
                 try
                 {
-                    await wf.WorkflowWithKey(other).AskAsync(credit, 1, new SendOptions { Deadline = wf.Now.AddMinutes(1) });
+                    await wf.WorkflowWithKey(other).AskAsync(credit, 1, new SendStepOptions { Deadline = wf.Now.AddMinutes(1) });
                     return "sent";
                 }
                 catch (StepFailedException failed)

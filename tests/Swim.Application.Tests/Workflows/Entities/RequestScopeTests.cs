@@ -271,7 +271,7 @@ public sealed class RequestScopeTests
 
         ambient = "bob";
         await Assert.ThrowsAsync<SwimRequestException>(() => run.AskAsync(Buy, "x"));
-        var options = new RequestOptions { Headers = new Dictionary<string, string> { ["user"] = "eve" } };
+        var options = new AskOptions { Headers = new Dictionary<string, string> { ["user"] = "eve" } };
         await Assert.ThrowsAsync<SwimRequestException>(() => run.AskAsync(Buy, "x", options));
         await cluster.AdvanceAsync(FromHours(2));
 

@@ -4,10 +4,10 @@ namespace Swim.Client.Workflows;
 /// <example>
 /// <code>
 /// var account = swim.Entity("account-7", (Account a) => a.RunAsync(0));
-/// await account.AskAsync(Account.Withdraw, 30m, new RequestOptions { Deadline = DateTimeOffset.UtcNow.AddSeconds(10) });
+/// await account.AskAsync(Account.Withdraw, 30m, new AskOptions { Deadline = DateTimeOffset.UtcNow.AddSeconds(10) });
 /// </code>
 /// </example>
-public sealed record RequestOptions
+public sealed record AskOptions
 {
     /// <summary>Gets an ID that makes the call safe to repeat. By default, the client generates one.</summary>
     public string? EventId { get; init; }

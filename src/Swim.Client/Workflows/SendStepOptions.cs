@@ -4,10 +4,10 @@ namespace Swim.Client.Workflows;
 /// <example>
 /// <code>
 /// var account = wf.Entity("account-7", (Account a) => a.RunAsync(0));
-/// await account.AskAsync(Account.Withdraw, 30m, new SendOptions { Deadline = wf.Now.AddMinutes(5) });
+/// await account.AskAsync(Account.Withdraw, 30m, new SendStepOptions { Deadline = wf.Now.AddMinutes(5) });
 /// </code>
 /// </example>
-public sealed record SendOptions
+public sealed record SendStepOptions
 {
     /// <summary>Gets the time after which the recipient must not start to handle the request. By default, there is no deadline.</summary>
     /// <remarks>
