@@ -103,7 +103,7 @@ internal sealed class AttemptRunner(
         if (paths.Length == 0) return null;
         var arguments = Encoding.UTF8.GetBytes(task.ArgumentsJson);
         var marked = SensitiveMask.Of(paths, arguments)!;
-        return SensitiveHeader.MayHaveCopies(task) ? marked.With(SensitivePaths.All, arguments) : marked;
+        return SensitiveHeader.MayHaveCopies(task) ? marked.WithPossibleCopies(arguments) : marked;
     }
 
     private async ValueTask<WorkerMessage> DecideAsync(Assignment task, AttemptOutbox outbox, CancellationToken stop)

@@ -9,6 +9,19 @@ namespace Swim.Node.Tests.Masking;
 
 public sealed class SensitiveMaskTests
 {
+    [Fact]
+    public void Possible_copies_do_not_displace_marked_values()
+    {
+        string[] cards = [.. Enumerable.Range(1_000, 200).Select(static number => $"card-{number}")];
+        var json = JsonSerializer.SerializeToUtf8Bytes(
+            new { cards, orders = Enumerable.Range(1_000, 100).Select(static number => $"order-{number}") });
+
+        var mask = SensitiveMask.Of("cards", json)!.WithPossibleCopies(json);
+
+        Assert.All(cards, card => Assert.Equal("***", mask.HideInText(card)));
+        Assert.Equal("***", mask.HideInText("order-1050"));
+    }
+
     [Theory]
     [InlineData("pin", """{"a":1,"pin":12,"spin":3}""", """{"a":1,"pin":"***","spin":3}""")]
     [InlineData("PIN", """[{"x":[{"pin":true}]},{"pin":null}]""", """[{"x":[{"pin":"***"}]},{"pin":null}]""")]

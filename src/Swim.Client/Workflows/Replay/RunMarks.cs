@@ -34,6 +34,6 @@ internal sealed class RunMarks(JsonSerializerOptions json)
         if (Paths.Length == 0) return;
         var bytes = Encoding.UTF8.GetBytes(input);
         Mask = Mask?.With(Paths, bytes) ?? SensitiveMask.Of(Paths, bytes)!;
-        if (mayHaveCopies) Mask = Mask.With(SensitivePaths.All, bytes);
+        if (mayHaveCopies) Mask = Mask.WithPossibleCopies(bytes);
     }
 }

@@ -39,20 +39,27 @@ internal sealed class SensitiveMask
     // The remembered values, oldest first.
     private readonly SensitiveValue[] _values;
 
-    private SensitiveMask(string[] paths, SensitiveValue[] values) => (_paths, _values) = (paths, values);
+    // Unmarked values that may be copies of sensitive ones. They have a limit of their own, so that they never displace marked values.
+    private readonly SensitiveValue[] _possibleCopies;
 
-    private SensitiveCopies Copies => field ??= new(_values);
+    private SensitiveMask(string[] paths, SensitiveValue[] values, SensitiveValue[] possibleCopies) =>
+        (_paths, _values, _possibleCopies) = (paths, values, possibleCopies);
+
+    private SensitiveCopies Copies => field ??= new([.. _values, .. _possibleCopies]);
 
     /// <summary>Returns a mask that knows the sensitive values in <paramref name="json"/>, or null if there are no paths.</summary>
     public static SensitiveMask? Of(string paths, ReadOnlySpan<byte> json) =>
-        paths.Length == 0 ? null : new SensitiveMask([], []).With(paths, json);
+        paths.Length == 0 ? null : new SensitiveMask([], [], []).With(paths, json);
 
     /// <summary>Like <see cref="Of"/>, but reads only the start of the JSON, so that the cost doesn't grow with its size.</summary>
     public static SensitiveMask? OfStart(string paths, ReadOnlySpan<byte> json) => Of(paths, [])?.With(StartOf(json), StartBytesMax);
 
     /// <summary>Returns a mask for these paths, which knows this mask's values and those in <paramref name="json"/>.</summary>
     public SensitiveMask With(string paths, ReadOnlySpan<byte> json) =>
-        new SensitiveMask(SensitivePaths.Interpret(paths), _values).With(json);
+        new SensitiveMask(SensitivePaths.Interpret(paths), _values, _possibleCopies).With(json);
+
+    /// <summary>Returns a mask whose <see cref="HideInText"/> also masks the unmarked values in <paramref name="json"/>.</summary>
+    public SensitiveMask WithPossibleCopies(ReadOnlySpan<byte> json) => new(_paths, _values, Of(SensitivePaths.All, json)!._values);
 
     /// <summary>Masks a JSON value. If the JSON is truncated or malformed, the result ends with its last complete token.</summary>
     public byte[] HideInJson(ReadOnlySpan<byte> json) => With(json).Rewrite(json, isDocument: false);
@@ -101,7 +108,9 @@ internal sealed class SensitiveMask
         SensitiveValue[] values = [.. _values.Union(found)];
         return values.Length == _values.Length
             ? this
-            : new(_paths, values.Length <= ValuesMax ? values : [.. values[..(ValuesMax / 2)], .. values[^(ValuesMax / 2)..]]);
+            : new(
+                _paths, values.Length <= ValuesMax ? values : [.. values[..(ValuesMax / 2)], .. values[^(ValuesMax / 2)..]],
+                _possibleCopies);
     }
 
     private byte[] Rewrite(ReadOnlySpan<byte> json, bool isDocument, int bytesMax = int.MaxValue)
