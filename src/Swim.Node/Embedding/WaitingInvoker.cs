@@ -19,7 +19,7 @@ internal sealed class WaitingInvoker(Task started, Func<CallInvoker?> next, stri
         async Task<TResponse> GetResponseAsync()
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(options.CancellationToken, closed);
-            if (options.Deadline is { } deadline) limit.CancelAt(deadline);
+            if (options.Deadline is { } deadline) Deadlines.CancelAt(limit, deadline);
             await started.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (limit.IsCancellationRequested || next() is not { } invoker) throw Unavailable();
             using var call = invoker.AsyncUnaryCall(method, host, options, request);

@@ -9,7 +9,7 @@ internal static class Deadlines
     /// <summary>
     /// Cancels the source at a UTC time. A time that is too far away for a timer, such as <see cref="DateTime.MaxValue"/>, means never.
     /// </summary>
-    public static void CancelAt(this CancellationTokenSource source, DateTime deadline)
+    public static void CancelAt(CancellationTokenSource source, DateTime deadline)
     {
         var remaining = deadline - DateTime.UtcNow;
         if (remaining <= TimerDelayMax) source.CancelAfter(remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero);

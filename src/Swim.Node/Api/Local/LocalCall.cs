@@ -44,7 +44,7 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
     {
         using var byCaller = options.CancellationToken.Register(Cancel);
         using var byClient = closed.Register(Cancel);
-        if (options.Deadline is { } deadline && node.HasDeadlines) _cancellation.CancelAt(deadline);
+        if (options.Deadline is { } deadline && node.HasDeadlines) Deadlines.CancelAt(_cancellation, deadline);
         var bytes = request.ToByteArray();
         var remoteAddress = Visitor is null ? IPAddress.Loopback : Visitor.RemoteAddress;
         // Validating a large document is slow, and the caller may be on a UI thread.
