@@ -3,6 +3,7 @@ using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Ring;
+using Swim.Core.Workflows;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;
 
@@ -12,6 +13,7 @@ namespace Swim.Core.Tests.Methods;
 public sealed class AtMostOnceStepTests
 {
     private const int AtMostOnceDocument = 3;
+    private const int ImpatientDocument = 5;
     private const int Joiner = 4;
 
     [Theory]
@@ -20,6 +22,7 @@ public sealed class AtMostOnceStepTests
     public void It_runs_once_if_a_joining_node_becomes_the_planner(bool wasDispatched)
     {
         var run = new HandRun(4, absent: 1, key: KeyPlannedByJoiner());
+        RaiseLevel(run);
         var first = run.Take("method");
         var votes = 0;
         run.Cluster.Loses = send => !wasDispatched && send.Message is TermVotes && ++votes > 1;
@@ -40,6 +43,7 @@ public sealed class AtMostOnceStepTests
     public void It_does_not_run_again_if_a_deposed_planner_s_claim_hides_the_claim_that_was_dispatched()
     {
         var run = new HandRun(3);
+        RaiseLevel(run);
         var cluster = run.Cluster;
         var first = run.Take("method");
         var owners = cluster.Replicas.Values.First().Placement!.ActingOwners(Buckets.BucketOf(run.Id.Place));
@@ -61,6 +65,44 @@ public sealed class AtMostOnceStepTests
         var status = cluster.Replicas[owners[1]].Find(step.Assignment.Dispatch.Attempt.Workflow)!.StatusOf(0)!;
         Assert.Equal((TaskState.Claimed, owners[0]), (status.State, status.Detail.Executor));
     }
+
+    [Fact]
+    public void It_is_not_adopted_until_the_level_has_risen()
+    {
+        var run = new HandRun(4, absent: 1, key: KeyPlannedByJoiner());
+        var first = run.Take("method");
+        var votes = 0;
+        run.Cluster.Loses = send => send.Message is TermVotes && ++votes > 1;
+        run.Decide(first, Call(1) with { Document = AtMostOnceDocument });
+
+        run.Cluster.Join(Joiner);
+        run.Cluster.Loses = IsHeartbeat;
+
+        Assert.Null(run.TryTake("step"));
+    }
+
+    // The retry would use up an attempt's number, which another planner may have started. With three nodes, a draining node also
+    // hands the attempt back first, which must not delay the failure.
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(3, false)]
+    public void It_is_retried_for_lack_of_a_slot_only_if_no_other_node_can_plan_it(int nodes, bool isRetried)
+    {
+        var run = new HandRun(nodes);
+        var first = run.Take("method");
+        for (var node = 1; node <= nodes; node++) run.Cluster.SetDraining(node, isDraining: true);
+        run.Cluster.RunFor(100);
+        run.Decide(first, Call(1) with { Document = ImpatientDocument });
+        run.Cluster.RunFor(500);
+
+        for (var node = 1; node <= nodes; node++) run.Cluster.SetDraining(node, isDraining: false);
+
+        Assert.Equal(isRetried, run.TryTake("step") is not null);
+        if (!isRetried) Assert.EndsWith("NO_SLOT", run.Decide(Return()));
+    }
+
+    private static void RaiseLevel(HandRun run) =>
+        Assert.IsType<LevelAccepted>(run.Cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.OfQuorumChecks)));
 
     private static bool IsHeartbeat(SendToPeer send) => send.Message is AttemptsHeld or AttemptsRunning;
 

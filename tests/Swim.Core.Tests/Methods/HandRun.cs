@@ -23,6 +23,10 @@ internal sealed class HandRun
         KernelCluster.Submission("""{"tasks":[{"id":"s","wait_for":{"delay":"1s"}}]}""").Definition.ToArray(),
         KernelCluster.Submission("""{"tasks":[{"id":"s","tool":"a:step","at_most_once":true}]}""").Definition.ToArray(),
         KernelCluster.Submission(Document).Definition.ToArray(),
+        KernelCluster.Submission("""
+            {"tasks":[{"id":"s","tool":"a:step","at_most_once":true,"retry":{"max_attempts":5},
+              "placement":{"fallback":"retry","wait_ms":100}}]}
+            """).Definition.ToArray(),
     ];
 
     private readonly List<Given> _given = [];

@@ -23,7 +23,7 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
     private readonly Dictionary<int, BucketProgress> _progressByBucket = [];
     private readonly List<int> _finishedBuckets = [];
 
-    /// <summary>The live members that this node stopped waiting for because of a broken link.</summary>
+    /// <summary>The live members that this node stopped waiting for before they had responded at all.</summary>
     public SilentMemberTracker SilentMembers { get; } = new(turn);
 
     /// <summary>The number of buckets that are being synchronized.</summary>
@@ -140,7 +140,8 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
     {
         foreach (var (peer, wait) in _waitsByPeer.ToList())
         {
-            if (wait.IsSilent && IsLinkBroken(peer)) SilentMembers.Add(peer, wait.Buckets);
+            if (wait.IsSilent && turn.Now.Ticks >= wait.FirstResponseDeadline && MayIgnoreSilence(peer))
+                SilentMembers.Add(peer, wait.Buckets);
             else if (!turn.Placement.IsDown(peer) && turn.Now.Ticks < wait.DeadlineTicks) continue;
             foreach (var bucket in wait.Buckets.Members) EndWait(peer, bucket, isAnswered: false);
         }
@@ -190,12 +191,16 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
         if (!_waitsByPeer.TryGetValue(peer, out var wait))
             _waitsByPeer[peer] = wait = new PeerWait { DeadlineTicks = turn.Now.After(SlowPeerTimeout) };
         wait.RingAgreementDeadline = turn.Now.After(turn.Settings.Ring.AloneAfter + turn.Settings.ReadyTimeout);
-        wait.DeadlineTicks = Math.Max(wait.DeadlineTicks, turn.Now.After(turn.Settings.ReadyTimeout));
+        wait.FirstResponseDeadline = turn.Now.After(turn.Settings.ReadyTimeout);
+        wait.DeadlineTicks = Math.Max(wait.DeadlineTicks, wait.FirstResponseDeadline);
         if (wait.Buckets.Contains(bucket)) return;
         wait.Buckets.Add(bucket);
         progress.AwaitedPeerCount++;
         peersToSync.Add(peer);
     }
+
+    // A node that is configured to decide alone prefers availability to avoiding repeated work.
+    private bool MayIgnoreSilence(NodeId peer) => turn.Settings.DecideAloneAfter == TimeSpan.Zero || IsLinkBroken(peer);
 
     private bool IsLinkBroken(NodeId peer) => turn.Placement.Connectivity.BrokenLinks
         .Any(link => (link.From.Id, link.To.Id) == (turn.Self, peer) || (link.From.Id, link.To.Id) == (peer, turn.Self));
@@ -225,6 +230,8 @@ internal sealed class InitialSync(TurnContext turn, CellStore store)
     {
         public BucketSet Buckets { get; } = new();
         public long DeadlineTicks { get; set; }
+        // Until this time, even a member behind a broken link is waited for, because a link is reported for a while after it has recovered.
+        public long FirstResponseDeadline { get; set; }
         // True until the peer responds. It is false from the start if this node has old data or has lost data.
         public bool IsSilent { get; set; } = true;
         // Until this time, a response that is based on another ring doesn't end the wait.

@@ -3,8 +3,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Replication.Repair;
 
 /// <summary>
-/// Remembers the buckets for which <see cref="InitialSync"/> stopped waiting because the link to a live member broke before the member
-/// had responded. That member may have workflows that this node lacks, so a list must not present such a bucket as complete.
+/// Remembers the buckets for which <see cref="InitialSync"/> stopped waiting before a live member had responded, for example because
+/// the link broke. That member may have workflows that this node lacks, so a list must not present such a bucket as complete.
 /// </summary>
 internal sealed class SilentMemberTracker(TurnContext turn)
 {

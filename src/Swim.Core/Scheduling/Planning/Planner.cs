@@ -85,7 +85,8 @@ internal sealed class Planner
         Keys = new KeyArbiter(turn, store, writes, Holds);
         _outcomes = new TaskOutcomeWriter(turn, store, writes, Holds);
         var decisions = new DecisionCoordinator(turn, store, writes, proposer, Waiting.Offers);
-        Claims = new ClaimTracker(turn, store, writes, Waiting.Offers, Waiting.Timers, new QuorumClaims(turn, proposer, Waiting.Credits));
+        Claims = new ClaimTracker(
+            turn, store, writes, Waiting.Offers, Waiting.Timers, new QuorumClaims(turn, store, proposer, Waiting.Credits));
         Relocator = new ClaimRelocator(turn, store, writes, Claims, Waiting.LimitGate);
         Notes = new AttemptNotesWriter(turn, store, writes);
         Majority = new MajorityClaimCoordinator(turn, store, acks, Waiting.Credits, Claims);

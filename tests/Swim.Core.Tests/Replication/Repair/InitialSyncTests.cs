@@ -43,6 +43,19 @@ public sealed class InitialSyncTests
         Assert.True(cluster.Replicas[new NodeId(4)].InitialSyncCount > 0);
     }
 
+    [Fact]
+    public void A_node_that_decides_alone_waits_only_a_second_for_silent_members()
+    {
+        var cluster = Joined(out _, out var unknown, decidesAlone: true);
+        cluster.RunFor(700);
+        Assert.NotEqual(0, cluster.Replicas[new NodeId(4)].InitialSyncCount);
+
+        cluster.RunFor(600);
+
+        Assert.Equal(0, cluster.Replicas[new NodeId(4)].InitialSyncCount);
+        Assert.IsType<Submitted>(cluster.AskOwner(4, unknown));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -163,9 +176,9 @@ public sealed class InitialSyncTests
     }
 
     // Node 4 joins three others and gets no word of repair from them.
-    private static KernelCluster Joined(out SubmitCommand known, out SubmitCommand unknown)
+    private static KernelCluster Joined(out SubmitCommand known, out SubmitCommand unknown, bool decidesAlone = false)
     {
-        var cluster = new KernelCluster(4, absent: 1);
+        var cluster = new KernelCluster(4, absent: 1, adjust: decidesAlone ? KernelCluster.DecidingAlone : null);
         known = MineAfter(4, "known-");
         unknown = MineAfter(4, "unknown-");
         Assert.IsType<Submitted>(cluster.Ask(1, known));

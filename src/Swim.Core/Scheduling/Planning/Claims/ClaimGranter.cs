@@ -211,6 +211,13 @@ internal sealed class ClaimGranter(
     // The breaker, the limits and the arguments are checked again, because each of them may have changed during the vote.
     private bool TryClaimWon(NextAttempt next, PendingMajorityClaim won)
     {
+        // Another planner's claim may have arrived and been handed back during the vote. Only a newer token outranks it.
+        if (next.Cells.StatusOf(next.Task.Index) is { } prior && prior.Attempt == next.Number && prior.Timestamp.Value >= won.Attempt.Token)
+        {
+            Defer(next.Cells, next.Task, TimeSpan.Zero);
+            return false;
+        }
+
         if (PassLimits(next, hasSlot: true) is not { } options) return false;
         if (options.Failure is not null) waiting.Queue.Enter(options);
         if (options.Failure is not null || Resolve(next) is not { } arguments) return false;
@@ -283,6 +290,10 @@ internal sealed class ClaimGranter(
     private void FailForLackOfSlot(NextAttempt next)
     {
         var failure = NoSlot(next.Task);
+
+        // Within a workflow method, only a dispatch waits for a quorum, so nothing would stop a deposed planner from writing that retry.
+        if (next.Task.AtMostOnce && next.Cells.MethodRoot is not null && turn.Placement.Map.HomeOwners(next.Cells.Bucket).Length > 1)
+            failure = failure with { Retryable = false };
         if (!failure.Retryable || Exclusive.TryAcquire(next, ReservedSlot.None)) FailUnstarted(next, failure);
     }
 
@@ -294,7 +305,12 @@ internal sealed class ClaimGranter(
         // The task never ran, so the made-up outcome has no output, no start and finish times, and no token.
         var outcome = new AttemptOutcome(AttemptOutcomeKind.Failed, default, failure, 0, 0);
         var end = new AttemptEnded(new AttemptId(cells.Id, task.Index, generation, number, 0), outcome);
-        if (outcomes.FailAttempt(NodeId.None, cells, task, end) is { } wait) Defer(cells, task, wait);
+
+        // If the attempt was handed back, its claim is still stored, and would look like a running attempt while the failure is held.
+        var executor = cells.StatusOf(task.Index) is { State: TaskState.Claimed } claim && claim.Attempt == number
+            ? claim.Detail.Executor
+            : NodeId.None;
+        if (outcomes.FailAttempt(executor, cells, task, end) is { } wait) Defer(cells, task, wait);
     }
 
     // The hash spreads tasks over equally good slots. The shift makes it change with every second attempt.

@@ -24,7 +24,7 @@ namespace Swim.Core.Planning.Methods;
 /// that was dispatched. If the stored claim's proposal is the only one, the planner adopts that claim and dispatches it. The executor
 /// ignores the dispatch if it has already started the attempt.
 /// </remarks>
-internal sealed class QuorumClaims(TurnContext turn, Proposer proposer, WorkStealingScheduler credits)
+internal sealed class QuorumClaims(TurnContext turn, CellStore store, Proposer proposer, WorkStealingScheduler credits)
 {
     /// <summary>
     /// Returns true for a claim that every later planner must know about, because it would otherwise overlook an effect or repeat one.
@@ -97,6 +97,8 @@ internal sealed class QuorumClaims(TurnContext turn, Proposer proposer, WorkStea
     // A quorum confirms another node's writes only up to the first gap. A later planner could overlook a claim beyond that gap.
     private bool IsOnlyClaim(WorkflowCells cells, AttemptId attempt)
     {
+        // Until the level has risen, a planner that still sees an older member may have dispatched a claim without a proposal.
+        if (store.System.Level.Value < LanguageLevel.OfQuorumChecks) return false;
         var (root, key) = (cells.MethodRoot!, ProposalKeyOf(cells, attempt));
         var proposals = root.CellsFrom(CellKind.ClaimProposal, key with { C = 0 }).TakeWhile(cell => cell.Key.Subkey.B == key.B);
         return ClaimTracker.StatusOf(cells, attempt) is { State: TaskState.Claimed } && proposals.ToList() is [var only]
