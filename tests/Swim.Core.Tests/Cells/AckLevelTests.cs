@@ -37,6 +37,7 @@ public sealed class AckLevelTests
     public void Who_has_an_owners_writes_but_not_what_others_wrote_does_not_count()
     {
         var cluster = new KernelCluster(3);
+        cluster.RunFor(100);
         var submit = KernelCluster.Submission(OneTask);
         var owners = BucketMap.Build(7, Enumerable.Range(1, 3).Select(static node => new RingMember(new NodeId((ulong)node), "")), 3).HomeOwners(Buckets.BucketOf(submit.Id.Place)).ToArray();
         // The third owner hears the others' new writes only: nothing of the first, and nothing by repair.

@@ -51,6 +51,7 @@ public sealed class LargeWorkflowTests
     public void Where_a_part_is_missing_the_workflow_is_not_denied_and_repair_brings_it()
     {
         var cluster = new KernelCluster(3);
+        cluster.RunFor(100);
         // To one node only what comes last, the definition itself, gets through at first.
         var isOpen = false;
         cluster.Loses = send => !isOpen && send.To == new NodeId(3) && send.Message is not PushCells { Frames: [{ Cells: [.., { Key.Kind: CellKind.Definition }] }] or [{ Cells: [{ Key.Kind: CellKind.Definition }, ..] }] };

@@ -3,7 +3,6 @@ using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
 using Swim.Core.Ring;
-using Swim.Core.Workflows;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;
 
@@ -22,7 +21,7 @@ public sealed class AtMostOnceStepTests
     public void It_runs_once_if_a_joining_node_becomes_the_planner(bool wasDispatched)
     {
         var run = new HandRun(4, absent: 1, key: KeyPlannedByJoiner());
-        RaiseLevel(run);
+        run.RaiseLevel();
         var first = run.Take("method");
         var votes = 0;
         run.Cluster.Loses = send => !wasDispatched && send.Message is TermVotes && ++votes > 1;
@@ -43,7 +42,7 @@ public sealed class AtMostOnceStepTests
     public void It_does_not_run_again_if_a_deposed_planner_s_claim_hides_the_claim_that_was_dispatched()
     {
         var run = new HandRun(3);
-        RaiseLevel(run);
+        run.RaiseLevel();
         var cluster = run.Cluster;
         var first = run.Take("method");
         var owners = cluster.Replicas.Values.First().Placement!.ActingOwners(Buckets.BucketOf(run.Id.Place));
@@ -100,9 +99,6 @@ public sealed class AtMostOnceStepTests
         Assert.Equal(isRetried, run.TryTake("step") is not null);
         if (!isRetried) Assert.EndsWith("NO_SLOT", run.Decide(Return()));
     }
-
-    private static void RaiseLevel(HandRun run) =>
-        Assert.IsType<LevelAccepted>(run.Cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.OfQuorumChecks)));
 
     private static bool IsHeartbeat(SendToPeer send) => send.Message is AttemptsHeld or AttemptsRunning;
 

@@ -6,6 +6,7 @@ using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Tests.Kernel;
+using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Methods;
@@ -64,6 +65,8 @@ internal sealed class HandRun
     public static DecisionCommand Return(string json = "null") => new(CommandKind.Return) { Json = Encoding.UTF8.GetBytes(json) };
 
     public static DecisionCommand Continue() => new(CommandKind.Continue) { Name = "a:method", Json = "{}"u8.ToArray(), Document = 4 };
+
+    public void RaiseLevel() => Assert.IsType<LevelAccepted>(Cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.OfQuorumChecks)));
 
     public void Connect(int node)
     {
