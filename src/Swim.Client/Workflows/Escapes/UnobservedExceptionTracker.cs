@@ -16,18 +16,22 @@ internal sealed class UnobservedExceptionTracker(ILogger log, string workflowId)
 
     private readonly Action<Exception> _report = CreateReporter(log, workflowId);
     private readonly List<(Task Task, bool IsStepFailure)> _faulted = [];
-    private bool _wasStepFailure;
+    private Exception? _lastThrown;
 
     public void OnThrown(Exception exception, bool isReplay)
     {
-        _wasStepFailure = exception is StepFailedException;
+        _lastThrown = exception;
         if (!isReplay && exception is not OperationCanceledException) Reporters.TryAdd(exception, _report);
     }
 
     // Reading the task's exception would mark it as observed, so the last exception that was thrown stands in for it.
     public void OnFaulted(Task task)
     {
-        if (_faulted.Count < TasksMax) _faulted.Add((task, _wasStepFailure));
+        if (_faulted.Count >= TasksMax) return;
+        _faulted.Add((task, _lastThrown is StepFailedException));
+
+        // The task is also collected if its run is evicted from the cache, although a later decision may await it or report it.
+        if (_lastThrown is not null) Reporters.Remove(_lastThrown);
     }
 
     /// <summary>

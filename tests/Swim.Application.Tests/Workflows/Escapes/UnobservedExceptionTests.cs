@@ -42,7 +42,7 @@ public sealed class UnobservedExceptionTests : IDisposable
         Assert.Equal(("", 0), (await run.FinishAsync(), Warnings));
     }
 
-    [Theory, InlineData(true, 0), InlineData(false, 1)]
+    [Theory, InlineData(true, 0), InlineData(false, 1), Trait("Speed", "Slow")]
     public async Task A_failed_step_in_a_branch_is_logged_only_if_the_run_ends_without_awaiting_it(bool isAwaited, int warnings)
     {
         var run = NewRun(async wf =>
@@ -55,6 +55,11 @@ public sealed class UnobservedExceptionTests : IDisposable
 
         await run.DecideAsync([new() { Kind = V1.DecisionInput.Types.Kind.Failed, Step = 1, Code = "DOWN" }]);
         await run.FinishAsync();
+
+        // No instance is cached, so this finalizes the branch's task from the decision in which the step failed.
+        await Task.Yield();
+        GC.Collect();
+        GC.WaitForPendingFinalizers();
 
         Assert.Equal(warnings, Warnings);
     }
