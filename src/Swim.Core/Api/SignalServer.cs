@@ -1,4 +1,5 @@
 using Swim.Core.Cells;
+using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;
@@ -16,7 +17,7 @@ namespace Swim.Core.Api;
 /// </summary>
 internal sealed class SignalServer(
     TurnContext turn, RunWriter writes, WorkflowFinder finder, DurabilityWaitTable waits, QuorumChanges quorum, ReplicationAcks acks,
-    ParkedCommandTable parked, RunRedirector redirector)
+    ParkedCommandTable parked, RunRedirector redirector, HybridLogicalClock clock)
 {
     private static readonly Refused NotAMethod = new(
         RefusalReason.FailedPrecondition, "NOT_A_METHOD", "Only a workflow method can reply. Send this signal without waiting.");
@@ -152,8 +153,10 @@ internal sealed class SignalServer(
         var receiver = journal.Inbox.ReceiverOf(request.Name, request.EventId);
 
         // A receiver of 0, which is no step, means that the request has expired or that an operator has discarded it. The method has
-        // discarded it if it stopped the wait.
-        if (receiver == 0 && HasExpired(request with { DeadlineMs = SignalStore.DeadlineOf(run, request) })) return Expired;
+        // discarded it if it stopped the wait. The planner's wall clock may be ahead of this node's, but the logical clock has caught up.
+        if (receiver == 0 && SignalStore.DeadlineOf(run, request) is > 0 and var deadlineMs
+            && deadlineMs <= Math.Max(turn.Now.WallMs, clock.Last.PhysicalMs))
+            return Expired;
         if (receiver is { } wait && journal.FindStep(wait)?.State is null or StepState.Stopped) return Discarded;
         if (!method.HasFinished) return null;
         if (method.IsFinalDecisionMissing) return OwnerRejections.NotYet;

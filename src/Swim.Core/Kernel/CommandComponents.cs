@@ -44,7 +44,7 @@ internal sealed class CommandComponents
         Changes = new WorkflowChangeServer(
             turn, store, writes, Finder, _durabilityWaits, components.DuePlans, components.PlannerRole, quorum, keyHistory,
             redirector, components.Planner.Holds);
-        Signals = new SignalServer(turn, writes, Finder, _durabilityWaits, quorum, replicator.Acks, _parked, redirector);
+        Signals = new SignalServer(turn, writes, Finder, _durabilityWaits, quorum, replicator.Acks, _parked, redirector, store.Clock);
         JobKeys = new JobKeyServer(
             turn, store, writes, components.Planner.JobKeys, components.PlannerRole, _durabilityWaits, replicator.WriterCap, keyHistory,
             replicator.Readiness.Clock);

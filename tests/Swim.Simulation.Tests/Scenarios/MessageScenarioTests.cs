@@ -39,13 +39,14 @@ public sealed class MessageScenarioTests
             && ledger.Cluster.Evidence.Writes.Of(run.Id).Any(static write => write.Kind == CellKind.Paused));
     }
 
+    // In this run, the owner that answers the sender has an earlier time than the planner that has discarded the request.
     [Fact]
-    public void A_run_that_is_paused_as_it_continues_still_compensates_its_failed_request()
+    public void An_expired_request_is_reported_as_expired_by_an_owner_whose_clock_is_behind()
     {
-        var ledger = Run(nodes: 2, seed: 345);
+        var messages = Run(nodes: 2, seed: 37).Decisions.SelectMany(static made => made.Messages);
 
-        var refunding = ledger.Executions.Where(static execution => execution.IsUndo).Select(static refund => refund.MadeBy!.Run);
-        Assert.Contains(refunding, run => ledger.Cluster.Evidence.Writes.Of(run).Any(static write => write.Kind == CellKind.Paused));
+        Assert.Contains(messages, static message => message.Errors.Contains(SignalCommand.Expired));
+        Assert.DoesNotContain(messages, static message => message.Errors.Contains("NO_REPLY"));
     }
 
     private static MethodLedger Run(int nodes, ulong seed)
