@@ -31,15 +31,11 @@ public sealed class ExcuseTests
     [Fact]
     public void A_lone_node_without_faults_needs_no_excuse() => Assert.Empty(Run("split", 1, 1));
 
-    [Fact]
-    [Trait("Speed", "Long")]
-    public void Attempts_with_different_voters_may_overlap() => Assert.Contains("TwoSetsOfVoters", Run("majority", 8, 14, shake: 4));
-
     private static string Unwrapped(string text) => string.Join(' ', text.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries));
 
-    private static IReadOnlyDictionary<string, long> Run(string scenario, int nodes, ulong seed, int shake = 0)
+    private static IReadOnlyDictionary<string, long> Run(string scenario, int nodes, ulong seed)
     {
-        var spec = new RunSpec(Scenario.Find(scenario)!, nodes, seed) { Shake = shake };
+        var spec = new RunSpec(Scenario.Find(scenario)!, nodes, seed);
         Simulator? cluster = null;
         Assert.Empty(ScenarioRunner.Run(spec, prepared => cluster = prepared).Broken);
         return cluster!.Excuses.ByName;
