@@ -34,6 +34,8 @@ public sealed class EveryScenarioTests
     [InlineData("flow", 3, 1)]
     [InlineData("sagas", 3, 1)]
     [InlineData("isolation", 3, 1)]
+    [InlineData("isolation", 5, 14)]
+    [InlineData("isolation", 5, 16)]
     [InlineData("links", 3, 1)]
     [InlineData("once-mixed", 3, 1)]
     [InlineData("once-rivals", 3, 3)]

@@ -33,6 +33,9 @@ internal sealed partial record Excuse
     public static Excuse FailedWhileStopping { get; } = new(nameof(FailedWhileStopping), "docs/reference/guarantees.md",
         "Neither does a failure in a workflow that is already being stopped.");
 
+    public static Excuse MajorityOfOwnersDecides { get; } = new(nameof(MajorityOfOwnersDecides), "docs/reference/guarantees.md",
+        "The side with most of the owners can fail or time out a workflow that the remaining owner completes.");
+
     public static Excuse OtherSideContinues { get; } = new(nameof(OtherSideContinues), "docs/reference/guarantees.md",
         "A node that hasn't yet received a cancellation or deletion continues the workflow, and may report it as running.");
 

@@ -36,11 +36,9 @@ internal sealed class MajoritySuccessStandsChecker(Simulator simulator) : ICheck
 
         // A workflow method commits its decisions through its journal.
         if (Owners.Cells(simulator.Nodes[node], run)?.Run is not { Method: null }) return;
-        if (!IsStrict && !Evidence.Quorums.WasAlone(write) && !Evidence.Quorums.SkippedMajority(write, IsSuccessOfRun)) return;
+        if (!IsStrict && !Evidence.Quorums.WasAlone(write) && !SkippedSuccess(write, run)) return;
         _suspects.Add(write);
         if (!IsStrict && IsOfStoppedTask(node, cell)) _ofStoppedTasks.Add(write);
-
-        bool IsSuccessOfRun(TrackedWrite other) => IsSuccess(other) && Evidence.Writes.RootOf(other.Workflow) == run;
     }
 
     public void Look(Simulator cluster)
@@ -74,7 +72,27 @@ internal sealed class MajoritySuccessStandsChecker(Simulator simulator) : ICheck
         return decision.WasDurable && QuorumEvidence.IsMajority(successes, decision.Owners.Count)
             && (decision.Kind != CellKind.Status || HasTaskSucceeded(decision)) && Evidence.Quorums.Covers(run)
             && !FollowsCommand(decision.Cell, run)
-            && !(_ofStoppedTasks.Contains(decision) && simulator.Excuses.Use(Excuse.FailedWhileStopping, decision));
+            && !(_ofStoppedTasks.Contains(decision) && simulator.Excuses.Use(Excuse.FailedWhileStopping, decision))
+            && !(HadSuccessOnlyOnMinority(decision, run) && simulator.Excuses.Use(Excuse.MajorityOfOwnersDecides, decision));
+    }
+
+    private bool SkippedSuccess(TrackedWrite decision, WorkflowId run) =>
+        Evidence.Quorums.SkippedMajority(decision, other => IsSuccess(other) && Evidence.Writes.RootOf(other.Workflow) == run);
+
+    // The writer's side of a partition had a majority of the owners, and none of them had the success that the other side brought later.
+    private bool HadSuccessOnlyOnMinority(TrackedWrite decision, WorkflowId run)
+    {
+        var reachable = decision.Owners.Where(owner => !WasApart(owner)).ToList();
+        return QuorumEvidence.IsMajority(reachable.Count, decision.Owners.Count) && !SkippedSuccess(decision, run)
+            && Evidence.Writes.Of(decision.Workflow)
+                .Where(write => IsSuccess(write) && (decision.Kind != CellKind.Status || write.Cell.Key == decision.Cell.Key))
+                .GroupBy(static write => write.Cell.Key)
+                .Any(ofTask => ofTask.Any(write => WasApart(write.Node)) && !ofTask.Any(WasReachable));
+
+        bool WasApart(int node) => Evidence.Quorums.WereApart(decision.Node, node, decision.At, decision.At);
+
+        bool WasReachable(TrackedWrite success) =>
+            reachable.Exists(owner => success.FirstStoredAt.TryGetValue(owner, out var stored) && stored <= decision.At);
     }
 
     // A child that a client has rejected or rolled back fails its parent's task. Any decision in the child itself is still checked.

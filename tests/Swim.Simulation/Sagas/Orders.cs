@@ -19,7 +19,8 @@ internal static class Orders
     private const int SignalsMax = 20;
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    public static ExpectedRun Draw(Prng prng)
+    /// <summary>Draws an order. A few refunds always fail, which takes 80 seconds unless their attempts are limited.</summary>
+    public static ExpectedRun Draw(Prng prng, int? refundAttempts = null)
     {
         var ship = Call("ship", 200, Formula.Fields((ServiceTool.Marker, true)));
         ship["depends_on"] = new JsonArray("ready");
@@ -34,7 +35,7 @@ internal static class Orders
         }
 
         var ready = Formula.Fields(("id", "ready"), ("wait_for", wait), ("depends_on", new JsonArray("charge")));
-        document["tasks"] = new JsonArray(prng.Chance(600) ? Charge() : Call("charge", 200, []), ready, ship);
+        document["tasks"] = new JsonArray(prng.Chance(600) ? Charge(refundAttempts) : Call("charge", 200, []), ready, ship);
         if (prng.Chance(500)) document["on_failure"] = new JsonArray(Call("apologize", 50, []));
         return new ExpectedRun(WorkflowGenerator.Canonical(document), []);
     }
@@ -58,10 +59,11 @@ internal static class Orders
         }
     }
 
-    private static JsonObject Charge()
+    private static JsonObject Charge(int? refundAttempts)
     {
         var refund = Call("", 200, ForBank(Bank.Refund));
         refund.Remove("id");
+        if (refundAttempts is { } attempts) refund["retry"] = Formula.Fields(("max_attempts", attempts), ("backoff_ms", 200));
         refund["arguments"]!["value"]!["key"] = "$UNDO.key";
         refund["arguments"]!["value"]!["paid"] = "$OUTPUT[charge].n";
         var charge = Call("charge", 200, ForBank(Bank.Charge));

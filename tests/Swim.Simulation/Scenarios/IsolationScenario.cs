@@ -11,6 +11,9 @@ namespace Swim.Simulation.Scenarios;
 /// <summary>A minority loses its peers and its service for one to two minutes, while orders are in progress on both sides.</summary>
 internal static class IsolationScenario
 {
+    // The checker of progress needs orders that finish within 40 seconds, even if their refund keeps failing.
+    private const int RefundAttempts = 3;
+
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Begins = 10 * Second;
 
@@ -33,7 +36,7 @@ internal static class IsolationScenario
     }
 
     private static ExpectedRun Draw(ExpectedRun other, Prng prng) =>
-        prng.Chance(750) ? Orders.Draw(prng) : Documents.Job($"e{prng.NextUInt64():x}", prng.Next(4_000));
+        prng.Chance(750) ? Orders.Draw(prng, RefundAttempts) : Documents.Job($"e{prng.NextUInt64():x}", prng.Next(4_000));
 
     private static IReadOnlyList<IChecker> CheckersOf(Workload work) =>
     [
