@@ -65,8 +65,10 @@ internal sealed class MembershipLoop : IDisposable
     /// <summary>Raised for a dead member that its platform no longer lists, repeatedly until that member is removed.</summary>
     public event Action<RemoveDropped>? Dropped;
 
-    /// <summary>Raised if the node becomes ready although no other member has responded.</summary>
-    public event Action? StartedAlone;
+    /// <summary>
+    /// Raised at most once, if the node becomes ready although no other member has responded, or if discovery makes it the first member.
+    /// </summary>
+    public event Action? Bootstrapped;
 
     /// <summary>The discovery through a database, or null if the node uses only seeds. Set it before <see cref="Start"/>.</summary>
     public DiscoveryLoop? Discovery { get; set; }
@@ -171,6 +173,8 @@ internal sealed class MembershipLoop : IDisposable
     /// <inheritdoc cref="MembershipCore.Bootstrap"/>
     public void Bootstrap() => _loop.Post(now =>
     {
+        // Another node can find this one in the member list and join it before the database has confirmed the entry.
+        RaiseBootstrapped();
         _core.Bootstrap(now, _outbox);
         ProcessOutputs();
     });
@@ -315,13 +319,15 @@ internal sealed class MembershipLoop : IDisposable
         // Discovery tells clusters apart by the members that they know, so a node saves its member list before it has any data.
         // The list also records that a new node has served alone, so that it keeps serving if it is restarted with seeds.
         if (Discovery is not null || !(HasServed || _core.HasJoined)) SaveMembers(_core.Members);
-        if (!_core.HasJoined) StartedAlone?.Invoke();
+        if (!_core.HasJoined) RaiseBootstrapped();
         // A thread that sees the node as ready must also see the members that it has joined.
         _members = _core.Members;
         _isReady = true;
         Publish(_core.Members);
         _joined.TrySetResult();
     }
+
+    private void RaiseBootstrapped() => Interlocked.Exchange(ref Bootstrapped, null)?.Invoke();
 
     // Resolves a member's host name again when its state changes. A pod keeps its name, but may come back at another address.
     private void RefreshAddress(Notice notice)

@@ -422,7 +422,7 @@ public sealed class NodeHost : IAsyncDisposable
         };
         if (setup.HasDiscovery) _membership.Discovery = new DiscoveryLoop(_options, Id, meta, _membership, cipher, _log.Deployment);
         if (_options.Ephemeral && _membership.Discovery is { } discovery) _state.FlagRegistration = () => discovery.FlagAsync(default);
-        if (!_hadData) _membership.StartedAlone += _deployment.OnClusterCreated;
+        if (!_hadData) _membership.Bootstrapped += _deployment.OnClusterCreated;
         _membership.Changed += _state.OnMembers;
         _membership.OnRoundTripMeasured = _state.OnRoundTrip;
         _membership.DeclaredLeft += OnDeclaredLeft;

@@ -42,10 +42,29 @@ public sealed class DiscoveryTests(Databases databases)
         var five = await Task.WhenAll(Enumerable.Range(0, 5).Select(n => Task.Run(() => all.StartAsync($"n{n}", RealPeriod))));
 
         await UntilTogetherAsync(five);
-        Assert.Single(five.SelectMany(static one => one.Lines(Founded)));
         Assert.Single((await UntilListedAsync(five)).DistinctBy(static entry => entry.Cluster));
+        await UntilAsync("a new cluster is reported", () => five.Any(static one => one.Lines(Founded).Count > 0));
+        Assert.Single(five.SelectMany(static one => one.Lines(Founded)));
         await five[4].RunJobAsync();
         Assert.Empty(five.SelectMany(static one => one.Lines(Problem)));
+    }
+
+    [Fact]
+    public async Task The_first_instance_reports_the_new_cluster_although_another_joins_before_the_database_responds()
+    {
+        var response = new TaskCompletionSource();
+        var store = new MemoryMemberStore { FirstWriteResponse = response.Task };
+        await using var all = new Instances((swim, _) => swim.Services.AddSingleton<IMemberStore>(store));
+        var starting = all.StartAsync("first");
+        await UntilAsync("the first instance is listed", () => store.HasList);
+        var second = await all.StartAsync("second");
+        var first = await starting;
+        await UntilTogetherAsync(first, second);
+
+        response.SetResult();
+
+        await UntilAsync("the new cluster is reported", () => first.Lines(Founded).Count == 1);
+        Assert.Empty(second.Lines(Founded));
     }
 
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]

@@ -15,7 +15,7 @@ public sealed class ReturningInstanceTests
     private const string WithoutHandler = "Handler=false";
 
     private readonly Journal _journal = new();
-    private readonly MemoryStore _store = new();
+    private readonly MemoryMemberStore _store = new();
 
     [Fact]
     public async Task It_accepts_jobs_but_starts_none_until_it_has_read_the_table()
@@ -143,25 +143,5 @@ public sealed class ReturningInstanceTests
             swim.Services.AddSingleton<IMemberStore>(_store).AddSwimNode(options => options.Node = node =>
                 node with { Discovery = node.Discovery! with { Period = TimeSpan.FromSeconds(seconds) } });
         });
-    }
-
-    private sealed class MemoryStore : IMemberStore
-    {
-        private StoredMembers? _stored;
-
-        public Task Available { get; set; } = Task.CompletedTask;
-
-        public string Name => "shop";
-
-        public string Advice => "";
-
-        public async Task<StoredMembers?> ReadAsync(string scope, CancellationToken cancel)
-        {
-            await Available.WaitAsync(cancel);
-            return Volatile.Read(ref _stored);
-        }
-
-        public Task<bool> TryWriteAsync(string scope, StoredMembers? expected, string text, CancellationToken cancel) =>
-            Task.FromResult(ReferenceEquals(expected, Interlocked.CompareExchange(ref _stored, new(Guid.NewGuid(), text), expected)));
     }
 }
