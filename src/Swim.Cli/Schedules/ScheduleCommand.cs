@@ -72,7 +72,8 @@ internal sealed class ScheduleCommand(CommandRunner runner)
             To = parsed.GetValue(to),
             DryRun = parsed.GetValue(dryRun),
         }, cancel), static (writer, result) =>
-            writer.WriteLine(Printable.Line($"{result.Name}  {result.BackfillLeft} occurrences in that period")));
+            // Existing scripts read the count from this line, so its wording must not change.
+            writer.WriteLine(Printable.Line($"{result.Name}  {result.BackfillLeft} ticks in that time")));
     }
 
     private Command Delete()

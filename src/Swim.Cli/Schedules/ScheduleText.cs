@@ -52,7 +52,7 @@ internal static class ScheduleText
         if (schedule.LastRunId.Length > 0) yield return $"last run {schedule.LastRunId}";
         else if (schedule.LastWorkflowId.Length > 0) yield return $"last run {schedule.LastWorkflowId}";
         if (schedule.LastRunUnixMs > 0) yield return $"last submitted {UtcTimestamp.Text(schedule.LastRunUnixMs)}";
-        if (schedule.BackfillLeft > 0) yield return $"backfill: {schedule.BackfillLeft} occurrences left";
+        if (schedule.BackfillLeft > 0) yield return $"backfill: {schedule.BackfillLeft} ticks left";
         if (schedule.Problem.Length > 0) yield return schedule.Problem;
         foreach (var occurrence in schedule.NextTicks) yield return $"next {occurrence}{WeekdayOf(occurrence)}";
     }
