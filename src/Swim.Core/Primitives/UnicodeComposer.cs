@@ -37,6 +37,7 @@ internal static class UnicodeComposer
         var (lookup, parts) = (Lookup.Instance, new List<char>(2 * text.Length));
         foreach (var unit in text) Decompose(lookup, unit, parts);
         var units = CollectionsMarshal.AsSpan(parts);
+        SortMarks(lookup, units);
         var (length, starter) = (0, -1);
         foreach (var unit in units)
         {
@@ -55,7 +56,6 @@ internal static class UnicodeComposer
         return new string(units[..length]);
     }
 
-    // Appends the character's parts, and keeps each sequence of combining marks sorted by class.
     private static void Decompose(Lookup lookup, char unit, List<char> parts)
     {
         if (lookup.Parts.TryGetValue(unit, out var pair))
@@ -65,9 +65,20 @@ internal static class UnicodeComposer
             return;
         }
 
-        var index = parts.Count;
-        while (index > 0 && lookup.Classes[unit] > 0 && lookup.Classes[parts[index - 1]] > lookup.Classes[unit]) index--;
-        parts.Insert(index, unit);
+        parts.Add(unit);
+    }
+
+    // Sorts each sequence of combining marks by class. Marks of the same class must keep their order, which Span.Sort doesn't guarantee.
+    private static void SortMarks(Lookup lookup, Span<char> units)
+    {
+        for (var start = 0; start < units.Length; start++)
+        {
+            var end = start;
+            while (end < units.Length && lookup.Classes[units[end]] > 0) end++;
+            var marks = units[start..end];
+            if (marks.Length > 1) marks.ToArray().OrderBy(mark => lookup.Classes[mark]).ToArray().CopyTo(marks);
+            start = end;
+        }
     }
 
     private static char? CompositeOf(Lookup lookup, char first, char second) => (first - LeadBase, second - VowelBase) switch

@@ -22,6 +22,15 @@ public sealed class UnicodeComposerTests
     public void Equivalent_text_gets_one_form(string text, string composed) =>
         Assert.Equal(composed.ToCharArray(), UnicodeComposer.Compose(text).ToCharArray());
 
+    // An insertion sort would need many minutes.
+    [Fact]
+    public void A_million_marks_are_sorted_and_those_of_one_class_keep_their_order()
+    {
+        var (above, below) = (string.Concat(Enumerable.Repeat("\u0307\u0305", 250_000)), new string('\u0323', 500_000));
+
+        Assert.Equal($"q{below}{above}", UnicodeComposer.Compose($"q{above}{below}"));
+    }
+
     [Theory, InlineData("order 7"), InlineData("Müller…"), InlineData("東京都"), InlineData("Οδυσσεύς")]
     public void Ordinary_text_is_not_copied(string text) => Assert.Same(text, UnicodeComposer.Compose(text));
 }
