@@ -13,6 +13,7 @@
 #   chaos/run.sh polyglot                 2,000 runs with steps in C#, TypeScript and Python under kills, a partition and a key rotation
 #   chaos/run.sh tcp-blocked|tcp-inbound|mtu-black-hole|cut-pair|clock-tls    one of three nodes answers probes, but can't be called
 #   chaos/run.sh upgrade|to-tls --older COMMIT|FOLDER
+#   chaos/run.sh upgrade-entities --older COMMIT           the deposits of `entities` during a rolling upgrade from that commit
 #   chaos/run.sh power-loss --without-sync
 # --seconds: how long the load goes on before the fault, during it and after it (default 8 each). Below 4, repeated faults have few rounds.
 # --seed: of what is chosen at random.
@@ -37,12 +38,13 @@ readonly PLAIN=(kill kill-loop restart-all pause power-loss disk-full disk-short
 readonly CUTS=(partition-three-way partition-one-way partition-bridged partition-flapping)
 readonly MIXED=("${CUTS[@]}" loss-5 loss-20 loss-50 delay thin-link clock-jump clock-drift slow-node fsync-fails fsync-slow
   fsync-hangs join-20 clone retry-storm centre)
+readonly UPGRADES=(upgrade upgrade-entities to-tls)
 readonly BROKEN_LINKS=(tcp-blocked tcp-inbound mtu-black-hole cut-pair clock-tls)
 PHASE=8 SEED=$((RANDOM * 32768 + RANDOM)) MINUTES='' ROUNDS='' TIMELINES='' OLDER='' WITHOUT_SYNC=0 IN_CONTAINERS=0
 TASKS='' KEYS='' CHOSEN=() WORK='' NEEDS='' DETECT_MS=-1
 
 usage() {
-  sed -n '2,22s/^# \{0,1\}//p' "${BASH_SOURCE[0]}" >&2
+  sed -n '2,23s/^# \{0,1\}//p' "${BASH_SOURCE[0]}" >&2
   echo "SCENARIO: ${PLAIN[*]} ${MIXED[*]}" | fold -sw 140 >&2
   echo "NAME of a round: ${SOAK_ROUNDS[*]}" | fold -sw 140 >&2
   exit 2
@@ -88,7 +90,7 @@ read_options() {
         shift
         ;;
       *)
-        is_among "$1" "${PLAIN[@]}" "${MIXED[@]}" "${BROKEN_LINKS[@]}" soak shop-overload scale polyglot upgrade to-tls || usage
+        is_among "$1" "${PLAIN[@]}" "${MIXED[@]}" "${BROKEN_LINKS[@]}" "${UPGRADES[@]}" soak shop-overload scale polyglot || usage
         CHOSEN+=("$1")
         ;;
     esac
@@ -100,7 +102,7 @@ read_options() {
 check_options() {
   local scenario
   ((${#CHOSEN[@]} > 0)) || usage
-  if [[ ${CHOSEN[*]} == @(upgrade|to-tls) && -z $OLDER || ${CHOSEN[*]} != @(upgrade|to-tls) && -n $OLDER ]]; then usage; fi
+  if ((${#CHOSEN[@]} == 1)) && is_among "${CHOSEN[0]}" "${UPGRADES[@]}"; then [[ -n $OLDER ]] || usage; else [[ -z $OLDER ]] || usage; fi
   if ((WITHOUT_SYNC)) && [[ ${CHOSEN[*]} != power-loss ]]; then usage; fi
   if [[ -n $ROUNDS && ${CHOSEN[*]} != soak || -n $MINUTES && ${CHOSEN[*]} != @(soak|shop-overload) ]]; then usage; fi
   if [[ -n $TASKS$KEYS && ${CHOSEN[*]} != scale ]]; then usage; fi
@@ -112,7 +114,9 @@ check_options() {
 }
 
 find_older() {
-  if [[ -d $OLDER ]]; then
+  if [[ ${CHOSEN[0]} == upgrade-entities ]]; then
+    OLDER="$(eng/older.sh "$OLDER" chaos)"
+  elif [[ -d $OLDER ]]; then
     [[ -f $OLDER/swim.dll ]] || { echo "--older: no swim.dll in '$OLDER'" >&2; exit 2; }
     OLDER="$(cd "$OLDER" && pwd)"
   elif [[ -n $OLDER ]]; then
@@ -144,7 +148,7 @@ run_scenario() {
   mkdir "$WORK/sink"
   touch "$WORK"/{history,faults,sightings,proof}
   RANDOM=$SEED
-  if [[ $SCENARIO == @(shop-pair|shop-overload|methods|methods-pods|versions|entities|transfers|scale|polyglot) ]]; then
+  if [[ $SCENARIO == @(shop-pair|shop-overload|methods|methods-pods|versions|entities|upgrade-entities|transfers|scale|polyglot) ]]; then
     say "$SCENARIO: --seed $SEED"
     around run
     return

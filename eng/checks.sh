@@ -105,7 +105,7 @@ define_checks() {
     define_check "$group" "full-$name" chaos/run.sh "$name"
   done
 
-  for name in upgrade to-tls; do define_check release "$name" chaos/run.sh "$name" --older "$LAST_RELEASE"; done
+  for name in upgrade upgrade-entities to-tls; do define_check release "$name" chaos/run.sh "$name" --older "$LAST_RELEASE"; done
   for name in scale polyglot; do define_check release "$name" chaos/run.sh "$name"; done
   for name in tcp-blocked tcp-inbound mtu-black-hole cut-pair clock-tls; do define_check release "$name" chaos/run.sh "$name"; done
   define_check release aspire scripts/aspire.sh

@@ -57,31 +57,41 @@ upgrade_amid_deposits() {
   bring_back "$1"
 }
 
-run_entities() {
+# run_deposits PROGRAM FAULTS: starts three instances of that program, and checks the deposits that they take while the function FAULTS runs.
+run_deposits() {
   local name count accounts=$((PHASE < 4 ? 10 : 100))
+  NODES=(n0 n1 n2) SEALING=(n0 n1) NODE_PROGRAM="$1" NODE_ARGS=(--cluster "chaos-$$" --checkpoint-mib 1)
+  CHECKOUTS="$WORK/deposits" DEPOSITS_PER_WAVE=$((accounts * 200 / DEPOSIT_WAVES))
+  mkdir "$CHECKOUTS"
+  touch "$CHECKOUTS"/{begun,finished}
+  network_up
+  bring_back "${NODES[@]}"
+  start_job depositors dotnet "$CHAOS" deposits "$(servers "${NODES[@]}")" "$CHECKOUTS" "$accounts" "$DEPOSIT_WAVES" \
+    "$DEPOSITS_PER_WAVE" "$PATIENCE_SECONDS" >"$CHECKOUTS/counts"
+  shuffle "${NODES[@]}"
+  "$2"
+
+  fault_ends "checking $accounts accounts"
+  while ((WAVE < DEPOSIT_WAVES)); do begin_wave; done
+  await_job depositors || { cat "$CHECKOUTS/counts" && return 1; }
+  prove deposits "$(deposits finished)" $((accounts * 200))
+  prove in_progress_at_faults "$(awk '{ sum += $1 } END { print sum }' "$CHECKOUTS/struck")"
+  while read -r name count; do note "$name" "$count"; done <"$CHECKOUTS/counts"
+}
+
+fault_entities() {
+  local name
+  kill_amid_deposits "${SHUFFLED[0]}"
+  cut_amid_deposits "${SHUFFLED[1]}"
+  for name in "${NODES[@]}"; do upgrade_amid_deposits "$name"; done
+  cut_amid_deposits "${SHUFFLED[2]}"
+  kill_amid_deposits "${NODES[@]}"
+}
+
+run_entities() {
+  local name
   {
-    NODES=(n0 n1 n2) SEALING=(n0 n1) NODE_PROGRAM="$CHAOS" NODE_ARGS=(--cluster "chaos-$$" --checkpoint-mib 1)
-    CHECKOUTS="$WORK/deposits" DEPOSITS_PER_WAVE=$((accounts * 200 / DEPOSIT_WAVES))
-    mkdir "$CHECKOUTS"
-    touch "$CHECKOUTS"/{begun,finished}
-    network_up
-    bring_back "${NODES[@]}"
-    start_job depositors dotnet "$CHAOS" deposits "$(servers "${NODES[@]}")" "$CHECKOUTS" "$accounts" "$DEPOSIT_WAVES" \
-      "$DEPOSITS_PER_WAVE" "$PATIENCE_SECONDS" >"$CHECKOUTS/counts"
-
-    shuffle "${NODES[@]}"
-    kill_amid_deposits "${SHUFFLED[0]}"
-    cut_amid_deposits "${SHUFFLED[1]}"
-    for name in "${NODES[@]}"; do upgrade_amid_deposits "$name"; done
-    cut_amid_deposits "${SHUFFLED[2]}"
-    kill_amid_deposits "${NODES[@]}"
-
-    fault_ends "checking $accounts accounts"
-    while ((WAVE < DEPOSIT_WAVES)); do begin_wave; done
-    await_job depositors || { cat "$CHECKOUTS/counts" && return 1; }
-    prove deposits "$(deposits finished)" $((accounts * 200))
-    prove in_progress_at_faults "$(awk '{ sum += $1 } END { print sum }' "$CHECKOUTS/struck")"
-    while read -r name count; do note "$name" "$count"; done <"$CHECKOUTS/counts"
+    run_deposits "$CHAOS" fault_entities
     for name in repeated_calls handled_by_version_2; do grep -q "^$name [1-9]" "$CHECKOUTS/counts" || prove "$name" 0; done
   } >&2
   print_proof
