@@ -79,13 +79,18 @@ check_runs() {
   await_job check || { cat "$WORK/check.err" && return 1; }
 }
 
-# hold_steps: returns when a worker of each language is in the middle of a step.
+# hold_steps: begins a wave, and returns when a worker of each language is in the middle of a step.
 hold_steps() {
-  local language
+  local language quota parts=0
+  await_wave
+  quota="$(<"$WORK/app/quota")"
   rm -f "$WORK"/app/*.held
-  # The last step comes first, because it gets no more work once an earlier one is held.
+  # The last step comes first, because it gets no more work once an earlier one is held. Each language gets a third of the wave, because
+  # an earlier step may have finished all allowed runs by the time that it is to be held.
   for language in python typescript csharp; do
     touch "$WORK/app/$language.hold"
+    parts=$((parts + 1))
+    echo $((quota + POLYGLOT_WAVE * parts / 3)) >"$WORK/app/quota"
     until_holds "a $language step is held" test -f "$WORK/app/$language.held"
   done
 }
@@ -171,7 +176,9 @@ run_polyglot() {
 
     next_wave
     check_runs n0 calm
-    for name in kill_first_node kill_steps split_steps rotate_key; do
+    kill_first_node
+    kill_steps
+    for name in split_steps rotate_key; do
       next_wave
       "$name"
     done
