@@ -172,13 +172,23 @@ fault_tcp_inbound() {
 means_mtu_black_hole() { has_firewall; }
 prepare_mtu_black_hole() { prepare_three_nodes; }
 
-# No ICMP message tells the sender, so it keeps retransmitting packets of the same size.
+submit_large_job() {
+  local value
+  value="$(head -c 3000 /dev/urandom | base64 --wrap 0)"
+  submit_tasks "$1" "large-$1" "{ id: echo, tool: \"builtin:echo\", arguments: { value: \"$value\" } }" >/dev/null
+}
+
+# No ICMP message tells the sender, so it keeps retransmitting packets of the same size. A link works until its first large packet, which
+# the load alone may not send for a while.
 fault_mtu_black_hole() {
+  local name
   submit_future_jobs
   drop_matching n2 "n0 n1" "meta length gt 1400"
   drop_matching "n0 n1" n2 "meta length gt 1400"
   link_breaks "packets over 1,400 bytes to and from n2 are lost"
+  for name in n0 n1; do start_job "large-$name" until_holds "$name accepts a large job" submit_large_job "$name"; done
   cut_off_n2 "${NODES[@]}"
+  for name in n0 n1; do await_job "large-$name"; done
 }
 
 means_cut_pair() { has_firewall; }
