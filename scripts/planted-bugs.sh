@@ -43,13 +43,13 @@ first_assertion() {
   ' "$WORK/asserted"
 }
 
-# Most bugs show within a few seeds, so the batches start small and double.
+# Most bugs show within a few seeds, and some keep a later run from ever ending, so the batches start with one seed and double.
 hunt() {
   local options checker budget first last seed
   read -ra options < <(header "$1" Run)
   checker="$(header "$1" Checker)" budget="$(header "$1" Seeds)"
   for ((first = 1; first <= budget; first = last + 1)); do
-    last=$((2 * first < budget ? 2 * first : budget))
+    last=$((2 * first - 1 < budget ? 2 * first - 1 : budget))
     # Exit code 1 means that a run has failed. Any other error is the simulator's own.
     run_simulator "$WORK/planted" "${options[@]}" --no-assertions --seeds "$first-$last" >"$WORK/report" || (($? == 1)) || return
     for seed in $(seeds_caught_by "$checker" <"$WORK/report"); do
