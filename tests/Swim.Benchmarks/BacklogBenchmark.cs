@@ -27,8 +27,9 @@ internal sealed class BacklogBenchmark(SwimClient client, int slots, IReadOnlyLi
     {
         var blocker = await client.SubmitAsync(FlatDocument.Of(processes.Count * slots, 3_000_000, Critical)).ConfigureAwait(false);
         var accepted = await FillAsync((tasks / OfWorkflow) + TimedWorkflows + 2).ConfigureAwait(false);
+        var releasedUnixMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         await client.CancelAsync(blocker.WorkflowId).ConfigureAwait(false);
-        var rate = await RateAsync().ConfigureAwait(false);
+        var rate = await RateAsync(releasedUnixMs).ConfigureAwait(false);
         var urgent = await client.RunAsync(FlatDocument.Of(1, 0, Critical)).ConfigureAwait(false);
         return
         [
@@ -52,13 +53,15 @@ internal sealed class BacklogBenchmark(SwimClient client, int slots, IReadOnlyLi
         return (workflows - before) * OfWorkflow / watch.Elapsed.TotalSeconds;
     }
 
-    // The first two may have begun before the queue was filled.
-    private async Task<double> RateAsync()
+    private async Task<double> RateAsync(long releasedUnixMs)
     {
         var runs = new List<Workflow>();
         while (runs.Count < TimedWorkflows + 2) runs.Add(await client.WaitAsync(_queued.Dequeue()).ConfigureAwait(false));
         if (runs.Exists(static run => run.State != WorkflowState.Succeeded)) throw new InvalidOperationException("A workflow failed.");
-        return TimedWorkflows * OfWorkflow * 1_000.0 / (runs[^1].FinishedUnixMs - runs[1].FinishedUnixMs);
+
+        // Some workflows may have finished before the long tasks took the slots. Counting them would include the time to fill the queue.
+        var finishes = runs.Select(static run => run.FinishedUnixMs).Where(time => time >= releasedUnixMs).Order().ToList();
+        return (finishes.Count - 1) * OfWorkflow * 1_000.0 / (finishes[^1] - finishes[0]);
     }
 
     private static long PeakOf(int id)
