@@ -136,12 +136,23 @@ split_steps() {
 change_keys() { SWIM_TOKEN='' SWIM_KEYS_FILE="$WORK/n2.keys" ask n2 keys "$@"; }
 fingerprints() { change_keys list | grep -E '^n2\b' | grep -owE '[0-9a-f]{8,}'; }
 
+# One random key in 255 has the same ID as the old key, and is rejected.
+install_new_key() {
+  local output
+  for _ in 1 2 3 4; do
+    (umask 077 && head -c 32 /dev/urandom | base64 >"$WORK/new-key")
+    if output="$(change_keys install "$WORK/new-key" 2>&1)"; then return; fi
+    [[ $output == *KEY_ID_TAKEN* ]] || break
+  done
+  say "the new key could not be installed: $output"
+  return 1
+}
+
 rotate_key() {
   local old new old_token=$SWIM_TOKEN
   fault_begins "the cluster key is rotated"
   old="$(fingerprints | tail -n 1)"
-  (umask 077 && head -c 32 /dev/urandom | base64 >"$WORK/new-key")
-  change_keys install "$WORK/new-key"
+  install_new_key
   new="$(fingerprints | tail -n 1)"
   change_keys use "$new"
   issue_tokens "$WORK/new-key"

@@ -8,7 +8,8 @@ public sealed class NodeCertificateTests
     [Fact]
     public void Each_certificate_of_a_node_is_valid_for_the_server_name_that_selects_it()
     {
-        var (primary, second) = (new ClusterKey(), new ClusterKey());
+        var primary = new ClusterKey();
+        var second = new ClusterKey(other: primary);
         var certificateFor = primary.Certificates(second);
         var names = new[] { primary, second }.Select(static key => $"{ClusterToken.Read(key.NewToken())!.Key}.swim.invalid").ToList();
         foreach (var name in names)

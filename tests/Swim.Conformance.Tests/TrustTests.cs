@@ -53,7 +53,7 @@ public sealed class TrustTests(ITestOutputHelper output) : ConformanceCases(outp
         ];
         var real = new ScriptedNode
         {
-            CertificateFor = new ClusterKey().Certificates(second: _key),
+            CertificateFor = new ClusterKey(other: _key).Certificates(second: _key),
             IsUnavailable = () => untrusted.Any(static node => node.Connections.Items.Count == 0),
         };
         var session = NewSession(await ScriptedCluster.StartAsync([.. untrusted, real]));

@@ -12,7 +12,16 @@ namespace Swim.Conformance.Tests.Nodes;
 /// <summary>A random cluster key, with the tokens and certificates that a real node derives from it.</summary>
 internal sealed class ClusterKey
 {
-    private readonly Authority _authority = new(new EncryptionKey(RandomNumberGenerator.GetBytes(EncryptionKey.SecretBytes)));
+    private readonly Authority _authority;
+
+    /// <summary>Creates a key that can share a key ring with <paramref name="other"/>, which requires a different one-byte ID.</summary>
+    public ClusterKey(ClusterKey? other = null)
+    {
+        EncryptionKey key;
+        do key = new EncryptionKey(RandomNumberGenerator.GetBytes(EncryptionKey.SecretBytes));
+        while (key.Id == other?._authority.Key.Id);
+        _authority = new Authority(key);
+    }
 
     public string RootPem => Authority.PemOf([_authority]);
 
@@ -28,7 +37,7 @@ internal sealed class ClusterKey
     public Func<string, SslStreamCertificateContext> Certificates(ClusterKey? second = null)
     {
         var ring = KeyRing.Of(_authority.Key);
-        if (second is not null) ring.With(second._authority.Key, out ring);
+        if (second is not null) Assert.Equal(KeyChange.Done, ring.With(second._authority.Key, out ring));
         return new NodeTrust(ring, new NodeId(1), new NodeOptions()).CertificateFor;
     }
 
