@@ -26,10 +26,11 @@ internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObs
         {
             _disks[node].Position++;
             foreach (var write in record.DroppedBuckets.SelectMany(writes.InBucket)) write.Disks.Remove(node);
-            foreach (var write in record.Frames.SelectMany(static frame => frame.Cells).Select(writes.Find).OfType<TrackedWrite>())
+            foreach (var write in WritesOf(record))
             {
                 write.WasDurable = true;
-                write.Disks.Add(node);
+                if (_disks[node].DamagedBeforeSync.Remove(write)) write.LostDisks.Add(node);
+                else write.Disks.Add(node);
                 write.FirstStoredAt.TryAdd(node, cluster.Elapsed);
             }
         }
@@ -39,7 +40,7 @@ internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObs
     public void OnRecovered(int node, long position)
     {
         OnSynced(node, position - _disks[node].Position);
-        _disks[node].Unsynced.Clear();
+        _disks[node].DropUnsynced();
         _disks[node].Position = position;
     }
 
@@ -51,7 +52,7 @@ internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObs
     public void OnDiskReplaced(int node, bool toBackup)
     {
         var restored = toBackup ? _disks[node].InBackup : [];
-        _disks[node].Unsynced.Clear();
+        _disks[node].DropUnsynced();
         foreach (var write in Lose(node, On(node).Except(restored))) write.WasRolledBack |= toBackup;
         foreach (var write in restored)
         {
@@ -69,6 +70,8 @@ internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObs
             machine.DamagedHistory.SelectMany(name => machine.ArchiveCopies.Files.GetValueOrDefault(HistoryFile.NumberOf(name)!.Value, []));
         var affected = packs.SelectMany(static pack => pack).Select(static cell => cell.Key.Workflow).ToHashSet();
         Lose(node, On(node).Where(write => affected.Contains(write.Workflow)));
+        var disk = _disks[node];
+        disk.DamagedBeforeSync.UnionWith(disk.Unsynced.SelectMany(WritesOf).Where(write => affected.Contains(write.Workflow)));
     }
 
     public void Look(Simulator cluster)
@@ -87,6 +90,9 @@ internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObs
 
     private static bool Holds(ReplicaCore replica, Cell cell) =>
         replica.Find(cell.Key.Workflow)?.Find(cell.Key.Kind, cell.Key.Subkey)?.CompareTo(cell) >= 0;
+
+    private IEnumerable<TrackedWrite> WritesOf(LoggedRecord record) =>
+        record.Frames.SelectMany(static frame => frame.Cells).Select(writes.Find).OfType<TrackedWrite>();
 
     private IEnumerable<TrackedWrite> On(int node) => writes.All.Where(write => write.Disks.Contains(node));
 
@@ -115,6 +121,17 @@ internal sealed class DiskTracker(Simulator cluster, WriteHistory writes) : IObs
         /// <summary>These count as destroyed until the next start shows which of them have survived.</summary>
         public List<TrackedWrite> InDamagedLog { get; } = [];
 
+        /// <summary>
+        /// Unsynced writes whose run is in a damaged history file. The file has replaced them, so syncing the log doesn't save them.
+        /// </summary>
+        public HashSet<TrackedWrite> DamagedBeforeSync { get; } = [];
+
         public TimeSpan? LostAt { get; set; }
+
+        public void DropUnsynced()
+        {
+            Unsynced.Clear();
+            DamagedBeforeSync.Clear();
+        }
     }
 }
