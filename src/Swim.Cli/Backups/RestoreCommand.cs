@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Swim.Cli.Output;
+using Swim.Client;
 using Swim.Core.Backups;
 using Swim.Core.Cells;
 using Swim.Core.Storage;
@@ -115,7 +116,7 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
         {
             return directory.Write(stream, file.Backup, BackupFile.CreateProgressCallback(bar, stream.Length, cancel));
         }
-        catch (Exception failure) when (failure is OutOfMemoryException or BackupException { NeedsMoreMemory: true })
+        catch (Exception failure) when (OutOfMemory.Caused(failure) || failure is BackupException { NeedsMoreMemory: true })
         {
             return null;
         }
@@ -130,7 +131,7 @@ internal sealed class RestoreCommand(CommandRunner runner, Terminal terminal)
         {
             return new MemoryEstimator(AvailableBytes).Measure(stream, BackupFile.CreateProgressCallback(bar, stream.Length, cancel));
         }
-        catch (OutOfMemoryException)
+        catch (Exception failure) when (OutOfMemory.Caused(failure))
         {
             return null;
         }

@@ -60,6 +60,9 @@ internal static class NodeCommand
         foreach (var message in errors) await terminal.Error.WriteLineAsync($"swim node: {TokenMask.Apply(message)}").ConfigureAwait(false);
         if (errors.Count > 0) return ExitCode.BadInput;
         using var traces = TraceExport.Start(terminal.Environment, terminal.Error);
+        // The message is created in advance, because the heap may still be full when it is needed.
+        var outOfMemoryMessage =
+            $"swim node: {options.DataDirectory} does not fit into the memory of this process. Start the node with more memory.";
         try
         {
             while (true)
@@ -77,10 +80,9 @@ internal static class NodeCommand
             await terminal.Error.WriteLineAsync($"swim node: {DescribeStartupFailure(failure, options)}").ConfigureAwait(false);
             return ExitCode.Failed;
         }
-        catch (OutOfMemoryException)
+        catch (Exception failure) when (OutOfMemory.Caused(failure))
         {
-            var message = $"{options.DataDirectory} does not fit into the memory of this process. Start the node with more memory.";
-            await terminal.Error.WriteLineAsync($"swim node: {message}").ConfigureAwait(false);
+            await terminal.Error.WriteLineAsync(outOfMemoryMessage).ConfigureAwait(false);
             return ExitCode.Failed;
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)

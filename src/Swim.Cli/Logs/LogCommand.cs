@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Swim.Cli.Quarantine;
+using Swim.Client;
 using Swim.Core.Cells;
 using Swim.Core.Sealing;
 using Swim.Core.Storage;
@@ -67,7 +68,7 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
         {
             throw new BadInputException(failure.Message);
         }
-        catch (OutOfMemoryException failure)
+        catch (Exception failure) when (OutOfMemory.Caused(failure))
         {
             throw OutOfMemoryError.Create(directory, failure);
         }
@@ -130,7 +131,7 @@ internal sealed class LogCommand(CommandRunner runner, Terminal terminal)
         {
             throw new BadInputException(failure.Message);
         }
-        catch (OutOfMemoryException failure)
+        catch (Exception failure) when (OutOfMemory.Caused(failure))
         {
             throw OutOfMemoryError.Create(directory, failure);
         }

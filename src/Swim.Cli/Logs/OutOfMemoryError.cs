@@ -9,7 +9,7 @@ namespace Swim.Cli.Logs;
 /// </summary>
 internal static class OutOfMemoryError
 {
-    public static BadInputException Create(string directory, OutOfMemoryException failure)
+    public static BadInputException Create(string directory, Exception failure)
     {
         var detail = failure is InsufficientMemoryException ? $" {failure.Message}" : "";
         return new BadInputException(

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Swim.Client;
 using Swim.Core.Backups;
 using Swim.Core.Storage;
 using Swim.Node.Configuration;
@@ -48,7 +49,7 @@ internal sealed class RestampCommand(CommandRunner runner, Terminal terminal, Fu
         {
             throw new BadInputException(failure.Message);
         }
-        catch (OutOfMemoryException failure)
+        catch (Exception failure) when (OutOfMemory.Caused(failure))
         {
             throw OutOfMemoryError.Create(directory, failure);
         }
