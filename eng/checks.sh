@@ -10,8 +10,8 @@
 # A check exits with 77 if this machine can't run it.
 # shellcheck disable=SC2034 # check.sh reads these variables.
 
-# 0.6.0
-readonly LAST_RELEASE=989e76d1
+# 0.7.0
+readonly LAST_RELEASE=c12cc1a3
 
 # A check's stage says when it runs within one run of check.sh. Hosted CI runs each stage as a job of its own.
 #   static       during the build; a failure stops the run before any test

@@ -66,7 +66,7 @@ spec:
             matchLabels: { app.kubernetes.io/name: swim }
       containers:
         - name: swim
-          image: swim-orchestrator:0.7.0
+          image: swim-orchestrator:0.8.0
           env:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }

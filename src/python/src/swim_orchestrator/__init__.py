@@ -17,7 +17,7 @@ from ._handler import Call, Handler, handler
 from ._requests import JobOptions, JobRequest, SubmitOptions
 from ._worker import Worker
 
-__version__ = "0.7.0"
+__version__ = "0.8.0"
 
 __all__ = [
     "AsyncJob",
