@@ -227,8 +227,8 @@ public sealed record NodeOptions
     public string? Secrets { get; init; }
 
     /// <summary>
-    /// Gets the host names that the HTTP port accepts on a loopback address, in addition to the machine's own names. The list is empty by
-    /// default.
+    /// Gets the host names that the HTTP port accepts unless TLS is on, in addition to IP addresses and the machine's own names. The list is
+    /// empty by default.
     /// </summary>
     /// <remarks>Use <c>*.example.org</c> to accept all subdomains of a domain, or <c>*</c> to accept any name.</remarks>
     public IReadOnlyList<string> HttpHosts { get; init; } = [];
@@ -446,6 +446,11 @@ public sealed record NodeOptions
 
     /// <summary>The pools that callers of <c>MapSwim</c> can't submit work for, or null.</summary>
     internal ReservedPools? ReservedPools { get; init; }
+
+    /// <summary>
+    /// True if TLS is on only because the node is an application's single instance, which closes its ports with a key that it generates.
+    /// </summary>
+    internal bool HasPrivateKey { get; init; }
 
     /// <summary>True if the node may use any free ports when its own are in use, because nothing is configured to find it there.</summary>
     internal bool ArePortsOptional { get; init; }

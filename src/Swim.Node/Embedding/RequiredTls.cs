@@ -16,7 +16,7 @@ internal static class RequiredTls
     public static NodeOptions Apply(NodeOptions options, ReservedPools pools, List<string> errors)
     {
         options = options with { ReservedPools = pools };
-        if (IsSingleInstance(options)) return options with { Tls = TlsMode.On, Audit = options.Audit ?? NodeOptions.NoAudit };
+        if (IsSingleInstance(options)) return options with { Tls = TlsMode.On, HasPrivateKey = true };
 
         // Without configured keys, instances that find each other through discovery would each generate a different key.
         if (TlsOptionRules.ModeOf(options) != TlsMode.On || (options.Discovery is not null && !HasConfiguredKeys(options)))

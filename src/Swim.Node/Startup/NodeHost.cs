@@ -509,8 +509,7 @@ public sealed class NodeHost : IAsyncDisposable
         _web.Use(ErrorTrailer.InvokeAsync);
         if (_security is not null) UseAccessGate(_security);
         _web.Use(HttpFailures.InvokeAsync);
-        var hosts = new Lazy<HostGuard>(() => new HostGuard(_options));
-        _web.Use((HttpContext http, RequestDelegate next) => hosts.Value.InvokeAsync(http, next));
+        if (_options.Tls != TlsMode.On) UseHostGuard();
         var largeRequests =
             new LargeRequestLimiter(_options.Memory, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes) { Log = () => _log?.Transfers };
         _web.Use((http, next) => largeRequests.InvokeAsync(http, ApiMethods.RuleOf(http.GetEndpoint()), next));
@@ -552,6 +551,18 @@ public sealed class NodeHost : IAsyncDisposable
         {
             await _parts.Task.ConfigureAwait(false);
             await security.Gate.InvokeAsync(http, ApiMethods.RuleOf(http.GetEndpoint()), next).ConfigureAwait(false);
+        });
+    }
+
+    // No browser speaks the gRPC port's protocol, and load balancers call the health probes by any name.
+    private void UseHostGuard()
+    {
+        var hosts = new Lazy<HostGuard>(() => HostGuard.Of(_options, isInApplication: _loggers is not null));
+        _web.Use((HttpContext http, RequestDelegate next) =>
+        {
+            if (!HttpProtocol.IsHttp2(http.Request.Protocol) && ApiMethods.RuleOf(http.GetEndpoint()).Audience != Audience.Probes)
+                hosts.Value.Check(http.Request);
+            return next(http);
         });
     }
 
