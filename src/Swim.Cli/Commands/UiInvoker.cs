@@ -12,7 +12,7 @@ internal sealed class UiInvoker(SwimClient client, bool allowChanges, Cancellati
 {
     protected override void Authorize(IMethod method)
     {
-        if (!allowChanges && ApiMethods.RoleOf(method.Name) > Role.Read)
+        if (!allowChanges && ApiMethods.Named(method.Name).Rule.Role > Role.Read)
             throw ApiErrors.Of(StatusCode.PermissionDenied, "PERMISSION_DENIED", "'swim ui' is read-only. Start it with --allow-changes.");
     }
 }

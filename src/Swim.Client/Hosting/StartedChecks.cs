@@ -8,19 +8,18 @@ namespace Swim.Client.Hosting;
 /// </summary>
 internal sealed class StartedChecks : IHostedLifecycleService
 {
-    private readonly List<Action> _checks = [];
+    private readonly List<Func<Task>> _checks = [];
 
     /// <summary>Adds a check. If it throws, the application fails to start.</summary>
-    public void Add(Action check) => _checks.Add(check);
+    public void Add(Func<Task> check) => _checks.Add(check);
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StartedAsync(CancellationToken cancellationToken)
+    public async Task StartedAsync(CancellationToken cancellationToken)
     {
-        foreach (var check in _checks) check();
-        return Task.CompletedTask;
+        foreach (var check in _checks) await check().ConfigureAwait(false);
     }
 
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -9,6 +9,15 @@ internal static class ForwardedCall
     /// <summary>The header with the user's name, percent-encoded.</summary>
     public const string UserHeader = "swim-user";
 
+    /// <summary>The header with the user's rights, percent-encoded. The call may do only what both they and its token allow.</summary>
+    public const string RightsHeader = "swim-rights";
+
+    /// <summary>
+    /// The first segment of the path of a call that relies on the node to enforce <see cref="RightsHeader"/>. A 0.7.0 node would ignore the
+    /// header, but it doesn't serve this path.
+    /// </summary>
+    public const string RestrictedPath = "swim.v1.Restricted";
+
     /// <summary>The header with the pools that the call must not submit work for, whatever its token allows.</summary>
     public const string ReservedHeader = "swim-reserved-pools";
 
@@ -22,9 +31,12 @@ internal static class ForwardedCall
 
     public static string EncodeUser(string name) => Uri.EscapeDataString(Shorten(name));
 
-    /// <summary>Returns the name to record for a call. It begins with the token's name, because only that name is authenticated.</summary>
-    public static string CallerName(string tokenName, string userHeader) =>
-        Shorten(Uri.UnescapeDataString(userHeader)) is { Length: > 0 } user ? $"{tokenName} (for {user})" : tokenName;
+    /// <summary>Returns the name to record for a call. It begins with the name of any token, because only that is authenticated.</summary>
+    public static string CallerName(string tokenName, string userHeader) => Shorten(Uri.UnescapeDataString(userHeader)) switch
+    {
+        "" => tokenName,
+        var user => tokenName.Length > 0 ? $"{tokenName} (for {user})" : user,
+    };
 
     public static string Encode(ReservedPools pools) => $"{pools.Name} {pools.Owner}";
 
@@ -32,6 +44,7 @@ internal static class ForwardedCall
         ? new ReservedPools(name, owner.FirstOrDefault("the application"))
         : null;
 
-    private static string Shorten(string name) =>
+    /// <summary>Makes a user's name fit to be recorded, by limiting its length and removing control characters.</summary>
+    public static string Shorten(string name) =>
         string.Concat(name.EnumerateRunes().Where(static rune => !System.Text.Rune.IsControl(rune)).Take(UserLengthMax));
 }

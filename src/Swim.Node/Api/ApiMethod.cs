@@ -26,6 +26,11 @@ internal sealed class ApiMethod(ApiService service, string name, Role role, Http
     private MethodInfo? _method;
     private PropertyInfo? _resultProperty;
     private MessageParser? _parser;
+    private readonly ActionGrants _action;
+
+    /// <summary>Describes a method that a single action allows, as well as each role that includes the action.</summary>
+    public ApiMethod(ApiService service, string name, ActionGrants action, HttpOperation http)
+        : this(service, name, Grants.RoleOf(action), http) => _action = action;
 
     public MethodDescriptor Descriptor => field ??= service.Describe().FindMethodByName(name);
 
@@ -40,7 +45,7 @@ internal sealed class ApiMethod(ApiService service, string name, Role role, Http
     /// <summary>The handler for HTTP requests, or null to use the default from <c>HttpHandlers.DefaultFor</c>.</summary>
     public Func<HttpExchange, Task>? HttpHandler { get; init; }
 
-    public MethodRule Rule => field ??= new(name, Audience, role) { IsWatch = IsWatch };
+    public MethodRule Rule => field ??= new(name, Audience, role) { IsWatch = IsWatch, Action = _action };
 
     /// <summary>Creates the method's HTTP route. Returns null if the method is available only over gRPC.</summary>
     public HttpRoute? RouteOf(Func<HttpContext, IApiTarget> targetOf)

@@ -11,8 +11,8 @@ using Swim.Node.Serving;
 namespace Swim.Node.Api;
 
 /// <summary>
-/// The table of all API methods in the proto files, with the role that each requires and its HTTP route. To add a call, add a row here and
-/// a method to its service.
+/// The table of all API methods in the proto files, with the role or action that each requires and its HTTP route. To add a call, add a row
+/// here and a method to its service.
 /// </summary>
 internal static class ApiMethods
 {
@@ -45,7 +45,8 @@ internal static class ApiMethods
     /// <summary>All methods, in the order in which /openapi.json lists them.</summary>
     public static IReadOnlyList<ApiMethod> All { get; } =
     [
-        new(Workflows, nameof(WorkflowsService.SubmitWorkflow), Role.Submit, PostDocument("/v1/workflows", "Submits a workflow.") with
+        new(Workflows, nameof(WorkflowsService.SubmitWorkflow), ActionGrants.Enqueue,
+            PostDocument("/v1/workflows", "Submits a workflow.") with
         {
             Headers =
             [
@@ -58,12 +59,12 @@ internal static class ApiMethods
                 (200, "A workflow with this key already exists; nothing new was stored."),
             ],
         }) { HttpHandler = HttpHandlers.SubmitAsync },
-        new(Workflows, nameof(WorkflowsService.SubmitWorkflows), Role.Submit,
+        new(Workflows, nameof(WorkflowsService.SubmitWorkflows), ActionGrants.Enqueue,
             Post("/v1/batches", "Submits up to 1,000 workflows, each with its own answer.", [400, 413, 415, 429, 503]) with
             {
                 TakesEntries = true,
             }) { HttpHandler = HttpHandlers.BatchAsync },
-        new(Workflows, nameof(WorkflowsService.EnqueueJob), Role.Submit,
+        new(Workflows, nameof(WorkflowsService.EnqueueJob), ActionGrants.Enqueue,
             Post("/v1/jobs", "Enqueues a job.", [400, 403, 404, 409, 413, 415, 429, 503, 504]) with
             {
                 TakesMessage = true,
@@ -74,7 +75,7 @@ internal static class ApiMethods
                     (200, "A job with this key already exists; nothing new was stored."),
                 ],
             }) { HttpHandler = HttpHandlers.EnqueueAsync },
-        new(Workflows, nameof(WorkflowsService.EnqueueJobs), Role.Submit,
+        new(Workflows, nameof(WorkflowsService.EnqueueJobs), ActionGrants.Enqueue,
             Post("/v1/job-batches", "Enqueues up to 1,000 jobs, each with its own answer.", [400, 413, 415, 429, 503]) with
             {
                 TakesEntries = true,
@@ -99,29 +100,32 @@ internal static class ApiMethods
                     (204, "The workflow has ended, and nothing has changed since the last event."),
                 ],
             }) { HttpHandler = HttpHandlers.WatchAsync, IsWatch = true },
-        new(Workflows, nameof(WorkflowsService.CancelWorkflow), Role.Submit,
+        new(Workflows, nameof(WorkflowsService.CancelWorkflow), ActionGrants.Cancel,
             Post(WorkflowPath + "/cancel", "Cancels a workflow. A finished workflow does not change.")),
-        new(Workflows, nameof(WorkflowsService.CancelByKey), Role.Submit,
+        new(Workflows, nameof(WorkflowsService.CancelByKey), ActionGrants.Cancel,
             Post("/v1/cancel-by-key", "Cancels the workflows that were submitted with a key before this call.", ListErrorStatuses)),
-        new(Workflows, nameof(WorkflowsService.RescheduleWorkflow), Role.Submit,
+        new(Workflows, nameof(WorkflowsService.RescheduleWorkflow), ActionGrants.Reschedule,
             Post(WorkflowPath + "/reschedule", "Moves the delay or retry that a workflow waits for; without a time, to now.")),
-        new(Workflows, nameof(WorkflowsService.RetryWorkflow), Role.Submit, Post(WorkflowPath + "/retry", "Runs failed tasks again.")),
-        new(Workflows, nameof(WorkflowsService.RollbackWorkflow), Role.Submit,
+        new(Workflows, nameof(WorkflowsService.RetryWorkflow), ActionGrants.Retry,
+            Post(WorkflowPath + "/retry", "Runs failed tasks again.")),
+        new(Workflows, nameof(WorkflowsService.RollbackWorkflow), ActionGrants.Rollback,
             Post(WorkflowPath + "/rollback", "Undoes the effects of a workflow.")),
-        new(Workflows, nameof(WorkflowsService.WaiveEffects), Role.Submit,
+        new(Workflows, nameof(WorkflowsService.WaiveEffects), ActionGrants.Rollback,
             Post(WorkflowPath + "/waive", "Records that a person has settled the effects of a task.")),
-        new(Workflows, nameof(WorkflowsService.CancelKeepingEffects), Role.Submit,
+        new(Workflows, nameof(WorkflowsService.CancelKeepingEffects), ActionGrants.Cancel,
             Post(WorkflowPath + "/cancel-keeping-effects", "Cancels a workflow, and starts no rollback.")),
-        new(Workflows, nameof(WorkflowsService.PauseWorkflow), Role.Submit, Post(WorkflowPath + "/pause", "Starts no further task.")),
-        new(Workflows, nameof(WorkflowsService.ResumeWorkflow), Role.Submit, Post(WorkflowPath + "/resume", "Ends a pause.")),
-        new(Workflows, nameof(WorkflowsService.DeleteWorkflow), Role.Operate,
+        new(Workflows, nameof(WorkflowsService.PauseWorkflow), ActionGrants.Pause,
+            Post(WorkflowPath + "/pause", "Starts no further task.")),
+        new(Workflows, nameof(WorkflowsService.ResumeWorkflow), ActionGrants.Pause, Post(WorkflowPath + "/resume", "Ends a pause.")),
+        new(Workflows, nameof(WorkflowsService.DeleteWorkflow), ActionGrants.Delete,
             Post(WorkflowPath + "/delete", "Deletes a finished workflow.")),
         new(Workflows, nameof(WorkflowsService.GetHistory), Role.Read, Get(WorkflowPath + "/history", "Returns what happened, in pages.")),
-        new(Workflows, nameof(WorkflowsService.SignalWorkflow), Role.Submit,
+        // The service requires the action "signal" for anything but an awaited approval.
+        new(Workflows, nameof(WorkflowsService.SignalWorkflow), ActionGrants.Approve,
             Post(WorkflowPath + "/signal", "Sends a signal. A JSON body is its payload. With wait_ms, also waits for the method's reply.",
                 [400, 404, 413, 415, 429, 503, 504]))
         { HttpHandler = HttpHandlers.SignalAsync },
-        new(Workflows, nameof(WorkflowsService.DiscardSignal), Role.Submit,
+        new(Workflows, nameof(WorkflowsService.DiscardSignal), ActionGrants.Signal,
             Post(WorkflowPath + "/discard-signal", "Discards a signal that a workflow method has not received.")),
         new(Workflows, nameof(WorkflowsService.ValidateWorkflow), Role.Read,
             PostDocument("/v1/validate", "Checks a document and returns every error with its position. Nothing is stored.") with
@@ -147,9 +151,9 @@ internal static class ApiMethods
         { Audience = Audience.UsersAndNodes },
         new(Workers, nameof(WorkersService.ListPausedPools), Role.Read,
             Get("/v1/paused-pools", "Lists the pools and handlers that are paused or throttled.", ListErrorStatuses)),
-        new(Workers, nameof(WorkersService.PausePool), Role.Operate,
+        new(Workers, nameof(WorkersService.PausePool), ActionGrants.Pools,
             Post("/v1/pools/{name}/pause", "Pauses a pool or a handler.", ListErrorStatuses)),
-        new(Workers, nameof(WorkersService.ResumePool), Role.Operate,
+        new(Workers, nameof(WorkersService.ResumePool), ActionGrants.Pools,
             Post("/v1/pools/{name}/resume", "Resumes a pool or a handler, optionally under a rate limit.", ListErrorStatuses)),
         new(Workflows, nameof(WorkflowsService.ListMerges), Role.Read,
             Get("/v1/merges", "Lists the workflows whose tasks ran twice, in pages.", ListErrorStatuses)),
@@ -165,7 +169,7 @@ internal static class ApiMethods
         new(Cluster, nameof(ClusterService.GetReports), Role.Read,
             Get("/v1/cluster/reports", "Returns version, load, reach, limits and breakers of each member that is up.", [400]))
         { Audience = Audience.UsersAndNodes },
-        new(Cluster, nameof(ClusterService.CloseBreaker), Role.Operate,
+        new(Cluster, nameof(ClusterService.CloseBreaker), ActionGrants.Pools,
             Post("/v1/cluster/close-breaker", "Closes the circuit breakers of a category on every member.", [400, 429]))
         { Audience = Audience.UsersAndNodes },
         new(Cluster, nameof(ClusterService.GetRing), Role.Read,
@@ -193,16 +197,20 @@ internal static class ApiMethods
         new(Schedules, nameof(SchedulesService.ListSchedules), Role.Read,
             Get("/v1/schedules", "Lists the schedules of a namespace, in pages."))
         { HttpHandler = HttpHandlers.RejectingBodyAsync },
-        new(Schedules, nameof(SchedulesService.CreateSchedule), Role.Submit, PostDocument(SchedulePath, "Saves a schedule.")),
+        new(Schedules, nameof(SchedulesService.CreateSchedule), ActionGrants.Enqueue, PostDocument(SchedulePath, "Saves a schedule.")),
         new(Schedules, nameof(SchedulesService.GetSchedule), Role.Read, Get(SchedulePath, "Returns a schedule with its next ticks."))
         { HttpHandler = HttpHandlers.RejectingBodyAsync },
-        new(Schedules, nameof(SchedulesService.SetScheduleCron), Role.Submit,
+        new(Schedules, nameof(SchedulesService.SetScheduleCron), ActionGrants.Schedules,
             Post(SchedulePath + "/cron", "Changes only the cron expression of a schedule.")),
-        new(Schedules, nameof(SchedulesService.PauseSchedule), Role.Submit, Post(SchedulePath + "/pause", "Pauses a schedule.")),
-        new(Schedules, nameof(SchedulesService.ResumeSchedule), Role.Submit, Post(SchedulePath + "/resume", "Resumes a schedule.")),
-        new(Schedules, nameof(SchedulesService.DeleteSchedule), Role.Submit, Post(SchedulePath + "/delete", "Deletes a schedule.")),
-        new(Schedules, nameof(SchedulesService.TriggerSchedule), Role.Submit, Post(SchedulePath + "/trigger", "Starts a run now.")),
-        new(Schedules, nameof(SchedulesService.BackfillSchedule), Role.Submit, Post(SchedulePath + "/backfill", "Runs past ticks.")),
+        new(Schedules, nameof(SchedulesService.PauseSchedule), ActionGrants.Schedules, Post(SchedulePath + "/pause", "Pauses a schedule.")),
+        new(Schedules, nameof(SchedulesService.ResumeSchedule), ActionGrants.Schedules,
+            Post(SchedulePath + "/resume", "Resumes a schedule.")),
+        new(Schedules, nameof(SchedulesService.DeleteSchedule), ActionGrants.Schedules,
+            Post(SchedulePath + "/delete", "Deletes a schedule.")),
+        new(Schedules, nameof(SchedulesService.TriggerSchedule), ActionGrants.Schedules,
+            Post(SchedulePath + "/trigger", "Starts a run now.")),
+        new(Schedules, nameof(SchedulesService.BackfillSchedule), ActionGrants.Schedules,
+            Post(SchedulePath + "/backfill", "Runs past ticks.")),
 
         new(Namespaces, nameof(NamespacesService.ListNamespaces), Role.Read,
             Get("/v1/namespaces", "Lists the namespaces that have limits."))
@@ -223,9 +231,6 @@ internal static class ApiMethods
 
     /// <summary>Returns the row for a gRPC method, or null if the method isn't in Swim's proto files.</summary>
     public static ApiMethod? Find(IMethod method) => ByPath.GetValueOrDefault(method.FullName);
-
-    /// <summary>Returns the role that the method with this name requires.</summary>
-    public static Role RoleOf(string name) => Named(name).Rule.Role;
 
     public static ApiMethod Named(string name) => All.First(method => method.Rule.Name == name);
 

@@ -3,8 +3,8 @@ using Grpc.Core;
 namespace Swim.Node.Calls;
 
 /// <summary>
-/// The <c>ServerCallContext</c> for an in-process call, or for one entry of a batch, on a node without TLS. There is no HTTP request behind
-/// it. Its token already covers the deadline and the node's shutdown.
+/// The <c>ServerCallContext</c> for an in-process call, or for one entry of a batch, whose caller has no identity. There is no HTTP
+/// request behind it. Its token already covers the deadline and the node's shutdown.
 /// </summary>
 internal sealed class DirectContext((string Parent, string State) trace, CancellationToken cancellation) : ServerCallContext
 {

@@ -30,8 +30,8 @@ internal enum Audience
 }
 
 /// <summary>
-/// The access requirements of an API method, which a node with TLS checks before it reads the request. An HTTP route shares the rule of its
-/// gRPC method, if it has one.
+/// The access requirements of an API method, which a node checks before it reads the request. An HTTP route shares the rule of its gRPC
+/// method, if it has one.
 /// </summary>
 internal sealed record MethodRule(string Name, Audience Audience, Role Role = Role.None)
 {
@@ -40,4 +40,21 @@ internal sealed record MethodRule(string Name, Audience Audience, Role Role = Ro
 
     /// <summary>True if the node streams responses to a single request for as long as the caller listens.</summary>
     public bool IsWatch { get; init; }
+
+    /// <summary>The action that the method performs within one namespace. A change without an action affects the whole cluster.</summary>
+    public ActionGrants Action { get; init; }
+
+    /// <summary>Returns true if the grants allow this method. The namespaces and tools that a request names are checked later.</summary>
+    public bool IsAllowedBy(Grants grants) => Action != ActionGrants.None
+        ? grants.Actions.HasFlag(Action)
+        : grants.Role >= Role && (Role <= Role.Read || grants.Namespaces.Count == 0);
+
+    /// <summary>Names what these grants lack for the method, in words that continue the sentence "This needs".</summary>
+    public string RequirementFor(Grants grants) => (Action, grants.Role >= Role) switch
+    {
+        (ActionGrants.None, false) => $"the role {Grants.NameOf(Role)}",
+        (ActionGrants.None, true) => $"the role {Grants.NameOf(Role)} for the whole cluster",
+        (_, false) => $"the role {Grants.NameOf(Role)} or the action {Grants.NameOf(Action)}",
+        (_, true) => $"the action {Grants.NameOf(Action)}",
+    };
 }

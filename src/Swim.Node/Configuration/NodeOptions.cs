@@ -357,6 +357,15 @@ public sealed record NodeOptions
 
     internal bool HasTls => Tls is TlsMode.On or TlsMode.Offer;
 
+    /// <summary>
+    /// True if the audit trail includes the calls of the application that hosts this node. A single instance that hasn't asked for TLS or
+    /// an audit trail records only other callers.
+    /// </summary>
+    internal bool AuditsApplication => HasTls && (!HasPrivateKey || Audit is not null);
+
+    /// <summary>True if the hosting application's own calls need an identity, which only the audit trail and reserved pools use.</summary>
+    internal bool IdentifiesApplication => AuditsApplication || (HasTls && ReservedPools is not null);
+
     /// <summary>Returns a string that lists the options.</summary>
     /// <returns>The names and values of the options, without the secrets <see cref="Join"/> and <see cref="Keys"/>.</returns>
     public override string ToString()

@@ -16,8 +16,6 @@ internal static class TlsOptionRules
         if (options.CallsPerSecond is < 1 or > 1_000_000)
             yield return $"--calls-per-second {options.CallsPerSecond} is out of range: give 1 to 1000000.";
         if (options.Audit is "") yield return "--audit is empty: name a file, or off.";
-        if (options.Audit is not (null or NodeOptions.NoAudit) && ModeOf(options) is null or TlsMode.Off)
-            yield return "--audit needs --tls on: without tokens nobody is known.";
         if (options.Join is not null && options.Tls == TlsMode.Off) yield return "--join needs TLS: leave out --tls off, or use --seeds.";
         if (ClusterKeys.Exist(options)) yield break;
         if (options.Join is null && options.HasTls && options.Seeds.Count > 0) yield return MissingKeysMessage;

@@ -1,41 +1,69 @@
 using Microsoft.AspNetCore.Authorization;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Authorization.Infrastructure;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
 
 namespace Swim.Node.Embedding;
 
 /// <summary>
-/// Fails the startup of an application that calls <c>MapSwim</c> without either requiring authorization or explicitly allowing anonymous
-/// access. The instance is also added to the metadata of Swim's endpoints, so that it can recognize them.
+/// Verifies that an application has said who may use the endpoints of <c>MapSwim</c>. A login alone doesn't say that, because the
+/// application's customers can log in too.
 /// </summary>
-internal sealed class AccessCheck : IStartupFilter
+internal static class AccessCheck
 {
-    /// <summary>
-    /// True once <c>MapSwim</c> has been called. The check is skipped otherwise, because it builds all endpoints of the application.
-    /// </summary>
-    public bool IsNeeded { get; set; }
+    private const string NamePolicy = "app.MapSwim().RequireAuthorization(policy => policy.RequireRole(\"operators\"));";
 
-    public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
-    {
-        next(app);
-        if (IsNeeded) Verify(app.ApplicationServices);
-    };
+    private const string NameRights =
+        "app.MapSwim(\"/swim\", user => user.IsInRole(\"operators\") ? \"admin no-enqueue\" : null).RequireAuthorization();";
 
-    /// <summary>Throws if one of these endpoints, or by default of all endpoints, is Swim's and has no authorization choice.</summary>
-    public static void Verify(IServiceProvider services, IEnumerable<Endpoint>? endpoints = null)
+    /// <exception cref="InvalidOperationException">The endpoint would admit users that the application hasn't named.</exception>
+    public static async Task VerifyAsync(IServiceProvider services, Endpoint endpoint, UserRights rights)
     {
-        if (services.GetService<IOptions<AuthorizationOptions>>()?.Value.FallbackPolicy is not null) return;
-        if ((endpoints ?? services.GetService<EndpointDataSource>()?.Endpoints)?.Any(LacksAuthorizationChoice) == true)
+        var policies = services.GetService<IAuthorizationPolicyProvider>();
+        if (rights.ChangePolicy is { } name
+            && OnlyRequiresLogin((await UserRights.PolicyAsync(policies!, name).ConfigureAwait(false)).Requirements))
         {
-            throw new InvalidOperationException(
-                "MapSwim would let anybody submit and cancel workflows. Add .RequireAuthorization(), or .AllowAnonymous() to allow it.");
+            throw new InvalidOperationException($"The policy '{name}' only requires a login, so MapSwim would let every user who can log "
+                + "in change every job. Add a requirement to the policy, such as RequireRole(\"operators\").");
+        }
+
+        if (AllowsAnonymous(endpoint))
+        {
+            if (endpoint.Metadata.Last(static item => item is IAllowAnonymous or IAuthorizeData or AuthorizationPolicy) is IAllowAnonymous)
+                return;
+            throw new InvalidOperationException("ASP.NET Core ignores the RequireAuthorization of MapSwim, because the same endpoints or "
+                + "their route group also call AllowAnonymous. Remove one of the two calls.");
+        }
+
+        var requirements = await RequirementsOfAsync(endpoint, policies).ConfigureAwait(false);
+        if (requirements.Count == 0)
+        {
+            throw new InvalidOperationException("MapSwim would let anybody read and change every job. Name who may, as in: "
+                + $"{(rights.Callback is null ? NamePolicy : NameRights)} To need no login, call AllowAnonymous() instead.");
+        }
+
+        if (rights.Callback is null && OnlyRequiresLogin(requirements))
+        {
+            throw new InvalidOperationException("The authorization policy of MapSwim only requires a login, so every user who can log in "
+                + $"could see every job. Name who may, as in: {NamePolicy} To give users different rights, write: {NameRights}");
         }
     }
 
-    private static bool LacksAuthorizationChoice(Endpoint endpoint) => endpoint.Metadata.GetMetadata<AccessCheck>() is not null
-        && !endpoint.Metadata.Any(static item => item is IAuthorizeData or AuthorizationPolicy or IAllowAnonymous);
+    public static bool AllowsAnonymous(Endpoint endpoint) => endpoint.Metadata.GetMetadata<IAllowAnonymous>() is not null;
+
+    private static bool OnlyRequiresLogin(IEnumerable<IAuthorizationRequirement> requirements) =>
+        requirements.All(static requirement => requirement is DenyAnonymousAuthorizationRequirement);
+
+    // Combines the requirements as the authorization middleware does, including those of the fallback policy.
+    private static async Task<List<IAuthorizationRequirement>> RequirementsOfAsync(
+        Endpoint endpoint, IAuthorizationPolicyProvider? policies)
+    {
+        if (policies is null) return [];
+        var metadata = endpoint.Metadata;
+        var policy = await AuthorizationPolicy.CombineAsync(
+            policies, metadata.GetOrderedMetadata<IAuthorizeData>(), metadata.GetOrderedMetadata<AuthorizationPolicy>())
+            .ConfigureAwait(false);
+        var attached = metadata.GetOrderedMetadata<IAuthorizationRequirementData>().SelectMany(static data => data.GetRequirements());
+        return [.. policy?.Requirements ?? [], .. attached];
+    }
 }

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Swim.Node.Api;
 using Swim.Node.Calls;
+using Swim.Node.Security.Access;
 using Swim.Node.Web;
 
 namespace Swim.Node.Embedding;
@@ -14,6 +15,6 @@ internal interface IMappedApi
     /// <summary>Returns the user of a request to the dashboard.</summary>
     Task<Visitor> VisitorOfAsync(HttpContext http);
 
-    /// <summary>Serves a request that the application has authorized.</summary>
-    Task ServeAsync(HttpContext http, MethodRule rule, RequestDelegate handle);
+    /// <summary>Serves a request with the rights of its user.</summary>
+    Task ServeAsync(HttpContext http, ApplicationUser user, MethodRule rule, RequestDelegate handle);
 }

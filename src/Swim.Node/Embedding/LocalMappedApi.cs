@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Swim.Node.Api;
 using Swim.Node.Api.Local;
 using Swim.Node.Calls;
+using Swim.Node.Security.Access;
 using Swim.Node.Web;
 
 namespace Swim.Node.Embedding;
@@ -14,10 +15,17 @@ internal sealed class LocalMappedApi(IApplicationNode node) : IMappedApi
     public async Task<Visitor> VisitorOfAsync(HttpContext http) =>
         Visitor.Of(http, await node.Api.ConfigureAwait(false), isInApplication: true);
 
-    // With TLS, the application's user is stored with the workflow and named in the audit trail.
-    public async Task ServeAsync(HttpContext http, MethodRule rule, RequestDelegate handle)
+    public async Task ServeAsync(HttpContext http, ApplicationUser user, MethodRule rule, RequestDelegate handle)
     {
-        var gate = (await node.Api.WaitAsync(http.RequestAborted).ConfigureAwait(false)).Gate;
-        await (gate?.InvokeHostedAsync(http, rule, handle) ?? handle(http)).ConfigureAwait(false);
+        var api = await node.Api.WaitAsync(http.RequestAborted).ConfigureAwait(false);
+        var call = new ApiCall(http, rule)
+        {
+            Name = user.Name,
+            Grants = user.Rights,
+            IsUserOfApplication = true,
+            Reserved = api.Options.ReservedPools,
+        };
+        call.Denied = user.Check(rule);
+        await api.Recorder.ServeAsync(call, handle).ConfigureAwait(false);
     }
 }

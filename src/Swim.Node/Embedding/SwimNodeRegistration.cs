@@ -1,27 +1,19 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Security.Claims;
 using Microsoft.AspNetCore.Authorization.Policy;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Swim.Client;
 using Swim.Client.Hosting;
 using Swim.Client.Jobs;
-using Swim.Core.Primitives;
-using Swim.Node.Api;
 using Swim.Node.Embedding;
-using Swim.Node.Http;
-using Swim.Node.Web;
 
 namespace Swim.Node;
 
 /// <summary>Provides extension methods that host a Swim node and its dashboard in your application.</summary>
 public static class SwimNodeRegistration
 {
-    private const string OpenApiPath = "/openapi.json";
-
     /// <summary>Adds a node, which stores jobs and runs your handlers inside the application.</summary>
     /// <param name="services">The application's service collection.</param>
     /// <param name="configure">An optional callback that sets the node's options.</param>
@@ -53,7 +45,6 @@ public static class SwimNodeRegistration
         services.AddSingleton<EmbeddedNode>().AddHostedService(static provider => provider.GetRequiredService<EmbeddedNode>());
         services.AddSingleton<IApplicationNode>(static provider => provider.GetRequiredService<EmbeddedNode>());
         services.AddSingleton<ILocalNodes>(static provider => provider.GetRequiredService<IApplicationNode>());
-        services.AddSingleton<AccessCheck>().AddSingleton<IStartupFilter>(static provider => provider.GetRequiredService<AccessCheck>());
         SwimHealthCheck.Add<IApplicationNode>(services, SwimWorkerRegistration.Name);
         services.AddSwimClient().AddOptions<SwimClientOptions>()
             .Configure<IApplicationNode>(static (client, node) => node.Configure(client));
@@ -69,9 +60,14 @@ public static class SwimNodeRegistration
     /// <returns>A builder that you can use to configure authorization for the endpoints.</returns>
     /// <exception cref="InvalidOperationException">The application hasn't registered a node, a worker or a client.</exception>
     /// <remarks>
-    /// Call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the result, or configure a fallback authorization policy. Otherwise,
-    /// the application doesn't start. In a worker or client, the endpoints call the cluster with the application's token. See
-    /// docs/operations/dashboard.md.
+    /// <para>
+    /// Call <c>RequireAuthorization</c> on the result with a policy that selects your operators, or call <c>AllowAnonymous</c>. The
+    /// application doesn't start without such a choice, or with a policy that only requires a login.
+    /// </para>
+    /// <para>
+    /// Users who satisfy the policy can do everything except enqueue jobs, submit workflows and save schedules. In a worker or client, the
+    /// application's token must allow an action too. See docs/operations/dashboard.md.
+    /// </para>
     /// </remarks>
     /// <example>
     /// <code>
@@ -80,7 +76,32 @@ public static class SwimNodeRegistration
     /// </example>
     [SuppressMessage("ApiDesign", "RS0027", Justification = "The longer overload has no optional parameter, so no call is ambiguous.")]
     public static IEndpointConventionBuilder MapSwim(this IEndpointRouteBuilder endpoints, string prefix = "/swim") =>
-        Map(endpoints, prefix, null);
+        MappedEndpoints.Map(endpoints, prefix, new UserRights());
+
+    /// <summary>Adds endpoints for the dashboard and the HTTP API, with rights that depend on the user.</summary>
+    /// <param name="endpoints">The application's route builder.</param>
+    /// <param name="prefix">The path under which to serve the dashboard and the API.</param>
+    /// <param name="rights">
+    /// A callback that returns a user's rights in the syntax of a token's grants, such as <c>read retry mail:*</c>, or
+    /// <see langword="null"/> to deny access. It is called for each request.
+    /// </param>
+    /// <returns>A builder on which you must call <c>RequireAuthorization</c> or <c>AllowAnonymous</c>.</returns>
+    /// <exception cref="InvalidOperationException">The application hasn't registered a node, a worker or a client.</exception>
+    /// <remarks>
+    /// If the callback throws, or returns invalid rights or more than 512 bytes, the request is rejected with status 403 and the cause is
+    /// logged. In a worker or client, users can do only what both their rights and the application's token allow.
+    /// </remarks>
+    /// <example>
+    /// <code>
+    /// app.MapSwim("/swim", user => user.IsInRole("support") ? "read retry mail:*" : null).RequireAuthorization();
+    /// </code>
+    /// </example>
+    public static IEndpointConventionBuilder MapSwim(
+        this IEndpointRouteBuilder endpoints, string prefix, Func<ClaimsPrincipal, string?> rights)
+    {
+        ArgumentNullException.ThrowIfNull(rights);
+        return MappedEndpoints.Map(endpoints, prefix, new UserRights { Callback = rights });
+    }
 
     /// <summary>Adds endpoints for the dashboard and the HTTP API, with an additional authorization policy for changes.</summary>
     /// <param name="endpoints">The application's route builder.</param>
@@ -92,7 +113,8 @@ public static class SwimNodeRegistration
     /// The application hasn't registered a node, a worker or a client, or has no authorization services.
     /// </exception>
     /// <remarks>
-    /// Users who have only read access see no action buttons, and their requests for changes are rejected with status 403.
+    /// Users who have only read access see no action buttons, and their requests for changes are rejected with status 403. Nobody can
+    /// enqueue jobs, submit workflows or save schedules. The application doesn't start if either policy only requires a login.
     /// </remarks>
     /// <example>
     /// <code>
@@ -104,55 +126,6 @@ public static class SwimNodeRegistration
         ArgumentException.ThrowIfNullOrWhiteSpace(changePolicy);
         if (endpoints.ServiceProvider.GetService<IServiceProviderIsService>()?.IsService(typeof(IPolicyEvaluator)) == false)
             throw new InvalidOperationException("MapSwim with a policy for changes needs AddAuthorization.");
-        return Map(endpoints, prefix, new ChangePolicy(changePolicy));
+        return MappedEndpoints.Map(endpoints, prefix, new UserRights { ChangePolicy = changePolicy });
     }
-
-    private static RouteGroupBuilder Map(IEndpointRouteBuilder endpoints, string prefix, ChangePolicy? policy)
-    {
-        var api = CreateApi(endpoints.ServiceProvider);
-        var (group, routes) = (endpoints.MapGroup(prefix), ApiMethods.RoutesOf(api.TargetOf));
-        var transfers = new HostedTransferLimiter(endpoints.ServiceProvider);
-        foreach (var route in routes) MapRoute(route, isChange: route.Rule.Role > Role.Read);
-        var site = new WebSite(async context => await VisitorOfAsync(context, api, policy).ConfigureAwait(false));
-        // The order gives precedence to an application's own route for the same path.
-        foreach (var route in site.Routes) MapRoute(route, isChange: route.Methods.Contains(HttpMethods.Post)).WithOrder(1);
-        group.MapGet(OpenApiPath, WithErrorHandlingAndAbort(
-            context => ProtoJson.WriteAsync(
-                context, ProtoJson.ContentType, OpenApi.Write(routes, HttpRoute.BaseOf(context.Request, OpenApiPath)))));
-        // The check isn't registered in a worker or client.
-        var check = endpoints.ServiceProvider.GetService<AccessCheck>() ?? new AccessCheck();
-        check.IsNeeded = true;
-        return group.WithMetadata(check);
-
-        IEndpointConventionBuilder MapRoute(HttpRoute route, bool isChange)
-        {
-            var serve = isChange && policy is not null ? policy.Guard(route.ServeAsync) : route.ServeAsync;
-            var handle = WithErrorHandlingAndAbort(transfers.Wrap(route.Rule, serve));
-            return group.MapMethods(route.Pattern, route.Methods, context => api.ServeAsync(context, route.Rule, handle));
-        }
-    }
-
-    private static IMappedApi CreateApi(IServiceProvider services)
-    {
-        if (services.GetService<IApplicationNode>() is { } node) return new LocalMappedApi(node);
-        var checks = services.GetService<StartedChecks>()
-            ?? throw new InvalidOperationException("MapSwim needs AddSwimNode, AddSwimWorker or AddSwimClient.");
-        checks.Add(() => AccessCheck.Verify(services));
-        return new RemoteMappedApi(services);
-    }
-
-    private static async Task<Visitor> VisitorOfAsync(HttpContext context, IMappedApi api, ChangePolicy? policy)
-    {
-        var isReadOnly = policy is not null && !await policy.AllowsAsync(context).ConfigureAwait(false);
-        return await api.VisitorOfAsync(context).ConfigureAwait(false) with { IsReadOnly = isReadOnly };
-    }
-
-    // Converts errors to HTTP responses, and aborts GET requests when the application stops. An open watch would otherwise delay the
-    // shutdown. Its client reconnects to another instance.
-    private static RequestDelegate WithErrorHandlingAndAbort(RequestDelegate handle) => async context =>
-    {
-        var stopping = context.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        using var abortOnStop = HttpMethods.IsGet(context.Request.Method) ? stopping.Register(context.Abort) : default;
-        await HttpFailures.InvokeAsync(context, handle).ConfigureAwait(false);
-    };
 }

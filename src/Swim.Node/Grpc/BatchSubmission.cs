@@ -93,12 +93,12 @@ internal sealed class BatchSubmission(IApiNode node, WorkflowsService service, S
         var http = new DefaultHttpContext { RequestAborted = context.CancellationToken };
         http.Request.Headers.TraceParent = trace.Parent;
         http.Request.Headers.TraceState = trace.State;
-        if (node.Gate!.CountBatchEntry(caller) is { } rateLimited) return AnswerOf(rateLimited.ToException());
+        if (node.Gate?.CountBatchEntry(caller) is { } rateLimited) return AnswerOf(rateLimited.ToException());
         http.Connection.RemoteIpAddress = caller.Http.Connection.RemoteIpAddress;
         BatchAnswer? answer = null;
         var rule = caller.Rule with { Name = entry.Method };
         var call = new HttpCall(http, http.RequestAborted);
-        await node.Gate.InvokeOnBehalfOfAsync(
+        await node.Recorder.ServeOnBehalfOfAsync(
             caller, http, rule, async _ => answer = await ServeAsync(entry, previous, call).ConfigureAwait(false)).ConfigureAwait(false);
         return answer ?? AnswerOf(http.Features.GetRequiredFeature<ApiCall>().Denied!.ToException());
     }

@@ -12,8 +12,8 @@ using Swim.Node.Trust;
 namespace Swim.Node.Security;
 
 /// <summary>
-/// Composes the security components of a node with <c>--tls on</c> or <c>offer</c>: its certificates, access checks, rate limits and audit
-/// trail. A background loop renews the certificates and the node's own tokens, and keeps their files current.
+/// Composes the security components of a node with <c>--tls on</c> or <c>offer</c>: its certificates, access checks and rate
+/// limits. A background loop renews the certificates and the node's own tokens, and keeps their files current.
 /// </summary>
 internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters counters, SecurityLog log) : IAsyncDisposable
 {
@@ -55,12 +55,11 @@ internal sealed class NodeSecurity(NodeOptions options, NodeId self, Counters co
         Tls.Trust.Primary.Sign(Contact.NewToken(ClusterToken.JoinPrefix, options.Clock.GetUtcNow() + JoinTokenLifetime));
 
     /// <summary>Creates the access checks and starts the background loop. Call this before the first call is served.</summary>
-    public void Start(StateLoop state, MembershipLoop membership, PeerChannels channels, int grpcPort, Action<Exception> onFatal)
+    public void Start(
+        StateLoop state, MembershipLoop membership, PeerChannels channels, CallRecorder recorder, int grpcPort, Action<Exception> onFatal)
     {
         (_membership, _grpcPort) = (membership, grpcPort);
-        var path = options.Audit ?? (options.Tls == TlsMode.On ? _files.Audit : NodeOptions.NoAudit);
-        var audit = path == NodeOptions.NoAudit ? null : new AuditTrail(new AuditFile(path, log), self, options.Clock);
-        Gate = new AccessGate(options, counters, new CallerAuthenticator(options, state, membership, Tls), this, audit);
+        Gate = new AccessGate(options, counters, new CallerAuthenticator(options, state, membership, Tls), this, recorder);
         Tls.Renewed += channels.Renew;
         Tls.Renewed += SignTokens;
         SignTokens();

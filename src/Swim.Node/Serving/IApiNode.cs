@@ -60,6 +60,9 @@ internal interface IApiNode
     /// <summary>The access checks for calls, or null if the node has no TLS.</summary>
     AccessGate? Gate { get; }
 
+    /// <summary>The component that serves and records the calls that have a security context.</summary>
+    CallRecorder Recorder { get; }
+
     /// <summary>A token that is cancelled when the node starts to shut down.</summary>
     CancellationToken Stopping { get; }
 

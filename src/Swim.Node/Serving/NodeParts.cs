@@ -36,6 +36,8 @@ internal sealed record NodeParts(
     /// <summary>The memory quota for documents that are being validated.</summary>
     public DocumentMemoryQuota DocumentMemory { get; } = new(Options.Memory);
 
+    public required CallRecorder Recorder { get; init; }
+
     /// <summary>The gRPC channels to the other nodes.</summary>
     public required PeerChannels Channels { get; init; }
 

@@ -56,7 +56,7 @@ internal sealed class ReturnedWorkflowValidator(IApiNode node, ApiCall? worker)
         if (worker is null || GuardedTools.LackedByWorker(worker.Grants, parsed.Definition).FirstOrDefault() is not { } grant)
             return parsed;
         var denial = worker.MissingPermission($"the grant {grant} for the worker");
-        node.Gate!.RecordDenial(worker, denial);
+        node.Recorder.RecordDenial(worker, denial);
         throw denial.ToException();
     }
 

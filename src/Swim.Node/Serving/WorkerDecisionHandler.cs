@@ -15,6 +15,9 @@ namespace Swim.Node.Serving;
 /// </summary>
 internal sealed class WorkerDecisionHandler(IApiNode node, ApiCall? worker)
 {
+    // A message can signal a workflow or start one.
+    private const ActionGrants MessageActions = ActionGrants.Signal | ActionGrants.Enqueue;
+
     private const string MemberTooOld = "MEMBER_TOO_OLD";
 
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(30);
@@ -83,10 +86,10 @@ internal sealed class WorkerDecisionHandler(IApiNode node, ApiCall? worker)
     {
         if (answer.Commands.FirstOrDefault(static command => command.Kind == Kind.Send) is not { } send) return null;
         var @namespace = _journalReadsByToken.GetValueOrDefault(token)?.Namespace ?? "";
-        if (worker is not null && (worker.Grants.Role < Role.Submit || !worker.Grants.Covers(@namespace)))
+        if (worker is not null && !(worker.Grants.Actions.HasFlag(MessageActions) && worker.Grants.Covers(@namespace)))
         {
             var denial = worker.MissingPermission($"the role submit@{@namespace} for the worker");
-            node.Gate!.RecordDenial(worker, denial);
+            node.Recorder.RecordDenial(worker, denial);
             return new TaskFailure(
                 "PERMISSION_DENIED", $"The step '{send.Name}' was rejected. {denial.ToException().Status.Detail}", Retryable: false);
         }

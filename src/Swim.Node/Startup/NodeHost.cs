@@ -11,6 +11,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Swim.Client;
+using Swim.Client.Security;
 using Swim.Core.Backups;
 using Swim.Core.Contract;
 using Swim.Core.Execution;
@@ -82,6 +83,7 @@ public sealed class NodeHost : IAsyncDisposable
     private Task _discovering = Task.CompletedTask;
     private Task _searching = Task.CompletedTask;
     private NodeSecurity? _security;
+    private CallRecorder? _recorder;
     private bool _hadData;
     private bool _hasServed;
     private int _isDataLost;
@@ -256,6 +258,7 @@ public sealed class NodeHost : IAsyncDisposable
         .Close("the state loop", _state)
         .Await("Closing the ports", () => _web?.StopAsync(new CancellationTokenSource(2_000).Token))
         .Await("Stopping TLS", () => _security?.DisposeAsync().AsTask())
+        .Close("the audit trail", _recorder)
         .Await("Closing the streams to peers", () => _peers?.DisposeAsync().AsTask())
         .Await("Ending the background work", () => Task.WhenAll(_discovering, _searching, _monitoring))
         .Close("the membership loop", _membership)
@@ -299,6 +302,7 @@ public sealed class NodeHost : IAsyncDisposable
         RuntimeMetricsGuard.WarnIfUnavailable(_log.Limits, typeof(AppContext));
         _deployment = new DeploymentMonitor(_options, _disk, _log.Deployment);
         _security = _options.HasTls ? new NodeSecurity(_options, Id, _counters, _log.Security) : null;
+        _recorder = CallRecorder.Of(_options, Id, _counters, _log.Security);
         _channels.Tls = _security?.Tls;
         var clusterId = NodeIdentity.ClusterIdOf(_options.Cluster);
         var incidents = new IncidentStore(_disk, _log.Limits);
@@ -445,11 +449,12 @@ public sealed class NodeHost : IAsyncDisposable
             McpPools = _pools.McpPools,
             Keys = cipher is null ? null : new KeyRingUpdater(cipher, _options.KeysFile, OnKeysChanged),
             Security = _security,
+            Recorder = _recorder!,
             Departure = new LeaveCoordinator(
                 _state, _membership, _log.Ephemeral, _options.Clock,
                 cancel => new Grpc.StrandedWorkSearch(Parts, Parts.Self).SearchClusterAsync(cancel), StopAsync, _stopping.Token),
         };
-        _security?.Start(_state, _membership, _channels, GrpcPort, OnFatal);
+        _security?.Start(_state, _membership, _channels, parts.Recorder, GrpcPort, OnFatal);
         // This comes last. A waiting call could otherwise post an input before the loops have started.
         _parts.SetResult(parts);
     }
@@ -504,10 +509,11 @@ public sealed class NodeHost : IAsyncDisposable
     private void MapServices(bool expectsCalls)
     {
         BadRequestObserver.AddTo(_web.Services.GetRequiredService<DiagnosticListener>());
+        _web.UsePathBase($"/{ForwardedCall.RestrictedPath}");
         _web.Use(ConnectionLimiter.TrackCallAsync);
         _web.Use(new ApiCallMeter(_metrics).InvokeAsync);
         _web.Use(ErrorTrailer.InvokeAsync);
-        if (_security is not null) UseAccessGate(_security);
+        _web.Use(_security is null ? AuthorizeForwardedUserAsync : AuthorizeAsync);
         _web.Use(HttpFailures.InvokeAsync);
         if (_options.Tls != TlsMode.On) UseHostGuard();
         var largeRequests =
@@ -544,14 +550,20 @@ public sealed class NodeHost : IAsyncDisposable
             Visitor.Of(http, await _parts.Task.WaitAsync(http.RequestAborted).ConfigureAwait(false), isInApplication: false);
     }
 
-    // Adds the access checks, which apply to all middleware that is added afterward.
-    private void UseAccessGate(NodeSecurity security)
+    private async Task AuthorizeAsync(HttpContext http, RequestDelegate next)
     {
-        _web.Use(async (HttpContext http, RequestDelegate next) =>
-        {
-            await _parts.Task.ConfigureAwait(false);
-            await security.Gate.InvokeAsync(http, ApiMethods.RuleOf(http.GetEndpoint()), next).ConfigureAwait(false);
-        });
+        await _parts.Task.ConfigureAwait(false);
+        await _security!.Gate.InvokeAsync(http, ApiMethods.RuleOf(http.GetEndpoint()), next).ConfigureAwait(false);
+    }
+
+    // Without TLS, every caller has full access. An application can still restrict a call to the rights of its user.
+    private Task AuthorizeForwardedUserAsync(HttpContext http, RequestDelegate next)
+    {
+        if (!ForwardedUser.IsIn(http.Request)) return next(http);
+        var call = new ApiCall(http, ApiMethods.RuleOf(http.GetEndpoint())) { Grants = Grants.All };
+        ForwardedUser.ApplyTo(call);
+        call.Denied = call.CheckMethod();
+        return _recorder!.ServeAsync(call, next);
     }
 
     // No browser speaks the gRPC port's protocol, and load balancers call the health probes by any name.

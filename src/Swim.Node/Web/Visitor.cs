@@ -8,6 +8,7 @@ using Swim.Node.Api;
 using Swim.Node.Api.Local;
 using Swim.Node.Security.Access;
 using Swim.Node.Serving;
+using Swim.Node.Web.Actions;
 
 namespace Swim.Node.Web;
 
@@ -39,18 +40,19 @@ internal sealed record Visitor(CallInvoker Invoker, string Name, Grants Grants, 
 
     public V1.Namespaces.NamespacesClient Namespaces => field ??= new(Invoker);
 
-    /// <summary>
-    /// Creates the visitor for a request to a node in this process. With TLS, the request has already been authenticated.
-    /// </summary>
+    /// <summary>Creates the visitor for a request to a node in this process. The request has already been authenticated.</summary>
     public static Visitor Of(HttpContext http, IApiNode node, bool isInApplication)
     {
-        var call = node.Gate is null ? null : http.Features.GetRequiredFeature<ApiCall>();
+        var call = node.Gate is null ? http.Features.Get<ApiCall>() : http.Features.GetRequiredFeature<ApiCall>();
         var invoker = new LocalInvoker(node, http.RequestAborted) { Visitor = call, IsInApplication = isInApplication };
-        var name = call?.Name ?? http.User.Identity?.Name ?? "";
-        return new Visitor(invoker, name, call?.Grants ?? Grants.All, () => node.NowMs, node.Stopping);
+        return new Visitor(invoker, call?.Name ?? "", call?.Grants ?? Grants.All, () => node.NowMs, node.Stopping);
     }
 
     /// <summary>Returns true if the user may call the API method with this name.</summary>
     public bool CanCall(string method) =>
-        ApiMethods.RoleOf(method) is var role && Grants.Role >= role && (!IsReadOnly || role <= Role.Read);
+        ApiMethods.Named(method).Rule is var rule && rule.IsAllowedBy(Grants) && (!IsReadOnly || rule.Role <= Role.Read);
+
+    /// <summary>Returns true if the user may perform the action. Of the actions that send a signal, some users may only approve.</summary>
+    public bool CanUse(PageAction action) =>
+        CanCall(action.Method) && (action != PageAction.Signal || Grants.Actions.HasFlag(ActionGrants.Signal));
 }

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Swim.Core.Primitives;
 using Swim.Node.Calls;
 using Swim.Node.Http;
+using Swim.Node.Security.Access;
 using Swim.Node.Web.Actions;
 using Swim.Node.Web.Screens;
 
@@ -57,6 +58,8 @@ internal sealed class WebSite(Func<HttpContext, Task<Visitor?>> authenticate)
         if (await authenticate(http).ConfigureAwait(false) is not { } visitor) return;
         var form = await PostedForm.ReadAsync(http).ConfigureAwait(false);
         var visit = await Visit.BeginAsync(http.Request, visitor, AddressOf(http)).ConfigureAwait(false);
+        // All actions share one route, so only the form can tell the audit trail what a rejected action was meant to do.
+        http.Features.Get<ApiCall>()?.Describe(visit.Namespace, string.Join(' ', [form["action"], .. form.Targets]));
         var (next, page) = visit.Address["view"] == "submit"
             ? await SubmitScreen.HandlePostAsync(visit, form).ConfigureAwait(false)
             : await ActionExecutor.RunAsync(visit, form).ConfigureAwait(false);

@@ -53,6 +53,8 @@ internal sealed class SimulatedApi(TestNodes nodes, int? index) : IApiNode
 
     public AccessGate? Gate => null;
 
+    public CallRecorder Recorder => field ??= new(new(), audit: null);
+
     public CancellationToken Stopping => nodes.Driver.Stopping;
 
     public bool HasDeadlines => false;

@@ -8,8 +8,8 @@ using Swim.Node.Serving;
 namespace Swim.Node.Api.Local;
 
 /// <summary>
-/// A fast path for a call from an application to the node in its own process. It skips the access checks, which a node without TLS doesn't
-/// have, and doesn't copy the request. The caller sees the same errors as from a <see cref="LocalCall"/>.
+/// A fast path for a call from an application to the node in its own process. It has no security context, and doesn't copy
+/// the request. The caller sees the same errors as from a <see cref="LocalCall"/>.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The caller may cancel while the call ends. The source holds no timer by then.")]
 internal sealed class DirectCall(LocalInvoker invoker, string route, CallOptions options)

@@ -18,8 +18,8 @@ internal class RemoteInvoker(SwimClient client, CancellationToken cancel) : Call
     /// <summary>The time limit of each call, or null to use the client's.</summary>
     public TimeSpan? CallTimeout { get; init; } = PageTimeout;
 
-    /// <summary>Returns the headers to send with a call.</summary>
-    public Func<IMethod, Metadata>? HeadersOf { get; init; }
+    /// <summary>The interceptor that marks each call as a user's, or null if the calls are the client's own.</summary>
+    public UserForwarder? Forwarder { get; init; }
 
     /// <summary>Converts the client's exception to the error that the caller gets.</summary>
     public Func<SwimException, RpcException> Convert { get; init; } = ErrorOf;
@@ -69,13 +69,12 @@ internal class RemoteInvoker(SwimClient client, CancellationToken cancel) : Call
     {
         Authorize(method);
         RepeatableRequests.AddMissingIds((IMessage)request);
-        var headers = HeadersOf?.Invoke(method) ?? [];
-        if (given?.Get(SensitivePaths.MaskingHeader) is { } masking) headers = [.. headers, masking];
+        Metadata headers = given?.Get(SensitivePaths.MaskingHeader) is { } masking ? [masking] : [];
         try
         {
             return await client.Caller.CallAsync(
-                (invoker, call) => invoker.AsyncUnaryCall(method, null, call.WithHeaders(headers), request), WaitOf((IMessage)request),
-                cancel, CallTimeout).ConfigureAwait(false);
+                (invoker, call) => (Forwarder?.Wrap(invoker) ?? invoker).AsyncUnaryCall(method, null, call.WithHeaders(headers), request),
+                WaitOf((IMessage)request), cancel, CallTimeout).ConfigureAwait(false);
         }
         catch (SwimException failure)
         {

@@ -12,19 +12,9 @@ namespace Swim.Node.Api.Remote;
 /// <summary>
 /// Forwards the calls of one request to <c>MapSwim</c> to a separate cluster, with the application's token and on behalf of its user.
 /// </summary>
-internal sealed class RemoteTarget(SwimClient client, HttpContext http, ReservedPools? reserved) : IApiTarget
+internal sealed class RemoteTarget(SwimClient client, HttpContext http, ApplicationUser user, ReservedPools? reserved) : IApiTarget
 {
-    private static readonly string[] MethodsWithDocuments =
-    [
-        nameof(V1.Workflows.WorkflowsBase.SubmitWorkflow), nameof(V1.Workflows.WorkflowsBase.SubmitWorkflows),
-        nameof(V1.Workflows.WorkflowsBase.EnqueueJob), nameof(V1.Workflows.WorkflowsBase.EnqueueJobs),
-        nameof(V1.Schedules.SchedulesBase.CreateSchedule),
-    ];
-
-    // These are read once, because the calls of a dashboard page run concurrently, and the request isn't thread-safe.
-    private readonly string? _user = http.User.Identity?.Name;
-    private readonly string _traceParent = http.Request.Headers.TraceParent.ToString();
-    private readonly string _traceState = http.Request.Headers.TraceState.ToString();
+    private readonly UserForwarder _forwarder = new(user, http.Request, reserved);
 
     /// <summary>Creates the invoker for the calls of a dashboard page.</summary>
     public CallInvoker CreatePageInvoker() => CreateInvoker(RemoteInvoker.PageTimeout, http.RequestAborted);
@@ -44,8 +34,8 @@ internal sealed class RemoteTarget(SwimClient client, HttpContext http, Reserved
         try
         {
             using var stream = await client.Caller.OpenOnAnyAsync(
-                (invoker, options) => new V1.Workflows.WorkflowsClient(invoker).WatchWorkflow(request, options), call.CancellationToken)
-                .ConfigureAwait(false);
+                (invoker, options) => new V1.Workflows.WorkflowsClient(_forwarder.Wrap(invoker)).WatchWorkflow(request, options),
+                call.CancellationToken).ConfigureAwait(false);
             while (await stream.NextAsync(call.CancellationToken).ConfigureAwait(false))
                 await responses.WriteAsync(stream.Current).ConfigureAwait(false);
         }
@@ -59,31 +49,13 @@ internal sealed class RemoteTarget(SwimClient client, HttpContext http, Reserved
         new(static message => message.ToByteArray(), parser.ParseFrom);
 
     private RemoteInvoker CreateInvoker(TimeSpan? timeout, CancellationToken cancel) =>
-        new(client, cancel) { CallTimeout = timeout, HeadersOf = HeadersOf, Convert = Convert };
+        new(client, cancel) { CallTimeout = timeout, Forwarder = _forwarder, Convert = Convert };
 
-    private Metadata HeadersOf(IMethod method)
+    private static RpcException Convert(SwimException failure) => failure switch
     {
-        var headers = new Metadata();
-        if (_user is { Length: > 0 }) headers.Add(ForwardedCall.UserHeader, ForwardedCall.EncodeUser(_user));
-        if (reserved is not null && MethodsWithDocuments.Contains(method.Name))
-            headers.Add(ForwardedCall.ReservedHeader, ForwardedCall.Encode(reserved));
-        AddIfValid("traceparent", _traceParent);
-        AddIfValid("tracestate", _traceState);
-        return headers;
-
-        void AddIfValid(string name, string value)
-        {
-            if (value.Length > 0 && !value.AsSpan().ContainsAnyExceptInRange(' ', '~')) headers.Add(name, value);
-        }
-    }
-
-    private RpcException Convert(SwimException failure) => failure switch
-    {
-        // An older node doesn't recognize the token of a restricted call.
-        _ when failure.Code == Denial.TokenRequired.Code && reserved is not null => ApiErrors.Of(
-            StatusCode.Unimplemented, "UNIMPLEMENTED",
-            $"An application that calls {reserved.Owner} can submit work through MapSwim only to nodes of version 0.7 or later. "
-            + "Upgrade the nodes."),
+        // Only a node that doesn't serve the path of a restricted call responds with this status and no error code.
+        { Status: StatusCode.Unimplemented, InnerException: RpcException rejection } when ApiErrors.ErrorOf(rejection) is null =>
+            ApiErrors.Of(StatusCode.Unimplemented, "UNIMPLEMENTED", "Applying this user's rights needs nodes of version 0.8 or later."),
         // Status 401 would ask the user to log in again, although it is the application that the cluster has rejected.
         { Status: StatusCode.Unauthenticated } => ApiErrors.Of(
             StatusCode.Unavailable, failure.Code, $"The cluster has rejected this application. Check its SWIM_TOKEN. {failure.Message}"),

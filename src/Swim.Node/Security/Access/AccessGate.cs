@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Swim.Core.Primitives;
@@ -10,16 +9,14 @@ namespace Swim.Node.Security.Access;
 
 /// <summary>
 /// The single checkpoint that every call to a node with TLS passes before its body is read. It authenticates the caller, applies the rate
-/// limits, authorizes the method, and writes the audit trail. With <c>--tls offer</c>, it admits unauthenticated callers, and only records
-/// their addresses.
+/// limits, and authorizes the method. With <c>--tls offer</c>, it admits unauthenticated callers, and only records their addresses.
 /// </summary>
 internal sealed class AccessGate(
-    NodeOptions options, Counters counters, CallerAuthenticator callers, NodeSecurity security, AuditTrail? audit)
+    NodeOptions options, Counters counters, CallerAuthenticator callers, NodeSecurity security, CallRecorder recorder)
 {
     /// <summary>The body size limit for the routes that don't require a user's token.</summary>
     public const int AnonymousBodyBytesMax = 4_096;
 
-    private const int NameLengthMax = 255;
     private readonly OpenCallTracker _openCalls = new();
     private readonly RecentNames _unauthenticated = new();
 
@@ -35,27 +32,15 @@ internal sealed class AccessGate(
         // A request for the cluster key always needs a join token, even if TLS is only offered.
         var isEnforced = options.Tls == TlsMode.On || call.Rule.Audience == Audience.Joiners;
         using var permit = isEnforced && call.Token?.Id != security.ApplicationTokenId ? security.Limits.Enter(call) : null;
-        if (isEnforced)
-            call.Denied = permit is { IsAcquired: false } ? security.Limits.DenialOf(call) : CallerAuthenticator.Authorize(call);
-        else call.Grants = Grants.All;
+        if (!isEnforced) call.Grants = Grants.All;
+        ForwardedUser.ApplyTo(call);
+        call.Denied = !isEnforced ? call.CheckMethod()
+            : permit is { IsAcquired: false } ? security.Limits.DenialOf(call) : CallerAuthenticator.Authorize(call);
         if (!isEnforced) RecordIfUnauthenticated(call);
         if (call.Rule.Audience is Audience.Probes or Audience.Visitors or Audience.Joiners)
             http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = AnonymousBodyBytesMax;
         using var registration = _openCalls.Add(call);
-        await ServeAsync(call, next).ConfigureAwait(false);
-    }
-
-    /// <summary>Serves a call to a route of <c>MapSwim</c>. The application has already authorized the call.</summary>
-    public Task InvokeHostedAsync(HttpContext http, MethodRule rule, RequestDelegate next)
-    {
-        var name = http.User.Identity?.Name ?? "application";
-        var call = new ApiCall(http, rule)
-        {
-            Name = name[..Math.Min(name.Length, NameLengthMax)],
-            Grants = Grants.All,
-            Reserved = options.ReservedPools,
-        };
-        return ServeAsync(call, next);
+        await recorder.ServeAsync(call, next).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -63,25 +48,11 @@ internal sealed class AccessGate(
     /// </summary>
     public Task InvokeAsApplicationAsync(HttpContext http, MethodRule rule, RequestDelegate next)
     {
-        var call = new ApiCall(http, rule);
+        var call = new ApiCall(http, rule) { SkipsAudit = !options.AuditsApplication };
         Callers.AuthenticateToken(call, security.ApplicationToken);
         if (options.Tls == TlsMode.On) call.Denied = CallerAuthenticator.Authorize(call);
         else call.Grants = Grants.All;
-        return ServeAsync(call, next);
-    }
-
-    /// <summary>Serves a call that a dashboard page or a batch makes, with the permissions of the request for that page or batch.</summary>
-    public Task InvokeOnBehalfOfAsync(ApiCall caller, HttpContext http, MethodRule rule, RequestDelegate next)
-    {
-        var call = new ApiCall(http, rule)
-        {
-            Token = caller.Token,
-            Name = caller.Name,
-            Grants = caller.Grants,
-            Reserved = caller.Reserved,
-        };
-        if (call.Grants.Role < rule.Role) call.Denied = call.MissingPermission($"the role {Grants.NameOf(rule.Role)}");
-        return ServeAsync(call, next);
+        return recorder.ServeAsync(call, next);
     }
 
     /// <summary>
@@ -92,56 +63,19 @@ internal sealed class AccessGate(
         if (options.Tls != TlsMode.On || call.Token is not { } token || token.Id == security.ApplicationTokenId) return null;
         if (security.Limits.TryCountCall(token)) return null;
         var denial = security.Limits.DenialOf(call);
-        RecordDenial(call, denial);
+        recorder.RecordDenial(call, denial);
         return denial;
     }
 
-    /// <summary>Counts and audits the denial of one part of a call that continues, such as a message of a stream.</summary>
-    public void RecordDenial(ApiCall call, Denial denial)
-    {
-        Count(denial);
-        audit?.RecordRejection(call, denial);
-    }
-
-    /// <summary>Flushes the audit trail, and aborts the calls whose credentials are no longer valid. Call this every second.</summary>
+    /// <summary>Aborts the calls whose credentials are no longer valid. Call this every second.</summary>
     public void OnTick()
     {
-        audit?.Flush();
         if (options.Tls != TlsMode.On) _openCalls.ForEach(RecordIfUnauthenticated);
         else if (_openCalls.AbortInvalid(Callers.IsNoLongerValid) is > 0 and var ended) counters.Add("calls_cut_off", ended);
     }
 
-    private void Count(Denial denial) => counters.Add($"denied_{denial.Code.ToLowerInvariant()}");
-
     private void RecordIfUnauthenticated(ApiCall call)
     {
         if (call.AuthenticationFailure is not null && call.Rule.Audience != Audience.Probes) _unauthenticated.AddOrRefresh(call.Address);
-    }
-
-    private async Task ServeAsync(ApiCall call, RequestDelegate next)
-    {
-        call.Http.Features.Set(call);
-        if (call.Denied is null && call.Rule.IsAudited && audit?.TryBegin(call) == false) call.Denied = Denial.AuditFailed;
-        var (isAuditStarted, hasEnded) = (call.Denied is null && call.Rule.IsAudited, false);
-        call.Http.Response.OnStarting(End);
-        await (call.Denied is { } denial ? RejectAsync(call, denial) : next(call.Http)).ConfigureAwait(false);
-        // If the caller has disconnected, the response never starts, so the callback above doesn't run.
-        await End().ConfigureAwait(false);
-
-        Task End()
-        {
-            if (Interlocked.Exchange(ref hasEnded, true)) return Task.CompletedTask;
-            if (call.Denied is { } denied) Count(denied);
-            audit?.End(call, isAuditStarted);
-            return Task.CompletedTask;
-        }
-    }
-
-    // A node authenticates when it connects, so its connection is closed to let it try again with a new certificate.
-    private static Task RejectAsync(ApiCall call, Denial denial)
-    {
-        if (call.AuthenticationFailure is not null && call.Rule.Audience == Audience.Nodes)
-            call.Http.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
-        return denial.WriteAsync(call.Http);
     }
 }

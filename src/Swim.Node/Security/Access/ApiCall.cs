@@ -10,9 +10,8 @@ using Swim.Node.Http;
 namespace Swim.Node.Security.Access;
 
 /// <summary>
-/// The security context of one call to a node with TLS: who the caller is, what it may do, and what the call acts on. The <c>AccessGate</c>
-/// authorizes the method before the body is read. Services then use this class to authorize the namespaces, tools and pools that the
-/// request names.
+/// The security context of one call: who the caller is, what it may do, and what the call acts on. The method is authorized before the body
+/// is read. Services then use this class to authorize the namespaces, tools and pools that the request names.
 /// </summary>
 internal sealed class ApiCall(HttpContext http, MethodRule rule)
 {
@@ -41,6 +40,14 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
 
     public Grants Grants { get; set; } = Grants.None;
 
+    /// <summary>True if the rights that an application gives its user limit the call, and not just a token.</summary>
+    public bool IsUserOfApplication { get; set; }
+
+    /// <summary>True to keep the call out of the audit trail, unless it is rejected.</summary>
+    public bool SkipsAudit { get; init; }
+
+    public bool IsAudited => rule.IsAudited && !SkipsAudit;
+
     /// <summary>The pools that this caller can't submit work for, whatever its grants are.</summary>
     public ReservedPools? Reserved { get; init; }
 
@@ -55,7 +62,10 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
     /// <summary>The reason why the call was rejected, or null if it hasn't been.</summary>
     public Denial? Denied { get; set; }
 
-    /// <summary>Returns the security context of a call. It is null on a node without TLS, where every caller has full access.</summary>
+    /// <summary>
+    /// Returns the security context of a call. It is null for a caller that has full access and no identity, as on the port of a node
+    /// without TLS.
+    /// </summary>
     public static ApiCall? Of(ServerCallContext context) => HttpCall.FeatureOf<ApiCall>(context);
 
     public static string FormatAddress(IPAddress? address) =>
@@ -68,8 +78,14 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
     public Principal ActOn(string subject)
     {
         Subject = subject;
-        return new Principal(Name, Grants.ToString());
+        return new Principal(Name, Grants.StoredText);
     }
+
+    /// <summary>Records what the call is about for the audit trail, without checking permissions.</summary>
+    public void Describe(string? @namespace, string? subject) => (Namespace, Subject) = (@namespace, subject);
+
+    /// <summary>Returns null if the caller's grants allow the method. Otherwise, returns the reason for the denial.</summary>
+    public Denial? CheckMethod() => rule.IsAllowedBy(Grants) ? null : MissingPermission(rule.RequirementFor(Grants));
 
     public void RequireNamespace(string name)
     {
@@ -97,11 +113,12 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
     /// </summary>
     public void RequireUserUnless(bool isLocal)
     {
-        if (!isLocal && Grants.Role < rule.Role) throw Deny(Denial.TokenRequired);
+        if (!isLocal && !rule.IsAllowedBy(Grants)) throw Deny(Denial.TokenRequired);
     }
 
-    public Denial MissingPermission(string permission) =>
-        Denial.Forbidden($"This needs {permission}, but the token of {Token?.Name ?? Name} allows only '{Grants}'.");
+    public Denial MissingPermission(string permission) => IsUserOfApplication
+        ? new ApplicationUser(Name, Grants).Lacks(permission)
+        : Denial.Forbidden($"This needs {permission}, but the token of {Token?.Name ?? Name} allows only '{Grants}'.");
 
     /// <summary>Records a denial, and returns the exception to throw.</summary>
     public RpcException Deny(Denial denial) => (Denied = denial).ToException();

@@ -11,11 +11,15 @@ namespace Swim.Node.Security.Access;
 /// Records who changed what and whose calls were rejected, as one JSON object per line. It never contains arguments or tokens. Rejections
 /// are throttled per address, so that an attacker can't fill the disk.
 /// </summary>
-internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock)
+internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock) : IDisposable
 {
     private const int RejectionsPerSecondMax = 10, AddressesMax = 100, SubjectLengthMax = 255;
     private static readonly JsonSerializerOptions Json = new() { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
+    private static readonly TimeSpan RejectionWindow = TimeSpan.FromSeconds(1);
     private readonly Dictionary<string, int> _rejectionsByAddress = [];
+
+    // Ends the current window. It runs only while there are rejections to count.
+    private Timer? _window;
 
     /// <summary>
     /// Records a call before it changes anything. Returns false if the line can't be written, in which case the call must be rejected.
@@ -37,11 +41,15 @@ internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock
         if (TryCountRejection(call.Address)) Write(call, denial.Code);
     }
 
-    /// <summary>Writes the number of rejections that got no line of their own, and resets the counts. Call this every second.</summary>
-    public void Flush()
+    public void Dispose() => Flush();
+
+    // Writes the number of rejections that got no line of their own, and resets the counts.
+    private void Flush()
     {
         lock (_rejectionsByAddress)
         {
+            _window?.Dispose();
+            _window = null;
             foreach (var (address, count) in _rejectionsByAddress.Where(static entry => entry.Value > RejectionsPerSecondMax))
                 Append(new { time = clock.GetUtcNow(), node = $"{self}", address, result = "MORE_REFUSED", count = count - RejectionsPerSecondMax });
             _rejectionsByAddress.Clear();
@@ -52,6 +60,7 @@ internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock
     {
         lock (_rejectionsByAddress)
         {
+            _window ??= new Timer(_ => Flush(), null, RejectionWindow, Timeout.InfiniteTimeSpan);
             if (_rejectionsByAddress.Count >= AddressesMax && !_rejectionsByAddress.ContainsKey(address)) address = "others";
             return (_rejectionsByAddress[address] = _rejectionsByAddress.GetValueOrDefault(address) + 1) <= RejectionsPerSecondMax;
         }

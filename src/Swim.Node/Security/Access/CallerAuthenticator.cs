@@ -22,14 +22,11 @@ internal sealed class CallerAuthenticator(NodeOptions options, StateLoop state, 
 
     public ApiCall Identify(HttpContext http, MethodRule rule)
     {
-        var headers = http.Request.Headers;
-        var call = new ApiCall(http, rule) { Reserved = ForwardedCall.DecodePools(headers[ForwardedCall.ReservedHeader].ToString()) };
+        var call = new ApiCall(http, rule) { Reserved = ForwardedUser.ReservedPoolsOf(http.Request) };
         if (http.Features.Get<TlsLink>() is not { } link) call.AuthenticationFailure = Denial.TlsRequired;
         else if (FindToken(http.Request) is { } token) AuthenticateToken(call, token);
         else if (link.Proof is { } proof) AuthenticateNode(call, proof);
         else call.AuthenticationFailure = Denial.TokenRequired;
-        if (call.Token is not null && headers[ForwardedCall.UserHeader] is [{ } user])
-            call.Name = ForwardedCall.CallerName(call.Name, user);
         return call;
     }
 
@@ -60,8 +57,7 @@ internal sealed class CallerAuthenticator(NodeOptions options, StateLoop state, 
         _ when call.Token is null => Denial.TokenRequired,
         // A worker is authorized once its hello has named its pools, so that the error can name the missing grant.
         Audience.Joiners or Audience.Workers => null,
-        Audience.Users or Audience.UsersAndNodes =>
-            call.Grants.Role >= call.Rule.Role ? null : call.MissingPermission($"the role {Grants.NameOf(call.Rule.Role)}"),
+        Audience.Users or Audience.UsersAndNodes => call.CheckMethod(),
         _ => Denial.Forbidden("No role has this method."),
     };
 

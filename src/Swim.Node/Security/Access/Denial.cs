@@ -8,12 +8,12 @@ using Swim.Node.Http;
 namespace Swim.Node.Security.Access;
 
 /// <summary>
-/// The reason why a node with TLS rejects a call, such as a missing token or an exceeded rate limit. It can be thrown as an API error, or
+/// The reason why a node rejects a call, such as a missing token or an exceeded rate limit. It can be thrown as an API error, or
 /// written directly as a gRPC or HTTP response.
 /// </summary>
 internal sealed record Denial(StatusCode Status, string Code, string Message)
 {
-    // Error: PERMISSION_DENIED (authorization). The token lacks a grant, or the user doesn't satisfy the `changePolicy` of `MapSwim`.
+    // Error: PERMISSION_DENIED (authorization). The token, or the user of `MapSwim`, lacks a role, action, namespace or grant.
     // Remedy: Use a token or account with the required permission.
     public const string ForbiddenCode = "PERMISSION_DENIED";
 

@@ -33,7 +33,7 @@ internal static class DialogBuilder
     public static async Task<Dialog?> BuildAsync(Visit visit, Screen screen)
     {
         if (PageAction.Find(visit.Address["do"]) is not { } action) return null;
-        if (!visit.Visitor.CanCall(action.Method))
+        if (!visit.Visitor.CanUse(action))
             return new(action, []) { Notes = ["You don't have permission to do this."], Status = StatusCodes.Status403Forbidden };
         var on = visit.Address["on"];
         if (action == PageAction.RemoveMember) return ForMember(visit, on);
