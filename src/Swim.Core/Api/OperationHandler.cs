@@ -113,7 +113,7 @@ internal sealed class OperationHandler(TurnContext turn, CellStore store, RunWri
     /// </summary>
     public static Refused? CheckGrants(Principal? by, IEnumerable<string> tools) =>
         by?.Grants is { } grants && tools.FirstOrDefault(tool => !grants.MayUse(tool)) is { } missing
-            ? Reject("PERMISSION_DENIED", $"The workflow can use {missing}, and the token of {by.Name} has no grant for that.")
+            ? Reject("PERMISSION_DENIED", $"The workflow can use {missing}, and {by.Name} has no grant for that.")
             : null;
 
     /// <summary>Checks the grants for starting a run of a schedule. Such a run has the grants of the user who saved the schedule.</summary>

@@ -57,7 +57,7 @@ public sealed class StartTests
     {
         await using var app = await TestApp.NodeAsync(
             static swim => swim.Services.AddAuthorization().AddAuthentication().AddBearerToken(),
-            static web => web.MapGroup("/admin").RequireAuthorization().MapSwim());
+            static web => web.MapGroup("/admin").RequireAuthorization(static policy => policy.RequireRole("admin")).MapSwim());
         using var http = new HttpClient { BaseAddress = new Uri(app.Web.Urls.Single()) };
 
         Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync("/admin/swim")).StatusCode);

@@ -165,10 +165,28 @@ public sealed class GrantTests
     [InlineData("read submit", "is not a grant")]
     [InlineData("submit shell:exec,http:private", "is not a grant")]
     [InlineData("submit *:*", "is not a grant")]
+    [InlineData("read retry,cancel", "is not a grant")]
+    [InlineData("serve=a retry", "needs a role")]
+    [InlineData("read enqueue no-enqueue", "contradict")]
     public void Grants_that_cannot_be_read_say_why_and_allow_nothing(string text, string reason)
     {
         Assert.Null(Grants.Read(text, out var fault));
         Assert.Contains(reason, fault);
         Assert.Same(Grants.None, Grants.Of(text));
+    }
+
+    [Theory]
+    [InlineData("admin", "READ@a  Retry mail:*", "read@a retry mail:*", "read@a mail:*")]
+    [InlineData("admin", "admin no-enqueue", "admin no-enqueue", "admin")]
+    [InlineData("operate@a,b mail:* shop:pay", "admin no-enqueue", "operate@a,b no-enqueue mail:* shop:pay", "submit@a,b mail:* shop:pay")]
+    [InlineData("submit@a,b mail:* shop:pay", "operate@b,c mail:send shop:*", "submit@b shop:pay mail:send", "submit@b shop:pay mail:send")]
+    [InlineData("submit serve=*", "read signal delete serve=mail", "read approve signal serve=mail", "read serve=mail")]
+    [InlineData("submit@a", "submit@b", "none", "none")]
+    public void Two_grants_together_allow_only_what_each_allows(string token, string user, string shared, string stored)
+    {
+        var both = Grants.Of(token).Intersect(Grants.Of(user));
+
+        Assert.Equal((shared, stored), (both.ToString(), both.StoredText));
+        Assert.Equal(shared, Grants.Of(shared).ToString());
     }
 }

@@ -68,7 +68,7 @@ public sealed partial class RoleTests
             var route = Routes(cluster).Single(one => one.DisplayName == method.Name);
             var byGrpc = await GrpcAsync(cluster, http, $"/swim.v1.Workflows/{method.Name}", request);
             var byHttp = await HttpAsync(http, route, $"?namespace={space}{(needed is null ? "" : $"&{needed.Name}=a")}");
-            // A token with namespaces never has the role operate.
+            // Deleting needs the role operate.
             var isRefused = space != "b" || method.Name == "DeleteWorkflow";
             Assert.Equal((method.Name, isRefused, isRefused), (method.Name, byGrpc == Denials[0], byHttp == Denials[0]));
         }
@@ -119,12 +119,16 @@ public sealed partial class RoleTests
     }
 
     /// <summary>The code of the error; empty if there is none.</summary>
-    internal static async Task<string> GrpcAsync(ClosedCluster cluster, HttpClient http, string path, IMessage? message = null)
+    internal static Task<string> GrpcAsync(ClosedCluster cluster, HttpClient http, string path, IMessage? message = null) =>
+        GrpcAsync($"https://{cluster.Address()}", http, path, message);
+
+    internal static async Task<string> GrpcAsync(string server, HttpClient http, string path, IMessage? message = null)
     {
         var bytes = message?.ToByteArray() ?? [];
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"https://{cluster.Address()}{path}")
+        using var request = new HttpRequestMessage(HttpMethod.Post, server + path)
         {
             Version = HttpVersion.Version20,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
             Content =
                 new ByteArrayContent([0, 0, 0, 0, (byte)bytes.Length, .. bytes]) { Headers = { ContentType = new("application/grpc") } },
         };
