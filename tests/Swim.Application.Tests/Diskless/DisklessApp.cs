@@ -10,7 +10,7 @@ using Swim.Cluster.Tests.OwnCode;
 
 namespace Swim.Application.Tests.Diskless;
 
-/// <summary>A web application that is a worker. Its user is Zoë, who is an administrator unless the header <c>guest</c> is set.</summary>
+/// <summary>A web application that is a worker. Its user is Zoë.</summary>
 internal sealed class DisklessApp : IAsyncDisposable
 {
     private readonly KeptLines _log = new();
@@ -22,14 +22,13 @@ internal sealed class DisklessApp : IAsyncDisposable
         builder.Configuration.AddCommandLine([$"ConnectionStrings:swim={string.Join(',', servers)}", .. settings]);
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         builder.Logging.AddProvider(_log);
-        builder.Services.AddRouting().AddAuthorizationBuilder().AddPolicy("admin", static policy => policy.RequireRole("admin"));
+        builder.Services.AddRouting();
         var swim = builder.Services.AddSingleton<Journal>().AddSwimClient(options => options.Token = token).AddSwimWorker();
         add?.Invoke(swim);
         Web = builder.Build();
         Web.Use(static (http, next) =>
         {
-            var role = http.Request.Headers.ContainsKey("guest") ? "guest" : "admin";
-            http.User = new ClaimsPrincipal(new ClaimsIdentity([new(ClaimTypes.Name, "Zoë"), new(ClaimTypes.Role, role)], "test"));
+            http.User = new ClaimsPrincipal(new ClaimsIdentity([new(ClaimTypes.Name, "Zoë")], "test"));
             return next(http);
         });
     }

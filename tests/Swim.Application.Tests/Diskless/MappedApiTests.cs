@@ -46,24 +46,8 @@ public sealed class MappedApiTests(SeparateCluster cluster) : IClassFixture<Sepa
         await AssertProblemAsync(missing, HttpStatusCode.NotFound, "none");
     }
 
-    [Fact]
-    public async Task A_user_without_the_change_policy_can_only_read()
-    {
-        await using var app = await StartAsync("operate");
-        var run = await cluster.Admin.StartAsync(Waiting);
-        Assert.Contains("=cancel", await app.Http.GetStringAsync($"?run={run.Id}"));
-        app.Http.DefaultRequestHeaders.Add("guest", "1");
-
-        using var page = await CancelAsync(app, run.Id);
-        using var api = await app.Http.PostAsync($"v1/workflows/{run.Id}/cancel", content: null);
-
-        await AssertProblemAsync(page, HttpStatusCode.Forbidden, "the policy 'admin'");
-        await AssertProblemAsync(api, HttpStatusCode.Forbidden, "the policy 'admin'");
-        Assert.DoesNotContain("=cancel", await app.Http.GetStringAsync($"?run={run.Id}"));
-    }
-
     [Theory]
-    [InlineData("read", 1, HttpStatusCode.Forbidden, "needs the role submit, but the token of shop allows only 'read'")]
+    [InlineData("read", 1, HttpStatusCode.Forbidden, "needs the role submit or the action enqueue, but the token of shop allows only 'read'")]
     [InlineData("submit", 1, HttpStatusCode.Forbidden, "needs the grant mail:send")]
     [InlineData("submit mail:*", -1, HttpStatusCode.ServiceUnavailable, "Check its SWIM_TOKEN. The token expired")]
     public async Task A_problem_with_the_token_is_explained(string grants, int days, HttpStatusCode status, string text)
@@ -128,7 +112,7 @@ public sealed class MappedApiTests(SeparateCluster cluster) : IClassFixture<Sepa
     private static async Task<DisklessApp> StartAsync(ServerAddress[] servers, string token)
     {
         var app = new DisklessApp(servers, token);
-        app.Web.MapSwim("/swim", changePolicy: "admin").AllowAnonymous();
+        app.Web.MapSwim("/swim").AllowAnonymous();
         await app.StartAsync();
         return app;
     }

@@ -137,7 +137,7 @@ public sealed partial class JobPageTests : IAsyncLifetime, IDisposable
 
     [Theory, InlineData("GetWorkflow"), InlineData("WatchWorkflow"), InlineData("ListWorkflows"), InlineData("SubmitWorkflow")]
     public void Whoever_gets_the_summary_of_an_input_may_read_all_of_it(string method) =>
-        Assert.True(ApiMethods.RoleOf(method) >= ApiMethods.RoleOf("GetInput"));
+        Assert.True(ApiMethods.Named(method).Rule.Role >= ApiMethods.Named("GetInput").Rule.Role);
 
     [GeneratedRegex(@"(?:<[^>]*>|&#x[AD];|\s)+")]
     private static partial Regex Markup();
