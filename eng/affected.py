@@ -30,6 +30,7 @@ CHECK_INPUTS = {
         "docs/guide/cluster-quickstart.md",
     ],
     "production": ["src/*", "tests/production/*", "README.md", "docs/operations/production.md"],
+    "audit": ["*.csproj"],
     "coverlet": ["tests/Swim.Client.Tests/*.csproj", "tests/Swim.Application.Tests/*.csproj"],
     "newest-runtime": ["tests/Swim.Application.Tests/*.csproj", "src/Swim.Cli/*.csproj"],
     "packages": ["src/*", "samples/shop/*", "tests/analyzer/*", "README.md", "docs/guide/*"],

@@ -28,7 +28,7 @@ stage_of() {
     # Coverlet rewrites the test assemblies in place, so it can't run beside other tests.
     tests | affected-tests | repository-tests | coverlet | newest-runtime) echo tests ;;
     long-tests) echo long-tests ;;
-    packages | docs | demo) echo packages ;;
+    audit | packages | docs | demo) echo packages ;;
     site | sweeps | wide-sweeps | large-clusters | planted-bugs | more-seeds) echo background ;;
     *) echo clusters ;;
   esac
@@ -75,6 +75,7 @@ define_checks() {
   define_check always long-tests scripts/test.sh --strict --long --filter "$LONG_TESTS"
   define_check always coverlet under_coverlet
   define_check always newest-runtime scripts/newest-runtime.sh
+  define_check always audit scripts/audit.sh
   define_check always packages scripts/package.sh --built
   define_check always docs scripts/docs.sh
   define_check always site scripts/site.sh
