@@ -13,14 +13,20 @@ PYTHON=/usr/bin/python3
 command -v curl >/dev/null || { echo "docs.sh needs curl: install it" >&2; exit 1; }
 
 ISOLATED=(unshare --map-root-user --net --mount --pid --fork --kill-child --mount-proc)
+# Each page gets an empty folder of the checkout as /tmp, because a node rejects a data directory on tmpfs.
 # shellcheck disable=SC2016 # The variables are those of the inner shell. A checkout below /tmp stays where it is.
-FRESH='set -e; ip link set lo up; here="$PWD"; mount --bind "$here" /mnt; mount -t tmpfs tmpfs /tmp; [[ $here/ != /tmp/* ]] || { mkdir -p "$here"; mount --bind /mnt "$here"; }; cd "$here"'
+FRESH='set -e; ip link set lo up; here="$PWD"; mount --bind "$here" /mnt; mount --bind "/mnt/$1" /tmp; shift
+  [[ $here/ != /tmp/* ]] || { mkdir -p "$here"; mount --bind /mnt "$here"; }; cd "$here"'
 alone() {
-  if "${ISOLATED[@]}" true 2>/dev/null; then
-    "${ISOLATED[@]}" bash -c "$FRESH"' && exec "$@"' alone "$@"
-  else
+  local folder status=0
+  if ! "${ISOLATED[@]}" true 2>/dev/null; then
     "$@"
+    return
   fi
+  folder="$(mktemp -d artifacts/docs-tmp.XXXXXX)"
+  "${ISOLATED[@]}" bash -c "$FRESH"' && exec "$@"' alone "$folder" "$@" || status=$?
+  rm -rf "$folder"
+  return "$status"
 }
 
 # What is built here need not be built in there, where nothing can be fetched.
