@@ -14,6 +14,7 @@ public sealed class WorkerTests
     public async Task A_worker_that_loses_its_node_continues_the_same_attempt_at_another(string consistency)
     {
         await using var cluster = await TestCluster.StartAsync(3);
+        await cluster.UntilPlannersAreStableAsync();
         var (go, starts) = (new TaskCompletionSource(), 0);
         await using var worker = await TestApp.WorkerAsync(swim => swim.AddTask("a:b", async (TaskContext task) =>
         {
@@ -22,6 +23,7 @@ public sealed class WorkerTests
         }, timeout: "5m"), cluster.Address(0), cluster.Address(1), cluster.Address(2));
         var run = await worker.Client.StartAsync($"consistency: {consistency}\n" + TestApp.One("a:b"));
         var before = await UntilAsync(run, static task => task.Progress is not null);
+        await UntilClaimIsReplicatedAsync(cluster, run);
 
         await cluster.StopNodeAsync(Enumerable.Range(0, 3).Single(node => cluster[node].Id.ToString() == before.Executor));
 
@@ -131,6 +133,15 @@ public sealed class WorkerTests
             await Task.Delay(Timeout.Infinite, task.CancellationToken);
             return 0;
         }, timeout: "5m");
+
+    // A claim reaches the other owners shortly after its attempt has started. If the planner crashes before that, its successor knows of no
+    // attempt, and starts the task again. `StopNodeAsync` can have the same effect, because it doesn't drain the node.
+    private static Task UntilClaimIsReplicatedAsync(TestCluster cluster, WorkflowHandle run)
+    {
+        Assert.True(Core.Primitives.WorkflowId.TryParse(run.Id, out var id));
+        return Task.WhenAll(cluster.RunningNodes.Select(node => TestCluster.UntilAsync($"{node.Name} has the claim", async () =>
+            await node.Parts.State.InspectRingAsync((_, replica) => Tuple.Create(replica.Find(id)?.StatusOf(0))) is { Item1: not null })));
+    }
 
     private static Task<V1.Task> UntilAsync(WorkflowHandle run, Func<V1.Task, bool> holds) =>
         run.WatchAsync().Select(static workflow => workflow.Tasks[0]).FirstAsync(holds).AsTask().WaitAsync(TestApp.Patience);
