@@ -7,6 +7,8 @@ x-settings: &settings
   SWIM_CLUSTER: compose
   # The seeds are the same for any number of nodes, so that adding a node doesn't recreate the others.
   SWIM_SEEDS: n0:7400,n1:7400,n2:7400
+  # Anyone who can reach a node controls the cluster, so the ports are published only on loopback.
+  SWIM_TLS: "off"
 
 x-node: &node
   image: ${SWIM_IMAGE:-swim-orchestrator:local}
@@ -15,14 +17,16 @@ x-node: &node
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  # A node that has left the cluster exits with code 0, and must not restart.
-  restart: on-failure
+  mem_limit: 1024m
+  restart: unless-stopped
+  # If a node exited after 'swim leave', Docker would restart it, and it would join the cluster again.
+  command: [node, --idle-after-leave]
   # Leaves time for a graceful shutdown.
   stop_grace_period: 20s
 
 x-worker: &worker
   init: true
-  restart: on-failure
+  restart: unless-stopped
   # Leaves time for running jobs to finish.
   stop_grace_period: 40s
   profiles: ["workers"]

@@ -85,6 +85,25 @@ check_growth() {
   expect_members 3
   swim watch "$id" --timeout 60s >/dev/null
   say "a new node has the result of an earlier workflow"
+}
+
+# expect_idle COUNT: waits until n1 has reported that many times that it is idle.
+expect_idle() {
+  local reports deadline=$((SECONDS + 60))
+  until reports="$(docker compose logs n1 | grep -c 'is idle' || true)"; ((reports == $1 || SECONDS > deadline)); do sleep 0.5; done
+  expect "n1 is idle after start $1" "$1" "$reports"
+}
+
+# This continues with the cluster of check_growth.
+check_leave() {
+  docker compose exec n0 dotnet /app/swim.dll leave n1 --timeout 60s >/dev/null
+  expect_idle 1
+  docker compose restart n1
+  expect_idle 2
+  expect_members 2
+  docker compose exec n1 rm /data/left
+  docker compose restart n1
+  expect_members 3
   docker compose down --volumes
 }
 
@@ -92,4 +111,5 @@ check_hashes
 check_quoting
 check_repository_files
 check_growth
+check_leave
 say "compose ok"

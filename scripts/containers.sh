@@ -90,14 +90,14 @@ check_locked_in() {
 
 # The health check can say no: a node that finds nobody to join.
 check_lonely() {
-  docker run --detach --name lonely --read-only --tmpfs /tmp "$SWIM_IMAGE" node --seeds 127.0.0.1:9 >/dev/null
+  docker run --detach --name lonely --read-only --tmpfs /tmp "$SWIM_IMAGE" node --tls off --seeds 127.0.0.1:9 >/dev/null
   until_holds "a node without its cluster answers that it is not ready" 30 is_unready
   if docker exec lonely dotnet /app/swim.dll health --timeout 4s >/dev/null; then die "its health check succeeds"; fi
   docker rm --force lonely >/dev/null
 }
 # And it asks the port that the node was given.
 check_port() {
-  docker run --detach --name lonely --read-only --tmpfs /tmp "$SWIM_IMAGE" node --grpc-port 9000 >/dev/null
+  docker run --detach --name lonely --read-only --tmpfs /tmp "$SWIM_IMAGE" node --tls off --grpc-port 9000 >/dev/null
   until_holds "a node on another port is healthy" 60 is_healthy lonely
   docker rm --force lonely >/dev/null
 }
@@ -117,16 +117,15 @@ run_through_two() {
   until_holds "$READ sees it" 60 sees "$READ" ${#NODES[@]}
 }
 
-# Who left stays out: its container is not started again.
+# A node that has left stays out of the cluster, even after its container restarts.
 check_leave() {
-  local left
-  left="$(container $KILLED)"
   inside $SUBMIT dotnet /app/swim.dll leave $KILLED --timeout 60s >/dev/null
-  until_holds "$KILLED left, and its container ended" 30 has_ended "$left"
-  sleep 3
-  has_ended "$left" || die "$KILLED was started again after it left"
+  until_holds "$KILLED has left, and is idle" 30 was_idle 1
+  compose restart $KILLED >/dev/null 2>&1
+  until_holds "$KILLED is idle after a restart" 30 was_idle 2
+  until_holds "$READ sees only the others" 60 sees "$READ" $((${#NODES[@]} - 1))
 }
-has_ended() { [[ "$(docker inspect --format '{{.State.Status}} {{.State.ExitCode}}' "$1")" == "exited 0" ]]; }
+was_idle() { [[ "$(docker logs "$(container "$KILLED")" 2>&1 | grep -c 'is idle')" == "$1" ]]; }
 
 # And the stage most people build: from source, in the container.
 build_from_source() {

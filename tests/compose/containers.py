@@ -16,7 +16,7 @@ from images import STATE
 SUBNET = "10.214.0"
 HOSTS_BYTES = 4096
 SUPPORTED_KEYS = {
-    "build", "environment", "group_add", "healthcheck", "hostname", "image", "ports", "read_only", "secrets",
+    "build", "command", "environment", "group_add", "healthcheck", "hostname", "image", "mem_limit", "ports", "read_only", "secrets",
     "stop_grace_period", "volumes",
 }  # fmt: skip
 # The sandbox always has a /tmp and one network, and its users have no privileges. Nothing is pulled or restarted.
@@ -103,10 +103,13 @@ class Container:
             ip(f"-n {self.name} link set {link} up")
 
     def command_line(self, command=None):
-        """Returns the command line that runs a command in the container, by default that of its image."""
+        """Returns the command line that runs a command in the container, by default that of its service."""
         service = self.definition
         image = images.load(service["image"])
         image.environment |= service.get("environment", {})
+        if limit := service.get("mem_limit"):
+            # There is no control group. This variable makes .NET size its heap as it would under that limit.
+            image.environment["DOTNET_GCHeapHardLimit"] = hex(int(limit) * 3 // 4)
         options = ["--unshare-uts", "--hostname", service.get("hostname", self.name)]
         for file in ("hosts", "nsswitch.conf"):
             options += ["--ro-bind", str(STATE / file), f"/etc/{file}"]
@@ -117,7 +120,8 @@ class Container:
             options += ["--ro-bind", secret["file"], os.path.join("/run/secrets", secret.get("target", secret["source"]))]
         if service.get("read_only"):
             options += ["--remount-ro", "/"]
-        sandbox = image.sandbox(command or image.entrypoint + image.command, options, service.get("group_add", []))
+        command = command or image.entrypoint + (service.get("command") or image.command)
+        sandbox = image.sandbox(command, options, service.get("group_add", []))
         return ["ip", "netns", "exec", self.name, *sandbox]
 
     def start(self):

@@ -78,6 +78,11 @@ def down(arguments):
         shutil.rmtree(images.STATE / "volumes")
 
 
+def restart(arguments):
+    stop(arguments.services)
+    start(arguments.services)
+
+
 def logs(arguments):
     for container in arguments.services or Container.all():
         print("".join(f"{container.name}-1  | {line}\n" for line in container.log().splitlines()), end="")
@@ -112,6 +117,7 @@ def add_compose_commands(compose):
 
     add_command(commands, "down", down).add_argument("--volumes", action="store_true")
     add_command(commands, "logs", logs).add_argument("services", nargs="*", type=Container)
+    add_command(commands, "restart", restart).add_argument("services", nargs="+", type=Container)
     command = add_command(commands, "kill", lambda arguments: stop(arguments.services, signal.SIGKILL))
     command.add_argument("services", nargs="+", type=Container)
 

@@ -35,6 +35,14 @@ internal sealed class ComposeCommand(CommandRunner runner, Terminal terminal)
         Arity = ArgumentArity.ZeroOrOne,
     };
 
+    // Details: A node [rejects new work](docs/operations/node.md#set-a-memory-limit) once its workflows use about a third of this limit.
+    private readonly Option<string> _memory = new("--memory")
+    {
+        Description = "Memory limit of each node, such as 512m or 4g.",
+        HelpName = "SIZE",
+        DefaultValueFactory = static _ => ComposeMemory.Default,
+    };
+
     // Details: By default, the service is named after the directory or the image.
     private readonly Option<string[]> _workers = new("--worker")
     {
@@ -85,7 +93,7 @@ internal sealed class ComposeCommand(CommandRunner runner, Terminal terminal)
         HelpName = "NAME=VALUE",
     };
 
-    private Option[] Options => [_nodes, _zones, _tls, _workers, _workerProfile, _image, _build, _port, _publish, _environment];
+    private Option[] Options => [_nodes, _zones, _tls, _memory, _workers, _workerProfile, _image, _build, _port, _publish, _environment];
 
     public Command Create()
     {
@@ -124,16 +132,18 @@ internal sealed class ComposeCommand(CommandRunner runner, Terminal terminal)
         if (nodes is < 1 or > ComposeOptions.NodesMax) throw new BadInputException($"--nodes must be from 1 to {ComposeOptions.NodesMax}.");
         var hasTls = parsed.GetResult(_tls) is not null && ReadTls(parsed.GetValue(_tls) ?? "on");
         var workers = ComposeWorker.ReadAll(parsed.GetValue(_workers) ?? []);
+        var environment = ReadEnvironment(parsed.GetValue(_environment) ?? []);
         return new ComposeOptions
         {
             Nodes = nodes,
             Zones = parsed.GetValue(_zones) is { } zones ? ReadZones(zones) : [],
             HasTls = hasTls,
+            MemoryMib = ReadMemory(parsed.GetRequiredValue(_memory), environment),
             Image = ReadImage(parsed.GetRequiredValue(_image)),
             BuildContext = parsed.GetValue(_build) is { } directory ? BuildContext.Read("--build", directory) : null,
             Address = ReadAddress(parsed.GetRequiredValue(_publish), hasTls),
             Port = ReadPort(parsed.GetValue(_port) ?? ComposeOptions.PortDefault, nodes),
-            Environment = ReadEnvironment(parsed.GetValue(_environment) ?? []),
+            Environment = environment,
             Workers = workers,
             WorkerProfile = parsed.GetValue(_workerProfile) is { } profile ? ReadProfile(profile, workers) : null,
         };
@@ -143,6 +153,15 @@ internal sealed class ComposeCommand(CommandRunner runner, Terminal terminal)
         SettingText.TryReadSwitch(SettingText.Clean(text), out var isOn)
             ? isOn
             : throw new BadInputException($"--tls '{text}' must be on or off.");
+
+    // The node would silently use the lower of the two limits.
+    private static int ReadMemory(string text, OrderedDictionary<string, string> environment)
+    {
+        var mib = ComposeMemory.ReadMib(text);
+        return int.TryParse(environment.GetValueOrDefault("SWIM_MEMORY_MIB"), CultureInfo.InvariantCulture, out var wanted) && wanted > mib
+            ? throw new BadInputException($"--env SWIM_MEMORY_MIB={wanted} is above a node's memory limit of {text}. Use --memory instead.")
+            : mib;
+    }
 
     private static string[] ReadZones(string text)
     {

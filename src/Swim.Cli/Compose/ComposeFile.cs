@@ -1,4 +1,5 @@
 using System.Net;
+using Swim.Cli.Commands;
 using static Swim.Cli.Compose.ComposeText;
 
 namespace Swim.Cli.Compose;
@@ -27,6 +28,7 @@ internal sealed class ComposeFile(ComposeOptions options)
         ["SWIM_HTTP_PORT"] = "--port",
         ["SWIM_ZONE"] = "--zones",
         ["SWIM_TLS"] = "--tls",
+        ["SWIM_KEYS"] = "--tls",
         ["SWIM_KEYS_FILE"] = "--tls",
     };
 
@@ -76,6 +78,11 @@ internal sealed class ComposeFile(ComposeOptions options)
             yield return "  SWIM_TLS: \"on\"";
             yield return $"  SWIM_KEYS_FILE: /run/secrets/{KeysFile}";
         }
+        else
+        {
+            yield return "  # Anyone who can reach a node controls the cluster, so the ports are published only on loopback.";
+            yield return "  SWIM_TLS: \"off\"";
+        }
 
         foreach (var (name, value) in options.Environment) yield return $"  {Key(name)}: {Quote(value)}";
     }
@@ -90,8 +97,10 @@ internal sealed class ComposeFile(ComposeOptions options)
               tmpfs: [/tmp]
               cap_drop: [ALL]
               security_opt: ["no-new-privileges:true"]
-              # A node that has left the cluster exits with code 0, and must not restart.
-              restart: on-failure
+              mem_limit: {{options.MemoryMib}}m
+              restart: unless-stopped
+              # If a node exited after 'swim leave', Docker would restart it, and it would join the cluster again.
+              command: [node, {{IdleAfterLeave.OptionName}}]
               # Leaves time for a graceful shutdown.
               stop_grace_period: 20s
             """;
@@ -111,7 +120,7 @@ internal sealed class ComposeFile(ComposeOptions options)
         yield return """
             x-worker: &worker
               init: true
-              restart: on-failure
+              restart: unless-stopped
               # Leaves time for running jobs to finish.
               stop_grace_period: 40s
             """;

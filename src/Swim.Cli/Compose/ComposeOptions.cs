@@ -21,6 +21,9 @@ internal sealed record ComposeOptions
 
     public required bool HasTls { get; init; }
 
+    /// <summary>The memory limit of each node's container.</summary>
+    public required int MemoryMib { get; init; }
+
     public required string Image { get; init; }
 
     /// <summary>The clone of the repository from which the image is built, or null if the image already exists.</summary>

@@ -42,6 +42,23 @@ public sealed class ComposeCommandTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task Every_service_returns_after_a_reboot_but_a_node_that_has_left_stays_idle()
+    {
+        var services = (await ResolveAsync("--worker", "mailer:1"))["services"]!.AsObject();
+
+        Assert.All(services, static service => Assert.Equal("unless-stopped", (string?)service.Value!["restart"]));
+        Assert.Equal(["node", "--idle-after-leave"], Items(services["n2"]!["command"]));
+    }
+
+    [Theory]
+    [InlineData("", "1024m")]
+    [InlineData("--memory 256m", "256m")]
+    [InlineData("--memory 1.5GB", "1536m")]
+    [InlineData("--memory 4Gi --env SWIM_MEMORY_MIB=2048", "4096m")]
+    public async Task Each_node_has_a_memory_limit(string options, string expected) => Assert.All(
+        (await ResolveAsync(Words(options)))["services"]!.AsObject(), node => Assert.Equal(expected, (string?)node.Value!["mem_limit"]));
+
     [Theory]
     [InlineData("2", "a b a b")]
     [InlineData("5", "a b c d")]
@@ -64,12 +81,12 @@ public sealed class ComposeCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", null)]
+    [InlineData("", "off")]
     [InlineData("--tls", "on")]
     [InlineData("--tls on", "on")]
     [InlineData("--tls=true", "on")]
-    [InlineData("--tls off", null)]
-    public async Task Tls_is_a_switch_with_an_optional_value(string options, string? expected) =>
+    [InlineData("--tls off", "off")]
+    public async Task Tls_is_a_switch_with_an_optional_value(string options, string expected) =>
         Assert.Equal(expected, Variable((await ResolveAsync(Words(options)))["services"]!["n0"], "SWIM_TLS"));
 
     [Theory]
@@ -114,6 +131,11 @@ public sealed class ComposeCommandTests : IDisposable
     [InlineData("--zones a\nb", "--zones must not contain line breaks")]
     [InlineData("--env A=b\u2028c", "--env must not contain line breaks")]
     [InlineData("--tls offer", "must be on or off")]
+    [InlineData("--memory 1024", "must be a number with the unit m or g")]
+    [InlineData("--memory 99999999999g", "must be a number with the unit m or g")]
+    [InlineData("--memory 255m", "Use 256m or more")]
+    [InlineData("--env SWIM_MEMORY_MIB=2048", "Use --memory instead")]
+    [InlineData("--env SWIM_KEYS=secret", "Use --tls instead")]
     [InlineData("--port 0", "--port must be from 1 to 65514")]
     [InlineData("--port 65515", "--port must be from 1 to 65514")]
     [InlineData("--publish 0.0.0.0", "requires --tls")]
