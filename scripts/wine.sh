@@ -197,7 +197,7 @@ try_cluster() {
 try_full_disk() {
   mkdir small
   mount -t tmpfs -o size=1m small small
-  expect "a full disk is known as such" 'No space left' swim_exe node --data 'small\data' --ephemeral \
+  expect "a full disk is known as such" 'No space left' swim_exe node --data 'small\data' --allow-unsafe-storage \
     --grpc-port 0 --http-port 0 --udp-port 0
 }
 
