@@ -84,6 +84,11 @@ public sealed class CommandRunner(Terminal terminal, ConnectionOptions connectio
                 if (await HttpPortDetector.FindHintAsync(options.Servers, deadline.Token).ConfigureAwait(false) is not { } portHint) throw;
                 throw new SwimException(failure.Status, failure.Code, portHint, retryable: false, inner: failure);
             }
+            catch (SwimException failure) when (failure.Code == "TLS_FAILED"
+                && new ClientSetup(parsed, connection, terminal).AdviceAfterFailedHandshake(options) is { } advice)
+            {
+                throw new SwimException(failure.Status, failure.Code, $"{failure.Message} {advice}", failure.Retryable, inner: failure);
+            }
         });
 
     /// <summary>Runs a command that doesn't contact a node. The body's argument is true if the output must be JSON.</summary>

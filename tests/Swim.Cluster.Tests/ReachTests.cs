@@ -18,7 +18,7 @@ public sealed class ReachTests : IDisposable
     public async Task Nodes_that_drop_each_others_packets_hold_each_other_alive_over_gRPC_and_say_so()
     {
         // Nothing that one seals is opened by the other: as with a wall between them that lets TCP through.
-        await using var cluster = await TestCluster.StartAsync(2, (node, options) => options with { KeysFile = FileOf(node) });
+        await using var cluster = await TestCluster.StartAsync(2, (node, options) => options with { Tls = TlsMode.Off, KeysFile = FileOf(node) });
         foreach (var node in new[] { 0, 1 })
         {
             using var client = cluster.Client(node);

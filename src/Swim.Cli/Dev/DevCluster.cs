@@ -61,6 +61,7 @@ internal sealed class DevCluster : IAsyncDisposable
         NodeOptions CreateOptions(int node, IReadOnlyList<HostPort> seeds) => new()
         {
             DataDirectory = directory.DataDirectoryOf(node),
+            AllowUnsafeStorage = true,
             Cluster = directory.Cluster,
             Name = $"n{node + 1}",
             Bind = IPAddress.Loopback.ToString(),

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Swim.Cli.Security;
 using Swim.Node;
 using Swim.Node.Configuration;
 
@@ -33,6 +34,8 @@ internal static class DevText
         lines.AddRange(nodes.Select(static node => $"  {node.Name,-4} grpc {Address(node.GrpcPort),-16} http {Address(node.HttpPort)}"));
         lines.Add($"in a browser: {DashboardUrl(nodes[0])}");
         if (nodes[0].Parts.Security is not null) lines.Add($"to be admin: {SetVariable}SWIM_DATA='{directory.DataDirectoryOf(0)}'");
+        else if (new LocalKeys(null, environment) is { RequireTls: true } keys)
+            lines.Add($"swim requires TLS here, because of {keys.Source}. Run it elsewhere, or with {LocalKeys.TlsVariable}=off.");
         lines.Add($"try: {FirstCommand(nodes, SettingText.Variable(environment, CommandVariable) ?? "swim")}");
         lines.Add("Ctrl-C stops the cluster.");
         return string.Join(Environment.NewLine, lines);

@@ -18,7 +18,6 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
         ["swim backup", "swim keys install", "swim keys use", "swim keys remove", "swim token revoke"];
 
     private readonly LocalKeys _keys = new(parsed, terminal.Environment);
-    private readonly HashSet<ServerAddress> _warned = [];
 
     /// <param name="servers">The servers to use, or null for the servers that the command line selects.</param>
     /// <param name="cancel">Cancels probing the servers for TLS.</param>
@@ -29,13 +28,21 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
         var (saved, variable) = (ReadSavedCredential(), Credential.Of(terminal.Environment));
         if (variable is not null && (saved is null || !connection.HasContextOption(parsed))) return WithCredential(options, variable);
         if (saved is null) return WithLocalKeys(options);
-        // The saved token is dropped for local servers without TLS, so that a user who is logged in to one cluster can still use 'swim
+        // The saved token is dropped for another cluster's local servers without TLS, so that a user who is logged in can still use 'swim
         // dev'.
-        var needsNoToken = hasExplicitServers && options.Servers.All(IsLoopback)
+        var needsNoToken = hasExplicitServers && options.Servers.All(IsLoopback) && !options.Servers.Intersect(SavedServers()).Any()
             && await AreWithoutTlsAsync(options.Servers, cancel).ConfigureAwait(false);
-        if (needsNoToken) return options;
+        if (needsNoToken) return WithLocalKeys(options);
         return WithCredential(options, NeedsKeysInsteadOf(saved) ? new Credential("The keys", _keys.CreateAdminTokenProvider()) : saved);
     }
+
+    /// <summary>Returns advice for a failed TLS handshake if the options use this machine's keys. Otherwise, returns null.</summary>
+    public string? AdviceAfterFailedHandshake(SwimClientOptions options) =>
+        Credential.Of(options)?.Token.Name != LocalKeys.TokenName ? null
+        : $"This command uses the keys in {_keys.Source}, so it requires TLS. For a node without TLS, such as 'swim dev', run it with "
+            + $"{LocalKeys.TlsVariable}=off. For a node with other keys, set SWIM_DATA or SWIM_KEYS_FILE.";
+
+    private IReadOnlyList<ServerAddress> SavedServers() => connection.Contexts()[connection.ContextName(parsed)!];
 
     // Other commands keep the limits of the saved token, and so does an explicit --context.
     private bool NeedsKeysInsteadOf(Credential saved) =>
@@ -53,21 +60,13 @@ internal sealed class ClientSetup(ParseResult parsed, ConnectionOptions connecti
         return options with { Servers = options.EffectiveServers };
     }
 
-    // Clear text stays allowed, because nodes without TLS may also have a keys file, to encrypt their UDP packets.
+    // Keys that can't be read are an error, because the command would otherwise continue in plaintext.
     private SwimClientOptions WithLocalKeys(SwimClientOptions options)
     {
-        if (!_keys.CanBeRead) return options;
+        if (!_keys.RequireTls) return options;
         var hasLocalNode = ReferenceEquals(options.Servers, SwimClientOptions.DefaultServers) && File.Exists(_keys.Files.Contact);
         if (hasLocalNode) options.Servers = [LocalNodeAddress.Find(terminal.Environment)];
-        return options with { TokenProvider = _keys.CreateAdminTokenProvider(), OnClearText = WarnAboutClearText };
-    }
-
-    private void WarnAboutClearText(ServerAddress server)
-    {
-        lock (_warned)
-        {
-            if (!IsLoopback(server) && _warned.Add(server)) terminal.Error.WriteLine($"swim: no TLS at {server}; using clear text");
-        }
+        return options with { TokenProvider = _keys.CreateAdminTokenProvider() };
     }
 
     private static bool IsLoopback(ServerAddress server) =>

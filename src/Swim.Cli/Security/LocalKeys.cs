@@ -12,16 +12,28 @@ namespace Swim.Cli.Security;
 /// Finds and reads the cluster's keys on this machine: in the specified keys file, in a node's data directory, or in <c>SWIM_KEYS</c>.
 /// Anyone who can read the keys is an administrator, and can sign tokens without contacting a node.
 /// </summary>
-internal sealed class LocalKeys(ParseResult parsed, Func<string, string?> environment)
+internal sealed class LocalKeys(ParseResult? parsed, Func<string, string?> environment)
 {
+    public const string TlsVariable = "SWIM_TLS";
+
     private const string FileOption = "--keys-file", DataOption = "--data", KeysVariable = "SWIM_KEYS";
     private readonly ulong _tokenId = ClusterToken.NewId();
+
+    /// <summary>The name in the tokens that a command signs for itself.</summary>
+    public static string TokenName => $"keys:{Environment.UserName}";
 
     public SecurityFiles Files =>
         new(OptionValue(DataOption) ?? SettingText.Variable(environment, "SWIM_DATA") ?? new NodeOptions().DataDirectory);
 
     /// <summary>The path of the specified keys file, or else of the data directory's keys file, or null if there is neither.</summary>
     public string? Path => ExplicitPath ?? (File.Exists(Files.Keys) ? Files.Keys : null);
+
+    /// <summary>Where the keys come from, for messages.</summary>
+    public string Source => Path ?? KeysVariable;
+
+    /// <summary>True if there are keys, unless <c>SWIM_TLS</c> says that the nodes run without TLS.</summary>
+    public bool RequireTls => (Path ?? InlineKeys) is not null
+        && !(SettingText.Variable(environment, TlsVariable) is { } mode && SettingText.TryReadSwitch(mode, out var isOn) && !isOn);
 
     public bool CanBeRead =>
         (Path is { } path ? KeysFile.TryRead(path, []) : KeysFile.TryParseList(KeysVariable, InlineKeys ?? "", [])) is not null;
@@ -62,11 +74,11 @@ internal sealed class LocalKeys(ParseResult parsed, Func<string, string?> enviro
         {
             if (KeysFile.TryRead(Path ?? "", [])?.Primary is { } key && !key.Equals(signer.Key)) signer = new Authority(key);
             var token = new ClusterToken(ClusterToken.UserPrefix, _tokenId, DateTimeOffset.UtcNow + Authority.CertificateLifetime);
-            return signer.Sign(token with { Name = $"keys:{Environment.UserName}", Grants = "admin" });
+            return signer.Sign(token with { Name = TokenName, Grants = "admin" });
         };
     }
 
-    private string? OptionValue(string option) => parsed.CommandResult.Children.OfType<OptionResult>()
+    private string? OptionValue(string option) => parsed?.CommandResult.Children.OfType<OptionResult>()
         .FirstOrDefault(result => result.Option.Name == option)?.Tokens is [{ Value.Length: > 0 } token] ? token.Value : null;
 
     private static T WithUserErrors<T>(Func<T> read)

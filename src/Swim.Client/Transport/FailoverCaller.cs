@@ -38,7 +38,6 @@ internal sealed class FailoverCaller : IDisposable
         _failback = new Failback(options.Clock);
         _pool = new ServerPool(options.Servers, Credential.Of(options), loggers)
         {
-            OnClearText = options.OnClearText,
             InProcess = (server, closed) => local?.InvokerOf(server, options, closed),
         };
     }

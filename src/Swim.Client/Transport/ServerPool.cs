@@ -24,9 +24,6 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
     private int _current;
     private bool _isDisposed;
 
-    /// <inheritdoc cref="SwimClientOptions.OnClearText"/>
-    public Action<ServerAddress>? OnClearText { get; init; }
-
     /// <summary>Gets a function that returns the invoker for a server in this process, or null for any other server.</summary>
     public Func<ServerAddress, CancellationToken, CallInvoker?>? InProcess { get; init; }
 
@@ -95,9 +92,7 @@ internal sealed class ServerPool(IReadOnlyList<ServerAddress> servers, Credentia
     {
         var channel = GrpcChannel.ForAddress(server.Uri, new GrpcChannelOptions
         {
-            HttpHandler = OnClearText is { } onClearText
-                ? new TlsOrClearHandler(NewHandler(), NewHandler(), () => onClearText(server))
-                : NewHandler(),
+            HttpHandler = NewHandler(),
             DisposeHttpClient = true,
             InitialReconnectBackoff = TimeSpan.FromMilliseconds(200),
             MaxReconnectBackoff = TimeSpan.FromSeconds(1),

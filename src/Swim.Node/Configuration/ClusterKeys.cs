@@ -30,5 +30,5 @@ internal static class ClusterKeys
     };
 
     private static bool HasFile(NodeOptions options) =>
-        options.KeysFile is not null || File.Exists(new SecurityFiles(options.DataDirectory).Keys);
+        options.KeysFile is not null || (File.Exists(new SecurityFiles(options.DataDirectory).Keys) && !PrivateKey.IsUnused(options));
 }

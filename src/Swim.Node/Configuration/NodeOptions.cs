@@ -35,8 +35,14 @@ public sealed record NodeOptions
     public const int NameBytesMax = MemberMeta.StringBytesMax;
 
     /// <summary>Gets the directory that stores the node's identity and data. The default is <c>swim-data</c>.</summary>
-    /// <remarks>The node creates the directory if necessary. Only one process can use it at a time.</remarks>
-    public string DataDirectory { get; init; } = "swim-data";
+    /// <remarks>
+    /// The node creates the directory if necessary. Only one process can use it at a time. Outside the Development environment, an
+    /// application must set it, unless the default directory already holds a node.
+    /// </remarks>
+    public string DataDirectory { get; init => (field, IsDataDirectorySpecified) = (value, true); } = "swim-data";
+
+    /// <summary>False while <see cref="DataDirectory"/> has its default value.</summary>
+    internal bool IsDataDirectorySpecified { get; private init; }
 
     /// <summary>
     /// Gets the time to wait for another process to release <see cref="DataDirectory"/>, up to 24 hours. The default is zero, or 2 minutes
@@ -45,10 +51,14 @@ public sealed record NodeOptions
     public TimeSpan LockWait { get; init; }
 
     /// <summary>
-    /// Gets a value indicating whether startup fails if <see cref="DataDirectory"/> is on a network or FUSE file system. The default is
-    /// <see langword="false"/>, which only logs a warning.
+    /// Gets a value indicating whether <see cref="DataDirectory"/> may be in memory, in a container without a volume, or on a network
+    /// share, where jobs can be lost. The default is <see langword="false"/>, except in an application's Development environment.
     /// </summary>
-    public bool RequireLocalDisk { get; init; }
+    /// <remarks>Without this option, a new directory in such a place is rejected. An existing one opens, and health is degraded.</remarks>
+    public bool AllowUnsafeStorage { get; init; }
+
+    /// <summary>Why the data directory of a node that has started can lose jobs, or null.</summary>
+    internal string? StorageProblem { get; init; }
 
     /// <summary>Gets the cluster's name. Nodes with a different cluster name are rejected. The default is <c>swim</c>.</summary>
     public string Cluster { get; init; } = "swim";
@@ -58,7 +68,10 @@ public sealed record NodeOptions
     public IReadOnlyList<HostPort> Seeds { get; init; } = [];
 
     /// <summary>Gets the IP address on which all of the node's ports listen. The default is <c>127.0.0.1</c>.</summary>
-    /// <remarks>Use <c>0.0.0.0</c> for all IPv4 addresses, or <c>::</c> to include IPv6.</remarks>
+    /// <remarks>
+    /// Use <c>0.0.0.0</c> for all IPv4 addresses, or <c>::</c> to include IPv6. Beyond loopback, the node needs cluster keys or an explicit
+    /// <see cref="Tls"/>.
+    /// </remarks>
     public string Bind { get; init => (field, IsBindSpecified) = (value, true); } = "127.0.0.1";
 
     /// <summary>False while <see cref="Bind"/> has its default value, which joining with a token may replace.</summary>
@@ -320,8 +333,9 @@ public sealed record NodeOptions
 
     /// <summary>Gets the mode that determines whether the node's ports require TLS and authentication.</summary>
     /// <remarks>
-    /// The default is <see cref="TlsMode.On"/> if <see cref="Join"/> is set, or if the node keeps its cluster keys in its data directory.
-    /// Otherwise, the default is <see cref="TlsMode.Off"/>, and the node logs a warning unless it listens on a loopback address.
+    /// The default is <see cref="TlsMode.On"/> if the node has cluster keys or <see cref="Join"/> is set, and for an application's single
+    /// instance without a configured port or address. Otherwise, it is <see cref="TlsMode.Off"/> on a loopback address, and you must set it
+    /// on any other address.
     /// </remarks>
     public TlsMode? Tls { get; init; }
 

@@ -5,7 +5,6 @@ using Swim.Core.Replication;
 using Swim.Core.Ring;
 using Swim.Core.Storage;
 using Swim.Core.Workflows.Tools;
-using Swim.Node.Platform;
 
 namespace Swim.Node.Configuration;
 
@@ -27,7 +26,7 @@ internal static class NodeOptionsValidator
         .. TlsOptionRules.Validate(options), .. new NamespaceRules(options.HttpNamespace).Errors, .. SecretsCheck.Validate(options),
         .. new CellLogOptions { SegmentBytes = options.LogSegmentBytes }.Validate(),
         .. new Secrets.SecretStore(options.Secrets).ConfigurationErrors,
-        .. DeploymentOptionsValidator.Validate(options), .. ValidateStorage(options), .. ValidateNoPorts(options),
+        .. DeploymentOptionsValidator.Validate(options), .. ValidateNoPorts(options),
     ];
 
     private static IEnumerable<string> ValidateNames(NodeOptions options)
@@ -68,13 +67,6 @@ internal static class NodeOptionsValidator
         else if (LocalMemberMeta.MaxEncodedBytes(options) is > MemberMeta.BytesMax and var bytes)
             yield return $"--tags, --capabilities, --name, --zone and --advertise have {bytes} bytes together; "
                 + $"the limit is {MemberMeta.BytesMax}. Shorten them.";
-    }
-
-    private static IEnumerable<string> ValidateStorage(NodeOptions options)
-    {
-        if (!options.RequireLocalDisk || string.IsNullOrWhiteSpace(options.DataDirectory)) yield break;
-        if (FileSystems.ExpectedKindOf(options.DataDirectory) is var kind && FileSystems.IsShared(kind))
-            yield return $"--data is on a shared file system ({kind}), and --require-local-disk is set. Use a directory on a local disk.";
     }
 
     private static IEnumerable<string> ValidateNoPorts(NodeOptions options)

@@ -8,9 +8,13 @@ namespace Swim.Node.Configuration;
 /// <summary>Defines the settings of <c>swim node</c>, and reads them from command-line flags and environment variables.</summary>
 public static class NodeSettings
 {
+    internal const string LocalDiskIsDefault =
+        "is no longer a setting, because a node requires a local disk by default. Remove it. To use another, set --allow-unsafe-storage.";
+
     /// <summary>Gets all settings, in the order in which the command's help lists them.</summary>
     public static IReadOnlyList<NodeSetting> All { get; } =
     [
+        // Details: Outside Development, an application must set it, unless the default directory already holds a node.
         Text("data", "DIR", "The directory for the node's identity and data. Only one process can use it at a time.",
             (o, v) => o with { DataDirectory = v }),
 
@@ -18,9 +22,10 @@ public static class NodeSettings
             "How long to wait for another process to release the data directory, up to 24h. Default: 0s, or 2m in an application on IIS "
             + "or App Service.", (o, v) => o with { LockWait = v }),
 
-        // Links: [network or FUSE file system](docs/operations/node.md#shared-file-systems)
-        Flag("require-local-disk", "Fails at startup if the data directory is on a network or FUSE file system.",
-            (o, v) => o with { RequireLocalDisk = v }),
+        // Links: [can lose jobs](docs/operations/node.md#choose-a-data-directory)
+        Flag("allow-unsafe-storage",
+            "Accepts a data directory that can lose jobs: in memory, in a container without a volume, or on a network share. Default: "
+            + "false, or true in an application's Development environment.", (o, v) => o with { AllowUnsafeStorage = v }),
 
         Text("cluster", "NAME", "The cluster's name. Nodes with a different cluster name are rejected.", (o, v) => o with { Cluster = v }),
 
@@ -132,7 +137,7 @@ public static class NodeSettings
         new("http-allow", "CIDR[,CIDR]", "The private address ranges that HTTP tasks can access, besides public addresses.", HttpAllow),
 
         // Links: [host names](docs/reference/api.md#host-names)
-        new("http-host", "NAME[,NAME]", "Additional host names that the HTTP port accepts on a loopback address.", HttpHosts),
+        new("http-host", "NAME[,NAME]", "Additional host names that the HTTP port accepts unless TLS is on.", HttpHosts),
 
         Flag("bootstrap", "Serves requests without waiting for a seed to respond. Use it on the first node of a new cluster.",
             (o, v) => o with { Bootstrap = v }),
@@ -172,17 +177,16 @@ public static class NodeSettings
             "The cluster keys themselves. Ignored if there is a keys file. Prefer the variable to the flag, because other users can see "
             + "a command line.", (o, v) => o with { Keys = v }),
 
-        // Details: The [Hangfire adapter](docs/guide/from-hangfire.md#run-several-instances) requires `on`, and selects it for a single
-        // instance.
+        // Details: An application's [single instance](docs/operations/tls-and-tokens.md#a-single-instance) generates its own key. The
+        // [Hangfire adapter](docs/guide/from-hangfire.md#run-several-instances) requires `on`.
         new("tls", "on|offer|off",
             "'on' requires TLS and authentication. 'offer' accepts both TLS and plaintext, and requires no authentication. 'off' uses "
-            + "plaintext only. Default: 'on' with --join, or if the node uses the default 'keys' file; otherwise 'off'.", Tls),
+            + "plaintext only. Default: 'on' with cluster keys or --join; otherwise 'off' on loopback, and none beyond it.", Tls),
 
         Text("join", "TOKEN",
             "A token from 'swim token join'. The node uses it to fetch the cluster key, cluster name and seeds from a member. Ignored "
             + "once the node has cluster keys.", (o, v) => o with { Join = v }),
 
-        // Details: If the Hangfire adapter has turned TLS on, the default is `off`.
         // Links: [audit trail](docs/operations/tls-and-tokens.md#audit-trail)
         Text("audit", "FILE|off", "The file for the audit trail, or 'off'. Default: 'audit.jsonl' in the data directory, if --tls is 'on'.",
             (o, v) => o with { Audit = SettingText.TryReadSwitch(v, out var isOn) ? isOn ? null : NodeOptions.NoAudit : v }),
@@ -261,9 +265,21 @@ public static class NodeSettings
         }
 
         if (options.NoPorts) faults.Add("--no-ports would make a standalone node unreachable. Use it only in an application.");
+        if (FindRemoved(environment) is { } removed) faults.Add(removed);
+        if (options is { Tls: null, KeysFile: null, Keys: null, Join: null, DataDirectory.Length: > 0 } && PrivateKey.IsUnused(options))
+        {
+            faults.Add(
+                $"'{options.DataDirectory}' belongs to an application, which keeps it closed with a key. Choose another directory with "
+                + "--data, or add --tls on to open this one with its key.");
+        }
+
         foreach (var fault in options.Validate()) faults.Add(fault);
         return options;
     }
+
+    /// <summary>Returns an error message if a variable names a setting that no longer exists. Otherwise, returns null.</summary>
+    internal static string? FindRemoved(Func<string, string?> environment) =>
+        SettingText.Variable(environment, "SWIM_REQUIRE_LOCAL_DISK") is null ? null : $"SWIM_REQUIRE_LOCAL_DISK {LocalDiskIsDefault}";
 
     // Reads a setting's environment variable. A URL in a port variable is ignored, because Kubernetes sets variables such as
     // SWIM_GRPC_PORT=tcp://10.96.0.7:7400 in every container if a service is named swim-grpc.

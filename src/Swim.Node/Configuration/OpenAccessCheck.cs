@@ -2,27 +2,24 @@ using System.Net;
 
 namespace Swim.Node.Configuration;
 
-/// <summary>
-/// Detects when other machines can use a node without authentication, and provides the warnings that the operator sees in the log and in
-/// the node's status.
-/// </summary>
+/// <summary>Detects when other machines can use a node without authentication, which the operator must choose explicitly.</summary>
 internal static class OpenAccessCheck
 {
     public static bool IsOpen(NodeOptions options) =>
-        !options.NoPorts && options.Tls != TlsMode.On && !IPAddress.IsLoopback(IPAddress.Parse(options.Bind));
+        !options.NoPorts && options.Tls != TlsMode.On && IPAddress.TryParse(options.Bind, out var bind) && !IPAddress.IsLoopback(bind);
 
-    /// <summary>
-    /// Returns advice on how to require authentication. Returns null if the node isn't open, or if the operator explicitly turned TLS off.
-    /// </summary>
-    public static string? AdviceFor(NodeOptions options) => !IsOpen(options) ? null : options.Tls switch
+    /// <summary>Returns an error message if the node would be open although nothing says so. Otherwise, returns null.</summary>
+    public static string? FindError(NodeOptions options) => IsOpen(options) && TlsOptionRules.ModeOf(options) is null
+        ? $"--bind {options.Bind} would give full access to anyone who can reach this node. To require TLS and tokens, give every node "
+            + "the same --keys-file, or set --tls to on for the first node and use --join for the others. To leave the node open, as its "
+            + "cluster may be now, set --tls to off."
+        : null;
+
+    /// <summary>Returns the warnings for the node's status, or an empty string if there are none.</summary>
+    public static string WarningFor(NodeOptions options)
     {
-        null => "Close it with --tls on (makes the keys on the first node) or --join TOKEN ('swim token join' on a member prints one), "
-            + "or leave it open without this message with --tls off",
-        TlsMode.Offer => "--tls offer protects nobody: go on to --tls on",
-        _ => null,
-    };
-
-    /// <summary>Returns the warning for the node's status, or an empty string if there is no advice.</summary>
-    public static string WarningFor(NodeOptions options) =>
-        AdviceFor(options) is { } advice ? $"OPEN: whoever reaches {options.Bind} may do everything. {advice}." : "";
+        var open = IsOpen(options) && options.Tls == TlsMode.Offer
+            ? $"OPEN: whoever reaches {options.Bind} may do everything. --tls offer protects nobody: go on to --tls on." : null;
+        return $"{open} {options.StorageProblem}".Trim();
+    }
 }

@@ -8,12 +8,16 @@ internal sealed record SecurityFiles(string Directory)
     /// <summary>The cluster's keys, unless <c>--keys-file</c> names another file.</summary>
     public string Keys => PathOf("keys");
 
+    /// <summary>A <see cref="PrivateKey"/> that the node's current settings don't use.</summary>
+    public string UnusedKey => PathOf("keys.unused");
+
     /// <summary>The cluster name and addresses that the node learned through <c>--join</c>, saved for later starts.</summary>
     public string Joined => PathOf("joined.json");
 
     /// <summary>The cluster's name and current addresses, which are put into tokens that are created on this machine.</summary>
     public string Contact => PathOf("contact.json");
 
+    /// <summary>The cluster's root certificates. The file exists only if the node last ran with TLS.</summary>
     public string RootCertificates => PathOf("ca.pem");
 
     /// <summary>The token for the worker processes of <c>--pools</c>.</summary>
@@ -23,7 +27,7 @@ internal sealed record SecurityFiles(string Directory)
 
     /// <summary>The names of all these files, including rotated audit files.</summary>
     public IEnumerable<string> Names =>
-        new[] { Keys, Joined, Contact, RootCertificates, WorkerToken }.Concat(AuditPathsOf(Audit))
+        new[] { Keys, UnusedKey, Joined, Contact, RootCertificates, WorkerToken }.Concat(AuditPathsOf(Audit))
             .Select(static path => Path.GetFileName(path));
 
     /// <summary>Returns the paths of the audit trail at <paramref name="path"/> and of its rotated files, newest first.</summary>

@@ -19,17 +19,14 @@ internal static class TlsOptionRules
         if (options.Audit is not (null or NodeOptions.NoAudit) && ModeOf(options) is null or TlsMode.Off)
             yield return "--audit needs --tls on: without tokens nobody is known.";
         if (options.Join is not null && options.Tls == TlsMode.Off) yield return "--join needs TLS: leave out --tls off, or use --seeds.";
+        if (OpenAccessCheck.FindError(options) is { } open) yield return open;
         if (ClusterKeys.Exist(options)) yield break;
         if (options.Join is null && options.HasTls && options.Seeds.Count > 0) yield return MissingKeysMessage;
         if (options.Join is { } token && ClusterToken.FindError(ClusterToken.Clean(token), ClusterToken.JoinPrefix) is { } error)
             yield return $"--join {error}";
     }
 
-    /// <summary>
-    /// Returns the effective TLS mode, or null if nothing specifies one. A node that generated or fetched its keys keeps requiring TLS even
-    /// if the option is later omitted.
-    /// </summary>
-    public static TlsMode? ModeOf(NodeOptions options) => options.Tls
-        ?? (options.Join is not null || (options.KeysFile is null && File.Exists(new SecurityFiles(options.DataDirectory).Keys))
-            ? TlsMode.On : null);
+    /// <summary>Returns the effective TLS mode, or null if nothing specifies one. Keys imply TLS, wherever they come from.</summary>
+    public static TlsMode? ModeOf(NodeOptions options) =>
+        options.Tls ?? (options.Join is not null || ClusterKeys.Exist(options) ? TlsMode.On : null);
 }

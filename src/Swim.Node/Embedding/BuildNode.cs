@@ -51,6 +51,7 @@ internal sealed class BuildNode(HandlerTable handlers, ILoggerFactory loggers, C
         var options = new NodeOptions
         {
             DataDirectory = Data.FullName,
+            AllowUnsafeStorage = true,
             Cluster = Data.Name,
             GrpcPort = 0,
             HttpPort = 0,

@@ -96,10 +96,12 @@ internal sealed class EmbeddedNode(
         loggers.CreateLogger(ScheduleLog.Category)));
 
     private NodeOptions Options =>
-        field ??= EmbeddedSettings.Read(options.Value, configuration, static node => node.Validate(), Discovery, reserved) with
+        field ??= EmbeddedSettings.Read(options.Value, configuration, static node => node.Validate(), Discovery, reserved, IsDevelopment) with
         {
             ApplicationTools = handlers.Names.ToFrozenSet(),
         };
+
+    private bool IsDevelopment => environment?.IsDevelopment() == true;
 
     private DiscoveryOptions? Discovery =>
         memberStore is null ? null : new(memberStore, environment?.EnvironmentName ?? Environments.Production);
@@ -124,7 +126,8 @@ internal sealed class EmbeddedNode(
     private NoNodeInvoker? FallbackInvoker =>
         off is not null ? new(off.Reason) : Options.NoPorts ? new(PortlessNode.Unreachable) : null;
 
-    private Func<string> ApplicationTokenProvider => field ??= () => Started!.Parts.Security!.ApplicationToken;
+    private Func<string> ApplicationTokenProvider =>
+        field ??= () => Started?.Parts.Security!.ApplicationToken ?? RequiredTls.SignEarlyToken(Options);
 
     private NodeHost? Running => Started is { Completion.IsCompleted: false } node ? node : null;
 
@@ -146,7 +149,9 @@ internal sealed class EmbeddedNode(
             return;
         }
 
-        var needsNode = Options.GrpcPort == 0 || TlsOptionRules.ModeOf(Options) is not null;
+        // Hangfire's API is called before the host starts, so a node with reserved pools starts now.
+        var needsNode = Options.GrpcPort == 0 || reserved is not null
+            || (!Options.HasPrivateKey && TlsOptionRules.ModeOf(Options) is TlsMode.On or TlsMode.Offer);
         var node = needsNode ? StartUnlessLockedAsync().GetAwaiter().GetResult() : null;
         var effectiveOptions = node?.Parts.Options ?? Options;
         var bind = IPAddress.Parse(effectiveOptions.Bind);
@@ -161,7 +166,7 @@ internal sealed class EmbeddedNode(
         client.Servers =
             [.. effectiveOptions.Seeds.Select(static seed => new ServerAddress(seed.Host, seed.Port)).Prepend(localAddress).Distinct()];
         _address = localAddress;
-        if (node?.Parts.Security is not null) client.TokenProvider = ApplicationTokenProvider;
+        if (effectiveOptions.HasTls) client.TokenProvider = ApplicationTokenProvider;
         else client.Token ??= "";
     }
 
@@ -171,9 +176,8 @@ internal sealed class EmbeddedNode(
     {
         if (Build is not null) return Build.InvokerFor(closed);
         if (server != _address) return null;
-        var isApplicationClient = _isClientLocalOnly || Started?.Parts.Security is null
-            ? Credential.Of(client) is null
-            : client.TokenProvider == ApplicationTokenProvider;
+        var isApplicationClient = client.TokenProvider == ApplicationTokenProvider
+            || ((_isClientLocalOnly || Started?.Parts.Security is null) && Credential.Of(client) is null);
         if (!isApplicationClient) return FallbackInvoker;
         if (LocalInvokerFor(closed) is { } local) return local;
         // Wait for the node instead of using the port, which may belong to the process that holds the directory.
@@ -323,6 +327,7 @@ internal sealed class EmbeddedNode(
 
     private async Task<NodeHost> StartHostAsync()
     {
+        if (!IsDevelopment) EmbeddedSettings.RequireDataDirectory(Options);
         try
         {
             return await new DirectoryWait(Options, loggers, _directoryFoundLocked.SetResult)

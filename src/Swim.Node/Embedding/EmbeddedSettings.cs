@@ -6,6 +6,7 @@ using Swim.Client.Hosting.Settings;
 using Swim.Client.Security;
 using Swim.Core.Workflows.Documents;
 using Swim.Node.Configuration;
+using Swim.Node.Disk;
 using static Swim.Node.Configuration.SettingNames;
 
 namespace Swim.Node.Embedding;
@@ -27,9 +28,11 @@ internal static class EmbeddedSettings
     /// </summary>
     public static NodeOptions Read(
         SwimNodeOptions codeOptions, IConfiguration configuration, Func<NodeOptions, IEnumerable<string>> validate,
-        DiscoveryOptions? discovery = null, ReservedPools? reserved = null)
+        DiscoveryOptions? discovery = null, ReservedPools? reserved = null, bool isDevelopment = false)
     {
-        var (options, errors) = (new NodeOptions { Discovery = discovery }, UnknownKeys(configuration).ToList());
+        var options = new NodeOptions { Discovery = discovery, AllowUnsafeStorage = isDevelopment };
+        var errors = UnknownKeys(configuration).ToList();
+        if (NodeSettings.FindRemoved(name => configuration[name]) is { } removed) errors.Add(removed);
         if (OverlapVariables.Any(name => !string.IsNullOrEmpty(configuration[name]))) options = options with { LockWait = OverlapLockWait };
         if (codeOptions.DefaultGrpcPort is { } port) options = options with { GrpcPort = port };
         var isAddressConfigured = false;
@@ -44,21 +47,31 @@ internal static class EmbeddedSettings
 
         var address = AddressOf(options);
         options = codeOptions.Node?.Invoke(options) ?? options;
-        if (reserved is not null)
-        {
-            // Such a node has a key of its own, so a caller that reaches another application on the usual port is rejected there.
-            var arePortsOptional = RequiredTls.IsSingleInstance(options) && !isAddressConfigured && AddressOf(options) == address;
-            options = RequiredTls.Apply(options with { ArePortsOptional = arePortsOptional }, reserved, errors);
-        }
-
+        options = RequiredTls.Apply(options, isAddressConfigured || AddressOf(options) != address, reserved, errors);
         errors.AddRange(validate(options));
-        return errors.Count == 0
-            ? options
-            : throw new OptionsValidationException(SwimWorkerRegistration.Name, typeof(SwimNodeOptions), errors.Select(ReplaceFlags));
+        return errors.Count == 0 ? options : throw Rejection(errors);
+    }
+
+    /// <summary>
+    /// Throws if the node would start a new directory in the application's folder, which the next deployment may not use. Call this only
+    /// outside Development, and only when the node starts: a tool that just builds the application's services needs no directory.
+    /// </summary>
+    public static void RequireDataDirectory(NodeOptions options)
+    {
+        if (options.IsDataDirectorySpecified || options.Ephemeral || StoredNode.ExistsIn(options.DataDirectory)) return;
+        throw Rejection(
+        [
+            $"{Section}:Data is required outside the Development environment, because a deployment to another folder would lose the jobs "
+            + $"in '{Path.GetFullPath(options.DataDirectory)}'. Set it to a directory that deployments keep, such as /var/lib/shop/swim. "
+            + "If an earlier release has a swim-data folder, move that folder there.",
+        ]);
     }
 
     /// <summary>Lists the node's settings, so that a warning about a misplaced key can suggest one of them.</summary>
     public static SettingSection DescribeSection() => new("Node", [.. NodeSettings.All.Select(KeyOf)], static _ => true);
+
+    private static OptionsValidationException Rejection(IEnumerable<string> errors) =>
+        new(SwimWorkerRegistration.Name, typeof(SwimNodeOptions), errors.Select(ReplaceFlags));
 
     private static (int, int, int, string, string?) AddressOf(NodeOptions options) =>
         (options.GrpcPort, options.HttpPort, options.UdpPort, options.Bind, options.Advertise);
@@ -119,6 +132,8 @@ internal static class EmbeddedSettings
     {
         var keys = NodeSettings.All.Select(KeyOf).ToList();
         return configuration.GetSection(Section).GetChildren().Where(entry => !keys.Contains(entry.Key, StringComparer.OrdinalIgnoreCase))
-            .Select(entry => $"{entry.Path} is not a setting of the node.{NearestName.Suggest(entry.Key, keys)}");
+            .Select(entry => entry.Key.Equals("RequireLocalDisk", StringComparison.OrdinalIgnoreCase)
+                ? $"{entry.Path} {NodeSettings.LocalDiskIsDefault}"
+                : $"{entry.Path} is not a setting of the node.{NearestName.Suggest(entry.Key, keys)}");
     }
 }

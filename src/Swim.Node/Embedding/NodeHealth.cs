@@ -23,6 +23,7 @@ internal static class NodeHealth
             node.State.IsClusterPaused ? PausedMessage : null,
             node.Membership.Links.Problem,
             node.Membership.Discovery?.Problem is { } problem ? SettingNames.ReplaceFlags(problem) : null,
+            node.Options.StorageProblem is { } storage ? SettingNames.ReplaceFlags(storage) : null,
             node.State.DegradedReason,
             node.State.HeldWork,
             node.State.MethodTrouble,

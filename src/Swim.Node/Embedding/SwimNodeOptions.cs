@@ -22,6 +22,7 @@ public sealed class SwimNodeOptions
     /// <summary>
     /// Gets or sets the directory that stores the node's data. Each instance needs its own. The default is <c>swim-data</c>.
     /// </summary>
+    /// <remarks>Outside the Development environment, you must set it, unless <c>swim-data</c> already holds a node.</remarks>
     public string? Data { get; set; }
 
     /// <summary>
@@ -67,8 +68,8 @@ public sealed class SwimNodeOptions
 
     /// <summary>Gets or sets the IP address on which the node listens. The default is <c>127.0.0.1</c>.</summary>
     /// <remarks>
-    /// For a cluster on several machines, use an address such as <c>0.0.0.0</c>. Unless <see cref="Tls"/> is on, anyone who can connect has
-    /// full access.
+    /// For a cluster on several machines, use an address such as <c>0.0.0.0</c>. The node then needs cluster keys, or an explicit
+    /// <see cref="Tls"/>.
     /// </remarks>
     public string? Bind { get; set; }
 
@@ -103,8 +104,8 @@ public sealed class SwimNodeOptions
 
     /// <summary>Gets or sets the mode that determines whether the node's own ports require TLS and authentication.</summary>
     /// <remarks>
-    /// By default, TLS is on only if <see cref="Join"/> is set, or if the node keeps its cluster keys in its data directory. The
-    /// application's own client and handlers need no token. See docs/operations/tls-and-tokens.md.
+    /// By default, TLS is on if the node has cluster keys or <see cref="Join"/> is set. A single instance without a configured port or
+    /// address generates its own key. The application's own client and handlers need no token. See docs/operations/tls-and-tokens.md.
     /// </remarks>
     public TlsMode? Tls { get; set; }
 

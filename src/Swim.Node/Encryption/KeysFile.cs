@@ -76,11 +76,25 @@ internal static class KeysFile
     /// Replaces the file atomically. Throws <see cref="IOException"/>, <see cref="DiskException"/> or
     /// <see cref="UnauthorizedAccessException"/> on failure.
     /// </summary>
-    public static void Write(string path, KeyRing ring)
+    public static void Write(string path, KeyRing ring, string? comment = null)
     {
         // If the path is a symbolic link, as for a mounted secret, replace its target and keep the link.
         var target = new FileInfo(path) is { LinkTarget: not null } link ? link.ResolveLinkTarget(returnFinalTarget: true)!.FullName : path;
-        PrivateFile.Replace(target, string.Concat(ring.Keys.Select(static key => Convert.ToBase64String(key.Secret) + "\n")));
+        var keys = string.Concat(ring.Keys.Select(static key => Convert.ToBase64String(key.Secret) + "\n"));
+        PrivateFile.Replace(target, comment is null ? keys : $"# {comment}\n{keys}");
+    }
+
+    /// <summary>Returns true if the file can be read, and was written with this comment.</summary>
+    public static bool StartsWithComment(string path, string comment)
+    {
+        try
+        {
+            return File.Exists(path) && File.ReadLines(path).FirstOrDefault() == $"# {comment}";
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     private static KeyRing? Parse(string source, string unit, string[] lines, ICollection<string> errors)

@@ -15,8 +15,7 @@ namespace Swim.Node.Hosting;
 /// </summary>
 internal sealed record NodeIdentity(NodeId Id, ulong Epoch, bool WasMember, IReadOnlyList<MemberRecord> SavedMembers)
 {
-    private const string IdentityFile = "identity";
-    private const string MembersFile = "members";
+    private const string IdentityFile = StoredNode.IdentityFile, MembersFile = StoredNode.MembersFile;
     private const int IdentityBytes = 16;
 
     /// <summary>The files in a data directory that don't belong to the write-ahead log.</summary>
@@ -86,8 +85,7 @@ internal sealed record NodeIdentity(NodeId Id, ulong Epoch, bool WasMember, IRea
         AtomicFile.Write(disk, MembersFile, KnownMembers.Encode(members));
 
     /// <summary>Returns true if the directory belongs to a cluster with more than one member.</summary>
-    public static bool KnowsOthers(IDisk disk) => AtomicFile.TryRead(disk, MembersFile) is { } bytes
-        && KnownMembers.TryDecode(bytes, out var known) && known.Count(static member => member.State != MemberState.Left) > 1;
+    public static bool KnowsOthers(IDisk disk) => AtomicFile.TryRead(disk, MembersFile) is { } bytes && StoredNode.ListsOthers(bytes);
 
     /// <summary>Computes a cluster's ID from its name alone, so that no ID has to be generated or distributed.</summary>
     public static ulong ClusterIdOf(string cluster) => StableHash.Of(Encoding.UTF8.GetBytes(cluster));

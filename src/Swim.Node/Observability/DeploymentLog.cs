@@ -35,20 +35,6 @@ internal sealed partial class DeploymentLog(ILogger logger)
     public partial void NotStarted(string reason, Exception fault);
 
     /// <summary>
-    /// The data directory isn't persistent, so <b>its jobs can be lost</b> with the container or at a reboot. Use a persistent local disk.
-    /// </summary>
-    [LoggerMessage(1084, LogLevel.Warning,
-        "{Path} is on a file system ({Kind}) that ends with its container or at a reboot, and the jobs in it too. "
-        + "Put --data on a lasting volume, or run several instances with --ephemeral")]
-    public partial void WillNotLast(string path, string kind);
-
-    /// <summary>The data directory is on a network or shared file system. Use a local disk.</summary>
-    [LoggerMessage(1085, LogLevel.Warning,
-        "{Path} is on a network or shared file system ({Kind}), whose locks and syncs may not hold. "
-        + "Give each instance a directory of its own, on a local disk if you can")]
-    public partial void MayBeShared(string path, string kind);
-
-    /// <summary>
     /// The node can't use the discovery table, or has found a second cluster in it.
     /// <see href="docs/operations/discovery.md#troubleshoot-discovery">Troubleshoot discovery</see>.
     /// </summary>

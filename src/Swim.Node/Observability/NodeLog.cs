@@ -173,13 +173,6 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(1005, LogLevel.Information, "The disk has space again")]
     public partial void DiskHasSpace();
 
-    /// <summary>
-    /// Other machines can reach the node without TLS or authentication. <see href="docs/operations/tls-and-tokens.md">Enable TLS</see>.
-    /// </summary>
-    [LoggerMessage(1006, LogLevel.Warning,
-        "OPEN: whoever reaches {Address} may do everything, in clear text. {Advice}")]
-    public partial void Insecure(string address, string advice);
-
     /// <summary>The node is running on Windows or macOS. Use <see href="docs/operations/systems.md">Linux in production</see>.</summary>
     [LoggerMessage(1032, LogLevel.Information, "Nodes on {System} are for development. Run them on Linux in production")]
     public partial void ForDevelopment(string system);

@@ -9,8 +9,8 @@ using Swim.Node.Platform;
 namespace Swim.Node.Startup;
 
 /// <summary>
-/// Detects problems with a node's deployment. It warns about an unsuitable file system, conflicting settings, and a node that can't join
-/// its cluster. It fails the node if the data directory disappears or another process takes it over.
+/// Detects problems with a node's deployment. It warns about conflicting settings, and about a node that can't join its cluster. It fails
+/// the node if the data directory disappears or another process takes it over.
 /// </summary>
 internal sealed class DeploymentMonitor(NodeOptions options, LinuxDisk disk, DeploymentLog log)
 {
@@ -34,13 +34,6 @@ internal sealed class DeploymentMonitor(NodeOptions options, LinuxDisk disk, Dep
     public string? FindLossAfterStop() => IsDirectoryMissing || disk.Fence.IsTakenOver() ? FindLoss() : null;
 
     public void OnClusterCreated() => log.Founded(_path);
-
-    public void WarnOfFileSystem()
-    {
-        var kind = FileSystems.KindOf(_path);
-        if (FileSystems.IsTransient(kind) && !options.Ephemeral) log.WillNotLast(_path, kind);
-        if (FileSystems.IsShared(kind)) log.MayBeShared(_path, kind);
-    }
 
     public void WarnOfSettings()
     {

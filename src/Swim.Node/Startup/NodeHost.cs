@@ -178,6 +178,7 @@ public sealed class NodeHost : IAsyncDisposable
     {
         var errors = options.Validate().ToList();
         if (errors.Count > 0) throw new ArgumentException(string.Join('\n', errors), nameof(options));
+        options = DataDirectoryCheck.Apply(options);
         var host = new NodeHost(await Enrollment.CompleteAsync(options, cancellation).ConfigureAwait(false), loggers);
         try
         {
@@ -336,10 +337,8 @@ public sealed class NodeHost : IAsyncDisposable
         StartLoops(identity, clusterId, udp, incidents);
         _log.Started(Id.ToString(), Name, GrpcPort, HttpPort, UdpPort, identity.Epoch, report.LastPosition);
         foreach (var quarantined in settings.Offenders) _log.Limits.SetAside(quarantined);
-        if (OpenAccessCheck.AdviceFor(_options) is { } advice) _log.Insecure(_options.Bind, advice);
         if (!HostPlatform.Current.IsForProduction) _log.ForDevelopment(HostPlatform.Current.Name);
         _pools.Start(Parts, GrpcPort, _log.Pools, _metrics.Pools);
-        _deployment.WarnOfFileSystem();
         _deployment.WarnOfSettings();
         _monitoring = Faults.TryAsync("Watching the deployment", () => _deployment.RunAsync(_membership, OnFatal, _stopping.Token));
         if (_membership.Discovery is { } discovery)

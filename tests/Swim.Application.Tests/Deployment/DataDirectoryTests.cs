@@ -1,11 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
+using Microsoft.Extensions.Options;
 using Swim.Cluster.Tests;
 using Swim.Core.Storage;
 using Swim.Node;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Platform;
+using Swim.Node.Startup;
 using static Microsoft.Extensions.Diagnostics.HealthChecks.HealthStatus;
 
 namespace Swim.Application.Tests.Deployment;
@@ -15,7 +17,7 @@ namespace Swim.Application.Tests.Deployment;
 [Trait("Needs", "Linux")]
 public sealed class DataDirectoryTests
 {
-    private const int Fatal = 1003, Founded = 1080, NotJoined = 1081, Waits = 1082, NotStarted = 1083, WillNotLast = 1084, JobsLost = 1088;
+    private const int Fatal = 1003, Founded = 1080, NotJoined = 1081, Waits = 1082, NotStarted = 1083, JobsLost = 1088;
 
     [Theory]
     [InlineData(true, "")]
@@ -228,14 +230,41 @@ public sealed class DataDirectoryTests
     }
 
     [Fact]
-    public async Task A_directory_in_memory_gets_a_warning_unless_the_node_is_ephemeral()
+    public async Task A_directory_in_memory_must_be_chosen_and_an_existing_one_opens_degraded()
     {
         await using var all = new Instances(parent: "/dev/shm");
 
-        var lasting = await all.StartAsync("a");
-        var ephemeral = await all.StartAsync("b", "SWIM_EPHEMERAL=true");
+        var rejection = await Assert.ThrowsAsync<DiskException>(() => all.StartAsync("a"));
+        Assert.Matches(@"in memory.*\(tmpfs\).*Swim:Node:Data.*Swim:Node:Ephemeral.*Swim:Node:AllowUnsafeStorage", rejection.Message);
+        Assert.False(Directory.Exists(all.PathOf("a")));
+        string[] choices = ["SWIM_EPHEMERAL=true", "environment=Development", "Swim:Node:AllowUnsafeStorage=true"];
+        foreach (var (index, choice) in choices.Index())
+        {
+            var chosen = await all.StartAsync($"{index}", choice);
+            await chosen.UntilHealthAsync(Healthy);
+            await chosen.StopAsync();
+        }
 
-        Assert.StartsWith($"{all.PathOf("a")} is on a file system (tmpfs)", Assert.Single(lasting.Lines(WillNotLast)));
-        Assert.Empty(ephemeral.Lines(WillNotLast));
+        var existing = await all.StartAsync("2");
+        await existing.UntilHealthAsync(Degraded, "(tmpfs)");
+        Assert.Contains("(tmpfs)", (await existing.Client.StatusAsync()).Warning);
+    }
+
+    [Theory]
+    [InlineData("overlay", false, "without a volume")]
+    [InlineData("overlay", true, null)]
+    [InlineData("nfs4", true, "network")]
+    [InlineData("ext4", false, null)]
+    public void An_ephemeral_node_may_lose_its_directory_but_not_share_it(string kind, bool isEphemeral, string? problem) =>
+        Assert.Matches(problem ?? "^$", DataDirectoryCheck.ProblemOf(kind, isEphemeral) ?? "");
+
+    [Theory]
+    [InlineData("SWIM_DATA=", "Swim:Node:Data is required outside")]
+    [InlineData("Swim:Node:RequireLocalDisk=true", "Swim:Node:RequireLocalDisk is no longer a setting")]
+    [InlineData("SWIM_REQUIRE_LOCAL_DISK=true", "set Swim:Node:AllowUnsafeStorage")]
+    public async Task A_missing_directory_or_a_removed_setting_stops_the_start(string setting, string error)
+    {
+        await using var all = new Instances();
+        Assert.Contains(error, (await Assert.ThrowsAsync<OptionsValidationException>(() => all.StartAsync("a", setting))).Message);
     }
 }

@@ -16,7 +16,6 @@ public sealed class StartupTests
 
     [Theory]
     [InlineData("Swim:Node:Tls=Off"), InlineData("Swim:Node:Tls=Offer"), InlineData("Swim:Node:Seeds=127.0.0.1:1")]
-    [InlineData("Swim:Node:Keys=AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=")]
     public async Task A_node_that_could_accept_anonymous_callers_does_not_start(string setting)
     {
         var error = await Assert.ThrowsAsync<OptionsValidationException>(() => TestHost.NodeAsync(settings: setting));

@@ -117,16 +117,35 @@ public sealed class JoiningTests
     }
 
     [Theory]
-    [InlineData("0.0.0.0", null, true, "--tls on.*--join TOKEN.*--tls off")]
-    [InlineData("0.0.0.0", TlsMode.Offer, true, "protects nobody")]
-    [InlineData("0.0.0.0", TlsMode.Off, true, "^$")]
-    [InlineData("0.0.0.0", TlsMode.On, false, "^$")]
-    [InlineData("::1", null, false, "^$")]
-    public void An_open_node_names_the_three_ways_unless_it_is_meant_so(string bind, TlsMode? tls, bool isOpen, string warning)
+    [InlineData("0.0.0.0", null, true, "--keys-file.*--tls to on.*--join.*--tls to off", "^$")]
+    [InlineData("0.0.0.0", TlsMode.Offer, true, "^$", "protects nobody")]
+    [InlineData("0.0.0.0", TlsMode.Off, true, "^$", "^$")]
+    [InlineData("0.0.0.0", TlsMode.On, false, "^$", "^$")]
+    [InlineData("::1", null, false, "^$", "^$")]
+    public void A_node_is_open_to_the_network_only_on_request(string bind, TlsMode? tls, bool isOpen, string error, string warning)
     {
         var options = new NodeOptions { Bind = bind, Tls = tls };
         Assert.Equal(isOpen, OpenAccessCheck.IsOpen(options));
+        Assert.Matches(error, string.Concat(options.Validate()));
         Assert.Matches(warning, OpenAccessCheck.WarningFor(options));
+    }
+
+    [Fact]
+    public async Task Keys_turn_TLS_on_but_never_cut_a_member_off_from_its_plaintext_cluster()
+    {
+        await using var cluster = await StartAsync(2, static options => options with { Tls = null });
+        Assert.Equal("TLS_REQUIRED", await RefusalAsync(cluster.Client("", 1).StatusAsync()));
+        await UntilAsync(() => Node.Disk.StoredNode.KnowsOthers(cluster.Folder["n1"]));
+        await RestartAsync(null);
+        await RestartAsync(TlsMode.Off);
+
+        Assert.Matches("--tls to off.*offer", (await Assert.ThrowsAsync<IOException>(() => RestartAsync(null))).Message);
+
+        async Task RestartAsync(TlsMode? tls)
+        {
+            await cluster.StopNodeAsync(1);
+            await cluster.StartNodeAsync(1, options => options with { Tls = tls });
+        }
     }
 
     [Theory]

@@ -34,6 +34,7 @@ public sealed class UdpPortTests
         DataDirectory = Path.Combine(directory.FullName, name),
         Name = name,
         Bind = bind,
+        Tls = TlsMode.Off,
         Advertise = advertise,
         Seeds = seeds,
         GrpcPort = 0,

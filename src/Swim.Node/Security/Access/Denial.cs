@@ -20,9 +20,10 @@ internal sealed record Denial(StatusCode Status, string Code, string Message)
     // Error: TLS_REQUIRED (authentication). The request wasn't encrypted. Over HTTP, the status is 403.
     // Remedy: Connect with TLS and a token.
     public static readonly Denial TlsRequired = new(StatusCode.Unauthenticated, "TLS_REQUIRED",
-        "This node takes only TLS. Get a token ('swim token user' on a node), then use 'swim login', SWIM_TOKEN, or https "
-        + "with the root of 'swim ca'. On the node's machine, set SWIM_KEYS_FILE to its keys file, or SWIM_DATA to its data directory if "
-        + "the keys are stored there. A node needs --tls or --join.");
+        "This node takes only TLS. For the swim command on the node's machine, set SWIM_DATA to its data directory, or SWIM_KEYS_FILE to "
+        + "its keys file. Other callers need a token from 'swim token user', in SWIM_TOKEN or 'swim login', and HTTP callers also the "
+        + "root of 'swim ca'. Another node needs the same keys, or --join. An application's single instance requires TLS by default: to "
+        + "open it to this machine, set its Swim:Node:GrpcPort.");
 
     // Error: TOKEN_REQUIRED (authentication). The request has no token.
     // Remedy: Create one with `swim token user`, and set `SWIM_TOKEN` or send `Authorization: Bearer TOKEN`.

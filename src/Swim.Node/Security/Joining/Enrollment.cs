@@ -18,6 +18,10 @@ internal static class Enrollment
     public const string RemovedMessage = "This node was removed from its cluster, and with --tls on it is not let in again. "
         + "To add the machine anew, start it with an empty data directory.";
 
+    private const string PlaintextClusterMessage =
+        "This node has cluster keys, which turn TLS on, but it last ran without TLS, and the other members might no longer reach it. To "
+        + "continue without TLS, set --tls to off. To enable TLS, restart every member with --tls set to offer, and then to on.";
+
     private static readonly NodeOptions Defaults = new();
 
     /// <summary>Returns the options with the effective TLS mode, the keys file, and the settings that were learned by joining.</summary>
@@ -25,16 +29,30 @@ internal static class Enrollment
     public static async Task<NodeOptions> CompleteAsync(NodeOptions options, CancellationToken cancel)
     {
         var files = new SecurityFiles(options.DataDirectory);
+        var isTlsImplied = options is { Tls: null, Join: null };
         options = options with { Tls = TlsOptionRules.ModeOf(options) };
-        if (options.HasTls) await EnsureKeysAsync(options, files, cancel).ConfigureAwait(false);
-        if (options.KeysFile is null && File.Exists(files.Keys)) KeysFile.RepairMode(files.Keys);
+        if (options.HasTls || File.Exists(files.Keys) || File.Exists(files.RootCertificates))
+            await PrepareFilesAsync(options, isTlsImplied, files, cancel).ConfigureAwait(false);
         options = options with { Join = null, KeysFile = options.KeysFile ?? (File.Exists(files.Keys) ? files.Keys : null) };
-        return ClusterContact.Read(files.Joined) is { } joined ? ApplyJoinedContact(options, joined) : options;
+        if (ClusterContact.Read(files.Joined) is { } joined) options = ApplyJoinedContact(options, joined);
+        // The saved address wasn't known when the options were validated.
+        return OpenAccessCheck.FindError(options) is { } error ? throw new IOException(error) : options;
     }
 
-    private static async Task EnsureKeysAsync(NodeOptions options, SecurityFiles files, CancellationToken cancel)
+    private static async Task PrepareFilesAsync(NodeOptions options, bool isTlsImplied, SecurityFiles files, CancellationToken cancel)
     {
         using var disk = LinuxDisk.OpenDirectory(options.DataDirectory);
+        if (File.Exists(files.Keys)) KeysFile.RepairMode(files.Keys);
+        PrivateKey.Update(options, files);
+        if (!options.HasTls)
+        {
+            File.Delete(files.RootCertificates);
+            File.Delete(files.Contact);
+            return;
+        }
+
+        if (isTlsImplied && NodeIdentity.KnowsOthers(disk) && !File.Exists(files.RootCertificates) && !File.Exists(files.Joined))
+            throw new IOException(PlaintextClusterMessage);
         if (options.Tls == TlsMode.On && QuarantinedLog.IsMarkedRemoved(disk)) throw new IOException(RemovedMessage);
         if (ClusterKeys.Exist(options)) return;
         if (options.Join is null && NodeIdentity.KnowsOthers(disk)) throw new IOException(TlsOptionRules.MissingKeysMessage);
