@@ -31,7 +31,8 @@ start_member() {
   if is_among "$name" "${SEALING[@]}"; then own+=(--history-after-mib 0); fi
   NODE_PREFIX=(env "${variables[@]}")
   if [[ -n $NETWORK ]]; then
-    NODE_PREFIX=(ip netns exec "$NETWORK-$i" "${NODE_PREFIX[@]}")
+    # A scenario's own --tls takes precedence.
+    NODE_PREFIX=(ip netns exec "$NETWORK-$i" env SWIM_TLS=off "${variables[@]}")
     NODE_HTTP[$name]="$CLIENT_NET.$((i + 1)):7401"
     own+=(--bind 0.0.0.0 --advertise "$PEER_NET.$((i + 1))" --seeds "$PEER_NET.1:7400,$PEER_NET.2:7400")
   else

@@ -2,6 +2,7 @@ using System.Runtime.Versioning;
 using Google.Protobuf;
 using Swim.Client;
 using Swim.Core.Contract;
+using Swim.Node.Configuration;
 using Swim.Node.Transport.Sealing;
 using Swim.V1;
 using Xunit;
@@ -21,7 +22,7 @@ public sealed class KeysTests : IDisposable
     public async Task Nodes_with_keys_in_common_probe_each_other_with_sealed_packets_whichever_key_each_seals_with()
     {
         var (one, two) = (Key(1), Key(2));
-        await using var cluster = await TestCluster.StartAsync(3, (node, options) => options with { Tls = TlsMode.Off, KeysFile = FileOf(node, node == 1 ? [two, one] : [one, two]) });
+        await using var cluster = await TestCluster.StartAsync(3, (node, options) => UdpOnly(options, FileOf(node, node == 1 ? [two, one] : [one, two])));
         // The probes alone tell who is dead: only packets that open can say so to every other.
         await cluster.StopNodeAsync(2);
         await cluster.UntilAllSeeAsync(2);
@@ -37,7 +38,7 @@ public sealed class KeysTests : IDisposable
     [Fact]
     public async Task Keys_are_rotated_on_all_members_while_they_run_and_written_to_their_files()
     {
-        await using var cluster = await TestCluster.StartAsync(3, (node, options) => options with { Tls = TlsMode.Off, KeysFile = FileOf(node, [Key(1)]) });
+        await using var cluster = await TestCluster.StartAsync(3, (node, options) => UdpOnly(options, FileOf(node, [Key(1)])));
         using var client = cluster.Client(0);
         var faults = new List<string>();
         var parcel = KeyParcel.Pack(FileOf(9, [Key(2)]), FileOf(8, [Key(1)]), faults)!;
@@ -59,7 +60,7 @@ public sealed class KeysTests : IDisposable
     [Fact]
     public async Task A_member_that_lacks_a_key_is_named_and_the_key_does_not_seal_unless_forced()
     {
-        await using var cluster = await TestCluster.StartAsync(2, (node, options) => options with { Tls = TlsMode.Off, KeysFile = FileOf(node, node == 0 ? [Key(1), Key(2)] : [Key(1)]) });
+        await using var cluster = await TestCluster.StartAsync(2, (node, options) => UdpOnly(options, FileOf(node, node == 0 ? [Key(1), Key(2)] : [Key(1)])));
         using var client = cluster.Client(0);
         var second = (await client.KeysAsync()).Members.Single(static member => member.Keys.Count == 2).Keys[1];
         var refusal = await RefusedAsync("KEY_NOT_EVERYWHERE", client.UseKeyAsync(new UseKeyRequest { Fingerprint = second }));
@@ -75,7 +76,7 @@ public sealed class KeysTests : IDisposable
     public async Task A_key_is_not_used_while_a_member_is_down_unless_forced()
     {
         await using var cluster = await TestCluster.StartAsync(
-            2, (node, options) => options with { Tls = TlsMode.Off, KeysFile = FileOf(node, node == 0 ? [Key(1), Key(2)] : [Key(1)]) });
+            2, (node, options) => UdpOnly(options, FileOf(node, node == 0 ? [Key(1), Key(2)] : [Key(1)])));
         using var client = cluster.Client(0);
         var keys = (await client.KeysAsync()).Members.Single(static member => member.Name == "n0").Keys;
         await cluster.StopNodeAsync(1);
@@ -94,9 +95,9 @@ public sealed class KeysTests : IDisposable
     public async Task Another_node_at_the_address_of_a_member_neither_answers_for_it_nor_is_changed()
     {
         await using var other = await TestCluster.StartAsync(
-            1, (_, options) => options with { Cluster = "other", Tls = TlsMode.Off, KeysFile = FileOf(9, [Key(1), Key(2)]) });
+            1, (_, options) => UdpOnly(options, FileOf(9, [Key(1), Key(2)])) with { Cluster = "other" });
         await using var cluster = await TestCluster.StartAsync(
-            1, (node, options) => options with { Tls = TlsMode.Off, KeysFile = FileOf(node, node == 0 ? [Key(1), Key(2)] : [Key(1)]) });
+            1, (node, options) => UdpOnly(options, FileOf(node, node == 0 ? [Key(1), Key(2)] : [Key(1)])));
         await cluster.StartNodeAsync(1);
         using var client = cluster.Client(0);
         using var otherClient = other.Client(0);
@@ -120,7 +121,7 @@ public sealed class KeysTests : IDisposable
     [Fact]
     public async Task A_key_stays_while_a_member_is_silent_that_may_seal_with_it_unless_forced()
     {
-        await using var cluster = await TestCluster.StartAsync(2, (node, options) => options with { Tls = TlsMode.Off, KeysFile = FileOf(node, [Key(1), Key(2)]) });
+        await using var cluster = await TestCluster.StartAsync(2, (node, options) => UdpOnly(options, FileOf(node, [Key(1), Key(2)])));
         using var client = cluster.Client(0);
         var second = (await client.KeysAsync()).Members[0].Keys[1];
         await cluster.StopNodeAsync(1);
@@ -143,7 +144,7 @@ public sealed class KeysTests : IDisposable
     [Fact]
     public async Task Keys_that_cannot_be_saved_are_used_and_the_answer_says_that_a_restart_loses_them()
     {
-        await using var cluster = await TestCluster.StartAsync(1, (node, options) => options with { Tls = TlsMode.Off, KeysFile = FileOf(node, [Key(1), Key(2)]) });
+        await using var cluster = await TestCluster.StartAsync(1, (node, options) => UdpOnly(options, FileOf(node, [Key(1), Key(2)])));
         using var client = cluster.Client(0);
         var second = Assert.Single((await client.KeysAsync()).Members).Keys[1];
         // What stands in the way of the file that would take its place.
@@ -171,6 +172,8 @@ public sealed class KeysTests : IDisposable
 
     // Two that may be in one ring.
     private static string Key(byte number) => Convert.ToBase64String([.. Enumerable.Repeat(number, 32)]);
+
+    private static NodeOptions UdpOnly(NodeOptions options, string keys) => options with { Tls = TlsMode.Off, KeysFile = keys };
 
     private string FileOf(int node, string[] keys)
     {

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Swim.Node.Configuration;
 using Swim.V1;
 using Xunit;
 using Task = System.Threading.Tasks.Task;
@@ -18,7 +19,8 @@ public sealed class ReachTests : IDisposable
     public async Task Nodes_that_drop_each_others_packets_hold_each_other_alive_over_gRPC_and_say_so()
     {
         // Nothing that one seals is opened by the other: as with a wall between them that lets TCP through.
-        await using var cluster = await TestCluster.StartAsync(2, (node, options) => options with { Tls = TlsMode.Off, KeysFile = FileOf(node) });
+        await using var cluster = await TestCluster.StartAsync(
+            2, (node, options) => options with { Tls = TlsMode.Off, KeysFile = FileOf(node) });
         foreach (var node in new[] { 0, 1 })
         {
             using var client = cluster.Client(node);

@@ -15,6 +15,7 @@ internal sealed class Branch
     public static async Task ServeAsync(string[] flags)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Configuration.AddEnvironmentVariables();
         foreach (var flag in flags.Chunk(2))
             builder.Configuration[$"Swim:Node:{flag[0].Replace("-", "", StringComparison.Ordinal)}"] = flag[1];
         builder.Logging.SetMinimumLevel(LogLevel.Warning)

@@ -17,6 +17,7 @@ internal static class TemporaryNode
         {
             node.Data = Path.Combine(data.FullName, "swim");
             node.GrpcPort = 0;
+            node.Node = options => options with { AllowUnsafeStorage = true };
         }));
 
         using var host = builder.Build();

@@ -95,8 +95,8 @@ internal sealed class EmbeddedNode(
         request => ApplicationCheck.FindScheduleError(request, Options.Forgetting.Grace, Time.GetUtcNow()),
         loggers.CreateLogger(ScheduleLog.Category)));
 
-    private NodeOptions Options =>
-        field ??= EmbeddedSettings.Read(options.Value, configuration, static node => node.Validate(), Discovery, reserved, IsDevelopment) with
+    private NodeOptions Options => field ??=
+        EmbeddedSettings.Read(options.Value, configuration, static node => node.Validate(), Discovery, reserved, IsDevelopment) with
         {
             ApplicationTools = handlers.Names.ToFrozenSet(),
         };

@@ -10,16 +10,18 @@ using Swim.Node.Embedding;
 
 namespace Swim.Application.Tests.Deployment;
 
-/// <summary>The life of a directory whose node has no settings. The default port is moved, so that the tests can run side by side.</summary>
+/// <summary>The life of a directory whose node has no settings. The default port is moved, so that tests can overlap.</summary>
 [Trait("Speed", "Slow")]
 [Trait("Needs", "Linux")]
-public sealed class SingleInstanceTests : IAsyncDisposable
+public sealed class SingleInstanceTests : IAsyncLifetime
 {
     private const string NoPort = "SWIM_GRPC_PORT=";
     private static readonly string OtherKey = Convert.ToBase64String(new byte[32]);
     private readonly Instances _all = new(static (swim, _) => swim.Services.AddSwimNode(static node => node.DefaultGrpcPort = 0));
 
-    public ValueTask DisposeAsync() => _all.DisposeAsync();
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _all.DisposeAsync();
 
     [Fact]
     public async Task The_key_is_set_aside_while_the_node_has_other_settings()
@@ -61,7 +63,8 @@ public sealed class SingleInstanceTests : IAsyncDisposable
     public async Task A_node_that_others_have_joined_keeps_its_cluster(bool hasKey)
     {
         var a = await (hasKey ? _all.StartAsync("a", NoPort) : _all.StartAsync("a"));
-        var b = await _all.StartAsync("b", $"SWIM_SEEDS=127.0.0.1:{a.Node.GrpcPort}", $"SWIM_KEYS_FILE={(hasKey ? _all.PathOf("a/keys") : "")}");
+        var keys = hasKey ? _all.PathOf("a/keys") : "";
+        var b = await _all.StartAsync("b", $"SWIM_SEEDS=127.0.0.1:{a.Node.GrpcPort}", $"SWIM_KEYS_FILE={keys}");
         await Instance.UntilAsync("a has saved b", () => StoredNode.KnowsOthers(_all.PathOf("a")));
         await a.StopAsync();
 
