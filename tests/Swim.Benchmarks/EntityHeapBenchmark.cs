@@ -21,6 +21,7 @@ internal static class EntityHeapBenchmark
     public static async Task<IReadOnlyList<Measure>> RunAsync(string directory)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration["Swim:Node:AllowUnsafeStorage"] = "true";
         builder.Services
             .AddSwimNode(node => (node.Data, node.GrpcPort, node.Node) = (directory, 0, static all => all with { HistoryAfterMib = 0 }))
             .AddWorkflows<Counter>();

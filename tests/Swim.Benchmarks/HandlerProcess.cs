@@ -73,6 +73,7 @@ internal sealed class HandlerProcess : IDisposable
     public static async Task ServeAsync(string pool, string server, string data, int? retentionDays)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration["Swim:Node:AllowUnsafeStorage"] = "true";
         var swim = pool == "worker"
             ? builder.Services.AddSwimWorker(server)
             : builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort, node.Seeds, node.Node) = (data, 0, [server], options => Keep(Named(options))));

@@ -49,6 +49,7 @@ internal static class MethodsBenchmark
     private static async Task<IHost> StartAsync(string directory)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration["Swim:Node:AllowUnsafeStorage"] = "true";
         builder.Services.AddSwimNode(node => (node.Data, node.GrpcPort) = (directory, 0))
             .Configure(static worker => worker.Slots = 64).AddTasks<Steps>().AddWorkflows<Sums>();
         var host = builder.Build();

@@ -22,7 +22,8 @@ public sealed class KeysTests : IDisposable
     public async Task Nodes_with_keys_in_common_probe_each_other_with_sealed_packets_whichever_key_each_seals_with()
     {
         var (one, two) = (Key(1), Key(2));
-        await using var cluster = await TestCluster.StartAsync(3, (node, options) => UdpOnly(options, FileOf(node, node == 1 ? [two, one] : [one, two])));
+        await using var cluster = await TestCluster.StartAsync(
+            3, (node, options) => UdpOnly(options, FileOf(node, node == 1 ? [two, one] : [one, two])));
         // The probes alone tell who is dead: only packets that open can say so to every other.
         await cluster.StopNodeAsync(2);
         await cluster.UntilAllSeeAsync(2);
@@ -60,7 +61,8 @@ public sealed class KeysTests : IDisposable
     [Fact]
     public async Task A_member_that_lacks_a_key_is_named_and_the_key_does_not_seal_unless_forced()
     {
-        await using var cluster = await TestCluster.StartAsync(2, (node, options) => UdpOnly(options, FileOf(node, node == 0 ? [Key(1), Key(2)] : [Key(1)])));
+        await using var cluster = await TestCluster.StartAsync(
+            2, (node, options) => UdpOnly(options, FileOf(node, node == 0 ? [Key(1), Key(2)] : [Key(1)])));
         using var client = cluster.Client(0);
         var second = (await client.KeysAsync()).Members.Single(static member => member.Keys.Count == 2).Keys[1];
         var refusal = await RefusedAsync("KEY_NOT_EVERYWHERE", client.UseKeyAsync(new UseKeyRequest { Fingerprint = second }));

@@ -5,7 +5,7 @@ using Swim.Node.Startup;
 
 namespace Swim.Cluster.Tests;
 
-/// <summary>Lets the tests' nodes use the temporary folder on a machine that keeps it in memory or in a container's writable layer.</summary>
+/// <summary>Lets the tests' nodes use the temporary folder on a machine that keeps it in memory or in a container's own layer.</summary>
 internal static class TemporaryStorage
 {
     [ModuleInitializer]

@@ -240,8 +240,8 @@ public sealed record NodeOptions
     public string? Secrets { get; init; }
 
     /// <summary>
-    /// Gets the host names that the HTTP port accepts unless TLS is on, in addition to IP addresses and the machine's own names. The list is
-    /// empty by default.
+    /// Gets the host names that the HTTP port accepts unless TLS is on, in addition to IP addresses and the machine's own names. The list
+    /// is empty by default.
     /// </summary>
     /// <remarks>Use <c>*.example.org</c> to accept all subdomains of a domain, or <c>*</c> to accept any name.</remarks>
     public IReadOnlyList<string> HttpHosts { get; init; } = [];

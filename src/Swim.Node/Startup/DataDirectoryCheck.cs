@@ -32,7 +32,8 @@ internal static class DataDirectoryCheck
             + "Put --data on a local disk, or set --allow-unsafe-storage to accept the risk.",
         _ when FileSystems.IsTransient(kind) && !isEphemeral =>
             $"is in memory or in a container without a volume ({kind}), so its jobs end with the container or at a reboot. "
-            + "Put --data on a persistent disk or volume, run several nodes with --ephemeral, or set --allow-unsafe-storage to accept that.",
+            + "Put --data on a persistent disk or volume, run several nodes with --ephemeral, or set --allow-unsafe-storage to accept "
+            + "the risk.",
         _ => null,
     };
 }

@@ -16,6 +16,7 @@ internal sealed class Instance(IHost host) : IAsyncDisposable
     public static async Task<Instance> StartAsync(string directory, params string[] seeds)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration["Swim:Node:AllowUnsafeStorage"] = "true";
         builder.Services.AddSingleton(Channel.CreateUnbounded<bool>());
         builder.Services.AddDbContext<Database>(db => db.UseSqlite($"Data Source={directory}.db"));
         builder.Services.AddSwimNode(node =>

@@ -43,6 +43,7 @@ public static class HangfireApplication
     private static async Task ServeAsync(Action<IServiceCollection> register)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration["Swim:Node:AllowUnsafeStorage"] = "true";
         builder.Logging.SetMinimumLevel(LogLevel.Warning).AddConsole(static log => log.LogToStandardErrorThreshold = LogLevel.Trace);
         register(builder.Services);
         using var host = builder.Build();
