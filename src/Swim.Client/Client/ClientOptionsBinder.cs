@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Configuration;
+using Swim.Client.Hosting.Settings;
 using Swim.Client.Syntax;
 
 namespace Swim.Client;
@@ -26,23 +27,39 @@ internal static class ClientOptionsBinder
         [nameof(SwimClientOptions.TokenFile)] = TextBinder(static (options, text) => options.TokenFile = text),
     };
 
+    // The client's settings can be directly below `Swim`, beside these sections.
+    private static readonly string[] OtherSections = ["Node", "Worker", "Outbox", "Hangfire"];
+
     public static IEnumerable<string> Keys => BindersByName.Keys;
 
-    /// <summary>Returns true if the options already have the value of a setting, whose key must be one of <see cref="Keys"/>.</summary>
-    public static bool IsInEffect(IConfigurationSection entry, SwimClientOptions options)
+    /// <summary>
+    /// Returns true if a setting, whose key must be one of <see cref="Keys"/>, would change an option that still has its default value.
+    /// </summary>
+    public static bool WouldChangeDefault(IConfigurationSection entry, SwimClientOptions options)
     {
-        var applied = options with { };
-        return BindersByName[entry.Key](entry, applied) is null && applied.Servers.SequenceEqual(options.Servers)
-            && applied with { Servers = options.Servers } == options;
+        var defaults = new SwimClientOptions();
+        if (entry.HasKey(nameof(options.Token), nameof(options.TokenFile)))
+            return options is { Token: null, TokenFile: null, TokenProvider: null };
+        var applied = new SwimClientOptions();
+        var isValid = BindersByName[entry.Key](entry, applied) is null;
+        var property = Array.Find(typeof(SwimClientOptions).GetProperties(), property => entry.HasKey(property.Name))!;
+        return IsDefault(options) && !(isValid && IsDefault(applied));
+
+        bool IsDefault(SwimClientOptions other) => entry.HasKey(nameof(options.Servers))
+            ? other.Servers.SequenceEqual(defaults.Servers)
+            : Equals(property.GetValue(other), property.GetValue(defaults));
     }
+
+    // `TimeSpan.TryParse` is used only for text with a colon, such as 00:05 for five minutes. It would read a bare number as days.
+    public static bool TryReadDuration(string text, out TimeSpan time) => DurationReader.TryRead(text, out time)
+        || (text.Contains(':', StringComparison.Ordinal) && TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out time));
 
     /// <summary>Applies every valid setting. Returns an error message for each other setting, with its full configuration path.</summary>
     public static IReadOnlyList<string> Apply(IConfiguration section, SwimClientOptions options)
     {
         var errors = new List<string>();
-        // An empty setting counts as absent, because that is how environment variables are cleared.
-        foreach (var entry in section.GetChildren()
-            .Where(static entry => !string.IsNullOrWhiteSpace(entry.Value) || entry.GetChildren().Any()))
+        var isShared = section is IConfigurationSection { Path: var path } && path.Equals("Swim", StringComparison.OrdinalIgnoreCase);
+        foreach (var entry in section.SetChildren().Where(entry => !(isShared && entry.HasKey(OtherSections))))
         {
             var error = BindersByName.TryGetValue(entry.Key, out var bind)
                 ? bind(entry, options)
@@ -64,10 +81,7 @@ internal static class ClientOptionsBinder
 
     private static SettingBinder DurationBinder(Action<SwimClientOptions, TimeSpan> set) => (entry, options) =>
     {
-        // `TimeSpan.TryParse` is used only for text with a colon, such as 00:05 for five minutes. It would read a bare number as days.
-        var text = entry.Value ?? "";
-        if (!DurationReader.TryRead(text, out var time)
-            && (!text.Contains(':', StringComparison.Ordinal) || !TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out time)))
+        if (!TryReadDuration(entry.Value ?? "", out var time))
             return $"is '{entry.Value}', which is not a duration: write 5s or 00:00:05 for five seconds, 250ms for a quarter of a second";
         set(options, time);
         return null;

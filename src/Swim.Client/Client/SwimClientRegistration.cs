@@ -35,11 +35,12 @@ public static class SwimClientRegistration
         var options = services.AddOptions<SwimClientOptions>().ValidateOnStart();
         if (configure is not null) options.Configure(configure);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<SwimClientOptions>, OptionsValidation>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<SwimClientOptions>, UnboundSettings>());
         services.TryAddSingleton(static provider => new SwimClient(
             provider.GetRequiredService<IOptions<SwimClientOptions>>().Value, provider.GetService<ILoggerFactory>(),
             ClientEnvironment.Of(provider)));
         services.TryAddScoped<ISwimJobs, SwimJobs>();
-        services.AddHostedService<SettingWarnings>().TryAddSingleton<StartedChecks>();
+        services.TryAddSingleton<StartedChecks>();
         services.AddHostedService(static provider => provider.GetRequiredService<StartedChecks>());
         return SwimHookRegistration.AddHooks(services);
     }

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Swim.Client.Handlers;
 using Swim.Client.Handlers.Lookup;
+using Swim.Client.Hosting.Settings;
 using Swim.Client.Jobs;
 using Swim.Client.Workflows;
 using Swim.Client.Workflows.Serving;
@@ -31,7 +32,11 @@ public sealed class SwimBuilder
     {
         Services = services;
         services.AddOptions<SwimWorkerOptions>();
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IPostConfigureOptions<SwimWorkerOptions>, PoolConfiguration>());
+        // The binder comes first, even if the application has already configured the options.
+        if (!services.Any(static service => service.ImplementationType == typeof(WorkerOptionsBinder)))
+            services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<SwimWorkerOptions>, WorkerOptionsBinder>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IPostConfigureOptions<SwimWorkerOptions>, WorkerOptionsBinder>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<SwimWorkerOptions>, MisplacedSettings>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IPostConfigureOptions<SwimWorkerOptions>, PlatformShutdown>());
         services.TryAddSingleton<AttemptLogProvider>();
         services.TryAddEnumerable(
@@ -43,7 +48,7 @@ public sealed class SwimBuilder
         services.TryAddSingleton<WorkerState>();
         services.TryAddSingleton<DeclaredSchedules>();
         SwimHookRegistration.AddHooks(services);
-        services.AddHostedService<WorkerSettingWarnings>().AddHostedService<WorkerService>();
+        services.AddHostedService<DrainTimeoutWarning>().AddHostedService<WorkerService>();
     }
 
     /// <summary>Gets the application's service collection.</summary>

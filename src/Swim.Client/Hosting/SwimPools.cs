@@ -1,6 +1,3 @@
-using System.Globalization;
-using Microsoft.Extensions.Configuration;
-
 namespace Swim.Client;
 
 /// <summary>Provides access to the options of each pool by name.</summary>
@@ -10,11 +7,8 @@ namespace Swim.Client;
 /// </remarks>
 public sealed class SwimPools
 {
-    private const string Section = "Swim:Worker:Pools";
-
     // The comparer ignores case, because configuration keys do.
     private readonly Dictionary<string, SwimPoolOptions> _byName = new(StringComparer.OrdinalIgnoreCase);
-    private readonly List<string> _errors = [];
 
     internal SwimPools()
     {
@@ -34,20 +28,8 @@ public sealed class SwimPools
 
     internal int? SlotsOf(string pool) => _byName.GetValueOrDefault(pool)?.Slots;
 
-    /// <summary>Reads the slots of each pool from configuration, unless they were set in code.</summary>
-    internal void ApplyConfiguration(IConfiguration? configuration)
-    {
-        foreach (var pool in configuration?.GetSection(Section).GetChildren() ?? [])
-        {
-            var text = pool[nameof(SwimPoolOptions.Slots)];
-            if (string.IsNullOrWhiteSpace(text) || SlotsOf(pool.Key) is not null) continue;
-            if (int.TryParse(text, CultureInfo.InvariantCulture, out var slots) && IsValidSlotCount(slots)) this[pool.Key].Slots = slots;
-            else _errors.Add($"{pool.Path}:Slots ('{text}') must be a number from 1 to 10000.");
-        }
-    }
-
     internal IEnumerable<string> Validate() => _byName.Where(static pool => pool.Value.Slots is { } slots && !IsValidSlotCount(slots))
-        .Select(static pool => $"Pools[\"{pool.Key}\"].Slots ({pool.Value.Slots}) must be 1 to 10000.").Concat(_errors);
+        .Select(static pool => $"Pools[\"{pool.Key}\"].Slots ({pool.Value.Slots}) must be 1 to 10000.");
 
     /// <summary>
     /// Returns a warning for each configured pool that has no handlers. That isn't an error, because applications may share a

@@ -7,6 +7,7 @@ using Swim.Client.Syntax;
 namespace Swim.Client;
 
 /// <summary>Specifies how a node or worker runs its handlers.</summary>
+/// <remarks>Swim reads these options from the <c>Swim:Worker</c> configuration section. Values in code take precedence.</remarks>
 /// <example>
 /// <code>
 /// builder.Services.AddSwimNode().Configure(options =>
@@ -122,8 +123,12 @@ public sealed class SwimWorkerOptions
     /// <summary>Returns whether the jobs of a pool don't count toward <see cref="TotalSlots"/>.</summary>
     internal Func<string, bool>? IsExemptFromTotal { get; set; }
 
+    /// <summary>Gets the errors of the values in <c>Swim:Worker</c> that couldn't be applied.</summary>
+    internal List<string> SettingErrors { get; } = [];
+
     internal IEnumerable<string> Validate()
     {
+        foreach (var error in SettingErrors) yield return error;
         if (Slots is < 1 or > 10_000) yield return $"{nameof(Slots)} ({Slots}) must be 1 to 10000.";
         if (TotalSlots is < 1 or > 10_000) yield return $"{nameof(TotalSlots)} ({TotalSlots}) must be 1 to 10000, or null for no limit.";
         foreach (var error in Pools.Validate()) yield return error;

@@ -6,8 +6,10 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 using Swim.Client;
 using Swim.Client.Hosting;
+using Swim.Client.Hosting.Settings;
 using Swim.Client.Jobs;
 using Swim.Core.Primitives;
 using Swim.Node.Api;
@@ -57,7 +59,10 @@ public static class SwimNodeRegistration
         SwimHealthCheck.Add<IApplicationNode>(services, SwimWorkerRegistration.Name);
         services.AddSwimClient().AddOptions<SwimClientOptions>()
             .Configure<IApplicationNode>(static (client, node) => node.Configure(client));
-        services.AddSingleton(static _ => EmbeddedSettings.DescribeSection());
+        services.AddSingleton(static provider => EmbeddedSettings.DescribeSection() with
+        {
+            IsInEffect = setting => SettingSection.HasValue(provider.GetRequiredService<IOptions<SwimNodeOptions>>().Value, setting),
+        });
         // This is needed even if the code declares no schedules, because the last declaration may just have been removed.
         ScheduleKeeper.AddTo(services);
         return new SwimBuilder(services);

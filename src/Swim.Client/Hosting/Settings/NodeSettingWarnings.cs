@@ -27,7 +27,7 @@ internal sealed partial class NodeSettingWarnings(
         // A process of an elastic pool inherits the settings of its node.
         if (testCluster is not null || PoolVariables.Read(PoolVariables.Node) is not null) return Task.CompletedTask;
         var settings = configuration?.GetSection("Swim:Node").GetChildren().Concat(Variables.Select(configuration.GetSection)) ?? [];
-        var names = settings.Where(SettingWarnings.IsSet).Select(static setting => setting.Path)
+        var names = settings.Where(SettingExtensions.IsSet).Select(static setting => setting.Path)
             .Union(registrations.Select(static registration => registration.Name)).ToList();
         if (names.Count > 0) SettingsIgnored(loggers.CreateLogger("Swim.Settings"), string.Join(", ", names));
         return Task.CompletedTask;

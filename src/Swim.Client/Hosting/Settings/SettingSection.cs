@@ -7,25 +7,28 @@ namespace Swim.Client.Hosting.Settings;
 /// <summary>A section below <c>Swim</c> in the application's configuration. A package registers one for each kind of its options.</summary>
 /// <param name="Name">The section's key, such as <c>Node</c>.</param>
 /// <param name="Keys">The names of its settings.</param>
-/// <param name="IsInEffect">Returns true if a setting in the section is read by Swim or has been bound by the application.</param>
+/// <param name="IsInEffect">Returns true if the application has bound a setting to the options, or copied its value.</param>
 internal sealed record SettingSection(string Name, IReadOnlyList<string> Keys, Func<IConfigurationSection, bool> IsInEffect)
 {
-    /// <summary>Describes options that are set in code. A setting counts as effective if the options have its value.</summary>
-    public static SettingSection Of<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicProperties)] T>(string name, T options)
-    {
-        var properties = typeof(T).GetProperties();
-        return new(name, [.. properties.Select(static property => property.Name)], setting => properties.Any(property =>
-            property.Name.Equals(setting.Key, StringComparison.OrdinalIgnoreCase) && Matches(setting.Value, property.GetValue(options))));
-    }
+    /// <summary>Describes options that are set in code.</summary>
+    public static SettingSection Of<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicProperties)] T>(
+        string name, T options) =>
+        new(name, [.. typeof(T).GetProperties().Select(static property => property.Name)], setting => HasValue(options, setting));
 
-    // Only simple values can be compared. Any other setting gets the benefit of the doubt.
-    private static bool Matches(string? text, object? value) => value switch
+    /// <summary>Returns true if the options have a property with the setting's name and value.</summary>
+    public static bool HasValue<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicProperties)] T>(
+        T options, IConfigurationSection setting) =>
+        typeof(T).GetProperties().Any(property => setting.HasKey(property.Name) && Matches(setting, property.GetValue(options)));
+
+    // A value of any other type can't be compared, and gets the benefit of the doubt.
+    private static bool Matches(IConfigurationSection setting, object? value) => value switch
     {
-        _ when text is null => true,
         null => false,
-        TimeSpan time => TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out var parsed) && parsed == time,
-        string or bool or int or long =>
-            text.Trim().Equals(Convert.ToString(value, CultureInfo.InvariantCulture), StringComparison.OrdinalIgnoreCase),
+        TimeSpan time => ClientOptionsBinder.TryReadDuration(setting.Value ?? "", out var parsed) && parsed == time,
+        string or bool or int or long or Enum =>
+            string.Equals(setting.Value?.Trim(), Convert.ToString(value, CultureInfo.InvariantCulture), StringComparison.OrdinalIgnoreCase),
+        IEnumerable<string> items => items.Any(),
+        SwimPools pools => setting.SetChildren().Any(pool => pools.SlotsOf(pool.Key) is not null),
         _ => true,
     };
 }
