@@ -9,7 +9,9 @@ public sealed partial class SwimClient
     private readonly ScheduleWarnings _scheduleWarnings = new();
 
     /// <summary>Creates a schedule for a YAML or JSON workflow, and logs any warnings about it.</summary>
-    /// <remarks>To schedule a handler or a typed flow, use <c>SetScheduleAsync</c> instead.</remarks>
+    /// <remarks>
+    /// The schedule gets exactly the headers in the request. To schedule a handler or a typed flow, use <c>SetScheduleAsync</c> instead.
+    /// </remarks>
     /// <param name="request">
     /// The schedule's definition. Set <c>Replace</c> to overwrite an existing schedule, or <c>DryRun</c> to preview the occurrences without
     /// saving.
@@ -23,13 +25,6 @@ public sealed partial class SwimClient
     public async Task<Schedule> CreateScheduleAsync(CreateScheduleRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return await SaveScheduleAsync(request, [.. request.Headers.Keys], cancel).ConfigureAwait(false);
-    }
-
-    /// <summary>Saves a schedule. Logs a warning if that changes a header that isn't in <paramref name="explicitHeaders"/>.</summary>
-    internal async Task<Schedule> SaveScheduleAsync(
-        CreateScheduleRequest request, IEnumerable<string> explicitHeaders, CancellationToken cancel)
-    {
         request = request.Clone();
         NodeCompatibility.GuardFormat(request);
         if (!request.DryRun) Environment.Hooks.OnScheduleStarted(request.Name);
@@ -38,7 +33,7 @@ public sealed partial class SwimClient
             var saved = await _caller.CallAsync(
                 (invoker, call) => new Schedules.SchedulesClient(invoker).CreateScheduleAsync(request, call), TimeSpan.Zero, cancel)
                 .ConfigureAwait(false);
-            if (!request.DryRun) _scheduleWarnings.Log(_caller.Log, request.Namespace, saved, explicitHeaders);
+            if (!request.DryRun) _scheduleWarnings.Log(_caller.Log, request.Namespace, saved);
             return saved;
         }
         catch (SwimException rejection) when (NodeCompatibility.Explain(rejection, request) is { } tooOld)
@@ -46,6 +41,10 @@ public sealed partial class SwimClient
             throw tooOld;
         }
     }
+
+    /// <summary>Saves a schedule like <see cref="CreateScheduleAsync"/>, for a caller whose request contains all of its headers.</summary>
+    internal Task<Schedule> SaveScheduleAsync(CreateScheduleRequest request, string[] _, CancellationToken cancel) =>
+        CreateScheduleAsync(request, cancel);
 
     /// <summary>Gets a schedule by name.</summary>
     /// <param name="request">The name and namespace of the schedule.</param>
@@ -70,7 +69,7 @@ public sealed partial class SwimClient
         var saving = _caller.CallAsync(
             (invoker, call) => new Schedules.SchedulesClient(invoker).SetScheduleCronAsync(request, call), TimeSpan.Zero, cancel);
         var saved = await NodeCompatibility.AwaitAsync(saving, "how to change only a cron expression", "0.6").ConfigureAwait(false);
-        _scheduleWarnings.Log(_caller.Log, request.Namespace, saved, []);
+        _scheduleWarnings.Log(_caller.Log, request.Namespace, saved);
         return saved;
     }
 

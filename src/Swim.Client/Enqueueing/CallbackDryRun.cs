@@ -9,10 +9,10 @@ namespace Swim.Client.Enqueueing;
 /// its tenant.
 /// </summary>
 /// <remarks>
-/// <c>Error</c> is the exception that a callback threw, if any. <c>ScopedService</c> is the first service that a callback resolved and that
-/// isn't a singleton.
+/// <c>Error</c> is the exception that a callback threw, if any. <c>ScopedServices</c> are the services that the callbacks resolved,
+/// except for singletons.
 /// </remarks>
-internal sealed record CallbackDryRun(Dictionary<string, string?> Headers, Exception? Error, Type? ScopedService)
+internal sealed record CallbackDryRun(Dictionary<string, string?> Headers, Exception? Error, List<Type> ScopedServices)
 {
     public static CallbackDryRun Run(List<EnqueueCallback> callbacks, EnqueuedJob job, GuessedScope scope)
     {
@@ -21,12 +21,12 @@ internal sealed record CallbackDryRun(Dictionary<string, string?> Headers, Excep
         try
         {
             callbacks.ForEach(callback => callback.Invoke(copy, scope));
-            return new(new(copy.Headers), null, scope.ScopedService);
+            return new(new(copy.Headers), null, scope.ScopedServices);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             // A callback may throw anything in a scope without a tenant.
-            return new([], error, scope.ScopedService);
+            return new([], error, scope.ScopedServices);
         }
     }
 

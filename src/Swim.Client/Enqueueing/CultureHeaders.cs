@@ -38,6 +38,8 @@ internal sealed class CultureHeaders
         if (headers.Contains(new(Culture, ""))) yield return Culture;
     }
 
+    public static bool Includes(string header) => header is Culture or UICulture or Formats or UIFormats;
+
     public void Write(EnqueuedJob job)
     {
         Write(job.Headers, Culture, Formats, CultureInfo.CurrentCulture);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -24,7 +25,7 @@ internal sealed record EnqueueCallback(Action<EnqueuedJob, IServiceProvider> Inv
 /// <item>The scope of the running attempt or web request.</item>
 /// <item>A new, empty scope.</item>
 /// </list>
-/// <para>The last two are guesses, so a warning is logged if a callback reads a scoped service from them.</para>
+/// <para>The last two are guesses, so the call throws if another scope that may be the caller's gives different headers.</para>
 /// </remarks>
 /// <param name="root">The application's root service provider, or null for a client that was created without dependency injection.</param>
 internal sealed class EnqueueHooks(IServiceProvider? root)
@@ -34,6 +35,8 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     private readonly List<EnqueueCallback> _callbacks = [.. root?.GetServices<EnqueueCallback>() ?? []];
     private readonly FailureHandler? _failureHandler = root?.GetService<FailureHandler>();
     private readonly AsyncLocal<CurrentAttempt?> _attempt = new();
+    private readonly OpenScopes _openScopes = new();
+    private readonly ConcurrentDictionary<Type, bool> _isTracked = new();
     private readonly ContinuationKeyTracker _continuationKeys = new(root?.GetService<ILogger<SwimClient>>()
         ?? NullLogger<SwimClient>.Instance);
 
@@ -61,6 +64,10 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         return _attempt.Value = new(attempt);
     }
 
+    /// <summary>Records that a scope has created a service that the callbacks read.</summary>
+    public OpenScopes.Entry OnScopeUsed(IServiceProvider scope) =>
+        (OuterScope ?? root!) is var outer && scope != outer && scope != root ? _openScopes.Add(scope, outer) : new(null, scope);
+
     /// <summary>
     /// Warns if the handling of a failure report sets or triggers a schedule. A schedule's failed runs are always reported, so that could
     /// loop forever.
@@ -83,6 +90,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     /// has set something in the caller's scope.
     /// </summary>
     /// <exception cref="ArgumentException">The headers are not valid.</exception>
+    /// <exception cref="InvalidOperationException">The headers depend on the caller's scope, which is unknown.</exception>
     public Submission Apply(Submission submission, HandlerLookup handlers, IServiceProvider? scope = null, bool inheritsScope = false)
     {
         var request = submission.Request;
@@ -130,21 +138,9 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
 
     /// <summary>Returns the headers of a request to a workflow method, which come from the same sources as those of a job.</summary>
     /// <exception cref="ArgumentException">The explicit headers are not valid.</exception>
-    public Dictionary<string, string> HeadersOfRequest(string name, string @namespace, IReadOnlyDictionary<string, string> explicitHeaders)
-    {
-        var validated = new Dictionary<string, string>(StringComparer.Ordinal);
-        HeaderRules.ValidateAndCopy(validated, explicitHeaders!, name);
-        try
-        {
-            return BuildHeaders(new EnqueuedJob { Name = name, Namespace = NameOf(@namespace) }, explicitHeaders, scope: null);
-        }
-        catch (Exception exception) when (exception is not OutOfMemoryException)
-        {
-            // A callback may have been written for jobs alone, and must not make a request fail.
-            _warnings.RequestHeadersMissing(name, exception);
-            return validated;
-        }
-    }
+    public Dictionary<string, string> HeadersOfRequest(
+        string name, string @namespace, IReadOnlyDictionary<string, string> explicitHeaders) =>
+        BuildHeaders(new EnqueuedJob { Name = name, Namespace = NameOf(@namespace) }, explicitHeaders, scope: null);
 
     /// <summary>Adds headers and the failure handler to a schedule that is set at run time.</summary>
     /// <exception cref="ArgumentException">The headers are not valid.</exception>
@@ -166,6 +162,18 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     private static string NameOf(string @namespace) => @namespace.Length > 0 ? @namespace : DeclaredSchedules.DefaultNamespace;
 
     private static string SubjectOf(EnqueuedJob job) => job.IsSchedule ? "a schedule" : job.Name;
+
+    // The scope has no effect if the call itself sets all of the application's headers.
+    private static bool IsOverridden(CallbackDryRun run, IReadOnlyDictionary<string, string> explicitHeaders) =>
+        explicitHeaders.Keys.Any(IsOfApplication) && run.Headers.Keys.Where(IsOfApplication).All(explicitHeaders.ContainsKey);
+
+    private static bool IsOfApplication(string header) =>
+        header != BaggageHeader.Name && !header.StartsWith("swim-", StringComparison.Ordinal);
+
+    private static InvalidOperationException CreateScopeError(EnqueuedJob job, string reason) => new(
+        $"Swim can't tell which dependency injection scope is enqueueing {SubjectOf(job)}, so the work could get the wrong tenant or user. "
+        + $"{reason} Use the ISwimJobs of the caller's scope, wrap the call in 'using (EnqueueScope.Begin(services))', or pass Headers in "
+        + "the options.");
 
     /// <summary>
     /// Returns the failure handler's name, and adds the header with its concurrency limit. Returns an empty string if there is no failure
@@ -220,8 +228,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
             return;
         }
 
-        if (OuterScope is { } services) RunInGuessedScope(job, explicitHeaders, services, OuterScopeName);
-        else InEmptyScope(empty => RunInGuessedScope(job, explicitHeaders, empty, "a new, empty scope"));
+        GuessScope(job, explicitHeaders).ApplyTo(job);
     }
 
     private void WarnOfEmptyHeaders(EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders, IServiceProvider scope)
@@ -239,47 +246,60 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     private CallbackDryRun ChooseScope(
         EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders, IServiceProvider innerScope, IServiceProvider outerScope)
     {
-        var empty = RunInEmptyScope();
-        if (empty is { ScopedService: null, Error: null }) return empty;
-        var inner = Run(innerScope);
-        var outer = Run(outerScope);
-        if (inner.Overrides(outer, empty, RunInEmptyScope())) return inner;
-        if (outer.ScopedService is { } service && inner.DifferencesFrom(outer).Except(explicitHeaders.Keys).Any())
-            _warnings.ScopeGuessed(SubjectOf(job), service, $"{OuterScopeName}, because the context's own scope looks empty");
-        return outer;
-
-        CallbackDryRun Run(IServiceProvider services) => CallbackDryRun.Run(_callbacks, job, new GuessedScope(services, Singletons));
-
-        CallbackDryRun RunInEmptyScope()
-        {
-            CallbackDryRun? dryRun = null;
-            InEmptyScope(services => dryRun = Run(services));
-            return dryRun!;
-        }
+        var empty = RunIn(null, job);
+        if (empty is { ScopedServices: [], Error: null }) return empty;
+        var inner = RunIn(innerScope, job);
+        var outer = RunIn(outerScope, job);
+        var emptyAgain = RunIn(null, job);
+        if (inner.Overrides(outer, empty, emptyAgain)) return inner;
+        var disputed = inner.DifferencesFrom(outer).Except(emptyAgain.DifferencesFrom(empty)).Except(explicitHeaders.Keys);
+        return disputed.FirstOrDefault() is { } header
+            ? throw CreateScopeError(job, $"The header '{header}' is set in {OuterScopeName}, but not in the scope of the DbContext.")
+            : outer;
     }
 
-    private void InEmptyScope(Action<IServiceProvider> action)
+    // The scope of the job or web request, or else an empty one, is right unless the application has a scope of its own that disagrees.
+    private CallbackDryRun GuessScope(EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders)
     {
+        var outerScope = OuterScope;
+        var guess = RunIn(outerScope, job);
+        if (guess.ScopedServices.Count == 0) return guess;
+        if (guess.ScopedServices.Find(service => !IsTracked(service)) is { } untracked && !IsOverridden(guess, explicitHeaders))
+        {
+            throw CreateScopeError(job, $"OnEnqueue reads {untracked.Name}, and Swim can't tell which scopes have that service. It can if "
+                + "you register the service and its dependencies before OnEnqueue, and resolve it with GetRequiredService<T>().");
+        }
+
+        // Another thread may have disposed a scope in the meantime.
+        var rivals = _openScopes.Within(outerScope ?? root!).Select(scope => RunIn(scope, job))
+            .Where(static rival => rival.Error is not ObjectDisposedException).ToList();
+        if (rivals.Count == 0) return guess;
+
+        // A header that differs even between two runs in one scope, such as a timestamp, says nothing about the scope.
+        var ignored = RunIn(outerScope, job).DifferencesFrom(guess).Concat(explicitHeaders.Keys);
+        return rivals.SelectMany(guess.DifferencesFrom).Except(ignored).FirstOrDefault() is { } header
+            ? throw CreateScopeError(job, $"The header '{header}' differs between "
+                + $"{(outerScope is null ? "a new scope" : OuterScopeName)} and an open scope that the application has created.")
+            : guess;
+    }
+
+    private bool IsTracked(Type service) =>
+        _isTracked.GetOrAdd(service, static (type, all) => CallbackServices.IsTracked(all, type), _callbacks[0].Registrations);
+
+    // Runs the callbacks on a copy of the job. Without a scope, they get a new, empty one.
+    private CallbackDryRun RunIn(IServiceProvider? services, EnqueuedJob job)
+    {
+        if (services is not null) return CallbackDryRun.Run(_callbacks, job, new GuessedScope(services, Singletons));
         var scope = root!.CreateAsyncScope();
         try
         {
-            action(scope.ServiceProvider);
+            OpenScopes.Exclude(scope.ServiceProvider);
+            return RunIn(scope.ServiceProvider, job);
         }
         finally
         {
             // Dispose would throw for a service that is only IAsyncDisposable.
             scope.DisposeAsync().AsTask().GetAwaiter().GetResult();
         }
-    }
-
-    private void RunInGuessedScope(
-        EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders, IServiceProvider services, string source)
-    {
-        var guessed = new GuessedScope(services, Singletons);
-        _callbacks.ForEach(callback => callback.Invoke(job, guessed));
-        // The guess has no effect if the call itself sets all of the application's headers.
-        var isOverridden = explicitHeaders.Count > 0 && job.Headers.Keys.All(
-            name => explicitHeaders.ContainsKey(name) || name == BaggageHeader.Name || name.StartsWith("swim-", StringComparison.Ordinal));
-        if (guessed.ScopedService is { } service && !isOverridden) _warnings.ScopeGuessed(SubjectOf(job), service, source);
     }
 }

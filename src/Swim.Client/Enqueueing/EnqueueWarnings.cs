@@ -16,19 +16,9 @@ internal sealed partial class EnqueueWarnings(ILogger log)
     private readonly ConcurrentDictionary<(string Kind, string Subject), bool> _logged = new();
     private int _count;
 
-    public void ScopeGuessed(string name, Type service, string source)
-    {
-        if (IsFirst(source, name)) LogScopeGuessed(log, name, service.Name, source);
-    }
-
     public void HeaderMissing(string name, string header, string reason)
     {
         if (IsFirst(header, name)) LogHeaderMissing(log, name, header, reason);
-    }
-
-    public void RequestHeadersMissing(string name, Exception reason)
-    {
-        if (IsFirst(nameof(RequestHeadersMissing), name)) LogRequestHeadersMissing(log, name, reason);
     }
 
     public void CallbacksSkipped()
@@ -83,24 +73,9 @@ internal sealed partial class EnqueueWarnings(ILogger log)
         + "count as duplicates. Don't cut a string in the middle of a character, and encode binary data as Base64")]
     private static partial void LogUnpairedSurrogate(ILogger log, string kind, string name);
 
-    /// <summary>
-    /// <see href="docs/guide/middleware.md"><c>OnEnqueue</c></see> didn't know the caller's dependency injection scope, so the tenant or
-    /// user may be wrong. Use the scope's <c>ISwimJobs</c>, or <c>EnqueueScope.Begin</c>.
-    /// </summary>
-    [LoggerMessage(2090, LogLevel.Warning,
-        "The scope that enqueued {Name} is unknown, so OnEnqueue read {Service} from {Source}. The tenant or user may be wrong. "
-        + "Use the scope's ISwimJobs, or wrap the call in 'using (EnqueueScope.Begin(services))'")]
-    private static partial void LogScopeGuessed(ILogger log, string name, string service, string source);
-
     /// <summary>Work was enqueued without an expected <see href="docs/guide/middleware.md">header</see>. The message says why.</summary>
     [LoggerMessage(2091, LogLevel.Warning, "Enqueued {Name} without the header '{Header}': {Reason}")]
     private static partial void LogHeaderMissing(ILogger log, string name, string header, string reason);
-
-    /// <summary>A request was sent without the headers from <c>OnEnqueue</c>, because a callback threw. Logged by the sender.</summary>
-    [LoggerMessage(2126, LogLevel.Warning,
-        "The request '{Name}' was sent without the headers from OnEnqueue, because a callback failed. Its steps run with the headers of "
-        + "the workflow's first caller. Fix the callback, or set AskOptions.Headers")]
-    private static partial void LogRequestHeadersMissing(ILogger log, string name, Exception exception);
 
     /// <summary>
     /// A YAML or JSON workflow was submitted without headers. To run <c>OnEnqueue</c> for it, use <c>EnqueueScope.Begin</c>.

@@ -8,8 +8,8 @@ namespace Swim.Client.Enqueueing;
 /// </summary>
 internal sealed class GuessedScope(IServiceProvider inner, HashSet<Type> singletons) : IKeyedServiceProvider
 {
-    /// <summary>Gets the first resolved service that another scope might have provided differently.</summary>
-    public Type? ScopedService { get; private set; }
+    /// <summary>Gets the resolved services that another scope might have provided differently.</summary>
+    public List<Type> ScopedServices { get; } = [];
 
     public static HashSet<Type> SingletonsIn(IEnumerable<ServiceDescriptor> services) =>
     [
@@ -29,7 +29,7 @@ internal sealed class GuessedScope(IServiceProvider inner, HashSet<Type> singlet
     private object? Record(Type type, object? service)
     {
         var isSingleton = singletons.Contains(type) || (type.IsGenericType && singletons.Contains(type.GetGenericTypeDefinition()));
-        if (service is not null && !isSingleton) ScopedService ??= type;
+        if (service is not null && !isSingleton) ScopedServices.Add(type);
         return service;
     }
 }

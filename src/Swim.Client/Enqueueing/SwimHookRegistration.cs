@@ -20,7 +20,7 @@ public static class SwimHookRegistration
     /// </summary>
     /// <remarks>
     /// If the callback throws, the exception reaches the caller and nothing is stored. The callback doesn't run for <c>AddSchedule</c>, or
-    /// for YAML and JSON workflows.
+    /// for YAML and JSON workflows. Register the scoped services that the callback reads before you call this method.
     /// </remarks>
     /// <param name="services">The application's service collection.</param>
     /// <param name="callback">A delegate that receives the work to be stored and the services of the caller's scope.</param>
@@ -34,6 +34,8 @@ public static class SwimHookRegistration
     {
         ArgumentNullException.ThrowIfNull(callback);
         RequestScope.AddTo(services);
+        CallbackServices.Track(services, callback);
+        services.TryAddScoped(static scope => scope.GetRequiredService<EnqueueHooks>().OnScopeUsed(scope));
         return AddHooks(services).AddSingleton(new EnqueueCallback(callback, services));
     }
 

@@ -56,6 +56,11 @@ public static class SwimErrorCodes
     /// <summary>You tried to change a recurring job that an application declares in code.</summary>
     public const string ScheduleDeclared = "SCHEDULE_DECLARED";
 
+    // Error: SCHEDULE_HEADERS_DIFFER (client)
+    // Remedy: Pass the header in `ScheduleOptions.Headers`, or change only the time with `SetScheduleCronAsync`.
+    /// <summary>Replacing a recurring job would change a header, such as its tenant, that the call doesn't name.</summary>
+    public const string ScheduleHeadersDiffer = "SCHEDULE_HEADERS_DIFFER";
+
     // Error: UNREACHABLE (client)
     // Remedy: Check the address, the gRPC port and that the node is running.
     /// <summary>No node accepted the connection, or the connection broke. The call may still have taken effect.</summary>

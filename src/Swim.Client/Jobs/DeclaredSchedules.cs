@@ -31,7 +31,11 @@ internal sealed record ScheduleInCode(string Namespace, string Name, Func<ValueJ
 /// Holds a declared schedule's summary, which other instances compare with their own, and the request that saves it. The request is null if
 /// the schedule is to be removed.
 /// </summary>
-internal sealed record DeclaredSchedule(ScheduleDeclaration Declaration, CreateScheduleRequest? Request);
+internal sealed record DeclaredSchedule(ScheduleDeclaration Declaration, CreateScheduleRequest? Request)
+{
+    /// <summary>Gets the headers that the declaration names, including those that it removes with a null value.</summary>
+    public IEnumerable<string> NamedHeaders { get; init; } = [];
+}
 
 /// <summary>
 /// Collects and validates the schedules that this application instance declares with <c>AddSchedule</c> and <c>RemoveSchedule</c>. The
@@ -120,7 +124,7 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
             if (request is not null) services.GetRequiredService<EnqueueHooks>().AddFailureHandler(request, handlers.Lookup);
             if ((VaryingArgumentFinder.FindIn(schedule.Call) ?? VaryingArgumentFinder.FindIn(request?.InputJson ?? "")) is { } source)
                 ScheduleLog.Varies(_log, schedule.Name, source);
-            return CreateDeclared(declaration, request);
+            return CreateDeclared(declaration, request) with { NamedHeaders = schedule.Headers.Keys };
         }
         catch (Exception error) when (error is ArgumentException or InvalidOperationException or NotSupportedException)
         {

@@ -122,7 +122,7 @@ public partial interface ISwimJobs
     /// <summary>Creates or replaces a recurring job from an untyped lambda expression.</summary>
     /// <remarks>
     /// <para>Applications usually call the strongly typed overloads in <see cref="SwimJobsExtensions"/>, which call this method.</para>
-    /// <para>Replacing a schedule also replaces all of its headers. A paused schedule stays paused.</para>
+    /// <para>A paused schedule stays paused.</para>
     /// </remarks>
     /// <param name="name">The schedule name, which has 1 to 64 letters, digits, underscores, hyphens, periods or colons.</param>
     /// <param name="cron">The cron expression, which is evaluated in UTC unless you set <see cref="ScheduleOptions.Zone"/>.</param>
@@ -132,8 +132,8 @@ public partial interface ISwimJobs
     /// <returns>A task that completes when the schedule is stored, or is held until the application's node starts.</returns>
     /// <exception cref="ArgumentException">The name, the lambda or an option is invalid.</exception>
     /// <exception cref="SwimException">
-    /// An application declares the schedule in code (<c>SCHEDULE_DECLARED</c>), the cron expression, time zone or another setting was
-    /// rejected, or the cluster is unavailable.
+    /// An application declares the schedule in code (<c>SCHEDULE_DECLARED</c>), the call would change a stored header that isn't in
+    /// <see cref="ScheduleOptions.Headers"/> (<c>SCHEDULE_HEADERS_DIFFER</c>), a setting was rejected, or the cluster is unavailable.
     /// </exception>
     Task SetScheduleAsync(
         string name, string cron, LambdaExpression job, ScheduleOptions? options = null, CancellationToken cancel = default);

@@ -19,8 +19,7 @@ public static class RunTimeSchedules
 {
     /// <summary>Creates or replaces a recurring job.</summary>
     /// <remarks>
-    /// The arguments are evaluated once, during this call, except for <see cref="SwimJob.Tick"/>. Replacing a schedule also replaces all of
-    /// its headers. A paused schedule stays paused.
+    /// The arguments are evaluated once, during this call, except for <see cref="SwimJob.Tick"/>. A paused schedule stays paused.
     /// </remarks>
     /// <typeparam name="TTasks">The class or interface that declares the handler.</typeparam>
     /// <param name="client">The client that sends the request.</param>
@@ -32,8 +31,8 @@ public static class RunTimeSchedules
     /// <returns>The stored schedule, or only its name, cron expression and time zone if it will be saved at startup.</returns>
     /// <exception cref="ArgumentException">The name, the lambda or an option is invalid.</exception>
     /// <exception cref="SwimException">
-    /// An application declares the schedule in code (<c>SCHEDULE_DECLARED</c>), the cron expression, time zone or another setting was
-    /// rejected, or the cluster is unavailable.
+    /// An application declares the schedule in code (<c>SCHEDULE_DECLARED</c>), the call would change a stored header that isn't in
+    /// <see cref="ScheduleOptions.Headers"/> (<c>SCHEDULE_HEADERS_DIFFER</c>), a setting was rejected, or the cluster is unavailable.
     /// </exception>
     /// <example>
     /// <code>
@@ -60,7 +59,7 @@ public static class RunTimeSchedules
         SetAsync(client, ScheduleCalls.OfJob(name, cron, call, options ?? new()), scope: null, cancel);
 
     /// <summary>Creates or replaces a schedule that runs a typed flow.</summary>
-    /// <remarks>Replacing a schedule also replaces all of its headers. A paused schedule stays paused.</remarks>
+    /// <remarks>A paused schedule stays paused.</remarks>
     /// <typeparam name="TIn">The type of the flow's input.</typeparam>
     /// <typeparam name="TOut">The type of the flow's output.</typeparam>
     /// <param name="client">The client that sends the request.</param>
@@ -76,8 +75,8 @@ public static class RunTimeSchedules
     /// apply only to jobs.
     /// </exception>
     /// <exception cref="SwimException">
-    /// An application declares the schedule in code (<c>SCHEDULE_DECLARED</c>), the cron expression, time zone or another setting was
-    /// rejected, or the cluster is unavailable.
+    /// An application declares the schedule in code (<c>SCHEDULE_DECLARED</c>), the call would change a stored header that isn't in
+    /// <see cref="ScheduleOptions.Headers"/> (<c>SCHEDULE_HEADERS_DIFFER</c>), a setting was rejected, or the cluster is unavailable.
     /// </exception>
     public static Task<Schedule> SetScheduleAsync<TIn, TOut>(
         this SwimClient client, string name, string cron, Flow<TIn, TOut> flow, TIn input, ScheduleOptions? options = null,
@@ -160,7 +159,7 @@ public static class RunTimeSchedules
         }
         catch (SwimException conflict) when (conflict.Status == StatusCode.AlreadyExists)
         {
-            return await client.SaveScheduleAsync(new(request) { Replace = true }, schedule.Headers.Keys, cancel).ConfigureAwait(false);
+            return await ScheduleHeaderGuard.ReplaceAsync(client, request, schedule.Headers.Keys, cancel).ConfigureAwait(false);
         }
     }
 

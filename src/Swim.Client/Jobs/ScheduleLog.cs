@@ -56,15 +56,6 @@ internal static partial class ScheduleLog
     public static partial void DoubtfulCron(ILogger log, string schedule, string cron, string reason);
 
     /// <summary>
-    /// Updating a schedule changed headers that the call didn't specify, so its runs may have a different tenant, user or culture. Set them
-    /// in <c>ScheduleOptions.Headers</c>.
-    /// </summary>
-    [LoggerMessage(2081, LogLevel.Warning,
-        "Setting schedule {Schedule} again changed headers that the call did not specify: {Headers}. Its runs may now have another tenant, "
-        + "user or culture. Set these headers in ScheduleOptions.Headers")]
-    public static partial void HeadersChanged(ILogger log, string schedule, string headers);
-
-    /// <summary>
     /// Schedule changes will be <see href="docs/guide/schedules.md#set-recurring-jobs-before-startup">saved at startup</see>, because no
     /// node is available yet.
     /// </summary>

@@ -24,7 +24,8 @@ public sealed record ScheduleOptions
     /// Gets the headers that every run, including a manually triggered run, receives in <see cref="TaskContext.Headers"/>.
     /// </summary>
     /// <remarks>
-    /// These headers override inherited headers and those from <c>OnEnqueue</c>. The combined limit is 64 headers, totaling 4 KiB.
+    /// These headers override inherited headers and those from <c>OnEnqueue</c>. The combined limit is 64 headers, totaling 4 KiB. To add,
+    /// change or remove a header of an existing schedule, you must name it here. A <see langword="null"/> value removes the header.
     /// </remarks>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 

@@ -57,7 +57,7 @@ internal sealed class ScheduleReconciler(DeclaredSchedule declared, SwimClient c
             ? await TryCreateAsync(request, cancel).ConfigureAwait(false)
             : stored is null or { Paused: true };
         if (isAsDeclared) EndWait();
-        else await ChangeIfAgreedAsync(cancel).ConfigureAwait(false);
+        else await ChangeIfAgreedAsync(stored, cancel).ConfigureAwait(false);
         if (isAsDeclared && stored is null && !_declaration.Removes) ScheduleLog.Changed(log, _declaration.Name, "created");
         return null;
     }
@@ -90,7 +90,7 @@ internal sealed class ScheduleReconciler(DeclaredSchedule declared, SwimClient c
 
     // Changes the schedule only if all running instances declare it in the same way. Otherwise, old and new instances would overwrite each
     // other, and each change can drop an occurrence.
-    private async Task ChangeIfAgreedAsync(CancellationToken cancel)
+    private async Task ChangeIfAgreedAsync(Schedule? stored, CancellationToken cancel)
     {
         var declarations = await client.ListDeclarationsAsync(_declaration.Namespace, cancel).ConfigureAwait(false);
         var differs = declarations.Schedules
@@ -101,9 +101,12 @@ internal sealed class ScheduleReconciler(DeclaredSchedule declared, SwimClient c
             return;
         }
 
-        if (declared.Request is { } request)
+        if (declared.Request is not { } request)
+            await client.DeleteScheduleAsync(new(_lookupRequest) { IfExists = true }, cancel).ConfigureAwait(false);
+        else if (stored?.Labels.ContainsKey(DeclaredSchedules.Label) == true)
             await client.CreateScheduleAsync(new(request) { Replace = true }, cancel).ConfigureAwait(false);
-        else await client.DeleteScheduleAsync(new(_lookupRequest) { IfExists = true }, cancel).ConfigureAwait(false);
+        // A schedule that was set at run time may belong to a tenant that the declaration knows nothing about.
+        else await ScheduleHeaderGuard.ReplaceAsync(client, request, declared.NamedHeaders, cancel).ConfigureAwait(false);
         ScheduleLog.Changed(log, _declaration.Name, _declaration.Removes ? "deleted" : "replaced");
         EndWait();
     }

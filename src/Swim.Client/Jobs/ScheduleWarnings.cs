@@ -14,10 +14,8 @@ internal sealed class ScheduleWarnings
 
     private readonly HashSet<(string Namespace, string Name, string Cron)> _logged = [];
 
-    public void Log(ILogger log, string @namespace, Schedule saved, IEnumerable<string> explicitHeaders)
+    public void Log(ILogger log, string @namespace, Schedule saved)
     {
-        if (saved.ChangedHeaders.Except(explicitHeaders).ToList() is [_, ..] changed)
-            ScheduleLog.HeadersChanged(log, saved.Name, string.Join(", ", changed));
         if (saved.Warnings.Count == 0 || !IsNew(@namespace, saved)) return;
         foreach (var warning in saved.Warnings) ScheduleLog.DoubtfulCron(log, saved.Name, saved.Cron, warning);
     }

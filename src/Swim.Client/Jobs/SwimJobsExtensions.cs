@@ -52,8 +52,7 @@ public static class SwimJobsExtensions
 
     /// <summary>Creates or replaces a recurring job.</summary>
     /// <remarks>
-    /// The arguments are evaluated once, during this call, except for <see cref="SwimJob.Tick"/>. Replacing a schedule also replaces all of
-    /// its headers. A paused schedule stays paused.
+    /// The arguments are evaluated once, during this call, except for <see cref="SwimJob.Tick"/>. A paused schedule stays paused.
     /// </remarks>
     /// <typeparam name="TTasks">The class or interface that declares the handler.</typeparam>
     /// <param name="jobs">The job service.</param>
@@ -65,8 +64,8 @@ public static class SwimJobsExtensions
     /// <returns>A task that completes when the schedule is stored.</returns>
     /// <exception cref="ArgumentException">The name, the lambda or an option is invalid.</exception>
     /// <exception cref="SwimException">
-    /// An application declares the schedule in code (<c>SCHEDULE_DECLARED</c>), the cron expression, time zone or another setting was
-    /// rejected, or the cluster is unavailable.
+    /// An application declares the schedule in code (<c>SCHEDULE_DECLARED</c>), the call would change a stored header that isn't in
+    /// <see cref="ScheduleOptions.Headers"/> (<c>SCHEDULE_HEADERS_DIFFER</c>), a setting was rejected, or the cluster is unavailable.
     /// </exception>
     /// <example>
     /// <code>

@@ -3,6 +3,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Swim.Client.Enqueueing;
 
 namespace Swim.EntityFrameworkCore.Relaying;
 
@@ -17,6 +18,7 @@ internal static class RelayScopes
     public static DbContext CreateContext(IServiceProvider scope, OutboxSetup setup, string? tenant)
     {
         RelayScopeSetups.AddOrUpdate(scope, setup);
+        OpenScopes.Exclude(scope);
         if (tenant is not null) setup.Options.SelectTenant!(scope, tenant);
         return (DbContext)scope.GetRequiredService(setup.Context);
     }

@@ -47,7 +47,7 @@ internal static class ContextScopes
     }
 
     // A scope rents its pooled context through a lease service, which AddDbContextPool registers only if it is missing. The lease is an
-    // internal API, so it is looked up by name. If EF Core changes it, the scope is unknown and enqueueing logs a warning.
+    // internal API, so it is looked up by name. If EF Core changes it, the scope is unknown, as it is for a factory.
     private static void TrackPool(IServiceCollection services, Type context)
     {
         var leaseInterface = typeof(DbContext).Assembly.GetType($"{PoolNamespace}.IScopedDbContextLease`1")?.MakeGenericType(context);

@@ -63,7 +63,7 @@ public sealed class CultureTests
             Assert.True(printed.All(text => text == expected), string.Join('\n', printed.Prepend(expected)));
         }
 
-        Assert.DoesNotContain(log.All, static line => line.Event is 2018 or 2090 or 2091);
+        Assert.DoesNotContain(log.All, static line => line.Event is 2018 or 2091);
         CultureInfo.CurrentCulture = CultureInfo.CurrentUICulture = new CultureInfo("de-DE");
         foreach (var formats in new[] { "", "[", "null", """{"Name":1}""", """{"Name":"de-DE","DayNames":[]}""", """{"a":1,"a":2}""" })
         {

@@ -35,10 +35,9 @@ public sealed class HeaderTests
     public async Task A_callback_gets_the_scope_of_the_interface_or_the_attempt_or_else_a_new_one()
     {
         await using var cluster = Clusters.Mailing(out var journal, static swim => swim.AddTenants().AddTasks<Starter>());
-        await using var scope = cluster.Services.ScopeOf("acme");
         cluster.Services.GetRequiredService<Tenant>().Id = "the root";
 
-        await scope.Jobs().EnqueueAsync<Starter>(s => s.Forward(7));
+        await using (var scope = cluster.Services.ScopeOf("acme")) await scope.Jobs().EnqueueAsync<Starter>(s => s.Forward(7));
         await cluster.SettleAsync();
         await cluster.Client.EnqueueAsync<Mailer>(m => m.Once());
         await cluster.Services.GetRequiredService<ISwimJobs>().EnqueueAsync<Mailer>(m => m.Once());
@@ -67,34 +66,18 @@ public sealed class HeaderTests
         await using var cluster = Clusters.Mailing(out var journal, swim => swim.AddTenants()
             .OnEnqueue((job, _) => calls.Add($"{job.Name} {job.Key} {job.IsSchedule}"))
             .AddSchedule<Mailer>("declared", "0 2 * * *", m => m.Digest(SwimJob.Tick)));
-        await using var scope = cluster.Services.ScopeOf("acme");
         var batch = cluster.Client.NewBatch();
 
         batch.Enqueue<Mailer>(m => m.Once(), new() { Key = "k" });
         await batch.SubmitAsync();
         await batch.SubmitAsync();
         await cluster.Client.StartAsync(Flow.Identity<int>(), 7);
+        await using var scope = cluster.Services.ScopeOf("acme");
         await scope.Jobs().SetScheduleAsync<Mailer>("set", "0 3 * * *", m => m.Send(7));
         await cluster.AdvanceAsync(TimeSpan.FromDays(1));
 
         Assert.Equal(["mail:once k False", "flow  False", "set  True"], calls.Lines);
         Assert.Equal(["mail:once for nobody", "mail:digest for nobody", "mail:send for acme"], journal.Attempts());
-    }
-
-    [Fact]
-    public async Task Setting_a_schedule_again_changes_its_headers()
-    {
-        await using var cluster = Clusters.Mailing(out var journal, static swim => swim.AddTenants());
-
-        foreach (var tenant in new[] { "acme", "zenith" })
-        {
-            await using var scope = cluster.Services.ScopeOf(tenant);
-            await scope.Jobs().SetScheduleAsync<Mailer>("set", SwimCron.Never, m => m.Send(7));
-            await scope.Jobs().TriggerScheduleAsync("set");
-            await cluster.SettleAsync();
-        }
-
-        Assert.Equal(["mail:send for acme", "mail:send for zenith"], journal.Attempts());
     }
 
     [Fact]

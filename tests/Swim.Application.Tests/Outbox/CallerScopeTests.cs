@@ -27,7 +27,7 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
     public async Task A_known_scope_is_used_without_a_warning(string way, string registration)
     {
         Assert.Equal(TenantIds, await RunAsync(way, registration, isExplicit: false));
-        Assert.DoesNotContain(_log.All, static line => line.Event is >= 2090 and <= 2093);
+        Assert.DoesNotContain(_log.All, static line => line.Event is >= 2091 and <= 2093);
     }
 
     [Theory]
@@ -35,13 +35,15 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
     [InlineData("document", "scoped"), InlineData("factory", "factory"), InlineData("factory", "pooled factory")]
     [InlineData("new", "scoped"), InlineData("context", "late factory")]
     [Trait("Speed", "Long")]
-    public async Task An_unknown_scope_can_be_passed_and_otherwise_gets_one_warning(string way, string registration)
+    public async Task An_unknown_scope_must_be_passed(string way, string registration)
     {
         Assert.Equal(TenantIds, await RunAsync(way, registration, isExplicit: true));
-        Assert.DoesNotContain(_log.All, static line => line.Event is >= 2090 and <= 2093);
+        Assert.DoesNotContain(_log.All, static line => line.Event is >= 2091 and <= 2093);
 
-        await RunAsync(way, registration, isExplicit: false);
-        Assert.Contains("EnqueueScope.Begin", Assert.Single(_log.All, static line => line.Event is 2090 or 2092).Text);
+        var tenants = await RunAsync(way, registration, isExplicit: false);
+
+        // A document doesn't run the callbacks.
+        Assert.Equal(way == "document" ? ["nobody", "nobody"] : ["rejected", "rejected"], tenants);
     }
 
     [Theory, InlineData("jobs"), InlineData("client"), InlineData("batch"), InlineData("flow"), InlineData("document")]
@@ -64,9 +66,9 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
     }
 
     [Theory]
-    [InlineData("pool", null, "admin"), InlineData("pool", "0", "admin"), InlineData("pool", "throw", "admin")]
-    [InlineData("lambda", null, "admin"), InlineData("scoped", null, "nobody")]
-    public async Task An_inner_scope_without_a_tenant_inherits_it_unless_the_options_are_scoped(
+    [InlineData("pool", null, "rejected"), InlineData("pool", "0", "rejected"), InlineData("pool", "throw", "rejected")]
+    [InlineData("lambda", null, "rejected"), InlineData("scoped", null, "nobody")]
+    public async Task An_inner_scope_without_a_tenant_is_rejected_unless_the_options_are_scoped(
         string registration, string? ifUnset, string expected)
     {
         _connection = await databases.NewAsync(Databases.Sqlite);
@@ -79,8 +81,7 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
         await scope.ServiceProvider.GetRequiredService<ISwimJobs>().EnqueueAsync<Runner>(r => r.RunAsync(false));
         await cluster.SettleAsync();
 
-        Assert.Equal([$"mail:send for {expected}", "mail:send for north"], journal.Attempts().Skip(1).Order());
-        Assert.Single(_log.All, static line => line.Event is 2090 or 2091);
+        Assert.Equal(new[] { expected, "north" }.Order(), TenantsIn(journal));
 
         void Complete(EnqueuedJob job, IServiceProvider services)
         {
@@ -114,6 +115,9 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
         return db.SaveChangesAsync();
     }
 
+    private static IEnumerable<string> TenantsIn(Journal journal) =>
+        journal.Attempts().Skip(1).Select(static line => line.Split(' ')[^1]).Order();
+
     private static JobOptions For(string tenant) => new() { Headers = new Dictionary<string, string> { ["tenant"] = tenant } };
 
     private async Task<IEnumerable<string>> RunAsync(string way, string registration, bool isExplicit)
@@ -125,7 +129,7 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
             registration));
         await cluster.Client.EnqueueAsync<Runner>(r => r.RunAsync(isExplicit), For("admin"));
         await cluster.SettleAsync();
-        return journal.Attempts().Skip(1).Select(static line => line.Split(' ')[^1]).Order();
+        return TenantsIn(journal);
     }
 
     private async Task EnqueueAsync(string way, IServiceProvider services)
@@ -166,7 +170,7 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
 
     private void Connect(DbContextOptionsBuilder options) => ShopDb.Connect(options, _connection);
 
-    public sealed class Runner(IServiceProvider services, Func<IServiceProvider, Task> enqueue)
+    public sealed class Runner(IServiceProvider services, Func<IServiceProvider, Task> enqueue, Journal journal)
     {
         [SwimTask("tenants:all")]
         public async Task RunAsync(bool isExplicit)
@@ -174,7 +178,14 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
             foreach (var tenant in TenantIds)
             {
                 await using var scope = services.ScopeOf(tenant);
-                using (isExplicit ? EnqueueScope.Begin(scope.ServiceProvider) : null) await enqueue(scope.ServiceProvider);
+                try
+                {
+                    using (isExplicit ? EnqueueScope.Begin(scope.ServiceProvider) : null) await enqueue(scope.ServiceProvider);
+                }
+                catch (InvalidOperationException error) when (error.Message.Contains("EnqueueScope.Begin"))
+                {
+                    journal.Add($"the call for {tenant} was rejected");
+                }
             }
         }
     }

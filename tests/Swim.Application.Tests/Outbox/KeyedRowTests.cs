@@ -153,9 +153,9 @@ public sealed class KeyedRowTests(Databases databases)
     {
         var calls = 0;
         await using var shop = await StartAsync(more: swim => swim.AddTenants().OnEnqueue((_, _) => calls++));
+        var parent = await shop.Client.EnqueueAsync<Mailer>(m => m.Once(), new() { Delay = Hour });
         await using var scope = shop.Services.ScopeOf("acme");
         var db = scope.ServiceProvider.GetRequiredService<ShopDb>();
-        var parent = await shop.Client.EnqueueAsync<Mailer>(m => m.Once(), new() { Delay = Hour });
 
         db.Enqueue<Mailer>(m => m.Send(1), new() { After = parent.Id, EvenIfFailed = true, Delay = Hour });
         db.Cancel("other");

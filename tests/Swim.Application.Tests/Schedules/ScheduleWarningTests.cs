@@ -53,6 +53,7 @@ public sealed class ScheduleWarningTests : IDisposable
         const string Cron = "0 0 9 ? * 2-6";
         await using var cluster = Start(out _, static swim => swim.AddSchedule<Mailer>("declared", Cron, m => m.Send(1)));
         await using var scope = cluster.Services.ScopeOf("acme");
+        using var explicitScope = EnqueueScope.Begin(scope.ServiceProvider);
 
         for (var round = 0; round < 2; round++)
         {
@@ -124,23 +125,6 @@ public sealed class ScheduleWarningTests : IDisposable
         await cluster.AdvanceAsync(TimeSpan.FromMinutes(3));
 
         Assert.Equal(["mail:send for acme", "mail:once for acme", "mail:send for acme"], journal.Attempts());
-        Assert.Empty(Logged(2081));
-    }
-
-    [Theory]
-    [InlineData("acme", "admin", 1), InlineData("acme", null, 1), InlineData(null, "admin", 1), InlineData("acme", "acme", 0)]
-    [Trait("Speed", "Long")]
-    public async Task Setting_a_schedule_again_warns_if_an_implicit_header_changes(string? first, string? second, int warnings)
-    {
-        await using var cluster = Start(out _);
-
-        foreach (var (tenant, cron) in new[] { (first, "@daily"), (second, "@weekly") })
-        {
-            await using var scope = cluster.Services.ScopeOf(tenant!);
-            await scope.Jobs().SetScheduleAsync<Mailer>("report", cron, m => m.Send(1));
-        }
-
-        Assert.Equal(Enumerable.Repeat("tenant", warnings), Logged(2081).Select(static line => line["Headers"]));
     }
 
     [Fact]
