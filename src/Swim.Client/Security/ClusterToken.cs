@@ -14,6 +14,10 @@ namespace Swim.Client.Security;
 internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expires)
 {
     public const string JoinPrefix = "swimj_", UserPrefix = "swimu_";
+
+    /// <summary>The prefix of the token in a browser's cookie. Older nodes, which can't check a session, reject it.</summary>
+    public const string SessionPrefix = "swims_";
+
     public const int TextBytesMax = byte.MaxValue;
     private const int LengthMax = 1_500, PrefixLength = 6;
     private const int KeyOffset = 1, PinOffset = 9, ExpiryOffset = 41, IdOffset = 45, TextsOffset = 53, MacBytes = 16, ChecksumBytes = 4;
@@ -34,6 +38,9 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
     public string Name { get; init; } = "";
 
     public string Grants { get; init; } = "";
+
+    /// <summary>Gets the ID of the browser session, which can be revoked separately. Only a session's token has one.</summary>
+    public ulong? Session { get; init; }
 
     public string IdText => Id.ToString("x16", CultureInfo.InvariantCulture);
 
@@ -59,6 +66,7 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
     {
         { } token when token.Prefix == prefix => null,
         { Prefix: JoinPrefix } => "is a join token, which is for 'swim node --join': ask for one of 'swim token user'.",
+        { Prefix: SessionPrefix } => "is the cookie of a browser session: use a token from 'swim token'.",
         { } => "is a user token: ask for one of 'swim token join'.",
         _ when text.StartsWith(prefix, StringComparison.Ordinal) => "is cut off or mistyped: copy the whole token again.",
         _ => $"is not a token: one begins with {prefix}.",
@@ -68,7 +76,10 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
     public static ClusterToken? Read(string text)
     {
         if (Decode(text) is not { } bytes) return null;
-        if (ReadStrings(bytes.AsSpan(TextsOffset..^MacBytes)) is not [var cluster, var addresses, var name, var grants]) return null;
+        if (ReadStrings(bytes.AsSpan(TextsOffset..^MacBytes)) is not [var cluster, var addresses, var name, var grants, .. var rest])
+            return null;
+        ulong? session = rest is [var sessionText] && TryParseId(sessionText, out var id) ? id : null;
+        if (text.StartsWith(SessionPrefix, StringComparison.Ordinal) ? session is null : rest.Count > 0) return null;
         var expires = DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadUInt32BigEndian(bytes.AsSpan(ExpiryOffset)));
         return new ClusterToken(text[..PrefixLength], BinaryPrimitives.ReadUInt64BigEndian(bytes.AsSpan(IdOffset)), expires)
         {
@@ -78,6 +89,7 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
             Addresses = addresses,
             Name = name,
             Grants = grants,
+            Session = session,
             Signed = bytes,
         };
     }
@@ -88,7 +100,8 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
         byte[] head = [Format, .. Convert.FromHexString(Key), .. Convert.FromHexString(Pin), .. new byte[TextsOffset - ExpiryOffset]];
         BinaryPrimitives.WriteUInt32BigEndian(head.AsSpan(ExpiryOffset), checked((uint)Expires.ToUnixTimeSeconds()));
         BinaryPrimitives.WriteUInt64BigEndian(head.AsSpan(IdOffset), Id);
-        var texts = new[] { Cluster, Addresses, Name, Grants }.Select(Encoding.UTF8.GetBytes);
+        var session = Session?.ToString("x16", CultureInfo.InvariantCulture);
+        var texts = new[] { Cluster, Addresses, Name, Grants, session }.OfType<string>().Select(Encoding.UTF8.GetBytes);
         byte[] body = [.. head, .. texts.SelectMany(static text => text.Prepend(checked((byte)text.Length)))];
         byte[] signed = [.. body, .. MacOf(key, body)];
         return Prefix + Base64Url.EncodeToString([.. signed, .. ChecksumOf(signed)]);
@@ -105,7 +118,8 @@ internal sealed record ClusterToken(string Prefix, ulong Id, DateTimeOffset Expi
 
     private static byte[]? Decode(string text)
     {
-        if (text.Length is < PrefixLength or > LengthMax || text[..PrefixLength] is not (JoinPrefix or UserPrefix)) return null;
+        if (text.Length is < PrefixLength or > LengthMax) return null;
+        if (text[..PrefixLength] is not (JoinPrefix or UserPrefix or SessionPrefix)) return null;
         var bytes = new byte[text.Length];
         var status = Base64Url.DecodeFromChars(text.AsSpan(PrefixLength), bytes, out _, out var length);
         if (status != System.Buffers.OperationStatus.Done || length < TextsOffset + MacBytes + ChecksumBytes || bytes[0] != Format)

@@ -95,7 +95,7 @@ public sealed class Grants
     {
         if (Namespaces.Contains("")) return "a namespace is missing after '@' or ',': write them without spaces, as in submit@a,b.";
         if (Namespaces.Contains("*")) return "'*' is not a namespace: leave out '@' for all of them.";
-        if (Namespaces.Count > 0 && Role > Role.Submit) return $"{NameOf(Role)} acts on the whole cluster: leave out the namespaces.";
+        if (Namespaces.Count > 0 && Role > Role.Operate) return $"{NameOf(Role)} acts on the whole cluster: leave out the namespaces.";
         return Array.Find(_toolsAndPools,
             static name => name.Contains(',', StringComparison.Ordinal) || !(IsPool(name) || IsTool(name))) is { } invalid
             ? $"'{invalid}' is not a grant: after the role write shell:exec, http:private, POOL:TASK, POOL:* or serve=POOL, with spaces."

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Swim.Client.Syntax;
+using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
@@ -12,6 +13,9 @@ namespace Swim.Node.Grpc;
 /// <summary>Serves the calls that pause, resume and list pools and handlers.</summary>
 internal sealed class PoolPauseCalls(IApiNode node, ServerCallContext context)
 {
+    // The cluster's limit on pauses is shared by all namespaces, and one team must not be able to use it up.
+    private const int TenantPausesMax = PoolPauseTable.ActiveMax / 5;
+
     private readonly CoreCalls _core = new(node);
 
     /// <summary>
@@ -69,22 +73,50 @@ internal sealed class PoolPauseCalls(IApiNode node, ServerCallContext context)
 
     private async Task<V1.PoolChangeResponse> StoreAsync(PoolPause change)
     {
+        var scope = HandlerScope.Of(context);
+        if (scope.IsLimited && change.IsActive) await CheckTenantLimitAsync(change).ConfigureAwait(false);
         var previousState = await _core.SendAsync<PoolPausesShown>(new PoolPausesCommand(change.Namespace, change),
             context).ConfigureAwait(false);
         var previous = previousState.Active.FirstOrDefault(pause => pause.Name == change.Name);
+        var nameWarning = change.IsActive || previous is null ? await CheckNameAsync(change.Name, scope).ConfigureAwait(false) : null;
         return new V1.PoolChangeResponse
         {
             Changed = (previous?.IsPaused ?? false, previous?.Rate ?? "") != (change.IsPaused, change.Rate),
-            Warnings = { WarningsOf(change, previousState, wasActive: previous is not null) },
+            Warnings = { WarningsOf(change, previousState, nameWarning) },
         };
     }
 
-    // An unknown name is not an error, because a pool's workers may all be down during an incident.
-    private IEnumerable<string> WarningsOf(PoolPause change, PoolPausesShown previousState, bool wasActive)
+    private async Task CheckTenantLimitAsync(PoolPause change)
     {
-        var served = node.Pools.GroupsOn(static _ => true).SelectMany(static group => group.Tools.Prepend(group.Pool)).ToHashSet();
-        if ((change.IsActive || !wasActive) && !served.Contains(change.Name))
-            yield return $"No connected worker serves '{change.Name}'. Names are case-sensitive.{NearestName.Suggest(change.Name, served)}";
+        var current = await _core.SendAsync<PoolPausesShown>(new PoolPausesCommand(change.Namespace), context).ConfigureAwait(false);
+        if (current.Active.Count(pause => pause.Name != change.Name) < TenantPausesMax) return;
+        throw ApiErrors.Of(StatusCode.FailedPrecondition, "TOO_MANY_PAUSES",
+            $"The operator of a namespace can pause or throttle {TenantPausesMax} names at a time. "
+            + "Resume some, or pause a whole pool instead of its handlers.", false);
+    }
+
+    // An unknown name is not an error, because a pool's workers may all be down during an incident.
+    private async Task<string?> CheckNameAsync(string name, HandlerScope scope)
+    {
+        try
+        {
+            if (scope.IsLimited) scope = await HandlerUsage.ScopeOfAsync(node, context).ConfigureAwait(false);
+        }
+        catch (RpcException)
+        {
+            // The change is already stored, so the call must not fail.
+            return null;
+        }
+
+        var groups = scope.Filter(node.Pools.GroupsOn(static _ => true));
+        var served = groups.SelectMany(static group => group.Tools.Prepend(group.Pool)).ToHashSet();
+        var workers = scope.IsLimited ? "connected worker that you can see" : "connected worker";
+        return served.Contains(name) ? null : $"No {workers} serves '{name}'. Names are case-sensitive.{NearestName.Suggest(name, served)}";
+    }
+
+    private static IEnumerable<string> WarningsOf(PoolPause change, PoolPausesShown previousState, string? nameWarning)
+    {
+        if (nameWarning is not null) yield return nameWarning;
         if (previousState.Acked < AckLevel.K)
             yield return "Only one node has stored the change. The others apply it when they are reachable.";
         if (change.IsPaused) yield break;

@@ -36,17 +36,18 @@ internal sealed class WorkersService(IApiNode node) : V1.Workers.WorkersBase
 
     public override async Task<V1.ListWorkersResponse> ListWorkers(V1.ListWorkersRequest request, ServerCallContext context)
     {
+        var scope = await HandlerUsage.ScopeOfAsync(node, context).ConfigureAwait(false);
         var localGroups = await node.GetWorkersAsync().WaitAsync(context.CancellationToken).ConfigureAwait(false)
             ?? (node.Stopping.IsCancellationRequested ? throw CoreCalls.Stopping() : []);
         var remoteGroups =
             from catalog in node.Pools.Catalogs
             let member = node.FindMember(catalog.Key)
             where !request.Local && catalog.Key != node.Self && member is { IsLive: true }
-            from remoteGroup in catalog.Value.Groups
+            from remoteGroup in scope.Filter(catalog.Value.Groups)
             select WorkerMapping.ToProto(remoteGroup, catalog.Key, member.Meta.Name);
         var unconnected = node.McpPools.Except(localGroups.Select(static group => group.Pool))
             .Select(static pool => new WorkerGroup(0, pool, [], [], IsInProcess: true));
-        var groups = localGroups.Concat(unconnected).Select(group => WorkerMapping.ToProto(group, node.Self, node.Name))
+        var groups = scope.Filter(localGroups.Concat(unconnected)).Select(group => WorkerMapping.ToProto(group, node.Self, node.Name))
             .Concat(remoteGroups)
             .Where(group => request.Pool.Length == 0 || group.Pool == request.Pool)
             .OrderBy(static group => group.Pool, StringComparer.Ordinal).ThenBy(static group => group.NodeName, StringComparer.Ordinal);

@@ -89,7 +89,10 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             Existing = reply.Existing,
             KeyUnconfirmed = reply.IsKeyUnconfirmed,
             SuggestedKey = request.SuggestKey ? node.NewKeyIn(@namespace) : "",
-            Warnings = { reply.Existing ? [] : wasSuperseded ? [CallIds.OvertakenWarning] : _compiler.Warnings(document, inputBytes) },
+            Warnings =
+            {
+                reply.Existing ? [] : wasSuperseded ? [CallIds.OvertakenWarning] : _compiler.Warnings(document, inputBytes, context),
+            },
         };
     }
 
@@ -190,7 +193,8 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     {
         Check("task_id", request.TaskId);
         var command = new ExplainCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId);
-        return ExplainMapping.ToProto(await _core.SendAsync<Explained>(command, context).ConfigureAwait(false));
+        var explained = await _core.SendAsync<Explained>(command, context).ConfigureAwait(false);
+        return TenantFilter.Apply(ExplainMapping.ToProto(explained), context);
     }
 
     public override async Task<GetWorkflowStatusResponse> GetWorkflowStatus(GetWorkflowStatusRequest request, ServerCallContext context)
@@ -245,7 +249,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
 
     public override async Task<ValidateWorkflowResponse> ValidateWorkflow(ValidateWorkflowRequest request, ServerCallContext context)
     {
-        var (definition, problems) = await _compiler.ValidateAsync(request, context.CancellationToken).ConfigureAwait(false);
+        var (definition, problems) = await _compiler.ValidateAsync(request, context).ConfigureAwait(false);
         if (definition is null) return new ValidateWorkflowResponse { Problems = { problems.Select(ProtoMapping.ToProto) } };
         return new ValidateWorkflowResponse
         {
@@ -253,7 +257,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             Name = definition.Name,
             Tasks = definition.Tasks.Count,
             Layers = definition.Layers,
-            Warnings = { _compiler.Warnings(definition) },
+            Warnings = { _compiler.Warnings(definition, context) },
             Plan = { request.WithPlan ? PlanMapping.ToProto(definition) : [] },
         };
     }

@@ -11,9 +11,10 @@ namespace Swim.Node.Serving;
 
 /// <summary>
 /// Validates a submitted document against the handlers that the cluster's workers serve. A task that names a handler that its pool doesn't
-/// have is an error, whereas a task whose pool has no workers only causes a warning.
+/// have is an error, whereas a task whose pool has no workers only causes a warning. Handlers outside the caller's scope are
+/// neither checked nor named.
 /// </summary>
-internal sealed class PoolCheck(IApiNode node)
+internal sealed class PoolCheck(IApiNode node, HandlerScope scope)
 {
     private const int NamedMax = 20;
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
@@ -27,12 +28,13 @@ internal sealed class PoolCheck(IApiNode node)
     public async Task<WorkflowReading> ReadAsync(
         string document, string format, IReadOnlyDictionary<string, string>? included, ReaderOptions options, CancellationToken cancel)
     {
+        var arguments = new ArgumentCheck(Groups);
         options = options with
         {
             RetentionAbove = 2 * node.Options.Forgetting.Grace,
             AllowShell = node.Members.Any(static member => member.IsLive && member.Meta.Has(ToolCatalog.ShellCapability)),
-            IsServed = IsServed,
-            SchemaFaults = new ArgumentCheck(Groups).Validate,
+            IsServed = tool => scope.Has(tool) && IsServed(tool),
+            SchemaFaults = (tool, values) => scope.Has(tool) ? arguments.Validate(tool, values) : [],
         };
         var reading = WorkflowDocument.Read(document, format, options, included);
         if (!reading.TryGet(out var definition)) return reading;
@@ -48,27 +50,36 @@ internal sealed class PoolCheck(IApiNode node)
 
     /// <summary>Returns warnings about tasks that would wait for a worker, and about likely mistakes.</summary>
     public IEnumerable<string> Warnings(WorkflowDefinition definition, ReadOnlyMemory<byte> input = default) =>
-        NeedsOf(definition).Where(need => !IsServedByApplication(need)).Select(need => PoolWords.Missing(need, Groups)).OfType<string>()
-            .Take(NamedMax)
+        VisibleNeedsOf(definition).Where(need => !IsServedByApplication(need))
+            .Select(need => PoolWords.Missing(need, scope.Filter(Groups))).OfType<string>().Take(NamedMax)
             .Select(static missing => $"{missing} A task will wait.")
+            .Concat(HiddenToolsOf(definition).Take(NamedMax)
+                .Select(static tool => $"The name and arguments of {tool} weren't checked, because you have no grant for it."))
             .Concat(BypassedLimits(definition).Take(NamedMax))
             .Concat(WorkflowWarnings.Of(definition, input).Take(NamedMax)).Distinct();
 
     /// <summary>
-    /// Returns true if validating the document queries other nodes. The result may then differ next time, and must not be cached.
+    /// Returns true if a successful validation of the document may be cached. That isn't the case if it queried other nodes, whose answers
+    /// may differ next time, or skipped a handler outside the scope.
     /// </summary>
-    public bool HasUnconfirmedTools(WorkflowDefinition definition) => UnconfirmedNeeds(definition).Any();
+    public bool IsValidForEveryone(WorkflowDefinition definition) =>
+        !UnconfirmedNeeds(definition).Any() && !HiddenToolsOf(definition).Any();
+
+    private IEnumerable<TaskNeed> VisibleNeedsOf(WorkflowDefinition definition) => NeedsOf(definition).Where(need => scope.Has(need.Tool));
+
+    private IEnumerable<string> HiddenToolsOf(WorkflowDefinition definition) =>
+        NeedsOf(definition).Select(static need => need.Tool).Where(tool => !scope.Has(tool)).Distinct();
 
     private IEnumerable<string> BypassedLimits(WorkflowDefinition definition) =>
         Groups.Where(static group => group is { Workers: > 0, Limits.Count: > 0 }).ToList() is [_, ..] groups
             ? definition.AllTasks.Where(task => groups.Exists(group => group.LimitsOf(task.Tool)?.IsBypassedBy(task) == true))
-                .Select(static task => task.Tool).Distinct()
+                .Select(static task => task.Tool).Where(scope.Has).Distinct()
                 .Select(static tool => $"A task calls {tool} without that handler's concurrency or rate limit. Set "
                     + "'use_handler_settings: true' on the task, or set EnforceLimits in the handler's application.")
             : [];
 
     private IEnumerable<TaskNeed> UnconfirmedNeeds(WorkflowDefinition definition) =>
-        NeedsOf(definition).DistinctBy(static need => need.Tool)
+        VisibleNeedsOf(definition).DistinctBy(static need => need.Tool)
         .Where(need => !IsServed(need.Tool) && (WorkerTool.IsMcp(need.Pool) || Groups.Any(group => group.Pool == need.Pool)));
 
     private bool IsServedByApplication(TaskNeed need) => node.ApplicationTools.Contains(need.Tool) && need.CapabilityList().Length == 0;
@@ -92,11 +103,13 @@ internal sealed class PoolCheck(IApiNode node)
     }
 
     // Returns an empty message if the task may simply wait for a worker.
-    private static Wording DescribeUnknownTool(TaskNeed need, ILookup<string, V1.WorkerGroup> pools)
+    private Wording DescribeUnknownTool(TaskNeed need, ILookup<string, V1.WorkerGroup> pools)
     {
         var pool = pools[need.Pool];
-        if (WorkerTool.IsMcp(need.Pool) && !pool.Any()) return PoolWords.NoSuchServer(need, pools.Select(static known => known.Key));
-        return IsMissingFromPool(pool, need) ? PoolWords.NoSuchTool(need, pool.SelectMany(static group => group.Tasks)) : "";
+        if (WorkerTool.IsMcp(need.Pool) && !pool.Any())
+            return PoolWords.NoSuchServer(need, pools.Select(static known => known.Key).Where(name => scope.Has($"{name}:*")));
+        var visible = pool.SelectMany(static group => group.Tasks).Where(task => scope.Has($"{need.Pool}:{task}"));
+        return IsMissingFromPool(pool, need) ? PoolWords.NoSuchTool(need, visible) : "";
     }
 
     private static bool IsMissingFromPool(IEnumerable<V1.WorkerGroup> pool, TaskNeed need) =>

@@ -39,7 +39,7 @@ internal sealed class WorkflowCompiler(IApiNode node)
     // Text up to this length is parsed without reserving memory. The number of threads already limits how many such parses run at once.
     private const int SmallLength = 4_096;
 
-    private readonly PoolCheck _pools = new(node);
+    private readonly PoolCheck _pools = new(node, HandlerScope.All);
 
     /// <summary>
     /// Returns the same bytes and errors as <see cref="CompileAsync(SubmitWorkflowRequest, ServerCallContext)"/>, but parses only once for
@@ -59,7 +59,7 @@ internal sealed class WorkflowCompiler(IApiNode node)
     {
         var consistency = ReadConsistency(request.Consistency);
         var source = new WorkflowSource(request.Document, request.Format, request.Documents, request.InputJson);
-        var compiled = await CompileAsync(source, Authorize, context.CancellationToken).ConfigureAwait(false);
+        var compiled = await CompileAsync(source, Authorize, PoolsFor(context), context.CancellationToken).ConfigureAwait(false);
         return WithinLimit(compiled);
 
         ParsedDocument Authorize(ParsedDocument parsed)
@@ -86,18 +86,13 @@ internal sealed class WorkflowCompiler(IApiNode node)
     /// Compiles a workflow. The callback can reject or change the parsed document. It runs on every call, even for a cached document,
     /// because the cache is shared by all callers. The caller must check the size of the result.
     /// </summary>
-    public async ValueTask<CompiledWorkflow> CompileAsync(
-        WorkflowSource source, Func<ParsedDocument, ParsedDocument> authorize, CancellationToken cancel)
-    {
-        using var reservation = await ReserveIfLargeAsync(source, cancel).ConfigureAwait(false);
-        var input = ReadInput(source.InputJson);
-        var parsed = authorize(await FindOrReadAsync(source, input, cancel).ConfigureAwait(false));
-        return new CompiledWorkflow(parsed, parsed.Canonical, input.IsGiven ? CanonicalJson.Write(input.Value) : []);
-    }
+    public ValueTask<CompiledWorkflow> CompileAsync(
+        WorkflowSource source, Func<ParsedDocument, ParsedDocument> authorize, CancellationToken cancel) =>
+        CompileAsync(source, authorize, _pools, cancel);
 
     /// <summary>Parses a document, unless it is cached. The caller must have reserved the memory for parsing.</summary>
-    public async ValueTask<ParsedDocument> FindOrReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel) =>
-        node.Documents.Find(source, input, node.ClusterSnapshot) ?? await ReadAsync(source, input, cancel).ConfigureAwait(false);
+    public ValueTask<ParsedDocument> FindOrReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel) =>
+        FindOrReadAsync(source, input, _pools, cancel);
 
     /// <summary>
     /// Waits until the memory for parsing these strings is reserved. Returns null if they are too small to need a reservation.
@@ -107,21 +102,28 @@ internal sealed class WorkflowCompiler(IApiNode node)
 
     /// <summary>Returns either the definition or all errors. The input isn't known yet, so references to it aren't checked.</summary>
     public async Task<(WorkflowDefinition? Definition, IReadOnlyList<DocumentError> Problems)> ValidateAsync(
-        ValidateWorkflowRequest request, CancellationToken cancel)
+        ValidateWorkflowRequest request, ServerCallContext context)
     {
+        var (pools, cancel) = (PoolsFor(context), context.CancellationToken);
         using var reservation = await ReserveAsync([request.Document, .. request.Documents.Values], cancel).ConfigureAwait(false);
         var options = new ReaderOptions { ErrorsMax = ProblemsMax };
-        var reading = await _pools.ReadAsync(request.Document, request.Format, request.Documents, options, cancel).ConfigureAwait(false);
+        var reading = await pools.ReadAsync(request.Document, request.Format, request.Documents, options, cancel).ConfigureAwait(false);
         if (!reading.TryGet(out var parsed)) return (null, reading.Errors);
         return CanonicalWorkflow.CheckSize(CanonicalWorkflow.Write(parsed), []) is { } tooLarge ? (null, [tooLarge]) : (parsed, []);
     }
 
     /// <inheritdoc cref="PoolCheck.Warnings"/>
-    public IEnumerable<string> Warnings(WorkflowDefinition definition) => _pools.Warnings(definition);
+    public IEnumerable<string> Warnings(WorkflowDefinition definition, ServerCallContext context) =>
+        PoolsFor(context).Warnings(definition);
 
     /// <inheritdoc cref="PoolCheck.Warnings"/>
-    public IEnumerable<string> Warnings(ParsedDocument parsed, ReadOnlyMemory<byte> input) =>
-        !input.IsEmpty && parsed.Waits.Validate(input).Any() ? _pools.Warnings(parsed.Definition, input) : WarningsOf(parsed);
+    public IEnumerable<string> Warnings(ParsedDocument parsed, ReadOnlyMemory<byte> input, ServerCallContext context)
+    {
+        // The cached warnings are shared by all callers, and can name any handler.
+        var pools = PoolsFor(context);
+        var canUseCached = (input.IsEmpty || !parsed.Waits.Validate(input).Any()) && (pools == _pools || WarningsOf(parsed).Length == 0);
+        return canUseCached ? WarningsOf(parsed) : pools.Warnings(parsed.Definition, input);
+    }
 
     public static RunInput ReadInput(string json, string field = InputField) => InputOf(Parse(json, field));
 
@@ -137,6 +139,22 @@ internal sealed class WorkflowCompiler(IApiNode node)
         CanonicalWorkflow.CheckSize(compiled.Definition, compiled.Input) is { } tooLarge
             ? throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString())
             : compiled;
+
+    private PoolCheck PoolsFor(ServerCallContext context) =>
+        HandlerScope.Of(context) is { IsLimited: true } scope ? new(node, scope) : _pools;
+
+    private async ValueTask<CompiledWorkflow> CompileAsync(
+        WorkflowSource source, Func<ParsedDocument, ParsedDocument> authorize, PoolCheck pools, CancellationToken cancel)
+    {
+        using var reservation = await ReserveIfLargeAsync(source, cancel).ConfigureAwait(false);
+        var input = ReadInput(source.InputJson);
+        var parsed = authorize(await FindOrReadAsync(source, input, pools, cancel).ConfigureAwait(false));
+        return new CompiledWorkflow(parsed, parsed.Canonical, input.IsGiven ? CanonicalJson.Write(input.Value) : []);
+    }
+
+    private async ValueTask<ParsedDocument> FindOrReadAsync(
+        WorkflowSource source, RunInput input, PoolCheck pools, CancellationToken cancel) =>
+        node.Documents.Find(source, input, node.ClusterSnapshot) ?? await ReadAsync(source, input, pools, cancel).ConfigureAwait(false);
 
     private async ValueTask<CompiledWorkflow?> TryShareJobAsync(EncodedJob job, SubmitWorkflowRequest request, ServerCallContext context)
     {
@@ -167,7 +185,7 @@ internal sealed class WorkflowCompiler(IApiNode node)
         var parsed = node.Documents.Find(source, input, node.ClusterSnapshot);
         try
         {
-            parsed ??= await ReadAsync(source, InputOf(input), context.CancellationToken).ConfigureAwait(false);
+            parsed ??= await ReadAsync(source, InputOf(input), PoolsFor(context), context.CancellationToken).ConfigureAwait(false);
         }
         catch (RpcException) when (key is not null)
         {
@@ -187,17 +205,17 @@ internal sealed class WorkflowCompiler(IApiNode node)
             ? null
             : await ReserveAsync([source.Document, source.InputJson, .. source.Included?.Values ?? []], cancel).ConfigureAwait(false);
 
-    private async Task<ParsedDocument> ReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel)
+    private async Task<ParsedDocument> ReadAsync(WorkflowSource source, RunInput input, PoolCheck pools, CancellationToken cancel)
     {
         var snapshot = node.ClusterSnapshot;
         var options = new ReaderOptions { Input = input with { Questions = new InputQuestions() }, IsStep = source.IsStep };
-        var reading = await _pools.ReadAsync(source.Document, source.Format, source.Included, options, cancel).ConfigureAwait(false);
+        var reading = await pools.ReadAsync(source.Document, source.Format, source.Included, options, cancel).ConfigureAwait(false);
         if (!reading.TryGet(out var definition)) throw ToApiError(reading.Errors);
         var parsed = new ParsedDocument(definition) { Questions = options.Input.Questions };
         // Don't cache a document that is valid only as a step, because a submission with the same text would then be accepted.
         var isOnlyForSteps = source.IsStep
             && definition.AllTasks.Any(static task => task is { RunsWorkflow: true, Compensation: not null });
-        if (!isOnlyForSteps && !_pools.HasUnconfirmedTools(definition)) node.Documents.Add(source, options.Input, snapshot, parsed);
+        if (!isOnlyForSteps && pools.IsValidForEveryone(definition)) node.Documents.Add(source, options.Input, snapshot, parsed);
         return parsed;
     }
 

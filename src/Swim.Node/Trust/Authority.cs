@@ -25,13 +25,14 @@ internal sealed class Authority
     private static readonly BigInteger CurveOrder =
         Number(Convert.FromHexString("FFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551"));
     private readonly X509SignatureGenerator _signer;
-    private readonly byte[] _joinKey, _userKey;
+    private readonly byte[] _joinKey, _userKey, _sessionKey;
 
     public Authority(EncryptionKey key)
     {
         Key = key;
         (_joinKey, _userKey) =
             (Derive($"swim token 1 {ClusterToken.JoinPrefix}", 32), Derive($"swim token 1 {ClusterToken.UserPrefix}", 32));
+        _sessionKey = Derive($"swim token 1 {ClusterToken.SessionPrefix}", 32);
         _signer = X509SignatureGenerator.CreateForECDsa(RootKey());
         Pin = NodeCertificateCheck.PinOf(_signer.PublicKey);
         Root = CreateRoot();
@@ -112,7 +113,12 @@ internal sealed class Authority
         return ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = [.. new byte[32 - number.Length], .. number] });
     }
 
-    private byte[] KeyFor(ClusterToken token) => token.Prefix == ClusterToken.JoinPrefix ? _joinKey : _userKey;
+    private byte[] KeyFor(ClusterToken token) => token.Prefix switch
+    {
+        ClusterToken.JoinPrefix => _joinKey,
+        ClusterToken.SessionPrefix => _sessionKey,
+        _ => _userKey,
+    };
 
     private byte[] Derive(string salt, int bytes) =>
         HKDF.DeriveKey(HashAlgorithmName.SHA256, Key.Secret.ToArray(), bytes, Encoding.ASCII.GetBytes(salt));

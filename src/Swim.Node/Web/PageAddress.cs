@@ -22,8 +22,8 @@ internal sealed class PageAddress(ImmutableSortedDictionary<string, string> fiel
     /// <summary>The address of the home screen in the same namespace.</summary>
     public PageAddress Home => new PageAddress(None).With("namespace", this["namespace"]);
 
-    /// <summary>The same address without the parameters for a dialog or a confirmation message.</summary>
-    public PageAddress WithoutDialog => Without("do", "on", "selected", "done", "count");
+    /// <summary>The same address without the parameters for a dialog.</summary>
+    public PageAddress WithoutDialog => Without("do", "on", "selected");
 
     public static PageAddress Of(IQueryCollection query) => query.Aggregate(
         new PageAddress(None), static (address, field) => address.WithInput(field.Key.ToLowerInvariant(), field.Value));

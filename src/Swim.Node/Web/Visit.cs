@@ -41,6 +41,12 @@ internal sealed class Visit(Visitor visitor, PageAddress address, PageClock cloc
     public string Namespace =>
         address["namespace"] is [_, ..] requested ? requested : visitor.Grants.Namespaces is [var first, ..] ? first : "default";
 
+    /// <summary>True if the user is limited to namespaces, so the API omits the figures that cover all of them.</summary>
+    public bool IsTenant => visitor.Grants.Namespaces.Count > 0;
+
+    /// <summary>The action that has just succeeded, if any.</summary>
+    public DoneNotice? Done { get; set; }
+
     public static async Task<Visit> BeginAsync(HttpRequest request, Visitor visitor, PageAddress address)
     {
         var response = await ApiResult.CaptureAsync(visitor.Cluster.GetMembersAsync(new GetMembersRequest())).ConfigureAwait(false);

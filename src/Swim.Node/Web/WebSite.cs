@@ -22,7 +22,7 @@ internal sealed class WebSite(Func<HttpContext, Task<Visitor?>> authenticate)
     public IReadOnlyList<HttpRoute> Routes =>
     [
         new(new(HttpMethods.Get, "/", ""), new("GetPage", Audience.Visitors), http => AssetFiles.TryServe(http) ?? HandleGetAsync(http)),
-        new(new(HttpMethods.Post, "/", ""), new("UsePage", Audience.Users, Role.Read), HandlePostAsync),
+        new(new(HttpMethods.Post, "/", ""), new("UsePage", Audience.Visitors, Role.Read), HandlePostAsync),
     ];
 
     // The routing rules of --http-namespace apply to the dashboard in the same way as to the API.
@@ -47,6 +47,7 @@ internal sealed class WebSite(Func<HttpContext, Task<Visitor?>> authenticate)
         }
 
         var visit = await Visit.BeginAsync(http.Request, visitor, address).ConfigureAwait(false);
+        visit.Done = DoneNotice.Take(http);
         var screen = await Screen.LoadAsync(visit).ConfigureAwait(false);
         var dialog = await DialogBuilder.BuildAsync(visit, screen).ConfigureAwait(false);
         await new Page(screen, visit) { Dialog = dialog }.WriteAsync(http).ConfigureAwait(false);
@@ -60,6 +61,7 @@ internal sealed class WebSite(Func<HttpContext, Task<Visitor?>> authenticate)
         var (next, page) = visit.Address["view"] == "submit"
             ? await SubmitScreen.HandlePostAsync(visit, form).ConfigureAwait(false)
             : await ActionExecutor.RunAsync(visit, form).ConfigureAwait(false);
+        visit.Done?.Store(http.Response);
         if (page is not null) await page.WriteAsync(http).ConfigureAwait(false);
         else (http.Response.StatusCode, http.Response.Headers.Location) = (StatusCodes.Status303SeeOther, $"{next}");
     }

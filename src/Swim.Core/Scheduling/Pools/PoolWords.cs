@@ -48,7 +48,8 @@ public static class PoolWords
         var missingName = need.Tool[prefix.Length..];
         var available = string.Join(", ", names.Take(NamedMax)) + (names.Count > NamedMax ? $" and {names.Count - NamedMax} more" : "");
         var suggestion = NearestName.Of(missingName, names) is { } nearest ? prefix + nearest : "";
-        return new Wording($"No worker of the pool '{need.Pool}' has the task '{missingName}'; they have {available}.", suggestion);
+        var others = names.Count > 0 ? $"; they have {available}" : "";
+        return new Wording($"No worker of the pool '{need.Pool}' has the task '{missingName}'{others}.", suggestion);
     }
 
     /// <summary>Returns a message that says that the required MCP server isn't among <paramref name="pools"/>.</summary>

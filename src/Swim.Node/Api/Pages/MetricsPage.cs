@@ -3,6 +3,7 @@ using Swim.Core.Primitives;
 using Swim.Node.Calls;
 using Swim.Node.Http;
 using Swim.Node.Observability;
+using Swim.Node.Security.Access;
 using Swim.Node.Serving;
 
 namespace Swim.Node.Api.Pages;
@@ -64,6 +65,8 @@ internal sealed class MetricsPage : IDisposable
 
     private async Task ScrapeAsync(HttpContext context)
     {
+        if (context.Features.Get<ApiCall>() is { Grants.Namespaces.Count: > 0 } call)
+            throw call.Deny(call.MissingPermission("the role read in all namespaces, because the metrics cover the whole node"));
         var page = await WriteAsync(context.RequestAborted).ConfigureAwait(false);
         await ProtoJson.WriteAsync(context, PrometheusScrape.ContentType, page).ConfigureAwait(false);
     }

@@ -26,6 +26,7 @@ internal sealed class CallerAuthenticator(NodeOptions options, StateLoop state, 
         var call = new ApiCall(http, rule) { Reserved = ForwardedCall.DecodePools(headers[ForwardedCall.ReservedHeader].ToString()) };
         if (http.Features.Get<TlsLink>() is not { } link) call.AuthenticationFailure = Denial.TlsRequired;
         else if (FindToken(http.Request) is { } token) AuthenticateToken(call, token);
+        else if (FindSession(http.Request, rule) is { } session) Authenticate(call, session, ClusterToken.SessionPrefix);
         else if (link.Proof is { } proof) AuthenticateNode(call, proof);
         else call.AuthenticationFailure = Denial.TokenRequired;
         if (call.Token is not null && headers[ForwardedCall.UserHeader] is [{ } user])
@@ -34,9 +35,11 @@ internal sealed class CallerAuthenticator(NodeOptions options, StateLoop state, 
     }
 
     /// <summary>Sets the call's identity and grants from a token, or records why the token isn't valid.</summary>
-    public void AuthenticateToken(ApiCall call, string text)
+    public void AuthenticateToken(ApiCall call, string text) =>
+        Authenticate(call, text, call.Rule.Audience == Audience.Joiners ? ClusterToken.JoinPrefix : ClusterToken.UserPrefix);
+
+    private void Authenticate(ApiCall call, string text, string prefix)
     {
-        var prefix = call.Rule.Audience == Audience.Joiners ? ClusterToken.JoinPrefix : ClusterToken.UserPrefix;
         var token = ClusterToken.Read(text);
         call.Token = token?.Prefix == prefix && tls.Trust.Find(token.Pin)?.HasSigned(token) == true ? token : null;
         call.Name = call.Token?.Name ?? "";
@@ -74,6 +77,10 @@ internal sealed class CallerAuthenticator(NodeOptions options, StateLoop state, 
         { Cluster: not "" } when token.Cluster != options.Cluster => Invalid($"is for another cluster, '{token.Cluster}'."),
         // Error: TOKEN_EXPIRED, TOKEN_REVOKED (authentication). The token has expired or was revoked.
         // Remedy: Create a new token.
+        { Session: not null } when token.Expires <= options.Clock.GetUtcNow() =>
+            Denial.Unauthenticated("TOKEN_EXPIRED", "Your session has expired. Log in again."),
+        { Session: { } session } when state.RevokedTokens.Contains(session) =>
+            Denial.Unauthenticated("TOKEN_REVOKED", "You have logged out of this session. Log in again."),
         _ when token.Expires <= options.Clock.GetUtcNow() =>
             Denial.Unauthenticated("TOKEN_EXPIRED", $"The token expired at {token.Expires:u}. Ask for a new one."),
         _ when state.RevokedTokens.Contains(token.Id) =>
@@ -101,11 +108,15 @@ internal sealed class CallerAuthenticator(NodeOptions options, StateLoop state, 
         $"The token {problem ?? "is not signed with a key of this cluster: it is of another, was altered, or the keys were changed."}");
 
     // The cookie isn't accepted for gRPC. Browsers send a host's cookie to all its ports, but only the HTTP routes check a request's
-    // origin.
+    // origin. The cookie of an older node is ignored, because it has no session that logging out could end.
+    private static string? FindSession(HttpRequest request, MethodRule rule) =>
+        !HttpProtocol.IsHttp2(request.Protocol) && rule.Audience != Audience.Joiners && request.Cookies[Cookie] is { } cookie
+            && cookie.StartsWith(ClusterToken.SessionPrefix, StringComparison.Ordinal) ? cookie : null;
+
     private static string? FindToken(HttpRequest request) => request.Headers.Authorization switch
     {
         [{ } header] when header.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) => header[Bearer.Length..].Trim(),
         [{ } header] when header.StartsWith(Restricted, StringComparison.Ordinal) => header[Restricted.Length..].Trim(),
-        _ => HttpProtocol.IsHttp2(request.Protocol) ? null : request.Cookies[Cookie],
+        _ => null,
     };
 }

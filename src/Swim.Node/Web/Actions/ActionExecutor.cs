@@ -1,4 +1,3 @@
-using System.Globalization;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Swim.Client;
@@ -37,7 +36,11 @@ internal static class ActionExecutor
             foreach (var index in group) outcomes[index] = await ApplyAsync(action, visit, targets[index], form).ConfigureAwait(false);
         }).ConfigureAwait(false);
         if (outcomes.All(static outcome => outcome is { Problem: null, Warnings: [] }))
-            return (RedirectAddress(visit.Address.WithoutDialog, action, targets.Count), null);
+        {
+            visit.Done = new DoneNotice(action, targets.Count);
+            return (RedirectAddress(visit.Address.WithoutDialog, action), null);
+        }
+
         var dialog = action.TakesRate && outcomes is [{ Problem: { Status: StatusCodes.Status400BadRequest } invalid }]
             ? ReopenWithError(visit, action, form, invalid)
             : BuildResultDialog(action, targets, outcomes);
@@ -72,9 +75,8 @@ internal static class ActionExecutor
             problem.Error.Code == SwimErrorCodes.Outdated || (problem.Error.Code == "NOT_WAITING" && targets.Count > 1);
     }
 
-    private static PageAddress RedirectAddress(PageAddress address, PageAction action, int count) =>
-        (action == PageAction.Delete && address["run"].Length > 0 ? address.Home : address)
-        .With("done", action.Name).With("count", count.ToString(CultureInfo.InvariantCulture));
+    private static PageAddress RedirectAddress(PageAddress address, PageAction action) =>
+        action == PageAction.Delete && address["run"].Length > 0 ? address.Home : address;
 
     // A run may have continued as a new run since the dialog listed it. The node redirects cancellations, pauses and signals itself, and
     // rejects these actions. A bulk action then applies to the newest run.

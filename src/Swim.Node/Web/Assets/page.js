@@ -164,11 +164,30 @@ async function onSubmit(event) {
   else if (!document.querySelector("dialog")) openDialog(document.body.appendChild(dialog), submitter);
 }
 
-/** @param {boolean} isOffline */
-function showOffline(isOffline) {
+/** @param {"offline" | "signed-out" | null} shown The ID of the notice that says why the page isn't being updated. */
+function showConnection(shown) {
   clearTimeout(offlineTimer);
   offlineTimer = undefined;
-  document.getElementById("offline")?.toggleAttribute("hidden", !isOffline);
+  for (const id of ["offline", "signed-out"]) document.getElementById(id)?.toggleAttribute("hidden", id !== shown);
+}
+
+// An EventSource doesn't reveal the response that it failed on. An application rejects an expired login, or redirects to its login page.
+async function isSignedOut() {
+  const response = await fetch(location.search || "?", {
+    headers: { Accept: "text/event-stream" }, redirect: "manual", signal: AbortSignal.timeout(ASK_AGAIN_MS),
+  }).catch(() => null);
+  await response?.body?.cancel().catch(() => null);
+  return response?.type === "opaqueredirect" || response?.status === 401 || response?.status === 403;
+}
+
+/**
+ * The browser gives up after a response that isn't a stream, such as the 502 of a proxy. Without a login, trying again would only make the
+ * application start one sign-in after another.
+ * @param {EventSource} failed
+ */
+async function recover(failed) {
+  if (!(await isSignedOut())) setTimeout(() => source === failed && follow(), ASK_AGAIN_MS);
+  else if (source === failed) showConnection("signed-out");
 }
 
 /** @param {MessageEvent<string>} event */
@@ -190,11 +209,10 @@ function follow() {
   source = own;
   own.addEventListener("page", onPage);
   own.addEventListener("ended", () => location.replace(location.search || "?"));
-  own.addEventListener("open", () => showOffline(false));
+  own.addEventListener("open", () => showConnection(null));
   own.addEventListener("error", () => {
-    offlineTimer ??= setTimeout(() => showOffline(true), OFFLINE_AFTER_MS);
-    // After an answer that is no stream, such as the 502 of a proxy, the browser gives up.
-    if (own.readyState === EventSource.CLOSED) setTimeout(() => source === own && follow(), ASK_AGAIN_MS);
+    offlineTimer ??= setTimeout(() => showConnection("offline"), OFFLINE_AFTER_MS);
+    if (own.readyState === EventSource.CLOSED) recover(own);
   });
 }
 
@@ -282,15 +300,6 @@ function openDialog(dialog, opener) {
   });
 }
 
-// Loading the page again must not say that something was done again.
-function forgetDone() {
-  const address = new URL(location.href);
-  if (!address.searchParams.has("done")) return;
-  address.searchParams.delete("done");
-  address.searchParams.delete("count");
-  history.replaceState(null, "", address);
-}
-
 if (!document.cookie.includes("swim-zone=")) remember("swim-zone", OWN_ZONE);
 document.addEventListener("click", onClick);
 document.addEventListener("formdata", /** @type {EventListener} */ (dropEmptyFields), true);
@@ -300,5 +309,4 @@ document.addEventListener("submit", onSubmit);
 document.addEventListener("visibilitychange", follow);
 for (const dialog of document.querySelectorAll("dialog")) openDialog(dialog, null);
 showSelection();
-forgetDone();
 follow();
