@@ -15,7 +15,7 @@ namespace Swim.Node.Serving;
 /// </summary>
 internal sealed class ReturnedWorkflowValidator(IApiNode node, ApiCall? worker)
 {
-    private readonly WorkflowCompiler _compiler = new(node);
+    private readonly WorkflowCompiler _compiler = new(node, worker);
     private int _confirmedLevel;
 
     public async Task<ResultInput> ReadAsync(string token, V1.ChildWorkflow child, CancellationToken cancel)

@@ -20,7 +20,7 @@ internal sealed class WorkerDecisionHandler(IApiNode node, ApiCall? worker)
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<string, ReadJournalCommand> _journalReadsByToken = new(StringComparer.Ordinal);
-    private readonly WorkflowCompiler _compiler = new(node);
+    private readonly WorkflowCompiler _compiler = new(node, worker);
     private readonly ReturnedWorkflowValidator _returnedWorkflows = new(node, worker);
 
     /// <summary>

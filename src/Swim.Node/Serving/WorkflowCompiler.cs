@@ -31,7 +31,9 @@ internal sealed record CompiledWorkflow(ParsedDocument Parsed, byte[] Definition
 /// Parses and validates workflow documents for this cluster, and converts them to the canonical form that is stored. It caches the results,
 /// and stays within the node's memory quota for parsing. Failures are thrown as API errors.
 /// </summary>
-internal sealed class WorkflowCompiler(IApiNode node)
+/// <param name="node">The node.</param>
+/// <param name="worker">The worker whose returned workflows and steps are compiled, if it has a token.</param>
+internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
 {
     private const int ProblemsMax = 100;
     private const string InputField = "input_json";
@@ -40,6 +42,8 @@ internal sealed class WorkflowCompiler(IApiNode node)
     private const int SmallLength = 4_096;
 
     private readonly PoolCheck _pools = new(node, HandlerScope.All);
+
+    private PoolCheck WorkerPools => field ??= worker is null ? _pools : new(node, new HandlerScope(worker.Grants));
 
     /// <summary>
     /// Returns the same bytes and errors as <see cref="CompileAsync(SubmitWorkflowRequest, ServerCallContext)"/>, but parses only once for
@@ -88,11 +92,11 @@ internal sealed class WorkflowCompiler(IApiNode node)
     /// </summary>
     public ValueTask<CompiledWorkflow> CompileAsync(
         WorkflowSource source, Func<ParsedDocument, ParsedDocument> authorize, CancellationToken cancel) =>
-        CompileAsync(source, authorize, _pools, cancel);
+        CompileAsync(source, authorize, WorkerPools, cancel);
 
     /// <summary>Parses a document, unless it is cached. The caller must have reserved the memory for parsing.</summary>
     public ValueTask<ParsedDocument> FindOrReadAsync(WorkflowSource source, RunInput input, CancellationToken cancel) =>
-        FindOrReadAsync(source, input, _pools, cancel);
+        FindOrReadAsync(source, input, WorkerPools, cancel);
 
     /// <summary>
     /// Waits until the memory for parsing these strings is reserved. Returns null if they are too small to need a reservation.

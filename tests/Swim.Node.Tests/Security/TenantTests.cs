@@ -179,6 +179,10 @@ public sealed partial class TenantTests
         }
 
         Assert.StartsWith("InvalidArgument", await admin.CallAsync("SubmitWorkflow", $"document: {Calling("bravo:sent")}"));
+
+        // The same goes for a workflow that the team's worker returns, whose error is stored with the run.
+        var run = await SubmitAsync(admin, "alpha", Calling("alpha:probe"), "probe");
+        await team.UntilAsync("GetWorkflow", OwnRun.Replace("RUN", run), "the grant bravo:sent for the worker");
     }
 
     private static async Task AssertOperationsAsync(Caller team, Caller admin, string failed, string foreign)
@@ -231,7 +235,7 @@ public sealed partial class TenantTests
                 circuit_breaker: { category: {{team}}-breaker, failures: 1, reset: 1h }
             """;
         var run = await SubmitAsync(admin, team, document, "failing");
-        await admin.UntilAsync("GetWorkflow", $"namespace: {team}, workflow_id: {run}", "WORKFLOW_STATE_FAILED", $"{team}-error");
+        await admin.UntilAsync("GetWorkflow", $"namespace: {team}, workflow_id: {run}", "WORKFLOW_STATE_PARTIAL", $"{team}-error");
         await admin.UntilAsync("GetReports", $"namespace: {team}", $"{team}-limit", $"{team}-breaker");
         var schedule = $"namespace: {team}, name: {team}-nightly, cron: 0 0 1 1 *, document: {Calling($"{team}:send")}";
         Assert.StartsWith("{", await admin.CallAsync("CreateSchedule", schedule));
@@ -271,6 +275,7 @@ public sealed partial class TenantTests
         var swim = builder.Services.AddSwimClient(options => options.Token = Token(grants)).AddSwimWorker($"{cluster.Address(1)}");
         foreach (var tool in tools)
             swim.AddTask(tool, () => tool.EndsWith(":send", StringComparison.Ordinal) ? throw new IOException($"{name}-error") : 1);
+        swim.AddTask($"{tools[0].Split(':')[0]}:probe", static () => TaskResult.Workflow<int>(Calling("bravo:sent")));
         return cluster.Own(builder.Build());
     }
 
