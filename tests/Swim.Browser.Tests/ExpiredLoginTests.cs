@@ -17,7 +17,6 @@ public sealed class ExpiredLoginTests(Chromium chromium)
         await using var app = await TestApp.NodeAsync(static _ => { }, web =>
         {
             web.Use(RejectAsync);
-            web.MapGet("/sign-in", static () => "Sign in");
             web.MapSwim().AllowAnonymous();
         });
         await using var tab = await chromium.OpenAsync($"{app.Web.Urls.Single()}/swim");
@@ -42,8 +41,9 @@ public sealed class ExpiredLoginTests(Chromium chromium)
     private Task RejectAsync(HttpContext http, RequestDelegate next)
     {
         var status = _rejection;
-        if (status == 0 || http.Request.Path == "/sign-in") return next(http);
-        (http.Response.StatusCode, http.Response.Headers.Location) = (status, "/sign-in");
+        if (http.Request.Query.ContainsKey("sign-in")) return http.Response.WriteAsync("Sign in");
+        if (status == 0) return next(http);
+        (http.Response.StatusCode, http.Response.Headers.Location) = (status, "?sign-in");
         return Task.CompletedTask;
     }
 }

@@ -69,7 +69,8 @@ public sealed class LogoutTests
         using var response = await browser.PostAsync("/logout", null);
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
-        Assert.Matches($"a copy of its cookie may work until.*swim token revoke {token.IdText}", await response.Content.ReadAsStringAsync());
+        var page = await response.Content.ReadAsStringAsync();
+        Assert.Matches($"a copy of its cookie may work until.*swim token revoke {token.IdText}", page);
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(browser));
         var (otherUser, _) = await LogInAsync(cluster, Unsigned("read"));
         Assert.Equal(HttpStatusCode.SeeOther, (await otherUser.PostAsync("/logout", null)).StatusCode);
