@@ -349,9 +349,10 @@ public sealed record NodeOptions
     public const string NoAudit = "off";
 
     /// <summary>
-    /// Gets the path of the audit trail, or <see cref="NoAudit"/> to turn it off. The audit trail requires TLS. When TLS is on, the default
-    /// is <c>audit.jsonl</c> in the data directory.
+    /// Gets the path of the audit trail, or <see cref="NoAudit"/> to turn it off. The default is <c>audit.jsonl</c> in the data
+    /// directory.
     /// </summary>
+    /// <remarks>Without TLS, only the users of <c>MapSwim</c> are recorded.</remarks>
     public string? Audit { get; init; }
 
     /// <summary>Gets the rate limit for each token on this node, from 1 to 1,000,000 calls per second. The default is 5,000.</summary>
@@ -376,6 +377,12 @@ public sealed record NodeOptions
     /// an audit trail records only other callers.
     /// </summary>
     internal bool AuditsApplication => HasTls && (!HasPrivateKey || Audit is not null);
+
+    /// <summary>
+    /// True if all work has a submitter, whose grants a task can check when it runs. A single instance stores none for its own work, unless
+    /// it has reserved pools.
+    /// </summary>
+    internal bool KnowsAllSubmitters => Tls == TlsMode.On && (!HasPrivateKey || ReservedPools is not null);
 
     /// <summary>True if the hosting application's own calls need an identity, which only the audit trail and reserved pools use.</summary>
     internal bool IdentifiesApplication => AuditsApplication || (HasTls && ReservedPools is not null);

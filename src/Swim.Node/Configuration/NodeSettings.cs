@@ -188,7 +188,7 @@ public static class NodeSettings
             + "once the node has cluster keys.", (o, v) => o with { Join = v }),
 
         // Links: [audit trail](docs/operations/tls-and-tokens.md#audit-trail)
-        Text("audit", "FILE|off", "The file for the audit trail, or 'off'. Default: 'audit.jsonl' in the data directory, if --tls is 'on'.",
+        Text("audit", "FILE|off", "The file for the audit trail, or 'off'. Default: 'audit.jsonl' in the data directory.",
             (o, v) => o with { Audit = SettingText.TryReadSwitch(v, out var isOn) ? isOn ? null : NodeOptions.NoAudit : v }),
 
         // Links: [rate limit for each token](docs/operations/tls-and-tokens.md#api-rate-limits)

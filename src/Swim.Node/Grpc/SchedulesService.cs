@@ -24,6 +24,7 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
 
     public override async Task<Schedule> CreateSchedule(CreateScheduleRequest request, ServerCallContext context)
     {
+        ApiCall.Of(context)?.IsDryRun = request.DryRun;
         var command = CommandOf(request.Namespace, request.Name, request.Replace ? ScheduleAction.Replace : ScheduleAction.Create, context);
         var timing = ScheduleMapping.TimingOf(request, node.Options.Forgetting.Grace, NowMs);
         command = command with { Options = JobMapping.OptionsOf(request.Headers, request.FailureHandler, ApiCall.Of(context)) };
@@ -111,6 +112,7 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
 
     public override async Task<Schedule> BackfillSchedule(BackfillScheduleRequest request, ServerCallContext context)
     {
+        ApiCall.Of(context)?.IsDryRun = request.DryRun;
         var get = CommandOf(request.Namespace, request.Name, ScheduleAction.Get, context);
         var view = (await _core.SendAsync<ScheduleShown>(get, context).ConfigureAwait(false)).View!;
         var range = ScheduleMapping.RangeOf(request, view.Timing, NowMs);

@@ -364,6 +364,7 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         Check("task_id", request.TaskId);
         if (request.WithDependents && request.TaskId.Length == 0)
             throw ApiErrors.Invalid("with_dependents needs task_id: name the first task.");
+        ApiCall.Of(context)?.IsDryRun = request.DryRun;
         var command = new RetryCommand(NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId), request.TaskId)
         {
             WithDependents = request.WithDependents,

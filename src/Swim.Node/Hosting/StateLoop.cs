@@ -115,8 +115,7 @@ internal sealed class StateLoop : IDisposable
             options.AllowShell, new HttpAccess(options.HttpAllow),
             (attempt, outcome) => Post(now => _kernel.OnTaskFinished(now, attempt, outcome)), log.Work, metrics.Tasks)
         {
-            // A single instance may hold work without a submitter, which has no grants. With reserved pools, it has always required TLS.
-            ChecksGrants = options.Tls == TlsMode.On && options is not { HasPrivateKey: true, ReservedPools: null },
+            ChecksGrants = options.KnowsAllSubmitters,
             Secrets = new SecretStore(options.Secrets),
             OnOutput = (attempt, stream, text) => _loop.TryPost(now => _kernel.OnTaskOutput(now, attempt, stream, text)),
         };

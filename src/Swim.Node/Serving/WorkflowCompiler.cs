@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Swim.Client.Jobs;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Reading;
@@ -68,7 +69,7 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
 
         ParsedDocument Authorize(ParsedDocument parsed)
         {
-            ApiCall.Of(context)?.RequireTools(parsed.RequiredGrants);
+            RequireGrants(parsed, context);
             return WithOverrides(parsed, request, consistency);
         }
     }
@@ -144,6 +145,15 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
             ? throw ApiErrors.Of(StatusCode.ResourceExhausted, tooLarge.Code, tooLarge.ToString())
             : compiled;
 
+    private void RequireGrants(ParsedDocument parsed, ServerCallContext context)
+    {
+        if (ApiCall.Of(context) is not { } call) return;
+        call.RequireTools(parsed.RequiredGrants);
+        // Such a node lets every HTTP task reach the allowed private addresses, and a task's URL isn't known until it runs.
+        if (node.Options is { KnowsAllSubmitters: false, HttpAllow.Count: > 0 } && GuardedTools.HasHttp(parsed.Definition))
+            call.RequireTools([Grants.PrivateHttp]);
+    }
+
     private PoolCheck PoolsFor(ServerCallContext context) =>
         HandlerScope.Of(context) is { IsLimited: true } scope ? new(node, scope) : _pools;
 
@@ -197,7 +207,7 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
             return null;
         }
 
-        ApiCall.Of(context)?.RequireTools(parsed.RequiredGrants);
+        RequireGrants(parsed, context);
         var labels = request.Labels.Count == 0 ? [] : LabelsOf(parsed.Definition, request.Labels);
         if (labels.Length > 0) parsed = parsed.Labelled;
         var canonical = key is null && labels.Length == 0 ? parsed.Canonical : parsed.Template.Fill(labels, key);

@@ -24,8 +24,9 @@ internal sealed class LivePages
     private static readonly TimeSpan DelayMin = TimeSpan.FromSeconds(1), DelayMax = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(15);
 
-    // The browser reconnects when a stream ends, which makes a hosting application authorize the user again.
-    private static readonly TimeSpan StreamLifetime = TimeSpan.FromMinutes(5);
+    // The browser reconnects when a stream ends, which makes a hosting application authorize the user again. That is the only way to learn
+    // that the user has logged out of the application.
+    private static readonly TimeSpan StreamLifetime = TimeSpan.FromMinutes(5), LoggedInStreamLifetime = TimeSpan.FromSeconds(10);
 
     // Relaxed escaping is safe, because the browser parses the event's data as JSON and not as markup.
     private static readonly JsonSerializerOptions Json = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -76,10 +77,11 @@ internal sealed class LivePages
         HttpRequest request, Visitor visitor, PageAddress address, ChannelWriter<ServerEvent> events, CancellationToken stop)
     {
         var (openedAt, lastHtml, isSearching) = (Stopwatch.GetTimestamp(), "", false);
+        var isLoggedIn = request.HttpContext.User.Identities.Any(static identity => identity.IsAuthenticated);
         var (eventId, search) = _searches.Resume(request.Headers["Last-Event-ID"].ToString(), address);
         try
         {
-            while (Stopwatch.GetElapsedTime(openedAt) < StreamLifetime || isSearching)
+            while (Stopwatch.GetElapsedTime(openedAt) < (isLoggedIn ? LoggedInStreamLifetime : StreamLifetime) || isSearching)
             {
                 var renderStartedAt = Stopwatch.GetTimestamp();
                 var visit = await Visit.BeginAsync(request, visitor, address).ConfigureAwait(false);

@@ -191,6 +191,59 @@ public sealed class UserRightsTests
         Assert.Equal($"default cancel {run.Id}", $"{site.Cluster.Audit()[^1]["namespace"]} {site.Cluster.Audit()[^1]["subject"]}");
     }
 
+    [Fact]
+    public async Task A_preview_is_marked_in_the_audit_trail()
+    {
+        await using var site = await MappedSite.StartAsync(SiteHosting.EmbeddedWithoutTls, MappedSite.MapWithRights);
+        var run = await site.Client.StartAsync(Approval);
+        await site.Client.CancelAsync(run.Id);
+        await run.EndAsync();
+
+        await site.With("read retry").GetStringAsync($"?run={run.Id}&do=retry");
+        await ActAsync(site.With("read retry"), "retry", run.Id);
+
+        var results = site.Cluster.Audit().Where(static line => $"{line["result"]}" == "OK");
+        Assert.Equal([true, null], results.Select(static line => (bool?)line["dry_run"]));
+    }
+
+    [Theory]
+    [InlineData(SiteHosting.EmbeddedByDefault)]
+    [InlineData(SiteHosting.EmbeddedWithoutTls)]
+    public async Task Private_addresses_need_their_grant_on_a_node_that_does_not_know_all_submitters(SiteHosting hosting)
+    {
+        await using var site = await MappedSite.StartAsync(hosting, MappedSite.MapWithRights, configure: static services =>
+            services.PostConfigure<SwimNodeOptions>(static options =>
+                options.Node = static node => node with { CheckpointMib = 4, HttpAllow = [IPNetwork.Parse("127.0.0.0/8")] }));
+        var call = new { document = $"tasks: [{{ id: a, tool: 'http:get', arguments: {{ url: '{site.As().BaseAddress}' }} }}]" };
+
+        await AssertForbiddenAsync(site.With("submit").PostAsJsonAsync("v1/workflows", call), "the grant http:private");
+        (await site.With("submit http:private").PostAsJsonAsync("v1/workflows", call)).EnsureSuccessStatusCode();
+    }
+
+    [Fact]
+    public async Task A_browser_without_access_gets_a_sentence()
+    {
+        await using var site = await MappedSite.StartAsync(SiteHosting.ClientWithoutTls, MappedSite.MapWithRights);
+        var browser = site.As("name=cy");
+        browser.DefaultRequestHeaders.Add("Accept", "text/html,*/*;q=0.8");
+
+        using var response = await browser.GetAsync("");
+
+        Assert.Equal(HttpStatusCode.Forbidden, response.StatusCode);
+        Assert.Equal("The application gives cy no access to Swim.\n", await response.Content.ReadAsStringAsync());
+    }
+
+    [Fact]
+    [Trait("Speed", "Long")]
+    public async Task The_live_page_of_a_logged_in_user_is_authorized_again_soon()
+    {
+        await using var site = await MappedSite.StartAsync(SiteHosting.EmbeddedWithoutTls, MappedSite.MapWithRights);
+        var browser = site.With("read");
+        browser.DefaultRequestHeaders.Add("Accept", "text/event-stream");
+
+        Assert.Contains("event: page", await browser.GetStringAsync("").WaitAsync(AtMost));
+    }
+
     private static async Task<HttpResponseMessage> ActAsync(HttpClient http, string action, string target)
     {
         using var form = new FormUrlEncodedContent([new("action", action), new("target", target)]);

@@ -56,6 +56,9 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
     /// <summary>The workflow, member, key, token or pools that the call acts on, for the audit trail.</summary>
     public string? Subject { get; set; }
 
+    /// <summary>True if the call only previews a change, for the audit trail.</summary>
+    public bool IsDryRun { get; set; }
+
     /// <summary>The grant that the call has added to a blocked run, for the audit trail.</summary>
     public string? Granted { get; set; }
 

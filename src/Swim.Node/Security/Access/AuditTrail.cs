@@ -83,6 +83,7 @@ internal sealed class AuditTrail(AuditFile file, NodeId self, TimeProvider clock
         @namespace = call.Namespace,
         subject = call.Subject?[..Math.Min(call.Subject.Length, SubjectLengthMax)],
         granted = call.Granted,
+        dry_run = call.IsDryRun ? true : (bool?)null,
         result,
     });
 

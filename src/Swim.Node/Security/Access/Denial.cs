@@ -72,6 +72,10 @@ internal sealed record Denial(StatusCode Status, string Code, string Message)
         var problem = this == TlsRequired ? Problem.Of(StatusCodes.Status403Forbidden, Code, Message) : Problem.Of(ToException());
         if (problem.Status == StatusCodes.Status401Unauthorized) context.Response.Headers.WWWAuthenticate = "Bearer";
         (context.Response.Headers.XContentTypeOptions, context.Response.Headers.CacheControl) = ("nosniff", "no-store");
-        return problem.WriteAsync(context);
+        if (!context.Request.Headers.Accept.ToString().StartsWith("text/html", StringComparison.Ordinal)) return problem.WriteAsync(context);
+
+        // A person has opened the address in a browser.
+        context.Response.StatusCode = problem.Status;
+        return ProtoJson.WriteAsync(context, "text/plain; charset=utf-8", $"{Message}\n");
     }
 }
