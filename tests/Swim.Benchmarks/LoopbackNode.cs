@@ -51,6 +51,7 @@ internal sealed class LoopbackNode : IAsyncDisposable
             Departure = null!,
             Watchdog = null!,
             Channels = null!,
+            Recorder = null!,
             Stopping = _stopping.Token,
         });
         var metrics = new NodeMetrics(_web.Services.GetRequiredService<IMeterFactory>(), counters);

@@ -23,6 +23,6 @@ app.MapGet("/greet/{name}", async (string name, SwimClient swim) =>
     return await job.ResultAsync();
 });
 app.MapHealthChecks("/health");
-// This sample has no users. Yours says RequireAuthorization().
+// This sample has no users. Yours says RequireAuthorization("Operators").
 app.MapSwim("/swim").AllowAnonymous();
 app.Run();

@@ -34,6 +34,6 @@ app.MapPost("/orders", Orders.PlaceAsync);
 app.MapGet("/orders/{id}", Orders.StateAsync);
 app.MapPost("/orders/{id}/approval", Orders.DecideAsync);
 app.MapHealthChecks("/health");
-// This sample has no users. Yours says RequireAuthorization().
+// This sample has no users. Yours says RequireAuthorization("Operators").
 app.MapSwim("/swim").AllowAnonymous();
 app.Run();

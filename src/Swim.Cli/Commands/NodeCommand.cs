@@ -26,13 +26,15 @@ internal static class NodeCommand
         var command = new Command("node", "Runs a node until Ctrl-C or SIGTERM. Prints one line with its addresses when it is ready.");
         var settings = NodeSettings.All.Select(setting => (Setting: setting, Option: CreateOption(setting))).ToList();
         foreach (var (_, option) in settings) command.Add(option);
+        var idleAfterLeave = IdleAfterLeave.CreateOption();
+        command.Add(idleAfterLeave);
         command.SetAction((parsed, cancel) =>
         {
             var values = settings
                 .Select(item => (item.Setting.Option, Text: TextOf(parsed.GetResult(item.Option), item.Setting)))
                 .Where(static item => item.Text is not null)
                 .ToDictionary(static item => item.Option, static item => item.Text!);
-            return RunAsync(values, terminal, cancel);
+            return RunAsync(values, parsed.GetValue(idleAfterLeave), terminal, cancel);
         });
         return command;
     }
@@ -53,7 +55,7 @@ internal static class NodeCommand
         _ => "",
     };
 
-    private static async Task<int> RunAsync(Dictionary<string, string> values, Terminal terminal, CancellationToken cancel)
+    private static async Task<int> RunAsync(Dictionary<string, string> values, bool mayIdle, Terminal terminal, CancellationToken cancel)
     {
         var errors = new List<string>();
         var options = NodeSettings.Read(values, terminal.Environment, errors);
@@ -65,13 +67,19 @@ internal static class NodeCommand
             $"swim node: {options.DataDirectory} does not fit into the memory of this process. Start the node with more memory.";
         try
         {
-            while (true)
+            for (var isIdle = mayIdle && IdleAfterLeave.IsMarked(options); !isIdle;)
             {
                 var node = await NodeStarter.StartAsync(options, terminal.Error, cancel).ConfigureAwait(false);
                 options = node.Parts.Options;
                 LocalNodeAddress.Save(options, node.GrpcPort);
-                if (await ServeAsync(node, options, terminal, cancel).ConfigureAwait(false) is { } exitCode) return exitCode;
+                if (await ServeAsync(node, options, terminal, cancel).ConfigureAwait(false) is not { } exitCode) continue;
+                // An ephemeral node also leaves whenever it is stopped, and must join again at its next start.
+                isIdle = mayIdle && node.Parts.Departure.HasLeft && !(options.Ephemeral && cancel.IsCancellationRequested);
+                if (!isIdle) return exitCode;
             }
+
+            await IdleAfterLeave.WaitAsync(options, terminal.Error, cancel).ConfigureAwait(false);
+            return ExitCode.Ok;
         }
         catch (Exception failure)
             when (failure is DiskException or CorruptLogException or LogFormatException or IOException or SocketException

@@ -59,7 +59,7 @@ public sealed class SharedCompilationTests
                     Encoding.Latin1.GetString([.. definition, .. input]),
                     $"{read.UsesTrace} {read.Definition.MembersLevel}",
                     .. read.RequiredGrants,
-                    .. compiler.Warnings(read, input),
+                    .. compiler.Warnings(read, input, call),
                 ]);
             }
             catch (RpcException refusal)
