@@ -42,10 +42,6 @@ public sealed partial class SwimClient
         }
     }
 
-    /// <summary>Saves a schedule like <see cref="CreateScheduleAsync"/>, for a caller whose request contains all of its headers.</summary>
-    internal Task<Schedule> SaveScheduleAsync(CreateScheduleRequest request, string[] _, CancellationToken cancel) =>
-        CreateScheduleAsync(request, cancel);
-
     /// <summary>Gets a schedule by name.</summary>
     /// <param name="request">The name and namespace of the schedule.</param>
     /// <param name="cancel">A token to cancel the call.</param>

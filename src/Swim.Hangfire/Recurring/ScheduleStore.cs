@@ -81,11 +81,11 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed, Han
 
     /// <summary>Writes a schedule as it is, and returns whether it has been replicated.</summary>
     public bool Replace(RecurringEntry entry) =>
-        cluster.Client.SaveScheduleAsync(RequestOf(entry), [], CancellationToken.None).Block().Replicated;
+        cluster.Client.CreateScheduleAsync(RequestOf(entry)).Block().Replicated;
 
     /// <summary>Throws what <see cref="Save"/> would throw, without saving anything.</summary>
     public void Validate(RecurringEntry entry) =>
-        cluster.Client.SaveScheduleAsync(new(RequestOf(entry)) { DryRun = true }, [], CancellationToken.None).Block();
+        cluster.Client.CreateScheduleAsync(new(RequestOf(entry)) { DryRun = true, Replace = false }).Block();
 
     /// <summary>Returns whether the schedule existed.</summary>
     public bool Remove(string id) =>

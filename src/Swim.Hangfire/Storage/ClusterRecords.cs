@@ -51,7 +51,7 @@ internal sealed class ClusterRecords(SecureClient cluster)
             Format = "json",
             InputJson = Encoding.UTF8.GetString(StoredJson.InputOf(value, "")),
         };
-        return cluster.Client.SaveScheduleAsync(request, [], CancellationToken.None).Block().Replicated;
+        return cluster.Client.CreateScheduleAsync(request).Block().Replicated;
     }
 
     public void Remove(string name) => Reachable.Find(() => cluster.Client.DeleteScheduleAsync(new() { Name = name }).BlockOrNull());

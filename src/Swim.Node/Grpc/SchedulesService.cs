@@ -36,7 +36,9 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         if (request.DryRun)
         {
             var view = new ScheduleView(request.Name, parsed.Name, timing, false, default, default, "", "") { Labels = parsed.Labels };
-            return ScheduleMapping.ToProto(view, NowMs);
+            var preview = ScheduleMapping.ToProto(view, NowMs);
+            if (request.Replace) preview.ChangedHeaders.Add(await FindChangedHeadersAsync(command, context).ConfigureAwait(false));
+            return preview;
         }
 
         command = command with { Timing = timing, Definition = definition, Input = input, LeastLevel = parsed.MembersLevel };
@@ -136,6 +138,19 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         command = command with { By = ApiCall.Of(context)?.ActOn(command.Id) };
         ApiCall.Of(context)?.Subject = name;
         return command;
+    }
+
+    private async Task<IEnumerable<string>> FindChangedHeadersAsync(ScheduleCommand replace, ServerCallContext context)
+    {
+        try
+        {
+            var get = replace with { Action = ScheduleAction.Get, Options = replace.Options ?? new() };
+            return (await SendAndConvertAsync(get, context).ConfigureAwait(false)).ChangedHeaders;
+        }
+        catch (RpcException rejection) when (ApiErrors.CodeOf(rejection) == SwimErrorCodes.ScheduleNotFound)
+        {
+            return [];
+        }
     }
 
     private async Task<Schedule> SendAndConvertAsync(ScheduleCommand command, ServerCallContext context)

@@ -16,7 +16,7 @@ namespace Swim.Application.Tests.Deployment;
 [Trait("Needs", "Linux")]
 public sealed class HostingTests
 {
-    private const int NodeSettingIgnored = 1180, NoTimeToLeave = 1181, KeysIgnored = 1182, WorkerSettingIgnored = 2135, DrainTooLong = 2136;
+    private const int NodeSettingIgnored = 1180, NoTimeToLeave = 1181, KeysIgnored = 1182, DrainTooLong = 2136;
     private const int EphemeralWithoutPorts = 1183, MemoryUnavailable = 1184;
 
     private readonly string _key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
@@ -184,10 +184,9 @@ public sealed class HostingTests
         PrivateFile.Replace(all.PathOf("keys"), _key);
 
         var app = await all.StartAsync(
-            "a", "Swim:Worker:Slots=3", "Swim:Node:DrainTimeout=1m", "SWIM_KEYS=unused", $"SWIM_KEYS_FILE={all.PathOf("keys")}",
+            "a", "Swim:Node:DrainTimeout=1m", "SWIM_KEYS=unused", $"SWIM_KEYS_FILE={all.PathOf("keys")}",
             "SWIM_EPHEMERAL=true", "shutdownTimeoutSeconds=9");
 
-        Assert.Contains("Swim:Worker:Slots", Assert.Single(app.Lines(WorkerSettingIgnored)));
         Assert.Contains("Swim:Node:DrainTimeout", Assert.Single(app.Lines(NodeSettingIgnored)));
         Assert.Single(app.Lines(KeysIgnored));
         Assert.Single(app.Lines(NoTimeToLeave));
@@ -218,7 +217,6 @@ public sealed class HostingTests
             "a", "Swim:Worker:Slots=3", "Swim:Worker:DrainTimeout=0:0:20", "Swim:Worker:Pools:mail:Slots=2",
             "Swim:Worker:Capabilities:0=gpu", "WEBSITE_INSTANCE_ID=a");
 
-        Assert.Empty(app.Lines(WorkerSettingIgnored));
         Assert.Single(app.Lines(DrainTooLong));
     }
 

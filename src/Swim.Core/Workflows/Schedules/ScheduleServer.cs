@@ -57,10 +57,12 @@ internal sealed class ScheduleServer(
 
     private static ListPlace PositionOf(ScheduleState schedule) => new(schedule.Cells.Created, schedule.Cells.Id);
 
-    // Returns the options of the schedule that a command replaces, if their headers differ from the new ones.
+    // Returns the options of the schedule that a command replaces, if their headers differ from the new ones. A read that has
+    // options asks what a replacement would change.
     private SubmissionOptions? FindReplacedOptions(ScheduleCommand command)
     {
-        if (command.Action != ScheduleAction.Replace || ScheduleState.Of(turn, store, command.Id) is not { } old) return null;
+        if (command is not ({ Action: ScheduleAction.Replace } or { IsRead: true, Options: not null })) return null;
+        if (ScheduleState.Of(turn, store, command.Id) is not { } old) return null;
         var options = old.Stored.Options ?? new SubmissionOptions();
         return options.Headers.Span.SequenceEqual((command.Options?.Headers ?? default).Span) ? null : options;
     }
