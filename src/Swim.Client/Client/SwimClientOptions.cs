@@ -64,12 +64,6 @@ public sealed record SwimClientOptions
     /// </remarks>
     public JsonSerializerOptions? Json { get; set; }
 
-    /// <summary>
-    /// Gets a callback that permits calling a server without TLS, or null. Such a server is called in clear text and without the token, and
-    /// the callback receives its address.
-    /// </summary>
-    internal Action<ServerAddress>? OnClearText { get; init; }
-
     /// <summary>Gets the clock that measures timeouts and retry delays.</summary>
     internal TimeProvider Clock { get; init; } = TimeProvider.System;
 

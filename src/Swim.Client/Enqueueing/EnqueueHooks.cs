@@ -35,6 +35,9 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     private readonly List<EnqueueCallback> _callbacks = [.. root?.GetServices<EnqueueCallback>() ?? []];
     private readonly FailureHandler? _failureHandler = root?.GetService<FailureHandler>();
     private readonly AsyncLocal<CurrentAttempt?> _attempt = new();
+
+    // ASP.NET Core forgets a request when it finishes, whereas this value stays with the work that the request has started.
+    private readonly AsyncLocal<bool> _startedInRequest = new();
     private readonly OpenScopes _openScopes = new();
     private readonly ConcurrentDictionary<Type, bool> _isTracked = new();
     private readonly ContinuationKeyTracker _continuationKeys = new(root?.GetService<ILogger<SwimClient>>()
@@ -65,8 +68,12 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     }
 
     /// <summary>Records that a scope has created a service that the callbacks read.</summary>
-    public OpenScopes.Entry OnScopeUsed(IServiceProvider scope) =>
-        (OuterScope ?? root!) is var outer && scope != outer && scope != root ? _openScopes.Add(scope, outer) : new(null, scope);
+    public OpenScopes.Entry OnScopeUsed(IServiceProvider scope)
+    {
+        var outer = OuterScope ?? root!;
+        if (scope == outer && scope != root && Attempt is null) _startedInRequest.Value = true;
+        return scope != outer && scope != root ? _openScopes.Add(scope, outer) : new(null, scope);
+    }
 
     /// <summary>
     /// Warns if the handling of a failure report sets or triggers a schedule. A schedule's failed runs are always reported, so that could
@@ -264,6 +271,8 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         var outerScope = OuterScope;
         var guess = RunIn(outerScope, job);
         if (guess.ScopedServices.Count == 0) return guess;
+        if (outerScope is null && (_attempt.Value is not null || _startedInRequest.Value) && !IsOverridden(guess, explicitHeaders))
+            throw CreateScopeError(job, "The web request or job that started this call has already finished.");
         if (guess.ScopedServices.Find(service => !IsTracked(service)) is { } untracked && !IsOverridden(guess, explicitHeaders))
         {
             throw CreateScopeError(job, $"OnEnqueue reads {untracked.Name}, and Swim can't tell which scopes have that service. It can if "

@@ -15,11 +15,8 @@ internal static class OpenAccessCheck
             + "cluster may be now, set --tls to off."
         : null;
 
-    /// <summary>Returns the warnings for the node's status, or an empty string if there are none.</summary>
-    public static string WarningFor(NodeOptions options)
-    {
-        var open = IsOpen(options) && options.Tls == TlsMode.Offer
-            ? $"OPEN: whoever reaches {options.Bind} may do everything. --tls offer protects nobody: go on to --tls on." : null;
-        return $"{open} {options.StorageProblem}".Trim();
-    }
+    /// <summary>Returns the warning for the node's status, or an empty string if there is none.</summary>
+    public static string WarningFor(NodeOptions options) => IsOpen(options) && options.Tls == TlsMode.Offer
+        ? $"OPEN: whoever reaches {options.Bind} may do everything. --tls offer protects nobody: go on to --tls on."
+        : "";
 }

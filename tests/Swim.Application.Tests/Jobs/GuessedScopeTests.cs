@@ -29,6 +29,21 @@ public sealed class GuessedScopeTests
     }
 
     [Fact]
+    public async Task Work_that_outlives_its_web_request_does_not_lose_the_tenant_silently()
+    {
+        await using var cluster = Clusters.Mailing(out _, static swim => swim.AddTenants());
+        var accessor = cluster.Services.GetRequiredService<IHttpContextAccessor>();
+        await using (var request = cluster.Services.CreateAsyncScope())
+        {
+            accessor.HttpContext = new DefaultHttpContext { RequestServices = request.ServiceProvider };
+            request.ServiceProvider.GetRequiredService<Tenant>().Id = "acme";
+            accessor.HttpContext = null;
+        }
+
+        Assert.Contains("already finished", (await Assert.ThrowsAsync<InvalidOperationException>(() => SendAsync(cluster))).Message);
+    }
+
+    [Fact]
     public async Task A_background_scope_with_a_tenant_is_not_mistaken_for_an_empty_one()
     {
         await using var cluster = Clusters.Mailing(out _, static swim => swim.AddTenants());

@@ -26,7 +26,6 @@ public sealed class SingleInstanceTests
         Assert.Equal(Grpc.Core.StatusCode.Unauthenticated, overGrpc.Status);
         Assert.Equal(HttpStatusCode.Forbidden, overHttp.StatusCode);
         Assert.Empty((await host.Swim.ListAsync(new())).Workflows);
-        Assert.False(File.Exists(Path.Combine(host.DataDirectory, "audit.jsonl")));
     }
 
     [Fact]

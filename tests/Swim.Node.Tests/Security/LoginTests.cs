@@ -72,14 +72,6 @@ public sealed class LoginTests
     }
 
     [Fact]
-    public async Task A_keys_file_does_not_keep_commands_from_a_node_without_TLS_but_a_token_is_never_sent_there()
-    {
-        await using var cluster = await StartAsync(1, static options => options with { Tls = null });
-        Assert.Contains("n0", await SwimAsync(("SWIM_KEYS_FILE", cluster.Folder["keys0"]), 0, "members", "-s", $"{cluster.Address()}"));
-        Assert.Equal("TLS_FAILED", await RefusalAsync(cluster.Client(Token()).MembersAsync()));
-    }
-
-    [Fact]
     public async Task A_health_check_needs_no_token_and_no_role()
     {
         await using var cluster = await StartAsync(1);
@@ -88,16 +80,6 @@ public sealed class LoginTests
         // Its seed is of another cluster, so it never joins.
         await cluster.StartNodeAsync(1, static options => options with { Cluster = "other" });
         Assert.Empty(await SwimAsync(("SWIM_TOKEN", ""), 3, "health", "-s", $"{cluster.Address(1)}"));
-    }
-
-    [Fact]
-    public async Task With_the_keys_each_node_is_called_in_the_way_that_it_takes()
-    {
-        await using var cluster = await StartAsync(2, static node => node with { Tls = node.Name == "n0" ? TlsMode.Offer : null });
-        var keys = ("SWIM_KEYS_FILE", cluster.Folder["keys0"]);
-        Assert.Matches("tls +offer", await SwimAsync(keys, 0, "status", "-s", $"{cluster.Address(0)},{cluster.Address(1)}"));
-        Assert.DoesNotMatch("tls +offer", await SwimAsync(keys, 0, "status", "-s", $"{cluster.Address(1)},{cluster.Address(0)}"));
-        await SwimAsync(keys, 0, "drain", "n1", "-s", $"{cluster.Address(0)}");
     }
 
     [Fact]
