@@ -41,8 +41,6 @@ readonly MIXED=("${CUTS[@]}" loss-5 loss-20 loss-50 delay thin-link clock-jump c
 readonly UPGRADES=(upgrade upgrade-entities to-tls)
 readonly BROKEN_LINKS=(tcp-blocked tcp-inbound mtu-black-hole cut-pair clock-tls)
 PHASE=8 SEED=$((RANDOM * 32768 + RANDOM)) MINUTES='' ROUNDS='' TIMELINES='' OLDER='' WITHOUT_SYNC=0 IN_CONTAINERS=0
-# The data is temporary, and some scenarios keep it on a small tmpfs.
-export SWIM_ALLOW_UNSAFE_STORAGE=true
 TASKS='' KEYS='' CHOSEN=() WORK='' NEEDS='' DETECT_MS=-1
 
 usage() {

@@ -3,6 +3,9 @@
 
 declare -A NODE_PID=() NODE_GRPC=()
 
+# The nodes' data is temporary, and WORK may be on tmpfs.
+export SWIM_ALLOW_UNSAFE_STORAGE=true
+
 # How long to wait for what must happen. However busy the machine is, nothing takes so long unless it hangs.
 readonly PATIENCE_SECONDS=600
 

@@ -25,7 +25,7 @@ public static class NodeSettings
         // Links: [can lose jobs](docs/operations/node.md#choose-a-data-directory)
         Flag("allow-unsafe-storage",
             "Accepts a data directory that can lose jobs: in memory, in a container without a volume, or on a network share. Default: "
-            + "false, or true in an application's Development environment.", (o, v) => o with { AllowUnsafeStorage = v }),
+            + "'false', or 'true' in an application's Development environment.", (o, v) => o with { AllowUnsafeStorage = v }),
 
         Text("cluster", "NAME", "The cluster's name. Nodes with a different cluster name are rejected.", (o, v) => o with { Cluster = v }),
 
