@@ -153,7 +153,7 @@ public sealed class ApplicationTests(Chromium chromium)
     private static async Task AsBehindAProxyAsync(HttpContext http, RequestDelegate next)
     {
         if (http.Request.Path.StartsWithSegments(Outside, out var rest))
-            (http.Request.Path, http.Request.Host) = ("/swim" + rest, new("inner"));
+            (http.Request.Path, http.Request.Host) = ("/swim" + rest, new("shop.internal"));
         var culture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
         culture.NumberFormat.NumberDecimalSeparator = ",";
         CultureInfo.CurrentCulture = culture;

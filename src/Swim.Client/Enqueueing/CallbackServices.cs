@@ -15,15 +15,24 @@ internal static class CallbackServices
     {
         foreach (var service in RegistrationsBehind(ResolvedBy(callback.Method, []), services))
         {
-            if (OriginalOf(service) is not null || FactoryOf(service) is not { } create) continue;
+            if (IsTracked(service)) continue;
+            var create = service.ImplementationFactory ?? (scope => ActivatorUtilities.CreateInstance(scope, service.ImplementationType!));
             services[services.IndexOf(service)] = new(service.ServiceType, new TrackingFactory(service, create).Create, service.Lifetime);
         }
     }
 
+    /// <summary>Returns a registration that replaces another with a different factory, and is tracked if the other one was.</summary>
+    public static ServiceDescriptor WithFactory(ServiceDescriptor service, Func<IServiceProvider, object> create) => new(
+        service.ServiceType, OriginalOf(service) is { } original ? new TrackingFactory(original, create).Create : create, service.Lifetime);
+
     /// <summary>Returns true if no scope can have its own state for this service without being reported.</summary>
     public static bool IsTracked(IServiceCollection services, Type type) =>
         RegistrationOf(type, services) is not null
-        && RegistrationsBehind([type], services).TrueForAll(static service => OriginalOf(service) is not null);
+        && RegistrationsBehind([type], services).TrueForAll(IsTracked);
+
+    // A transient service has no state of its own in a scope, and a singleton may resolve it from the root provider.
+    private static bool IsTracked(ServiceDescriptor service) =>
+        service.Lifetime == ServiceLifetime.Transient || OriginalOf(service) is not null;
 
     private static ServiceDescriptor? RegistrationOf(Type type, IServiceCollection services) =>
         services.LastOrDefault(service => service.ServiceType == type && !service.IsKeyedService);
@@ -58,15 +67,6 @@ internal static class CallbackServices
             .SelectMany(called => called.DeclaringType == typeof(ServiceProviderServiceExtensions)
                 ? called.GetGenericArguments()
                 : ResolvedBy(called, visited));
-
-    // Returns null if the container has to choose among several constructors.
-    private static Func<IServiceProvider, object>? FactoryOf(ServiceDescriptor service)
-    {
-        if (service.ImplementationType is not { } type) return service.ImplementationFactory;
-        if (type.GetConstructors().Length != 1) return null;
-        var create = ActivatorUtilities.CreateFactory(type, []);
-        return scope => create(scope, null);
-    }
 
     private sealed record TrackingFactory(ServiceDescriptor Original, Func<IServiceProvider, object> Inner)
     {

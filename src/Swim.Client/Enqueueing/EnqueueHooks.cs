@@ -276,7 +276,8 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         if (guess.ScopedServices.Find(service => !IsTracked(service)) is { } untracked && !IsOverridden(guess, explicitHeaders))
         {
             throw CreateScopeError(job, $"OnEnqueue reads {untracked.Name}, and Swim can't tell which scopes have that service. It can if "
-                + "you register the service and its dependencies before OnEnqueue, and resolve it with GetRequiredService<T>().");
+                + "you add the service and its dependencies to the IServiceCollection before OnEnqueue, and resolve it with "
+                + "GetRequiredService<T>().");
         }
 
         // Another thread may have disposed a scope in the meantime.

@@ -31,12 +31,7 @@ internal static class ForwardedCall
 
     public static string EncodeUser(string name) => Uri.EscapeDataString(Shorten(name));
 
-    /// <summary>Returns the name to record for a call. It begins with the name of any token, because only that is authenticated.</summary>
-    public static string CallerName(string tokenName, string userHeader) => Shorten(Uri.UnescapeDataString(userHeader)) switch
-    {
-        "" => tokenName,
-        var user => tokenName.Length > 0 ? $"{tokenName} (for {user})" : user,
-    };
+    public static string DecodeUser(string header) => Shorten(Uri.UnescapeDataString(header));
 
     public static string Encode(ReservedPools pools) => $"{pools.Name} {pools.Owner}";
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using Swim.Client.Enqueueing;
 
 namespace Swim.EntityFrameworkCore.Writing;
 
@@ -30,7 +31,7 @@ internal static class ContextScopes
             var service = services[index];
             if (service.ServiceType != typeof(TContext) || service.IsKeyedService) continue;
             if (service.Lifetime != ServiceLifetime.Singleton && FactoryOf(service, hasScopedOptions) is { } create)
-                services[index] = new(typeof(TContext), scope => Remember(create(scope), scope), service.Lifetime);
+                services[index] = CallbackServices.WithFactory(service, scope => Remember(create(scope), scope));
         }
 
         TrackPool(services, typeof(TContext));

@@ -29,21 +29,35 @@ internal static class PrivateKey
             : options is not { HasTls: true, Keys: null, Join: null, Seeds.Count: 0 };
     }
 
-    /// <summary>Creates, restores, sets aside or adopts the private key. The caller must hold the directory's lock.</summary>
-    public static void Update(NodeOptions options, SecurityFiles files)
+    /// <summary>
+    /// Creates, restores, sets aside or adopts the private key, and returns the options to start with. The caller must hold the directory's
+    /// lock.
+    /// </summary>
+    public static NodeOptions Update(NodeOptions options, SecurityFiles files)
     {
-        if (options.HasPrivateKey)
-        {
-            if (File.Exists(files.Keys)) return;
-            // The tokens that were signed with an earlier key become valid again.
-            if (File.Exists(files.UnusedKey)) File.Move(files.UnusedKey, files.Keys);
-            else KeysFile.Write(files.Keys, KeyRing.Of(NewKey()), Mark);
-        }
-        else if (IsUnused(options)) File.Move(files.Keys, files.UnusedKey, overwrite: true);
+        if (options.HasPrivateKey) return Provide(options, files);
+        if (IsUnused(options)) File.Move(files.Keys, files.UnusedKey, overwrite: true);
         else if (IsIn(files)) KeysFile.Write(files.Keys, KeysFile.Read(files.Keys));
+        return options;
     }
 
     public static EncryptionKey NewKey() => new(RandomNumberGenerator.GetBytes(EncryptionKey.SecretBytes));
+
+    private static NodeOptions Provide(NodeOptions options, SecurityFiles files)
+    {
+        // Where other users could read a keys file, as on a Windows drive in WSL, the key stays in memory. Only the application can call.
+        if ((!File.Exists(files.Keys) || IsIn(files)) && !KeysFile.CanBeProtected(files.Keys))
+        {
+            File.Delete(files.Keys);
+            return options with { Keys = Convert.ToBase64String(NewKey().Secret), KeysFile = null };
+        }
+
+        if (File.Exists(files.Keys)) return options;
+        // The tokens that were signed with an earlier key become valid again.
+        if (File.Exists(files.UnusedKey)) File.Move(files.UnusedKey, files.Keys);
+        else KeysFile.Write(files.Keys, KeyRing.Of(NewKey()), Mark);
+        return options;
+    }
 
     private static bool IsSameFile(string path, string fullPath) => File.Exists(path)
         && (Path.GetFullPath(path) == fullPath || (FileIdentity.Of(path) is { } identity && identity == FileIdentity.Of(fullPath)));

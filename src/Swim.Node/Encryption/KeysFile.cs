@@ -57,6 +57,17 @@ internal static class KeysFile
         return TryParseList(setting, text, errors) ?? throw new IOException(string.Join(' ', errors));
     }
 
+    /// <summary>Returns false if a file at this path would be accessible to other users, because its file system ignores modes.</summary>
+    public static bool CanBeProtected(string path)
+    {
+        if (OperatingSystem.IsWindows() || (File.Exists(path) && (File.GetUnixFileMode(path) & ForbiddenModes) == 0)) return true;
+        var probe = path + ".new";
+        PrivateFile.Open(probe, FileMode.Create).Dispose();
+        var mode = File.GetUnixFileMode(probe);
+        File.Delete(probe);
+        return (mode & ForbiddenModes) == 0;
+    }
+
     /// <summary>Removes the group's write permission, which Kubernetes adds to every file of a volume when <c>fsGroup</c> is set.</summary>
     public static void RepairMode(string path)
     {

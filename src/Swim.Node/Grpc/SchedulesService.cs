@@ -3,6 +3,7 @@ using Grpc.Core;
 using Swim.Client;
 using Swim.Client.Jobs;
 using Swim.Core.Contract;
+using Swim.Core.Primitives;
 using Swim.Core.Workflows;
 using Swim.Node.Calls;
 using Swim.Node.Security.Access;
@@ -26,6 +27,7 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
     {
         ApiCall.Of(context)?.IsDryRun = request.DryRun;
         var command = CommandOf(request.Namespace, request.Name, request.Replace ? ScheduleAction.Replace : ScheduleAction.Create, context);
+        if (request.Replace) ApiCall.Of(context)?.RequireAction(ActionGrants.Schedules);
         var timing = ScheduleMapping.TimingOf(request, node.Options.Forgetting.Grace, NowMs);
         command = command with { Options = JobMapping.OptionsOf(request.Headers, request.FailureHandler, ApiCall.Of(context)) };
         var (document, definition, input) = await _compiler.CompileAsync(SubmissionOf(request), context).ConfigureAwait(false);

@@ -325,7 +325,12 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         };
 
         if (ApiCall.Of(context) is { } caller && !caller.Grants.Actions.HasFlag(ActionGrants.Signal))
-            await RequireAwaitedApprovalAsync(request, caller, context).ConfigureAwait(false);
+        {
+            var query = new ListWorkflowsRequest { Namespace = @namespace, IdPrefix = $"{id}", Details = true, PageSize = 1 };
+            var listed = (await ListWorkflows(query, context).ConfigureAwait(false)).Workflows.FirstOrDefault();
+            request.PayloadJson = ApprovalOnlyCheck.Apply(request, command.Payload.Span, listed, caller);
+            command = command with { Payload = PayloadOf(request) };
+        }
 
         // Escapes and whitespace can make a request large although its payload is small. Release its memory, so that it doesn't block other
         // uploads while it waits for the reply.
@@ -422,18 +427,6 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
         Check("task_id", request.TaskId);
         var command = HistoryMapping.FromProto(request, NamespaceOf(request.Namespace, context), IdOf(request.WorkflowId));
         return HistoryMapping.ToProto(await _core.SendAsync<HistoryShown>(command, context).ConfigureAwait(false));
-    }
-
-    // A caller who may only approve must not reach a run's other signals or requests, or answer an approval before the run asks for it.
-    private async System.Threading.Tasks.Task RequireAwaitedApprovalAsync(
-        SignalWorkflowRequest signal, ApiCall caller, ServerCallContext context)
-    {
-        if (signal is not { WaitMs: 0, Headers.Count: 0 }) throw caller.Deny(caller.MissingPermission("the action signal"));
-        var query = new ListWorkflowsRequest { Namespace = signal.Namespace, IdPrefix = signal.WorkflowId, Details = true, PageSize = 1 };
-        var waits = (await ListWorkflows(query, context).ConfigureAwait(false)).Workflows.FirstOrDefault()?.Details.Waits ?? [];
-        if (waits.Any(wait => wait is { Approval: true, WorkflowId: "" } && wait.Event == signal.Name)) return;
-        throw caller.Deny(Denial.Forbidden(
-            $"The run isn't waiting for an approval named '{signal.Name}', and any other signal needs the action signal."));
     }
 
     private static void CheckWait(int waitMs)

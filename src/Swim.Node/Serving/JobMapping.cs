@@ -25,6 +25,8 @@ internal static class JobMapping
     public static SubmissionOptions? OptionsOf(SubmitWorkflowRequest request, ApiCall? caller)
     {
         var policy = PolicyOf(request);
+        // Replacing stops the job that has the key, whoever enqueued it.
+        if (policy == KeyPolicy.Replace) caller?.RequireAction(ActionGrants.Cancel);
         var call = request.CallId.Length > 0 ? CallOf(request.CallId) : default;
         var after = ParentOf(request);
         CheckMaxDelay(request.MaxDelayMs, policy);

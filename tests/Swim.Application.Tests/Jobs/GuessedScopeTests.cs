@@ -72,6 +72,20 @@ public sealed class GuessedScopeTests
     }
 
     [Fact]
+    public void Tracking_leaves_transient_services_alone_and_handles_several_constructors()
+    {
+        var services = new ServiceCollection().AddTransient<Uri>(static _ => new("urn:a")).AddScoped<System.Text.StringBuilder>();
+        services.OnEnqueue(static (job, all) =>
+            job.Headers["a"] = $"{all.GetRequiredService<Uri>()}{all.GetRequiredService<System.Text.StringBuilder>()}");
+        using var provider = services.BuildServiceProvider(validateScopes: true);
+        using var scope = provider.CreateScope();
+
+        Assert.Equal("urn:a", $"{provider.GetRequiredService<Uri>()}");
+        Assert.Equal(0, scope.ServiceProvider.GetRequiredService<System.Text.StringBuilder>().Length);
+        Assert.True(Client.Enqueueing.CallbackServices.IsTracked(services, typeof(System.Text.StringBuilder)));
+    }
+
+    [Fact]
     public async Task A_service_whose_scopes_are_unknown_needs_an_explicit_scope_or_header()
     {
         await using var cluster = Clusters.Mailing(out _, static swim => swim

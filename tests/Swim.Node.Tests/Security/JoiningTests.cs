@@ -151,7 +151,6 @@ public sealed class JoiningTests
     [Theory]
     [InlineData("on", "--seeds", "would found another")]
     [InlineData("off", "--join", "--join needs TLS")]
-    [InlineData("off", "--audit", "--audit needs --tls on")]
     [InlineData("maybe", "--name", "must be on, offer or off")]
     public void Settings_that_do_not_fit_say_why(string tls, string option, string fault)
     {

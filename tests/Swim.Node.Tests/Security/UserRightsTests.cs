@@ -7,6 +7,9 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.HostFiltering;
 using Microsoft.Extensions.DependencyInjection;
 using Swim.Client;
+using Swim.Client.Flows;
+using Swim.Client.Jobs;
+using Swim.Client.Workflows;
 using Swim.V1;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
@@ -84,14 +87,50 @@ public sealed class UserRightsTests
         Assert.DoesNotContain("do=cancel", page);
 
         foreach (var query in new[] { "name=go", "name=approval-2", "name=approval&wait_ms=1" })
-            await AssertForbiddenAsync(approver.PostAsJsonAsync($"v1/workflows/{run.Id}/signal?{query}", true), "the action signal");
+            await AssertForbiddenAsync(SignalAsync(query, new { approved = true }), "the action signal");
+        foreach (var payload in new object[] { true, new { approved = "yes" }, new { approved = true, amount = 5_000 } })
+            await AssertForbiddenAsync(SignalAsync("name=approval", payload), "the action signal");
         Assert.Equal(HttpStatusCode.SeeOther, (await ActAsync(approver, "approve", $"{run.Id}:approval")).StatusCode);
         await site.Client.SignalAsync(new() { WorkflowId = run.Id, Name = "go" });
 
         Assert.Equal("ada", $"{JsonNode.Parse((await run.EndAsync()).OutputJson)!["by"]}");
         Assert.Contains($"\"{site.RecordedAs("ada")}\"", await approver.GetStringAsync($"v1/workflows/{run.Id}/history"));
         Assert.Contains($"{site.RecordedAs("ada")}: SignalWorkflow OK", site.Audit());
-        Assert.Equal(3, site.Audit().Count(line => line == $"{site.RecordedAs("ada")}: SignalWorkflow PERMISSION_DENIED"));
+        Assert.Equal(6, site.Audit().Count(line => line == $"{site.RecordedAs("ada")}: SignalWorkflow PERMISSION_DENIED"));
+
+        Task<HttpResponseMessage> SignalAsync(string query, object payload) =>
+            approver.PostAsJsonAsync($"v1/workflows/{run.Id}/signal?{query}", payload);
+    }
+
+    [Fact]
+    public async Task An_approver_reaches_a_child_method_and_cannot_answer_in_the_name_of_another()
+    {
+        await using var site = await MappedSite.StartAsync(
+            SiteHosting.EmbeddedByDefault, MappedSite.MapWithRights,
+            configure: static services => services.AddSwimNode().AddWorkflows<Expenses>());
+        var approver = site.With("read approve");
+        var run = await site.Client.EnqueueAsync((Expenses expenses) => expenses.ClaimAsync());
+        var list = await UntilShownAsync(approver, $"v1/workflows?details=true&id_prefix={run.Id}", "\"approval\": true");
+        var child = ListWorkflowsResponse.Parser.ParseJson(list).Workflows[0].Details.Waits[0].WorkflowId;
+
+        using var response = await approver.PostAsJsonAsync($"v1/workflows/{child}/signal?name=approval", new Answer(true, "the director"));
+
+        response.EnsureSuccessStatusCode();
+        Assert.Equal("ada", await run.ResultAsync());
+    }
+
+    [Fact]
+    public async Task Enqueueing_alone_does_not_replace_the_work_of_others()
+    {
+        await using var site = await MappedSite.StartAsync(SiteHosting.EmbeddedWithoutTls, MappedSite.MapWithRights);
+        const string Job = "v1/workflows?idempotency_key=a&if_key_exists=IF_KEY_EXISTS_REPLACE";
+        const string Schedule = "v1/schedules/report?cron=@daily&replace=true";
+        var document = new { document = Approval };
+
+        await AssertForbiddenAsync(site.With("read enqueue schedules").PostAsJsonAsync(Job, document), "the action cancel");
+        await AssertForbiddenAsync(site.With("read enqueue cancel").PostAsJsonAsync(Schedule, document), "the action schedules");
+        (await site.With("read enqueue cancel").PostAsJsonAsync(Job, document)).EnsureSuccessStatusCode();
+        (await site.With("read enqueue schedules").PostAsJsonAsync(Schedule, document)).EnsureSuccessStatusCode();
     }
 
     [Theory]
@@ -265,5 +304,18 @@ public sealed class UserRightsTests
             if (await http.GetStringAsync(address, timeout.Token) is var page && page.Contains(text, StringComparison.Ordinal)) return page;
             await Task.Delay(20, timeout.Token);
         }
+    }
+
+    private sealed record Answer(bool Approved, string By);
+
+    private sealed class Expenses(WorkflowContext wf)
+    {
+        private static readonly SwimEvent<Answer> Decision = new("approval");
+
+        [SwimWorkflow("claim")]
+        public async Task<string> ClaimAsync() => await wf.CallAsync((Expenses expenses) => expenses.ReviewAsync());
+
+        [SwimWorkflow("review")]
+        public async Task<string> ReviewAsync() => (await wf.WaitForAsync(Decision, TimeSpan.FromDays(1))).By;
     }
 }

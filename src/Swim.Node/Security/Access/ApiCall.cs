@@ -38,6 +38,9 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
 
     public string Name { get; set; } = "";
 
+    /// <summary>The name of the user on whose behalf an application has forwarded the call, or null.</summary>
+    public string? ForwardedName { get; set; }
+
     public Grants Grants { get; set; } = Grants.None;
 
     /// <summary>True if the rights that an application gives its user limit the call, and not just a token.</summary>
@@ -94,6 +97,12 @@ internal sealed class ApiCall(HttpContext http, MethodRule rule)
     {
         Namespace = name;
         if (!Grants.Covers(name)) throw Deny(MissingPermission($"the namespace '{name}'"));
+    }
+
+    /// <summary>Rejects a request that has the effect of another action than its method's, unless the caller has that action too.</summary>
+    public void RequireAction(ActionGrants action)
+    {
+        if (!Grants.Actions.HasFlag(action)) throw Deny(MissingPermission($"the action {Grants.NameOf(action)}"));
     }
 
     public void RequireTools(IEnumerable<string> tools)

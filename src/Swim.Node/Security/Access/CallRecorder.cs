@@ -47,6 +47,7 @@ internal sealed class CallRecorder(Counters counters, AuditTrail? audit) : IDisp
         {
             Token = caller.Token,
             Name = caller.Name,
+            ForwardedName = caller.ForwardedName,
             Grants = caller.Grants,
             IsUserOfApplication = caller.IsUserOfApplication,
             Reserved = caller.Reserved,

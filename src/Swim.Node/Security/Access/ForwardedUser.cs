@@ -19,7 +19,13 @@ internal static class ForwardedUser
         // An unauthenticated caller must not be able to put a name of its choice into the audit trail.
         if (call.Grants.Role == Role.None) return;
         var headers = call.Http.Request.Headers;
-        if (headers[ForwardedCall.UserHeader] is [{ } user]) call.Name = ForwardedCall.CallerName(call.Name, user);
+        if (ForwardedCall.DecodeUser(headers[ForwardedCall.UserHeader].ToString()) is { Length: > 0 } user)
+        {
+            // The token's name comes first, because only that name is authenticated.
+            call.Name = call.Name.Length > 0 ? $"{call.Name} (for {user})" : user;
+            call.ForwardedName = user;
+        }
+
         if (!headers.TryGetValue(ForwardedCall.RightsHeader, out var header)) return;
         var rights = ApplicationUser.ParseRights(Uri.UnescapeDataString(header.ToString()), out _) ?? Grants.None;
         var shared = call.Grants.Intersect(rights);

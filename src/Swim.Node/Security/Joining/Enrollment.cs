@@ -32,34 +32,36 @@ internal static class Enrollment
         var isTlsImplied = options is { Tls: null, Join: null };
         options = options with { Tls = TlsOptionRules.ModeOf(options) };
         if (options.HasTls || File.Exists(files.Keys) || File.Exists(files.RootCertificates))
-            await PrepareFilesAsync(options, isTlsImplied, files, cancel).ConfigureAwait(false);
+            options = await PrepareFilesAsync(options, isTlsImplied, files, cancel).ConfigureAwait(false);
         options = options with { Join = null, KeysFile = options.KeysFile ?? (File.Exists(files.Keys) ? files.Keys : null) };
         if (ClusterContact.Read(files.Joined) is { } joined) options = ApplyJoinedContact(options, joined);
         // The saved address wasn't known when the options were validated.
         return OpenAccessCheck.FindError(options) is { } error ? throw new IOException(error) : options;
     }
 
-    private static async Task PrepareFilesAsync(NodeOptions options, bool isTlsImplied, SecurityFiles files, CancellationToken cancel)
+    private static async Task<NodeOptions> PrepareFilesAsync(
+        NodeOptions options, bool isTlsImplied, SecurityFiles files, CancellationToken cancel)
     {
         using var disk = LinuxDisk.OpenDirectory(options.DataDirectory);
         if (File.Exists(files.Keys)) KeysFile.RepairMode(files.Keys);
-        PrivateKey.Update(options, files);
+        options = PrivateKey.Update(options, files);
         if (!options.HasTls)
         {
             File.Delete(files.RootCertificates);
             File.Delete(files.Contact);
-            return;
+            return options;
         }
 
         if (isTlsImplied && NodeIdentity.KnowsOthers(disk) && !File.Exists(files.RootCertificates) && !File.Exists(files.Joined))
             throw new IOException(PlaintextClusterMessage);
         if (options.Tls == TlsMode.On && QuarantinedLog.IsMarkedRemoved(disk)) throw new IOException(RemovedMessage);
-        if (ClusterKeys.Exist(options)) return;
+        if (ClusterKeys.Exist(options)) return options;
         if (options.Join is null && NodeIdentity.KnowsOthers(disk)) throw new IOException(TlsOptionRules.MissingKeysMessage);
         var key = options.Join is null ? RandomNumberGenerator.GetBytes(EncryptionKey.SecretBytes)
             : await JoinAsync(options, files, cancel).ConfigureAwait(false);
         // The keys file is written last, because its existence means that the node has joined.
         KeysFile.Write(files.Keys, KeyRing.Of(new EncryptionKey(key)));
+        return options;
     }
 
     private static async Task<byte[]> JoinAsync(NodeOptions options, SecurityFiles files, CancellationToken cancel)
