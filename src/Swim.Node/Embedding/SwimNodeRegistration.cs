@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Swim.Client;
-using Swim.Client.Hosting;
 using Swim.Client.Hosting.Settings;
 using Swim.Client.Jobs;
 using Swim.Node.Embedding;

@@ -13,7 +13,7 @@ namespace Swim.Application.Tests.Deployment;
 /// <summary>The life of a directory whose node has no settings. The default port is moved, so that tests can overlap.</summary>
 [Trait("Speed", "Slow")]
 [Trait("Needs", "Linux")]
-public sealed class SingleInstanceTests : IAsyncLifetime
+public sealed class SingleInstanceTests : IAsyncLifetime, IAsyncDisposable
 {
     private const string NoPort = "SWIM_GRPC_PORT=";
     private static readonly string OtherKey = Convert.ToBase64String(new byte[32]);
@@ -21,7 +21,9 @@ public sealed class SingleInstanceTests : IAsyncLifetime
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync() => await _all.DisposeAsync();
+    public ValueTask DisposeAsync() => _all.DisposeAsync();
+
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Fact]
     public async Task The_key_is_set_aside_while_the_node_has_other_settings()

@@ -113,7 +113,7 @@ public sealed class GuessedScopeTests
         Assert.Equal(["mail:send for zenith", "mail:once for acme"], journal.Attempts());
     }
 
-    private static Task SendAsync(SwimTestCluster cluster) => cluster.Client.EnqueueAsync<Mailer>(m => m.Once());
+    private static Task<WorkflowHandle> SendAsync(SwimTestCluster cluster) => cluster.Client.EnqueueAsync<Mailer>(m => m.Once());
 
     private static AsyncServiceScope BeginRequest(SwimTestCluster cluster, string tenant)
     {

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Swim.Node.Api;
 using Swim.Node.Calls;
-using Swim.Node.Configuration;
 using Swim.Node.Web.Actions;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
@@ -163,7 +162,8 @@ public sealed partial class AccessMatrixTests
             var query = (takesNamespace ? $"?namespace={Namespace}" : "") + (route.Rule.Name == "SignalWorkflow" ? "&name=go" : "");
             using var request = new HttpRequestMessage(new(route.Method), root + Parameter().Replace(route.Pattern[1..], Id) + query);
             if (route.TakesDocument) request.Content = new StringContent(Echo, null, "application/yaml");
-            if (route.TakesEntries || route.TakesMessage) request.Content = new StringContent("{}", null, "application/json");
+            var json = route.Rule.Name == "EnqueueJobs" ? """{ "jobs": [] }""" : "{}";
+            if (route.TakesEntries || route.TakesMessage) request.Content = new StringContent(json, null, "application/json");
             await CheckAsync($"{route.Method} {route.Pattern}", NeedOfMethod(route.Rule.Name), request);
         }
 

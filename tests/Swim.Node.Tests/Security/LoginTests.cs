@@ -2,7 +2,6 @@ using System.IO.Pipelines;
 using System.Net;
 using Swim.Cli;
 using Swim.Client.Security;
-using Swim.Node.Configuration;
 using Xunit;
 using static Swim.Node.Tests.Security.ClosedCluster;
 

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Swim.Client;
 using Swim.Core.Primitives;
@@ -142,7 +141,8 @@ public sealed partial class TenantTests
         // The views are taken from the navigation, so that a new one is covered too.
         var views = ViewLink().Matches(await http.GetStringAsync("/")).Select(static match => match.Value).Distinct().ToList();
         Assert.Contains("view=cluster", views);
-        var tabs = runs.SelectMany(static run => new[] { "", "&task=a", "&tab=history", "&tab=input" }.Select(tab => $"run={run}{tab}"));
+        string[] tabQueries = ["", "&task=a", "&tab=history", "&tab=input"];
+        var tabs = runs.SelectMany(run => tabQueries.Select(tab => $"run={run}{tab}"));
         foreach (var query in views.Concat(tabs).Append(""))
         {
             var page = await http.GetStringAsync($"/?{query}");

@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.HostFiltering;
 using Microsoft.Extensions.DependencyInjection;
-using Swim.Client;
 using Swim.Client.Flows;
 using Swim.Client.Jobs;
 using Swim.Client.Workflows;
@@ -110,7 +109,7 @@ public sealed class UserRightsTests
             configure: static services => services.AddSwimNode().AddWorkflows<Expenses>());
         var approver = site.With("read approve");
         var run = await site.Client.EnqueueAsync((Expenses expenses) => expenses.ClaimAsync());
-        var list = await UntilShownAsync(approver, $"v1/workflows?details=true&id_prefix={run.Id}", "\"approval\": true");
+        var list = await UntilShownAsync(approver, $"v1/workflows?details=true&id_prefix={run.Workflow.Id}", "\"approval\": true");
         var child = ListWorkflowsResponse.Parser.ParseJson(list).Workflows[0].Details.Waits[0].WorkflowId;
 
         using var response = await approver.PostAsJsonAsync($"v1/workflows/{child}/signal?name=approval", new Answer(true, "the director"));
