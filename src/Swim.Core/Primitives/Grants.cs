@@ -164,6 +164,8 @@ public sealed class Grants
     {
         if (Namespaces.Contains("")) return "a namespace is missing after '@' or ',': write them without spaces, as in submit@a,b.";
         if (Namespaces.Contains("*")) return "'*' is not a namespace: leave out '@' for all of them.";
+        if (Namespaces.FirstOrDefault(static name => name.EndsWith(":*", StringComparison.Ordinal)) is { } grant)
+            return $"'{grant}' is a grant, not a namespace: put a space before it instead of a comma.";
         if (Namespaces.Count > 0 && Role == Role.Admin) return "admin acts on the whole cluster: leave out the namespaces, or use operate.";
         if (Role == Role.None && Actions != ActionGrants.None) return "an action needs a role: begin with read.";
         return Array.Find(_toolsAndPools,

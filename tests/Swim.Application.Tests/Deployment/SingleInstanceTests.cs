@@ -48,6 +48,18 @@ public sealed class SingleInstanceTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_node_whose_keys_are_no_longer_configured_opens_only_on_request()
+    {
+        await (await _all.StartAsync("a", $"SWIM_KEYS={OtherKey}")).StopAsync();
+
+        Assert.Contains("Swim:Node:KeysFile", (await Assert.ThrowsAsync<IOException>(() => _all.StartAsync("a"))).Message);
+        await (await _all.StartAsync("a", $"SWIM_KEYS={OtherKey}")).StopAsync();
+        await (await _all.StartAsync("a", "SWIM_TLS=off")).StopAsync();
+
+        Assert.True(await IsOpenAsync(await _all.StartAsync("a")));
+    }
+
+    [Fact]
     public async Task Two_instances_that_each_had_a_key_form_a_cluster_or_are_told_to_share_one()
     {
         foreach (var name in new[] { "a", "b" }) await (await _all.StartAsync(name, NoPort)).StopAsync();

@@ -166,6 +166,7 @@ public sealed class GrantTests
     [InlineData("submit shell:exec,http:private", "is not a grant")]
     [InlineData("submit *:*", "is not a grant")]
     [InlineData("read retry,cancel", "is not a grant")]
+    [InlineData("operate@a,mail:*", "put a space")]
     [InlineData("serve=a retry", "needs a role")]
     [InlineData("read enqueue no-enqueue", "contradict")]
     public void Grants_that_cannot_be_read_say_why_and_allow_nothing(string text, string reason)

@@ -10,7 +10,7 @@ internal static class SettingSuggestion
         Within(Math.Min(Math.Max(2, key.Length / 3), key.Length / 2), key, paths);
 
     /// <summary>Like <see cref="For"/>, but allows at most one typo in a long name, because the key may be the application's own.</summary>
-    public static string? ForTypo(string key, IEnumerable<string> paths) => Within(key.Length > 8 ? 1 : 0, key, paths);
+    public static string? ForTypo(string key, IEnumerable<string> paths) => Within(key.Length > 6 ? 1 : 0, key, paths);
 
     private static string? Within(int editsMax, string key, IEnumerable<string> paths)
     {

@@ -19,8 +19,13 @@ internal static class Enrollment
         + "To add the machine anew, start it with an empty data directory.";
 
     private const string PlaintextClusterMessage =
-        "This node has cluster keys, which turn TLS on, but it last ran without TLS, and the other members might no longer reach it. To "
-        + "continue without TLS, set --tls to off. To enable TLS, restart every member with --tls set to offer, and then to on.";
+        "This node has cluster keys, which turn TLS on, but it last ran without TLS, and the other members might no longer reach it. If "
+        + "they already use TLS, set --tls to on. Otherwise, set --tls to off, or enable TLS by restarting every member with --tls set to "
+        + "offer, and then to on.";
+
+    private const string LostKeysMessage =
+        "This node last ran with TLS, but now has no cluster keys, so it would serve its jobs to anyone. Give it its keys again with "
+        + "--keys-file or --keys. To turn TLS off, set --tls to off.";
 
     private static readonly NodeOptions Defaults = new();
 
@@ -44,6 +49,9 @@ internal static class Enrollment
     {
         using var disk = LinuxDisk.OpenDirectory(options.DataDirectory);
         if (File.Exists(files.Keys)) KeysFile.RepairMode(files.Keys);
+        // Only a key that the node generated for itself may be given up without an explicit choice.
+        if (options is { Tls: null, NoPorts: false } && File.Exists(files.RootCertificates) && !PrivateKey.IsIn(files))
+            throw new IOException(LostKeysMessage);
         options = PrivateKey.Update(options, files);
         if (!options.HasTls)
         {
