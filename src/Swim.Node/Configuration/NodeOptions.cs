@@ -384,9 +384,6 @@ public sealed record NodeOptions
     /// </summary>
     internal bool KnowsAllSubmitters => Tls == TlsMode.On && (!HasPrivateKey || ReservedPools is not null);
 
-    /// <summary>True if the hosting application's own calls need an identity, which only the audit trail and reserved pools use.</summary>
-    internal bool IdentifiesApplication => AuditsApplication || (HasTls && ReservedPools is not null);
-
     /// <summary>Returns a string that lists the options.</summary>
     /// <returns>The names and values of the options, without the secrets <see cref="Join"/> and <see cref="Keys"/>.</returns>
     public override string ToString()

@@ -60,6 +60,12 @@ internal interface IApiNode
     /// <summary>The access checks for calls, or null if the node has no TLS.</summary>
     AccessGate? Gate { get; }
 
+    /// <summary>
+    /// The gate for the calls of the application that hosts this node. It is null if they need no identity, which only the audit trail and
+    /// reserved pools use.
+    /// </summary>
+    AccessGate? ApplicationGate => Options.AuditsApplication || Options.ReservedPools is not null ? Gate : null;
+
     /// <summary>The component that serves and records the calls that have a security context.</summary>
     CallRecorder Recorder { get; }
 

@@ -218,7 +218,9 @@ public sealed class TestClusterTests
         var data = Path.Combine(Path.GetTempPath(), $"swim-unused-{Guid.NewGuid():N}");
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
-        var swim = isNode ? builder.Services.AddSwimNode(node => node.Data = data) : builder.Services.AddSwimWorker("nowhere.invalid");
+        var swim = isNode
+            ? builder.Services.AddSwimNode(node => (node.Data, node.Tls) = (data, Node.Configuration.TlsMode.On))
+            : builder.Services.AddSwimWorker("nowhere.invalid");
         swim.AddTasks<Mailer>().Services.AddRoutingCore().AddSingleton<Journal>().AddSwimTestCluster();
         await using var app = builder.Build();
         app.MapSwim().AllowAnonymous();

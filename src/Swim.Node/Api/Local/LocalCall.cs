@@ -70,13 +70,13 @@ internal sealed class LocalCall(IApiNode node, IMethod method, CallOptions optio
         var http = new DefaultHttpContext();
         foreach (var header in options.Headers ?? Metadata.Empty) http.Request.Headers[header.Key] = header.Value;
         var call = new HttpCall(http, _cancellation.Token) { UsesSettingNames = IsInApplication };
-        if (Visitor is null && !node.Options.IdentifiesApplication)
+        if (Visitor is null && node.ApplicationGate is null)
             return await TryServeAsync(api, request, serve, call).ConfigureAwait(false);
         http.RequestAborted = _cancellation.Token;
         http.Connection.RemoteIpAddress = remoteAddress;
         RpcException? failure = null;
         var serving = Visitor is null
-            ? node.Gate!.InvokeAsApplicationAsync(http, api.Rule, ServeAsync)
+            ? node.ApplicationGate!.InvokeAsApplicationAsync(http, api.Rule, ServeAsync)
             : node.Recorder.ServeOnBehalfOfAsync(Visitor, http, api.Rule, ServeAsync);
         await serving.ConfigureAwait(false);
         return failure ?? http.Features.Get<ApiCall>()?.Denied?.ToException();

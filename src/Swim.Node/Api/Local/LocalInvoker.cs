@@ -63,7 +63,7 @@ internal sealed class LocalInvoker(IApiNode node, CancellationToken closed) : Ca
     private IDisposable? CallDirectly<TRequest, TResponse>(
         Method<TRequest, TResponse> method, CallOptions options, object request) => request switch
         {
-            _ when Visitor is not null || node.Options.IdentifiesApplication => null,
+            _ when Visitor is not null || node.ApplicationGate is not null => null,
             _ when options.Headers?.Get(SensitivePaths.MaskingHeader) is not null => null,
             V1.SubmitWorkflowRequest submit when method.Name == nameof(WorkflowsService.SubmitWorkflow) && DirectCall.IsEligible(submit) =>
                 new DirectCall(this, method.FullName, options) { Size = submit.Size }
