@@ -181,7 +181,8 @@ public sealed class NodeHost : IAsyncDisposable
         var errors = options.Validate().ToList();
         if (errors.Count > 0) throw new ArgumentException(string.Join('\n', errors), nameof(options));
         options = DataDirectoryCheck.Apply(options);
-        var host = new NodeHost(await Enrollment.CompleteAsync(options, cancellation).ConfigureAwait(false), loggers);
+        options = await Enrollment.CompleteAsync(options, isInApplication: loggers is not null, cancellation).ConfigureAwait(false);
+        var host = new NodeHost(options, loggers);
         try
         {
             await host.StartAsync(fence, cancellation).ConfigureAwait(false);

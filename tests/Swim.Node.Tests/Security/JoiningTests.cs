@@ -116,6 +116,20 @@ public sealed class JoiningTests
             options => options with { Clock = new ShiftedClock { By = TimeSpan.FromDays(days) } };
     }
 
+    [Fact]
+    public async Task A_member_of_a_closed_cluster_does_not_start_open_without_its_keys()
+    {
+        await using var cluster = await StartAsync(2);
+        await UntilAsync(() => Node.Disk.StoredNode.KnowsOthers(cluster.Folder["n1"]));
+        await cluster.StopNodeAsync(1);
+
+        var starting = cluster.StartNodeAsync(1, static node => node with { Tls = null, KeysFile = null });
+
+        Assert.Contains("last ran with TLS", (await Assert.ThrowsAsync<IOException>(() => starting)).Message);
+        await cluster.StartNodeAsync(1, static node => node with { Tls = null });
+        await cluster.UntilWholeAsync();
+    }
+
     [Theory]
     [InlineData("0.0.0.0", null, true, "--keys-file.*--tls to on.*--join.*--tls to off", "^$")]
     [InlineData("0.0.0.0", TlsMode.Offer, true, "^$", "protects nobody")]

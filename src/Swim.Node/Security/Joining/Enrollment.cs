@@ -31,13 +31,13 @@ internal static class Enrollment
 
     /// <summary>Returns the options with the effective TLS mode, the keys file, and the settings that were learned by joining.</summary>
     /// <exception cref="IOException">The node can't start. The message says why.</exception>
-    public static async Task<NodeOptions> CompleteAsync(NodeOptions options, CancellationToken cancel)
+    public static async Task<NodeOptions> CompleteAsync(NodeOptions options, bool isInApplication, CancellationToken cancel)
     {
         var files = new SecurityFiles(options.DataDirectory);
         var isTlsImplied = options is { Tls: null, Join: null };
         options = options with { Tls = TlsOptionRules.ModeOf(options) };
         if (options.HasTls || File.Exists(files.Keys) || File.Exists(files.RootCertificates))
-            options = await PrepareFilesAsync(options, isTlsImplied, files, cancel).ConfigureAwait(false);
+            options = await PrepareFilesAsync(options, isTlsImplied, isInApplication, files, cancel).ConfigureAwait(false);
         options = options with { Join = null, KeysFile = options.KeysFile ?? (File.Exists(files.Keys) ? files.Keys : null) };
         if (ClusterContact.Read(files.Joined) is { } joined) options = ApplyJoinedContact(options, joined);
         // The saved address wasn't known when the options were validated.
@@ -45,13 +45,13 @@ internal static class Enrollment
     }
 
     private static async Task<NodeOptions> PrepareFilesAsync(
-        NodeOptions options, bool isTlsImplied, SecurityFiles files, CancellationToken cancel)
+        NodeOptions options, bool isTlsImplied, bool isInApplication, SecurityFiles files, CancellationToken cancel)
     {
         using var disk = LinuxDisk.OpenDirectory(options.DataDirectory);
         if (File.Exists(files.Keys)) KeysFile.RepairMode(files.Keys);
-        // Only a key that the node generated for itself may be given up without an explicit choice.
-        if (options is { Tls: null, NoPorts: false } && File.Exists(files.RootCertificates) && !PrivateKey.IsIn(files))
-            throw new IOException(LostKeysMessage);
+        // A lone standalone node is as open as its command line says. Any other node gives up configured keys only by an explicit choice.
+        var hasLostKeys = options is { Tls: null, NoPorts: false } && File.Exists(files.RootCertificates) && !PrivateKey.IsIn(files);
+        if (hasLostKeys && (isInApplication || NodeIdentity.KnowsOthers(disk))) throw new IOException(LostKeysMessage);
         options = PrivateKey.Update(options, files);
         if (!options.HasTls)
         {
