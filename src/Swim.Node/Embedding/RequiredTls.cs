@@ -1,4 +1,6 @@
+using System.Security.Cryptography;
 using Swim.Client.Security;
+using Swim.Core.Primitives;
 using Swim.Node.Configuration;
 using Swim.Node.Disk;
 using Swim.Node.Encryption;
@@ -26,7 +28,8 @@ internal static class RequiredTls
         if (pools is null)
         {
             var needsKey = IsSingleInstance(options) && !isAddressConfigured && !options.NoPorts && !HasChosenKeys(options);
-            return needsKey && IsAlone(options) ? options with { Tls = TlsMode.On, HasPrivateKey = true } : options;
+            if (!needsKey || !IsAlone(options)) return options;
+            return CanCreateCertificates() ? options with { Tls = TlsMode.On, HasPrivateKey = true } : options with { NoPorts = true };
         }
 
         options = options with { ReservedPools = pools };
@@ -54,6 +57,21 @@ internal static class RequiredTls
         var key = KeysFile.TryRead(new SecurityFiles(options.DataDirectory).Keys, [])?.Primary ?? PrivateKey.NewKey();
         var token = new ClusterToken(ClusterToken.UserPrefix, ClusterToken.NewId(), DateTimeOffset.UtcNow + Authority.CertificateLifetime);
         return new Authority(key).Sign(token with { Name = "application", Grants = "admin" });
+    }
+
+    // On Windows and macOS, certificates depend on the system's key store, which a process may lack. Having no ports closes the node too.
+    private static bool CanCreateCertificates()
+    {
+        if (OperatingSystem.IsLinux()) return true;
+        try
+        {
+            new Authority(PrivateKey.NewKey()).Issue(new NodeId(1), [], DateTimeOffset.UtcNow).Dispose();
+            return true;
+        }
+        catch (Exception failure) when (failure is CryptographicException or NotSupportedException)
+        {
+            return false;
+        }
     }
 
     // An empty directory name fails validation later.
