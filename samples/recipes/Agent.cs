@@ -18,7 +18,7 @@ internal sealed class Agent(WorkflowContext wf)
     // The order server doesn't detect a repeated refund. If an attempt is lost, the model is told so, and can look the order up.
     private static readonly StepOptions RefundOptions = new() { AtMostOnce = true, TotalTimeout = TimeSpan.FromMinutes(5) };
 
-    [SwimWorkflow("agent", StrictState = true, FollowChain = true)]
+    [SwimWorkflow("agent")]
     public async Task<string> RunAsync(Turn turn, int turnsMax)
     {
         do

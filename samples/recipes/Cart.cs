@@ -7,7 +7,7 @@ internal sealed class Cart(WorkflowContext wf)
     public static readonly SwimRequest<List<string>> Items = new("items");
     public static readonly SwimRequest<string, string> Checkout = new("checkout");
 
-    [SwimWorkflow("cart", StrictState = true)]
+    [SwimWorkflow("cart")]
     public async Task RunAsync(List<string> items)
     {
         string? receipt = null;

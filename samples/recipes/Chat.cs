@@ -9,7 +9,7 @@ internal sealed class Chat(WorkflowContext wf)
 
     public static readonly SwimRequest<string, string> Say = new("say");
 
-    [SwimWorkflow("chat", StrictState = true)]
+    [SwimWorkflow("chat")]
     public async Task RunAsync(List<string> history)
     {
         wf.On(Say, async message =>

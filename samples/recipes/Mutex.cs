@@ -6,7 +6,7 @@ internal sealed class Lease(WorkflowContext wf)
     public static readonly SwimRequest<long> Acquire = new("acquire");
     public static readonly SwimEvent<long> Release = new("release");
 
-    [SwimWorkflow("lease", StrictState = true)]
+    [SwimWorkflow("lease")]
     public async Task RunAsync(long token)
     {
         var isHeld = false;

@@ -3,7 +3,7 @@ namespace Recipes;
 /// <summary>Bills a customer every month until it is cancelled. Each month is a new run, which uses the current code.</summary>
 internal sealed class Subscription(WorkflowContext wf)
 {
-    [SwimWorkflow("subscription", StrictState = true)]
+    [SwimWorkflow("subscription")]
     public async Task RunAsync(string customer, DateTimeOffset start, int month)
     {
         // Counting from the start brings the 31st back after February.

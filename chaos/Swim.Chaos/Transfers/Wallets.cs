@@ -18,7 +18,7 @@ internal sealed class OldWallet(WorkflowContext wf)
     public static readonly SwimEvent<int> Posted = new("posted");
     public static readonly SwimRequest<WalletReport> Read = new("read");
 
-    [SwimWorkflow("wallet", StrictState = true)]
+    [SwimWorkflow("wallet")]
     public async Task RunAsync(Books books)
     {
         wf.On(Post, books.Add);
@@ -54,7 +54,7 @@ internal sealed class OldWallet(WorkflowContext wf)
 [SuppressMessage("Reliability", "CA2007", Justification = "A workflow method must stay on its own scheduler.")]
 internal sealed class NewWallet(WorkflowContext wf)
 {
-    [SwimWorkflow("wallet", Version = 2, StrictState = true)]
+    [SwimWorkflow("wallet", Version = 2)]
     public async Task RunAsync(Books books)
     {
         wf.On(OldWallet.Post, books.Add);

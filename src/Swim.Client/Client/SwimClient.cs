@@ -207,6 +207,10 @@ public sealed partial class SwimClient : IDisposable
     }
 
     /// <summary>Gets the state of a job or workflow, optionally waiting for it to finish.</summary>
+    /// <remarks>
+    /// Without a wait, this returns the run with this ID even if it has continued as a new run. To follow the chain, use a
+    /// <see cref="WorkflowHandle"/>.
+    /// </remarks>
     /// <param name="workflowId">The ID of the job or workflow.</param>
     /// <param name="namespace">The namespace, or an empty string for the default namespace.</param>
     /// <param name="wait">How long to wait for the workflow to finish, from zero (the default) to <see cref="WaitMax"/>.</param>
@@ -245,8 +249,7 @@ public sealed partial class SwimClient : IDisposable
 
     /// <summary>Waits for a job or workflow to finish, whether it succeeds, fails or is cancelled.</summary>
     /// <remarks>
-    /// If a node fails, the wait continues on another node. For a workflow method with
-    /// <see cref="Workflows.SwimWorkflowAttribute.FollowChain"/>, this returns the last run of its chain.
+    /// If a node fails, the wait continues on another node. For a workflow method that continues as new runs, this returns the last run.
     /// </remarks>
     /// <param name="workflowId">The ID of the job or workflow.</param>
     /// <param name="namespace">The namespace, or an empty string for the default namespace.</param>

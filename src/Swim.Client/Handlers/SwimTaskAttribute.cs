@@ -181,12 +181,6 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     /// <summary>Gets the version of a workflow method, or 0 for a handler.</summary>
     internal int Version { get; init; }
 
-    /// <inheritdoc cref="Workflows.SwimWorkflowAttribute.StrictState"/>
-    internal bool HasStrictState { get; init; }
-
-    /// <inheritdoc cref="Workflows.SwimWorkflowAttribute.FollowChain"/>
-    internal bool FollowsChain { get; init; }
-
     /// <summary>Gets whether a workflow method has turned off <see cref="Workflows.SwimWorkflowAttribute.IsolateRequests"/>.</summary>
     internal bool KeepsRequestsInRun { get; init; }
 
@@ -236,8 +230,6 @@ public sealed class SwimTaskAttribute(string name) : Attribute
         NeedsMajority = NeedsMajority,
         IsWorkflow = IsWorkflow,
         Version = Version,
-        HasStrictState = HasStrictState,
-        FollowsChain = FollowsChain,
         KeepsRequestsInRun = KeepsRequestsInRun,
         Grants = Grants,
     };

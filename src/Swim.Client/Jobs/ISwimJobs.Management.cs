@@ -10,7 +10,7 @@ public partial interface ISwimJobs
 {
     /// <summary>Gets a job by its ID.</summary>
     /// <remarks>
-    /// For a workflow method with <see cref="Workflows.SwimWorkflowAttribute.FollowChain"/>, the result describes the newest run.
+    /// For a workflow method that has continued as a new run, the result describes the newest run.
     /// </remarks>
     /// <param name="id">The job ID.</param>
     /// <param name="namespace">The namespace, or an empty string for the default namespace.</param>

@@ -36,8 +36,7 @@ public sealed record JobDetails(string Id, string Name, JobState State)
     /// list.
     /// </summary>
     /// <remarks>
-    /// With <see cref="Workflows.SwimWorkflowAttribute.FollowChain"/>, all other properties except <see cref="Id"/> describe the newest
-    /// run.
+    /// All other properties except <see cref="Id"/> describe the newest run.
     /// </remarks>
     public JobChain? Chain { get; init; }
 

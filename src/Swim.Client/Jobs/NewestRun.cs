@@ -5,7 +5,7 @@ namespace Swim.Client.Jobs;
 
 /// <summary>
 /// Finds the newest run of a workflow method that may have continued as new runs. Bulk actions use it, because they follow a chain even if
-/// the method doesn't have the option <c>FollowChain</c>.
+/// an earlier release stored it as not followed.
 /// </summary>
 internal static class NewestRun
 {

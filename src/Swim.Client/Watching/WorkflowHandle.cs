@@ -62,7 +62,7 @@ public sealed class WorkflowHandle
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
 
     /// <summary>Gets the current state of the workflow.</summary>
-    /// <remarks>For a workflow method with <see cref="Workflows.SwimWorkflowAttribute.FollowChain"/>, this is the newest run.</remarks>
+    /// <remarks>For a workflow method that has continued as a new run, this is the newest run.</remarks>
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>A snapshot of the workflow and its tasks.</returns>
     /// <exception cref="SwimException">The workflow doesn't exist, or the cluster is unavailable.</exception>
@@ -70,7 +70,7 @@ public sealed class WorkflowHandle
 
     /// <summary>Gets the custom status that a workflow method last published with <c>SetStatus</c>.</summary>
     /// <remarks>
-    /// With <see cref="Workflows.SwimWorkflowAttribute.FollowChain"/>, this is the latest status that any run of the chain has published.
+    /// If the method has continued as a new run, this is the latest status that any run of the chain has published.
     /// </remarks>
     /// <typeparam name="T">The type to deserialize to.</typeparam>
     /// <param name="cancel">A token to cancel the call.</param>

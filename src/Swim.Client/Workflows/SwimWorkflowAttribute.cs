@@ -50,25 +50,6 @@ public sealed class SwimWorkflowAttribute(string name) : Attribute
     public int Version { get; set; } = 1;
 
     /// <summary>
-    /// Gets or sets a value indicating whether <see cref="WorkflowContext.ContinueAs"/> blocks the run if it can't carry all of its
-    /// arguments' state over to the new run. The default is <see langword="false"/>, which logs a warning instead.
-    /// </summary>
-    /// <remarks>
-    /// Mark a member that the new run doesn't need, such as a cache, with <c>[JsonIgnore]</c>. See docs/guide/entities.md.
-    /// </remarks>
-    public bool StrictState { get; set; }
-
-    /// <summary>
-    /// Gets or sets a value indicating whether all runs that the method continues as count as one piece of work. The default is
-    /// <see langword="false"/>, with which a run that has continued counts as succeeded.
-    /// </summary>
-    /// <remarks>
-    /// If this is set, continuations, the overlap policies of schedules, the job's status and waits for its result follow the chain of runs
-    /// to its end. See docs/guide/entities.md.
-    /// </remarks>
-    public bool FollowChain { get; set; }
-
-    /// <summary>
     /// Gets or sets a value indicating whether each request that the method handles is a separate piece of work. The default is
     /// <see langword="true"/>.
     /// </summary>
@@ -95,8 +76,6 @@ public sealed class SwimWorkflowAttribute(string name) : Attribute
         Timeout = DecisionTimeout,
         IsWorkflow = true,
         Version = Version,
-        HasStrictState = StrictState,
-        FollowsChain = FollowChain,
         KeepsRequestsInRun = !IsolateRequests,
         Grants = Grants,
     };

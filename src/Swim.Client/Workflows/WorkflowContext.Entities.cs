@@ -200,7 +200,7 @@ public sealed partial class WorkflowContext
     /// <remarks>
     /// The new run keeps the job key, and inherits the signals that this run hasn't received. This call has no effect if the method throws,
     /// or if the run is cancelled or times out. If you call it more than once, the last call counts. Calling it in a child workflow blocks
-    /// the run. See docs/guide/entities.md.
+    /// the run, as does a member of the arguments that can't be carried over. See docs/guide/entities.md.
     /// </remarks>
     public void ContinueAs<TWorkflow>(
         Expression<Func<TWorkflow, Task>> call, [CallerFilePath] string file = "", [CallerLineNumber] int line = 0)

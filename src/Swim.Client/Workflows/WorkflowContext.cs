@@ -57,7 +57,7 @@ public sealed partial class WorkflowContext
 
     /// <summary>Gets a token that is cancelled when the run is cancelled or times out.</summary>
     /// <remarks>You don't need to pass this token to steps. Swim cancels them automatically, except for cleanup steps.</remarks>
-    public CancellationToken CancellationToken => _run.TakeCancellationToken();
+    public CancellationToken CancellationToken => _run.Steps.Cancelled;
 
     /// <summary>Gets a logger that writes nothing during a replay. A message can still be logged twice after a crash.</summary>
     public ILogger Logger { get; }

@@ -21,7 +21,6 @@ namespace Swim.Node.Observability;
 internal sealed partial class NodeLog(ILogger logger)
 {
     private readonly SkipLog _skips = new(logger);
-    private readonly ChainLog _chains = new(logger);
     private readonly LevelLog _levels = new(logger);
 
     /// <summary>The events about workflows and their tasks.</summary>
@@ -71,7 +70,6 @@ internal sealed partial class NodeLog(ILogger logger)
             case TaskStolen m: Work.Stolen(m.Workflow, m.Task, m.Attempt, m.Executor, m.Home); break;
             case TasksUnserved m: Pools.Unserved(m.Count, m.Tool, m.Why); break;
             case ScheduleNotice m: _skips.Write(m); break;
-            case ChainNotFollowed m: _chains.Write(m); break;
             case MethodTrouble m: Pools.MethodsNeedHelp(m.Text); break;
             case SignalsLeftOver m: Work.SignalsLeftOver(m.Workflow, m.Count, m.FirstName); break;
             case SignalsPassedOver m: Work.SignalsPassedOver(m.Successor, m.Count, m.FirstName); break;

@@ -116,7 +116,7 @@ internal sealed class DecisionAnswerReader(WorkflowCompiler compiler, StepDocume
         var document = await documents.AddAsync(message.Document, input, cancel).ConfigureAwait(false);
         command = command with { Name = message.Name, Json = json, Document = document };
         return message.Kind == Kind.Continue
-            ? command with { MinVersion = Math.Max(0, message.Needs), FollowsChain = message.FollowChain }
+            ? command with { MinVersion = Math.Max(0, message.Needs), FollowsChain = true }
             : command with
             {
                 CleansUpInBackground = message.BackgroundCleanup,

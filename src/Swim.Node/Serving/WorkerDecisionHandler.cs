@@ -75,7 +75,6 @@ internal sealed class WorkerDecisionHandler(IApiNode node, ApiCall? worker)
     {
         Kind.WaitForStop => "A step has the option WaitForStop",
         Kind.Reply => "The method replies to a request",
-        Kind.Continue => "The method uses ContinueAs",
         _ => null,
     };
 
@@ -104,8 +103,8 @@ internal sealed class WorkerDecisionHandler(IApiNode node, ApiCall? worker)
         var feature = answer.Commands.Select(NewFeatureOf).FirstOrDefault(static feature => feature is not null);
         if (steps.MembersLevel >= LanguageLevel.OfJobControl) feature ??= "A step has a limit by a header";
         var level = LanguageLevel.OfJobControl;
-        if (answer.Commands.Any(static command => command is { Kind: Kind.Continue, FollowChain: true }))
-            (feature, level) = ("The method has the option FollowChain", LanguageLevel.OfQuorumChecks);
+        if (answer.Commands.Any(static command => command.Kind == Kind.Continue))
+            (feature, level) = ("The method uses ContinueAs", LanguageLevel.OfQuorumChecks);
         if (feature is null) return null;
         return await _returnedWorkflows.RaiseLevelAsync(level, cancel).ConfigureAwait(false) is { } rejection
             ? new TaskFailure(rejection.Code, $"{feature}. {rejection.Message}", Retryable: false)

@@ -93,7 +93,7 @@ export class Swim {
   }
 
   /**
-   * Waits for a job or workflow to finish, and returns its result. If a workflow method with `FollowChain` continues as a new run, this
+   * Waits for a job or workflow to finish, and returns its result. If a workflow method continues as a new run, this
    * is the result of the last run. To limit the wait, pass a signal such as `AbortSignal.timeout(60_000)`.
    *
    * It rejects with a `JobFailedError` if the work fails or is cancelled, and with a {@link SwimError} after 15 seconds without a node.

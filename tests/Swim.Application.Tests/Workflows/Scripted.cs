@@ -8,7 +8,7 @@ public sealed class Scripted(WorkflowContext wf)
 {
     public static readonly SwimEvent<int> Number = new("number");
 
-    private static readonly ConcurrentDictionary<string, Func<WorkflowContext, Task>> Bodies = new();
+    internal static readonly ConcurrentDictionary<string, Func<WorkflowContext, Task>> Bodies = new();
 
     public static void AddTo(SwimBuilder swim, Effects effects) => Shop.AddTo(swim, effects).AddTasks<Tools>().AddWorkflows<Scripted>();
 

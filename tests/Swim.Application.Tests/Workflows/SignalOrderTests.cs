@@ -67,8 +67,8 @@ public sealed class SignalOrderTests
         }
     }
 
-    [Theory, InlineData(false, WorkflowState.Cancelled), InlineData(true, WorkflowState.Succeeded)]
-    public async Task A_cancelled_wait_that_wins_a_race_is_not_taken_for_its_signal(bool checksToken, WorkflowState expected)
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_cancelled_wait_that_wins_a_race_is_not_taken_for_its_signal(bool passesToken)
     {
         await using var cluster = Start();
         var run = await cluster.RunAsync(ApproveAsync);
@@ -76,22 +76,23 @@ public sealed class SignalOrderTests
         await run.CancelAsync();
         await cluster.SettleAsync();
 
-        Assert.Equal(expected, await run.StateAsync());
+        Assert.Equal(WorkflowState.Cancelled, await run.StateAsync());
 
         async Task<string> ApproveAsync(WorkflowContext wf)
         {
-            var approval = wf.WaitForAsync(Number);
+            var approval = wf.WaitForAsync(Number, cancel: passesToken ? wf.CancellationToken : default);
             var first = await Task.WhenAny(approval, wf.DelayAsync(FromHours(1)));
-            if (checksToken && wf.CancellationToken.IsCancellationRequested) return "withdrawn";
             return first == approval ? "approved" : "expired";
         }
     }
 
-    [Fact]
-    public async Task A_cancelled_method_that_checks_the_status_of_its_step_keeps_its_result()
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_cancelled_method_that_checks_its_step_or_its_token_keeps_its_result(bool checksToken)
     {
-        await using var cluster = Start(more: static swim => swim.AddWorkflows<StatusChecking>());
-        var run = await cluster.Client.EnqueueAsync((StatusChecking s) => s.RunAsync());
+        await using var cluster = Start(more: static swim => swim.AddWorkflows<StatusChecking>().AddWorkflows<TokenChecking>());
+        var run = checksToken
+            ? await cluster.Client.EnqueueAsync((TokenChecking t) => t.RunAsync())
+            : await cluster.Client.EnqueueAsync((StatusChecking s) => s.RunAsync());
         await cluster.SettleAsync();
 
         await run.Workflow.CancelAsync();
@@ -129,6 +130,16 @@ public sealed class SignalOrderTests
         {
             var first = await Task.WhenAny(wf.WaitForAsync(Number), wf.DelayAsync(FromHours(1)));
             return first.IsCanceled ? "withdrawn" : "decided";
+        }
+    }
+
+    public sealed class TokenChecking(WorkflowContext wf)
+    {
+        [SwimWorkflow("token-checking")]
+        public async Task<string> RunAsync()
+        {
+            await Task.WhenAny(wf.WaitForAsync(Number), wf.DelayAsync(FromHours(1)));
+            return wf.CancellationToken.IsCancellationRequested ? "withdrawn" : "decided";
         }
     }
 }

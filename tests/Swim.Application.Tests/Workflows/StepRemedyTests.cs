@@ -65,25 +65,13 @@ public sealed class StepRemedyTests : IDisposable
         Assert.Equal("delete", Done);
     }
 
-    [Theory, InlineData(true), InlineData(false)]
-    public async Task Calls_that_are_never_awaited_log_one_warning(bool isAwaited)
-    {
-        await _cluster.RunAsync(async wf =>
-        {
-            var calls = Task.WhenAll(Enumerable.Range(0, 2).Select(_ => wf.CallAsync((Tools t) => t.Note("mail"))));
-            if (isAwaited) await calls;
-        });
-
-        Assert.Equal(isAwaited ? ("mail,mail", 0) : ("", 1), (Done, CountOf(2121)));
-    }
-
     [Fact]
     public async Task A_call_that_loses_a_race_is_logged_without_a_warning()
     {
         await _cluster.RunAsync(wf => Task.WhenAny(wf.CallAsync((Depot d) => d.PackAsync(1, "rare")), wf.DelayAsync(Hour)));
         await _cluster.AdvanceAsync(2 * Hour);
 
-        Assert.Equal((0, 1), (CountOf(2121), CountOf(2122)));
+        Assert.Equal(1, CountOf(2122));
     }
 
     [Theory]

@@ -27,7 +27,7 @@ public sealed class FollowedChainTests
 
         run.Decide(Follow, Return());
 
-        Assert.Contains("needs language level 6 for FollowChain", run.Status.BlockedMessage);
+        Assert.Contains("needs language level 6 to continue as a new run", run.Status.BlockedMessage);
     }
 
     [Theory]
@@ -137,7 +137,7 @@ public sealed class FollowedChainTests
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void A_continuation_that_a_continued_run_releases_is_reported(bool isFollowed)
+    public void A_continuation_starts_after_a_chain_with_either_stored_flag(bool isFollowed)
     {
         var run = Start(nodes: 1);
         AddContinuation(run, run.Id, "next");
@@ -146,11 +146,10 @@ public sealed class FollowedChainTests
         Decide(run, Return());
 
         Assert.NotNull(run.TryTake("step"));
-        Assert.Equal(isFollowed ? [] : [run.Id], run.Cluster.Notices.OfType<ContinuationLeftChain>().Select(static notice => notice.Run));
     }
 
     [Theory, InlineData(false), InlineData(true)]
-    public void An_overlap_policy_that_ignores_a_chain_is_reported(bool isFollowed)
+    public void An_overlap_policy_obeys_the_stored_flag_of_a_chain(bool isFollowed)
     {
         var run = Start(nodes: 1);
         Decide(run, Return());
@@ -158,11 +157,10 @@ public sealed class FollowedChainTests
         var save = new ScheduleCommand("default", "s", ScheduleAction.Create) { Timing = new("@every 9s"), Definition = definition };
         run.Cluster.Ask(1, save);
 
-        var first = Decide(run, Continue() with { FollowsChain = isFollowed }, Return());
+        Decide(run, Continue() with { FollowsChain = isFollowed }, Return());
         Decide(run, Wait(1, "go"));
         run.Cluster.RunFor(10_000);
 
-        Assert.Equal(isFollowed ? [] : [first], run.Cluster.Notices.OfType<OverlapIgnoredChain>().Select(static notice => notice.Run));
         Assert.Equal(isFollowed, run.Cluster.Notices.OfType<TickOverlapped>().Any());
     }
 

@@ -69,8 +69,6 @@ internal sealed record TaskAnnotation(SwimTaskAttribute Task, MethodInfo Method)
             IsWorkflow = Task.IsWorkflow,
             // These settings describe the code, so they are shared by all names of the method.
             Version = all.Append(this).Max(static annotation => annotation.Task.Version),
-            HasStrictState = all.Append(this).Any(static annotation => annotation.Task.HasStrictState),
-            FollowsChain = all.Append(this).Any(static annotation => annotation.Task.FollowsChain),
             KeepsRequestsInRun = all.Append(this).Any(static annotation => annotation.Task.KeepsRequestsInRun),
             // The nearest list replaces the others, so that an implementation can allow less than its interface does.
             Grants = all.Append(this).Select(static annotation => annotation.Task.Grants).FirstOrDefault(static list => list is not null),

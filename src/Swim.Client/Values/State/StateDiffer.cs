@@ -11,15 +11,9 @@ namespace Swim.Client.Values.State;
 /// </summary>
 /// <param name="shapes">Describes the types.</param>
 /// <param name="names">Names the types.</param>
-/// <param name="losses">Says which members to leave out, and receives those that fail. The patch is invalid if one was added.</param>
-/// <param name="isExact">
-/// Whether to undo two effects of serialization that code may rely on: that shared objects become copies, and that a member of type
-/// <see cref="object"/> becomes a <see cref="JsonElement"/>.
-/// </param>
-internal sealed class StateDiffer(StateShapes shapes, StateNames names, StateLosses losses, bool isExact)
+/// <param name="losses">Receives the members that can't be carried over. The patch is invalid if there are any.</param>
+internal sealed class StateDiffer(StateShapes shapes, StateNames names, StateLosses losses)
 {
-    private const string StrictAdvice = "Set StrictState = true in [SwimWorkflow] to keep it as it is.";
-
     private readonly StateWriter _writer = new(shapes, names);
     private readonly List<(StateOrigin Origin, Action Write)> _deferred = [];
 
@@ -40,7 +34,7 @@ internal sealed class StateDiffer(StateShapes shapes, StateNames names, StateLos
     /// <summary>Writes the differences. A member is abandoned as soon as it alone takes more than <paramref name="bytesMax"/>.</summary>
     public void Finish(int bytesMax)
     {
-        foreach (var (origin, write) in _deferred.Where(work => !losses.IsExcluded(work.Origin)))
+        foreach (var (origin, write) in _deferred.Where(work => !losses.Contains(work.Origin)))
         {
             var (before, used) = (Patch.TotalBytes, BytesByOrigin.GetValueOrDefault(origin));
             _writer.BytesMax = before + bytesMax - used;
@@ -51,7 +45,7 @@ internal sealed class StateDiffer(StateShapes shapes, StateNames names, StateLos
             }
             catch (Exception exception) when (exception is not OutOfMemoryException)
             {
-                losses.Exclude(origin, exception is StateLossException
+                losses.Add(origin, exception is StateLossException
                     ? exception.Message
                     : $"Writing it as JSON throws {exception.GetType().Name}. Add a converter, or mark it with [JsonIgnore].");
             }
@@ -71,20 +65,9 @@ internal sealed class StateDiffer(StateShapes shapes, StateNames names, StateLos
     private bool TryMatch(object original, object copy, Type declared, StatePatch at, StateOrigin origin)
     {
         var (shape, copyShape) = (shapes.Of(original), shapes.Of(copy));
-        if (declared == typeof(object) && copy is JsonElement or JsonNode && original is not (JsonElement or JsonNode))
-        {
-            if (!isExact) losses.Note(origin, $"It has a value that is declared as object, which becomes a JSON element. {StrictAdvice}");
-            return !isExact;
-        }
-
+        if (declared == typeof(object) && copy is JsonElement or JsonNode && original is not (JsonElement or JsonNode)) return false;
         if (shape.FindSingleton(original) is not null) return false;
-        if (shape.HasIdentity && _writer.IsKnownPair(original, copy) is { } isPair)
-        {
-            if (isPair || isExact) return isPair;
-            losses.Note(origin, $"It shares a {TypeNames.Of(shape.Type)} with another member, but each gets its own copy. {StrictAdvice}");
-            if (shape.Kind != StateKind.Data) return true;
-        }
-
+        if (shape.HasIdentity && _writer.IsKnownPair(original, copy) is { } isPair) return isPair;
         if (shape.Type != copyShape.Type && copyShape.Kind == StateKind.Data && (shape.IsWrapper || copyShape.IsWrapper))
             return MatchWrapped(shape.IsWrapper ? shape.Members[0].Field.GetValue(original) : original, copy, declared, at, origin);
         if (copyShape is { Kind: StateKind.Data, Collection: not null }) return TryMatchCollection(original, copy, declared, at, origin);
@@ -108,11 +91,11 @@ internal sealed class StateDiffer(StateShapes shapes, StateNames names, StateLos
         {
             if (member.IsSerialized)
             {
-                // A warning names the application's member, rather than an item of a tuple.
+                // An error names the application's member, rather than an item of a tuple.
                 var named = StateShape.IsSystem(shape.Type) ? origin : member.Origin;
                 Match(member.Field.GetValue(original), member.Field.GetValue(copy), member.Field.FieldType, at.Member(member.Name), named);
             }
-            else if (!losses.IsExcluded(member.Origin))
+            else
             {
                 CarryMember(member, original, copy, at.Member(member.Name));
             }

@@ -1,29 +1,28 @@
 namespace Swim.Client.Values.State;
 
-/// <summary>Collects the parts of a workflow's state that its next run won't get, each with the reason and the remedy.</summary>
+/// <summary>Collects the members of a workflow's state that can't be carried over to its next run, each with the reason.</summary>
 internal sealed class StateLosses
 {
     public const string TooLarge = "With it, the arguments would exceed 2 MiB. Keep less state, or mark it with [JsonIgnore].";
 
-    private readonly HashSet<string> _excluded = new(StringComparer.Ordinal);
+    private readonly OrderedDictionary<StateOrigin, string> _reasons = [];
 
-    public OrderedDictionary<string, string> ReasonsByMember { get; } = new(StringComparer.Ordinal);
+    public bool HasAny => _reasons.Count > 0;
 
-    public int ExcludedCount => _excluded.Count;
+    public bool Contains(StateOrigin origin) => HasAny && _reasons.ContainsKey(origin);
 
-    public bool IsExcluded(StateOrigin origin) => _excluded.Count > 0 && _excluded.Contains(origin.Name);
+    public void Add(StateOrigin origin, string reason) => _reasons.TryAdd(origin, reason);
 
-    /// <summary>Records a change to a member, whose content is nevertheless carried over.</summary>
-    public void Note(StateOrigin origin, string reason) => ReasonsByMember.TryAdd(origin.Name, reason);
-
-    /// <summary>Leaves a member out, along with the fields that would claim that it is still filled.</summary>
-    public void Exclude(StateOrigin origin, string reason)
+    /// <exception cref="InvalidOperationException">A member is lost. The message explains the first, and lists the others.</exception>
+    public void ThrowIfAny()
     {
-        if (!_excluded.Add(origin.Name)) return;
-        ReasonsByMember[origin.Name] = reason;
-        foreach (var guard in (origin.Field is { } field ? CacheGuards.Of(field) : []).Select(StateOrigin.Of))
-        {
-            if (_excluded.Add(guard.Name)) Note(guard, $"It tells whether {origin.Name} is filled, so it is left out too.");
-        }
+        if (!HasAny) return;
+        var (first, reason) = _reasons.GetAt(0);
+        var guards = (first.Field is { } field ? CacheGuards.Of(field) : []).ConvertAll(StateOrigin.Of);
+        throw new InvalidOperationException($"The next run would lose {first.Name}. {reason}"
+            + (guards.Count == 0 ? "" : $" If you ignore it, also ignore {NamesOf(guards)}, or the next run would trust an empty cache.")
+            + (_reasons.Count == 1 ? "" : $" The next run would also lose {NamesOf(_reasons.Keys.Skip(1))}."));
     }
+
+    private static string NamesOf(IEnumerable<StateOrigin> origins) => string.Join(", ", origins.Select(static origin => origin.Name));
 }

@@ -3,8 +3,8 @@ using System.Reflection;
 namespace Swim.Client.Values.State;
 
 /// <summary>
-/// Names the member or parameter that a part of a workflow's state comes from. It is the unit that is either carried over to the next run
-/// or left out, in all objects of its type. <paramref name="Field"/> is null for a parameter.
+/// Names the member or parameter that a part of a workflow's state comes from. An error reports it once for all objects of its type.
+/// <paramref name="Field"/> is null for a parameter.
 /// </summary>
 internal sealed record StateOrigin(string Name, FieldInfo? Field)
 {

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
@@ -5,8 +6,8 @@ using System.Text.Json;
 namespace Swim.Client.Values.State;
 
 /// <summary>
-/// Applies a <see cref="StatePatch"/> to deserialized values. The code may have changed since the patch was written, so a member that is
-/// missing or doesn't fit is skipped, and added to <see cref="Unread"/>.
+/// Applies a <see cref="StatePatch"/> to deserialized values. The code may have changed since the patch was written, so a member that
+/// doesn't fit, or that seems to have been renamed, is added to <see cref="Unread"/>.
 /// </summary>
 internal sealed class StateRestorer(StateShapes shapes, StateNames names)
 {
@@ -146,12 +147,20 @@ internal sealed class StateRestorer(StateShapes shapes, StateNames names)
         {
             var name = part.Name;
             if (name.StartsWith('$')) continue;
-            var unread = new UnreadMember(shape.Name, name, RenameEvidence.None);
+            var unread = new UnreadMember(shape.Name, name, RenameEvidence.Strong);
             if (shape.FindMember(name) is { Field: var field } member)
                 field.SetValue(target, Restore(part.Value, field.GetValue(target), field.FieldType, unread, member.Converter?.Value));
-            else if (!shape.IsIgnored(name)) Skip(unread);
+            else if (!shape.IsIgnored(name) && HasMemberWithoutValue(patch, shape, target)) Skip(unread);
         }
     }
+
+    // A stored member that the code lacks was simply removed, unless another member could be its new name.
+    private static bool HasMemberWithoutValue(JsonElement patch, StateShape shape, object target) => shape.Members
+        .Except(patch.EnumerateObject().Select(part => shape.FindMember(part.Name)))
+        .Any(member => !member!.IsSerialized || IsEmpty(member.Field.GetValue(target)));
+
+    private static bool IsEmpty(object? value) => value is null or "" or ICollection { Count: 0 }
+        || (value is ValueType && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType())));
 
     // A mutable collection exists before its items do, because they may refer back to it.
     private object ApplyItems(JsonElement patch, StateShape shape, object? target, object? existing)

@@ -58,9 +58,9 @@ internal static class StateArgument
         foreach (var part in parts) restorer.Index(part.Patch, values.ElementAtOrDefault(part.Index));
         foreach (var (index, name, part) in parts)
         {
-            var unread = new UnreadMember(method, name, RenameEvidence.None);
-            if (index < 0) restorer.Skip(unread);
-            else values[index] = restorer.Restore(part, values[index], inputs.All[index].ParameterType, unread);
+            var unread = new UnreadMember(method, name, RenameEvidence.Strong);
+            // The check of the ordinary arguments reports a parameter that was renamed.
+            if (index >= 0) values[index] = restorer.Restore(part, values[index], inputs.All[index].ParameterType, unread);
         }
 
         return restorer.Unread;

@@ -1,7 +1,6 @@
 using System.Linq.Expressions;
 using System.Text.Json.Nodes;
 using Swim.Client.Flows.Compiling;
-using Swim.Client.Handlers.Lookup;
 using Swim.Client.Jobs;
 using Swim.Client.Workflows.Replay;
 using DecisionCommand = Swim.V1.DecisionCommand;
@@ -19,7 +18,7 @@ internal sealed record SuccessorCall(LambdaExpression Lambda, SourceLine Source)
     /// document.
     /// </summary>
     /// <exception cref="ArgumentException">The lambda doesn't call a workflow method.</exception>
-    /// <exception cref="InvalidOperationException">The method has strict state, and a part of it can't be carried over.</exception>
+    /// <exception cref="InvalidOperationException">A part of the state can't be carried over.</exception>
     public (DecisionCommand Command, string Document) Write(WorkflowInstance run, WorkflowEnvironment environment)
     {
         var call = JobCall.Read(Lambda);
@@ -30,7 +29,8 @@ internal sealed record SuccessorCall(LambdaExpression Lambda, SourceLine Source)
         run.Marks.Add(next.Marks);
         var arguments = JobArguments.Of(next, call.Values, environment.Shapes.Json, StepDocument.ExtraMember);
         // A replay doesn't use the arguments, and a stored decision is final whatever it has lost.
-        if (!run.Steps.Draft.IsReplay) run.Scheduler.RunOutside(() => arguments = AddState(arguments, next, call.Values, run, environment));
+        if (!run.Steps.Draft.IsReplay)
+            run.Scheduler.RunOutside(() => arguments = new StateCarrier(environment.Shapes, next, call.Values).Complete(arguments));
         var task = new JsonObject { ["id"] = JobDocument.TaskId, ["tool"] = name, ["arguments"] = arguments.References }
             .With("replay", true);
         var document = new JsonObject { ["name"] = name, ["tasks"] = new JsonArray(task), ["output"] = $"$OUTPUT[{JobDocument.TaskId}]" };
@@ -41,21 +41,9 @@ internal sealed record SuccessorCall(LambdaExpression Lambda, SourceLine Source)
             Json = arguments.InputJson,
             Source = Source.ToString(),
             Needs = next.Task.Version,
-            FollowChain = run.Method.Settings.FollowsChain,
+            // A node of version 0.7 follows the chain only on request.
+            FollowChain = true,
         };
         return (command, DocumentSyntax.TextOf(document));
-    }
-
-    private JobArguments AddState(
-        JobArguments plain, HandlerBinding next, IReadOnlyList<object?> values, WorkflowInstance run, WorkflowEnvironment environment)
-    {
-        var isStrict = run.Method.Settings.HasStrictState;
-        var carrier = new StateCarrier(environment.Shapes, next, values, isExact: isStrict);
-        var arguments = carrier.Complete(plain);
-        environment.StateLosses.Warn(carrier.Losses, run.Key.WorkflowId, Source);
-        if (!isStrict || carrier.Losses.ReasonsByMember is not { Count: > 0 } losses) return arguments;
-        var (member, reason) = losses.GetAt(0);
-        var others = losses.Count == 1 ? "" : $" It would also lose {string.Join(", ", losses.Keys.Skip(1))}.";
-        throw new InvalidOperationException($"The method has StrictState, and the next run would lose {member}. {reason}{others}");
     }
 }

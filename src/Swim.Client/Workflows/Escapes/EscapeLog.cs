@@ -9,13 +9,17 @@ namespace Swim.Client.Workflows.Escapes;
 /// </summary>
 internal static partial class EscapeLog
 {
-    /// <summary>A task that the method didn't await threw an exception. Await the task, or catch the exception inside it.</summary>
+    /// <summary>
+    /// A task that the method hasn't awaited threw an exception. <see href="docs/guide/workflow-methods.md#await-every-call">Await the
+    /// task</see>, or catch the exception inside it.
+    /// </summary>
     [LoggerMessage(2110, LogLevel.Warning, "A task in workflow {WorkflowId} threw an exception that the method has not observed. "
         + "Await the task, or catch the exception inside it.")]
     public static partial void UnobservedException(ILogger log, string workflowId, Exception exception);
 
     /// <summary>
-    /// The method started a system timer, which restarts on every replay. Use <c>WorkflowContext.DelayAsync</c> or a step's timeout.
+    /// The method starts a system timer in a part of the run that is already recorded. This run continues, but a run that reaches that code
+    /// now is blocked. Use <c>WorkflowContext.DelayAsync</c>, and guard the change with <c>Since</c>.
     /// </summary>
     [LoggerMessage(2111, LogLevel.Warning, "Workflow {WorkflowId} started a system timer after {Source}, which every replay restarts. "
         + "Use WorkflowContext.DelayAsync or a step's timeout instead.")]
@@ -28,14 +32,6 @@ internal static partial class EscapeLog
     [LoggerMessage(2112, LogLevel.Warning, "Workflow {WorkflowId} was cancelled while it awaited a task that is not a step, "
         + "after {Source}. Its remaining finally blocks are skipped. To run them, await task.WaitAsync(wf.CancellationToken).")]
     public static partial void CancelledWhileWaiting(ILogger log, string workflowId, SourceLine source);
-
-    /// <summary>
-    /// A cancelled method returned without catching <c>OperationCanceledException</c>. A cancelled step also completes <c>Task.WhenAny</c>,
-    /// so await the task that it returns.
-    /// </summary>
-    [LoggerMessage(2116, LogLevel.Warning, "Workflow {WorkflowId} was cancelled, but its method returned after {Source} without catching "
-        + "OperationCanceledException. A cancelled step also wins Task.WhenAny, so await the task that WhenAny returns.")]
-    public static partial void UnobservedCancellation(ILogger log, string workflowId, SourceLine source);
 
     /// <summary>
     /// Runtime events are disabled, so Swim may miss <see href="docs/guide/determinism.md">nondeterministic code</see>. Set

@@ -50,7 +50,7 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
         if (!ExecutionContext.IsFlowSuppressed()) (_timers ??= new()).Add(id, delay, run.Now, run.Scheduler.LastSeen);
     }
 
-    /// <summary>Blocks the run if a system timer should have woken it before the next input.</summary>
+    /// <summary>Blocks the run if a system timer of a stored decision should have woken it before the next input.</summary>
     public void CheckTimers(DateTimeOffset previousDecision)
     {
         if (_timers?.FindOverdue(run.Now) is { } location) run.Scheduler.Block(BlockReason.SystemTimer(location));
@@ -66,8 +66,9 @@ internal sealed class EscapeMonitor(WorkflowInstance run, ILogger log)
     {
         if (_timers?.Resolve() is var (armed, fired) && !run.Steps.Draft.IsReplay)
         {
-            _unreportedTimer ??= armed;
-            if (fired is { } location) run.Scheduler.Block(BlockReason.SystemTimer(location));
+            // A cancelled run must be able to finish.
+            if ((fired ?? (run.Steps.Cancelled.IsCancellationRequested ? null : armed)) is { } location)
+                run.Scheduler.Block(BlockReason.NewSystemTimer(location));
         }
 
         if (!_isHolding) WaitForWork();

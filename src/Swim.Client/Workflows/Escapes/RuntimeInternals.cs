@@ -80,6 +80,10 @@ internal static class RuntimeInternals
     public static bool IsUnobserved(Task faulted) =>
         Read(Read(Read(faulted, "m_contingentProperties", typeof(Task)), "m_exceptionsHolder"), "m_isHandled") is false;
 
+    /// <summary>Returns true for an unfinished task that has never had a continuation, not even that of a race.</summary>
+    public static bool WasNeverAwaited(Task task) =>
+        RuntimeMembers.Current.Supports(RuntimeMembers.AwaitCheck) && Read(task, "m_continuationObject", typeof(Task)) is null;
+
     private static bool HasContinuations(Task task) => Read(task, "m_continuationObject", typeof(Task)) is { } next
         && (next is not List<object?> continuations || continuations.Exists(static continuation => continuation is not null));
 

@@ -8,7 +8,8 @@ namespace Swim.Client.Workflows.Escapes;
 internal sealed class RuntimeMembers(Func<string, Type?> findType)
 {
     public const string TimerCheck = "detection of system timers";
-    public const string ExceptionCheck = "prompt logging of unobserved exceptions";
+    public const string ExceptionCheck = "detection of unobserved exceptions";
+    public const string AwaitCheck = "detection of unawaited calls";
     public const string FullHeapCheck = "protection of runtime events from a full heap";
     public const string ForwardingCheck = "recognition of runtime async, without which a valid await can block a run";
 
@@ -25,6 +26,7 @@ internal sealed class RuntimeMembers(Func<string, Type?> findType)
         (TimerCheck, TokenSourceType, ["_registrations"]),
         (TimerCheck, $"{TokenSourceType}+Registrations", ["Callbacks"]),
         (TimerCheck, $"{TokenSourceType}+CallbackNode", ["Next", "Callback", "CallbackState"]),
+        (AwaitCheck, TaskType, ["m_continuationObject"]),
         (ExceptionCheck, TaskType, ["m_contingentProperties"]),
         (ExceptionCheck, $"{TaskType}+ContingentProperties", ["m_exceptionsHolder"]),
         (ExceptionCheck, "System.Threading.Tasks.TaskExceptionHolder", ["m_isHandled"]),

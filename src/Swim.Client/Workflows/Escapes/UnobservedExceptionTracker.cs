@@ -4,8 +4,9 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Client.Workflows.Escapes;
 
 /// <summary>
-/// Logs the exceptions of tasks that a workflow method doesn't await. Tasks that its scheduler has run are checked after each decision.
-/// Others, such as an async method that throws before its first await, are reported when they are garbage collected.
+/// Tracks the exceptions of tasks that a workflow method doesn't await. Tasks that its scheduler has run are checked after each decision,
+/// and when the method returns. Others, such as an async method that throws before its first await, are logged when they are garbage
+/// collected.
 /// </summary>
 internal sealed class UnobservedExceptionTracker(ILogger log, string workflowId)
 {
@@ -15,8 +16,12 @@ internal sealed class UnobservedExceptionTracker(ILogger log, string workflowId)
     private static readonly ConditionalWeakTable<Exception, Action<Exception>> Reporters = Subscribe();
 
     private readonly Action<Exception> _report = CreateReporter(log, workflowId);
-    private readonly List<(Task Task, bool IsStepFailure)> _faulted = [];
+    private readonly List<Fault> _faults = [];
     private Exception? _lastThrown;
+
+    /// <summary>Gets the exceptions of the failed tasks that the method hasn't awaited or read so far.</summary>
+    public IEnumerable<Exception> Unobserved =>
+        _faults.Where(static fault => RuntimeInternals.IsUnobserved(fault.Task)).Select(static fault => fault.Exception);
 
     public void OnThrown(Exception exception, bool isReplay)
     {
@@ -27,11 +32,16 @@ internal sealed class UnobservedExceptionTracker(ILogger log, string workflowId)
     // Reading the task's exception would mark it as observed, so the last exception that was thrown stands in for it.
     public void OnFaulted(Task task)
     {
-        if (_faulted.Count >= TasksMax) return;
-        _faulted.Add((task, _lastThrown is StepFailedException));
+        if (_lastThrown is not null) OnFaulted(task, _lastThrown);
+    }
+
+    public void OnFaulted(Task task, Exception exception)
+    {
+        if (_faults.Count >= TasksMax) return;
+        _faults.Add(new Fault(task, exception));
 
         // The task is also collected if its run is evicted from the cache, although a later decision may await it or report it.
-        if (_lastThrown is not null) Reporters.Remove(_lastThrown);
+        Reporters.Remove(exception);
     }
 
     /// <summary>
@@ -40,13 +50,15 @@ internal sealed class UnobservedExceptionTracker(ILogger log, string workflowId)
     /// </summary>
     public void Report(bool isReplay, bool isLast)
     {
-        _faulted.RemoveAll(static faulted => !RuntimeInternals.IsUnobserved(faulted.Task));
-        foreach (var (task, _) in _faulted.Where(faulted => isLast || !faulted.IsStepFailure))
+        _faults.RemoveAll(static fault => !RuntimeInternals.IsUnobserved(fault.Task));
+        foreach (var fault in _faults.Where(fault => !fault.IsLogged && (isLast || fault.Exception is not StepFailedException)))
         {
-            // This marks the exception as observed, so it is not reported again.
-            var exception = task.Exception!.InnerExceptions[0];
-            if (!isReplay) _report(exception);
+            fault.IsLogged = true;
+            if (!isReplay) _report(fault.Exception);
         }
+
+        // This marks the exceptions as observed, so that the runtime doesn't report them again.
+        if (isLast) _faults.ForEach(static fault => _ = fault.Task.Exception);
     }
 
     // A reporter must not reference the tasks, or a long-lived exception would keep them alive.
@@ -76,5 +88,10 @@ internal sealed class UnobservedExceptionTracker(ILogger log, string workflowId)
             }
         };
         return [];
+    }
+
+    private sealed record Fault(Task Task, Exception Exception)
+    {
+        public bool IsLogged { get; set; }
     }
 }

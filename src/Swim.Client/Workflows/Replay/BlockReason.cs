@@ -31,6 +31,10 @@ internal sealed record BlockReason(string Code, string Message, Exception? Cause
     // Remedy: Correct the call at the line in the message.
     private const string InvalidStepCode = "INVALID_STEP";
 
+    // Error: NOT_AWAITED (blocked run). The method finished without awaiting a call, or without awaiting a task that has failed.
+    // Remedy: [Await it](docs/guide/workflow-methods.md#await-every-call), or cancel the call with its token.
+    private const string UnawaitedCode = "NOT_AWAITED";
+
     private const string DeployAdvice = "The run goes on when corrected code is deployed.";
     private const string AwaitAdvice = "Await only what the WorkflowContext returns: use its DelayAsync for Task.Delay, "
         + "move I/O and Task.Run into a handler, and remove ConfigureAwait(false), CancelAfter and CancelAsync.";
@@ -61,6 +65,11 @@ internal sealed record BlockReason(string Code, string Message, Exception? Cause
         EscapedCode,
         $"A system timer that the method started after {lastSeen} is due, but cannot be replayed. Remove the Task.Delay, CancelAfter, "
         + "timeout or timer, and deploy. To keep the time limit for new runs, use the WorkflowContext's DelayAsync, guarded by Since.");
+
+    public static BlockReason NewSystemTimer(SourceLine lastSeen) => new(
+        EscapedCode,
+        $"The method started a system timer after {lastSeen}, which every replay would restart. Replace the Task.Delay, CancelAfter, "
+        + $"timeout or timer with the WorkflowContext's DelayAsync or a step's timeout. {DeployAdvice}");
 
     public static BlockReason BusyPool(SourceLine lastSeen) => new(
         StuckCode,
@@ -114,6 +123,18 @@ internal sealed record BlockReason(string Code, string Message, Exception? Cause
         InvalidStepCode,
         $"The method returned while the handler for '{wait.Name}' at {wait.Source} was running. Await WaitUntilAsync before returning. "
         + $"Instead of racing it with Task.WhenAny, give it a timeout or put the other task into its condition. {DeployAdvice}");
+
+    public static BlockReason Unawaited(Step call) => new(
+        UnawaitedCode,
+        $"The method finished without awaiting {call}, so that call may not do its work. Await it, or cancel it with its token. "
+        + $"For work that should outlive the run, use the WorkflowContext's EnqueueAsync. {DeployAdvice}");
+
+    public static BlockReason UnobservedFailure(Exception exception, SourceLine lastSeen) => new(
+        UnawaitedCode,
+        $"The method returned without awaiting a task that threw {exception.GetType().Name} "
+        + $"{DescribeLocation(new StackTrace(exception, true), lastSeen)}: {Quote(exception)} "
+        + $"Await that task, or catch the exception inside it. {DeployAdvice}",
+        exception);
 
     public static BlockReason Unreadable(string what, Exception exception) =>
         new(UnreadableCode, $"{what} cannot be read: {Quote(exception)} Use a type that takes the stored value. {DeployAdvice}", exception);

@@ -1,6 +1,7 @@
 using Swim.Client.Flows;
 using Swim.Client.Syntax;
 using Swim.Client.Values;
+using Swim.Client.Workflows.Escapes;
 
 namespace Swim.Client.Workflows.Replay;
 
@@ -120,9 +121,11 @@ internal sealed class Step<T> : Step
 
     public override void Fail(string code, string message)
     {
-        _completion.SetException(new StepFailedException(Number, Name, code, message));
-        // Mark the exception as observed, because a method is free to ignore a step.
-        _ = Task.Exception;
+        var (failure, isIgnored) = (new StepFailedException(Number, Name, code, message), RuntimeInternals.WasNeverAwaited(Task));
+        _completion.SetException(failure);
+        // A method is free to ignore a wait or a message, and the loser of a race. Reading the exception marks it as observed.
+        if (isIgnored && IsCall && Message is null) EscapeMonitor.Current?.Exceptions.OnFaulted(Task, failure);
+        else _ = Task.Exception;
     }
 
     public override void Cancel(CancellationToken cause) => _completion.SetCanceled(cause);

@@ -46,6 +46,11 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
 
     public int OpenCount => _open.Count;
 
+    /// <summary>Gets the open calls of handlers and child workflows.</summary>
+    public IEnumerable<Step> OpenCalls => _open.Where(static step => step is { IsCall: true, Message: null });
+
+    public int StartedCount => _stepCount;
+
     public int StepsOfLongRun { get; set; }
 
     public bool IsLong => _stepCount >= StepsOfLongRun || _receivedBytes >= RunLimits.ReceivedBytesOfLongRun;
@@ -213,7 +218,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     /// <summary>Finishes a decision. Its steps now have their final numbers, and can receive inputs.</summary>
     public void Commit()
     {
-        warnings.OnDecided(Draft, _open);
+        warnings.OnDecided(Draft, OpenCalls);
         foreach (var step in Draft.Opened.Where(_open.Contains)) _byNumber[step.Number] = step;
         Draft = new DecisionDraft(isReplay: true);
     }

@@ -4,8 +4,8 @@ using Kind = Swim.V1.DecisionCommand.Types.Kind;
 namespace Swim.Client.Workflows.Replay;
 
 /// <summary>
-/// Logs warnings about a workflow method's steps that don't run as the code suggests, such as a call that is skipped after a cancellation
-/// or is never awaited. Nothing is logged during a replay.
+/// Logs warnings about a workflow method's steps that don't run as the code suggests, such as a call that is skipped after a cancellation.
+/// Nothing is logged during a replay.
 /// </summary>
 internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
 {
@@ -18,11 +18,11 @@ internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
         if (!draft.IsReplay) Report(location, () => Skipped(log, Workflow, location));
     }
 
-    public void OnDecided(DecisionDraft draft, IEnumerable<Step> open)
+    public void OnDecided(DecisionDraft draft, IEnumerable<Step> openCalls)
     {
         if (draft.IsReplay || run.Scheduler.BlockReason is not null) return;
         if (run.ChangedDelay is { Source: var location }) Report(location, () => DelayChanged(log, Workflow, location));
-        if (draft.End is { } end) ReportUnawaited(draft, open, hasReturned: end.Kind == Kind.Return);
+        if (draft.End is { } end) ReportAbandoned(draft, openCalls, hasReturned: end.Kind == Kind.Return);
     }
 
     public void OnDiscarded(Step wait, string eventId, Exception reason) =>
@@ -63,11 +63,6 @@ internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
         + "a child workflow that is called with Cleanup = true.")]
     private static partial void Skipped(ILogger log, string workflow, SourceLine source);
 
-    /// <summary>The method finished without awaiting a call, so <b>the call never runs</b>. Await it.</summary>
-    [LoggerMessage(2121, LogLevel.Warning,
-        "Run {Workflow} ended without awaiting the call of {Tool} at {Source}, so that call never runs. Await it before the method ends.")]
-    private static partial void Dropped(ILogger log, string workflow, string tool, SourceLine source);
-
     /// <summary>The method finished while a call was in progress, so the call is cancelled. Await it if it must complete.</summary>
     [LoggerMessage(2122, LogLevel.Information,
         "Run {Workflow} ended before the call of {Tool} at {Source} finished, so that call is cancelled. If it must finish, await it.")]
@@ -83,14 +78,11 @@ internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
         + "a delay, guard the change with Since, or open runs wait for the wrong delay. If you only changed a duration, ignore this.")]
     private static partial void DelayChanged(ILogger log, string workflow, SourceLine source);
 
-    // Logs the calls that are still open when the run finishes. A failure is expected to abandon calls, except for cleanup calls. A call
-    // from an earlier decision gets a milder message, because it may just have lost a `Task.WhenAny`. A message is still delivered.
-    private void ReportUnawaited(DecisionDraft draft, IEnumerable<Step> open, bool hasReturned)
+    // Logs the calls that have lost a race. A failure is expected to abandon calls, except for cleanup calls.
+    private void ReportAbandoned(DecisionDraft draft, IEnumerable<Step> calls, bool hasReturned)
     {
-        var calls = open.Where(step => step is { Options: { } options, Message: null } && (hasReturned || options.Cleanup))
-            .Except(draft.Cancelled).ToHashSet();
-        foreach (var call in draft.Opened.Where(calls.Contains)) Report(call.Source, () => Dropped(log, Workflow, call.Name, call.Source));
-        foreach (var call in calls) Report(call.Source, () => Interrupted(log, Workflow, call.Name, call.Source));
+        foreach (var call in calls.Where(call => hasReturned || call.Options!.Cleanup).Except(draft.Cancelled))
+            Report(call.Source, () => Interrupted(log, Workflow, call.Name, call.Source));
     }
 
     private void Report(SourceLine location, Action write)

@@ -13,7 +13,10 @@ internal static class WorkflowCode
     private const BindingFlags DeclaredMembers =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    private static readonly ConditionalWeakTable<Type, StrongBox<bool>> StatusChecks = [];
+    private const int TypesMax = 200;
+
+    private static readonly ConditionalWeakTable<Type, StrongBox<bool>> CancellationChecks = [];
+    private static readonly ConditionalWeakTable<Type, StrongBox<bool>> Races = [];
     private static readonly ConditionalWeakTable<Type, StrongBox<bool>> RuntimeAsyncUses = [];
 
     /// <summary>Returns the fields and methods that the class and its base classes refer to.</summary>
@@ -22,9 +25,15 @@ internal static class WorkflowCode
         : MethodsOf(type).SelectMany(ILInstruction.Decode).Select(static instruction => instruction.Member).OfType<MemberInfo>()
             .Union(MembersUsedBy(type.BaseType));
 
-    /// <summary>Returns true if the class can handle a cancelled task without an exception being thrown.</summary>
-    public static bool ChecksTaskStatus(Type type) =>
-        StatusChecks.GetValue(type, static inspected => new(MembersUsedBy(inspected).Any(IsStatusCheck))).Value;
+    /// <summary>Returns true if the class can notice a cancellation without an exception being thrown.</summary>
+    public static bool ChecksCancellation(Type type) =>
+        CancellationChecks.GetValue(type, static inspected => new(MembersUsedBy(inspected).Any(IsCancellationCheck))).Value;
+
+    /// <summary>
+    /// Returns true if the class, or application code that it calls, can abandon a task on purpose, because it races tasks or checks their
+    /// status.
+    /// </summary>
+    public static bool RacesTasks(Type type) => Races.GetValue(type, static inspected => new(FindRace(inspected))).Value;
 
     /// <summary>Returns true if the class, or a method of the application that it calls, is compiled with runtime async.</summary>
     public static bool UsesRuntimeAsync(Type type) =>
@@ -45,6 +54,39 @@ internal static class WorkflowCode
             return false;
         }
     }
+
+    private static bool FindRace(Type start)
+    {
+        var (seen, unvisited) = (new HashSet<Type> { start }, new Stack<Type>([start]));
+        try
+        {
+            while (seen.Count < TypesMax && unvisited.TryPop(out var type))
+            {
+                var calls = MethodsOf(type).SelectMany(ILInstruction.Decode).Where(static step => step.Is("call"))
+                    .Select(static step => step.Member).OfType<MethodInfo>().ToList();
+                if (calls.Exists(IsRace)) return true;
+                foreach (var next in calls.Select(static call => call.DeclaringType).Append(type.BaseType).OfType<Type>())
+                {
+                    if (IsApplicationCode(next) && seen.Add(next)) unvisited.Push(next);
+                }
+            }
+
+            return unvisited.Count > 0;
+        }
+        catch (Exception exception) when (exception is TypeLoadException or IOException)
+        {
+            return true;
+        }
+    }
+
+    private static bool IsApplicationCode(Type type) =>
+        type.Assembly != typeof(WorkflowCode).Assembly && type.Namespace?.Split('.')[0] is not (nameof(System) or nameof(Microsoft));
+
+    private static bool IsRace(MethodInfo method) => IsStatusCheck(method)
+        || (method.DeclaringType == typeof(Task) && method.Name is nameof(Task.WhenAny) or "get_IsCompleted" or "get_IsFaulted");
+
+    private static bool IsCancellationCheck(MemberInfo member) =>
+        IsStatusCheck(member) || (member.DeclaringType == typeof(CancellationToken) && member.Name == "get_IsCancellationRequested");
 
     private static bool IsStatusCheck(MemberInfo member) => member is MethodInfo method
         && typeof(Task).IsAssignableFrom(method.DeclaringType)

@@ -40,7 +40,9 @@ internal sealed class WorkflowInstance
 
     /// <summary>The timestamp from which <c>BusyTime</c> counts, or 0 while the method's code isn't running.</summary>
     private long _busySince;
-    private bool _hasTakenToken;
+
+    /// <summary>The number of steps that had started before the latest input.</summary>
+    private int _stepsBeforeInput;
 
     public WorkflowInstance(WorkflowEnvironment environment, Assignment task)
     {
@@ -173,12 +175,6 @@ internal sealed class WorkflowInstance
         return answer;
     }
 
-    public CancellationToken TakeCancellationToken()
-    {
-        _hasTakenToken = true;
-        return Steps.Cancelled;
-    }
-
     public Guid NewGuid()
     {
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{Key.WorkflowId}/{_seed}/{++_guidCount}"));
@@ -256,6 +252,7 @@ internal sealed class WorkflowInstance
 
     private void Feed(DecisionInput input, Decision? stored)
     {
+        _stepsBeforeInput = Steps.StartedCount;
         Marks.OnReceived(input.Json, _mayHaveSensitiveCopies && input.Kind == InputKind.Started);
         ShareMask();
         var overdue = Signals.FindOverdue(input);
@@ -320,17 +317,14 @@ internal sealed class WorkflowInstance
     }
 
     // Handles a cancelled method that returned without seeing the cancellation. A cancelled step wins `Task.WhenAny` without throwing, so
-    // the result may come from a branch whose step never ran. The run then counts as cancelled, unless the method has the run's token or
-    // checks the status of tasks, and so may have handled the cancellation.
+    // the result may come from a branch whose step never ran. The run then counts as cancelled, unless its class checks the status of tasks
+    // or tokens, and so may have handled the cancellation.
     private void CheckReturnAfterCancellation(Decision? stored)
     {
-        var hasToken = _hasTakenToken
-            || Method.Method.GetParameters().Any(static parameter => parameter.ParameterType == typeof(CancellationToken));
         var isCancelled = stored is null
-            ? !hasToken && !WorkflowCode.ChecksTaskStatus(Method.Source!.Owner.Type)
+            ? !WorkflowCode.ChecksCancellation(Method.Source!.Owner.Type)
             : stored.Commands is [.., { Kind: DecisionCommand.Types.Kind.Cancelled }];
         if (isCancelled) Steps.Draft.End = new DecisionCommand { Kind = DecisionCommand.Types.Kind.Cancelled };
-        if (stored is null) _escapes.Log(() => EscapeLog.UnobservedCancellation(_environment.Log, Key.WorkflowId, Scheduler.LastSeen));
     }
 
     // Finishes a cancelled run that has no open steps. Nothing can wake the method anymore, and its compensations must not wait for a
@@ -387,6 +381,8 @@ internal sealed class WorkflowInstance
             Steps.Draft.End = EndCommands.Of(completed, Method, Steps.Cancelled.IsCancellationRequested, _environment.Json);
             CheckSize(Steps.Draft.End.Json, RunLimits.ResultBytesMax, $"The result of {Method.Origin}");
             if (Steps.Draft.End.Kind == DecisionCommand.Types.Kind.Return) CompleteReturn();
+            if (!Steps.Draft.IsReplay && UnawaitedWork.Find(this, _stepsBeforeInput, _escapes.Exceptions) is { } unawaited)
+                Scheduler.Block(unawaited);
             Scheduler.Halt();
         });
     }

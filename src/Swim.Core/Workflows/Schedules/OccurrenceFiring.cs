@@ -159,8 +159,6 @@ internal sealed class OccurrenceFiring(
     // longer exists, it is also removed from the stored list, so that later occurrences don't check it again.
     private void IgnoreRun(WorkflowId run, Reply reply)
     {
-        if (reply is Shown { View: { Brief.Chain: { Next: not null, IsFollowed: false } } continued })
-            turn.Outbox.Notify(new OverlapIgnoredChain(_namespace, continued.Name, turn.Now.WallMs, run, schedule.Stored.Name));
         var isGone = reply is Refused { Reason: RefusalReason.NotFound } && !TriggeredRuns.MayBeInFlight(turn, schedule.Cells, run);
         TriggeredRuns.Remove(
             writes, schedule.Cells, triggered => reply is Shown ? triggered.Place == run.Place : isGone && triggered == run);

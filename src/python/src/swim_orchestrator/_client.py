@@ -90,7 +90,7 @@ class Swim(Operations):
     def result(self, job: str, timeout: Duration | None = None) -> Any: ...
 
     def result(self, job: Job[Any] | str, timeout: Duration | None = None) -> Any:
-        """Waits for a job or workflow to succeed, and returns its output. With FollowChain, this is the last run's output.
+        """Waits for a job or workflow to succeed, and returns its output. For a chain of runs, this is the last run's output.
 
         Raises:
             WorkflowFailedError: It failed, partially succeeded or was cancelled.

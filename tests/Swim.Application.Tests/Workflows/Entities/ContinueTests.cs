@@ -37,7 +37,7 @@ public sealed class ContinueTests
         await cluster.SettleAsync();
 
         var newest = await (await cluster.Client.FindAsync("ledger"))!.StatusAsync();
-        var oldest = await first.StatusAsync();
+        var oldest = await cluster.Client.GetAsync(first.Id);
         Assert.Equal((WorkflowState.Succeeded, 1L, newest.WorkflowId), (oldest.State, oldest.Chain.RunNumber, oldest.Chain.NewestId));
         Assert.Equal((3L, first.Id, oldest.Chain.NextId), (newest.Chain.RunNumber, newest.Chain.FirstId, newest.Chain.PreviousId));
         Assert.Equal(("ledger", "blue"), (newest.Key, newest.Labels["team"]));
@@ -114,7 +114,7 @@ public sealed class ContinueTests
         await first.CancelAsync();
         await cluster.AdvanceAsync(FromHours(2));
 
-        Assert.Equal(WorkflowState.Succeeded, await first.StateAsync());
+        Assert.Equal(WorkflowState.Cancelled, await first.StateAsync());
         Assert.Equal(["cancelled with 7"], cluster.Effects().Done);
     }
 
@@ -151,7 +151,7 @@ public sealed class ContinueTests
 
         var error = await Assert.ThrowsAsync<SwimException>(() => first.RollbackAsync());
 
-        Assert.Equal(("WORKFLOW_CONTINUED", WorkflowState.Succeeded), (error.Code, await first.StateAsync()));
+        Assert.Equal(("WORKFLOW_CONTINUED", WorkflowState.Succeeded), (error.Code, (await cluster.Client.GetAsync(first.Id)).State));
     }
 
     [Fact]
@@ -181,11 +181,11 @@ public sealed class ContinueTests
         var first = await Of(cluster.Client, signalsPerRun: 1).StartAsync();
         foreach (var entry in Enumerable.Range(1, 3)) await first.SignalAsync(Add, entry);
         await cluster.SettleAsync();
-        var second = cluster.Client.Workflow((await first.StatusAsync()).Chain.NextId);
+        var second = (await cluster.Client.GetAsync(first.Id)).Chain.NextId;
 
         await cluster.AdvanceAsync(FromDays(40));
 
-        await Assert.ThrowsAsync<SwimException>(() => second.StatusAsync());
+        await Assert.ThrowsAsync<SwimException>(() => cluster.Client.GetAsync(second));
         await cluster.Client.Workflow(first.Id).SignalAsync(Add, 4);
         await cluster.Client.Workflow(first.Id).SignalAsync(Add, 5, "own");
         Assert.Equal([1, 2, 3, 4, 5], await Of(cluster.Client).AskAsync(Read));
@@ -198,7 +198,7 @@ public sealed class ContinueTests
         var first = await Of(cluster.Client, signalsPerRun: 1).StartAsync();
         foreach (var entry in Enumerable.Range(1, 3)) await first.SignalAsync(Add, entry);
         await cluster.SettleAsync();
-        var chain = (await first.StatusAsync()).Chain;
+        var chain = (await cluster.Client.GetAsync(first.Id)).Chain;
         await cluster.Client.DeleteAsync(new() { WorkflowId = chain.NextId });
         var request = new V1.SignalWorkflowRequest { WorkflowId = first.Id, Name = Add.Name, PayloadJson = "4", EventId = "own" };
 

@@ -22,7 +22,7 @@ public sealed class EntityNodeTests
 
         Assert.Equal((null, run.Id), (early.Reply, early.WorkflowId));
         Assert.Equal(("[7]", true), ((await late).Reply.Json, (await late).Existing));
-        Assert.Equal((await run.StatusAsync()).Chain.NextId, (await late).WorkflowId);
+        Assert.Equal((await run.StatusAsync()).WorkflowId, (await late).WorkflowId);
 
         static async Task WaitForNumberAsync(WorkflowContext wf)
         {

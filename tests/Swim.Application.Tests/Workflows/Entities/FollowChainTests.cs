@@ -5,7 +5,7 @@ using static System.TimeSpan;
 
 namespace Swim.Application.Tests.Workflows.Entities;
 
-/// <summary>Tests that a chain of runs counts as one piece of work with <c>FollowChain</c>, and only then.</summary>
+/// <summary>Tests that a chain of runs counts as one piece of work.</summary>
 public sealed class FollowChainTests
 {
     private readonly Shelf _shelf = new();
@@ -149,48 +149,6 @@ public sealed class FollowChainTests
         Assert.Equal(pages, string.Join(' ', _shelf.Seen.Select(static page => page["page ".Length..])));
     }
 
-    [Fact]
-    public async Task Without_the_option_each_run_counts_alone()
-    {
-        await using var cluster = Start();
-        var import = (await cluster.Client.EnqueueAsync((Import i) => i.RunAloneAsync(1, 3, 0))).Workflow;
-        await PublishAfterAsync(cluster, import.Id);
-
-        await cluster.AdvanceAsync(FromMinutes(15));
-
-        Assert.Contains("published", _shelf.Seen);
-        Assert.Equal(1, await import.ResultAsync<int>());
-        var job = (await JobsOf(cluster).GetAsync(import.Id))!;
-        Assert.Equal((JobState.Succeeded, import.Id), (job.State, job.Chain!.RunId));
-        Assert.NotNull(job.Chain.NextRunId);
-    }
-
-    [Fact]
-    public async Task Without_the_option_a_schedule_starts_a_second_chain()
-    {
-        await using var cluster = Start();
-
-        await JobsOf(cluster).SetScheduleAsync("import", "1,16,31 0 * * *", (Import i) => i.RunAloneAsync(1, 8, 0));
-        await cluster.AdvanceAsync(FromMinutes(35));
-
-        Assert.Equal(3, _shelf.Seen.Count(static seen => seen == "page 1"));
-    }
-
-    [Fact]
-    public async Task A_retry_through_the_first_ID_reaches_the_newest_run_without_the_option()
-    {
-        await using var cluster = Start();
-        _shelf.DamagedPage = 3;
-        var import = (await cluster.Client.EnqueueAsync((Import i) => i.RunAloneAsync(1, 3, 0))).Workflow;
-        await cluster.AdvanceAsync(FromHours(1));
-        _shelf.DamagedPage = 0;
-
-        Assert.True(await JobsOf(cluster).RetryAsync(import.Id));
-        await cluster.AdvanceAsync(FromHours(1));
-
-        Assert.Equal(["page 1", "page 2", "page 3"], _shelf.Seen);
-    }
-
     private static ISwimJobs JobsOf(SwimTestCluster cluster) => cluster.Services.GetRequiredService<ISwimJobs>();
 
     private static async Task<WorkflowHandle> ImportAsync(SwimTestCluster cluster, int pages) =>
@@ -221,7 +179,7 @@ public sealed class FollowChainTests
     /// <summary>Loads one page per run, in ten minutes, and returns the sum of the page numbers so far.</summary>
     public sealed class Import(WorkflowContext wf)
     {
-        [SwimWorkflow("import", FollowChain = true)]
+        [SwimWorkflow("import")]
         public async Task<int> RunAsync(int page, int pages, int sum)
         {
             await LoadAsync(page);
@@ -229,18 +187,10 @@ public sealed class FollowChainTests
             return sum + page;
         }
 
-        [SwimWorkflow("import-alone")]
-        public async Task<int> RunAloneAsync(int page, int pages, int sum)
-        {
-            await LoadAsync(page);
-            if (page < pages) wf.ContinueAs((Import i) => i.RunAloneAsync(page + 1, pages, sum + page));
-            return sum + page;
-        }
-
-        [SwimWorkflow("import-prepare", FollowChain = true)]
+        [SwimWorkflow("import-prepare")]
         public Task<int> PrepareAsync()
         {
-            wf.ContinueAs((Import i) => i.RunAloneAsync(1, 3, 0));
+            wf.ContinueAs((Import i) => i.RunAsync(1, 3, 0));
             return Task.FromResult(0);
         }
 

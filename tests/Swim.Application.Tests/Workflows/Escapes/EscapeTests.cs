@@ -76,9 +76,18 @@ public sealed class EscapeTests
     }
 
     [Theory, MemberData(nameof(Timers))]
-    public async Task A_system_timer_that_should_have_fired_blocks_the_run_until_it_is_removed(string name)
+    public async Task A_new_system_timer_blocks_the_run_before_its_decision_is_stored(string name)
     {
-        var run = Uncached(wf => Timeouts[name](TickAsync(wf, Ticks)));
+        var run = Uncached(wf => Timeouts[name](TickAsync(wf, 1)));
+
+        Assert.StartsWith("NOT_DETERMINISTIC: The method started a system timer", await run.FinishAsync());
+        Assert.Empty(run.Journal);
+    }
+
+    [Theory, MemberData(nameof(Timers))]
+    public async Task A_stored_timer_that_should_have_fired_blocks_the_run_until_it_is_removed(string name)
+    {
+        var run = Uncached(wf => Timeouts[name](TickAsync(wf, Ticks))).StartUnchecked();
 
         Assert.StartsWith("NOT_DETERMINISTIC: A system timer", await run.FinishAsync());
         Assert.Equal(60, run.Journal.Count);
@@ -88,13 +97,13 @@ public sealed class EscapeTests
     }
 
     [Theory, MemberData(nameof(Timers))]
-    public async Task A_system_timer_that_rightly_lost_its_race_is_harmless(string name)
+    public async Task A_stored_timer_that_rightly_lost_its_race_is_harmless(string name)
     {
         var run = Uncached(async wf =>
         {
             await Timeouts[name](TickAsync(wf, 2));
             await TickAsync(wf, Ticks);
-        });
+        }).StartUnchecked();
 
         Assert.Equal("", await run.FinishAsync());
     }
@@ -102,7 +111,7 @@ public sealed class EscapeTests
     [Fact]
     public async Task A_run_with_an_overdue_timer_can_be_cancelled()
     {
-        var run = Uncached(static wf => TickAsync(wf, Ticks).WaitAsync(Minute));
+        var run = Uncached(static wf => TickAsync(wf, Ticks).WaitAsync(Minute)).StartUnchecked();
         await run.FinishAsync();
 
         await run.DecideAsync([PlayedRun.Cancel]);

@@ -3,7 +3,7 @@ using Swim.Client.Workflows;
 
 namespace Swim.Application.Tests.Workflows.Escapes;
 
-/// <summary>Covers a system timeout that reaches the method's code only through linked token sources.</summary>
+/// <summary>Covers a system timeout in a stored decision that reaches the method's code only through linked token sources.</summary>
 public sealed class LinkedTimeoutTests
 {
     private static readonly Dictionary<string, Func<WorkflowContext, CancellationToken, Task>> Unused = new()
@@ -33,11 +33,11 @@ public sealed class LinkedTimeoutTests
     [Theory, MemberData(nameof(UnusedCases))]
     public async Task A_timeout_that_nothing_waits_for_is_harmless(string name, int links)
     {
-        var run = new PlayedRun(wf => WithTimeoutAsync(wf, links, async token =>
+        var run = await StoreAsync(links, async (wf, token) =>
         {
             await Unused[name](wf, token);
             await TickAsync(wf, 65, default);
-        }));
+        });
 
         Assert.Equal("", await run.FinishAsync());
     }
@@ -45,7 +45,7 @@ public sealed class LinkedTimeoutTests
     [Fact]
     public async Task A_timeout_that_is_passed_directly_to_a_condition_does_not_block_the_run()
     {
-        var run = new PlayedRun(wf => WithTimeoutAsync(wf, links: 0, token => Awaited["condition"](wf, token)));
+        var run = await StoreAsync(links: 0, Awaited["condition"]);
 
         var ticks = run.Open.Where(static step => step.Value.DeadlineUnixMs < PlayedRun.StartMs + 100_000)
             .Select(step => run.EndOf(step.Key));
@@ -57,12 +57,12 @@ public sealed class LinkedTimeoutTests
     [Theory, MemberData(nameof(AwaitedCases))]
     public async Task A_timeout_that_something_waits_for_blocks_the_run(string name, int links)
     {
-        var run = new PlayedRun(wf => WithTimeoutAsync(wf, links, token => Awaited[name](wf, token)));
+        var run = await StoreAsync(links, Awaited[name]);
 
         // A condition's own delay never becomes due.
         var ticks = run.Open.Where(static step => step.Value.DeadlineUnixMs < PlayedRun.StartMs + 100_000)
             .Select(step => run.EndOf(step.Key));
-        for (var second = 0; second < 60; second++) Assert.Null((await run.DecideAsync(ticks)).Failure);
+        for (var second = 1; second < 60; second++) Assert.Null((await run.DecideAsync(ticks)).Failure);
 
         Assert.StartsWith("NOT_DETERMINISTIC: A system timer", await run.FinishAsync());
     }
@@ -78,10 +78,19 @@ public sealed class LinkedTimeoutTests
         return cases;
     }
 
-    // The runtime has different classes for a link to one, two and more tokens, and a chain of three links has each of them.
-    private static async Task WithTimeoutAsync(WorkflowContext wf, int links, Func<CancellationToken, Task> body)
+    // A new timer would block the run, so the first decision is stored without one.
+    private static async Task<PlayedRun> StoreAsync(int links, Func<WorkflowContext, CancellationToken, Task> body)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        var run = new PlayedRun(wf => WithTimeoutAsync(wf, Timeout.InfiniteTimeSpan, links, token => body(wf, token)));
+        await run.DecideAsync();
+        run.Deploy(wf => WithTimeoutAsync(wf, TimeSpan.FromMinutes(1), links, token => body(wf, token)));
+        return run;
+    }
+
+    // The runtime has different classes for a link to one, two and more tokens, and a chain of three links has each of them.
+    private static async Task WithTimeoutAsync(WorkflowContext wf, TimeSpan limit, int links, Func<CancellationToken, Task> body)
+    {
+        using var timeout = new CancellationTokenSource(limit);
         await LinkAsync(timeout.Token, 0);
 
         async Task LinkAsync(CancellationToken token, int depth)

@@ -30,7 +30,7 @@ public sealed class RuntimeMembersTests
 
     [Fact]
     public async Task One_warning_names_all_checks_that_are_off() => Assert.StartsWith(
-        $"{RuntimeMembers.TimerCheck}; {RuntimeMembers.ExceptionCheck}; {RuntimeMembers.FullHeapCheck}",
+        $"{RuntimeMembers.TimerCheck}; {RuntimeMembers.AwaitCheck}; {RuntimeMembers.ExceptionCheck}; {RuntimeMembers.FullHeapCheck}",
         Assert.Single(await WarningsAsync(new RuntimeMembers(static _ => null)))["Checks"]);
 
     private static async Task<IReadOnlyCollection<KeptLine>> WarningsAsync(RuntimeMembers runtime)

@@ -69,8 +69,8 @@ public sealed class StoredEscapeTests : IDisposable
         }
     }
 
-    [Theory, InlineData(0, 2), InlineData(1, 1)]
-    public async Task A_polled_timer_is_logged_when_it_is_new_and_when_it_is_due(int decisions, int warnings)
+    [Theory, InlineData(0, "NOT_DETERMINISTIC", 0), InlineData(1, "False", 1)]
+    public async Task A_polled_timer_blocks_the_run_if_it_is_new_and_is_logged_if_it_is_stored(int decisions, string outcome, int warnings)
     {
         var run = await StoreAsync(decisions, async wf =>
         {
@@ -79,8 +79,7 @@ public sealed class StoredEscapeTests : IDisposable
             return $"{timeout.IsCancellationRequested}";
         });
 
-        await run.FinishAsync();
-
+        Assert.StartsWith(outcome, await run.FinishAsync());
         Assert.Equal(warnings, Count(2111));
     }
 

@@ -22,15 +22,16 @@ public sealed class UnobservedExceptionTests : IDisposable
     }
 
     [Theory, InlineData(1, 1), InlineData(30, 10)]
-    public async Task A_listener_that_throws_is_logged_once_despite_replays(int listeners, int warnings)
+    public async Task A_listener_that_throws_is_logged_once_and_blocks_the_return(int listeners, int warnings)
     {
-        await NewRun(async wf =>
+        var outcome = await NewRun(async wf =>
         {
             var signal = wf.WaitForAsync(Scripted.Number);
             for (var count = 0; count < listeners; count++) _ = ThrowAfterAsync(signal);
             for (var count = 0; count < 3; count++) await wf.DelayAsync(TimeSpan.Zero);
         }).FinishAsync();
 
+        Assert.Matches("^NOT_AWAITED: .* threw FormatException", outcome);
         Assert.Equal(warnings, Warnings);
     }
 

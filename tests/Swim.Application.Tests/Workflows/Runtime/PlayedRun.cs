@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Swim.Client.Handlers;
 using Swim.Client.Workflows;
+using Swim.Client.Workflows.Replay;
 using Swim.Client.Workflows.Serving;
 using Swim.V1;
 using InputKind = Swim.V1.DecisionInput.Types.Kind;
@@ -28,6 +29,8 @@ internal sealed class PlayedRun
     public static DecisionInput Cancel => new() { Kind = InputKind.Cancelled, Code = "CANCELLED" };
 
     public WorkflowRunner Worker { get; set; } = NewWorker();
+
+    public string Tool { get; init; } = "workflows:scripted";
 
     public List<Decision> Journal { get; } = [];
 
@@ -75,16 +78,19 @@ internal sealed class PlayedRun
     /// <summary>Asks for a decision, and stores it. The first one gets the start as its input.</summary>
     public async Task<WorkerMessage> DecideAsync(IEnumerable<DecisionInput>? inputs = null, bool isDropped = false)
     {
-        var request = new DecisionRequest
-        {
-            Id = ++_attempts,
-            After = Journal.LastOrDefault()?.Id ?? 0,
-            TimeUnixMs = StartMs + (1_000 * Journal.Count),
-            Inputs = { Journal.Count > 0 ? inputs ?? [] : [new() { Kind = InputKind.Started, Json = $$"""{"name":"{{_id}}"}""" }] },
-        };
-        var end = await Worker.DecideAsync(new() { WorkflowId = _id, Tool = "workflows:scripted", Decide = request }, ReadAsync, default);
+        var request = NextRequest(inputs);
+        var end = await Worker.DecideAsync(new() { WorkflowId = _id, Tool = Tool, Decide = request }, ReadAsync, default);
         if (end.Decided is { } answer && !isDropped) Store(request, answer);
         return end;
+    }
+
+    /// <summary>Stores the first decision even if it leaves a system timer armed, as earlier releases did.</summary>
+    public PlayedRun StartUnchecked()
+    {
+        var environment = new WorkflowEnvironment(Shared.GetRequiredService<HandlerTable>(), Shared.GetRequiredService<ILoggerFactory>());
+        var (instance, request) = (new WorkflowInstance(environment, new() { WorkflowId = _id, Tool = Tool }), NextRequest(null));
+        instance.Scheduler.RunOnThisThread(() => Store(request, instance.Decide(request)), null);
+        return this;
     }
 
     /// <summary>Ends the oldest open step in each decision. Returns the result, or the code and message of what blocks the run.</summary>
@@ -100,6 +106,14 @@ internal sealed class PlayedRun
 
         return Last.Kind == Kind.Return ? (string?)JsonNode.Parse(Last.Json) ?? "" : $"{Last.Kind}";
     }
+
+    private DecisionRequest NextRequest(IEnumerable<DecisionInput>? inputs) => new()
+    {
+        Id = ++_attempts,
+        After = Journal.LastOrDefault()?.Id ?? 0,
+        TimeUnixMs = StartMs + (1_000 * Journal.Count),
+        Inputs = { Journal.Count > 0 ? inputs ?? [] : [new() { Kind = InputKind.Started, Json = $$"""{"name":"{{_id}}"}""" }] },
+    };
 
     private void Store(DecisionRequest request, DecisionAnswer answer)
     {

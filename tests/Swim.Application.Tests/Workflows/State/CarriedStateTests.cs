@@ -23,14 +23,13 @@ public sealed class CarriedStateTests
         var relayed = await RunAsync(Hide(2_100m), isAlone: isAlone);
 
         Assert.Equal((2_100m, stored), (relayed.State.Get(), relayed.Arguments));
-        Assert.Empty(relayed.Warnings);
     }
 
     [Fact]
     public async Task State_that_JSON_keeps_is_stored_as_plain_JSON()
     {
         var relayed =
-            await RunAsync(new Plain([1, 2], new() { ["a"] = 1, ["b"] = 2 }, new([1, 2]), (1, "x")), isStrict: true, isAlone: true);
+            await RunAsync(new Plain([1, 2], new() { ["a"] = 1, ["b"] = 2 }, new([1, 2]), (1, "x")), isAlone: true);
 
         Assert.Equal("""{"list":[1,2],"map":{"a":1,"b":2},"pair":{"item1":1,"item2":"x"},"stack":[2,1]}""", relayed.Arguments);
         Assert.Equal([2, 1], relayed.State.Stack);
@@ -44,14 +43,13 @@ public sealed class CarriedStateTests
         sent.Set(1);
         sent.Change(5);
 
-        var relayed = await RunAsync(sent, isStrict: true);
+        var relayed = await RunAsync(sent);
 
         var state = relayed.State;
         Assert.Equal((1, "5 5 5 0", null), (state.Get(), state.Describe(), state.Secret));
         Assert.Equal([0, 2], state.Items.Select(static item => item.Counted()));
         Assert.Equal([(10, 3), (9, 0)], state.ByName.Select(static pair => (pair.Key, pair.Value.Counted())));
         Assert.DoesNotContain("s3cret", relayed.Arguments);
-        Assert.Empty(relayed.Warnings);
     }
 
     [Fact]
@@ -109,7 +107,7 @@ public sealed class CarriedStateTests
             new HashSet<string>(["X"], AnyCase), ImmutableDictionary.Create<string, int>(AnyCase).Add("K", 1),
             new[] { new Item().Add(4), new Item() }.Where(static item => item.Counted() > 0), [new Item().Add(5)], [new Item().Add(6)]);
 
-        var state = await CarryAsync(sent, isStrict: false);
+        var state = await CarryAsync(sent);
 
         Assert.True(state.Set.Contains("b") && state.View.Contains("x"));
         Assert.Equal(["z", "A"], state.Map.Keys);
@@ -121,7 +119,7 @@ public sealed class CarriedStateTests
     [Fact]
     public async Task A_derived_object_in_a_member_of_its_base_type_keeps_its_data()
     {
-        var shapes = await CarryAsync(new List<Shape> { new() { Color = "red" }, new Circle(3) { Color = "blue" } }, isStrict: false);
+        var shapes = await CarryAsync(new List<Shape> { new() { Color = "red" }, new Circle(3) { Color = "blue" } });
 
         Assert.Equal(["red", "blue"], shapes.Select(static shape => shape.Color));
         Assert.Equal(6, Assert.IsType<Circle>(shapes[1]).Diameter());
@@ -168,22 +166,15 @@ public sealed class CarriedStateTests
     }
 
     [Fact]
-    public async Task Shared_objects_and_members_of_type_object_are_exact_only_with_strict_state()
+    public async Task Shared_objects_and_members_of_type_object_are_kept()
     {
         var item = new Item().Add(1);
         var sent = new Loose(item, item, 7);
 
-        var strict = await CarryAsync(sent);
-        var lenient = await RunAsync(sent);
+        var state = await CarryAsync(sent);
 
-        Assert.Same(strict.First, strict.Second);
-        Assert.Equal(7, strict.Tag);
-        Assert.NotSame(lenient.State.First, lenient.State.Second);
-        Assert.Equal((1, 7), (lenient.State.Second.Counted(), Assert.IsType<JsonElement>(lenient.State.Tag).GetInt32()));
-        Assert.Collection(
-            lenient.Warnings,
-            static warning => Assert.Matches("Loose.Second .* shares a Item .* StrictState", warning),
-            static warning => Assert.Matches("Loose.Tag .* becomes a JSON element", warning));
+        Assert.Same(state.First, state.Second);
+        Assert.Equal((1, 7), (state.Second.Counted(), state.Tag));
     }
 
     [Fact]
@@ -191,7 +182,7 @@ public sealed class CarriedStateTests
     {
         var sent = (Hide(new Money(12)), new Dictionary<string, int> { ["BigKey"] = 1 }, new Defaulted { Count = 0 });
 
-        var relayed = await RunAsync(sent, isStrict: true, json: static json =>
+        var relayed = await RunAsync(sent, json: static json =>
         {
             json.Converters.Add(new MoneyConverter());
             json.PropertyNamingPolicy = json.DictionaryKeyPolicy = JsonNamingPolicy.SnakeCaseLower;

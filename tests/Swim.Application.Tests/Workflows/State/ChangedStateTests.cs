@@ -46,35 +46,30 @@ public sealed class ChangedStateTests : IDisposable
         await File.WriteAllTextAsync(_path, JournalText.Write(journal, isIndented: false));
 
         Assert.Empty(await ReplayOf<Account<Wallet>>().CheckFileAsync(_path));
-        Assert.Empty(await ReplayOf<StrictAccount<WithDelegate>>().CheckFileAsync(_path));
+        Assert.Empty(await ReplayOf<Account<WithDelegate>>().CheckFileAsync(_path));
         var byDefault = new SwimReplay(static swim => swim.AddWorkflows<Account<Wallet>>());
         Assert.Equal("REPLAY_MISMATCH", Assert.Single(await byDefault.CheckFileAsync(_path)).Code);
     }
 
     [Fact]
-    public async Task The_replay_check_reports_a_private_field_that_is_renamed_or_retyped()
+    public async Task A_private_field_that_is_renamed_or_retyped_blocks_the_run()
     {
         await ContinueAsync();
 
         Assert.Empty(await CheckAsync<Account<Wallet>>());
         Assert.Empty(await CheckAsync<Account<RenamedWithCare>>());
-        Assert.Matches("UNREAD_MEMBER.*'Renamed._total'", Assert.Single(await CheckAsync<Account<Renamed>>()));
-        Assert.Matches("UNREAD_MEMBER.*'Retyped._total'", Assert.Single(await CheckAsync<Account<Retyped>>()));
+        Assert.Matches("UNREADABLE_VALUE.*'Renamed._total'", Assert.Single(await CheckAsync<Account<Renamed>>()));
+        Assert.Matches("UNREADABLE_VALUE.*'Retyped._total'", Assert.Single(await CheckAsync<Account<Retyped>>()));
+        Assert.Matches("UNREADABLE_VALUE.*'Published._total'", Assert.Single(await CheckAsync<Account<Published>>()));
     }
 
     [Fact]
-    public async Task Strict_state_blocks_a_run_that_would_drop_a_member_unless_it_is_ignored()
+    public async Task A_private_field_can_be_removed_or_ignored()
     {
         await ContinueAsync();
 
-        Assert.Empty(await CheckAsync<StrictAccount<Wallet>>());
-        Assert.Matches("UNREADABLE_VALUE.*StrictState.*'Renamed._total'", Assert.Single(await CheckAsync<StrictAccount<Renamed>>()));
-        Assert.Matches("UNREADABLE_VALUE.*'WithoutOwner.owner'", Assert.Single(await CheckAsync<StrictAccount<WithoutOwner>>()));
-        var ignoring = new SwimReplay(static swim => swim.AddWorkflows<StrictAccount<Ignoring>>())
-        {
-            AcceptUnreadMembers = ["Ignoring.owner"],
-        };
-        Assert.Empty(await ignoring.CheckOpenRunsAsync(_cluster.Client));
+        Assert.Empty(await CheckAsync<Account<WithoutTotal>>());
+        Assert.Empty(await CheckAsync<Account<Ignoring>>());
     }
 
     [Theory]
@@ -122,18 +117,6 @@ public sealed class ChangedStateTests : IDisposable
         }
     }
 
-    public sealed class StrictAccount<T>(WorkflowContext wf)
-        where T : IWallet
-    {
-        [SwimWorkflow("account", StrictState = true)]
-        public async Task RunAsync(T wallet)
-        {
-            wf.On(Deposit, amount => wallet.Add(amount));
-            await wf.WaitUntilAsync(() => wf.IsLong);
-            wf.ContinueAs((StrictAccount<T> a) => a.RunAsync(wallet));
-        }
-    }
-
     public class Owned
     {
         public string Owner { get; set; } = "Ada";
@@ -175,21 +158,25 @@ public sealed class ChangedStateTests : IDisposable
         public int Add(int amount) => (_last = () => amount)();
     }
 
-    public sealed class WithoutOwner : IWallet
+    public sealed class Published : Owned, IWallet
     {
-        private int _total;
+        public int Sum { get; set; }
 
-        public int Add(int amount) => _total += amount;
+        public int Add(int amount) => Sum += amount;
     }
 
-    public sealed class Ignoring : IWallet
+    public sealed class WithoutTotal : Owned, IWallet
+    {
+        public int Add(int amount) => amount;
+    }
+
+    public sealed class Ignoring : Owned, IWallet
     {
         [JsonIgnore]
         private int _total;
 
-        [JsonIgnore]
-        public string? Owner { get; set; }
+        private int _calls;
 
-        public int Add(int amount) => _total += amount;
+        public int Add(int amount) => (_total += amount) + _calls++;
     }
 }

@@ -8,78 +8,56 @@ namespace Swim.Application.Tests.Workflows.State;
 public sealed class LostStateTests
 {
     [Fact]
-    public async Task A_cache_of_delegates_is_left_out_with_its_guard_and_the_rest_is_carried()
+    public async Task A_cache_of_delegates_blocks_the_run_and_the_error_names_its_guard()
     {
         var sent = new Pricing();
         sent.Charge(10);
 
-        var relayed = await RunAsync(sent);
-
-        Assert.Equal(60, relayed.State.Charge(20));
-        Assert.Collection(
-            relayed.Warnings,
-            static warning => Assert.Matches(@"Pricing._rules .* Relay.cs:\d+\. It holds a delegate.*\[JsonIgnore\]", warning),
-            static warning => Assert.Matches("Pricing._isLoaded .* whether Pricing._rules is filled", warning));
+        Assert.Matches(
+            @"INVALID_STEP.*Relay.cs:\d+ .* lose Pricing._rules\. It holds a delegate.*\[JsonIgnore\].* also ignore Pricing._isLoaded",
+            await RejectAsync(sent));
     }
 
     [Fact]
-    public async Task Strict_state_blocks_the_run_and_names_the_member_and_the_remedy()
-    {
-        var blocked = await Assert.ThrowsAsync<InvalidOperationException>(() => RunAsync(Hide(new Random(1)), isStrict: true));
-
-        Assert.Matches(@"INVALID_STEP.*StrictState.* lose Hidden<Random>._content\. It holds a Random.*\[JsonIgnore\]", blocked.Message);
-    }
+    public async Task Every_member_that_would_be_lost_is_named() => Assert.Matches(
+        @"lose Hidden<Random>._content\. It holds a Random.* also lose Hidden<Task>._content",
+        await RejectAsync((Hide(new Random(1)), Hide(Task.Delay(Timeout.Infinite)))));
 
     [Theory, InlineData(0, 3_000), InlineData(1_500, 1_000), Trait("Speed", "Slow")]
-    public async Task A_cache_that_does_not_fit_is_left_out_and_the_rest_is_carried(int publicKilobytes, int cacheKilobytes)
+    public async Task State_that_does_not_fit_blocks_the_run(int publicKilobytes, int privateKilobytes)
     {
-        var cache = Hide(Enumerable.Repeat(new string('x', 1_000), cacheKilobytes).ToList());
+        var notes = Hide(Enumerable.Repeat(new string('x', 1_000), privateKilobytes).ToList());
 
-        var relayed = await RunAsync((cache, Hide(7), new string('y', publicKilobytes * 1_000)));
+        var reason = await RejectAsync((notes, Hide(7), new string('y', publicKilobytes * 1_000)));
 
-        Assert.Equal((null, 7), (relayed.State.Item1.Get(), relayed.State.Item2.Get()));
-        Assert.Matches("Hidden<List<String>>._content .* exceed 2 MiB", Assert.Single(relayed.Warnings));
+        Assert.Matches(@"lose Hidden<List<String>>._content\. .* exceed 2 MiB", reason);
     }
 
     [Fact]
-    public async Task A_long_chain_of_private_objects_is_reported()
+    public async Task A_long_chain_of_private_objects_blocks_the_run()
     {
         var chain = Enumerable.Range(0, 100_000).Aggregate(new Hidden<object>(), static (next, _) => Hide<object>(next));
 
-        var relayed = await RunAsync(chain);
-
-        Assert.Null(relayed.State.Get());
-        Assert.Contains("nested too deeply", Assert.Single(relayed.Warnings));
+        Assert.Contains("nested too deeply", await RejectAsync(chain));
     }
 
     [Fact]
-    public async Task A_comparer_that_is_a_lambda_is_reported_and_the_items_are_kept()
-    {
-        var relayed = await RunAsync(new SortedSet<int>([1, 2], Comparer<int>.Create(static (left, right) => right - left)));
-
-        Assert.Equal([1, 2], relayed.State.ToList());
-        Assert.Contains("the argument 'state'", Assert.Single(relayed.Warnings));
-    }
+    public async Task A_comparer_that_is_a_lambda_blocks_the_run() => Assert.Contains(
+        "the argument 'state'", await RejectAsync(new SortedSet<int>([1, 2], Comparer<int>.Create(static (left, right) => right - left))));
 
     [Fact]
-    public async Task A_converter_that_drops_data_is_reported()
-    {
-        var relayed = await RunAsync(new Item { Name = "a" }.Add(1), json: static json => json.Converters.Add(new NameOnly()));
-
-        Assert.Equal(("a", 0), (relayed.State.Name, relayed.State.Counted()));
-        Assert.Contains("Correct its JSON converter", Assert.Single(relayed.Warnings));
-    }
+    public async Task A_converter_that_drops_data_blocks_the_run() => Assert.Contains(
+        "Correct its JSON converter",
+        await RejectAsync(new Item { Name = "a" }.Add(1), json: static json => json.Converters.Add(new NameOnly())));
 
     [Fact]
     public async Task Nothing_is_added_to_an_only_parameter_that_would_reject_or_absorb_it()
     {
-        var closed = await RunAsync(
+        var closed = await RejectAsync(
             Hide(1), isAlone: true, json: static json => json.UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow);
-        var open = await RunAsync(new Dictionary<string, int> { ["swim-state"] = 1, ["a"] = 2 }, isAlone: true);
+        var open = await RejectAsync(new Dictionary<string, int> { ["swim-state"] = 1, ["a"] = 2 }, isAlone: true);
 
-        Assert.Equal(("""{"owner":"Ada"}""", """{"a":2,"swim-state":1}"""), (closed.Arguments, open.Arguments));
-        Assert.Equal(1, open.State["swim-state"]);
-        Assert.All([Assert.Single(closed.Warnings), Assert.Single(open.Warnings)], static text => Assert.Contains("add a second", text));
+        Assert.All([closed, open], static reason => Assert.Contains("add a second", reason));
     }
 
     [Fact, Trait("Speed", "Long")]

@@ -1,13 +1,11 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using Microsoft.Extensions.Logging;
 using Swim.Client.Workflows;
-using Swim.Cluster.Tests;
 
 namespace Swim.Application.Tests.Workflows.State;
 
-/// <summary>What a successor has received, with its stored arguments and the warnings that were logged.</summary>
-internal sealed record Relayed<T>(T State, string Arguments, List<string> Warnings);
+/// <summary>What a successor has received, with its stored arguments.</summary>
+internal sealed record Relayed<T>(T State, string Arguments);
 
 /// <summary>Passes a value through <c>ContinueAs</c> on a test cluster.</summary>
 internal static class Relay
@@ -16,31 +14,26 @@ internal static class Relay
 
     public static ConcurrentDictionary<string, object?> Received { get; } = new();
 
-    /// <summary>Passes a value that must arrive without any warning.</summary>
-    public static async Task<T> CarryAsync<T>(
-        T state, bool isStrict = true, bool isAlone = false, Action<JsonSerializerOptions>? json = null)
-    {
-        var relayed = await RunAsync(state, isStrict, isAlone, json);
-        Assert.Empty(relayed.Warnings);
-        return relayed.State;
-    }
+    public static async Task<T> CarryAsync<T>(T state, bool isAlone = false, Action<JsonSerializerOptions>? json = null) =>
+        (await RunAsync(state, isAlone, json)).State;
 
-    public static async Task<Relayed<T>> RunAsync<T>(
-        T state, bool isStrict = false, bool isAlone = false, Action<JsonSerializerOptions>? json = null)
+    /// <summary>Passes a value that must block the run, and returns the reason.</summary>
+    public static async Task<string> RejectAsync<T>(T state, bool isAlone = false, Action<JsonSerializerOptions>? json = null) =>
+        (await Assert.ThrowsAsync<InvalidOperationException>(() => RunAsync(state, isAlone, json))).Message;
+
+    public static async Task<Relayed<T>> RunAsync<T>(T state, bool isAlone = false, Action<JsonSerializerOptions>? json = null)
     {
-        var (name, log) = (Guid.NewGuid().ToString(), new KeptLines());
-        await using var cluster = new SwimTestCluster(swim => swim.AddWorkflows<Relay<T>>().Configure(options => json?.Invoke(options.Json))
-            .Services.AddLogging(logging => logging.SetMinimumLevel(LogLevel.Warning).AddProvider(log)));
+        var name = Guid.NewGuid().ToString();
+        await using var cluster =
+            new SwimTestCluster(swim => swim.AddWorkflows<Relay<T>>().Configure(options => json?.Invoke(options.Json)));
         Sent[name] = state;
         var options = new JobOptions { Headers = new Dictionary<string, string> { ["name"] = name } };
-        var first = isStrict
-            ? await cluster.Client.EnqueueAsync<Relay<T>>(relay => relay.SendStrictlyAsync(isAlone), options)
-            : await cluster.Client.EnqueueAsync<Relay<T>>(relay => relay.SendAsync(isAlone), options);
+        var first = await cluster.Client.EnqueueAsync<Relay<T>>(relay => relay.SendAsync(isAlone), options);
         await cluster.SettleAsync();
-        var input = await cluster.Client.GetInputAsync(new() { WorkflowId = (await first.StatusAsync()).Chain.NextId });
+        var input = await cluster.Client.GetInputAsync(new() { WorkflowId = (await first.StatusAsync()).WorkflowId });
         Sent.TryRemove(name, out _);
         Assert.True(Received.TryRemove(name, out var received));
-        return new((T)received!, input.InputJson, [.. log.All.Select(static line => line.Text)]);
+        return new((T)received!, input.InputJson);
     }
 }
 
@@ -55,13 +48,10 @@ public sealed class Relay<T>(WorkflowContext wf)
         return Task.CompletedTask;
     }
 
-    [SwimWorkflow("send-strictly", StrictState = true)]
-    public Task SendStrictlyAsync(bool isAlone) => SendAsync(isAlone);
-
-    [SwimWorkflow("receive", StrictState = true)]
+    [SwimWorkflow("receive")]
     public Task ReceiveAsync(T state, int other) => other == 1 ? ReceiveAloneAsync(state) : Task.CompletedTask;
 
-    [SwimWorkflow("receive-alone", StrictState = true)]
+    [SwimWorkflow("receive-alone")]
     public Task ReceiveAloneAsync(T state)
     {
         Relay.Received[wf.Headers["name"]] = state;

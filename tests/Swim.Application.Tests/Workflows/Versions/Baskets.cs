@@ -33,8 +33,7 @@ public static class Baskets
             if (way == "slowly")
             {
                 // The successor can't start until this child has stopped.
-                _ = wf.CallAsync((SlowToStop child) => child.RunAsync());
-                await wf.DelayAsync(TimeSpan.FromMinutes(1));
+                await Task.WhenAny(wf.CallAsync((SlowToStop child) => child.RunAsync()), wf.DelayAsync(TimeSpan.FromMinutes(1)));
             }
 
             wf.ContinueAs((Basket<TState, TRequest> basket) => basket.RunAsync(quotes));

@@ -127,7 +127,7 @@ public sealed class FollowedChainCommandTests(TallyNode node) : IClassFixture<Ta
 
     public sealed class Countdown(WorkflowContext wf)
     {
-        [SwimWorkflow("countdown", FollowChain = true)]
+        [SwimWorkflow("countdown")]
         public async Task RunAsync(int left, bool fails)
         {
             await wf.DelayAsync(TimeSpan.FromMilliseconds(10));

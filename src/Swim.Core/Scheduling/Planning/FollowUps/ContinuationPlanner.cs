@@ -75,13 +75,7 @@ internal sealed class ContinuationPlanner(TurnContext turn, CellStore store, Run
             if (store.Find(successor)?.SupersededBy is null) replans.AddNow(cells.Id);
             else replans.AddDelayed(cells.Id);
         }
-        else if (ShouldRelease(cells, outcome))
-        {
-            if (!cells.IsSuccessor && parent.KnownNextRun is not null)
-                turn.Outbox.Notify(new ContinuationLeftChain(
-                    parent.Submission!.Namespace, parent.Definition!.Name, turn.Now.WallMs, parent.Id, cells.Id));
-            Release(cells);
-        }
+        else if (ShouldRelease(cells, outcome)) Release(cells);
         else if (outcome == WorkflowState.Cancelled) Stop(cells, parent.Id, ParentState.Cancelled);
         else
         {

@@ -101,7 +101,7 @@ internal sealed class DecisionValidator(
             CommandKind.Reply or CommandKind.Continue when store.System.Level.Value < JournalLimits.LevelOfChains =>
                 $"needs language level {JournalLimits.LevelOfChains}, of which this node has not heard yet",
             CommandKind.Continue when command.FollowsChain && store.System.Level.Value < JournalLimits.LevelOfMessages =>
-                $"needs language level {JournalLimits.LevelOfMessages} for FollowChain, of which this node has not heard yet",
+                $"needs language level {JournalLimits.LevelOfMessages} to continue as a new run, of which this node has not heard yet",
             CommandKind.Reply when command.Json.IsEmpty == (command.Code.Length == 0) => "must have either a value or an error code",
             CommandKind.Reply when !HasEvent(command.Step) => $"names step {command.Step}, which has received no signal",
             CommandKind.Continue when commandsAfter != 1 || !answer.ContinuesAsNew => "must directly precede the return",
