@@ -11,7 +11,6 @@ public sealed class ChainCommandTests(TallyNode node)
 {
     [Theory]
     [InlineData("get", "get")]
-    [InlineData("watch", "get")]
     [InlineData("history", "history")]
     [InlineData("explain", "explain")]
     public async Task A_command_that_reads_a_continued_run_names_the_next_and_the_newest_run(string command, string suggested)
@@ -25,13 +24,14 @@ public sealed class ChainCommandTests(TallyNode node)
     }
 
     [Fact]
-    public async Task Watch_prints_the_same_chain_as_get_in_JSON()
+    public async Task Watch_prints_the_same_chain_in_JSON_as_get_does_for_the_last_run()
     {
         var runs = await node.StartChainAsync(4);
+        await node.PrintAsync("cancel", runs[0]);
 
-        var watched = JsonNode.Parse((await node.PrintAsync("watch", runs[1], "-o", "json")).TrimEnd().Split('\n')[^1])!["chain"];
+        var watched = JsonNode.Parse((await node.SwimAsync("watch", runs[1], "-o", "json")).Out.Trim().Split('\n')[^1])!["chain"];
 
-        var read = JsonNode.Parse(await node.PrintAsync("get", runs[1], "-o", "json"))!["chain"]!;
+        var read = JsonNode.Parse((await node.SwimAsync("get", runs[3], "-o", "json")).Out)!["chain"]!;
         Assert.Contains(runs[3], read.ToJsonString());
         Assert.Equal(read.ToJsonString(), watched?.ToJsonString());
     }

@@ -86,11 +86,7 @@ public sealed class FollowedChainCommandTests(TallyNode node) : IClassFixture<Ta
         var (moving, still) = (await node.StartChainAsync(2), await node.StartChainAsync(1));
         var code = (await BulkAsync("cancel", "--name", "workflows:tally")).Trim().Split(' ')[^1];
         var newest = moving[^1];
-        for (var renewals = 0; renewals < 2; renewals++)
-        {
-            await node.Client.Workflow(newest).AskAsync(Tally.Renew);
-            newest = (await node.Client.WaitAsync(newest)).Chain.NextId;
-        }
+        for (var renewals = 0; renewals < 2; renewals++) newest = await Tally.RenewAsync(node.Client, newest);
 
         var later = await node.StartChainAsync(1);
 

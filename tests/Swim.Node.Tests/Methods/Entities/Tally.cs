@@ -3,6 +3,7 @@ using Swim.Client;
 using Swim.Client.Flows;
 using Swim.Client.Jobs;
 using Swim.Client.Workflows;
+using Swim.Node.Tests.Masking;
 
 namespace Swim.Node.Tests.Methods.Entities;
 
@@ -33,15 +34,19 @@ public sealed class Tally(WorkflowContext wf)
     {
         var first = await client.EnqueueAsync((Tally tally) => tally.RunAsync(7));
         List<string> ids = [first.Id];
-        while (ids.Count < runs)
-        {
-            await first.AskAsync(Renew);
-            ids.Add((await client.WaitAsync(ids[^1])).Chain.NextId);
-        }
+        while (ids.Count < runs) ids.Add(await RenewAsync(client, ids[^1]));
 
         // The reply shows that the last run has started.
         await first.AskAsync(Add, 0);
         return [.. ids];
+    }
+
+    /// <summary>Makes a run continue, and returns the ID of its successor.</summary>
+    public static async Task<string> RenewAsync(SwimClient client, string id)
+    {
+        await client.Workflow(id).AskAsync(Renew);
+        await MaskingNode.UntilAsync(async () => (await client.GetAsync(id)).State == V1.WorkflowState.Succeeded);
+        return (await client.GetAsync(id)).Chain.NextId;
     }
 
     [SwimWorkflow("tally")]
