@@ -187,9 +187,10 @@ public sealed class FaultyServerTests
         var batch = client.NewBatch();
         while (batch.Count < 500) batch.Enqueue(new SubmitWorkflowRequest { Document = "x" });
 
-        var results = await batch.SubmitAsync();
+        var failure = await Assert.ThrowsAsync<SwimBatchException>(() => batch.SubmitAsync());
 
-        Assert.Equal(Enumerable.Repeat("BUSY", 500), results.Select(static result => result.Error?.Code));
+        Assert.Equal(("BUSY", true), (failure.Code, failure.Retryable));
+        Assert.Equal(Enumerable.Repeat("BUSY", 500), failure.Results.Select(static result => result.Error?.Code));
         Assert.InRange(node.Answers.Submitted.Count, 16, 32);
     }
 

@@ -32,8 +32,8 @@ public sealed class OlderNodeTests
         var batch = client.NewBatch();
         foreach (var document in new[] { "good", "bad", "good" }) batch.Enqueue(new() { Document = document });
 
-        var results = await batch.SubmitAsync();
-        await batch.SubmitAsync();
+        var results = (await Assert.ThrowsAsync<SwimBatchException>(() => batch.SubmitAsync())).Results;
+        await Assert.ThrowsAsync<SwimBatchException>(() => batch.SubmitAsync());
 
         Assert.Equal([true, false, true], results.Select(static result => result.IsStored));
         Assert.Equal([2, 2, 2], node.Answers.Submitted.CountBy(static request => request.IdempotencyKey).Select(static key => key.Value));
@@ -57,7 +57,7 @@ public sealed class OlderNodeTests
             await Assert.ThrowsAsync<SwimException>(() => client.CancelByKeyAsync("order-7")),
             await Assert.ThrowsAsync<SwimException>(() => client.Workflow(FakeNode.WorkflowId).RunNowAsync()),
             await Assert.ThrowsAsync<SwimException>(() => client.SubmitAsync(new() { Document = "{}", After = FakeNode.WorkflowId })),
-            Assert.Single(await batch.SubmitAsync()).Error!,
+            await Assert.ThrowsAsync<SwimBatchException>(() => batch.SubmitAsync()),
         ];
 
         Assert.All(refusals, static refusal => Assert.Equal(SwimErrorCodes.MemberTooOld, refusal.Code));
@@ -79,7 +79,7 @@ public sealed class OlderNodeTests
         foreach (var document in new[] { "first", "second" })
             batch.Enqueue(new() { Document = document, IdempotencyKey = "k", IfKeyExists = V1.IfKeyExists.Replace });
 
-        var results = await batch.SubmitAsync();
+        var results = (await Assert.ThrowsAsync<SwimBatchException>(() => batch.SubmitAsync())).Results;
 
         Assert.Equal(["QUEUE_FULL", "QUEUE_FULL"], results.Select(static result => result.Error!.Code));
         Assert.Equal(["first"], asked.Distinct());

@@ -51,10 +51,7 @@ internal static class BulkApplication
             batch.Enqueue<Mail>(mail => mail.SendAsync(id, text));
         }
 
-        foreach (var result in await batch.SubmitAsync())
-        {
-            if (!result.IsStored) throw new InvalidOperationException($"A job was rejected: {result.Error.Message}");
-        }
+        await batch.SubmitAsync();
     }
 
     private static IEnumerable<int> TakeSent()

@@ -64,7 +64,16 @@ internal static class WorkStories
         batch.Enqueue(play.Request("tasks: []", BatchSize));
         for (var part = 0; part < BatchSize; part++)
             batch.Enqueue(play.Request($"tasks: [{{ id: act, {play.Effect($"{part}")} }}]\noutput: {play.Tag}-{part}", part));
-        var results = await batch.SubmitAsync();
+        IReadOnlyList<BatchResult> results;
+        try
+        {
+            results = await batch.SubmitAsync();
+        }
+        catch (SwimBatchException incomplete)
+        {
+            results = incomplete.Results;
+        }
+
         Play.Expect(results.Count == 1 + BatchSize && !results[0].IsStored, "a batch answers each entry, and refuses the invalid one");
         if (results[0].Error is { Status: not StatusCode.InvalidArgument } failure) throw failure;
         return results.Skip(1).Select(static result => result.IsStored ? result.Workflow.Id : throw result.Error).ToList();

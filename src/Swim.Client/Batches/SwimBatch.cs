@@ -17,11 +17,7 @@ namespace Swim.Client;
 /// var batch = swim.NewBatch();
 /// batch.Enqueue&lt;Mailer&gt;(m => m.SendWelcomeAsync(7));
 /// batch.Enqueue&lt;Mailer&gt;(m => m.SendWelcomeAsync(8));
-///
-/// foreach (var result in await batch.SubmitAsync())
-/// {
-///     if (!result.IsStored) logger.LogError(result.Error, "Could not enqueue a welcome email");
-/// }
+/// await batch.SubmitAsync();
 /// </code>
 /// </example>
 public sealed class SwimBatch
@@ -80,12 +76,19 @@ public sealed class SwimBatch
 
     /// <summary>Submits all entries in the batch.</summary>
     /// <remarks>
-    /// A rejected entry doesn't cause an exception, so check <see cref="BatchResult.IsStored"/> on every result. Each entry keeps its
-    /// idempotency key, so calling this method again stores only the missing entries.
+    /// Each entry keeps its idempotency key, so after an exception you can call this method again to store only the missing entries.
     /// </remarks>
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>One result per entry, in the order in which the entries were added.</returns>
+    /// <exception cref="SwimBatchException">At least one entry isn't confirmed as stored. The other entries are stored.</exception>
     public async Task<IReadOnlyList<BatchResult>> SubmitAsync(CancellationToken cancel = default)
+    {
+        var results = await TrySubmitAsync(cancel).ConfigureAwait(false);
+        return SwimBatchException.For(results) is { } failure ? throw failure : results;
+    }
+
+    /// <summary>Submits all entries, and reports those that fail only in the results.</summary>
+    internal async Task<IReadOnlyList<BatchResult>> TrySubmitAsync(CancellationToken cancel)
     {
         if (_entries.Count > 0) _client.EnqueueWarnings.CheckTransaction(_entries[0].Name ?? "a document");
         foreach (var entry in _entries) _client.EnqueueWarnings.CheckKeys(entry);

@@ -19,7 +19,7 @@ namespace Swim.Client;
 /// }
 /// </code>
 /// </example>
-public sealed class SwimException : Exception
+public class SwimException : Exception
 {
     /// <summary>Initializes a new instance of the <see cref="SwimException"/> class.</summary>
     /// <param name="status">The gRPC status code.</param>

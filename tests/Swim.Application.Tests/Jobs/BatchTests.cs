@@ -14,8 +14,11 @@ public sealed class BatchTests
         batch.Enqueue<Mailer>(m => m.Send(2));
         batch.Enqueue(Flow.Identity<int>(), 7);
 
-        var results = await batch.SubmitAsync();
+        var failure = await Assert.ThrowsAsync<SwimBatchException>(() => batch.SubmitAsync());
 
+        var results = failure.Results;
+        Assert.Equal(("INVALID_ARGUMENT", false), (failure.Code, failure.Retryable));
+        Assert.StartsWith("The cluster hasn't confirmed 2 of the batch's 5 entries. The entry at index 1 failed", failure.Message);
         Assert.Equal([null, "INVALID_ARGUMENT", "KEY_TAKEN", null, null], results.Select(static result => result.Error?.Code));
         Assert.Equal((earlier.Id, true), (results[0].Workflow!.Id, results[0].Workflow!.IsExisting));
         Assert.Equal(7, await results[4].Workflow!.ResultAsync<int>());

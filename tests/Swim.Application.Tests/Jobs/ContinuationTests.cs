@@ -58,7 +58,7 @@ public sealed class ContinuationTests
         batch.Enqueue<Mailer>(m => m.Send(3), new() { After = cancelled.Id, EvenIfFailed = true });
         batch.Enqueue<Mailer>(m => m.Send(4), new() { After = new string('a', 32) });
 
-        var results = await batch.SubmitAsync();
+        var results = (await Assert.ThrowsAsync<SwimBatchException>(() => batch.SubmitAsync())).Results;
         await cancelled.CancelAsync();
         await cluster.AdvanceAsync(2 * Day);
 

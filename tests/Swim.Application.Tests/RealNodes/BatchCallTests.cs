@@ -96,7 +96,7 @@ public sealed class BatchCallTests
             var batch = byPort.NewBatch();
             batch.Enqueue(new() { Document = Echo, InputJson = "1" });
             batch.Enqueue(new() { Document = "tasks: []" });
-            results = await batch.SubmitAsync();
+            results = (await Assert.ThrowsAsync<SwimBatchException>(() => batch.SubmitAsync())).Results;
         }
 
         var ends = File.ReadLines(audit).Select(static line => JsonElement.Parse(line))

@@ -56,7 +56,7 @@ public sealed class MinorityNodeTests : IAsyncLifetime, IDisposable
         var batch = _client.NewBatch();
         batch.Enqueue(new V1.SubmitWorkflowRequest(rival) { IdempotencyKey = "order-1" });
         batch.Enqueue(rival);
-        var results = await batch.SubmitAsync();
+        var results = (await Assert.ThrowsAsync<SwimBatchException>(() => batch.SubmitAsync())).Results;
         Assert.Equal((true, true), (results[0].Workflow!.IsKeyUnconfirmed, results[1].Error!.IsKeyUnconfirmed));
 
         Assert.Equal((HttpStatusCode.Created, false), await PostAsync($"idempotency_key={new string('a', 32)}"));

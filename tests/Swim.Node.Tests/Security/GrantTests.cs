@@ -55,7 +55,7 @@ public sealed class GrantTests
         batch.Enqueue(new() { Document = Echo, Namespace = "a" });
         batch.Enqueue(new() { Document = Echo, Namespace = "b" });
 
-        var results = await batch.SubmitAsync();
+        var results = (await Assert.ThrowsAsync<SwimBatchException>(() => batch.SubmitAsync())).Results;
 
         Assert.Equal(["PERMISSION_DENIED", null, "PERMISSION_DENIED"], results.Select(static result => result.Error?.Code));
     }
@@ -68,7 +68,8 @@ public sealed class GrantTests
         var batch = cluster.Client(Token("submit")).NewBatch();
         while (batch.Count < 300) batch.Enqueue(new() { Document = Echo });
 
-        var codes = (await batch.SubmitAsync()).CountBy(static result => result.Error?.Code ?? "OK").ToDictionary();
+        var failure = await Assert.ThrowsAsync<SwimBatchException>(() => batch.SubmitAsync());
+        var codes = failure.Results.CountBy(static result => result.Error?.Code ?? "OK").ToDictionary();
 
         Assert.Equal(["OK", "RATE_LIMITED"], codes.Keys.Order());
         Assert.InRange(codes["OK"], 3, 150);
