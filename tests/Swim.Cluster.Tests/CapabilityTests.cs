@@ -47,13 +47,15 @@ public sealed class CapabilityTests
             var run = await client.RunAsync(new SubmitWorkflowRequest
             {
                 Document = "name: twice\ntasks:\n  - id: a\n    tool: shell:exec\n    retry: { max_attempts: 2, backoff_ms: 1 }\n    arguments:\n"
-                    + $"      argv: [sh, -c, 'echo $SWIM_WORKFLOW_ID $SWIM_IDEMPOTENCY_KEY $SWIM_ATTEMPT >> {seen}; test $SWIM_ATTEMPT = 2']\n",
+                    + $"      argv: [sh, -c, 'echo $SWIM_WORKFLOW_ID $SWIM_IDEMPOTENCY_KEY $SWIM_ATTEMPT $SWIM_FENCING_TOKEN "
+                    + $">> {seen}; test $SWIM_ATTEMPT = 2']\n",
             });
             Assert.Equal(WorkflowState.Succeeded, run.State);
             var lines = (await File.ReadAllLinesAsync(seen)).Select(static line => line.Split(' ')).ToList();
             Assert.Equal(["1", "2"], lines.Select(static line => line[2]));
             Assert.All(lines, line => Assert.Equal((run.WorkflowId, lines[0][1]), (line[0], line[1])));
             Assert.Equal(16, lines[0][1].Length);
+            Assert.True(ulong.Parse(lines[1][3], provider: null) > ulong.Parse(lines[0][3], provider: null));
         }
         finally
         {

@@ -87,6 +87,7 @@ internal sealed class ToolRunner(bool allowShell, HttpAccess httpAccess, Action<
         environment.TryAdd("SWIM_WORKFLOW_ID", attempt.Workflow.ToString());
         environment.TryAdd("SWIM_IDEMPOTENCY_KEY", KeyOf(task));
         environment.TryAdd("SWIM_ATTEMPT", attempt.Attempt.ToString(CultureInfo.InvariantCulture));
+        environment.TryAdd("SWIM_FENCING_TOKEN", attempt.Token.ToString(CultureInfo.InvariantCulture));
         return arguments;
     }
 
