@@ -38,14 +38,14 @@ public sealed class RegistrationTests
     {
         var options = Read(
             ("Swim:servers:0", "alpha"), ("Swim:Servers:1", "[::1]:7410"), ("Swim:CallTimeout", "1m"), ("Swim:ServerTimeout", "00:00:07"),
-            ("Swim:RoundsMax", "2"), ("Swim:BackoffMin", "00:00:00.250"), ("Swim:BackoffMax", "00:00:03"), ("Swim:FollowPatience", "00:00:00"));
+            ("Swim:RoundsMax", "2"), ("Swim:FollowPatience", "00:00:00"));
         Assert.Equal([new ServerAddress("alpha", 7400), new ServerAddress("::1", 7410)], options.Servers);
-        var seconds = new[] { options.CallTimeout, options.ServerTimeout, options.BackoffMin, options.BackoffMax, options.FollowPatience }.Select(static time => time.TotalSeconds);
-        Assert.Equal([60, 7, 0.25, 3, 0], seconds);
+        var seconds = new[] { options.CallTimeout, options.ServerTimeout, options.FollowPatience }.Select(static time => time.TotalSeconds);
+        Assert.Equal([60, 7, 0], seconds);
         Assert.Equal(2, options.RoundsMax);
         var settable = typeof(SwimClientOptions).GetProperties().Where(static property => property.SetMethod is { IsPublic: true }).Select(static property => property.Name);
         Assert.Equal(
-            ["Servers", "Token", "TokenFile", "CallTimeout", "ServerTimeout", "RoundsMax", "BackoffMin", "BackoffMax", "FollowPatience"],
+            ["Servers", "Token", "TokenFile", "CallTimeout", "ServerTimeout", "RoundsMax", "FollowPatience"],
             settable.Except([nameof(SwimClientOptions.TokenProvider), nameof(SwimClientOptions.Json)]));
     }
 
@@ -69,7 +69,7 @@ public sealed class RegistrationTests
     [InlineData("Swim:ServerTimeout", "2.00:00:00", "ServerTimeout (2.00:00:00) must be at most 1.00:00:00")]
     [InlineData("Swim:RoundsMax", "many", "'many', which is not a number")]
     [InlineData("Swim:RoundsMax", "0", "RoundsMax (0) must be 1 or more")]
-    [InlineData("Swim:BackoffMin", "00:01:00", "BackoffMax (00:00:02) must not be less than BackoffMin (00:01:00)")]
+    [InlineData("Swim:BackoffMin", "00:01:00", "Swim:BackoffMin has been removed, because the client chooses its retry delays: delete it")]
     [InlineData("Swim:CalTimeout", "00:00:05", "Swim:CalTimeout is not a setting of the client: use Servers, CallTimeout")]
     public void A_faulty_setting_is_named_with_what_to_write(string key, string value, string expected) =>
         Assert.Contains(expected, Assert.Throws<OptionsValidationException>(() => Read((key, value))).Message, StringComparison.Ordinal);

@@ -17,8 +17,7 @@ builder.Services.AddDbContext<ShopDb>((all, db) =>
 var swim = builder.Configuration.GetConnectionString("cluster") is { Length: > 0 } nodes
     ? builder.Services.AddSwimWorker(nodes)
     : builder.Services.AddSwimNode();
-swim.Configure(options => options.EnforceLimits = true)
-    .AddWorkflows<Checkout>()
+swim.AddWorkflows<Checkout>()
     .AddTasks<OrderTasks>()
     .AddTasks<Stock>()
     .AddTasks<Mailer>()

@@ -31,7 +31,7 @@ internal static class SettingsSchema
         ("concurrency", OneOrMore("concurrency"), "Limits how many tasks with a key run at once, over all workflows."),
         ("rate", OneOrMore("rate"), "Limits how often tasks with a key start, such as 100/min."),
         ("circuit_breaker", Ref("circuit_breaker"), "After repeated failures, tasks of a category wait instead of using attempts."),
-        ("use_handler_settings", Bool, "Runs the task like a job: with its handler's limits, and by default 15 attempts of 30 minutes."),
+        ("use_handler_settings", Bool, "Gives the task the defaults of a job: 15 attempts of 30 minutes."),
         .. WorkflowWideSettings,
     ];
 

@@ -20,8 +20,6 @@ internal static class ClientOptionsBinder
         [nameof(SwimClientOptions.CallTimeout)] = DurationBinder(static (options, time) => options.CallTimeout = time),
         [nameof(SwimClientOptions.ServerTimeout)] = DurationBinder(static (options, time) => options.ServerTimeout = time),
         [nameof(SwimClientOptions.RoundsMax)] = BindRoundsMax,
-        [nameof(SwimClientOptions.BackoffMin)] = DurationBinder(static (options, time) => options.BackoffMin = time),
-        [nameof(SwimClientOptions.BackoffMax)] = DurationBinder(static (options, time) => options.BackoffMax = time),
         [nameof(SwimClientOptions.FollowPatience)] = DurationBinder(static (options, time) => options.FollowPatience = time),
         [nameof(SwimClientOptions.Token)] = TextBinder(static (options, text) => options.Token = text),
         [nameof(SwimClientOptions.TokenFile)] = TextBinder(static (options, text) => options.TokenFile = text),
@@ -61,8 +59,8 @@ internal static class ClientOptionsBinder
         var isShared = section is IConfigurationSection { Path: var path } && path.Equals("Swim", StringComparison.OrdinalIgnoreCase);
         foreach (var entry in section.SetChildren().Where(entry => !(isShared && entry.HasKey(OtherSections))))
         {
-            var error = BindersByName.TryGetValue(entry.Key, out var bind)
-                ? bind(entry, options)
+            var error = BindersByName.TryGetValue(entry.Key, out var bind) ? bind(entry, options)
+                : entry.HasKey("BackoffMin", "BackoffMax") ? "has been removed, because the client chooses its retry delays: delete it"
                 : $"is not a setting of the client: use {string.Join(", ", BindersByName.Keys)}";
             if (error is not null) errors.Add($"{entry.Path} {error}.");
         }

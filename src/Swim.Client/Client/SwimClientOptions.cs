@@ -102,23 +102,10 @@ public sealed record SwimClientOptions
     /// <remarks>
     /// The client retries when a node is unreachable, times out, returns the gRPC status <c>UNAVAILABLE</c>, or rejects the call with
     /// <c>BUSY</c>, <c>QUEUE_FULL</c> or <c>RATE_LIMITED</c>. Other errors are thrown immediately. With only one node, this value also
-    /// limits how often an unanswered request is sent.
+    /// limits how often an unanswered request is sent. The delay between passes doubles from 100 milliseconds to at most 2 seconds, unless
+    /// a node asks for a longer one.
     /// </remarks>
     public int RoundsMax { get; set; } = 4;
-
-    /// <summary>
-    /// Gets or sets the retry delay after the first failed pass through <see cref="Servers"/>. The default is 100 milliseconds.
-    /// </summary>
-    /// <remarks>
-    /// The delay doubles after each pass, up to <see cref="BackoffMax"/>. Half of each delay is random, so that clients don't all retry at
-    /// once. If a node asks for a longer delay, the client uses that delay. The value must be greater than zero and at most one day.
-    /// </remarks>
-    public TimeSpan BackoffMin { get; set; } = TimeSpan.FromMilliseconds(100);
-
-    /// <summary>
-    /// Gets or sets the upper limit of the exponential backoff, from <see cref="BackoffMin"/> to one day. The default is 2 seconds.
-    /// </summary>
-    public TimeSpan BackoffMax { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// Gets or sets how long the client keeps waiting for a workflow while the cluster is unavailable, from zero to one day. The default is
@@ -130,6 +117,12 @@ public sealed record SwimClientOptions
     /// methods throw after the first failed call.
     /// </remarks>
     public TimeSpan FollowPatience { get; set; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>Gets or sets the retry delay after the first failed pass through <see cref="Servers"/>. Only tests change it.</summary>
+    internal TimeSpan BackoffMin { get; set; } = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Gets or sets the upper limit of the exponential backoff. Only tests change it.</summary>
+    internal TimeSpan BackoffMax { get; set; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Validates the options, including the format of the access token.</summary>
     /// <returns>One message per error, or an empty sequence if the options are valid.</returns>
@@ -144,8 +137,6 @@ public sealed record SwimClientOptions
 
         if (Credential.Of(this)?.Refresh() is { } error) yield return error;
         if (RoundsMax < 1) yield return $"{nameof(RoundsMax)} ({RoundsMax}) must be 1 or more.";
-        if (BackoffMax < BackoffMin)
-            yield return $"{nameof(BackoffMax)} ({BackoffMax}) must not be less than {nameof(BackoffMin)} ({BackoffMin}).";
         foreach (var (name, value, canBeZero) in GetDurations())
         {
             if (value < TimeSpan.Zero || (value == TimeSpan.Zero && !canBeZero))
@@ -166,8 +157,6 @@ public sealed record SwimClientOptions
     [
         (nameof(CallTimeout), CallTimeout, false),
         (nameof(ServerTimeout), ServerTimeout, false),
-        (nameof(BackoffMin), BackoffMin, false),
-        (nameof(BackoffMax), BackoffMax, false),
         (nameof(FollowPatience), FollowPatience, true),
     ];
 }

@@ -139,6 +139,11 @@ public static class SwimErrorCodes
     /// <summary>Middleware returned without calling <c>next()</c>, so the handler didn't run.</summary>
     public const string HandlerNotCalled = "HANDLER_NOT_CALLED";
 
+    // Error: WAITS_FOR_OWN_LIMIT (attempt)
+    // Remedy: Don't wait for the result in the handler, or make both calls from a workflow method.
+    /// <summary>A handler waited for a job or workflow that needs a concurrency limit which the handler itself holds.</summary>
+    public const string WaitsForOwnLimit = "WAITS_FOR_OWN_LIMIT";
+
     // Error: LOST, WORKER_LOST (attempt). The node or worker crashed or stopped responding.
     // Remedy: Normally none, because the task runs again. With `at_most_once`, the task fails with `LOST`, so check whether it took effect
     // before you retry.

@@ -8,6 +8,7 @@ using Swim.Client.Buffers;
 using Swim.Client.Enqueueing;
 using Swim.Client.Flows;
 using Swim.Client.Jobs;
+using Swim.Client.Security;
 using Swim.Client.Syntax;
 using Swim.Client.Values;
 using Swim.Client.Workflows.Serving;
@@ -21,7 +22,8 @@ namespace Swim.Client.Handlers;
 /// </summary>
 internal sealed class AttemptRunner(
     HandlerTable handlers, IServiceScopeFactory scopes, ILoggerFactory loggers, AttemptLogProvider logs, AttemptTelemetry telemetry,
-    EnqueueHooks hooks, WorkflowRunner workflows, IHostApplicationLifetime? application = null, FailureReportMonitor? reports = null)
+    EnqueueHooks hooks, WorkflowRunner workflows, IHostApplicationLifetime? application = null, FailureReportMonitor? reports = null,
+    ReservedPools? hangfirePools = null)
 {
     private const int OutputBytesMax = LargeResultLimiter.BytesMax;
 
@@ -52,21 +54,6 @@ internal sealed class AttemptRunner(
 
     private bool IsPartOfReport(Assignment task) => task.Headers.ContainsKey(ReportHeaders.Descendant) || IsReport(task);
 
-    private void WarnOfLateReturn(Assignment task, string? reason)
-    {
-        var (setting, timeoutMs) = reason switch
-        {
-            "TIMEOUT" => (nameof(SwimTaskAttribute.Timeout), task.TimeoutMs),
-            "HEARTBEAT_TIMEOUT" => (
-                nameof(SwimTaskAttribute.HeartbeatTimeout),
-                HandlerValidator.MillisecondsOf(handlers[task.Tool].Settings.HeartbeatTimeout) ?? 0),
-            _ => ("", 0),
-        };
-        if (timeoutMs > 0) WorkerLog.ReturnedAfterTimeout(_log, task.Attempt, task.Tool, setting, TimeSpan.FromMilliseconds(timeoutMs));
-        else if (IsApplicationStopping) WorkerLog.ReturnedDuringStop(_log, task.Attempt, task.Tool);
-        else WorkerLog.ReturnedAfterCancellation(_log, task.Attempt, task.Tool, reason ?? "lease lost");
-    }
-
     private async ValueTask<WorkerMessage> RunInSpanAsync(
         Assignment task, string node, AttemptOutbox outbox, Activity? span, CancellationToken stop)
     {
@@ -76,9 +63,7 @@ internal sealed class AttemptRunner(
         {
             outbox.Mask = MaskOf(task);
             if (workflows.Handles(task)) return await DecideAsync(task, outbox, stop).ConfigureAwait(false);
-            var outcome = await CallAsync(task, outbox, stop).ConfigureAwait(false);
-            if (stop.IsCancellationRequested) WarnOfLateReturn(task, outbox.CancelReason);
-            return outcome;
+            return await CallAsync(task, outbox, stop).ConfigureAwait(false);
         }
         catch (TaskSnoozedException snooze)
         {
@@ -194,6 +179,7 @@ internal sealed class AttemptRunner(
         {
             var context = ContextOf(task, scope.ServiceProvider, outbox, stop);
             using var current = hooks.Enter(context);
+            SelfWaitDetector.Enter(task);
             return await CallPipelineAsync(0, task, context).ConfigureAwait(false);
         }
         finally
@@ -219,10 +205,30 @@ internal sealed class AttemptRunner(
                 inputs[index] = failure.WithSource(FailureArguments.InCluster(scopes, task.Namespace, failure.Id, _json));
         }
 
+        // Middleware may have read the token, which says nothing about whether the handler can stop early.
+        context.WasTokenRead = false;
         var output = await handler.CallAsync(inputs, context).ConfigureAwait(false);
-        return output is ITaskResult result
+        var success = output is ITaskResult result
             ? await OutcomeOfAsync(task, result, context).ConfigureAwait(false)
             : new() { OutputJson = await SerializeResultAsync(task, output, handler.Output!, context).ConfigureAwait(false) };
+        return MayHaveStoppedEarly(task, handler, context) ? AsUnfinished(task, context, success) : success;
+    }
+
+    // A Hangfire job that returns has succeeded, as it has in Hangfire.
+    private bool MayHaveStoppedEarly(Assignment task, Handler handler, TaskContext context) =>
+        context.Stopping.IsCancellationRequested && (handler.TakesToken || context.WasTokenRead)
+        && hangfirePools?.HasTool(task.Tool) != true;
+
+    // Only the node knows whether the stop counts as an interruption, a timeout or a cancellation. A returned workflow isn't started.
+    private WorkerMessage AsUnfinished(Assignment task, TaskContext context, WorkerMessage success)
+    {
+        var reason = context.Outbox!.CancelReason ?? (IsApplicationStopping ? "shutdown" : "lease lost");
+        WorkerLog.ReturnedAfterCancellation(_log, task.Attempt, task.Tool, reason);
+        return new WorkerMessage
+        {
+            Stopped = true,
+            Unfinished = new() { OutputJson = success.OutputJson, CheckpointAdvanced = context.CheckpointJson != task.CheckpointJson },
+        };
     }
 
     // The handler has already had its effect, so an exception from disposing a service doesn't change the outcome.
@@ -277,7 +283,7 @@ internal sealed class AttemptRunner(
     {
         if (output is null) return "null";
         if (_json.IsSmallScalar(output, type)) return _json.Write(output, type);
-        var (lease, stop) = (context.Outbox!.Result, context.CancellationToken);
+        var (lease, stop) = (context.Outbox!.Result, context.Stopping);
         if (lease is not null)
             await _largeResults.ReserveAsync(task, output, lease, TimeLeftOf(task, context.Outbox), stop).ConfigureAwait(false);
         using var json = new ResultBuffer(OutputBytesMax);

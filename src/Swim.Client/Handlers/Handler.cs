@@ -58,6 +58,8 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
 
     public bool IsAsync => _asTask is not null || _isTask;
 
+    public bool TakesToken => _parameters.Contains(typeof(CancellationToken));
+
     /// <summary>Creates a handler for a delegate. The parameter names and defaults come from the method behind the delegate.</summary>
     public static Handler Of(SwimTaskAttribute task, Delegate lambda)
     {
@@ -102,7 +104,7 @@ internal sealed class Handler(SwimTaskAttribute task, string origin, MethodInfo 
     private Task AsTask(object? returned) => (Task)(_asTask?.Invoke(returned, null) ?? returned)!;
 
     private object? Invoke(object?[] inputs, TaskContext context) =>
-        Invoke(target(context.Services), inputs, context, context.CancellationToken);
+        Invoke(target(context.Services), inputs, context, context.Stopping);
 
     private object? Invoke(object? instance, object?[] inputs, TaskContext? context, CancellationToken cancel)
     {

@@ -10,6 +10,10 @@ namespace Swim.Client.Handlers;
 /// Validates the limits, fairness rule and circuit breaker in a handler's <see cref="SwimTaskAttribute"/>, and writes them as fields of a
 /// task. Jobs, flow steps and workflow method steps all use it, so they share the same limits.
 /// </summary>
+/// <remarks>
+/// Nodes enforce the limits that a worker declares. The copies in documents are part of the documents' IDs, and are the only limits that
+/// nodes and workers of earlier releases apply.
+/// </remarks>
 internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurrency, HandlerKey? rate, HandlerKey? fairness)
 {
     public const int CountMax = 100_000;
@@ -67,14 +71,13 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
         select $"The handlers of LimitGroup '{members.Key}' have different limits: {string.Join(", ", members.Select(static member => member.Name))}. "
             + "Give them the same Concurrency and Rate, and set ConcurrencyBy and RateBy on all of them or on none.";
 
-    /// <summary>Returns the limits that a worker declares for a handler under one of its names, or null if it declares none.</summary>
-    public static V1.HandlerLimits? Declare(Handler handler, string name, JsonSerializerOptions json, bool isEnforced)
+    /// <summary>Returns the limits that a worker declares for a handler under one of its names, or null for a workflow method.</summary>
+    /// <remarks>A handler without limits declares that too, so that the copies in its stored jobs no longer apply.</remarks>
+    public static V1.HandlerLimits? Declare(Handler handler, string name, JsonSerializerOptions json)
     {
-        if (handler.Settings.IsWorkflow) return null;
-        var limit = Of(handler.Settings, handler.Inputs, json) ?? (isEnforced ? new(handler.Settings, null, null, null) : null);
-        var declared = limit?.Declare(name, handler.Inputs, json);
-        declared?.Enforce = isEnforced;
-        return declared;
+        var settings = handler.Settings;
+        if (settings.IsWorkflow) return null;
+        return (Of(settings, handler.Inputs, json) ?? new(settings, null, null, null)).Declare(name, handler.Inputs, json);
     }
 
     /// <summary>Returns an entry for the task's <c>concurrency</c> field, or null if the handler has no concurrency limit.</summary>
@@ -101,6 +104,7 @@ internal sealed class HandlerLimit(SwimTaskAttribute task, HandlerKey? concurren
 
     private V1.HandlerLimits Declare(string name, HandlerInputs inputs, JsonSerializerOptions json) => new()
     {
+        Enforce = true,
         Concurrency = task.Concurrency,
         ConcurrencyBy = concurrency?.SourceIn(inputs, json) ?? "",
         Rate = NormalizeRate(task.Rate) ?? "",

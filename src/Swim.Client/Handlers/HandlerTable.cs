@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Swim.Client.Enqueueing;
 using Swim.Client.Handlers.Lookup;
 using Swim.Client.Syntax;
 using Swim.Client.Values;
@@ -22,6 +23,7 @@ internal sealed class HandlerTable
     private readonly SwimWorkerOptions _options;
     private readonly IServiceScopeFactory _scopes;
     private readonly IServiceProviderIsService? _container;
+    private readonly FailureHandler? _failureHandler;
     private readonly ILogger _log;
     private readonly ServiceClassResolver _serviceClasses;
     private readonly List<HandlerClass> _classes;
@@ -36,6 +38,7 @@ internal sealed class HandlerTable
         _options = options.Value;
         _scopes = services.GetRequiredService<IServiceScopeFactory>();
         _container = services.GetService<IServiceProviderIsService>();
+        _failureHandler = services.GetService<FailureHandler>();
         _log = HandlerLookup.LogOf(services.GetService<ILoggerFactory>());
         _serviceClasses = new ServiceClassResolver(_scopes) { MayCreate = false };
         Middleware = [.. services.GetServices<Middleware>()];
@@ -119,10 +122,11 @@ internal sealed class HandlerTable
             _byName.SelectMany(static sameName => sameName).Select(handler => HandlerLimit.FindError(handler, Json)).OfType<string>());
         errors.AddRange(
             HandlerLimit.FindGroupErrors(_byName.SelectMany(static sameName => sameName).Select(static handler => handler.Settings)));
+        errors.AddRange(GetClassHandlers().SelectMany(ContractCheck.FindErrors).Concat(FindFailureHandlerErrors()));
         if (errors.Count > 0)
             throw new InvalidOperationException(string.Join("\n- ", errors.Distinct().Prepend("The task handlers cannot start:")));
         _serviceClasses.MayCreate = true;
-        foreach (var warning in FindWarnings().Distinct()) WorkerLog.Doubtful(_log, warning);
+        LogWarnings();
     }
 
     private static ILookup<string, Handler> ByName(List<Handler> all) => all
@@ -160,7 +164,7 @@ internal sealed class HandlerTable
     private V1.WorkerTask TaskWithLimits(string name)
     {
         var task = TaskOf(name, this[name].Settings);
-        task.Limits = HandlerLimit.Declare(this[name], name, Json, _options.EnforceLimits);
+        task.Limits = HandlerLimit.Declare(this[name], name, Json);
         return task;
     }
 
@@ -195,15 +199,27 @@ internal sealed class HandlerTable
     private IEnumerable<string> FindErrors(IGrouping<string, Handler> sameName) =>
         sameName.SelectMany(FindErrors).Append(DescribeConflict(sameName.Key, sameName)).OfType<string>();
 
-    private IEnumerable<string> FindWarnings() =>
-    [
-        .. _excluded.Where(
-            excluded => (excluded.Handler.IsNearest || excluded.Handler.IsForeign) && !_byName.Contains(excluded.Handler.Declared.Name))
-            .Select(static excluded => $"'{excluded.Handler.Declared.Name}' is not served here. {excluded.Reason}"),
-        .. GetClassHandlers().SelectMany(handler => ContractWarnings.Find(handler, _serviceClasses)),
-        .. _byName.SelectMany(static sameName => sameName).SelectMany(handler => HandlerValidator.FindWarnings(handler, Json)),
-        .. _options.Pools.WarningsFor([.. Names.Select(WorkerTool.PoolOf).Distinct()]),
-    ];
+    // The node creates a failure report from a fixed document, so it can't honor these settings.
+    private IEnumerable<string> FindFailureHandlerErrors() =>
+        from handler in GetClassHandlers()
+        where _failureHandler is not null && handler.Runs(_failureHandler.Target)
+        where handler.Settings is { HasAttempts: true } or { Timeout: not null }
+        select $"{handler.Origin}: a failure handler can't have Attempts or Timeout, because a report always gets 15 attempts of 30 "
+            + "minutes. Remove them, or move them to a job that the handler enqueues.";
+
+    private void LogWarnings()
+    {
+        var unserved = _excluded.Where(static excluded => excluded.Handler.IsNearest || excluded.Handler.IsForeign)
+            .Select(static excluded => (excluded.Handler.Declared.Name, excluded.Reason))
+            .Where(excluded => !_byName.Contains(excluded.Name));
+        foreach (var (name, reason) in unserved.Distinct()) RegistrationLog.NotServed(_log, name, reason);
+        foreach (var handler in GetClassHandlers()) ContractCheck.LogWarnings(handler, _serviceClasses, _log);
+        var unreadable = _byName.SelectMany(static sameName => sameName)
+            .SelectMany(handler => HandlerValidator.FindWarnings(handler, Json));
+        foreach (var reason in unreadable.Distinct()) RegistrationLog.ParameterUnreadable(_log, reason);
+        var pools = Names.Select(WorkerTool.PoolOf).Distinct().ToList();
+        foreach (var pool in _options.Pools.Except(pools)) RegistrationLog.PoolNotServed(_log, pool, string.Join(", ", pools));
+    }
 
     private IEnumerable<ClassHandler> GetClassHandlers() =>
         _byName.SelectMany(static sameName => sameName).Select(static handler => handler.Source).OfType<ClassHandler>().Distinct();
@@ -243,8 +259,7 @@ internal sealed class HandlerTable
             var ignoredSettingsHint = registration.Type.IsAbstract
                 ? $" Only the settings and limits on {registration.Name} itself count, not those on its class."
                 : "";
-            WorkerLog.Doubtful(
-                _log, $"{registration.Name} cannot be created at the start, so middleware must supply what it lacks: {error.Message}{ignoredSettingsHint}");
+            RegistrationLog.NotCreated(_log, registration.Name, error.Message + ignoredSettingsHint);
             return null;
         }
     }

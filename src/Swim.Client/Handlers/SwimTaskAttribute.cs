@@ -143,25 +143,6 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     public bool NeedsMajority { get; set; }
 
     /// <summary>
-    /// Gets or sets a value indicating whether the method inherits the settings that it omits from the attribute on its interface method.
-    /// The default is <see langword="true"/>.
-    /// </summary>
-    /// <remarks>
-    /// <para>
-    /// This property affects <see cref="Attempts"/>, <see cref="Timeout"/>, <see cref="HeartbeatTimeout"/> and
-    /// <see cref="RetryInvalidArguments"/>. Inheriting one of them logs a warning at startup unless you set this property explicitly.
-    /// </para>
-    /// <para>
-    /// The other settings are always inherited, and a job that you enqueue through the interface always uses both attributes. See
-    /// docs/guide/interfaces.md.
-    /// </para>
-    /// </remarks>
-    public bool InheritInterfaceSettings { get => ExplicitInheritance ?? true; set => ExplicitInheritance = value; }
-
-    /// <summary>Gets the value that was assigned to <see cref="InheritInterfaceSettings"/>, or null if none was.</summary>
-    internal bool? ExplicitInheritance { get; private set; }
-
-    /// <summary>
     /// Gets the index of the input that <see cref="ConcurrencyBy"/> names in the attribute's method, or null if it names none.
     /// </summary>
     internal int? LimitInput { get; init; }

@@ -89,6 +89,7 @@ public sealed class TaskContext
     /// Gets the attempt number, starting at 1. The number also increases after a snooze or an interrupted attempt, and starts again at 1
     /// after a manual retry.
     /// </summary>
+    /// <remarks>To reject writes from an outdated attempt, use <see cref="FencingToken"/> instead.</remarks>
     public int Attempt { get; init; } = 1;
 
     /// <summary>Gets a value indicating whether the task has no retries left, so that it fails permanently if this attempt fails.</summary>
@@ -113,7 +114,7 @@ public sealed class TaskContext
     /// </remarks>
     public string IdempotencyKey { get; init; } = "";
 
-    /// <summary>Gets a number that increases each time the task is assigned.</summary>
+    /// <summary>Gets a number that increases each time the task is assigned, even after a manual retry.</summary>
     /// <remarks>
     /// To reject writes from an outdated attempt, store this number with your data and refuse writes that have a lower number.
     /// </remarks>
@@ -121,10 +122,31 @@ public sealed class TaskContext
 
     /// <summary>Gets a token that signals that the attempt should stop.</summary>
     /// <remarks>
+    /// <para>
     /// The token is cancelled when the job or workflow is cancelled, the attempt times out, the process loses its lease on the task, or a
     /// shutdown interrupts the attempt.
+    /// </para>
+    /// <para>
+    /// If a handler has read this property and returns after the token was cancelled, its work may be incomplete, so the attempt doesn't
+    /// succeed. See docs/guide/handlers.md.
+    /// </para>
     /// </remarks>
-    public CancellationToken CancellationToken { get; init; }
+    public CancellationToken CancellationToken
+    {
+        get
+        {
+            WasTokenRead = true;
+            return Stopping;
+        }
+
+        init => Stopping = value;
+    }
+
+    /// <summary>Gets <see cref="CancellationToken"/> for Swim's own use, without setting <see cref="WasTokenRead"/>.</summary>
+    internal CancellationToken Stopping { get; private init; }
+
+    /// <summary>Gets or sets whether <see cref="CancellationToken"/> has been read since the handler was called.</summary>
+    internal bool WasTokenRead { get; set; }
 
     internal ValueJson Json { get => field ??= new ValueJson(ValueJson.Complete(new SwimWorkerOptions().Json), Logger); init; }
 

@@ -21,8 +21,8 @@ internal static partial class WorkerLog
     [LoggerMessage(EventId = 2012, Message = "No connection, trying again: {Reason}")]
     public static partial void Disconnected(ILogger log, LogLevel level, string reason);
 
-    /// <summary>The worker is cancelling running attempts. A handler that returns normally still counts as succeeded.</summary>
-    [LoggerMessage(2013, LogLevel.Warning, "Cancelling {Count} attempts: {Reason} Those whose handlers return all the same have succeeded")]
+    /// <summary>The worker is cancelling running attempts, because it is shutting down or has lost contact with the cluster.</summary>
+    [LoggerMessage(2013, LogLevel.Warning, "Cancelling {Count} attempts: {Reason}")]
     public static partial void Cancelling(ILogger log, int count, string reason);
 
     /// <summary>An attempt failed.</summary>
@@ -43,10 +43,10 @@ internal static partial class WorkerLog
     public static partial void CallbackFailed(ILogger log, string tool, Exception fault);
 
     /// <summary>
-    /// A <see href="docs/guide/handlers.md">handler</see> may not run as intended, for example because some of its possible arguments can't
-    /// be deserialized. The message gives the cause.
+    /// This process lacks the <see href="docs/guide/middleware.md">culture</see> under which a job was enqueued. The message says what to
+    /// install or set.
     /// </summary>
-    [LoggerMessage(2018, LogLevel.Warning, "A handler may not run as it is written: {Reason}")]
+    [LoggerMessage(2018, LogLevel.Warning, "A job's culture isn't available: {Reason}")]
     public static partial void Doubtful(ILogger log, string reason);
 
     /// <summary>A stored argument matches no parameter of the handler. Check for a renamed parameter or different JSON options.</summary>
@@ -59,13 +59,12 @@ internal static partial class WorkerLog
     public static partial void Interrupted(ILogger log, int attempt, string tool, Exception fault);
 
     /// <summary>
-    /// During shutdown, a handler returned after its token was cancelled. <b>It counts as succeeded and won't run again.</b> Throw if the
-    /// work is unfinished.
+    /// A handler returned after <see href="docs/guide/handlers.md#respond-to-cancellation">its token was cancelled</see>, so the attempt
+    /// doesn't count as succeeded.
     /// </summary>
-    [LoggerMessage(2041, LogLevel.Warning,
-        "Attempt {Attempt} of {Tool} returned after its token was cancelled. It has succeeded, and does not run again. "
-        + "A handler that is not finished must throw")]
-    public static partial void ReturnedDuringStop(ILogger log, int attempt, string tool);
+    [LoggerMessage(2320, LogLevel.Information,
+        "Attempt {Attempt} of {Tool} returned after its token was cancelled ({Reason}), so it doesn't count as succeeded")]
+    public static partial void ReturnedAfterCancellation(ILogger log, int attempt, string tool, string reason);
 
     /// <summary>
     /// Handlers' log entries aren't being stored with their jobs. Check your
@@ -83,24 +82,6 @@ internal static partial class WorkerLog
     /// <summary>A run's journal, which records its steps, is temporarily unavailable.</summary>
     [LoggerMessage(2071, LogLevel.Information, "The journal of {Workflow} cannot be read now: {Reason}")]
     public static partial void JournalNotRead(ILogger log, string workflow, string reason);
-
-    /// <summary>
-    /// A handler returned after its timeout, so <b>unfinished work can count as succeeded</b>. Increase the timeout, or throw when the
-    /// token is cancelled.
-    /// </summary>
-    [LoggerMessage(2094, LogLevel.Warning,
-        "Attempt {Attempt} of {Tool} returned after its {Setting} of {Timeout} had expired, so it can count as succeeded with its work "
-        + "unfinished. Raise the timeout, or let the handler throw when its token is cancelled")]
-    public static partial void ReturnedAfterTimeout(ILogger log, int attempt, string tool, string setting, TimeSpan timeout);
-
-    /// <summary>
-    /// A handler returned after a cancellation or a lost lease, so <b>unfinished work can count as succeeded</b>. Throw when you stop
-    /// early.
-    /// </summary>
-    [LoggerMessage(2095, LogLevel.Warning,
-        "Attempt {Attempt} of {Tool} returned after its token was cancelled ({Reason}), so it can count as succeeded with its work "
-        + "unfinished. A handler that stops early must throw")]
-    public static partial void ReturnedAfterCancellation(ILogger log, int attempt, string tool, string reason);
 
     /// <summary>The worker's node is too old to enforce <c>TotalSlots</c>. Upgrade the node.</summary>
     [LoggerMessage(2160, LogLevel.Warning,

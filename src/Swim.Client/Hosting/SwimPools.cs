@@ -31,13 +31,8 @@ public sealed class SwimPools
     internal IEnumerable<string> Validate() => _byName.Where(static pool => pool.Value.Slots is { } slots && !IsValidSlotCount(slots))
         .Select(static pool => $"Pools[\"{pool.Key}\"].Slots ({pool.Value.Slots}) must be 1 to 10000.");
 
-    /// <summary>
-    /// Returns a warning for each configured pool that has no handlers. That isn't an error, because applications may share a
-    /// configuration.
-    /// </summary>
-    internal IEnumerable<string> WarningsFor(IReadOnlyList<string> served) =>
-        from name in _byName.Keys.Except(served, StringComparer.OrdinalIgnoreCase)
-        select $"There are options for the pool '{name}', but this program has handlers only in these: {string.Join(", ", served)}.";
+    /// <summary>Returns the configured pools that have no handlers. They aren't errors, as applications may share settings.</summary>
+    internal IEnumerable<string> Except(IEnumerable<string> served) => _byName.Keys.Except(served, StringComparer.OrdinalIgnoreCase);
 
     private static bool IsValidSlotCount(int count) => count is >= 1 and <= 10_000;
 }

@@ -39,17 +39,6 @@ public sealed class SwimWorkerOptions
     /// </remarks>
     public int? TotalSlots { get; set; }
 
-    // Links: [to every caller](docs/guide/concurrency.md#change-a-limit)
-    /// <summary>
-    /// Gets or sets a value indicating whether the limits, fairness and circuit breakers of this application's handlers apply to every
-    /// caller, and to jobs that are already enqueued. The default is <see langword="false"/>.
-    /// </summary>
-    /// <remarks>
-    /// Without this option, a job has the limits that its handler had when it was enqueued, and workflow documents bypass them. See
-    /// docs/guide/concurrency.md.
-    /// </remarks>
-    public bool EnforceLimits { get; set; }
-
     /// <summary>Gets the options of individual pools, which override <see cref="Slots"/>.</summary>
     public SwimPools Pools { get; } = new();
 

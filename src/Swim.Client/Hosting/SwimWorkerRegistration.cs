@@ -43,7 +43,7 @@ public static class SwimWorkerRegistration
             SwimHealthCheck.Add<WorkerHealth>(services.AddSingleton<WorkerHealth>(), Name);
             services.AddSwimClient().AddOptions<SwimClientOptions>().Configure<IServiceProvider>(UseConnectionString)
                 .PostConfigure(UseNodeOfPool);
-            services.AddHostedService<NodeSettingWarnings>().AddSingleton(EarlySchedules.ForWorker);
+            services.AddHostedService<NodeSettingWarnings>();
         }
 
         if (servers.Length > 0) services.AddSwimClient(options => options.Servers = Parse(string.Join(',', servers), "AddSwimWorker"));

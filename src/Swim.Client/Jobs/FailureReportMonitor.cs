@@ -73,15 +73,6 @@ internal sealed partial class FailureReportMonitor(IServiceProvider services, Fa
     [LoggerMessage(2097, LogLevel.Debug, "Could not check for failed failure reports: {Reason}")]
     private static partial void LogNotChecked(ILogger log, string reason);
 
-    /// <summary>
-    /// A failure handler's <c>Attempts</c> and <c>Timeout</c> are ignored. Reports always get 15 attempts of 30 minutes. For other
-    /// settings, enqueue a job from the handler.
-    /// </summary>
-    [LoggerMessage(2098, LogLevel.Warning,
-        "Attempts and Timeout of {Name} don't apply to failure reports, which get 15 attempts of 30 minutes. To use those settings, "
-        + "let the failure handler enqueue a job that has them")]
-    private static partial void LogSettingsIgnored(ILogger log, string name);
-
     private async Task RefreshAsync((string Namespace, string Id) job, WatchedJob watched, CancellationToken cancel)
     {
         try
@@ -100,9 +91,7 @@ internal sealed partial class FailureReportMonitor(IServiceProvider services, Fa
     // Finds the reports that failed in another process, or before a restart.
     private async Task SearchAsync(CancellationToken cancel)
     {
-        var settings = handler.SettingsIn(Client.Handlers);
-        var name = settings.Name;
-        if (_nextSearch == default && (settings.HasAttempts || settings.Timeout is not null)) LogSettingsIgnored(_log, name);
+        var name = handler.SettingsIn(Client.Handlers).Name;
         _nextSearch = Client.Environment.Time.GetUtcNow() + SearchInterval;
         var request = new ListWorkflowsRequest { NamePrefix = name, States = { WorkflowState.Failed }, PageSize = WatchedMax };
         var failed = await Client.ListAsync(request, cancel).ConfigureAwait(false);

@@ -63,7 +63,7 @@ internal static class JobDocument
     {
         var target = new JobTarget(handler.Task.Name, handler.Task.Aliases, handler.Task.IsWorkflow, handler.Task.NeedsMajority);
         if (FindOptionsError(target, options) is { } error) throw new ArgumentException(error, nameof(options));
-        if (FindWarning(target, options) is { } warning) handlers.Warn(warning);
+        if (FindWarning(target, options) is { } warning) handlers.WarnOfReplace(warning);
         var wait = WaitOf(options);
         var arguments = JobArguments.Of(handler, call.Values, json, wait is null ? null : DueMember);
         var shape = ShapeOf(json.Options, arguments, options, wait?.Field, defaultAttempts);

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Grpc.Core;
+using Swim.Client.Handlers;
 using Swim.V1;
 using Task = System.Threading.Tasks.Task;
 
@@ -57,6 +58,7 @@ internal sealed class WorkflowWatcher(FailoverCaller caller, SwimClientOptions o
                 outage.OnResponse();
                 if (options.Clock.GetElapsedTime(startedAt) < PauseAfterEarlyAnswer)
                     await Task.Delay(PauseAfterEarlyAnswer, options.Clock, cancel).ConfigureAwait(false);
+                else await SelfWaitDetector.CheckAsync(caller, workflowId, @namespace, cancel).ConfigureAwait(false);
             }
             catch (SwimException failure) when (outage.ShouldRetry(failure, startedAt))
             {

@@ -42,6 +42,8 @@ internal static class WorkerMapping
             { HasOutputJson: true } => ResultOf(token, message.OutputJson),
             { Failure: { Snooze: true } snooze } => ResultOf(token, ToolOutcome.Snoozed(snooze.Message, RetryAfterOf(snooze))),
             { Failure: { } failure } => ResultOf(token, OutcomeOf(failure)),
+            { HasStopped: true, Unfinished: { } unfinished } =>
+                ResultOf(token, unfinished.OutputJson) with { IsUnfinished = true, HasCheckpointAdvanced = unfinished.CheckpointAdvanced },
             { HasStopped: true } => new ResultInput(token, AttemptOutcomeKind.Stopped, default, TaskFailure.None),
             { Progress: { } progress } =>
                 new ProgressInput(token, new TaskProgress(MillionthsOf(progress.Fraction), Truncate(progress.Message))),

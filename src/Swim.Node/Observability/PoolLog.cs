@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Swim.Client.Handlers;
 using Swim.Core.Contract;
 using Swim.Core.Pools.Elastic;
-using Swim.Core.Primitives;
 
 namespace Swim.Node.Observability;
 
@@ -38,15 +37,6 @@ internal sealed partial class PoolLog(ILogger logger)
     /// <summary>A circuit breaker changed state.</summary>
     [LoggerMessage(1150, LogLevel.Warning, "The circuit breaker {Category} in namespace {Namespace} is {State}")]
     public partial void BreakerMoved(string category, string @namespace, BreakerState state);
-
-    /// <summary>
-    /// A task started without a limit that its handler declares. <see href="docs/guide/concurrency.md#change-a-limit">Set
-    /// <c>EnforceLimits</c></see>. Logged once for each handler.
-    /// </summary>
-    [LoggerMessage(1250, LogLevel.Warning,
-        "Task {Task} of workflow {Workflow} has started without the concurrency or rate limit of its handler {Tool}. To apply the limits "
-        + "to every caller, set the worker option EnforceLimits where the handler runs")]
-    public partial void LimitBypassed(string task, WorkflowId workflow, string tool);
 
     /// <summary>A member is too old to enforce the limits that workers declare. Upgrade it.</summary>
     [LoggerMessage(1251, LogLevel.Warning,

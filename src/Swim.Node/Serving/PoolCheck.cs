@@ -55,7 +55,6 @@ internal sealed class PoolCheck(IApiNode node, HandlerScope scope)
             .Select(static missing => $"{missing} A task will wait.")
             .Concat(HiddenToolsOf(definition).Take(NamedMax)
                 .Select(static tool => $"The name and arguments of {tool} weren't checked, because you have no grant for it."))
-            .Concat(BypassedLimits(definition).Take(NamedMax))
             .Concat(WorkflowWarnings.Of(definition, input).Take(NamedMax)).Distinct();
 
     /// <summary>
@@ -69,14 +68,6 @@ internal sealed class PoolCheck(IApiNode node, HandlerScope scope)
 
     private IEnumerable<string> HiddenToolsOf(WorkflowDefinition definition) =>
         NeedsOf(definition).Select(static need => need.Tool).Where(tool => !scope.Has(tool)).Distinct();
-
-    private IEnumerable<string> BypassedLimits(WorkflowDefinition definition) =>
-        Groups.Where(static group => group is { Workers: > 0, Limits.Count: > 0 }).ToList() is [_, ..] groups
-            ? definition.AllTasks.Where(task => groups.Exists(group => group.LimitsOf(task.Tool)?.IsBypassedBy(task) == true))
-                .Select(static task => task.Tool).Where(scope.Has).Distinct()
-                .Select(static tool => $"A task calls {tool} without that handler's concurrency or rate limit. Set "
-                    + "'use_handler_settings: true' on the task, or set EnforceLimits in the handler's application.")
-            : [];
 
     private IEnumerable<TaskNeed> UnconfirmedNeeds(WorkflowDefinition definition) =>
         VisibleNeedsOf(definition).DistinctBy(static need => need.Tool)

@@ -84,23 +84,27 @@ public sealed class SettingTests
     public void The_worker_section_is_bound_and_code_overrides_it()
     {
         var worker = Read(
-            "swim:worker:slots=3 Swim:Worker:TotalSlots=4 Swim:Worker:EnforceLimits=True Swim:Worker:Capabilities=gpu,ssd "
+            "swim:worker:slots=3 Swim:Worker:TotalSlots=4 Swim:Worker:Capabilities=gpu,ssd "
             + "Swim:Worker:Application=shop Swim:Worker:DrainTimeout=20s Swim:Worker:PlatformStopTimeout=00:01:00 "
             + "Swim:Worker:HealthFailureStatus=degraded Swim:Worker:Pools:a:Slots=5 Swim:Worker:Pools:b:Slots=6",
             static (services, _) => services.Configure<SwimWorkerOptions>(static o => o.TotalSlots = 8)
                 .AddSwimWorker().Configure(static o => o.Pools["b"].Slots = 7));
 
         Assert.Equal((3, 8, 5, 7), (worker.Slots, worker.TotalSlots, worker.Pools["a"].Slots, worker.Pools["b"].Slots));
-        Assert.Equal((true, "shop", HealthStatus.Degraded), (worker.EnforceLimits, worker.Application, worker.HealthFailureStatus));
+        Assert.Equal(("shop", HealthStatus.Degraded), (worker.Application, worker.HealthFailureStatus));
         Assert.Equal((TimeSpan.FromSeconds(20), TimeSpan.FromMinutes(1)), (worker.DrainTimeout, worker.PlatformStopTimeout));
         Assert.Equal(["gpu", "ssd"], worker.Capabilities);
     }
 
     [Theory]
     [InlineData("DrainTimeout=5"), InlineData("DrainTimeout=2d"), InlineData("Slots=0"), InlineData("TotalSlots=many")]
-    [InlineData("EnforceLimits=maybe"), InlineData("HealthFailureStatus=7"), InlineData("Capabilities=a/b"), InlineData("Pools:a:Slots=0")]
+    [InlineData("HealthFailureStatus=7"), InlineData("Capabilities=a/b"), InlineData("Pools:a:Slots=0")]
     public void An_invalid_value_is_an_error_that_names_its_key(string setting) => Assert.StartsWith(
         $"Swim:Worker:{setting.Split('=')[0]} ", Assert.Single(Read($"Swim:Worker:{setting}", AddNode).Validate()));
+
+    [Fact]
+    public void A_removed_setting_is_an_error_that_says_to_delete_it() => Assert.EndsWith(
+        "Delete the setting.", Assert.Throws<OptionsValidationException>(() => Read("Swim:Worker:EnforceLimits=true", AddNode)).Message);
 
     [Theory, InlineData("Swim:Tls=On", "Swim:Node:Tls"), InlineData("Swim:Node:TotalSlots=2", "Swim:Worker:TotalSlots")]
     public async Task A_misplaced_setting_stops_the_application_before_its_node_starts(string setting, string key)

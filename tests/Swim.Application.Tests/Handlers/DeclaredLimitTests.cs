@@ -1,12 +1,9 @@
-using Microsoft.Extensions.Logging;
 using Swim.Client.Workflows;
-using Swim.Cluster.Tests;
-using Swim.Cluster.Tests.OwnCode;
 using static System.TimeSpan;
 
 namespace Swim.Application.Tests.Handlers;
 
-/// <summary>The limits that a worker declares for its handlers, with and without <c>EnforceLimits</c>.</summary>
+/// <summary>The limits that a worker declares for its handlers.</summary>
 public sealed class DeclaredLimitTests
 {
     /// <summary>The handlers as an earlier version of the application declared them.</summary>
@@ -117,22 +114,15 @@ public sealed class DeclaredLimitTests
         Assert.Single(SentBy(cluster));
     }
 
-    [Fact, Trait("Speed", "Slow")]
-    public async Task Without_enforcement_a_document_bypasses_the_limit_with_a_warning()
+    [Fact]
+    public async Task A_step_that_names_its_handler_has_the_limit()
     {
-        using var log = new KeptLines();
-        await using var app = await TestApp.NodeAsync(
-            swim => swim.AddTasks<Sms>().Services.AddSingleton<Sent>().AddLogging(logging => logging.AddProvider(log)));
-        await (await app.Client.EnqueueAsync<Sms>(s => s.ByNumber(1))).ResultAsync();
+        await using var cluster = Start();
 
-        var run = await app.Client.StartAsync("tasks: [{ id: bypass, tool: 'sms:number', arguments: { number: 1 } }]");
-        await run.ResultAsync().WaitAsync(TestApp.Patience);
+        await cluster.Client.EnqueueAsync<Campaign>(c => c.CallByNameAsync());
+        await cluster.AdvanceAsync(FromMinutes(1));
 
-        Assert.Contains("use_handler_settings", Assert.Single(run.Warnings));
-        await TestCluster.UntilAsync("the node has warned", () => Task.FromResult(log.All.Any(static line => IsWarning(line.Text))));
-        Assert.StartsWith("Task bypass", Assert.Single(log.All, static line => IsWarning(line.Text)).Text);
-
-        static bool IsWarning(string text) => text.Contains("EnforceLimits", StringComparison.Ordinal);
+        Assert.Equal(["7"], SentBy(cluster));
     }
 
     [Theory, InlineData(1, 1_000), InlineData(3, 1_000)]
@@ -197,7 +187,7 @@ public sealed class DeclaredLimitTests
     private static SwimTestCluster Start(int nodes = 1) =>
         new(new SwimTestOptions { Nodes = nodes, AutoAdvance = false }, static swim =>
         {
-            swim.AddTasks<Sms>().AddTasks<Customers>().AddWorkflows<Campaign>().Configure(static options => options.EnforceLimits = true);
+            swim.AddTasks<Sms>().AddTasks<Customers>().AddWorkflows<Campaign>();
             swim.Services.AddSingleton<Sent>();
         });
 
@@ -242,5 +232,8 @@ public sealed class DeclaredLimitTests
         public Task RunAsync(bool hasOwnLimit) => hasOwnLimit
             ? wf.CallAsync((Sms s) => s.Free("step"), new StepOptions { Rate = (2, FromHours(1)) })
             : wf.CallAsync((IEarlier s) => s.SendSlowly("a"));
+
+        [SwimWorkflow("campaign-by-name")]
+        public Task CallByNameAsync() => Task.WhenAll(Enumerable.Range(0, 3).Select(_ => wf.CallAsync("sms:number", new { number = 7 })));
     }
 }

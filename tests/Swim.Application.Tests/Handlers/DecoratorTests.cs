@@ -34,7 +34,7 @@ public sealed class DecoratorTests
 
         Assert.Equal(expected, await (await cluster.Client.EnqueueAsync((Smtp s) => s.Send())).ResultAsync());
         Assert.Equal(expected, await cluster.Client.RunAsync(Flow.Step((Smtp s, int _) => s.Send()), 0));
-        Assert.Contains("Smtp.Send would run in Wrapper", Assert.Single(log.All, static line => line.Event == 2018).Text);
+        Assert.Contains("Smtp.Send would run in Wrapper", Assert.Single(log.All, static line => line.Event == 2323).Text);
     }
 
     [Theory, InlineData("sibling"), InlineData("decorated sibling"), InlineData("sibling with a logger")]

@@ -1,6 +1,4 @@
 using System.Text.Json.Serialization;
-using Microsoft.Extensions.Logging;
-using Swim.Cluster.Tests;
 
 namespace Swim.Application.Tests.Handlers;
 
@@ -59,16 +57,13 @@ public sealed class HandlerLimitTests
     }
 
     [Fact]
-    public async Task The_limit_of_the_class_behind_an_interface_holds_and_gets_a_warning()
+    public async Task The_limit_of_the_class_behind_an_interface_holds()
     {
-        using var log = new KeptLines();
-        await using var cluster = Start(swim => swim.AddTasks<ISorter>().Services
-            .AddScoped<ISorter, Sorter>().AddLogging(logging => logging.AddProvider(log)));
+        await using var cluster = Start(static swim => swim.AddTasks<ISorter>().Services.AddScoped<ISorter, Sorter>());
 
         foreach (var id in new[] { 1, 1, 2 }) await cluster.Client.EnqueueAsync<ISorter>(s => s.Sort(id));
 
         Assert.Equal((3, 2), await Overlaps.OfAsync(cluster));
-        Assert.Contains(log.All, static line => line.Text.Contains("Move the limit there"));
     }
 
     [Fact]

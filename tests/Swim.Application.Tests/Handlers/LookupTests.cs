@@ -45,7 +45,8 @@ public sealed class LookupTests : IDisposable
         void Fail();
     }
 
-    private IEnumerable<string> Warnings => _log.All.Where(static line => line.Event == 2018).Select(static line => line.Text);
+    private IEnumerable<string> Warnings => _log.All.Where(static line => line.Event is >= 2321 and <= 2328)
+        .Select(static line => line.Text);
 
     public void Dispose() => _log.Dispose();
 
@@ -217,6 +218,14 @@ public sealed class LookupTests : IDisposable
     }
 
     [Fact]
+    public void Parameters_that_are_swapped_between_a_class_and_its_interface_are_rejected()
+    {
+        var error = Assert.Throws<InvalidOperationException>(() => Start(static swim => swim.AddTasks<SwappedBank>()));
+
+        Assert.Contains("SwappedBank.Move and IMove.Move have the parameter 'from' in different positions", error.Message);
+    }
+
+    [Fact]
     public async Task A_fake_with_a_mark_of_its_own_runs_with_a_warning()
     {
         await using var cluster = Start(static swim => swim.AddTasks<Fake>());
@@ -359,10 +368,19 @@ public sealed class LookupTests : IDisposable
         public override string Named(string? second) => $"renamed {second}";
     }
 
+    private sealed class SwappedBank : IMove
+    {
+        public string Move(string to, string from) => $"{from} to {to}";
+
+        public string Close(string? branch) => $"closed {branch}";
+
+        public void Fail() => throw new IOException("The bank is away.");
+    }
+
     private sealed class Bank : IMove
     {
         [SwimTask("bank:move")]
-        public string Move(string to, string from) => $"first {to}, second {from}";
+        public string Move(string source, string target) => $"first {source}, second {target}";
 
         [SwimTask("bank:close")]
         public string Close(string? name) => $"closed {name}";

@@ -44,7 +44,7 @@ public sealed class MiddlewareTests
         })));
 
         Assert.Equal("acme", await (await cluster.Client.EnqueueAsync((IGreeter g) => g.Greet())).ResultAsync());
-        Assert.Contains("middleware must supply", Assert.Single(log.All, static line => line.Event == 2018).Text);
+        Assert.Contains("middleware must supply", Assert.Single(log.All, static line => line.Event == 2328).Text);
 
         void Add(SwimBuilder swim) => (isAddedAsInterface ? swim.AddTasks<IGreeter>() : swim.AddTasks<Greeter>()).Services
             .AddScoped<Tenant>().AddScoped<IGreeter, Greeter>().AddLogging(logging => logging.AddProvider(log));

@@ -109,7 +109,7 @@ public sealed class ParameterTests
         var empty = await cluster.Client.EnqueueAsync((Carrier<List<IFee>> c) => c.Alone(none));
 
         Assert.Contains("IFee cannot be created from JSON. Use a concrete type", ofJob.Message);
-        Assert.Contains(log.All, static line => line.Event == 2018 && line.Text.Contains("IFee cannot be", StringComparison.Ordinal));
+        Assert.Contains(log.All, static line => line.Event == 2326 && line.Text.Contains("IFee cannot be", StringComparison.Ordinal));
         Assert.Equal("[]", await empty.ResultAsync());
     }
 

@@ -22,7 +22,7 @@ public sealed class PoolSlotsTests
             Assert.Equal((5, slots), await Overlaps.OfAsync(cluster));
         }
 
-        Assert.Contains("options for the pool 'vidoe'", Assert.Single(log.All, static line => line.Event == 2018).Text);
+        Assert.Contains("options for the pool 'vidoe'", Assert.Single(log.All, static line => line.Event == 2327).Text);
     }
 
     [Fact]

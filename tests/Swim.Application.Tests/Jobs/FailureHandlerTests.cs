@@ -89,11 +89,26 @@ public sealed class FailureHandlerTests
         Assert.Contains("Alerts.Send is that already", second.Message);
     }
 
+    [Fact]
+    public void Settings_that_a_report_would_ignore_are_rejected_at_startup()
+    {
+        var error = Assert.Throws<InvalidOperationException>(
+            static () => new SwimTestCluster(static swim => swim.OnFailedForGood<Impatient>((alerts, failure) => alerts.Send(failure))));
+
+        Assert.Contains("Impatient.Send: a failure handler can't have Attempts or Timeout", error.Message);
+    }
+
     private SwimTestCluster Start(Action<SwimBuilder>? more = null) => Clusters.Mailing(out _, swim =>
     {
         swim.OnFailedForGood<Alerts>((alerts, failure) => alerts.Send(failure, default!)).Services.AddSingleton(_reports);
         more?.Invoke(swim);
     });
+
+    public sealed class Impatient(ISwimJobs jobs)
+    {
+        [SwimTask("impatient:send", Attempts = 1)]
+        public Task Send(JobFailure failure) => jobs.EnqueueAsync<Mailer>(m => m.Send(failure.Attempts));
+    }
 
     public sealed class Forwarding(ISwimJobs jobs)
     {

@@ -51,14 +51,14 @@ public sealed class DeploymentTests : IDisposable
     }
 
     [Fact]
-    public async Task A_handler_that_returns_after_the_cancel_has_succeeded_and_the_log_says_so()
+    public async Task A_handler_that_returns_after_the_cancellation_runs_again()
     {
         var id = await InterruptAsync(static task => UntilAsync(task.CancellationToken), "arguments: {}");
         await using var next = await StartAsync(static _ => Task.CompletedTask);
 
         var task = (await next.Client.WaitAsync(id).WaitAsync(TestApp.Patience)).Tasks[0];
-        Assert.Equal((TaskState.Succeeded, 1, 0), (task.State, task.Attempt, _started.CurrentCount));
-        Assert.Contains(_lines.All, static line => line.Event == 2041);
+        Assert.Equal((TaskState.Succeeded, 2, 1), (task.State, task.Attempt, _started.CurrentCount));
+        Assert.Contains(_lines.All, static line => line.Event == 2320);
     }
 
     private static async Task UntilAsync(CancellationToken cancelled) =>

@@ -22,7 +22,6 @@ builder.Services.AddSwimWorker(servers).AddTasks<Handlers>().Configure(worker =>
     worker.Slots = 32;
     worker.TotalSlots = 24;
     worker.Capabilities = ["conformance"];
-    worker.EnforceLimits = true;
     worker.DrainTimeout = TimeSpan.FromMilliseconds(drainMs);
 });
 await builder.Build().RunAsync();

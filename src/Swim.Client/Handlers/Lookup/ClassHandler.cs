@@ -71,8 +71,6 @@ internal sealed class ClassHandler(HandlerClass owner, MethodInfo method, TaskAn
             || DecoratorDetector.MayWrap(ConcreteType, call.Type, annotation.Method.DeclaringType!);
     }
 
-    public SwimTaskAttribute SettingsFor(HandlerCall call) => annotation.MergedWith(AllAnnotations, owner.Suffix, call.Annotation);
-
     public Handler ToHandler() => new(Declared, Origin, method, scope => method.IsStatic ? null : scope.GetRequiredService(owner.Type))
     {
         Source = this,

@@ -92,7 +92,7 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
             // This is only a warning if the handler's class declares the name itself. That may be intended, as when the interface's service
             // only enqueues.
             if (!hasName || (handler.IsImplied && handler.Annotation.IsOnInterface)) throw new ArgumentException(message);
-            Warn(message);
+            WarnOfOtherClass(message);
         }
 
         // The lambda's own handler name and parameter names are kept if they reach the handler, because a workflow's ID depends on them.
@@ -101,7 +101,7 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
             .SelectMany(static candidate => candidate.Declared.Names);
         if (inputs.HasNamesOf(call.Inputs)) inputs = call.Inputs;
         return new HandlerBinding(
-            handler.SettingsFor(call).Renamed(hasName ? call.Task!.Name : handler.Declared.Name, hasName ? call.Task!.Names : ownNames),
+            handler.Settings.Renamed(hasName ? call.Task!.Name : handler.Declared.Name, hasName ? call.Task!.Names : ownNames),
             inputs,
             !handler.Owner.IsRemote)
         {
@@ -139,18 +139,24 @@ internal sealed class HandlerLookup(IReadOnlyList<ClassHandler> handlers, Servic
         }
 
         if (sameNamed is not null && (call.SharesAnnotation || !call.Type.IsAbstract))
-            Warn($"{DescribeWrongClass(call, sameNamed)} If that is not meant, {AdviseSuffix(call)}.");
+            WarnOfOtherClass($"{DescribeWrongClass(call, sameNamed)} If that is not meant, {AdviseSuffix(call)}.");
         else if (call.SharesAnnotation) WarnOfSharedName(call);
         return new HandlerBinding(call.Task!, call.Inputs, IsLocal: false) { Marks = new HandlerMarks(call.Inputs, call.Method) };
     }
 
-    /// <summary>Logs a warning, once for each reason.</summary>
-    public void Warn(string reason)
+    /// <summary>Warns, once for each reason, that a job doesn't replace the run that has its key.</summary>
+    public void WarnOfReplace(string reason)
     {
-        if (_loggedWarnings.TryAdd(reason, true)) WorkerLog.Doubtful(log, reason);
+        if (_loggedWarnings.TryAdd(reason, true)) RegistrationLog.RunNotReplaced(log, reason);
     }
 
-    private void WarnOfSharedName(HandlerCall call) => Warn(
-        $"{call} is stored as '{call.Task!.Name}', a name that other types share, and runs in whichever is registered for it. "
-        + $"Repeat the worker's registration here: AddRemoteTasks<{TypeNames.Of(call.Type)}>(), with its suffix if it has one.");
+    private void WarnOfOtherClass(string reason)
+    {
+        if (_loggedWarnings.TryAdd(reason, true)) RegistrationLog.OtherClassRuns(log, reason);
+    }
+
+    private void WarnOfSharedName(HandlerCall call)
+    {
+        if (_loggedWarnings.TryAdd($"{call}", true)) RegistrationLog.NameShared(log, $"{call}", call.Task!.Name, TypeNames.Of(call.Type));
+    }
 }

@@ -36,15 +36,10 @@ internal sealed record TaskAnnotation(SwimTaskAttribute Task, MethodInfo Method)
     /// Returns this attribute with merged settings. Each setting comes from the first of <paramref name="all"/> that has the same name and
     /// sets it.
     /// </summary>
-    /// <remarks>
-    /// <c>InheritInterfaceSettings</c> is read from the attribute that a lambda has <paramref name="called"/>, or else from this attribute.
-    /// </remarks>
-    public SwimTaskAttribute MergedWith(List<TaskAnnotation> all, string? suffix = null, TaskAnnotation? called = null)
+    public SwimTaskAttribute MergedWith(List<TaskAnnotation> all, string? suffix = null)
     {
-        var skipsInterfaces = (called ?? this) is { IsOnInterface: false, Task.InheritInterfaceSettings: false };
         var sameNamed = all.Where(annotation => annotation.Task.Name == Task.Name && HandlerValidator.AreValid(annotation.Task))
-            .Append(this)
-            .Where(annotation => !(skipsInterfaces && annotation.IsOnInterface)).Select(static annotation => annotation.Task).ToList();
+            .Append(this).Select(static annotation => annotation.Task).ToList();
         var (limited, rated) = (First(static task => task.HasLimit), First(static task => task.HasRate));
         var (fair, breaker) = (First(static task => task.FairnessBy is not null), First(static task => task.HasBreaker)?.Task);
         var merged = new SwimTaskAttribute(WithSuffix(Task.Name, suffix))

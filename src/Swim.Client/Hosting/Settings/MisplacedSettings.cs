@@ -74,6 +74,8 @@ internal sealed class MisplacedSettings(IEnumerable<SettingSection> sections, IC
     {
         if (setting.HasKey(Pools)) return CheckPools(setting);
         if (setting.HasKey(WorkerOptionsBinder.Keys)) return [];
+        if (setting.HasKey("EnforceLimits"))
+            return [$"{setting.Path} has been removed, because a handler's limits always apply to every caller. Delete the setting."];
         if (setting.HasKey(nameof(options.Json)))
         {
             return setting.SetChildren().DefaultIfEmpty(setting).Where(option => !SettingSection.HasValue(options.Json, option))

@@ -12,9 +12,12 @@ internal sealed class UnboundSettings(
     : IValidateOptions<SwimClientOptions>
 {
     private const string Root = "Swim", Client = "Swim:Client";
+    private const string RemovedAdvice = "The setting has been removed, so delete it.";
 
     private static readonly string[] ConnectionKeys =
         [nameof(SwimClientOptions.Servers), nameof(SwimClientOptions.Token), nameof(SwimClientOptions.TokenFile)];
+
+    private static readonly string[] RemovedKeys = ["BackoffMin", "BackoffMax", "RejectsUnsavedMembers", "AnnouncesCluster"];
 
     public static string AdviceForClient(string key) =>
         $"Use {Client}:{key}, and call AddSwimClient(configuration.GetSection(\"{Client}\")).";
@@ -35,8 +38,8 @@ internal sealed class UnboundSettings(
     private static IEnumerable<string> CheckOptions(IConfigurationSection section, List<SettingSection> named) =>
         from setting in section.SetChildren()
         where !named.Exists(options => options.IsInEffect(setting))
-        let advice = setting.HasKey(named[0].Keys)
-            ? "Set the option in code, or bind the section to the options."
+        let advice = setting.HasKey(RemovedKeys) ? RemovedAdvice
+            : setting.HasKey(named[0].Keys) ? "Set the option in code, or bind the section to the options."
             : SettingSuggestion.ForTypo(setting.Key, named[0].Keys.Select(key => $"{section.Path}:{key}"))
         where advice is not null
         select $"{setting.Path} isn't read by Swim. {advice}";
@@ -51,7 +54,8 @@ internal sealed class UnboundSettings(
             return [];
         return
             from setting in section.SetChildren()
-            let advice = !setting.HasKey(ClientOptionsBinder.Keys)
+            let advice = setting.HasKey(RemovedKeys) ? RemovedAdvice
+                : !setting.HasKey(ClientOptionsBinder.Keys)
                 ? SettingSuggestion.ForTypo(setting.Key, ClientOptionsBinder.Keys.Select(key => $"{section.Path}:{key}"))
                 : ClientOptionsBinder.WouldChangeDefault(setting, options)
                     ? $"Call AddSwimClient(configuration.GetSection(\"{section.Path}\"))."

@@ -22,7 +22,6 @@ internal sealed class WorkerOptionsBinder(IConfiguration? configuration = null)
     {
         [nameof(SwimWorkerOptions.Slots)] = SlotsBinder(static (options, count) => options.Slots = count),
         [nameof(SwimWorkerOptions.TotalSlots)] = SlotsBinder(static (options, count) => options.TotalSlots = count),
-        [nameof(SwimWorkerOptions.EnforceLimits)] = BindEnforceLimits,
         [nameof(SwimWorkerOptions.Capabilities)] = BindCapabilities,
         [nameof(SwimWorkerOptions.Application)] = BindApplication,
         [nameof(SwimWorkerOptions.DrainTimeout)] = DurationBinder(static (options, time) => options.DrainTimeout = time),
@@ -80,12 +79,6 @@ internal sealed class WorkerOptionsBinder(IConfiguration? configuration = null)
         set(options, time);
         return null;
     };
-
-    private static string? BindEnforceLimits(string text, SwimWorkerOptions options)
-    {
-        options.EnforceLimits = text.ToUpperInvariant() is "TRUE" or "YES" or "ON" or "1";
-        return options.EnforceLimits || text.ToUpperInvariant() is "FALSE" or "NO" or "OFF" or "0" ? null : "true or false";
-    }
 
     private static string? BindCapabilities(string text, SwimWorkerOptions options)
     {

@@ -25,7 +25,7 @@ internal sealed record HandlerLimits(string Name)
 
     private const int TextLengthMax = 256;
 
-    /// <summary>True if the limits apply to every caller. Otherwise, they apply only to tasks that use their handler's settings.</summary>
+    /// <summary>True if the limits replace the copies that are stored with the handler's jobs. They bind every caller either way.</summary>
     public bool IsEnforced { get; init; }
 
     /// <summary>The number of attempts that may run at once, or 0 for no limit.</summary>
@@ -86,16 +86,6 @@ internal sealed record HandlerLimits(string Name)
 
     /// <summary>Returns the rate limit for calls that share one key, or null if there is none.</summary>
     public Limit? ParseRate() => Limit.OfRate(Name, Rate.ToLowerInvariant());
-
-    /// <summary>Returns true if the task would run without the declared concurrency limit or rate limit.</summary>
-    public bool IsBypassedBy(TaskDefinition task)
-    {
-        if (IsEnforced || task.Scheduling.UsesHandlerSettings) return false;
-        return (Concurrency > 0 && !HasCopy(isRate: false)) || (Rate.Length > 0 && !HasCopy(isRate: true));
-
-        bool HasCopy(bool isRate) =>
-            task.Scheduling.Limits.Any(limit => limit.IsRate == isRate && limit.Key.Contains(Name, StringComparison.Ordinal));
-    }
 
     /// <summary>Returns a short string that is equal only for equal declarations.</summary>
     public string ToKey() => string.Join(

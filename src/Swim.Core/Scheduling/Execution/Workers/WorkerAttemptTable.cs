@@ -163,6 +163,18 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
         context.Outbox.Add(new CancelAtWorker(attempt.Worker.Connection, attempt.Token, failure.Code));
     }
 
+    // Without a stop request from this node, the worker has stopped the attempt itself, at shutdown or because its lease has ended. After a
+    // timeout, a retry from the same checkpoint would only repeat the same effects and time out again.
+    private static (AttemptOutcomeKind Kind, TaskFailure Failure) EndingOfUnfinished(WorkerAttempt attempt, ResultInput result) =>
+        attempt.StopOutcome switch
+        {
+            null => (AttemptOutcomeKind.Stopped, TaskFailure.None),
+            (AttemptOutcomeKind.Failed, { Retryable: true } timeout) when !result.HasCheckpointAdvanced =>
+                (AttemptOutcomeKind.Failed, new TaskFailure(
+                    timeout.Code, $"{timeout.Message} The handler returned without saving a new checkpoint, so it isn't retried.", false)),
+            { } requested => requested,
+        };
+
     private WorkerAttempt? FindRunning(AttemptId id) => _attempts.GetValueOrDefault(id) is { HasEnded: false } attempt ? attempt : null;
 
     private bool CanRelease(ExecutorContext context, WorkerAttempt attempt) =>
@@ -221,11 +233,18 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
         Reports.OnProgress(context, attempt);
     }
 
-    // A success counts even after a stop request, because its effect has happened. There are two exceptions. The first is a stop with a
-    // failure that can't be retried, as after a `BreachInput`. The second is a success after the grace period, while the outcome is delayed
-    // only to keep the concurrency key. Unless the planner accepts it, that success is too late, as it would be without a key.
+    // A finished handler's success counts even after a stop request, because its effect has happened. There are two exceptions. The first
+    // is a stop with a failure that can't be retried, as after a `BreachInput`. The second is a success after the grace period, while the
+    // outcome is delayed only to keep the concurrency key. Unless the planner accepts it, that success is too late, as it would be without
+    // a key.
     private void OnResult(ExecutorContext context, WorkerAttempt attempt, ResultInput result)
     {
+        if (result is { IsUnfinished: true, Kind: AttemptOutcomeKind.Succeeded })
+        {
+            Finish(context, attempt, EndingOfUnfinished(attempt, result), result);
+            return;
+        }
+
         var reported = (result.Kind, result.Failure);
         var successCounts = result.Kind == AttemptOutcomeKind.Succeeded && attempt.StopOutcome is not { Failure.Retryable: false }
             && (attempt.AcceptsLateSuccess || !(attempt.IsOverdue(context.Now) && attempt.KeepsKey(context.Now)));
@@ -241,7 +260,9 @@ internal sealed class WorkerAttemptTable(OutcomeReporter outcomes, NoteBufferTab
         attempt.LateResult = result?.Kind == AttemptOutcomeKind.Succeeded && ending.Kind != AttemptOutcomeKind.Succeeded ? result : null;
         attempt.ExpectsLateResult = result is null || attempt.LateResult is not null;
         attempt.Slots.Group.Ledger.Preemptibles.Remove(attempt.Id);
-        var output = ending.Kind == AttemptOutcomeKind.Succeeded ? result!.Output : default;
+
+        // An unfinished result accompanies the failure or stop, so that a rollback knows of it before it compensates earlier tasks.
+        var output = ending.Kind == AttemptOutcomeKind.Succeeded || attempt.LateResult is { IsUnfinished: true } ? result!.Output : default;
         var outcome = new AttemptOutcome(ending.Kind, output, ending.Failure, attempt.StartedUnixMs, context.Now.WallMs);
         var end = new AttemptEnded(attempt.Id, outcome)
         {

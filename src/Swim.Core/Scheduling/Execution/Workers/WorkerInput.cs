@@ -112,4 +112,14 @@ public sealed record BreachInput(string Token, TaskFailure Failure) : AttemptInp
 /// <summary>Reports an attempt's outcome.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ResultInput(string Token, AttemptOutcomeKind Kind, ReadOnlyMemory<byte> Output, TaskFailure Failure)
-    : AttemptInput(Token);
+    : AttemptInput(Token)
+{
+    /// <summary>
+    /// True if the handler returned after it was told to stop, and may have left work undone. Its success then counts only for
+    /// compensation.
+    /// </summary>
+    internal bool IsUnfinished { get; init; }
+
+    /// <summary>True if an unfinished attempt has saved a new checkpoint, so that a retry would get further.</summary>
+    internal bool HasCheckpointAdvanced { get; init; }
+}

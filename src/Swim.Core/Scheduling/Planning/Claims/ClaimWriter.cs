@@ -46,7 +46,6 @@ internal sealed class ClaimWriter(
         var detail = TaskStatusDetail.Empty with { Executor = parameters.Slot.Executor, ExecutorEpoch = parameters.Slot.Epoch };
         var status = new TaskStatus(generation, TaskState.Claimed, number, parameters.Timestamp, turn.Self, detail);
         turn.Outbox.Notify(new TaskClaimed(cells.Id, task.Id, number, parameters.Slot.Executor, cells.QueueTimeOf(task, turn.Now)));
-        waiting.Declared.ReportBypass(task, cells.Id);
         var dot = writes.WriteStatus(cells.Id, task.Index, parameters.Timestamp, status);
         var attempt = ClaimedAttempt.Of(cells.Id, task.Index, status);
         writes.WriteInputs(attempt, parameters.Slot.Executor, inputs);

@@ -16,7 +16,6 @@ internal sealed class DeclaredLimitTable(TurnContext turn)
     // In a healthy cluster, this is enough for a catalog to reach every planner, and for their reports to reach a limit's owner.
     private static readonly TimeSpan RecountTime = TimeSpan.FromMilliseconds(500);
 
-    private readonly HashSet<string> _reportedBypasses = [];
     private Dictionary<string, Entry> _byTool = [];
     private PoolDirectory? _directory;
     private Placement? _placement;
@@ -37,24 +36,13 @@ internal sealed class DeclaredLimitTable(TurnContext turn)
         var (previous, current) = (_byTool, _byTool = Build(directory));
         ReportOldMember();
         var changes = previous.Keys.Union(current.Keys)
-            .Select(tool => (Tool: tool, Before: previous.GetValueOrDefault(tool), After: current.GetValueOrDefault(tool))).ToList();
-        var declared = changes.Where(static one => !DeclaredLimits.AreEqual(one.Before?.Declared, one.After?.Declared))
-            .Select(static one => one.Tool).ToHashSet();
-        var enforced = changes.Where(static one => !DeclaredLimits.AreEqual(one.Before?.Enforced, one.After?.Enforced))
-            .Select(static one => one.Tool).ToHashSet();
-        if (declared.Count + enforced.Count == 0) return null;
-        if (turn.Placement.LivePeers.Any() && changes.Exists(static one =>
-            AddsConcurrencyKey(one.Before?.Declared, one.After?.Declared) || AddsConcurrencyKey(one.Before?.Enforced, one.After?.Enforced)))
+            .Select(tool => (Tool: tool, Before: previous.GetValueOrDefault(tool)?.Limits, After: current.GetValueOrDefault(tool)?.Limits))
+            .Where(static one => !DeclaredLimits.AreEqual(one.Before, one.After)).ToList();
+        if (changes.Count == 0) return null;
+        if (turn.Placement.LivePeers.Any() && changes.Exists(static one => AddsConcurrencyKey(one.Before, one.After)))
             _recountedTicks = turn.Now.After(RecountTime);
-        return task => (task.Scheduling.UsesHandlerSettings ? declared : enforced).Contains(task.Tool);
-    }
-
-    /// <summary>Warns once for each handler if a task starts without a limit that the handler declares but doesn't enforce.</summary>
-    public void ReportBypass(TaskDefinition task, WorkflowId workflow)
-    {
-        if (_byTool.Count == 0 || _byTool.GetValueOrDefault(task.Tool) is not { Enforced: null } entry) return;
-        if (entry.Declared.All.Any(limits => limits.IsBypassedBy(task)) && _reportedBypasses.Add(task.Tool))
-            turn.Outbox.Notify(new LimitBypassed(workflow, task.Id, task.Tool));
+        var tools = changes.Select(static one => one.Tool).ToHashSet();
+        return task => tools.Contains(task.Tool);
     }
 
     private static bool AddsConcurrencyKey(DeclaredLimits? before, DeclaredLimits? after) =>
@@ -75,11 +63,9 @@ internal sealed class DeclaredLimitTable(TurnContext turn)
             var isServed = offer.Any(static one => one.IsConnected);
             var current = offer.Where(one => one.IsConnected || !isServed).Select(static one => one.Limits).Distinct().ToList();
             var declared = current.OfType<HandlerLimits>().OrderBy(static limits => limits.ToKey(), StringComparer.Ordinal).ToList();
-            var enforced = declared.FindAll(static limits => limits.IsEnforced);
             if (declared.Count == 0) continue;
-            byTool[offer.Key] = new Entry(
-                new DeclaredLimits(declared, replacesCopies: false),
-                enforced.Count == 0 ? null : new DeclaredLimits(enforced, replacesCopies: enforced.Count == current.Count));
+            var replacesCopies = current.TrueForAll(static limits => limits is { IsEnforced: true });
+            byTool[offer.Key] = new Entry(new(declared, replacesCopies), new(declared, replacesCopies: false));
         }
 
         return byTool;
@@ -87,7 +73,7 @@ internal sealed class DeclaredLimitTable(TurnContext turn)
 
     private void ReportOldMember()
     {
-        if (_hasReportedOldMember || !_byTool.Values.Any(static entry => entry.Enforced is not null)) return;
+        if (_hasReportedOldMember || !_byTool.Values.Any(static entry => !entry.Limits.IsEmpty)) return;
         foreach (var member in turn.Placement.LivePeers.Where(peer => turn.Placement.LevelOf(peer) < LanguageLevel.OfDeclaredLimits))
         {
             _hasReportedOldMember = true;
@@ -95,8 +81,14 @@ internal sealed class DeclaredLimitTable(TurnContext turn)
         }
     }
 
-    private sealed record Entry(DeclaredLimits Declared, DeclaredLimits? Enforced)
+    // A task with `use_handler_settings` has no copies, so all of its stored limits are its own.
+    private sealed record Entry(DeclaredLimits Limits, DeclaredLimits BesideOwn)
     {
-        public DeclaredLimits? For(TaskDefinition task) => task.Scheduling.UsesHandlerSettings ? Declared : Enforced;
+        public DeclaredLimits? For(TaskDefinition task)
+        {
+            // Most handlers have no limits, and their tasks have no copies to replace.
+            if (Limits.IsEmpty && task.Scheduling is { Limits.Count: 0, Fairness.Key.Length: 0, Breaker: null }) return null;
+            return task.Scheduling.UsesHandlerSettings ? BesideOwn : Limits;
+        }
     }
 }

@@ -10,7 +10,7 @@ namespace Swim.Core.Planning.Queue;
 /// </summary>
 /// <param name="all">The distinct declarations.</param>
 /// <param name="replacesCopies">
-/// True if every worker of the handler enforces its limits. Otherwise, one new worker would lift the limits of the old ones.
+/// True if every worker of the handler asks for that. Otherwise, one new worker would lift the limits of the old ones.
 /// </param>
 internal sealed class DeclaredLimits(IReadOnlyList<HandlerLimits> all, bool replacesCopies)
 {
@@ -32,6 +32,9 @@ internal sealed class DeclaredLimits(IReadOnlyList<HandlerLimits> all, bool repl
     public BreakerRule? Breaker { get; } = all.Select(static limits => limits.Breaker).OfType<BreakerRule>().FirstOrDefault();
 
     public bool NeedsMajority { get; } = all.Any(static limits => limits.NeedsMajority);
+
+    /// <summary>True if the workers declare that the handler has no limits or other rules.</summary>
+    public bool IsEmpty => Limits.Count == 0 && FairnessBy.Length == 0 && Breaker is null && !NeedsMajority;
 
     public static bool AreEqual(DeclaredLimits? left, DeclaredLimits? right) =>
         left?.ReplacesCopies == right?.ReplacesCopies && (left?.All ?? []).SequenceEqual(right?.All ?? []);
