@@ -214,9 +214,6 @@ internal sealed class HandlerTable
             .Where(excluded => !_byName.Contains(excluded.Name));
         foreach (var (name, reason) in unserved.Distinct()) RegistrationLog.NotServed(_log, name, reason);
         foreach (var handler in GetClassHandlers()) ContractCheck.LogWarnings(handler, _serviceClasses, _log);
-        var unreadable = _byName.SelectMany(static sameName => sameName)
-            .SelectMany(handler => HandlerValidator.FindWarnings(handler, Json));
-        foreach (var reason in unreadable.Distinct()) RegistrationLog.ParameterUnreadable(_log, reason);
         var pools = Names.Select(WorkerTool.PoolOf).Distinct().ToList();
         foreach (var pool in _options.Pools.Except(pools)) RegistrationLog.PoolNotServed(_log, pool, string.Join(", ", pools));
     }

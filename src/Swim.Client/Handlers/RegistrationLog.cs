@@ -38,13 +38,6 @@ internal static partial class RegistrationLog
     [LoggerMessage(2325, LogLevel.Warning, "{Reason}")]
     public static partial void RunNotReplaced(ILogger log, string reason);
 
-    /// <summary>
-    /// Some values of a handler's parameter <see href="docs/reference/serialization.md">can't be deserialized</see>, and are rejected when
-    /// you enqueue them.
-    /// </summary>
-    [LoggerMessage(2326, LogLevel.Warning, "{Reason}")]
-    public static partial void ParameterUnreadable(ILogger log, string reason);
-
     /// <summary>The worker has options for a pool in which it has no handlers. Check the pool's name.</summary>
     [LoggerMessage(2327, LogLevel.Warning, "There are options for the pool '{Pool}', but this program has handlers only in these: {Pools}")]
     public static partial void PoolNotServed(ILogger log, string pool, string pools);

@@ -49,9 +49,8 @@ internal static partial class WorkerLog
     [LoggerMessage(2018, LogLevel.Warning, "A job's culture isn't available: {Reason}")]
     public static partial void Doubtful(ILogger log, string reason);
 
-    /// <summary>A stored argument matches no parameter of the handler. Check for a renamed parameter or different JSON options.</summary>
-    [LoggerMessage(2019, LogLevel.Warning,
-        "No parameter of {Tool} takes the stored argument '{Argument}'. Was one renamed, or does the caller have other JSON options?")]
+    /// <summary>A stored argument matches no parameter of the handler, for example because you removed the parameter.</summary>
+    [LoggerMessage(2019, LogLevel.Information, "{Tool} ignores the stored argument '{Argument}', because it has no such parameter")]
     public static partial void ArgumentIgnored(ILogger log, string tool, string argument);
 
     /// <summary>A shutdown interrupted an attempt. It doesn't count as a failure.</summary>

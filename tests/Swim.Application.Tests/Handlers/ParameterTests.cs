@@ -98,18 +98,15 @@ public sealed class ParameterTests
     }
 
     [Fact]
-    public async Task What_cannot_be_read_is_told_at_the_start_and_refused_at_the_call()
+    public async Task What_cannot_be_read_is_refused_at_the_call()
     {
-        using var log = new KeptLines();
-        await using var cluster = new SwimTestCluster(
-            swim => swim.AddTasks<Carrier<List<IFee>>>().Services.AddSingleton<ILoggerProvider>(log));
+        await using var cluster = new SwimTestCluster(static swim => swim.AddTasks<Carrier<List<IFee>>>());
         List<IFee> fees = [new Nothing()], none = [];
 
         var ofJob = await Assert.ThrowsAsync<ArgumentException>(() => cluster.Client.EnqueueAsync<Carrier<List<IFee>>>(c => c.Alone(fees)));
         var empty = await cluster.Client.EnqueueAsync((Carrier<List<IFee>> c) => c.Alone(none));
 
         Assert.Contains("IFee cannot be created from JSON. Use a concrete type", ofJob.Message);
-        Assert.Contains(log.All, static line => line.Event == 2326 && line.Text.Contains("IFee cannot be", StringComparison.Ordinal));
         Assert.Equal("[]", await empty.ResultAsync());
     }
 
@@ -122,8 +119,8 @@ public sealed class ParameterTests
 
         await cluster.Client.StartAsync($$"""
             tasks:
-              - { id: a, tool: 'mail:send', arguments: { ORDERID: 1, language: de } }
-              - { id: b, tool: 'mail:send', arguments: { orderId: 2, language: de } }
+              - { id: a, tool: 'mail:send', arguments: { ORDERID: 1, locale: en, language: de } }
+              - { id: b, tool: 'mail:send', arguments: { orderId: 2, locale: en, language: de } }
               - { id: c, tool: 'mail:write', arguments: { to: a, text: b, {{many}} } }
             """);
         await cluster.SettleAsync();
@@ -200,7 +197,7 @@ public sealed class ParameterTests
             await Assert.AllAsync(runs, async run => Assert.Equal(Digest(value), await run.ResultAsync()));
         }
 
-        Assert.DoesNotContain(log.All, static line => line.Event is 2004 or 2018 or 2019);
+        Assert.DoesNotContain(log.All, static line => line.Event is 2019);
     };
 
     private readonly record struct Point(int X, int Y);

@@ -20,10 +20,10 @@ public sealed class SelfWaitTests
             await TestApp.EndOfAsync(await app.Client.EnqueueAsync<Index>(index => index.RebuildAsync(way, way)))));
         await gate.SignalAsync("open");
 
-        Assert.All(ends, static end => Assert.Equal((SwimErrorCodes.WaitsForOwnLimit, 1), (end.Tasks[0].Error.Code, end.Tasks[0].Attempt)));
-        Assert.Contains("needs a concurrency limit that index:rebuild itself holds", ends[0].Tasks[0].Error.Message);
-        Assert.Equal(WorkflowState.Succeeded, (await TestApp.EndOfAsync(holder)).State);
-        Assert.Equal(WorkflowState.Succeeded, (await TestApp.EndOfAsync(patient)).State);
+        Assert.All(ends, static end => Assert.Equal((SwimErrorCodes.WaitsForOwnLimit, 1), (end.Error.Code, end.Attempt)));
+        Assert.Contains("needs a concurrency limit that index:rebuild itself holds", ends[0].Error.Message);
+        Assert.Equal(V1.TaskState.Succeeded, (await TestApp.EndOfAsync(holder)).State);
+        Assert.Equal(V1.TaskState.Succeeded, (await TestApp.EndOfAsync(patient)).State);
     }
 
     public sealed class Index(SwimClient client)
