@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Swim.Client.Security;
 using Swim.Client.Workflows;
 using static System.TimeSpan;
 
@@ -48,6 +49,17 @@ public sealed class LateReturnTests : IAsyncLifetime, IAsyncDisposable
     public async Task It_succeeds_if_only_middleware_has_read_the_token()
     {
         var job = await _cluster.Client.EnqueueAsync<Mailing>(m => m.IgnoreAsync(default!));
+
+        Assert.Equal(WorkflowState.Succeeded, (await job.EndAsync()).State);
+    }
+
+    [Fact]
+    public async Task It_succeeds_in_a_pool_of_the_Hangfire_adapter()
+    {
+        await using var cluster = new SwimTestCluster(swim =>
+            swim.AddTasks<Mailing>().Services.AddSingleton(_calls).AddSingleton(new ReservedPools("mailing", "AddHangfireJobs")));
+
+        var job = await cluster.Client.EnqueueAsync<Mailing>(m => m.TakeTokenAsync(default));
 
         Assert.Equal(WorkflowState.Succeeded, (await job.EndAsync()).State);
     }
