@@ -32,8 +32,8 @@ internal static class ContractCheck
                 && service != handler.ConcreteType)
             {
                 RegistrationLog.OtherClassRuns(log,
-                    $"'{handler.Declared.Name}' runs {handlerName}, although the service {TypeNames.Of(type)} is a {TypeNames.Of(service)}. "
-                    + $"To run that, call AddTasks<{TypeNames.Of(type)}>() instead.");
+                    $"'{handler.Declared.Name}' runs {handlerName}, although the service {TypeNames.Of(type)} is a "
+                    + $"{TypeNames.Of(service)}. To run that, call AddTasks<{TypeNames.Of(type)}>() instead.");
             }
         }
     }
