@@ -86,7 +86,7 @@ work_on_the_way_up() {
   advance "$1" "$OLDER_FLOW" 2
   more_runs 2
   if older_has --count-for-overlap schedule trigger; then return; fi
-  [[ "$(at "$1" swim schedule trigger ticks --count-for-overlap 2>&1)" == *MEMBER_TOO_OLD* ]] ||
+  [[ "$(at "$1" swim schedule trigger ticks 2>&1)" == *MEMBER_TOO_OLD* ]] ||
     { say "a trigger that counts was not refused beside older members"; return 1; }
   [[ "$(at "$1" swim schedule create other "$WORK/tick.yaml" --cron @yearly 2>&1)" == *MEMBER_TOO_OLD* ]] ||
     { say "a document that names the local time was not refused beside older members"; return 1; }
@@ -137,5 +137,5 @@ end_open_work() {
   until_holds "the schedule is paused" at n1 swim schedule pause ticks >/dev/null
   until_holds "all runs of the schedule have succeeded" all_have_succeeded
   check_ticks
-  until_holds "a trigger that counts is taken" at n1 swim schedule trigger ticks --count-for-overlap >/dev/null
+  until_holds "a trigger that counts is taken" at n1 swim schedule trigger ticks >/dev/null
 }

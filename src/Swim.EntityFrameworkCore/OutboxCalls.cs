@@ -22,7 +22,7 @@ public static class OutboxCalls
     /// The lambda doesn't call a handler, an argument can't be serialized, or an option is out of range.
     /// </exception>
     /// <exception cref="InvalidOperationException">
-    /// The model has no outbox table, or an argument contains a value that the database hasn't generated yet.
+    /// The outbox has no table or no relay, or an argument contains a value that the database hasn't generated yet.
     /// </exception>
     /// <remarks>
     /// The options work as they do in <see cref="JobCalls"/>. A delay is measured from this call, not from the commit. For a continuation,
@@ -55,7 +55,7 @@ public static class OutboxCalls
     /// <param name="input">The flow's input.</param>
     /// <param name="options">The flow's options. Set <see cref="FlowOptions.Key"/> if you need to find the run later.</param>
     /// <exception cref="InvalidOperationException">
-    /// The model has no outbox table, or the input contains a value that the database hasn't generated yet.
+    /// The outbox has no table or no relay, or the input contains a value that the database hasn't generated yet.
     /// </exception>
     public static void Enqueue<TIn, TOut>(this DbContext db, Flow<TIn, TOut> flow, TIn input, FlowOptions? options = null) =>
         OutboxWriter.Of(db).AddFlow(db, flow, input, options ?? FlowOptions.Default);
@@ -65,7 +65,7 @@ public static class OutboxCalls
     /// <param name="key">The job key of the jobs and flows to cancel. An unknown job key is not an error.</param>
     /// <param name="namespace">The namespace of the jobs, or an empty string for the default namespace.</param>
     /// <exception cref="ArgumentException">The job key or the namespace is invalid.</exception>
-    /// <exception cref="InvalidOperationException">The model has no outbox table.</exception>
+    /// <exception cref="InvalidOperationException">The outbox has no table or no relay.</exception>
     /// <remarks>The cancellation applies to work that was enqueued before this call, including work that is still in the outbox.</remarks>
     /// <example>
     /// <code>

@@ -13,23 +13,23 @@ internal static partial class OutboxLog
     [LoggerMessage(2031, LogLevel.Warning, "{Name} stays in the outbox as row {Row}, and is tried again: {Reason}")]
     public static partial void Kept(ILogger log, string name, Guid row, string reason);
 
-    /// <summary>A job was saved to a database that this application doesn't relay. Follow the advice in the message.</summary>
+    /// <summary>
+    /// A job was committed to a database that no relay of this application reads, such as that of an unlisted tenant. Its row waits until a
+    /// relay does.
+    /// </summary>
     [LoggerMessage(2032, LogLevel.Warning, "{Context} has saved work in {Database}, which this program does not relay. {Advice}")]
     public static partial void NotRelayed(ILogger log, string context, string database, string advice);
 
-    /// <summary>
-    /// A job <b>wasn't saved</b>, because it was enqueued after changes that were rolled back. Enqueue it again when you retry the
-    /// transaction.
-    /// </summary>
-    [LoggerMessage(2033, LogLevel.Warning,
-        "{Name} is not saved by {Context}: it was enqueued after changes that were rolled back. A repetition must enqueue it again")]
-    public static partial void RolledBack(ILogger log, string name, string context);
+    /// <summary>The <c>Aliases</c> column is too short for a row's cluster tag. Call <c>UsePortableOutboxColumns</c>.</summary>
+    [LoggerMessage(2362, LogLevel.Warning,
+        "The model of {Context} leaves no room for a cluster tag in Aliases, so any cluster may take its outbox rows. "
+        + "Call UsePortableOutboxColumns()")]
+    public static partial void TagOmitted(ILogger log, string context);
 
-    /// <summary>
-    /// A row may contain an unintended value, such as one that the database has yet to generate. Save the entity before you enqueue.
-    /// </summary>
-    [LoggerMessage(2034, LogLevel.Warning, "A row of the outbox may not be what was meant: {Reason}")]
-    public static partial void Doubtful(ILogger log, string reason);
+    /// <summary>A column is too short for a row's trace context. Call <c>UsePortableOutboxColumns</c>.</summary>
+    [LoggerMessage(2363, LogLevel.Warning,
+        "The model of {Context} leaves no room for {Column}, so outbox rows are saved without it. Call UsePortableOutboxColumns()")]
+    public static partial void TraceOmitted(ILogger log, string context, string column);
 
     /// <summary>
     /// <c>READ_COMMITTED_SNAPSHOT</c> is off in SQL Server, so one open transaction with a job blocks every relay. Turn it on.
@@ -37,14 +37,6 @@ internal static partial class OutboxLog
     [LoggerMessage(2035, LogLevel.Warning,
         "The database of {Context} has READ_COMMITTED_SNAPSHOT off, so one open transaction with a job blocks every relay. Turn it on")]
     public static partial void ReadersWait(ILogger log, string context);
-
-    /// <summary>
-    /// A job was saved even though earlier changes in its transaction may have been rolled back. If the job depends on them, call
-    /// <c>ChangeTracker.Clear()</c> after the rollback.
-    /// </summary>
-    [LoggerMessage(2036, LogLevel.Warning, "{Context} saves {Name}, although earlier changes of its transaction may have been rolled back. "
-        + "If the job is for those, call ChangeTracker.Clear() after the rollback")]
-    public static partial void PartlyRolledBack(ILogger log, string name, string context);
 
     /// <summary>The outbox is keeping rows as a second copy until two members have stored their jobs.</summary>
     [LoggerMessage(2037, LogLevel.Information, "The outbox of {Context} holds rows as the second copy, until two members have their work")]

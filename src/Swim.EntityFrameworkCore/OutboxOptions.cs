@@ -22,16 +22,6 @@ public sealed class OutboxOptions
     } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Gets or sets a value indicating whether the relay announces its cluster in the outbox table at startup. By default, it does so in an
-    /// application that hosts a node, except in a test cluster.
-    /// </summary>
-    /// <remarks>
-    /// The announcement is a short-lived row named <c>swim:announcement</c>. It lets two clusters with the same name and environment detect
-    /// that they share a database.
-    /// </remarks>
-    public bool? AnnouncesCluster { get; set; }
-
-    /// <summary>
     /// Gets or sets a value indicating whether the relay takes over abandoned rows that aren't assigned to a cluster. The default is
     /// <see langword="true"/>.
     /// </summary>
@@ -43,11 +33,10 @@ public sealed class OutboxOptions
     public bool AdoptsUnassignedRows { get; set; } = true;
 
     /// <summary>
-    /// Gets or sets a value indicating whether <c>Enqueue</c> throws when an argument contains an entity with any member that the database
-    /// hasn't generated yet. The default is <see langword="false"/>.
+    /// Gets or sets whether the relay announces its cluster in the outbox table. By default, it does so in an application that hosts a
+    /// node, except in a test cluster.
     /// </summary>
-    /// <remarks>By default, <c>Enqueue</c> only logs warning 2034, because the handler might not read that member.</remarks>
-    public bool RejectsUnsavedMembers { get; set; }
+    internal bool? AnnouncesCluster { get; set; }
 
     internal Func<IServiceProvider, CancellationToken, Task<IEnumerable<string>>>? ListTenants { get; private set; }
 

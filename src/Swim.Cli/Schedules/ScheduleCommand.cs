@@ -40,21 +40,11 @@ internal sealed class ScheduleCommand(CommandRunner runner)
         return command;
     }
 
-    private Command Trigger()
-    {
-        // Links: [overlap policy](docs/guide/schedules.md#control-overlapping-runs)
-        var countForOverlap = new Option<bool>("--count-for-overlap")
-        {
-            Description = "Treats this run as the latest for the overlap policy until it finishes.",
-        };
-        var command = new Command("trigger", "Starts a run now, and prints its ID.") { countForOverlap };
-        return ForSchedule(command, (client, request, parsed, cancel) => client.TriggerScheduleAsync(new()
-        {
-            Namespace = request.Namespace,
-            Name = request.Name,
-            CountForOverlap = parsed.GetValue(countForOverlap),
-        }, cancel), static (writer, run) => writer.WriteLine(Printable.Line(run.WorkflowId)));
-    }
+    private Command Trigger() => ForSchedule(
+        new Command("trigger", "Starts a run now, and prints its ID."),
+        static (client, request, _, cancel) =>
+            client.TriggerScheduleAsync(new() { Namespace = request.Namespace, Name = request.Name }, cancel),
+        static (writer, run) => writer.WriteLine(Printable.Line(run.WorkflowId)));
 
     private Command Backfill()
     {

@@ -24,11 +24,10 @@ internal sealed record ClientEnvironment(JsonSerializerOptions? HandlerJson, ILo
     public EnqueueHooks Hooks { get; init; } = EnqueueHooks.None;
 
     /// <summary>Gets the schedule changes that wait for a node during startup, or null if changes never wait.</summary>
-    public Jobs.EarlySchedules? EarlySchedules
-    {
-        get => Nodes is null ? field : Nodes.EarlySchedules;
-        private init;
-    }
+    public Jobs.EarlySchedules? EarlySchedules => Nodes?.EarlySchedules;
+
+    /// <summary>Gets the application's outboxes, one for each type of database context.</summary>
+    public IReadOnlyList<IAmbientOutbox> Outboxes { get; private init; } = [];
 
     /// <summary>Gets the clock by which the cluster measures delays.</summary>
     public TimeProvider Time => Nodes?.Time ?? TimeProvider.System;
@@ -39,7 +38,7 @@ internal sealed record ClientEnvironment(JsonSerializerOptions? HandlerJson, ILo
         new(services.GetService<HandlerTable>()?.Json, services.GetService<ILocalNodes>())
         {
             Handlers = HandlerLookup.Of(services),
-            EarlySchedules = services.GetService<Jobs.EarlySchedules>(),
+            Outboxes = [.. services.GetServices<IAmbientOutbox>()],
             Hooks = services.GetService<EnqueueHooks>() ?? EnqueueHooks.None,
         };
 

@@ -19,6 +19,7 @@ public sealed partial class SwimClient
     /// <exception cref="SwimException">The cluster rejected the call or is unavailable.</exception>
     public Task<CloseBreakerResponse> CloseBreakerAsync(string category, string @namespace = "", CancellationToken cancel = default)
     {
+        Transactions.Reject("close a circuit breaker");
         var request = new CloseBreakerRequest { Namespace = @namespace, Category = category };
         return NodeCompatibility.AwaitAsync(
             _caller.CallAsync(

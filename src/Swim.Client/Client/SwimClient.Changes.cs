@@ -6,7 +6,7 @@ namespace Swim.Client;
 /// <content>Contains the methods that manage and inspect existing workflows.</content>
 public sealed partial class SwimClient
 {
-    internal SignalSender Signals => field ??= new(_caller, _options, Environment.NewKey, EnqueueWarnings);
+    internal SignalSender Signals => new(_caller, _options, Environment.NewKey, EnqueueWarnings);
 
     /// <summary>Sends a signal to a workflow. The signal is kept until the workflow waits for it.</summary>
     /// <remarks>
@@ -38,6 +38,7 @@ public sealed partial class SwimClient
     public Task<DiscardSignalResponse> DiscardSignalAsync(DiscardSignalRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
+        Transactions.Reject("discard a signal");
         return _caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).DiscardSignalAsync(request, call), TimeSpan.Zero, cancel);
     }
@@ -57,6 +58,7 @@ public sealed partial class SwimClient
     public Task<RetryWorkflowResponse> RetryAsync(RetryWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
+        Transactions.Reject("retry a job or workflow");
         if (request.RequestId.Length == 0) request = new(request) { RequestId = Environment.NewKey() };
         return _caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).RetryWorkflowAsync(request, call), TimeSpan.Zero, cancel);
@@ -72,6 +74,7 @@ public sealed partial class SwimClient
     public Task<OperationResponse> PauseAsync(PauseWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
+        Transactions.Reject("pause a workflow");
         if (request.RequestId.Length == 0) request = new(request) { RequestId = Environment.NewKey() };
         return _caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).PauseWorkflowAsync(request, call), TimeSpan.Zero, cancel);
@@ -85,6 +88,7 @@ public sealed partial class SwimClient
     public Task<OperationResponse> ResumeAsync(PauseWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
+        Transactions.Reject("resume a workflow");
         if (request.RequestId.Length == 0) request = new(request) { RequestId = Environment.NewKey() };
         return _caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).ResumeWorkflowAsync(request, call), TimeSpan.Zero, cancel);
@@ -98,6 +102,7 @@ public sealed partial class SwimClient
     public Task<OperationResponse> DeleteAsync(DeleteWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
+        Transactions.Reject("delete a job or workflow");
         return _caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).DeleteWorkflowAsync(request, call), TimeSpan.Zero, cancel);
     }

@@ -12,6 +12,7 @@ public sealed partial class SwimClient
     /// </summary>
     internal async Task<SubmitWorkflowResponse> EnqueueByNameAsync(EnqueueJobRequest job, CancellationToken cancel)
     {
+        Transactions.Reject("enqueue a job by name");
         var request = job.Clone();
         if (request.IfKeyExists > IfKeyExists.Once) (request.CallId, request.CallIsNew) = (CallIds.Generate(Environment), true);
         else if (request.Key.Length == 0) (request.Key, request.KeyIsGenerated) = (Environment.NewKeyIn(request.Namespace), true);

@@ -22,9 +22,8 @@ public sealed partial class SwimClient
     public async Task<IReadOnlyList<string>> CancelByKeyAsync(string key, string @namespace = "", CancellationToken cancel = default)
     {
         Submission.ValidateKeyToCancel(key);
+        Transactions.Reject("cancel a job key", "To cancel it as part of the transaction, call db.Cancel, which uses the outbox.");
         Environment.Hooks.OnCancelled(key);
-        EnqueueWarnings.CheckTransaction("a cancellation");
-        EnqueueWarnings.CheckKey("job key", "a cancellation", key);
         var request =
             new CancelByKeyRequest { Namespace = @namespace, Key = key, CallId = CallIds.Generate(Environment), CallIsNew = true };
         return [.. (await SendCancelAsync(request, cancel).ConfigureAwait(false)).WorkflowIds];
@@ -44,6 +43,7 @@ public sealed partial class SwimClient
     public Task<RescheduleWorkflowResponse> RescheduleAsync(RescheduleWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
+        Transactions.Reject("reschedule a job");
         if (request.RequestId.Length == 0) request = new(request) { RequestId = Environment.NewKey() };
         var moved = _caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).RescheduleWorkflowAsync(request, call), TimeSpan.Zero, cancel);

@@ -8,7 +8,7 @@ public sealed partial class SwimClient
 {
     private readonly ScheduleWarnings _scheduleWarnings = new();
 
-    /// <summary>Creates a schedule for a YAML or JSON workflow, and logs any warnings about it.</summary>
+    /// <summary>Creates a schedule for a YAML or JSON workflow.</summary>
     /// <remarks>
     /// The schedule gets exactly the headers in the request. To schedule a handler or a typed flow, use <c>SetScheduleAsync</c> instead.
     /// </remarks>
@@ -25,6 +25,7 @@ public sealed partial class SwimClient
     public async Task<Schedule> CreateScheduleAsync(CreateScheduleRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
+        if (!request.DryRun) Transactions.Reject("save a schedule");
         request = request.Clone();
         NodeCompatibility.GuardFormat(request);
         if (!request.DryRun) Environment.Hooks.OnScheduleStarted(request.Name);
@@ -59,9 +60,10 @@ public sealed partial class SwimClient
         NodeCompatibility.AwaitFilteredAsync(request, _caller.CallAsync(
             (invoker, call) => new Schedules.SchedulesClient(invoker).ListSchedulesAsync(request, call), TimeSpan.Zero, cancel));
 
-    /// <summary>Changes only the cron expression of a schedule, and logs any warnings about it.</summary>
+    /// <summary>Changes only the cron expression of a schedule.</summary>
     internal async Task<Schedule> SetScheduleCronAsync(SetScheduleCronRequest request, CancellationToken cancel)
     {
+        Transactions.Reject("change a schedule");
         var saving = _caller.CallAsync(
             (invoker, call) => new Schedules.SchedulesClient(invoker).SetScheduleCronAsync(request, call), TimeSpan.Zero, cancel);
         var saved = await NodeCompatibility.AwaitAsync(saving, "how to change only a cron expression", "0.6").ConfigureAwait(false);
@@ -74,18 +76,26 @@ public sealed partial class SwimClient
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>The updated schedule.</returns>
     /// <exception cref="SwimException">The schedule doesn't exist, or the cluster is unavailable.</exception>
-    public Task<Schedule> PauseScheduleAsync(ScheduleRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync(
+    public Task<Schedule> PauseScheduleAsync(ScheduleRequest request, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        Transactions.Reject("pause a schedule");
+        return _caller.CallAsync(
             (invoker, call) => new Schedules.SchedulesClient(invoker).PauseScheduleAsync(request, call), TimeSpan.Zero, cancel);
+    }
 
     /// <summary>Resumes a paused schedule from its next occurrence. Occurrences that fell within the pause don't run.</summary>
     /// <param name="request">The name and namespace of the schedule.</param>
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>The updated schedule.</returns>
     /// <exception cref="SwimException">The schedule doesn't exist, or the cluster is unavailable.</exception>
-    public Task<Schedule> ResumeScheduleAsync(ScheduleRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync(
+    public Task<Schedule> ResumeScheduleAsync(ScheduleRequest request, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        Transactions.Reject("resume a schedule");
+        return _caller.CallAsync(
             (invoker, call) => new Schedules.SchedulesClient(invoker).ResumeScheduleAsync(request, call), TimeSpan.Zero, cancel);
+    }
 
     /// <summary>Deletes a schedule. Existing runs are kept.</summary>
     /// <remarks>If a running application declares the schedule with <c>AddSchedule</c>, that application creates it again.</remarks>
@@ -97,6 +107,7 @@ public sealed partial class SwimClient
     /// </exception>
     public async Task<Schedule> DeleteScheduleAsync(ScheduleRequest request, CancellationToken cancel = default)
     {
+        Transactions.Reject("delete a schedule");
         try
         {
             return await _caller.CallAsync(
@@ -119,32 +130,34 @@ public sealed partial class SwimClient
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>The schedule, with the number of remaining occurrences in <c>BackfillLeft</c>.</returns>
     /// <exception cref="SwimException">The schedule doesn't exist, the period is invalid, or the cluster is unavailable.</exception>
-    public Task<Schedule> BackfillScheduleAsync(BackfillScheduleRequest request, CancellationToken cancel = default) =>
-        _caller.CallAsync(
+    public Task<Schedule> BackfillScheduleAsync(BackfillScheduleRequest request, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        if (!request.DryRun) Transactions.Reject("start a backfill");
+        return _caller.CallAsync(
             (invoker, call) => new Schedules.SchedulesClient(invoker).BackfillScheduleAsync(request, call), TimeSpan.Zero, cancel);
+    }
 
     /// <summary>Starts one run of a schedule immediately.</summary>
     /// <remarks>
     /// <para>
     /// The run starts even if the schedule is paused or another run is in progress. It receives the schedule's headers, not the caller's.
+    /// Later occurrences apply the schedule's overlap policy to this run.
     /// </para>
     /// <para>
     /// If <c>RequestId</c> is empty, the client generates one so that its automatic retries take effect only once. Set <c>RequestId</c> if
     /// your own code might repeat the call.
     /// </para>
     /// </remarks>
-    /// <param name="request">
-    /// The name and namespace of the schedule. Set <c>CountForOverlap</c> to make later occurrences apply the schedule's overlap policy to
-    /// this run.
-    /// </param>
+    /// <param name="request">The name and namespace of the schedule.</param>
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>A response that contains the ID of the run.</returns>
     /// <exception cref="SwimException">The schedule doesn't exist, or the cluster is unavailable.</exception>
     public Task<TriggerScheduleResponse> TriggerScheduleAsync(TriggerScheduleRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
+        Transactions.Reject("trigger a schedule");
         Environment.Hooks.OnScheduleStarted(request.Name);
-        EnqueueWarnings.CheckTransaction("a run of a schedule");
         if (request.RequestId.Length == 0) request = new(request) { RequestId = Environment.NewKey() };
         return _caller.CallAsync(
             (invoker, call) => new Schedules.SchedulesClient(invoker).TriggerScheduleAsync(request, call), TimeSpan.Zero, cancel);

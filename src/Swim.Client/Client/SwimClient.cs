@@ -21,6 +21,10 @@ namespace Swim.Client;
 /// transient failures. In addition to the conditions listed for each method, a call throws <see cref="SwimException"/> if the request is
 /// invalid or the access token doesn't permit it. A call that times out or is cancelled may still take effect.
 /// </para>
+/// <para>
+/// Inside a <c>TransactionScope</c>, a new job or typed flow is saved in the outbox. If there is no outbox, and for any other change to a
+/// job, workflow or schedule, the call throws <see cref="InvalidOperationException"/>. See docs/guide/outbox.md.
+/// </para>
 /// </remarks>
 /// <example>
 /// <code>
@@ -65,10 +69,26 @@ public sealed partial class SwimClient : IDisposable
         Handlers = environment.Handlers ?? HandlerLookup.CreateEmpty(_caller.Log);
         Environment = environment;
         _suggestedKeys = environment.Nodes is null ? new SuggestedKeys(environment.Time) : null;
-        EnqueueWarnings = new EnqueueWarnings(_caller.Log);
+        Transactions = new TransactionGuard(this, isEnabled: true);
     }
 
-    internal EnqueueWarnings EnqueueWarnings { get; }
+    internal TransactionGuard Transactions { get; private set; }
+
+    /// <summary>
+    /// Gets a view of this client whose calls take effect immediately, even inside a <c>TransactionScope</c>. It is for Swim's background
+    /// work, which can inherit the scope of the code that started it, and for callers that handle transactions themselves.
+    /// </summary>
+    internal SwimClient IgnoringTransactions
+    {
+        get
+        {
+            var view = (SwimClient)MemberwiseClone();
+            view.Transactions = new TransactionGuard(view, isEnabled: false);
+            return view;
+        }
+    }
+
+    internal EnqueueWarnings EnqueueWarnings => new(_caller.Log) { Transactions = Transactions };
 
     internal ClientEnvironment Environment { get; }
 
@@ -122,6 +142,7 @@ public sealed partial class SwimClient : IDisposable
 
     internal async Task<WorkflowHandle> StartAsync(Submission submission, CancellationToken cancel)
     {
+        if (Transactions.IsActive) return Transactions.Save([submission])[0];
         submission = submission.Finalized(Environment, _suggestedKeys);
         return submission.HandleOf(this, await SendAsync(submission, cancel).ConfigureAwait(false));
     }
@@ -157,17 +178,21 @@ public sealed partial class SwimClient : IDisposable
     /// namespace is at capacity, or the cluster is unavailable. If no node responded, the workflow may have been stored.
     /// </exception>
     public async Task<SubmitWorkflowResponse> SubmitAsync(SubmitWorkflowRequest request, CancellationToken cancel = default) =>
-        await SendAsync(new Submission(request).Finalized(Environment, _suggestedKeys), cancel).ConfigureAwait(false);
+        await SendAsync(SubmissionOf(request), cancel).ConfigureAwait(false);
 
     /// <summary>Creates a batch, which submits many jobs or workflows in few requests.</summary>
     /// <returns>An empty batch.</returns>
     public SwimBatch NewBatch() => new(this);
 
+    private Submission SubmissionOf(SubmitWorkflowRequest request)
+    {
+        Transactions.Reject("start a YAML or JSON workflow");
+        return new Submission(request).Finalized(Environment, _suggestedKeys);
+    }
+
     private async Task<SubmitWorkflowResponse> SendAsync(Submission submission, CancellationToken cancel)
     {
         var request = submission.Request;
-        EnqueueWarnings.CheckTransaction(submission.Name ?? "a document");
-        EnqueueWarnings.CheckKeys(submission);
         using var span = new SubmissionSpan(submission.Name, submission.Trace);
         try
         {
@@ -289,7 +314,7 @@ public sealed partial class SwimClient : IDisposable
     /// </exception>
     public async Task<Workflow> RunAsync(SubmitWorkflowRequest request, CancellationToken cancel = default)
     {
-        var submission = new Submission(request).Finalized(Environment, _suggestedKeys);
+        var submission = SubmissionOf(request);
         submission.Request.WaitMs = Environment.SubmitLimits.WaitMs;
         var submitted = await _watcher.SubmitAsync(() => SendAsync(submission, cancel), cancel).ConfigureAwait(false);
         return submitted.Ended ?? await WaitAsync(submitted.WorkflowId, submission.Request.Namespace, cancel).ConfigureAwait(false);
@@ -307,6 +332,7 @@ public sealed partial class SwimClient : IDisposable
     /// <exception cref="SwimException">The workflow doesn't exist, or the cluster is unavailable.</exception>
     public Task<CancelWorkflowResponse> CancelAsync(string workflowId, string @namespace = "", CancellationToken cancel = default)
     {
+        Transactions.Reject("cancel a job or workflow");
         var request = new CancelWorkflowRequest { WorkflowId = workflowId, Namespace = @namespace };
         return _caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).CancelWorkflowAsync(request, call), TimeSpan.Zero, cancel);

@@ -92,6 +92,7 @@ public static class SwimRollbacks
     public static Task<OperationResponse> CancelKeepingEffectsAsync(this WorkflowHandle workflow, CancellationToken cancel = default)
     {
         var client = ClientOf(workflow);
+        client.Transactions.Reject("cancel a workflow");
         var request = new CancelWorkflowRequest { Namespace = workflow.Namespace, WorkflowId = workflow.Id };
         return client.Caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).CancelKeepingEffectsAsync(request, call), TimeSpan.Zero, cancel);
@@ -110,6 +111,7 @@ public static class SwimRollbacks
     public static Task ForceCancelAsync(this WorkflowHandle workflow, bool keepEffects = false, CancellationToken cancel = default)
     {
         var caller = ClientOf(workflow).Caller;
+        workflow.Client.Transactions.Reject("cancel a workflow");
         var request = new CancelWorkflowRequest { Namespace = workflow.Namespace, WorkflowId = workflow.Id, Force = true };
         return keepEffects
             ? caller.CallAsync((invoker, call) => new V1.Workflows.WorkflowsClient(invoker).CancelKeepingEffectsAsync(request, call),
@@ -127,6 +129,7 @@ public static class SwimRollbacks
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(request);
+        client.Transactions.Reject("run or waive compensations");
         return request.RequestId.Length > 0 ? request : new(request) { RequestId = client.Environment.NewKey() };
     }
 }

@@ -48,7 +48,10 @@ internal static partial class ClientLog
     [LoggerMessage(2009, LogLevel.Warning, "A flow may not do what it seems to: {Doubt}")]
     public static partial void DoubtfulFlow(ILogger log, string doubt);
 
-    /// <summary><see href="docs/guide/pausing.md#check-the-result">Pausing or resuming</see> might not have the intended effect.</summary>
+    /// <summary>
+    /// The cluster stored a <see href="docs/guide/pausing.md#check-the-result">pause or its end</see>, and returned a warning about its
+    /// current state, such as that no connected worker has the name. The call's result contains the same text.
+    /// </summary>
     [LoggerMessage(2150, LogLevel.Warning, "Pausing or resuming '{Name}' might not have the intended effect. {Reason}")]
     public static partial void DoubtfulPause(ILogger logger, string name, string reason);
 }

@@ -26,18 +26,6 @@ internal sealed class CultureHeaders
     private readonly ConcurrentDictionary<string, CultureInfo> _customCultures = new();
     private readonly ConcurrentDictionary<string, bool> _warnedCultures = new();
 
-    /// <summary>
-    /// Returns the headers that may be dropped, in this order, if a job's headers exceed their limits. A header that names a culture other
-    /// than the invariant culture is never dropped.
-    /// </summary>
-    public static IEnumerable<string> OptionalIn(IDictionary<string, string?> headers)
-    {
-        if (headers.ContainsKey(UIFormats)) yield return UIFormats;
-        if (headers.ContainsKey(Formats)) yield return Formats;
-        if (headers.Contains(new(UICulture, ""))) yield return UICulture;
-        if (headers.Contains(new(Culture, ""))) yield return Culture;
-    }
-
     public static bool Includes(string header) => header is Culture or UICulture or Formats or UIFormats;
 
     public void Write(EnqueuedJob job)

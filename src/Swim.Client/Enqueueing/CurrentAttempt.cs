@@ -6,7 +6,7 @@ namespace Swim.Client.Enqueueing;
 /// Refers to the attempt whose handler is running, so that <c>EnqueueHooks</c> can pass the attempt's headers on to the jobs that the
 /// handler enqueues. Disposing clears the reference, because work that a handler has started can outlive the attempt.
 /// </summary>
-internal sealed class CurrentAttempt(TaskContext context) : IDisposable
+internal sealed class CurrentAttempt(TaskContext context, IDisposable? transactionSuppression) : IDisposable
 {
     private volatile TaskContext? _context = context;
     private ConcurrentDictionary<string, bool>? _cancelledKeys;
@@ -29,5 +29,6 @@ internal sealed class CurrentAttempt(TaskContext context) : IDisposable
     {
         _context = null;
         _cancelledKeys = null;
+        transactionSuppression?.Dispose();
     }
 }

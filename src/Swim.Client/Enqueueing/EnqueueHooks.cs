@@ -30,8 +30,6 @@ internal sealed record EnqueueCallback(Action<EnqueuedJob, IServiceProvider> Inv
 /// <param name="root">The application's root service provider, or null for a client that was created without dependency injection.</param>
 internal sealed class EnqueueHooks(IServiceProvider? root)
 {
-    private const string HeadersFullReason = "the other headers leave no room for it. Pass large values as arguments";
-
     private readonly List<EnqueueCallback> _callbacks = [.. root?.GetServices<EnqueueCallback>() ?? []];
     private readonly FailureHandler? _failureHandler = root?.GetService<FailureHandler>();
     private readonly AsyncLocal<CurrentAttempt?> _attempt = new();
@@ -59,12 +57,13 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     private HashSet<Type> Singletons => field ??= GuessedScope.SingletonsIn(_callbacks[0].Registrations);
 
     /// <summary>
-    /// Makes this attempt the ambient one for everything that its handler enqueues, until the returned object is disposed.
+    /// Makes this attempt the ambient one for everything that its handler enqueues, until the returned object is disposed. The
+    /// attempt inherits neither the enqueue scope nor the transaction of the code that started its worker.
     /// </summary>
     public IDisposable Enter(TaskContext attempt)
     {
         EnqueueScope.Suppress();
-        return _attempt.Value = new(attempt);
+        return _attempt.Value = new(attempt, TransactionGuard.Suppress());
     }
 
     /// <summary>Records that a scope has created a service that the callbacks read.</summary>
@@ -118,7 +117,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         }
 
         // If work that descends from a report were reported too, one failure could cause an endless series of reports.
-        if (Attempt is { IsPartOfReport: true }) AddIfItFits(request.Headers, ReportHeaders.Descendant, "1", submission.Name ?? "");
+        if (Attempt is { IsPartOfReport: true }) MarkAsDescendant(request, submission.Name ?? "");
         else request.FailureHandler = FailureHandlerFor(submission.Name, request.Headers, handlers);
         if (NodeCompatibility.HasKeyRule(request)) request.EnqueuedBy = _attempt.Value?.OriginFor(request.IdempotencyKey) ?? "";
         if (request is { After.Length: > 0, IdempotencyKey.Length: > 0 }) _continuationKeys.OnEnqueued(request.IdempotencyKey);
@@ -126,21 +125,17 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         return submission;
     }
 
-    /// <summary>Adds headers to a YAML or JSON document, if its caller has opted in with an <see cref="EnqueueScope"/>.</summary>
+    /// <summary>Adds headers to a YAML or JSON document, from the same sources as those of a job.</summary>
     public void ApplyToDocument(SubmitWorkflowRequest request)
     {
-        if (ExplicitScope is { } scope)
+        if (_callbacks.Count > 0 || Attempt is { Headers.Count: > 0 })
         {
             var key = request.IdempotencyKey.Length > 0 ? request.IdempotencyKey : null;
-            var headers = BuildHeaders(new EnqueuedJob { Key = key, Namespace = NameOf(request.Namespace) }, request.Headers, scope);
-            request.Headers.MergeFrom(headers);
-        }
-        else if (_callbacks.Count > 0 && request.Headers.Count == 0)
-        {
-            _warnings.CallbacksSkipped();
+            var document = new EnqueuedJob { Key = key, Namespace = NameOf(request.Namespace) };
+            request.Headers.MergeFrom(BuildHeaders(document, request.Headers, scope: null));
         }
 
-        if (Attempt is { IsPartOfReport: true }) AddIfItFits(request.Headers, ReportHeaders.Descendant, "1", "a document");
+        if (Attempt is { IsPartOfReport: true }) MarkAsDescendant(request, "a document");
     }
 
     /// <summary>Returns the headers of a request to a workflow method, which come from the same sources as those of a job.</summary>
@@ -168,7 +163,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
 
     private static string NameOf(string @namespace) => @namespace.Length > 0 ? @namespace : DeclaredSchedules.DefaultNamespace;
 
-    private static string SubjectOf(EnqueuedJob job) => job.IsSchedule ? "a schedule" : job.Name;
+    private static string SubjectOf(EnqueuedJob job) => job.IsSchedule ? "a schedule" : job.Name.Length > 0 ? job.Name : "a document";
 
     // The scope has no effect if the call itself sets all of the application's headers.
     private static bool IsOverridden(CallbackDryRun run, IReadOnlyDictionary<string, string> explicitHeaders) =>
@@ -176,6 +171,12 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
 
     private static bool IsOfApplication(string header) =>
         header != BaggageHeader.Name && !header.StartsWith("swim-", StringComparison.Ordinal);
+
+    private static void MarkAsDescendant(SubmitWorkflowRequest request, string name)
+    {
+        request.Headers[ReportHeaders.Descendant] = "1";
+        HeaderRules.ValidateAndCopy(new Dictionary<string, string>(), request.Headers!, name);
+    }
 
     private static InvalidOperationException CreateScopeError(EnqueuedJob job, string reason) => new(
         $"Swim can't tell which dependency injection scope is enqueueing {SubjectOf(job)}, so the work could get the wrong tenant or user. "
@@ -189,15 +190,12 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     private string FailureHandlerFor(string? name, IDictionary<string, string> headers, HandlerLookup handlers)
     {
         if (_failureHandler?.SettingsIn(handlers) is not { } handler || handler.Name == name) return "";
-        if (ReportHeaders.LimitOf(handler) is { } limit) AddIfItFits(headers, ReportHeaders.Limit, limit, name ?? "a schedule");
-        return handler.Name;
-    }
+        if (ReportHeaders.LimitOf(handler) is not { } limit) return handler.Name;
 
-    // The library's own headers must not make a call fail.
-    private void AddIfItFits(IDictionary<string, string> headers, string header, string value, string name)
-    {
-        headers[header] = value;
-        if (!HeaderRules.AreWithinLimits(headers!) && headers.Remove(header)) _warnings.HeaderMissing(name, header, HeadersFullReason);
+        // The handler's workers declare its limit too, so the header must not make a call fail.
+        headers[ReportHeaders.Limit] = limit;
+        if (!HeaderRules.AreWithinLimits(headers!)) headers.Remove(ReportHeaders.Limit);
+        return handler.Name;
     }
 
     private Dictionary<string, string> BuildHeaders(
@@ -212,12 +210,6 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
         foreach (var (name, value) in explicitHeaders) job.Headers[name] = value;
         if (sensitive is not null)
             job.Headers[SensitivePaths.Header] = SensitivePaths.Union(sensitive, SensitiveHeader.PathsIn(explicitHeaders));
-        foreach (var header in CultureHeaders.OptionalIn(job.Headers))
-        {
-            if (!HeaderRules.AreWithinLimits(job.Headers) && job.Headers.Remove(header))
-                _warnings.HeaderMissing(SubjectOf(job), header, HeadersFullReason);
-        }
-
         return HeaderRules.Validate(job);
     }
 
@@ -231,20 +223,27 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
             if (inheritsScope && OuterScope is { } outerScope && outerScope != scope)
                 ChooseScope(job, explicitHeaders, scope, outerScope).ApplyTo(job);
             else _callbacks.ForEach(callback => callback.Invoke(job, scope));
-            if (ExplicitScope is null) WarnOfEmptyHeaders(job, explicitHeaders, scope);
+            if (ExplicitScope is null) RejectLostHeaders(job, explicitHeaders, scope);
             return;
         }
 
         GuessScope(job, explicitHeaders).ApplyTo(job);
     }
 
-    private void WarnOfEmptyHeaders(EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders, IServiceProvider scope)
+    // An inner scope doesn't inherit the tenant of its web request or job. The callbacks run in the outer scope only if something seems to
+    // be missing, because other threads may be using that scope.
+    private void RejectLostHeaders(EnqueuedJob job, IReadOnlyDictionary<string, string> explicitHeaders, IServiceProvider scope)
     {
-        foreach (var (header, value) in job.Headers)
+        if (OuterScope is not { } outerScope || outerScope == scope) return;
+        if (job.Headers.Keys.Any(IsOfApplication) && !job.Headers.Values.Contains(null)) return;
+        foreach (var (header, value) in RunIn(outerScope, job).Headers)
         {
-            if (value is not null || explicitHeaders.ContainsKey(header) || OuterScope is not { } outer || outer == scope) continue;
-            if (Attempt?.Headers.ContainsKey(header) != false)
-                _warnings.HeaderMissing(SubjectOf(job), header, $"an inner scope doesn't inherit it from {OuterScopeName}. Set it there");
+            if (value is null || explicitHeaders.ContainsKey(header) || (job.Headers.TryGetValue(header, out var own) && own is not null))
+                continue;
+            throw new InvalidOperationException(
+                $"The header '{header}' is set in {OuterScopeName}, but not in the inner scope that is enqueueing {SubjectOf(job)}, so the "
+                + "work could lose its tenant or user. Set the value in the inner scope. To enqueue without the header, pass null for it "
+                + "in Headers, or wrap the call in 'using (EnqueueScope.Begin(services))'.");
         }
     }
 

@@ -3,8 +3,8 @@ using Swim.V1;
 namespace Swim.Client.Enqueueing;
 
 /// <summary>
-/// Writes to the transactional outbox for callers that have a <c>TransactionScope</c> but no database context, such as the Hangfire
-/// adapter. Swim.EntityFrameworkCore implements it, with a new context for each call.
+/// Writes to the transactional outbox for callers that have a <c>TransactionScope</c> but no database context, such as
+/// <c>ISwimJobs</c> and the Hangfire adapter. Swim.EntityFrameworkCore implements it, with a new context for each call.
 /// </summary>
 internal interface IAmbientOutbox
 {

@@ -65,6 +65,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
     {
         ArgumentNullException.ThrowIfNull(Request, "request");
         if (IsFinalized) return this;
+        ValidateKeys();
         var request = OwnsRequest ? Request : Request.Clone();
         if (Name is null) environment.Hooks.ApplyToDocument(request);
         var needsKey = request.IdempotencyKey.Length == 0;
@@ -87,6 +88,13 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
         return this with { Request = request, HasGeneratedKey = HasGeneratedKey || needsKey, AsksForKey = asksForKey, IsFinalized = true };
     }
 
+    /// <exception cref="ArgumentException">The job key or the concurrency key can't be stored unchanged.</exception>
+    public void ValidateKeys()
+    {
+        KeyText.Validate("job key", Name ?? "a document", Request.IdempotencyKey);
+        KeyText.Validate("concurrency key", Name ?? "a document", Request.Job?.ConcurrencyKey);
+    }
+
     /// <summary>Creates the handle for a node's response to this submission.</summary>
     public WorkflowHandle HandleOf(SwimClient client, SubmitWorkflowResponse submitted) =>
         new(client, submitted.WorkflowId, Request.Namespace)
@@ -107,6 +115,7 @@ internal sealed partial record Submission(SubmitWorkflowRequest Request)
     public static void ValidateKeyToCancel(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
+        KeyText.Validate("job key", "a cancellation", key);
         if (FindKeyError(key) is null) return;
         throw new ArgumentException($"A key has 1 to {KeyBytesMax} bytes and no control characters. Pass the Key of the job.", nameof(key));
     }

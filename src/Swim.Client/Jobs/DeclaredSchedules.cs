@@ -51,7 +51,6 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
     public const int CountMax = 1_000;
 
     private readonly List<string> _errors = [];
-    private readonly ILogger _log = loggers.CreateLogger(ScheduleLog.Category);
 
     public string Application { get; } = services.GetRequiredService<IOptions<SwimWorkerOptions>>().Value.Application
         ?? services.GetService<IHostEnvironment>()?.ApplicationName ?? AppDomain.CurrentDomain.FriendlyName;
@@ -71,8 +70,8 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
     }
 
     /// <summary>
-    /// Throws one exception that lists all errors. An embedded node passes <paramref name="findError"/> to validate cron expressions and
-    /// time zones, which a client can't do.
+    /// Throws one exception that lists all errors. <paramref name="findError"/> returns a node's verdict on cron expressions and time
+    /// zones, which a client can't validate.
     /// </summary>
     public void Check(Func<CreateScheduleRequest, string?>? findError = null)
     {
@@ -122,8 +121,7 @@ internal sealed class DeclaredSchedules(IServiceProvider services, HandlerTable 
             var headers = SensitiveHeader.Add(schedule.Headers, SensitiveHeader.PathsIn(request?.Headers));
             if (request is not null) HeaderRules.ValidateAndCopy(request.Headers, headers!, schedule.Name);
             if (request is not null) services.GetRequiredService<EnqueueHooks>().AddFailureHandler(request, handlers.Lookup);
-            if ((VaryingArgumentFinder.FindIn(schedule.Call) ?? VaryingArgumentFinder.FindIn(request?.InputJson ?? "")) is { } source)
-                ScheduleLog.Varies(_log, schedule.Name, source);
+            if (request is not null) VaryingArgumentFinder.RejectClockReading(request.InputJson);
             return CreateDeclared(declaration, request) with { NamedHeaders = schedule.Headers.Keys };
         }
         catch (Exception error) when (error is ArgumentException or InvalidOperationException or NotSupportedException)

@@ -9,8 +9,8 @@ namespace Swim.Client.Jobs;
 /// <summary>Represents a call that sets a schedule or, if <paramref name="Request"/> is null, removes it.</summary>
 internal sealed record ScheduleChange(string Name, V1.CreateScheduleRequest? Request, Func<CancellationToken, Task> SaveAsync);
 
-/// <summary>Holds the schedule changes that an application makes before a node is available, and saves them in order afterward.</summary>
-/// <param name="isBeforeStartup">Returns true until the node begins to start, or until a worker has started.</param>
+/// <summary>Holds the schedule changes that an application makes before its node has started, and saves them in order afterward.</summary>
+/// <param name="isBeforeStartup">Returns true until the node begins to start.</param>
 /// <param name="findError">Returns why a node would reject a schedule, or null.</param>
 /// <param name="log">The log for schedules.</param>
 internal sealed class EarlySchedules(Func<bool> isBeforeStartup, Func<V1.CreateScheduleRequest, string?> findError, ILogger log)

@@ -10,6 +10,10 @@ namespace Swim.Client.Jobs;
 /// overloads are in <see cref="SwimJobsExtensions"/>. See docs/guide/jobs.md.
 /// </para>
 /// <para>Every method throws <see cref="SwimException"/> if the cluster rejects the call or doesn't respond.</para>
+/// <para>
+/// Inside a <c>TransactionScope</c>, a new job is saved in the outbox. If there is no outbox, and for any other change, the call throws
+/// <see cref="InvalidOperationException"/>. See docs/guide/outbox.md.
+/// </para>
 /// </remarks>
 /// <example>
 /// <code>

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Swim.Client.Jobs;
 
 /// <summary>Represents the result of enqueueing a job.</summary>
@@ -8,9 +10,25 @@ namespace Swim.Client.Jobs;
 /// </param>
 public sealed record JobInfo(string Id, string? Key = null, bool IsExisting = false)
 {
+    /// <summary>Gets the job ID, which you can use to cancel or reschedule the job.</summary>
+    /// <exception cref="InvalidOperationException">
+    /// The job was enqueued inside a <c>TransactionScope</c>, so it was saved in the outbox and has no ID.
+    /// </exception>
+    public string Id { get => IsInOutbox ? throw WorkflowHandle.CreateNoIdError() : field; init; } = Id;
+
     /// <summary>
     /// Gets a value indicating whether the job was given its job key without confirmation by a majority of the nodes that store the key.
     /// If so, a job that was enqueued with the same job key on the other side of a network partition may also run.
     /// </summary>
     public bool IsKeyUnconfirmed { get; init; }
+
+    internal bool IsInOutbox { get; init; }
+
+    // Logging the result must not throw.
+    private bool PrintMembers(StringBuilder builder)
+    {
+        builder.Append("Id = ").Append(IsInOutbox ? "(in the outbox)" : Id).Append(", Key = ").Append(Key)
+            .Append(", IsExisting = ").Append(IsExisting).Append(", IsKeyUnconfirmed = ").Append(IsKeyUnconfirmed);
+        return true;
+    }
 }

@@ -11,7 +11,7 @@ namespace Swim.Client.Jobs;
 
 /// <summary>Provides extension methods that create, replace and delete recurring jobs at run time.</summary>
 /// <remarks>
-/// If no node responds while a node or worker is still starting, the changes are saved later. To declare a fixed schedule, use
+/// Changes that an application makes before its own node has started are saved at startup. To declare a fixed schedule, use
 /// <see cref="ScheduleCalls"/>. See docs/guide/schedules.md.
 /// </remarks>
 [SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter, as those of AddSchedule do.")]
@@ -29,7 +29,9 @@ public static class RunTimeSchedules
     /// <param name="options">The schedule options, or <see langword="null"/> to use the defaults.</param>
     /// <param name="cancel">A token to cancel the call.</param>
     /// <returns>The stored schedule, or only its name, cron expression and time zone if it will be saved at startup.</returns>
-    /// <exception cref="ArgumentException">The name, the lambda or an option is invalid.</exception>
+    /// <exception cref="ArgumentException">
+    /// The name, the lambda or an option is invalid, or an argument reads a clock or creates an ID or a random number.
+    /// </exception>
     /// <exception cref="SwimException">
     /// An application declares the schedule in code (<c>SCHEDULE_DECLARED</c>), the call would change a stored header that isn't in
     /// <see cref="ScheduleOptions.Headers"/> (<c>SCHEDULE_HEADERS_DIFFER</c>), a setting was rejected, or the cluster is unavailable.
@@ -99,8 +101,9 @@ public static class RunTimeSchedules
         this SwimClient client, string name, string @namespace = "", CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(client);
+        client.Transactions.Reject("delete a schedule");
         var identity = IdentityOf(name, @namespace);
-        var change = new ScheduleChange(name, null, laterCancel => RemoveAsync(client, identity, laterCancel));
+        var change = new ScheduleChange(name, null, laterCancel => RemoveAsync(client.IgnoringTransactions, identity, laterCancel));
         return await CallOrHoldAsync(client, () => RemoveAsync(client, identity, cancel), change, cancel).ConfigureAwait(false);
     }
 
@@ -108,6 +111,7 @@ public static class RunTimeSchedules
         SwimClient client, ScheduleInCode schedule, IServiceProvider? scope, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(client);
+        client.Transactions.Reject("save a schedule");
         var identity = IdentityOf(schedule.Name, schedule.Namespace);
         var request = schedule.Write!(client.Json.ForHandlers, client.Handlers);
         request.Namespace = identity.Namespace;
@@ -116,7 +120,8 @@ public static class RunTimeSchedules
             throw new ArgumentException($"The label '{DeclaredSchedules.Label}' marks the schedules of AddSchedule. Choose another label.");
         client.Environment.Hooks.Apply(request, client.Handlers, scope, schedule.Headers);
         var change = new ScheduleChange(
-            identity.Name, request, laterCancel => SaveAsync(client, schedule, Rebind(client, schedule, request), laterCancel));
+            identity.Name, request,
+            laterCancel => SaveAsync(client.IgnoringTransactions, schedule, Rebind(client, schedule, request), laterCancel));
         return await CallOrHoldAsync(client, () => SaveAsync(client, schedule, request, cancel), change, cancel).ConfigureAwait(false)
             ?? new Schedule { Name = request.Name, Cron = request.Cron, TimeZone = request.TimeZone };
     }

@@ -21,7 +21,7 @@ public static class ScheduleCalls
     /// <remarks>
     /// <para>
     /// The arguments are evaluated once, during this call, except for <see cref="SwimJob.Tick"/>. If the cron expression or time zone is
-    /// invalid, an application that hosts a node fails at startup.
+    /// invalid or ambiguous, the application fails at startup.
     /// </para>
     /// <para>Deleting this call doesn't stop the recurring job. Replace it with <see cref="RemoveSchedule"/>.</para>
     /// </remarks>
@@ -32,7 +32,10 @@ public static class ScheduleCalls
     /// <param name="call">A lambda that calls the handler with the job's arguments.</param>
     /// <param name="options">The schedule options, or <see langword="null"/> to use the defaults.</param>
     /// <returns>The same builder, so that you can chain calls.</returns>
-    /// <exception cref="ArgumentException">The lambda isn't a single call to a handler, or the cron dialect is invalid.</exception>
+    /// <exception cref="ArgumentException">
+    /// The lambda isn't a single call to a handler, an argument reads a clock or creates an ID or a random number, or the cron dialect is
+    /// invalid.
+    /// </exception>
     /// <example>
     /// <code>
     /// builder.Services.AddSwimNode()
@@ -103,6 +106,7 @@ public static class ScheduleCalls
 
     internal static ScheduleInCode OfJob(string name, string cron, LambdaExpression lambda, ScheduleOptions options)
     {
+        VaryingArgumentFinder.RejectIn(name, lambda);
         var call = JobCall.ReadScheduled(lambda);
         var job = new JobOptions
         {

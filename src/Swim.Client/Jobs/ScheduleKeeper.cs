@@ -27,7 +27,7 @@ internal sealed class ScheduleKeeper : PeriodicService
     public ScheduleKeeper(DeclaredSchedules declared, SwimClient client, WorkerState worker, ILoggerFactory loggers)
     {
         var log = loggers.CreateLogger(ScheduleLog.Category);
-        _reconcilers = [.. declared.All.Select(schedule => new ScheduleReconciler(schedule, client, log))];
+        _reconcilers = [.. declared.All.Select(schedule => new ScheduleReconciler(schedule, client.IgnoringTransactions, log))];
         _orphans = new OrphanScheduleFinder(declared, client, log);
         _early = client.Environment.EarlySchedules;
         _early?.Held += Wake;
@@ -41,7 +41,8 @@ internal sealed class ScheduleKeeper : PeriodicService
 
     protected override string? Problem => _early?.Problem ?? _problem;
 
-    public static void AddTo(IServiceCollection services) => PeriodicServiceHost.Add<ScheduleKeeper>(services, "swim-schedules");
+    public static void AddTo(IServiceCollection services) =>
+        PeriodicServiceHost.Add<ScheduleKeeper>(services.AddHostedService<WorkerScheduleCheck>(), "swim-schedules");
 
     public override async Task<TimeSpan?> RunAsync(CancellationToken cancel)
     {

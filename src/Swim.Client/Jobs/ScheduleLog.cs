@@ -13,10 +13,13 @@ internal static partial class ScheduleLog
     [LoggerMessage(2020, LogLevel.Information, "Schedule {Schedule} is {Change} as the code declares")]
     public static partial void Changed(ILogger log, string schedule, string change);
 
-    // Level: Warning if transient, otherwise Error
-    /// <summary>A schedule that your code declares couldn't be saved.</summary>
-    [LoggerMessage(EventId = 2021, Message = "Schedule {Schedule} is not as declared: {Reason}")]
-    public static partial void Failed(ILogger log, LogLevel level, string schedule, string reason);
+    /// <summary>A schedule that your code declares couldn't be saved, because the cluster is unavailable. Swim retries.</summary>
+    [LoggerMessage(2021, LogLevel.Warning, "Schedule {Schedule} is not as declared yet, and will be retried: {Reason}")]
+    public static partial void Delayed(ILogger log, string schedule, string reason);
+
+    /// <summary>The cluster rejected a schedule that your code declares, for example because another application has its name.</summary>
+    [LoggerMessage(2361, LogLevel.Error, "Schedule {Schedule} is not as declared: {Reason}")]
+    public static partial void Rejected(ILogger log, string schedule, string reason);
 
     // Level: Information; Warning after an hour
     /// <summary>A change to a schedule is waiting for all instances to agree.</summary>
@@ -38,22 +41,16 @@ internal static partial class ScheduleLog
     [LoggerMessage(2025, LogLevel.Warning, "Schedule {Schedule} has started no run for its ticks for over an hour. {Reason}")]
     public static partial void Stalled(ILogger log, string schedule, string reason);
 
-    /// <summary>
-    /// A schedule's argument seems to change at each startup, but it is evaluated only once. Pass <c>SwimJob.Tick</c>, or compute the value
-    /// in the handler.
-    /// </summary>
-    [LoggerMessage(2026, LogLevel.Warning,
-        "Schedule {Schedule} has an argument that seems to differ at each start: {Source}. It is evaluated only once, and instances that "
-        + "declare different values cannot change the schedule. Pass SwimJob.Tick, or compute the value in the handler")]
-    public static partial void Varies(ILogger log, string schedule, string source);
-
     /// <summary>A schedule's latest run couldn't be read.</summary>
     [LoggerMessage(2027, LogLevel.Debug, "The last run of schedule {Schedule} could not be read: {Reason}")]
     public static partial void NotWatched(ILogger log, string schedule, string reason);
 
-    /// <summary>A <see href="docs/reference/cron.md">cron expression</see> may not run when you expect.</summary>
-    [LoggerMessage(2080, LogLevel.Warning, "Schedule {Schedule} with the cron expression '{Cron}' may not run when you expect. {Reason}")]
-    public static partial void DoubtfulCron(ILogger log, string schedule, string cron, string reason);
+    /// <summary>
+    /// A <see href="docs/reference/cron.md">cron expression</see> in the Hangfire or Quartz dialect has no future occurrence, for example
+    /// because its year has passed. The schedule runs only when you trigger it.
+    /// </summary>
+    [LoggerMessage(2360, LogLevel.Warning, "Schedule {Schedule} runs only when it is triggered, because '{Cron}' has no future occurrence")]
+    public static partial void NoOccurrence(ILogger log, string schedule, string cron);
 
     /// <summary>
     /// Schedule changes will be <see href="docs/guide/schedules.md#set-recurring-jobs-before-startup">saved at startup</see>, because no

@@ -35,12 +35,12 @@ internal sealed class ScheduleReconciler(DeclaredSchedule declared, SwimClient c
     {
         try
         {
-            Report(await ReconcileAsync(cancel).ConfigureAwait(false), LogLevel.Error);
+            Report(await ReconcileAsync(cancel).ConfigureAwait(false), isTransient: false);
             return true;
         }
         catch (SwimException failure)
         {
-            Report(failure.Message, failure.Retryable ? LogLevel.Warning : LogLevel.Error);
+            Report(failure.Message, failure.Retryable);
             return !failure.Retryable;
         }
     }
@@ -127,10 +127,15 @@ internal sealed class ScheduleReconciler(DeclaredSchedule declared, SwimClient c
         _waitingSince = now;
     }
 
-    private void Report(string? reason, LogLevel level)
+    private void Report(string? reason, bool isTransient)
     {
         var problem = reason is null ? null : $"The schedule '{_declaration.Name}' is not as declared. {reason}";
-        if (reason is not null && problem != _failure) ScheduleLog.Failed(log, level, _declaration.Name, reason);
+        if (reason is not null && problem != _failure)
+        {
+            if (isTransient) ScheduleLog.Delayed(log, _declaration.Name, reason);
+            else ScheduleLog.Rejected(log, _declaration.Name, reason);
+        }
+
         _failure = problem;
     }
 }

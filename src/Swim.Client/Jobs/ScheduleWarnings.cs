@@ -4,8 +4,7 @@ using Swim.V1;
 namespace Swim.Client.Jobs;
 
 /// <summary>
-/// Logs the warnings that a node returns for a saved schedule, because most callers never look at the response. A warning about a cron
-/// expression is logged only once.
+/// Logs that a saved schedule has no future occurrence, because most callers never look at the response. Each expression is logged once.
 /// </summary>
 internal sealed class ScheduleWarnings
 {
@@ -16,8 +15,9 @@ internal sealed class ScheduleWarnings
 
     public void Log(ILogger log, string @namespace, Schedule saved)
     {
-        if (saved.Warnings.Count == 0 || !IsNew(@namespace, saved)) return;
-        foreach (var warning in saved.Warnings) ScheduleLog.DoubtfulCron(log, saved.Name, saved.Cron, warning);
+        // An expression that is meant never to occur has no warning.
+        if (saved is { NextTicks.Count: 0, Paused: false, Warnings.Count: > 0 } && IsNew(@namespace, saved))
+            ScheduleLog.NoOccurrence(log, saved.Name, saved.Cron);
     }
 
     private bool IsNew(string @namespace, Schedule saved)

@@ -30,6 +30,7 @@ internal sealed partial class SwimJobs
 
     public async Task<bool> RetryAsync(string id, string @namespace = "", CancellationToken cancel = default)
     {
+        client.Transactions.Reject("retry a job");
         // Check the state first, because the API would also retry the failed branch of a flow that is still running.
         var run = await NewestRun.FindAsync(client, id, @namespace, cancel).ConfigureAwait(false);
         if (JobStatus.Of(run).IsOpen) return false;
@@ -48,10 +49,10 @@ internal sealed partial class SwimJobs
     public SwimBatch NewBatch() => new(client, scope);
 
     public Task<PauseResult> PauseAsync(string name, string? reason = null, string @namespace = "", CancellationToken cancel = default) =>
-        ReportAsync(name, client.PausePoolAsync(new() { Namespace = @namespace, Name = name, Reason = reason ?? "" }, cancel));
+        ChangeAllAsync(name, each => client.PausePoolAsync(new() { Namespace = @namespace, Name = each, Reason = reason ?? "" }, cancel));
 
     public Task<PauseResult> ResumeAsync(string name, string? rate = null, string @namespace = "", CancellationToken cancel = default) =>
-        ReportAsync(name, client.ResumePoolAsync(new() { Namespace = @namespace, Name = name, Rate = rate ?? "" }, cancel));
+        ChangeAllAsync(name, each => client.ResumePoolAsync(new() { Namespace = @namespace, Name = each, Rate = rate ?? "" }, cancel));
 
     public async Task<IReadOnlyList<PauseInfo>> ListPausesAsync(string @namespace = "", CancellationToken cancel = default)
     {
@@ -95,6 +96,7 @@ internal sealed partial class SwimJobs
     public async Task<ScheduleInfo> SetScheduleCronAsync(
         string name, string cron, string @namespace = "", CancellationToken cancel = default)
     {
+        client.Transactions.Reject("change a schedule");
         // This call is only a check. It throws if an application declares the schedule in code.
         await RunTimeSchedules.FindUndeclaredAsync(client, new() { Namespace = @namespace, Name = name }, cancel).ConfigureAwait(false);
         var request = new V1.SetScheduleCronRequest { Namespace = @namespace, Name = name, Cron = cron };
@@ -117,12 +119,19 @@ internal sealed partial class SwimJobs
         }
     }
 
-    private async Task<PauseResult> ReportAsync(string name, Task<V1.PoolChangeResponse> call)
+    // The cluster matches the name with which a job was stored, so a handler's aliases need the same change.
+    private async Task<PauseResult> ChangeAllAsync(string name, Func<string, Task<V1.PoolChangeResponse>> changeAsync)
     {
-        var change = await call.ConfigureAwait(false);
-        if (scope.GetService<HandlerTable>()?.Find(name)?.Settings.Names.Except([name]).ToList() is [_, ..] others)
-            change.Warnings.Add($"Jobs that are stored under the handler's other names aren't affected: {string.Join(", ", others)}.");
-        foreach (var warning in change.Warnings) ClientLog.DoubtfulPause(client.Caller.Log, name, warning);
-        return new PauseResult(change.Changed, [.. change.Warnings]);
+        var (isChanged, warnings) = (false, new List<string>());
+        var otherNames = scope.GetService<HandlerTable>()?.Find(name)?.Settings.Names.Except([name]) ?? [];
+        foreach (var each in otherNames.Prepend(name))
+        {
+            var change = await changeAsync(each).ConfigureAwait(false);
+            isChanged |= change.Changed;
+            warnings.AddRange([.. change.Warnings.Except(warnings)]);
+        }
+
+        foreach (var warning in warnings) ClientLog.DoubtfulPause(client.Caller.Log, name, warning);
+        return new PauseResult(isChanged, [.. warnings]);
     }
 }

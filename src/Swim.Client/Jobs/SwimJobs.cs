@@ -11,6 +11,7 @@ internal sealed partial class SwimJobs(SwimClient client, IServiceProvider scope
     public async Task<JobInfo> EnqueueAsync(LambdaExpression job, JobOptions? options = null, CancellationToken cancel = default)
     {
         var stored = await JobCalls.CreateSubmission(client, job, options, scope).StartAsync(client, cancel).ConfigureAwait(false);
+        if (stored.IsInOutbox) return new JobInfo("", options?.Key) { IsInOutbox = true };
         return new JobInfo(stored.Id, options?.Key, stored.IsExisting) { IsKeyUnconfirmed = stored.IsKeyUnconfirmed };
     }
 

@@ -7,11 +7,13 @@ using System.Text.RegularExpressions;
 namespace Swim.Client.Jobs;
 
 /// <summary>
-/// Finds arguments of a declared schedule that differ at each startup, such as <c>DateTime.Now</c> or a new GUID, so that a warning can be
-/// logged. No two instances would declare such a schedule identically, so it could never be changed.
+/// Rejects arguments of a schedule that look as if they change with each run, such as <c>DateTime.Now</c> or a new GUID. A schedule's
+/// arguments are evaluated once, so every run would get the same value.
 /// </summary>
 internal sealed partial class VaryingArgumentFinder : ExpressionVisitor
 {
+    private const string Remedy = "Pass SwimJob.Tick for the time of the occurrence, or compute the value in the handler.";
+
     private static readonly Dictionary<Type, string[]> VaryingMembers = new()
     {
         [typeof(DateTime)] = [nameof(DateTime.Now), nameof(DateTime.UtcNow), nameof(DateTime.Today)],
@@ -20,27 +22,34 @@ internal sealed partial class VaryingArgumentFinder : ExpressionVisitor
         [typeof(Stopwatch)] = [nameof(Stopwatch.GetTimestamp)],
         [typeof(Guid)] = [nameof(Guid.NewGuid), nameof(Guid.CreateVersion7)],
         [typeof(Path)] = [nameof(Path.GetRandomFileName), nameof(Path.GetTempFileName)],
-        [typeof(Environment)] =
-        [
-            nameof(Environment.TickCount), nameof(Environment.TickCount64), nameof(Environment.ProcessId), nameof(Environment.MachineName),
-        ],
+        [typeof(Environment)] = [nameof(Environment.TickCount), nameof(Environment.TickCount64), nameof(Environment.ProcessId)],
     };
 
     private string? _found;
 
-    /// <summary>Returns the name of the first varying member that the lambda uses, or null.</summary>
-    public static string? FindIn(LambdaExpression? call)
+    /// <exception cref="ArgumentException">The lambda uses a varying member.</exception>
+    public static void RejectIn(string schedule, LambdaExpression call)
     {
         var finder = new VaryingArgumentFinder();
         finder.Visit(call);
-        return finder._found;
+        if (finder._found is not { } member) return;
+        throw new ArgumentException(
+            $"The schedule '{schedule}' uses {member} in an argument, which is evaluated only once, so every run would get the same value. "
+            + $"{Remedy} If one fixed value is what you want, put it in a variable first.");
     }
 
     /// <summary>
-    /// Returns a timestamp in the input that seems to come from a clock, or null. A time that a person typed rarely has fractional
-    /// seconds.
+    /// Rejects a timestamp that seems to come from a clock, because a time that a person typed rarely has fractional seconds. This suits
+    /// only declared schedules. A schedule that is set at run time can take a precise time from the application's data.
     /// </summary>
-    public static string? FindIn(string inputJson) => ClockReading().Match(inputJson) is { Success: true } time ? time.Value : null;
+    /// <exception cref="ArgumentException">The input contains such a timestamp.</exception>
+    public static void RejectClockReading(string inputJson)
+    {
+        if (!ClockReading().IsMatch(inputJson)) return;
+        throw new ArgumentException(
+            "An argument is a time with fractional seconds, which suggests that it was read from a clock. It is evaluated only once, so "
+            + $"every run would get the same value. {Remedy} If it is a fixed time, round it to whole seconds.");
+    }
 
     protected override Expression VisitMember(MemberExpression node)
     {

@@ -23,7 +23,12 @@ public sealed class WorkflowHandle
 {
     private readonly SwimClient _client;
 
-    internal WorkflowHandle(SwimClient client, string id, string @namespace) => (_client, Id, Namespace) = (client, id, @namespace);
+    // This is null for work that was saved in the outbox, because the cluster assigns the ID.
+    private readonly string? _id;
+
+    internal WorkflowHandle(SwimClient client, string? id, string @namespace) => (_client, _id, Namespace) = (client, id, @namespace);
+
+    internal bool IsInOutbox => _id is null;
 
     internal SwimClient Client => _client;
 
@@ -32,7 +37,10 @@ public sealed class WorkflowHandle
     /// <summary>
     /// Gets the workflow ID, which has 32 hexadecimal digits. Any client can find the workflow by this ID and <see cref="Namespace"/>.
     /// </summary>
-    public string Id { get; }
+    /// <exception cref="InvalidOperationException">
+    /// The work was enqueued inside a <c>TransactionScope</c>, so it was saved in the outbox and has no ID. The handle's methods throw too.
+    /// </exception>
+    public string Id => _id ?? throw CreateNoIdError();
 
     /// <summary>Gets the workflow's namespace. An empty string means the default namespace.</summary>
     public string Namespace { get; }
@@ -212,7 +220,11 @@ public sealed class WorkflowHandle
 
     /// <summary>Returns the workflow ID.</summary>
     /// <returns>The value of <see cref="Id"/>.</returns>
-    public override string ToString() => Id;
+    public override string ToString() => _id ?? "(in the outbox)";
+
+    internal static InvalidOperationException CreateNoIdError() => new(
+        "This job was enqueued inside a TransactionScope, so it was saved in the outbox and has no ID. To look it up, give it a job key, "
+        + "and call FindAsync after the commit.");
 
     internal async Task<T?> ResultAsync<T>(Func<string, T?> read, CancellationToken cancel)
     {

@@ -33,7 +33,7 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
     private static readonly TimeSpan IdleViewAge = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan BusyViewAge = TimeSpan.FromSeconds(1);
 
-    private readonly SwimClient _client = services.GetRequiredService<SwimClient>();
+    private readonly SwimClient _client = services.GetRequiredService<SwimClient>().IgnoringTransactions;
     private readonly CancellationTokenSource _retired = new();
     private readonly ClusterViewCache _cluster = services.GetRequiredService<OutboxApplication>().Cluster;
     private readonly OutboxTableSummary _survey = new();
@@ -47,6 +47,8 @@ internal sealed class DatabaseRelay(IServiceProvider services, OutboxSetup setup
 
     // The period grows exponentially while the database is unavailable, because each failure is logged.
     public override TimeSpan Period => setup.Options.PollInterval + TimeSpan.FromSeconds((1 << Math.Min(_consecutiveFailures, 5)) - 1);
+
+    public OutboxSetup Setup => setup;
 
     public TimeSpan OldestAge => _oldestGroup is { } group ? TimeSpan.FromMilliseconds(NowMs - group.OldestMs) : TimeSpan.Zero;
 

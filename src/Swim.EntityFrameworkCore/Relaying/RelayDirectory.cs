@@ -19,6 +19,9 @@ internal sealed class RelayDirectory
 
     public bool Contains(DatabaseRelay relay) => _databaseByRelay.ContainsKey(relay);
 
+    /// <summary>Returns a database that is relayed for a type of context, or null if none of its relays has started.</summary>
+    public string? DatabaseOf(OutboxSetup setup) => _databaseByRelay.FirstOrDefault(entry => entry.Key.Setup == setup).Value;
+
     public void Set(DatabaseRelay relay, string database) => _databaseByRelay[relay] = database;
 
     public void Remove(DatabaseRelay relay) => _databaseByRelay.TryRemove(relay, out _);

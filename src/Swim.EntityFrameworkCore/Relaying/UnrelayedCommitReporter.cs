@@ -16,9 +16,6 @@ internal sealed class UnrelayedCommitReporter(
 
     public string? Problem => _problem;
 
-    public static string Advice(Type context) =>
-        $"Unless another program does, it never runs. Call AddOutbox<{context.Name}>(), with UseTenants if there are several databases.";
-
     /// <summary>
     /// Returns the unreported commits for this type of context. Commits of a context that has no relay at all are assigned to the first
     /// registered context.
@@ -48,4 +45,7 @@ internal sealed class UnrelayedCommitReporter(
 
         _problem = _reports.Values.Select(static report => report.Text).FirstOrDefault(static text => text is not null);
     }
+
+    private static string Advice(Type context) =>
+        $"Unless another program does, it never runs. Call AddOutbox<{context.Name}>(), with UseTenants if there are several databases.";
 }

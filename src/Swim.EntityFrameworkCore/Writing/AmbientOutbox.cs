@@ -8,8 +8,8 @@ using Swim.V1;
 namespace Swim.EntityFrameworkCore.Writing;
 
 /// <summary>
-/// Writes outbox rows as part of the ambient <c>TransactionScope</c>, for callers that have no <c>DbContext</c>, such as the Hangfire
-/// adapter. It uses its own context, because saving the caller's context would also save the caller's other changes.
+/// Writes outbox rows as part of the ambient <c>TransactionScope</c>, for callers that have no <c>DbContext</c>, such as
+/// <c>ISwimJobs</c>. It uses its own context, because saving the caller's context would also save the caller's other changes.
 /// </summary>
 internal sealed class AmbientOutbox(OutboxSetup setup, IServiceScopeFactory scopes) : IAmbientOutbox
 {

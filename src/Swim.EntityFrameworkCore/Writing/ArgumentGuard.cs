@@ -18,11 +18,7 @@ internal sealed class ArgumentGuard(GeneratedValues values) : ExpressionVisitor
         return value;
     }
 
-    public Expression Guard(Expression argument)
-    {
-        values.HasLiteralZero |= Lambdas.Unwrap(argument) is ConstantExpression { Value: 0 or 0L };
-        return Visit(argument);
-    }
+    public Expression Guard(Expression argument) => Visit(argument);
 
     protected override Expression VisitMember(MemberExpression node)
     {
@@ -39,9 +35,6 @@ internal sealed class ArgumentGuard(GeneratedValues values) : ExpressionVisitor
 
     protected override Expression VisitNew(NewExpression node) =>
         node.Constructor is { } constructor ? node.Update(WithCheck(node.Arguments, constructor)) : node;
-
-    protected override MemberAssignment VisitMemberAssignment(MemberAssignment node) =>
-        node.Update(WithCheck(node.Expression, values.RecordWrapped));
 
     // A quoted lambda is a query that a LINQ provider must translate, which it can't do with a check inside. The query's captured values
     // are therefore checked now, and the query is left unchanged.

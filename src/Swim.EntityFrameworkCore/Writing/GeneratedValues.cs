@@ -1,32 +1,28 @@
 using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
+using System.Text.RegularExpressions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Swim.EntityFrameworkCore.Writing;
 
-/// <summary>
-/// An entity property that a job's arguments use. If the property turns out to have no value yet, <paramref name="Report"/> throws or logs
-/// a warning.
-/// </summary>
-internal readonly record struct UsedValue(object Entity, IProperty Property, Action<IProperty> Report);
+/// <summary>An entity property that a job's arguments use.</summary>
+internal readonly record struct UsedValue(object Entity, IProperty Property);
 
 /// <summary>
-/// Checks one <c>Enqueue</c> call for values that the database hasn't generated yet, so that no job runs for order ID 0. A value that the
-/// lambda reads explicitly is rejected. A value that is only serialized as part of an entity gets a warning, because the handler may never
-/// read it.
+/// Rejects an <c>Enqueue</c> call whose arguments contain a value that the database hasn't generated yet, so that no job runs for order ID
+/// 0.
 /// </summary>
-internal sealed class GeneratedValues(DbContext db, Action<string> warn)
+internal sealed partial class GeneratedValues(DbContext db)
 {
     public const string Advice = "Begin a transaction, call SaveChanges, then Enqueue, then SaveChanges again, and commit. "
         + "Or use a value that the application makes, such as a Guid.";
 
     private readonly List<UsedValue> _mayChangeOnSave = [];
-    private readonly HashSet<object?> _explicitlyWrapped = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>True if values that are only serialized as part of an entity are rejected too.</summary>
-    public bool IsStrict { get; init; }
+    // The unsaved properties that a method reads only on some of its paths.
+    private readonly List<IProperty> _possiblyRead = [];
 
     /// <summary>The JSON names of the unsaved keys and foreign keys that were written as members of entities.</summary>
     public HashSet<string> WrittenKeys { get; } = [];
@@ -40,25 +36,23 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     /// <summary>True if the call uses a value that was created earlier, into which an ID may have been copied.</summary>
     public bool MayHaveCopies { get; private set; }
 
-    /// <summary>True if an argument is a literal 0, which can't be a copied ID.</summary>
-    public bool HasLiteralZero { get; set; }
+    /// <summary>The names of the parameters whose argument is a literal 0, which can't be a copied ID.</summary>
+    public IEnumerable<string> LiteralZeros { get; init; } = [];
 
     public static InvalidOperationException CreateException(IProperty property) =>
         new($"{NameOf(property)} has no value yet: the database generates it. {Advice}");
 
-    /// <summary>Reports the <see cref="Untracked"/> values of entities that the context is now going to insert.</summary>
+    /// <summary>Rejects the <see cref="Untracked"/> values of entities that the context is now going to insert.</summary>
     public static void CheckStillUntracked(DbContext db, List<UsedValue> values)
     {
         // An entity that was put in a collection of a tracked entity becomes Added only when changes are detected.
         if (values.Count > 0 && db.ChangeTracker.AutoDetectChangesEnabled) db.ChangeTracker.DetectChanges();
         using var pause = new ChangeDetectionPause(db);
-        foreach (var added in values.Where(used => db.Entry(used.Entity).State == EntityState.Added)) added.Report(added.Property);
+        foreach (var (entity, property) in values)
+        {
+            if (db.Entry(entity).State == EntityState.Added) throw CreateException(property);
+        }
     }
-
-    /// <summary>
-    /// Records an object that the lambda wraps explicitly, as in <c>new Placed(order)</c>. Its key then counts as read by the lambda.
-    /// </summary>
-    public void RecordWrapped(object? value) => _explicitlyWrapped.Add(value);
 
     public void RecordVariable(object? value) => MayHaveCopies |= value is not (null or DbContext) && EntityTypeOf(value) is null;
 
@@ -76,7 +70,7 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
         if (type.IsOwned() && property.IsShadowProperty()) return;
         var isGeneratedKey = !type.IsOwned() && property.IsPrimaryKey() && property.ValueGenerated.HasFlag(ValueGenerated.OnAdd);
         if (isGeneratedKey && !EntryOf(value!, property).EntityEntry.IsKeySet) throw CreateException(property);
-        Check(value!, property, Reject);
+        Check(value!, property);
     }
 
     /// <summary>
@@ -84,21 +78,25 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     /// </summary>
     public void CheckPassed(object? value, MethodBase method, int position)
     {
-        if (method is ConstructorInfo) RecordWrapped(value);
-        CheckPassed(value, method, position, Reject);
-    }
-
-    private void CheckPassed(object? value, MethodBase method, int position, Action<IProperty> report)
-    {
         if (EntityTypeOf(value) is not { } type) return;
         var reads = MemberReads.Of(value!.GetType(), method, position);
         foreach (var property in type.GetProperties())
         {
             if (!reads.TryGetValue(property.Name, out var isCertain) && !reads.TryGetValue(property.FieldInfo?.Name ?? "", out isCertain))
                 continue;
-            if (isCertain) Check(value, property, report);
-            else if (IsUnsaved(EntryOf(value, property))) warn($"{method.Name} may read {NameOf(property)}, which is unset. {Advice}");
+            if (isCertain) Check(value, property);
+            else if (IsUnsaved(EntryOf(value, property))) _possiblyRead.Add(property);
         }
+    }
+
+    /// <summary>
+    /// Rejects the unsaved values that a method may have read. An unsaved number is 0, so it wasn't used if the input has no such number.
+    /// </summary>
+    public void CheckPossiblyRead(string inputJson)
+    {
+        if (_possiblyRead.Count == 0) return;
+        var hasZero = Zero().IsMatch(TimeOrGuid().Replace(inputJson, ""));
+        if (_possiblyRead.Find(property => hasZero || property.Sentinel is not (0 or 0L)) is { } used) throw CreateException(used);
     }
 
     /// <summary>
@@ -107,12 +105,13 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     public void CheckChanges()
     {
         if (_mayChangeOnSave.Count > 0 && db.ChangeTracker.AutoDetectChangesEnabled) db.ChangeTracker.DetectChanges();
-        foreach (var (entity, property, report) in _mayChangeOnSave)
+        foreach (var (entity, property) in _mayChangeOnSave)
         {
             var value = EntryOf(entity, property);
-            if (value.IsTemporary) report(property);
-            if (value.EntityEntry.State == EntityState.Modified && property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate))
-                warn($"{NameOf(property)} is passed as it is now, and the database may change it in this save. {Advice}");
+            if (value.IsTemporary) throw CreateException(property);
+            var isOutdated = value.EntityEntry.State == EntityState.Modified && property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate);
+            if (isOutdated && !property.IsConcurrencyToken)
+                throw new InvalidOperationException($"{NameOf(property)} is out of date: the database updates it in this save. {Advice}");
         }
 
         CheckStillUntracked(db, Untracked);
@@ -122,21 +121,24 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
     public void CheckWritten(object value, JsonTypeInfo contract)
     {
         if (EntityTypeOf(value) is not { } type) return;
-        var needsKey = _explicitlyWrapped.Contains(value) && !type.IsOwned();
         foreach (var written in contract.Properties)
         {
             if (written is not { Get: not null, AttributeProvider: MemberInfo member }) continue;
             var property = type.FindProperty(member.Name);
-            if (property is null && member is PropertyInfo { GetMethod: { } computed }) CheckPassed(value, computed, 0, ReportMember);
+            if (property is null && member is PropertyInfo { GetMethod: { } computed }) CheckPassed(value, computed, 0);
             // Concurrency tokens are ignored, because every copy of an entity has one, and it is outdated after any save.
             if (property is not { IsConcurrencyToken: false }) continue;
-            Check(value, property, needsKey && property.IsPrimaryKey() ? Reject : ReportMember);
+            Check(value, property);
             if ((property.IsKey() || property.IsForeignKey()) && Equals(written.Get(value), property.Sentinel))
                 WrittenKeys.Add(written.Name);
         }
     }
 
-    private static void Reject(IProperty property) => throw CreateException(property);
+    [GeneratedRegex(@"(?<![0-9.])0+(?![0-9]|\.[0-9])")]
+    private static partial Regex Zero();
+
+    [GeneratedRegex(@"\d\d:\d\d(:[\d.]+)?|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")]
+    private static partial Regex TimeOrGuid();
 
     private static string NameOf(IProperty property) => $"{property.DeclaringType.ClrType.Name}.{property.Name}";
 
@@ -159,21 +161,15 @@ internal sealed class GeneratedValues(DbContext db, Action<string> warn)
         return db.Entry(entity).Property(property);
     }
 
-    private void ReportMember(IProperty property)
-    {
-        if (IsStrict) Reject(property);
-        warn($"{NameOf(property)} has no value yet, because the database generates it. If the handler reads it: {Advice}");
-    }
-
-    private void Check(object entity, IProperty property, Action<IProperty> report)
+    private void Check(object entity, IProperty property)
     {
         if (property.ValueGenerated == ValueGenerated.Never && !property.IsForeignKey()) return;
         var value = EntryOf(entity, property);
         var entry = value.EntityEntry;
-        var used = new UsedValue(entity, property, report);
+        var used = new UsedValue(entity, property);
         if (property.IsForeignKey() || property.ValueGenerated.HasFlag(ValueGenerated.OnUpdate)) _mayChangeOnSave.Add(used);
         var isUnset = property.IsForeignKey() && !property.IsNullable && Equals(value.CurrentValue, property.Sentinel);
-        if (IsUnsaved(value)) report(property);
+        if (IsUnsaved(value)) throw CreateException(property);
         if (entry.State == EntityState.Detached && (isUnset || IsGeneratedByInsert(value))) Untracked.Add(used);
     }
 

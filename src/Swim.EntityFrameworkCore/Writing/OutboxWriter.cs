@@ -30,33 +30,34 @@ internal sealed record OutboxWriter
     // The writer for a context in a process that has no Swim application.
     private static readonly OutboxWriter Standalone = new(null, null);
 
-    // The writers for applications that leave relaying to another program. Each is keyed by a singleton service of its application.
+    // The writers for applications that haven't called AddOutbox. Each is keyed by a singleton service of its application.
     private static readonly ConditionalWeakTable<IOptions<SwimClientOptions>, OutboxWriter> WritersWithoutRelay = [];
 
-    private readonly ConcurrentDictionary<string, bool> _loggedWarnings = new();
+    private readonly ConcurrentDictionary<(Type Context, string Column), bool> _narrowColumns = new();
     private readonly RelayDirectory? _relays;
+    private readonly ILogger _log;
     private readonly ClientJson _json;
-    private readonly EnqueueWarnings _warnings;
     private readonly List<OutboxSetup> _setups;
 
     public OutboxWriter(IServiceProvider? services, RelayDirectory? relays)
     {
         var loggers = services?.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
         var jsonOptions = services is null ? null : ClientJsonOptionsReader.Read(services);
-        Log = loggers.CreateLogger("Swim.Outbox");
+        _log = loggers.CreateLogger("Swim.Outbox");
         Environment = services is null ? ClientEnvironment.None : ClientEnvironment.Of(services);
         _json = new ClientJson(jsonOptions, loggers.CreateLogger<SwimClient>()) { LocalHandlerOptions = Environment.HandlerJson };
-        _warnings = new EnqueueWarnings(loggers.CreateLogger<SwimClient>());
         _relays = relays;
         _setups = [.. services?.GetServices<OutboxSetup>() ?? []];
+        MustRelay = services?.GetService<IServiceProviderIsService>()?.IsService(typeof(SwimClient)) == true;
     }
-
-    public ILogger Log { get; }
 
     /// <summary>Returns the tag for a context's rows, or null. Any cluster may take a row that has no tag.</summary>
     public Func<DbContext, RowTag?>? TagFor { get; init; }
 
     private ClientEnvironment Environment { get; init; }
+
+    // A program without any Swim services can only be writing for another program's relay.
+    private bool MustRelay { get; init; }
 
     private HandlerLookup Handlers => Environment.Handlers ?? HandlerLookup.None;
 
@@ -80,7 +81,8 @@ internal sealed record OutboxWriter
     /// Returns a copy of this writer for a context that may belong to another test. The copy doesn't tag rows, and doesn't touch this
     /// application's clock and IDs.
     /// </summary>
-    public OutboxWriter ForUnrelatedContext() => this with { Environment = Environment with { Nodes = null }, TagFor = null };
+    public OutboxWriter ForUnrelatedContext() =>
+        this with { Environment = Environment with { Nodes = null }, TagFor = null, MustRelay = false };
 
     public Task<int> AdoptAsync(DbContext db, RowTag from, CancellationToken cancel) =>
         new OutboxTable(db, Environment.Time).AdoptAsync(from, TagFor?.Invoke(db), long.MaxValue, cancel);
@@ -88,9 +90,10 @@ internal sealed record OutboxWriter
     public void AddJob(DbContext db, LambdaExpression lambda, JobOptions options)
     {
         ArgumentNullException.ThrowIfNull(lambda);
-        var generated = GeneratedValuesOf(db);
+        var generated = new GeneratedValues(db) { LiteralZeros = LiteralZerosIn(lambda) };
         var call = JobCall.Read(lambda, new ArgumentGuard(generated).Guard);
         foreach (var value in call.Values) generated.CheckKeyOf(value);
+        KeyText.Validate("concurrency key", "a job", options.ConcurrencyKey);
         // The delay is converted to an absolute time, so that a late relay doesn't lengthen it.
         if (options is { At: null, After: null, Delay: { } delay } && delay > TimeSpan.Zero && delay <= DocumentSyntax.WaitMax)
             options = options with { At = Environment.Time.GetUtcNow() + delay, Delay = null };
@@ -100,7 +103,7 @@ internal sealed record OutboxWriter
     public void AddFlow<TIn, TOut>(DbContext db, Flow<TIn, TOut> flow, TIn input, FlowOptions options)
     {
         ArgumentNullException.ThrowIfNull(flow);
-        var generated = GeneratedValuesOf(db);
+        var generated = new GeneratedValues(db);
         generated.CheckKeyOf(input);
         generated.RecordVariable(input);
         options = options.For(_json);
@@ -113,7 +116,7 @@ internal sealed record OutboxWriter
         ArgumentNullException.ThrowIfNull(@namespace);
         if (@namespace.Length > 0 && Submission.FindKeyError(@namespace) is not null)
             throw new ArgumentException("A namespace has at most 255 bytes and no control characters.", nameof(@namespace));
-        Add(db, new GeneratedValues(db, Warn), () => CancelRows.Write(key, @namespace));
+        Add(db, new GeneratedValues(db), () => CancelRows.Write(key, @namespace));
         Environment.Hooks.OnCancelled(key);
     }
 
@@ -122,28 +125,38 @@ internal sealed record OutboxWriter
         PendingRows.Of(db, this).Add(CreateRow(db, id, submission), submission.Request, []);
 
     /// <summary>Wakes the database's relay after a commit, or reports that it has no relay.</summary>
-    public void OnCommitted(string database, Type context)
-    {
-        if (_relays is not null) _relays.OnCommitted(database, context);
-        else if (_loggedWarnings.TryAdd(context.Name, true))
-            OutboxLog.NotRelayed(Log, context.Name, database, UnrelayedCommitReporter.Advice(context));
-    }
+    public void OnCommitted(string database, Type context) => _relays?.OnCommitted(database, context);
 
     private static IServiceProvider? ServicesOf(DbContext db) => ContextScopes.Find(db) ?? ServicesInOptionsOf(db);
 
     private static IServiceProvider? ServicesInOptionsOf(DbContext db) =>
         db.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
 
-    private GeneratedValues GeneratedValuesOf(DbContext db) =>
-        new(db, Warn) { IsStrict = _setups.Exists(setup => setup.Options.RejectsUnsavedMembers && setup.Context.IsInstanceOfType(db)) };
+    private static IEnumerable<string> LiteralZerosIn(LambdaExpression lambda) => Lambdas.Unwrap(lambda.Body) is MethodCallExpression call
+        ? call.Method.GetParameters()
+            .Where(parameter => Lambdas.Unwrap(call.Arguments[parameter.Position]) is ConstantExpression { Value: 0 or 0L })
+            .Select(static parameter => parameter.Name!)
+        : [];
 
-    private void Warn(string reason)
+    // The list of tenants can change before the commit, so a context with tenants is checked only afterward.
+    private void RequireRelay(DbContext db)
     {
-        if (_loggedWarnings.TryAdd(reason, true)) OutboxLog.Doubtful(Log, reason);
+        if (!MustRelay) return;
+        var name = db.GetType().Name;
+        if (_setups.Find(candidate => candidate.Context.IsInstanceOfType(db)) is not { } setup)
+            throw new InvalidOperationException($"Nothing relays the outbox of {name}, so its jobs can't run. Call AddOutbox<{name}>().");
+        if (setup.Options.ListTenants is not null || _relays?.DatabaseOf(setup) is not { } relayed) return;
+        if (DatabaseName.Of(db) is var database && !_relays.Contains(database))
+        {
+            throw new InvalidOperationException(
+                $"This {name} uses {database}, but its relay reads {relayed}, so the job would never run. To relay several databases, "
+                + "call UseTenants in the options of AddOutbox.");
+        }
     }
 
     private void Add(DbContext db, GeneratedValues generated, Func<Submission> write)
     {
+        RequireRelay(db);
         Submission submission;
         using (var written = WrittenObjectCollector.Collect())
         {
@@ -151,6 +164,7 @@ internal sealed record OutboxWriter
             foreach (var (value, contract) in written.All) generated.CheckWritten(value, contract);
         }
 
+        generated.CheckPossiblyRead(submission.Request.InputJson);
         var scope = ServicesOf(db);
         if (!CancelRows.IsCancel(submission.Request))
             Environment.Hooks.Apply(submission, Handlers, scope, inheritsScope: scope != ServicesInOptionsOf(db));
@@ -159,7 +173,7 @@ internal sealed record OutboxWriter
         if (pending.NeedsFullChecks(submission.Name!))
         {
             generated.CheckChanges();
-            CopiedIdDetector.Check(db, submission, generated, Warn);
+            CopiedIdDetector.Check(db, submission, generated);
         }
 
         pending.Add(CreateRow(db, Environment.NewGuid(), submission), submission.Request, generated.Untracked);
@@ -167,7 +181,7 @@ internal sealed record OutboxWriter
 
     private SwimOutboxRow CreateRow(DbContext db, Guid id, Submission submission)
     {
-        _warnings.CheckKeys(submission);
+        submission.ValidateKeys();
         var (request, trace) = (submission.Request, TraceHeaders.Current);
         var hasCallerKey = request.IdempotencyKey.Length > 0;
         if (!hasCallerKey) request.IdempotencyKey = CancelRows.GeneratedKeyOf(id);
@@ -189,7 +203,7 @@ internal sealed record OutboxWriter
     {
         if (TagFor?.Invoke(db) is not { } tag) return aliases;
         if (tag.TryApplyTo(aliases, db) is { } tagged) return tagged;
-        Warn("Any cluster may take it, since the model leaves no room for a tag in Aliases. UsePortableOutboxColumns() gives it a length.");
+        if (_narrowColumns.TryAdd((db.GetType(), nameof(SwimOutboxRow.Aliases)), true)) OutboxLog.TagOmitted(_log, db.GetType().Name);
         return aliases;
     }
 
@@ -198,7 +212,7 @@ internal sealed record OutboxWriter
     {
         var length = db.Model.FindEntityType(typeof(SwimOutboxRow))!.FindProperty(column)?.GetMaxLength();
         if (!(length > 0 && text?.Length > length)) return text;
-        Warn($"Its {column} is left out, since the model allows only {length} characters. UsePortableOutboxColumns() gives it a length.");
+        if (_narrowColumns.TryAdd((db.GetType(), column), true)) OutboxLog.TraceOmitted(_log, db.GetType().Name, column);
         return null;
     }
 }

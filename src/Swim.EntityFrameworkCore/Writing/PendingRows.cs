@@ -6,9 +6,9 @@ using Microsoft.EntityFrameworkCore.Storage;
 namespace Swim.EntityFrameworkCore.Writing;
 
 /// <summary>
-/// Tracks the outbox rows that were added to one context and aren't committed yet, and drops rows that a rollback has invalidated. EF Core
-/// keeps an unsaved row after a rollback. That is correct if the row's entities are unsaved too, but wrong if the row was enqueued after
-/// they were saved in that transaction.
+/// Tracks the outbox rows that were added to one context and aren't committed yet, and keeps it from saving rows that a rollback has
+/// invalidated. EF Core keeps an unsaved row after a rollback. That is correct if the row's entities are unsaved too, but wrong if the row
+/// was enqueued after they were saved in that transaction.
 /// </summary>
 internal sealed class PendingRows(DbContext db)
 {
@@ -19,10 +19,6 @@ internal sealed class PendingRows(DbContext db)
     private readonly List<PendingRow> _rows = [];
     private readonly Dictionary<string, int> _countsByName = [];
     private readonly RowCoalescer _coalescer = new(db);
-
-    // The entities that were unsaved together with a row that depends on a transaction, before that transaction ended. The row may be meant
-    // for one of these entities, so it is kept if they are saved after a rollback.
-    private readonly HashSet<object> _unsavedCompanions = new(ReferenceEqualityComparer.Instance);
     private OutboxWriter _writer = null!;
 
     public static PendingRows Of(DbContext db, OutboxWriter writer)
@@ -54,21 +50,16 @@ internal sealed class PendingRows(DbContext db)
         var dependsOn = followsChanges == true ? transaction : null;
         if (_coalescer.TryAdd(row, request, dependsOn))
             _rows.Add(new PendingRow(db.Add(row).Entity, dependsOn, ExecutionStrategy.Current, untracked));
-        if (followsChanges != true || !NeedsFullChecks(row.Name)) return;
-        RecordCompanions();
-        // A pooled context drops its event subscribers when it is returned, so the subscription is renewed.
-        db.ChangeTracker.Tracked -= OnTracked;
-        db.ChangeTracker.Tracked += OnTracked;
     }
 
     /// <exception cref="InvalidOperationException">
-    /// An entity that a row uses was added after the call, and gets its generated value only in this save.
+    /// An entity that a row uses was added after the call, and gets its generated value only in this save. Or, a row was
+    /// enqueued after changes that were rolled back.
     /// </exception>
     public void OnSaving()
     {
-        DropRolledBack();
+        CheckRolledBack();
         Prune();
-        if (_rows.Exists(static pending => pending.DependsOn is { IsRolledBack: false })) RecordCompanions();
         GeneratedValues.CheckStillUntracked(db, [.. _rows.SelectMany(static pending => pending.Untracked)]);
     }
 
@@ -83,40 +74,33 @@ internal sealed class PendingRows(DbContext db)
         else writer.OnCommitted(database, context);
     }
 
-    private void DropRolledBack()
+    private void CheckRolledBack()
     {
-        if (!_rows.Exists(static pending => pending.DependsOn is { IsRolledBack: true })) return;
-        var savesCompanions = UnsavedEntities(db).Any(entry => _unsavedCompanions.Contains(entry.Entity));
-        foreach (var pending in _rows.Where(pending => IsAdded(pending.Row)))
+        foreach (var (row, transaction, strategy, _) in _rows)
         {
-            var isRetry = pending.Strategy is not null && pending.Strategy == ExecutionStrategy.Current;
-            if (!isRetry) pending.DependsOn?.Verify(db);
-            if (pending.DependsOn is not { IsRolledBack: true }) continue;
-            if ((savesCompanions || pending.DependsOn.IsInDoubt) && !isRetry)
+            if (transaction is not { IsRolledBack: true } || !IsAdded(row)) continue;
+
+            // An execution strategy repeats all code of the transaction, which enqueues the job again.
+            if (strategy is not null && strategy == ExecutionStrategy.Current)
             {
-                OutboxLog.PartlyRolledBack(_writer.Log, pending.Row.Name, db.GetType().Name);
+                db.Entry(row).State = EntityState.Detached;
                 continue;
             }
 
-            db.Entry(pending.Row).State = EntityState.Detached;
-            OutboxLog.RolledBack(_writer.Log, pending.Row.Name, db.GetType().Name);
+            transaction.Verify(db);
+            if (!transaction.IsRolledBack) continue;
+            throw new InvalidOperationException(
+                $"{db.GetType().Name} can't save {row.Name}, because it was enqueued after changes that "
+                + $"{(transaction.IsInDoubt ? "may have been" : "were")} rolled back. Call SaveChanges between Enqueue and the commit. "
+                + "After a rollback, call ChangeTracker.Clear(), and then repeat the changes and the Enqueue call.");
         }
     }
-
-    private void OnTracked(object? sender, EntityTrackedEventArgs tracked)
-    {
-        if (!tracked.FromQuery && _rows is [.., { DependsOn.IsRolledBack: false }]) _unsavedCompanions.Add(tracked.Entry.Entity);
-    }
-
-    private void RecordCompanions() => _unsavedCompanions.UnionWith(UnsavedEntities(db).Select(static entry => entry.Entity));
 
     private void Prune()
     {
         _rows.RemoveAll(pending => !IsAdded(pending.Row));
         _countsByName.Clear();
-        if (_rows.Count > 0) return;
-        _unsavedCompanions.Clear();
-        _coalescer.Clear();
+        if (_rows.Count == 0) _coalescer.Clear();
     }
 
     private bool IsAdded(SwimOutboxRow row) => db.Entry(row).State == EntityState.Added;

@@ -18,7 +18,7 @@ internal sealed class RowCoalescer(DbContext db)
     /// <summary>Detaches the rows that a new row cancels or replaces. Returns false if the new row itself would be skipped.</summary>
     /// <param name="row">The new row.</param>
     /// <param name="request">The request in that row.</param>
-    /// <param name="dependsOn">The transaction whose rollback would drop the row, if any.</param>
+    /// <param name="dependsOn">The transaction whose rollback would invalidate the row, if any.</param>
     public bool TryAdd(SwimOutboxRow row, SubmitWorkflowRequest request, TransactionState? dependsOn)
     {
         if (!CancelRows.IsCancellableByKey(request, row.Id)) return true;

@@ -22,13 +22,18 @@ internal static class ScheduleMapping
 
     private static readonly TimeSpan JitterMax = TimeSpan.FromHours(1);
 
-    public static ScheduleTiming TimingOf(CreateScheduleRequest request, TimeSpan grace, long nowMs)
+    public static bool IsAmbiguous(string cron) => Split(cron) is (var dialect, { Length: <= CronLengthMax } expression)
+        && CronAmbiguity.Find(ScheduleSyntax.InDialect(dialect, expression)) is not null;
+
+    /// <summary>Validates a request. An ambiguous expression is accepted only if it is <paramref name="storedCron"/>.</summary>
+    public static ScheduleTiming TimingOf(CreateScheduleRequest request, TimeSpan grace, long nowMs, string? storedCron = null)
     {
         var name = request.TimeZone.Trim();
         var zone = TimeZones.Find(name) ?? throw ApiErrors.Invalid(
             $"'{DocumentPath.Shorten(request.TimeZone)}' is not a time zone: write one such as Europe/Berlin.{TimeZones.Suggest(name)}");
         return new ScheduleTiming(
-            CronOf(request.Cron, zone, nowMs), zone.Name, ParseDurationMs("jitter", request.Jitter, grace < JitterMax ? grace : JitterMax),
+            RequireUnambiguous(CronOf(request.Cron, zone, nowMs), storedCron), zone.Name,
+            ParseDurationMs("jitter", request.Jitter, grace < JitterMax ? grace : JitterMax),
             ParseEnum<OverlapPolicy>("overlap", request.Overlap), ParseEnum<CatchUpPolicy>("catch_up", request.CatchUp),
             ParseDurationMs("catch_up_window", request.CatchUpWindow, grace));
     }
@@ -41,7 +46,7 @@ internal static class ScheduleMapping
         var cron = CronOf(ScheduleSyntax.InDialect(inherited ?? namedDialect, expression), ZoneOf(current), nowMs);
 
         // @never and @every keep the prefix too. Otherwise, the next change would be read in the default dialect.
-        return (ScheduleSyntax.InDialect(inherited ?? namedDialect, cron), inherited);
+        return (RequireUnambiguous(ScheduleSyntax.InDialect(inherited ?? namedDialect, cron), current.Cron), inherited);
     }
 
     /// <summary>Returns the range of past occurrences to backfill, which includes <c>from</c> and excludes <c>to</c>.</summary>
@@ -103,6 +108,12 @@ internal static class ScheduleMapping
         text = text.TrimStart('\uFEFF').Replace('"', ' ').Replace('\'', ' ');
         return ScheduleSyntax.Split(string.Join(' ', text.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries)));
     }
+
+    // A stored schedule keeps its expression, so that its other settings can change and its application can save it again.
+    private static string RequireUnambiguous(string cron, string? storedCron) =>
+        cron != storedCron && CronAmbiguity.Find(cron) is { } advice
+            ? throw ApiErrors.Invalid($"cron expression '{cron}' is ambiguous. {advice}")
+            : cron;
 
     private static string CronOf(string text, NamedZone zone, long nowMs)
     {

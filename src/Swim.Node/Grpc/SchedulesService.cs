@@ -28,7 +28,8 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         ApiCall.Of(context)?.IsDryRun = request.DryRun;
         var command = CommandOf(request.Namespace, request.Name, request.Replace ? ScheduleAction.Replace : ScheduleAction.Create, context);
         if (request.Replace) ApiCall.Of(context)?.RequireAction(ActionGrants.Schedules);
-        var timing = ScheduleMapping.TimingOf(request, node.Options.Forgetting.Grace, NowMs);
+        var stored = ScheduleMapping.IsAmbiguous(request.Cron) ? await FindCronAsync(command, context).ConfigureAwait(false) : null;
+        var timing = ScheduleMapping.TimingOf(request, node.Options.Forgetting.Grace, NowMs, stored);
         command = command with { Options = JobMapping.OptionsOf(request.Headers, request.FailureHandler, ApiCall.Of(context)) };
         var (document, definition, input) = await _compiler.CompileAsync(SubmissionOf(request), context).ConfigureAwait(false);
         var parsed = document.Definition;
@@ -109,7 +110,7 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         command = command with
         {
             RequestId = request.RequestId.Length > 0 ? request.RequestId : node.NewGuid().ToString("N"),
-            CountsForOverlap = request.CountForOverlap,
+            CountsForOverlap = true,
         };
         return new() { WorkflowId = (await _core.SendAsync<Submitted>(command, context).ConfigureAwait(false)).Id.ToString() };
     }
@@ -140,6 +141,18 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
         command = command with { By = ApiCall.Of(context)?.ActOn(command.Id) };
         ApiCall.Of(context)?.Subject = name;
         return command;
+    }
+
+    private async Task<string?> FindCronAsync(ScheduleCommand save, ServerCallContext context)
+    {
+        try
+        {
+            return (await SendAndConvertAsync(save with { Action = ScheduleAction.Get }, context).ConfigureAwait(false)).Cron;
+        }
+        catch (RpcException rejection) when (ApiErrors.CodeOf(rejection) == SwimErrorCodes.ScheduleNotFound)
+        {
+            return null;
+        }
     }
 
     private async Task<IEnumerable<string>> FindChangedHeadersAsync(ScheduleCommand replace, ServerCallContext context)

@@ -17,7 +17,6 @@ public sealed class WorkerApplicationTests(SeparateCluster cluster, Databases da
         var connection = await databases.NewAsync(kind);
         await using var app = new DisklessApp([port.Address], cluster.Token("submit shop:* mail:* serve=shop serve=mail"), swim =>
             Shops.Add(swim.AddTasks<Mailer>().AddSchedule<Mailer>($"declared-{kind}", "@daily", m => m.Send(1)), connection));
-        await app.Client.SetScheduleAsync<Mailer>($"early-{kind}", "@daily", m => m.Send(2));
         await app.StartAsync();
         await using var scope = app.Web.Services.CreateAsyncScope();
         var db = scope.ServiceProvider.GetRequiredService<ShopDb>();
@@ -36,24 +35,32 @@ public sealed class WorkerApplicationTests(SeparateCluster cluster, Databases da
         await DisklessApp.UntilAsync(() => db.Shipments.AnyAsync());
         await DisklessApp.UntilAsync(async () => (await app.HealthAsync()).Status == HealthStatus.Healthy);
         await DisklessApp.UntilAsync(
-            async () => (await cluster.Admin.ListSchedulesAsync(new() { NameContains = kind })).Schedules.Count == 2);
+            async () => (await cluster.Admin.ListSchedulesAsync(new() { NameContains = kind })).Schedules.Count == 1);
         Assert.Empty(app.Logged(2170).Concat(app.Logged(2171)));
     }
 
     [Fact]
-    public async Task A_schedule_change_that_is_never_saved_is_logged()
+    public async Task A_schedule_change_fails_while_the_cluster_is_down()
     {
         using var port = new PortRelay();
         await using var app = new DisklessApp([port.Address], cluster.Token("admin"), static swim =>
             swim.AddTasks<Mailer>().Services.AddSwimClient(static options => options.RoundsMax = 1));
-        await app.Client.SetScheduleAsync<Mailer>("lost", "@daily", m => m.Send(1));
+
+        await Assert.ThrowsAsync<SwimException>(() => app.Client.SetScheduleAsync<Mailer>("early", "@daily", m => m.Send(1)));
+        await Assert.ThrowsAsync<SwimException>(() => app.Client.RemoveScheduleIfExistsAsync("early"));
         await app.StartAsync();
 
         await Assert.ThrowsAsync<SwimException>(() => app.Client.SetScheduleAsync<Mailer>("late", "@daily", m => m.Send(1)));
         Assert.Equal(HealthStatus.Unhealthy, Assert.Single((await app.HealthAsync()).Entries).Value.Status);
-        await app.StopAsync();
+    }
 
-        Assert.Contains("lost", Assert.Single(app.Logged(2164)));
+    [Fact]
+    public async Task It_does_not_start_with_a_schedule_that_its_node_rejects()
+    {
+        await using var app = new DisklessApp([cluster.Address], cluster.Token("admin"), static swim =>
+            swim.AddTasks<Mailer>().AddSchedule<Mailer>("weekdays", "0 0 9 ? * 2-6", m => m.Send(1)));
+
+        Assert.Contains("0 0 9 ? * MON-FRI", (await Assert.ThrowsAsync<InvalidOperationException>(app.StartAsync)).Message);
     }
 
     [Fact]

@@ -3,6 +3,19 @@ namespace Swim.Application.Tests.Incidents;
 public sealed class PoolPauseTests
 {
     [Fact]
+    public async Task Pausing_a_handler_pauses_its_aliases()
+    {
+        await using var cluster = Clusters.Mailing(out _);
+        await using var scope = cluster.Services.CreateAsyncScope();
+        var jobs = scope.ServiceProvider.GetRequiredService<ISwimJobs>();
+
+        await jobs.PauseAsync("mail:send");
+        Assert.Equal(["mail:deliver", "mail:send"], (await jobs.ListPausesAsync()).Select(static pause => pause.Name).Order());
+        await jobs.ResumeAsync("mail:send");
+        Assert.Empty(await jobs.ListPausesAsync());
+    }
+
+    [Fact]
     public async Task Running_jobs_finish_and_others_wait_until_the_resume()
     {
         await using var app = new MailApp();

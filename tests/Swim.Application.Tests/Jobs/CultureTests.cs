@@ -63,7 +63,7 @@ public sealed class CultureTests
             Assert.True(printed.All(text => text == expected), string.Join('\n', printed.Prepend(expected)));
         }
 
-        Assert.DoesNotContain(log.All, static line => line.Event is 2018 or 2091);
+        Assert.DoesNotContain(log.All, static line => line.Event == 2018);
         CultureInfo.CurrentCulture = CultureInfo.CurrentUICulture = new CultureInfo("de-DE");
         foreach (var formats in new[] { "", "[", "null", """{"Name":1}""", """{"Name":"de-DE","DayNames":[]}""", """{"a":1,"a":2}""" })
         {
@@ -74,8 +74,8 @@ public sealed class CultureTests
 
         Assert.Single(log.All, static line => line.Event == 2018);
         CultureInfo.CurrentCulture = Customize("de-DE", static culture => culture.NumberFormat.NaNSymbol = new string('x', 5_000));
-        await client.EnqueueAsync((Printer _) => Printer.Print());
-        Assert.Single(log.All, static line => line.Event == 2091);
+        var tooLarge = await Assert.ThrowsAsync<ArgumentException>(() => client.EnqueueAsync((Printer _) => Printer.Print()));
+        Assert.Contains("swim-culture-formats", tooLarge.Message);
     }
 
     private static CultureInfo[] Kinds() =>

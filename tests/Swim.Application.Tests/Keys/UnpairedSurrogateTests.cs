@@ -1,33 +1,26 @@
-using Microsoft.Extensions.Logging;
 using Swim.Application.Tests.Outbox;
 using Swim.Application.Tests.Workflows;
 using Swim.Application.Tests.Workflows.Entities;
 using Swim.Client.Workflows;
-using Swim.Cluster.Tests;
 using Swim.EntityFrameworkCore;
 
 namespace Swim.Application.Tests.Keys;
 
-/// <summary>UTF-8 can't represent half of a surrogate pair, so a key that contains one can collide with another key.</summary>
+/// <summary>UTF-8 can't represent half of a surrogate pair, so a key that contains one would collide with another key.</summary>
 public sealed class UnpairedSurrogateTests
 {
-    private const int UnpairedSurrogate = 2068;
-
     [Theory]
     [InlineData("job", "job key"), InlineData("batch", "job key"), InlineData("outbox", "job key"), InlineData("cancel", "job key")]
     [InlineData("entity", "job key"), InlineData("concurrency", "concurrency key"), InlineData("signal", "event ID")]
-    public async Task Half_of_a_pair_is_accepted_with_one_warning(string usage, string kind)
+    public async Task Half_of_a_pair_is_rejected(string usage, string kind)
     {
-        using var log = new KeptLines();
         await using var cluster = Clusters.Mailing(out _, swim => swim.AddWorkflows<Ledger>().Services.AddSingleton<Effects>()
-            .AddSingleton<ILoggerProvider>(log).AddDbContext<ShopDb>(static options => ShopDb.Connect(options, "Data Source=:memory:")));
+            .AddOutbox<ShopDb>().AddDbContext<ShopDb>(static options => ShopDb.Connect(options, "Data Source=:memory:")));
 
         await UseKeyAsync(cluster, usage, "a\uD83D\uDE00\uFFFD");
-        Assert.DoesNotContain(log.All, static line => line.Event == UnpairedSurrogate);
 
-        await UseKeyAsync(cluster, usage, "a\uD83D\uDE00\uD83D");
-        await UseKeyAsync(cluster, usage, "\uDE00b");
-        Assert.Equal(kind, Assert.Single(log.All, static line => line.Event == UnpairedSurrogate)["Kind"]);
+        foreach (var key in new[] { "a\uD83D\uDE00\uD83D", "\uDE00b" })
+            Assert.Contains(kind, (await Assert.ThrowsAsync<ArgumentException>(() => UseKeyAsync(cluster, usage, key))).Message);
     }
 
     private static async Task UseKeyAsync(SwimTestCluster cluster, string usage, string key)

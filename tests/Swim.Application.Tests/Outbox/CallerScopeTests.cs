@@ -1,9 +1,6 @@
-using System.Transactions;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.Extensions.Logging;
 using Swim.Application.Tests.Jobs;
 using Swim.Client.Workflows;
-using Swim.Cluster.Tests;
 using Swim.EntityFrameworkCore;
 
 namespace Swim.Application.Tests.Outbox;
@@ -11,24 +8,18 @@ namespace Swim.Application.Tests.Outbox;
 /// <summary>A job that runs as one tenant opens a scope for each of two others, and enqueues work there.</summary>
 [Collection(nameof(Databases))]
 [Trait("Speed", "Slow")]
-public sealed class CallerScopeTests(Databases databases) : IDisposable
+public sealed class CallerScopeTests(Databases databases)
 {
     private static readonly string[] TenantIds = ["north", "south"];
 
-    private readonly KeptLines _log = new();
     private string _connection = "";
-
-    public void Dispose() => _log.Dispose();
 
     [Theory]
     [InlineData("jobs", "scoped"), InlineData("context", "scoped"), InlineData("context", "pool"), InlineData("context", "late pool")]
     [InlineData("context", "factory"), InlineData("context", "pooled factory"), InlineData("context", "lambda")]
     [InlineData("factory", "scoped factory"), InlineData("headers", "scoped")]
-    public async Task A_known_scope_is_used_without_a_warning(string way, string registration)
-    {
+    public async Task A_known_scope_is_used(string way, string registration) =>
         Assert.Equal(TenantIds, await RunAsync(way, registration, isExplicit: false));
-        Assert.DoesNotContain(_log.All, static line => line.Event is >= 2091 and <= 2093);
-    }
 
     [Theory]
     [InlineData("client", "scoped"), InlineData("batch", "scoped"), InlineData("flow", "scoped"), InlineData("method", "scoped")]
@@ -38,42 +29,17 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
     public async Task An_unknown_scope_must_be_passed(string way, string registration)
     {
         Assert.Equal(TenantIds, await RunAsync(way, registration, isExplicit: true));
-        Assert.DoesNotContain(_log.All, static line => line.Event is >= 2091 and <= 2093);
-
-        var tenants = await RunAsync(way, registration, isExplicit: false);
-
-        // A document doesn't run the callbacks.
-        Assert.Equal(way == "document" ? ["nobody", "nobody"] : ["rejected", "rejected"], tenants);
-    }
-
-    [Theory, InlineData("jobs"), InlineData("client"), InlineData("batch"), InlineData("flow"), InlineData("document")]
-    [InlineData("trigger")]
-    public async Task A_direct_call_in_a_transaction_scope_gets_one_warning(string way)
-    {
-        await using var cluster = Clusters.Mailing(out _, swim => swim.Services.AddSingleton<ILoggerProvider>(_log));
-        await cluster.Client.SetScheduleAsync<Mailer>("manual", SwimCron.Never, m => m.Send(7));
-        await cluster.SettleAsync();
-        using var transaction = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled);
-        using (new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled))
-            await EnqueueAsync(way, cluster.Services);
-        Assert.DoesNotContain(_log.All, static line => line.Event == 2093);
-
-        await EnqueueAsync(way, cluster.Services);
-        Assert.Single(_log.All, static line => line.Event == 2093);
-        transaction.Complete();
-        await EnqueueAsync(way, cluster.Services);
-        Assert.Single(_log.All, static line => line.Event == 2093);
+        Assert.Equal(["rejected", "rejected"], await RunAsync(way, registration, isExplicit: false));
     }
 
     [Theory]
-    [InlineData("pool", null, "rejected"), InlineData("pool", "0", "rejected"), InlineData("pool", "throw", "rejected")]
-    [InlineData("lambda", null, "rejected"), InlineData("scoped", null, "nobody")]
-    public async Task An_inner_scope_without_a_tenant_is_rejected_unless_the_options_are_scoped(
-        string registration, string? ifUnset, string expected)
+    [InlineData("pool", null), InlineData("pool", "0"), InlineData("pool", "throw"), InlineData("lambda", null)]
+    [InlineData("scoped", null)]
+    public async Task An_inner_scope_without_a_tenant_is_rejected(string registration, string? ifUnset)
     {
         _connection = await databases.NewAsync(Databases.Sqlite);
         await using var cluster = Clusters.Mailing(out var journal, swim => Register(
-            swim.AddTenants().OnEnqueue(Complete).AddTasks<Runner>().Services.AddSingleton<ILoggerProvider>(_log)
+            swim.AddTenants().OnEnqueue(Complete).AddTasks<Runner>().Services
                 .AddSingleton<Func<IServiceProvider, Task>>(EnqueueWithoutSouthAsync),
             registration));
         await using var scope = cluster.Services.ScopeOf("admin");
@@ -81,7 +47,7 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
         await scope.ServiceProvider.GetRequiredService<ISwimJobs>().EnqueueAsync<Runner>(r => r.RunAsync(false));
         await cluster.SettleAsync();
 
-        Assert.Equal(new[] { expected, "north" }.Order(), TenantsIn(journal));
+        Assert.Equal(["north", "rejected"], TenantsIn(journal));
 
         void Complete(EnqueuedJob job, IServiceProvider services)
         {
@@ -94,6 +60,21 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
             if (services.GetRequiredService<Tenant>() is { Id: "south" } tenant) tenant.Id = null;
             return EnqueueAsync("context", services);
         }
+    }
+
+    [Fact]
+    public async Task A_document_gets_the_headers_of_the_job_that_starts_it()
+    {
+        await using var cluster = Clusters.Mailing(out var journal, swim => swim.AddTenants().Use(async (task, next) =>
+        {
+            if (task.HandlerName == "mail:once") await EnqueueAsync("document", task.Services);
+            await next();
+        }));
+
+        await cluster.Client.EnqueueAsync<Mailer>(m => m.Once(), For("north"));
+        await cluster.SettleAsync();
+
+        Assert.Contains("mail:send for north", journal.Attempts());
     }
 
     [Fact]
@@ -125,7 +106,7 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
         _connection = await databases.NewAsync(Databases.Sqlite);
         await using var cluster = Clusters.Mailing(out var journal, swim => Register(
             swim.AddTenants().AddTasks<Runner>().AddWorkflows<Sending>().Services
-                .AddSingleton<ILoggerProvider>(_log).AddSingleton<Func<IServiceProvider, Task>>(services => EnqueueAsync(way, services)),
+                .AddSingleton<Func<IServiceProvider, Task>>(services => EnqueueAsync(way, services)),
             registration));
         await cluster.Client.EnqueueAsync<Runner>(r => r.RunAsync(isExplicit), For("admin"));
         await cluster.SettleAsync();
@@ -149,7 +130,6 @@ public sealed class CallerScopeTests(Databases databases) : IDisposable
             "flow" => client.StartAsync(Flow.Step((Mailer m, int order) => m.Send(order, "en", default)), 7),
             "method" => client.EnqueueAsync<Sending>(s => s.RunAsync()),
             "document" => client.StartAsync("""tasks: [{ id: a, tool: "mail:send", arguments: { orderId: 7 } }]"""),
-            "trigger" => client.TriggerScheduleAsync(new() { Name = "manual" }),
             "context" => SaveAsync(services.GetRequiredService<ShopDb>()),
             _ => SaveAsync(own),
         };

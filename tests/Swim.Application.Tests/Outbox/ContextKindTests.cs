@@ -36,18 +36,25 @@ public sealed class ContextKindTests(Databases databases)
     }
 
     [Fact]
-    public async Task A_program_without_a_relay_uses_its_options_and_says_that_it_has_none()
+    public async Task An_application_without_a_relay_cannot_enqueue()
     {
-        var connection = await databases.NewAsync(Databases.Sqlite);
         using var log = new KeptLines();
-        await using var cluster = Start(log, services => services.AddDbContext<ShopDb>(options => ShopDb.Connect(options, connection)));
-        var db = cluster.Services.GetRequiredService<ShopDb>();
+        await using var cluster = Start(log, static services =>
+            services.AddDbContext<ShopDb>(static options => ShopDb.Connect(options, "Data Source=:memory:")));
 
-        db.Enqueue<Mailer>(m => m.Send(7));
-        await db.SaveChangesAsync();
+        var error = Assert.Throws<InvalidOperationException>(() => cluster.Db().Enqueue<Mailer>(m => m.Send(7)));
 
-        Assert.Contains("order_id", V1.SubmitWorkflowRequest.Parser.ParseFrom(db.Outbox.Single().Request).InputJson);
-        Assert.Contains("Call AddOutbox<ShopDb>()", Assert.Single(log.All, static line => line.Event == 2032).Text);
+        Assert.Contains("Call AddOutbox<ShopDb>()", error.Message);
+    }
+
+    [Fact]
+    public async Task A_context_for_another_database_than_the_relay_reads_cannot_enqueue()
+    {
+        await using var shop = Shops.Start(await databases.NewAsync(Databases.Sqlite));
+        await shop.SettleAsync();
+        shop.Db().Database.SetConnectionString("Data Source=:memory:");
+
+        Assert.Contains("UseTenants", Assert.Throws<InvalidOperationException>(() => shop.Db().Cancel("key")).Message);
     }
 
     [Theory, PostgreSqlData, MariaDbData]

@@ -5,13 +5,13 @@ using Swim.EntityFrameworkCore;
 
 namespace Swim.Application.Tests.Outbox;
 
-/// <summary>With RejectsUnsavedMembers, a value that the database has yet to generate is rejected anywhere in an argument.</summary>
+/// <summary>A value that the database has yet to generate is rejected anywhere in an argument.</summary>
 [Collection(nameof(Databases))]
 [Trait("Speed", "Slow")]
 public sealed class GeneratedValueTests : IDisposable
 {
     private readonly ServiceProvider _services = new ServiceCollection().AddLogging().AddDbContext<BillingDb>()
-        .AddOutbox<BillingDb>(static outbox => outbox.RejectsUnsavedMembers = true).BuildServiceProvider();
+        .AddOutbox<BillingDb>().BuildServiceProvider();
 
     private readonly BillingDb _db;
 
@@ -59,6 +59,34 @@ public sealed class GeneratedValueTests : IDisposable
 
         AssertRefused("Bill.Id", () => _db.Enqueue<Mailer>(m => m.Any(1, copy)));
         _db.Enqueue<Mailer>(m => m.Any(1, new { ParentId = 0, Text = "\"billId\":0," }));
+    }
+
+    [Fact]
+    public void A_copy_is_told_from_an_ordinary_zero()
+    {
+        var zero = _db.Add(new Bill()).Entity.Id;
+
+        AssertRefused("Bill.Id", () => _db.Enqueue<Mailer>(m => m.Any(0, new { Id = zero })));
+        AssertRefused("Bill.Id", () => _db.Enqueue<Mailer>(m => m.Any(1, new { NewBillId = zero })));
+        AssertRefused("Bill.Id", () => _db.Enqueue<Mailer>(m => m.Send(1), new() { Key = $"reminder:{zero}" }));
+        AssertRefused("Bill.Id", () => _db.Cancel($"tenant7:bill:{zero}"));
+        AssertRefused("Bill.Id", () => _db.Enqueue(Flow.Identity<int>(), zero));
+        _db.Enqueue<Mailer>(m => m.Any(zero, new { Paid = zero, ParentId = zero }), new() { Key = $"export:42:{zero}" });
+
+        Assert.Equal(2, _db.SaveChanges());
+    }
+
+    [Fact]
+    public void A_value_that_is_read_after_a_branch_or_is_out_of_date_is_rejected()
+    {
+        var bill = _db.Add(new Bill()).Entity;
+        AssertRefused("Bill.Id", () => _db.Enqueue<Mailer>(m => m.Any(1, bill.Label)));
+        _db.SaveChanges();
+
+        bill.Net = 5;
+
+        AssertRefused("Bill.Gross", () => _db.Enqueue<Mailer>(m => m.Any(1, bill.Gross)));
+        _db.Enqueue<Mailer>(m => m.Any(bill.Id, bill.Net));
     }
 
     [Fact]

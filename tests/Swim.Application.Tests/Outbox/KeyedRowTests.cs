@@ -69,11 +69,10 @@ public sealed class KeyedRowTests(Databases databases)
             await transaction.RollbackAsync();
         }
 
-        await db.SaveChangesAsync();
+        await Assert.ThrowsAsync<InvalidOperationException>(() => db.SaveChangesAsync());
         await shop.AdvanceAsync(2 * Hour);
 
         Assert.Equal(["send 1 en"], _journal.Lines);
-        Assert.Equal([2033], shop.OutboxEvents());
     }
 
     [Fact]

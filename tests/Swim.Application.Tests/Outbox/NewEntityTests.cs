@@ -1,38 +1,30 @@
 using Microsoft.EntityFrameworkCore;
-using Microsoft.Extensions.Logging;
-using Swim.Cluster.Tests;
 using Swim.EntityFrameworkCore;
 
 namespace Swim.Application.Tests.Outbox;
 
-/// <summary>By default, a generated member that only travels inside an entity gets a warning.</summary>
+/// <summary>A new entity can be an argument only if the database generates none of its members.</summary>
 [Collection(nameof(Databases))]
 [Trait("Speed", "Slow")]
 public sealed class NewEntityTests : IDisposable
 {
-    private readonly KeptLines _log = new();
     private readonly ServiceProvider _services;
     private readonly UsersDb _db;
 
     public NewEntityTests()
     {
-        _services = new ServiceCollection().AddLogging().AddSingleton<ILoggerProvider>(_log).AddDbContext<UsersDb>().AddOutbox<UsersDb>()
-            .BuildServiceProvider();
+        _services = new ServiceCollection().AddLogging().AddDbContext<UsersDb>().AddOutbox<UsersDb>().BuildServiceProvider();
         _db = _services.GetRequiredService<UsersDb>();
         _db.Database.OpenConnection();
         _db.Database.EnsureCreated();
     }
 
-    public void Dispose()
-    {
-        _services.Dispose();
-        _log.Dispose();
-    }
+    public void Dispose() => _services.Dispose();
 
     [Theory, InlineData(true), InlineData(false)]
-    public void A_new_entity_with_its_own_key_is_accepted(bool isAddedFirst)
+    public void A_new_entity_with_its_own_values_is_accepted(bool isAddedFirst)
     {
-        var user = new User { Id = Guid.NewGuid(), Roles = { new Role() } };
+        var user = new User { Id = Guid.NewGuid(), CreatedAt = DateTime.UnixEpoch };
         var number = 1;
 
         if (isAddedFirst) _db.Add(user);
@@ -41,20 +33,18 @@ public sealed class NewEntityTests : IDisposable
         _db.Enqueue(Flow.Identity<List<User>>(), [user]);
         _db.Add(user);
 
-        Assert.Equal(5, _db.SaveChanges());
-        Assert.Equal(
-            ["Role.RoleId", "User.CreatedAt"],
-            _log.All.Where(static line => line.Event == 2034).Select(static line => line["Reason"]!.Split(' ')[0]).Order());
+        Assert.Equal(4, _db.SaveChanges());
     }
 
     [Fact]
-    public void A_value_that_the_lambda_picks_out_is_rejected()
+    public void A_generated_member_is_rejected()
     {
         var role = new Role();
         var user = _db.Add(new User { Roles = { role } }).Entity;
 
         Assert.Throws<InvalidOperationException>(() => _db.Enqueue<Mailer>(m => m.Any(1, user.CreatedAt)));
         Assert.Throws<InvalidOperationException>(() => _db.Enqueue<Mailer>(m => m.Any(role.RoleId, user)));
+        Assert.Throws<InvalidOperationException>(() => _db.Enqueue<Mailer>(m => m.Any(1, user)));
         Assert.Throws<InvalidOperationException>(() => _db.Enqueue<Mailer>(m => m.Any(1, role)));
         Assert.Throws<InvalidOperationException>(() => _db.Enqueue<Mailer>(m => m.Any(1, new Granted(role))));
         Assert.Throws<InvalidOperationException>(() => _db.Enqueue<Mailer>(m => m.Any(1, new Granted(null) { Role = role })));

@@ -111,7 +111,7 @@ public sealed class RollbackRowTests(Databases databases)
     }
 
     [Theory, InlineData(true), InlineData(false)]
-    public async Task A_row_stays_with_an_unsaved_order_although_an_earlier_save_was_rolled_back(bool isAddedFirst)
+    public async Task A_row_that_follows_a_rolled_back_save_is_rejected_until_the_context_is_cleared(bool isAddedFirst)
     {
         await using var db = await OpenAsync(Databases.Sqlite);
 
@@ -124,7 +124,10 @@ public sealed class RollbackRowTests(Databases databases)
             if (!isAddedFirst) db.Add(new Order { Id = 7 });
         }
 
-        await db.SaveChangesAsync();
+        await AssertSaveIsRejectedAsync(db, "were rolled back");
+        await AssertSaveIsRejectedAsync(db, "ChangeTracker.Clear()");
+        db.ChangeTracker.Clear();
+        await db.OrderAsync();
         await AssertOneOrderWithItsRowAsync(db);
     }
 
@@ -145,14 +148,15 @@ public sealed class RollbackRowTests(Databases databases)
             }
 
             db.Add(new Shipment());
-            await db.SaveChangesAsync();
+            if (commits) await db.SaveChangesAsync();
+            else await AssertSaveIsRejectedAsync(db, "rolled back");
             Assert.Equal(commits ? 1 : 0, await db.Outbox.ExecuteDeleteAsync());
             db.ChangeTracker.Clear();
         }
     }
 
     [Fact]
-    public async Task A_row_stays_where_the_database_cannot_tell_how_its_transaction_ended()
+    public async Task A_row_is_rejected_if_the_database_cannot_tell_how_its_transaction_ended()
     {
         await using var db = await OpenAsync(Databases.Sqlite);
         var order = db.Add(new Order()).Entity;
@@ -166,9 +170,11 @@ public sealed class RollbackRowTests(Databases databases)
             await transaction.GetDbTransaction().CommitAsync();
         }
 
-        await db.SaveChangesAsync();
-        await AssertOneOrderWithItsRowAsync(db);
+        await AssertSaveIsRejectedAsync(db, "may have been rolled back");
     }
+
+    private static async Task AssertSaveIsRejectedAsync(ShopDb db, string words) =>
+        Assert.Contains(words, (await Assert.ThrowsAsync<InvalidOperationException>(() => db.SaveChangesAsync())).Message);
 
     private static Task InTransactionAsync(ShopDb db, Func<Task> work) => new Retrying(db).ExecuteAsync(async () =>
     {

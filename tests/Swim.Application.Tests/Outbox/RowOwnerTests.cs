@@ -166,7 +166,7 @@ public sealed class RowOwnerTests(Databases databases) : IDisposable
 
         Assert.Equal("mail:deliver", db.Set<SwimOutboxRow>().Local.Single().Aliases);
         Assert.NotNull(await shop.Client.FindAsync("narrow"));
-        Assert.Equal([2034], shop.OutboxEvents());
+        Assert.Equal([2362], shop.OutboxEvents());
     }
 
     // Gives their tag.

@@ -31,7 +31,7 @@ public sealed class ScheduleWarningTests : IDisposable
         await cluster.AdvanceAsync(TimeSpan.FromMinutes(3));
 
         Assert.Equal(["send 1 en", "send 4 en"], journal.Lines.Except(journal.Attempts()));
-        Assert.Empty(Logged(2080));
+        Assert.Empty(Logged(2360));
     }
 
     [Fact]
@@ -48,23 +48,47 @@ public sealed class ScheduleWarningTests : IDisposable
     }
 
     [Fact]
-    public async Task Every_way_to_save_a_schedule_logs_its_cron_warning_once()
+    public async Task Every_way_to_save_a_schedule_rejects_an_ambiguous_expression()
     {
-        const string Cron = "0 0 9 ? * 2-6";
-        await using var cluster = Start(out _, static swim => swim.AddSchedule<Mailer>("declared", Cron, m => m.Send(1)));
+        const string Cron = "0 0 9 ? * 2-6", Advice = "0 0 9 ? * MON-FRI";
+        await using var cluster = Start(out _);
         await using var scope = cluster.Services.ScopeOf("acme");
         using var explicitScope = EnqueueScope.Begin(scope.ServiceProvider);
+        await scope.Jobs().SetScheduleAsync<Mailer>("job", "@yearly", m => m.Send(1));
+        Func<Task>[] saves =
+        [
+            () => scope.Jobs().SetScheduleAsync<Mailer>("job", Cron, m => m.Send(1)),
+            () => scope.Jobs().SetScheduleCronAsync("job", Cron),
+            () => cluster.Client.SetScheduleAsync("flow", Cron, Endless, 1),
+            () => cluster.Client.CreateScheduleAsync(new() { Name = "raw", Cron = Cron, Document = "tasks: [{ id: a, tool: 'x:y' }]" }),
+        ];
 
-        for (var round = 0; round < 2; round++)
-        {
-            await scope.Jobs().SetScheduleAsync<Mailer>("job", Cron, m => m.Send(1));
-            await cluster.Client.SetScheduleAsync("flow", Cron, Endless, 1);
-            await cluster.Client.CreateScheduleAsync(new() { Name = "raw", Cron = Cron, Document = "tasks: [{ id: a, tool: 'x:y' }]" });
-            await cluster.AdvanceAsync(TimeSpan.FromMinutes(2));
-        }
+        foreach (var save in saves) Assert.Contains(Advice, (await Assert.ThrowsAsync<SwimException>(save)).Message);
+        Assert.Contains(Advice, Assert.Throws<InvalidOperationException>(
+            () => Start(out _, static swim => swim.AddSchedule<Mailer>("declared", Cron, m => m.Send(1)))).Message);
+    }
 
-        Assert.Equal("declared flow job raw", string.Join(' ', Logged(2080).Select(static line => line["Schedule"]).Order()));
-        Assert.All(Logged(2080), static line => Assert.Contains("MON-FRI", line.Text));
+    [Fact]
+    public async Task An_expression_whose_year_has_passed_is_logged_once()
+    {
+        await using var cluster = Start(out _, static swim => swim.AddSchedule<Mailer>("old", "quartz: 0 0 9 * * ? 2020", m => m.Send(1)));
+
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(3));
+
+        Assert.Equal("old", Assert.Single(Logged(2360))["Schedule"]);
+    }
+
+    [Fact]
+    public async Task An_occurrence_is_skipped_while_a_triggered_run_is_open()
+    {
+        await using var cluster = Start(out _);
+        await cluster.Client.SetScheduleAsync("report", "*/10 * * * *", Endless, 1);
+        await using var scope = cluster.Services.ScopeOf("acme");
+
+        await scope.Jobs().TriggerScheduleAsync("report");
+        await cluster.AdvanceAsync(TimeSpan.FromMinutes(15));
+
+        Assert.Single((await cluster.Client.ListAsync(new())).Workflows);
     }
 
     [Fact]

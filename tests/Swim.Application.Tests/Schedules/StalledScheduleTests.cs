@@ -69,7 +69,7 @@ public sealed class StalledScheduleTests : IDisposable
     {
         var count = Flow.Step<Letter, int>("gone:count");
         await using var cluster = Logging(swim => swim.AddSchedule("stock", "@hourly", count, new Letter("", "")));
-        if (isTriggered) await cluster.Client.TriggerScheduleAsync(new() { Name = "stock", CountForOverlap = true });
+        if (isTriggered) await cluster.Client.TriggerScheduleAsync(new() { Name = "stock" });
 
         await cluster.AdvanceAsync(TimeSpan.FromHours(5));
         Assert.Contains(cause, await ProblemAsync(cluster));
@@ -106,7 +106,7 @@ public sealed class StalledScheduleTests : IDisposable
         var slow = Flow.Identity<int>().Delay(TimeSpan.FromMinutes(25));
         await using var cluster = Logging(swim => swim.AddSchedule("stock", "10 0 * * *", slow, 1));
 
-        await cluster.Client.TriggerScheduleAsync(new() { Name = "stock", CountForOverlap = true });
+        await cluster.Client.TriggerScheduleAsync(new() { Name = "stock" });
         await cluster.AdvanceAsync(TimeSpan.FromHours(6));
 
         Assert.Equal((1, null), ((await cluster.Client.GetScheduleAsync(Stock)).Skipped, await ProblemAsync(cluster)));
@@ -131,25 +131,29 @@ public sealed class StalledScheduleTests : IDisposable
     }
 
     [Fact]
-    public async Task Arguments_that_differ_at_each_start_get_one_warning_and_are_saved()
+    public async Task Arguments_that_would_be_frozen_are_rejected()
     {
         var read = Clusters.Start.AddTicks(1_234_567);
         Expression<Action<Mailer>>[] varying =
         [
             m => m.Any(1, DateTime.UtcNow.AddDays(-30)), m => m.Any(DateTime.Today.Day, ""), m => m.Write(new($"{Guid.NewGuid()}", "")),
-            m => m.Any(Random.Shared.Next(), ""), m => m.Any(TimeProvider.System.GetUtcNow().Hour, ""), m => m.Any(1, read),
+            m => m.Any(Random.Shared.Next(), ""), m => m.Any(TimeProvider.System.GetUtcNow().Hour, ""),
         ];
         await using var cluster = Logging(swim =>
         {
-            foreach (var (at, call) in varying.Index()) swim.AddSchedule($"{at}", "@daily", call);
-            swim.AddSchedule("flow", "@daily", Flow.Identity<DateTimeOffset>().Delay(TimeSpan.FromHours(1)), read);
+            foreach (var call in varying) Assert.Throws<ArgumentException>(() => swim.AddSchedule("varying", "@daily", call));
             swim.AddSchedule<Mailer>("tick", "@daily", m => m.Digest(SwimJob.Tick));
             swim.AddSchedule<Mailer>("fixed", "@daily", m => m.Any(1, new object[] { Clusters.Start, DateTime.MaxValue, Guid.Empty }));
         });
 
-        var warned = _log.All.Where(static line => line.Event == 2026).Select(static line => line["Schedule"]);
-        Assert.Equal("0 1 2 3 4 5 flow", string.Join(' ', warned));
-        Assert.Equal(9, (await cluster.Client.ListSchedulesAsync(new())).Schedules.Count);
+        foreach (var call in varying)
+            await Assert.ThrowsAsync<ArgumentException>(() => cluster.Client.SetScheduleAsync("a", "@daily", call));
+        await cluster.Client.SetScheduleAsync<Mailer>("from-data", "@daily", m => m.Digest(read));
+        var declared = Assert.Throws<InvalidOperationException>(
+            () => Logging(swim => swim.AddSchedule<Mailer>("reading", "@daily", m => m.Digest(read))));
+
+        Assert.Contains("SwimJob.Tick", declared.Message);
+        Assert.Equal(3, (await cluster.Client.ListSchedulesAsync(new())).Schedules.Count);
     }
 
     private static async Task<V1.Schedule> SaveAndAdvanceAsync(SwimTestCluster cluster, string tasks, string overlap, int minutes)

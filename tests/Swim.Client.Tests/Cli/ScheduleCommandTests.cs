@@ -12,24 +12,23 @@ public sealed class ScheduleCommandTests : DevNodeTests
 
     [Fact]
     [Trait("Speed", "Long")]
-    public async Task Create_and_get_say_it_in_words_with_the_weekdays_of_its_zone_and_warn()
+    public async Task Create_and_get_say_it_in_words_with_the_weekdays_of_its_zone()
     {
-        var created = await ScheduleAsync("create", "s", "-", "--cron", "0 0 0 ? * 2", "--zone", "Asia/Tokyo");
+        var created = await ScheduleAsync("create", "s", "-", "--cron", "0 0 0 * * 2", "--zone", "Asia/Tokyo");
         foreach (var run in new[] { created, await ScheduleAsync("get", "s") })
         {
             var lines = run.Out.Split(Environment.NewLine);
             Assert.Equal("runs at 00:00 on Tuesday", lines[1]);
             Assert.Equal(5, lines.Count(static line => line.Split(' ') is ["next", [.., '+', '0', '9', ':', '0', '0'], "Tuesday"]));
-            Assert.Matches(@"^swim: warning: The weekday '2' means Tuesday.*'MON'\.\s*$", run.Error);
         }
     }
 
     [Fact]
     [Trait("Speed", "Long")]
-    public async Task A_tick_waits_for_a_triggered_run_that_counts()
+    public async Task A_tick_waits_for_a_triggered_run()
     {
         await ScheduleAsync("create", "s", "-", "--cron", "0 0 * 2 MON#5");
-        var id = (await ScheduleAsync("trigger", "s", "--count-for-overlap")).Out.Trim();
+        var id = (await ScheduleAsync("trigger", "s")).Out.Trim();
         await ScheduleAsync("create", "s", "-", "--cron", "@every 1s", "--overlap", "queue", "--replace");
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         while (!(await ScheduleAsync("get", "s")).Out.Contains($"Waits for the end of {id}.", StringComparison.Ordinal))

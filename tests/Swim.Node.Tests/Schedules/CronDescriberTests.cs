@@ -36,38 +36,4 @@ public sealed class CronDescriberTests
     [InlineData("0 9 * * 7L", "at 09:00 on the last Sunday of the month")]
     [InlineData("0 0 30 2 *", "")]
     public void An_expression_is_said_in_words(string cron, string words) => Assert.Equal(words, CronDescriber.Describe(cron));
-
-    [Theory]
-    [InlineData("0 0 7 ? * 2-6", "means Tuesday to Saturday", "'MON-FRI'")]
-    [InlineData("0 30 16 ? * 6L", "means the last Saturday", "'FRIL'")]
-    [InlineData("0 9 ? * 2#3", "means the third Tuesday", "'MON#3'")]
-    [InlineData("0 0 7 ? * 1,2/2", "In Quartz", "'SUN,MON-SAT/2'")]
-    [InlineData("0 6 * * ? *", "On AWS", "\"0 6 * * ?\"")]
-    [InlineData("0/10 * * * ? *", "On AWS", "\"0/10 * * * ?\"")]
-    [InlineData("0 9 ? * 2-6 *", "On AWS", "\"0 9 ? * MON-FRI\"")]
-    [InlineData("0 7 1-31/2 * MON", "the day '1-31/2' or the weekday 'MON'", "In Hangfire")]
-    [InlineData("? 9 * * *", "'?' means the same as '*'", "minute, hour")]
-    [InlineData("0 0 */2 * MON", "'*/2', day and weekday must both fit", "Kubernetes")]
-    [InlineData("0 0 13 * */3", "'*/3', day and weekday must both fit", "Kubernetes")]
-    public void What_means_something_else_in_another_dialect_is_read_with_a_warning(string cron, string cause, string advice)
-    {
-        Assert.NotNull(CronTimes.Of(cron, "UTC")!.Next(0));
-        var warning = Assert.Single(CronDialects.WarningsOf(cron));
-        Assert.Contains(cause, warning, StringComparison.Ordinal);
-        Assert.Contains(advice, warning, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("0 0 7 ? * MON-FRI")]
-    [InlineData("0 0 7 ? * FRIL")]
-    [InlineData("0 0 7 ? * MON#2")]
-    [InlineData("0 0 7 ? * 1-7")]
-    [InlineData("0 0 7 ? * 0-4")]
-    [InlineData("0 0 7 * * ?")]
-    [InlineData("0 0 7 * * 1-5")]
-    [InlineData("0 7 * * 1-5")]
-    [InlineData("0 7 */2 * *")]
-    [InlineData("@daily")]
-    [InlineData("@every 1d 2h 3m 4s")]
-    public void What_has_one_meaning_has_no_warning(string cron) => Assert.Empty(CronDialects.WarningsOf(cron));
 }

@@ -54,14 +54,40 @@ public sealed class CronDialectTests
     public void An_expression_is_stored_in_a_normal_form(string given, string stored) => Assert.Equal(stored, Save(given).Cron);
 
     [Theory]
-    [InlineData("0 3 1-7 * MON", "CronDialect.Hangfire")]
-    [InlineData("0 0 9 ? * 2-6", "CronDialect.Quartz")]
     [InlineData("hangfire: 0 0 30 2 *", "no future occurrence")]
     [InlineData("quartz: 0 0 9 * * ? 2020", "no future occurrence")]
-    [InlineData("quartz: 0 0 9 ? * MON/2", "Quartz.NET 3")]
-    [InlineData("quartz: 0 0 9 1 JAN/3 ?", "'JAN/3' is ignored")]
-    public void A_surprising_expression_gets_a_warning(string cron, string words) =>
+    public void An_expression_that_never_occurs_gets_a_warning(string cron, string words) =>
         Assert.Contains(words, Assert.Single(Save(cron).Warnings), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("0 0 7 ? * 2-6", "0 0 7 ? * MON-FRI", "0 0 7 * * 2-6")]
+    [InlineData("0 30 16 ? * 6L", "0 30 16 ? * FRIL", "0 30 16 * * 6L")]
+    [InlineData("0 9 ? * 2#3", "0 9 ? * MON#3", "0 9 * * 2#3")]
+    [InlineData("0 0 7 ? * 1,2/2", "0 0 7 ? * SUN,MON-SAT/2", "0 0 7 * * 1,2/2")]
+    [InlineData("0 6 * * ? *", "0 6 * * ?", "0 6 * * * *")]
+    [InlineData("0 9 ? * 2-6 *", "0 9 ? * MON-FRI", "0 9 * * 2-6 *")]
+    [InlineData("0 3 1-7 * 1", "hangfire: 0 3 1-7 * 1", "quartz: 0 0 3 1-7 * MON")]
+    [InlineData("0 0 */2 * MON", "hangfire: 0 0 */2 * MON", "quartz: 0 0 0 1-31/2 * MON")]
+    [InlineData("0 0 13 * */3", "hangfire: 0 0 13 * */3")]
+    [InlineData("quartz: 0 0 9 ? * MON/2")]
+    [InlineData("quartz: 0 0 9 1 JAN/3 ?")]
+    public void An_ambiguous_expression_is_rejected_with_its_spellings_unless_it_is_already_stored(string cron, params string[] spellings)
+    {
+        var error = Assert.Throws<RpcException>(() => Save(cron)).Status.Detail;
+
+        Assert.Contains("is ambiguous", error, StringComparison.Ordinal);
+        Assert.Equal(spellings, error.Split('"').Where(static (_, index) => index % 2 == 1));
+        Assert.All(spellings, static spelling => Assert.Empty(Save(spelling).Warnings));
+        var stored = Save(cron, storedCron: cron);
+        Assert.NotEmpty(stored.NextTicks);
+        Assert.Contains("is ambiguous", Assert.Single(stored.Warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("0 0 7 ? * MON-FRI"), InlineData("0 0 7 ? * FRIL"), InlineData("0 0 7 ? * MON#2"), InlineData("0 0 7 ? * 1-7")]
+    [InlineData("0 0 7 ? * 0-4"), InlineData("0 0 7 * * ?"), InlineData("0 0 7 * * 1-5"), InlineData("0 7 * * 1-5")]
+    [InlineData("0 7 */2 * *"), InlineData("? 9 * * *"), InlineData("@daily"), InlineData("@every 1d 2h 3m 4s"), InlineData("@never")]
+    public void An_expression_with_one_meaning_is_accepted(string cron) => Assert.Empty(Save(cron).Warnings);
 
     [Theory]
     [InlineData("quartz: 0 9 * * *", "Write second, minute")]
@@ -92,9 +118,9 @@ public sealed class CronDialectTests
         }
     }
 
-    private static V1.Schedule Save(string cron)
+    private static V1.Schedule Save(string cron, string? storedCron = null)
     {
-        var timing = ScheduleMapping.TimingOf(new() { Cron = cron }, TimeSpan.FromDays(1), NowMs);
+        var timing = ScheduleMapping.TimingOf(new() { Cron = cron }, TimeSpan.FromDays(1), NowMs, storedCron);
         return ScheduleMapping.ToProto(new ScheduleView("s", "", timing, false, default, default, "", ""), NowMs);
     }
 }

@@ -126,7 +126,7 @@ internal sealed partial record Excuse
         + "one side.");
 
     public static Excuse OverlapWithTrigger { get; } = new(nameof(OverlapWithTrigger), "docs/reference/job-guarantees.md",
-        "A run that you trigger with `CountForOverlap` still starts immediately.");
+        "A run that you trigger starts immediately.");
 
     public static Excuse TriggerOutOfReach { get; } = new(nameof(TriggerOutOfReach), "docs/reference/job-guarantees.md",
         "The overlap policy considers the 16 most recent of these runs, except for runs that are stored on unreachable nodes.");
