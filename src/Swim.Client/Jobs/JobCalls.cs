@@ -1,5 +1,6 @@
 using System.Linq.Expressions;
 using Grpc.Core;
+using Swim.Client.Enqueueing;
 using Swim.Client.Flows;
 using Swim.Client.Handlers;
 
@@ -130,6 +131,7 @@ public static class JobCalls
     /// <summary>Returns the ID of the workflow that has the key. If there is none, it throws the node's error.</summary>
     internal static async Task<string> FindIdAsync(SwimClient client, string key, string @namespace, CancellationToken cancel)
     {
+        KeyText.Validate("job key", "a lookup", key);
         var request = new V1.FindWorkflowRequest { Namespace = @namespace, Key = key };
         var response = await client.Caller.CallAsync(
             (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).FindWorkflowAsync(request, call), TimeSpan.Zero, cancel)

@@ -137,15 +137,12 @@ public sealed class HeaderTests
     }
 
     [Fact]
-    public async Task The_invariant_culture_gives_way_to_the_headers_of_the_application()
+    public async Task A_culture_that_does_not_fit_in_the_headers_fails_the_call()
     {
-        await using var cluster = Clusters.Mailing(out var journal, static swim => swim.PropagateCulture());
+        await using var cluster = Clusters.Mailing(out _, static swim => swim.PropagateCulture());
         var headers = Enumerable.Range(0, 64).ToDictionary(static number => $"h{number}", static _ => "x");
 
-        await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(7), new() { Headers = headers });
-        await cluster.SettleAsync();
-
-        Assert.Single(journal.Lines);
+        await Assert.ThrowsAsync<ArgumentException>(() => cluster.Client.EnqueueAsync<Mailer>(m => m.Send(7), new() { Headers = headers }));
     }
 
     public sealed class Starter(SwimClient swim)

@@ -26,7 +26,7 @@ public sealed class CancellationTests(Databases databases)
     }
 
     [Fact]
-    public async Task A_call_is_not_skipped_for_a_row_that_a_rollback_drops()
+    public async Task A_call_is_not_merged_with_a_row_that_a_rollback_invalidated()
     {
         await using var shop = await StartAsync();
         var db = shop.Db();
@@ -38,6 +38,9 @@ public sealed class CancellationTests(Databases databases)
             await transaction.RollbackAsync();
         }
 
+        db.Enqueue<Feeds>(f => f.Read(2), new() { Key = "order" });
+        await Assert.ThrowsAsync<InvalidOperationException>(() => db.SaveChangesAsync());
+        db.ChangeTracker.Clear();
         db.Enqueue<Feeds>(f => f.Read(2), new() { Key = "order" });
         await db.SaveChangesAsync();
         await shop.SettleAsync();

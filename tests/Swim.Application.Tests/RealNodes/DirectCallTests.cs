@@ -39,7 +39,10 @@ public sealed class DirectCallTests
     {
         await using var app = await TestApp.NodeAsync(static _ => { });
 
-        var half = await app.Client.SubmitAsync(new() { Document = Waiting, IdempotencyKey = "a\uD800" });
+        // The client's own methods reject such a key.
+        var request = new V1.SubmitWorkflowRequest { Document = Waiting, IdempotencyKey = "a\uD800" };
+        var half = await app.Client.Caller.CallAsync(
+            (invoker, call) => new V1.Workflows.WorkflowsClient(invoker).SubmitWorkflowAsync(request, call), TimeSpan.Zero, default);
         var replaced = await app.Client.SubmitAsync(new() { Document = Waiting, IdempotencyKey = "a\uFFFD" });
 
         Assert.Equal((half.WorkflowId, true), (replaced.WorkflowId, replaced.Existing));

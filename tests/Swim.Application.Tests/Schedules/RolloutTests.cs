@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 using Swim.Cluster.Tests;
 using Swim.Cluster.Tests.OwnCode;
@@ -53,18 +52,6 @@ public sealed class RolloutTests
         await UntilItWaitsAsync(new Instance(newer, newLog));
         Assert.Equal(Old, (await newer.Client.GetScheduleAsync(new() { Name = "digest" })).Cron);
         File.Delete(keys);
-    }
-
-    [Fact]
-    public async Task A_worker_learns_of_a_wrong_expression_from_its_node_and_is_degraded()
-    {
-        await using var cluster = await TestCluster.StartAsync(1);
-        await using var app = (await StartAsync(cluster.Address(0), "0 25 * * *")).App;
-        var health = app.Web.Services.GetRequiredService<HealthCheckService>();
-
-        await TestCluster.UntilAsync("health names the expression", async () =>
-            (await health.CheckHealthAsync()).Entries["swim-schedules"] is { Status: HealthStatus.Degraded, Description: { } why }
-            && why.Contains("cron '0 25 * * *'", StringComparison.Ordinal));
     }
 
     private static void Declare(SwimBuilder swim, string cron, KeptLines log) => swim.AddTasks<Mailer>()

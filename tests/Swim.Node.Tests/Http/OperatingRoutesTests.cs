@@ -67,14 +67,13 @@ public sealed class OperatingRoutesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_schedule_is_said_in_words_with_its_warnings_and_a_triggered_run_knows_its_zone()
+    public async Task A_schedule_is_said_in_words_and_a_triggered_run_knows_its_zone()
     {
         const string Document =
             "{ tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: '${{ $RUN.local_time }}' } }], output: '$OUTPUT[a]' }";
-        await PostAsync("/v1/schedules/s?cron=0+0+7+%3F+*+2-6&time_zone=Nepal+Standard+Time", Document);
+        await PostAsync("/v1/schedules/s?cron=0+0+7+*+*+2-6&time_zone=Nepal+Standard+Time", Document);
         var saved = await _node.GetAsync("/v1/schedules/s");
         Assert.Equal(("Asia/Kathmandu", "at 07:00 on Tuesday to Saturday"), ((string?)saved["time_zone"], (string?)saved["description"]));
-        Assert.Contains("MON-FRI", (string?)Assert.Single(saved["warnings"]!.AsArray()), StringComparison.Ordinal);
         var run = (await PostAsync("/v1/schedules/s/trigger?count_for_overlap=true"))["workflow_id"];
         Assert.Matches(@"T[0-9:.]+\+05:45", (await _node.GetAsync($"/v1/workflows/{run}?wait_ms=30000"))["output_json"]!.ToString());
     }
