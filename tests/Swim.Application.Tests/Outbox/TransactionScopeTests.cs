@@ -1,6 +1,5 @@
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
-using Swim.EntityFrameworkCore;
 
 namespace Swim.Application.Tests.Outbox;
 
