@@ -27,14 +27,6 @@ public sealed class HangfireJobsOptions
     /// <remarks>The process that holds a lock times out the jobs that wait for it, so set this property in every process.</remarks>
     public bool IgnoreLockTimeouts { get; set; }
 
-    /// <summary>Gets or sets a value indicating whether election filters can delete or postpone a job that waits for its lock.</summary>
-    /// <remarks>
-    /// By default, they see Processing only when the job gets its <c>[DisableConcurrentExecution]</c> lock or times out. With this setting,
-    /// they also run once as a trial while the job waits. Don't set it if a filter claims a key outside Hangfire's storage when it sees
-    /// Processing, because that filter would then take the job for its own duplicate.
-    /// </remarks>
-    public bool ElectWaitingJobs { get; set; }
-
     /// <summary>Gets or sets a value indicating whether a job runs only where a majority of the nodes that store it agree.</summary>
     /// <remarks>
     /// By default, both sides of a network partition keep running jobs, so a job can run twice. With this setting, the smaller side waits.
@@ -78,8 +70,8 @@ public sealed class HangfireJobsOptions
 
     /// <summary>Declares that a filter elects no custom state, and keeps no locks or data of its own in Hangfire's storage.</summary>
     /// <remarks>
-    /// Swim then doesn't warn about the filter, or ask you to keep the storage for it. Filters run either way. Pass <c>Hangfire.Tags</c> to
-    /// let a process start with that extension, although the extension can't create jobs on Swim.
+    /// A dry run then doesn't name the filter, and Swim doesn't ask you to keep the storage for it. Filters run either way. Pass
+    /// <c>Hangfire.Tags</c> to let a process start with that extension, although the extension can't create jobs on Swim.
     /// </remarks>
     /// <param name="name">The class name of a filter or a filter provider, with or without its namespace.</param>
     /// <returns>The same options, so that you can chain calls.</returns>

@@ -24,13 +24,11 @@ internal static partial class HangfireLog
         + "{Failed} failed jobs and {Staying} others would stay in Hangfire's storage")]
     public static partial void WouldImport(ILogger log, int queued, int delayed, int awaiting, int recurring, long failed, int staying);
 
-    /// <summary>
-    /// A job can't be imported, and <b>doesn't run</b> while it stays in Hangfire's storage. The first 100 such jobs are logged.
-    /// </summary>
-    [LoggerMessage(2203, LogLevel.Warning, "{Job} stays in Hangfire's storage. {Reason}")]
-    public static partial void Stays(ILogger log, string job, string reason);
+    /// <summary>A dry run has found a job that couldn't be imported. The first 100 such jobs are logged.</summary>
+    [LoggerMessage(2203, LogLevel.Warning, "Dry run: {Job} would stay in Hangfire's storage. {Reason}")]
+    public static partial void WouldStay(ILogger log, string job, string reason);
 
-    /// <summary>Nothing is left to import, apart from the failed jobs and those of warning 2203.</summary>
+    /// <summary>Nothing is left to import, apart from the failed jobs and those of error 2241.</summary>
     [LoggerMessage(2204, LogLevel.Information,
         "Nothing is left to import. {Failed} failed jobs and {Staying} others stay in Hangfire's storage")]
     public static partial void ImportFinished(ILogger log, long failed, int staying);
@@ -39,21 +37,13 @@ internal static partial class HangfireLog
     [LoggerMessage(2205, LogLevel.Warning, "Moving jobs between Hangfire and Swim failed, and will be retried")]
     public static partial void RoundFailed(ILogger log, Exception error);
 
-    /// <summary>
-    /// Hangfire has a storage whose jobs <b>don't run</b>. Call <c>ImportFromHangfire</c>, or remove the storage unless the message names
-    /// filters that may need it.
-    /// </summary>
-    [LoggerMessage(2206, LogLevel.Warning, "Hangfire is configured with {Storage}, but nothing runs the jobs in it. {Advice}")]
-    public static partial void StorageIgnored(ILogger log, string storage, string advice);
-
     /// <summary>After <c>ReturnToHangfire</c>, this many jobs are still in Swim.</summary>
     [LoggerMessage(2207, LogLevel.Information, "Swim still stores {Jobs} unfinished and {Recurring} recurring Hangfire jobs")]
     public static partial void Remaining(ILogger log, int jobs, int recurring);
 
     /// <summary>The cluster isn't available before startup, so changes to recurring jobs will be saved later.</summary>
     [LoggerMessage(2208, LogLevel.Warning,
-        "The cluster isn't available yet, so changes to recurring jobs will be saved after startup. Until then, TriggerJob finds only "
-        + "the recurring jobs that this process has added")]
+        "The cluster isn't available yet, so changes to recurring jobs will be saved after startup")]
     public static partial void ChangesHeld(ILogger log, Exception error);
 
     /// <summary>A change to a recurring job from before startup was rejected, or the application stopped before it was saved.</summary>
@@ -63,10 +53,6 @@ internal static partial class HangfireLog
     /// <summary>A job is postponed, because its worker couldn't call the cluster. Check the worker's token.</summary>
     [LoggerMessage(2210, LogLevel.Warning, "Hangfire job {Job} is postponed, because a call to the cluster failed")]
     public static partial void Postponed(ILogger log, string job, Exception error);
-
-    /// <summary>A job succeeded, but its result was too large to store.</summary>
-    [LoggerMessage(2211, LogLevel.Warning, "The result of Hangfire job {Job} has {Length} characters, and wasn't stored")]
-    public static partial void ResultDropped(ILogger log, string job, int length);
 
     /// <summary>
     /// A continuation <b>won't start</b> by itself, because its parent couldn't be found. Requeue or delete the continuation.
@@ -93,8 +79,8 @@ internal static partial class HangfireLog
     public static partial void ImportDelayed(ILogger log);
 
     /// <summary>
-    /// A <see href="docs/guide/from-hangfire.md#check-your-filters">filter</see> or filter provider may not work on Swim. Each is logged
-    /// once per start, up to 100.
+    /// A dry run has found a <see href="docs/guide/from-hangfire.md#check-your-filters">filter</see> or filter provider to check before the
+    /// import. Each is logged once per start, up to 100.
     /// </summary>
     [LoggerMessage(2216, LogLevel.Warning, "The Hangfire filter {Filter} ({Place}) may not work on Swim. {Advice}")]
     public static partial void FilterUnverified(ILogger log, string filter, string place, string advice);
@@ -108,9 +94,16 @@ internal static partial class HangfireLog
         "Keep Hangfire's storage configured after the import, because these filters may keep data in it: {Filters}")]
     public static partial void KeepStorage(ILogger log, string filters);
 
-    /// <summary>With this version of Hangfire, a job that a server filter cancels ends as Succeeded instead of Deleted.</summary>
-    [LoggerMessage(2219, LogLevel.Warning,
-        "With Hangfire {Version}, a job that a server filter cancels ends as Succeeded instead of Deleted. Use Hangfire 1.8.25, or update "
-        + "Swim")]
-    public static partial void CancellationUnseen(ILogger log, string version);
+    /// <summary>
+    /// Hangfire's storage didn't answer at startup, so Swim couldn't check whether it has jobs that need <c>ImportFromHangfire</c>.
+    /// </summary>
+    [LoggerMessage(2240, LogLevel.Warning, "Hangfire's storage ({Storage}) couldn't be checked for jobs that haven't been imported")]
+    public static partial void StorageUnchecked(ILogger log, string storage, Exception error);
+
+    /// <summary>
+    /// A job can't be imported, and <b>doesn't run</b> until you <see href="docs/guide/from-hangfire.md#3-check-what-stayed">fix the
+    /// cause</see>. The health check is Degraded meanwhile. The first 100 such jobs are logged.
+    /// </summary>
+    [LoggerMessage(2241, LogLevel.Error, "{Job} stays in Hangfire's storage. {Reason}")]
+    public static partial void Stays(ILogger log, string job, string reason);
 }

@@ -6,21 +6,6 @@ namespace Swim.Hangfire;
 internal static partial class StorageLog
 {
     /// <summary>
-    /// The Hangfire adapter has ignored a write that it can't apply, such as a job's expiration timeout. Each kind is logged once. Follow
-    /// the advice in the message.
-    /// </summary>
-    [LoggerMessage(2220, LogLevel.Warning, "Swim.Hangfire ignores {Write}. {Advice} This warning isn't repeated")]
-    public static partial void WriteIgnored(ILogger log, string write, string advice);
-
-    /// <summary>
-    /// Two recurring job IDs differ only in letter case. If they are the same job, remove one with <c>RemoveIfExists</c>.
-    /// </summary>
-    [LoggerMessage(2221, LogLevel.Warning,
-        "The recurring job ID '{RecurringJob}' differs from the existing '{Other}' only in letter case. Swim treats them as two recurring "
-        + "jobs. If they are the same job, remove one spelling with RemoveIfExists")]
-    public static partial void IdsDifferInCase(ILogger log, string recurringJob, string other);
-
-    /// <summary>
     /// Removing expired rows from Hangfire's storage, or another of its maintenance tasks, failed. It is retried after a minute.
     /// </summary>
     [LoggerMessage(2222, LogLevel.Warning, "{Process} of Hangfire's storage failed, and will be retried")]
@@ -57,14 +42,27 @@ internal static partial class StorageLog
         + "Hangfire's storage. The keys written last were: {Keys}")]
     public static partial void DataNotReleased(ILogger log, string job, string keys, Exception error);
 
-    /// <summary>
-    /// Hangfire's storage didn't provide a recurring job's lock. The caller continued with a lock that excludes only its own process.
-    /// </summary>
-    [LoggerMessage(2227, LogLevel.Warning,
-        "Hangfire's storage didn't provide the lock of recurring job '{RecurringJob}', so the lock doesn't exclude other instances")]
-    public static partial void LockNotShared(ILogger log, string recurringJob, Exception error);
-
     /// <summary>Looking for jobs that ended without their filters failed. It is retried after a minute.</summary>
     [LoggerMessage(2228, LogLevel.Debug, "Looking for Hangfire jobs that ended without their filters failed, and will be retried")]
     public static partial void SweepFailed(ILogger log, Exception error);
+
+    /// <summary>A filter has set <c>JobExpirationTimeout</c>, but the nodes' retention applies. This is logged once.</summary>
+    [LoggerMessage(2242, LogLevel.Warning,
+        "A Hangfire filter sets a job's expiration timeout, but the nodes decide how long finished jobs are kept. Set Retention or "
+        + "FailedRetention on the nodes instead. This warning isn't repeated")]
+    public static partial void ExpirationIgnored(ILogger log);
+
+    /// <summary>
+    /// A job parameter wasn't stored, because the job was deleted or its state didn't change. Each parameter is logged once.
+    /// </summary>
+    [LoggerMessage(2243, LogLevel.Warning,
+        "The parameter '{Parameter}' of a Hangfire job wasn't stored, because the job was deleted or its state didn't change. "
+        + "This warning isn't repeated")]
+    public static partial void ParameterIgnored(ILogger log, string parameter);
+
+    /// <summary>A filter has elected another queue for a stored job, which stays in its first queue. Each pair is logged once.</summary>
+    [LoggerMessage(2244, LogLevel.Warning,
+        "A Hangfire filter has elected the queue '{Elected}' for a stored job, which stays in its first queue, '{Queue}'. "
+        + "This warning isn't repeated")]
+    public static partial void QueueKept(ILogger log, string elected, string queue);
 }

@@ -108,7 +108,7 @@ internal static class JobRequests
     private static bool IsSupplied(Type type) =>
         type == typeof(CancellationToken) || type == typeof(PerformContext) || type == typeof(IJobCancellationToken);
 
-    private static string Shorten(string text, int length) => text.Length <= length
+    public static string Shorten(string text, int length) => text.Length <= length
         ? text
         : string.Concat(text.AsSpan(0, char.IsHighSurrogate(text[length - 2]) ? length - 2 : length - 1), "…");
 

@@ -3,6 +3,7 @@ using Hangfire.Common;
 using Hangfire.States;
 using Hangfire.Storage;
 using Swim.Client.Jobs;
+using Swim.Hangfire.Running;
 using Swim.V1;
 
 namespace Swim.Hangfire.Jobs;
@@ -43,6 +44,8 @@ internal sealed record StoredJob(JobPayload Payload, Workflow? Run, JobProgress?
             // A job can be rescheduled after its attempt, so only the workflow has the current due time.
             foreach (var (name, value) in Progress.State.Data.Where(entry => entry.Key != "EnqueueAt" || ShownState is not null))
                 state.Data[name] = value;
+            // This text isn't JSON, so code that deserializes the result throws instead of taking it for null.
+            if (state.Data.ContainsKey(ParentOutcome.ResultDropped)) state.Data["Result"] = "The result was too large for Swim to store.";
             return state;
         }
     }

@@ -6,10 +6,8 @@ namespace Swim.Hangfire.Jobs;
 internal sealed class UnsupportedException(string feature, string remedy)
     : NotSupportedException($"Swim.Hangfire doesn't support {feature}. {remedy}")
 {
-    public const string AddStorage = "Configure a Hangfire storage for them in AddHangfire, such as UsePostgreSqlStorage. "
+    private const string AddStorage = "Configure a Hangfire storage for them in AddHangfire, such as UsePostgreSqlStorage. "
         + "For a single instance, UseInMemoryStorage is enough if they needn't survive a restart.";
-
-    public const string AddSharedStorage = "Configure a Hangfire storage that all instances share in AddHangfire.";
 
     public static UnsupportedException ForData(string kind, string key) =>
         new($"custom {kind}s without a Hangfire storage, and a filter or your code has used '{key}'", AddStorage);

@@ -85,7 +85,7 @@ internal sealed class MigrationService(
         }
 
         var report = RunPass(isDryRun: false, () => !cancel.IsCancellationRequested && storage.Old.LiveServers().Count == 0);
-        _staying = report.Staying.IsEmpty ? null : $"{report.Staying.Count} jobs can't be imported from Hangfire. Warning 2203 says why.";
+        _staying = report.Staying.IsEmpty ? null : $"{report.Staying.Count} jobs can't be imported from Hangfire. Error 2241 says why.";
         // Lists shift while their jobs move, so only a pass that moves nothing proves that nothing is left.
         if (report.HasMoved) _lastLogged = null;
         var isDelayed = report.IsUnfinished && !report.HasMoved && !cancel.IsCancellationRequested;
@@ -128,7 +128,9 @@ internal sealed class MigrationService(
     {
         foreach (var (job, reason) in report.Staying)
         {
-            if (_loggedJobs.Count < LoggedJobsMax && _loggedJobs.Add(job)) HangfireLog.Stays(_log, job, reason);
+            if (_loggedJobs.Count == LoggedJobsMax || !_loggedJobs.Add(job)) continue;
+            if (report.IsDryRun) HangfireLog.WouldStay(_log, job, reason);
+            else HangfireLog.Stays(_log, job, reason);
         }
 
         if (report.IsDryRun || !report.HasMoved) return;

@@ -43,7 +43,8 @@ internal sealed class RecurringImport(SwimStorage storage)
             var entry = RecurringHash.Read(id, hash);
             entry = entry with { Payload = entry.Payload with { LastExecution = entry.LastExecution, LastJobId = entry.LastJobId } };
             storage.Recurring.Store.Validate(entry);
-            var fields = storage.Recurring.Fields.Storable(id, RecurringHash.ExtrasIn(hash));
+            var fields = RecurringHash.ExtrasIn(hash);
+            RecurringFields.CheckLimits(id, fields);
             if (!report.IsDryRun && !Copy(entry, fields))
             {
                 report.IsUnfinished = true;
@@ -52,18 +53,20 @@ internal sealed class RecurringImport(SwimStorage storage)
         }
         catch (Exception error) when (error is not (SwimException { Retryable: true } or OutOfMemoryException))
         {
-            report.Staying[$"Recurring job '{id}'"] = error.GetBaseException().Message;
+            var reason = report.Staying[$"Recurring job '{id}'"] = error.GetBaseException().Message;
+            var text = $"Swim can't import this recurring job, so it doesn't run. {reason}";
+            if (!report.IsDryRun && hash.GetValueOrDefault(RecurringHash.Error) != text)
+                OldStorage.UpdateRecurringJob(old, id, new() { [RecurringHash.Error] = text }, nextExecution: null);
             return;
         }
 
         if (!report.IsDryRun) OldStorage.RemoveRecurringJob(old, id);
-        storage.Recurring.WarnAboutOtherSpelling(id);
         report.Count(ImportedKind.Recurring);
     }
 
     // The schedule is saved first, so that each occurrence is either overdue here or still to come there. Returns false until the
     // schedule, its extra fields and the overdue job have been replicated.
-    private bool Copy(RecurringEntry entry, List<KeyValuePair<string, string>> fields)
+    private bool Copy(RecurringEntry entry, Dictionary<string, string> fields)
     {
         if (!storage.Recurring.Store.Replace(entry) || !storage.Recurring.Fields.Import(entry, fields)) return false;
         if (OverdueTimeOf(entry) is not { } time) return true;

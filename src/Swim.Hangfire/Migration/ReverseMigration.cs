@@ -34,6 +34,7 @@ internal sealed class ReverseMigration(SwimStorage storage, MigrationPlan plan)
             }
 
             storage.Recurring.Fields.Remove(id);
+            storage.Recurring.Errors.Clear(id);
             storage.Recurring.Store.Remove(id);
             _copiedAtById.Remove(id);
         }

@@ -31,28 +31,15 @@ internal sealed class OccurrenceHandler(SwimStorage storage, StartupGate startup
         var run = storage.Cluster.Verify(task);
         var recurring = StoredJson.ReadArguments<RecurringPayload>(arguments);
         var occurrence = Occurrence.Of(recurring.Id, run) ?? throw SecureClient.UntrustedJobError();
-        if (occurrence.Cause == OccurrenceCause.TriggerJob) return occurrence.JobId;
-        if (occurrence.Cause == OccurrenceCause.Schedule && storage.Old.OwnsOccurrence(recurring.Id, occurrence.Time)) return null;
-
-        // If an interrupted run has created the job, its filters must not set their flags again.
-        if (Reachable.Find(() => storage.Jobs.Find(occurrence.JobId)) is not null) return occurrence.JobId;
-
-        using var connection = new SwimConnection(storage);
-        // Occurrences pile up while no process serves a queue, and the recurring job may have been changed or removed meanwhile.
-        if (storage.Recurring.Store.Find(recurring.Id) is { } current)
+        try
         {
-            if (occurrence.IsSkipped(recurring, current, DateTime.UtcNow)) return null;
-            // The filters of each occurrence and trigger must see the fields that the previous one has set.
-            using (connection.LockOccurrence(recurring.Id, LockTimeout))
-            {
-                if (CreateJob(storage, connection, current.Payload, occurrence) is { } id) return id;
-                var wasReset = storage.Recurring.Fields.ResetAbandoned(recurring.Id, occurrence.JobId, storage.Jobs);
-                return wasReset ? CreateJob(storage, connection, current.Payload, occurrence) : null;
-            }
+            return Run(recurring, occurrence);
         }
-
-        // A recurring job that has moved back to Hangfire still exists.
-        return plan.LeavesHangfireInCharge ? CreateJob(storage, connection, recurring, occurrence) : null;
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            Report(recurring, error);
+            throw;
+        }
     }
 
     /// <summary>Creates the job of an occurrence, and returns its ID unless a client filter has cancelled it.</summary>
@@ -67,5 +54,48 @@ internal sealed class OccurrenceHandler(SwimStorage storage, StartupGate startup
         };
         var context = new CreateContext(storage, connection, storage.Allowed.Load(recurring.Call), state, parameters);
         return storage.Pipeline.Factory.Create(context)?.Id;
+    }
+
+    private string? Run(RecurringPayload recurring, Occurrence occurrence)
+    {
+        if (occurrence.Cause == OccurrenceCause.TriggerJob) return occurrence.JobId;
+        if (occurrence.Cause == OccurrenceCause.Schedule && storage.Old.OwnsOccurrence(recurring.Id, occurrence.Time)) return null;
+
+        // If an interrupted run has created the job, its filters must not set their flags again.
+        var id = occurrence.JobId;
+        if (Reachable.Find(() => storage.Jobs.Find(occurrence.JobId)) is null)
+        {
+            using var connection = new SwimConnection(storage);
+            // Occurrences pile up while no process serves a queue, and the recurring job may have been changed or removed meanwhile.
+            // A recurring job that has moved back to Hangfire still exists.
+            if (storage.Recurring.Store.Find(recurring.Id) is not { } current)
+                return plan.LeavesHangfireInCharge ? CreateJob(storage, connection, recurring, occurrence) : null;
+            if (occurrence.IsSkipped(recurring, current, DateTime.UtcNow)) return null;
+            id = CreateUnderLock(connection, current.Payload, occurrence);
+        }
+
+        storage.Recurring.Errors.Clear(recurring.Id);
+        return id;
+    }
+
+    // The filters of each occurrence and trigger must see the fields that the previous one has set.
+    private string? CreateUnderLock(SwimConnection connection, RecurringPayload recurring, Occurrence occurrence)
+    {
+        using var _ = connection.LockOccurrence(recurring.Id, LockTimeout);
+        if (CreateJob(storage, connection, recurring, occurrence) is { } id) return id;
+        var wasReset = storage.Recurring.Fields.ResetAbandoned(recurring.Id, occurrence.JobId, storage.Jobs);
+        return wasReset ? CreateJob(storage, connection, recurring, occurrence) : null;
+    }
+
+    private void Report(RecurringPayload recurring, Exception error)
+    {
+        try
+        {
+            storage.Recurring.Errors.Save(recurring, error);
+        }
+        catch (SwimException)
+        {
+            // The run must fail with its own error. Its retry reports that again.
+        }
     }
 }

@@ -31,4 +31,7 @@ internal sealed record RecurringEntry(RecurringPayload Payload, string Cron)
     public DateTime? LastExecution { get; init; }
 
     public string? LastJobId { get; init; }
+
+    /// <summary>Why the recurring job can't create its jobs, or null.</summary>
+    public string? Error { get; init; }
 }

@@ -15,7 +15,11 @@ internal sealed class RecurringFields(ClusterRecords records, ILogger log)
     // Storing a job takes less time than this, or throws.
     private static readonly TimeSpan StoringTimeout = TimeSpan.FromMinutes(2);
 
-    private readonly IgnoredWrites _ignored = new(log);
+    /// <exception cref="UnsupportedException">There are too many fields, or one is too long.</exception>
+    public static void CheckLimits(string id, Dictionary<string, string> fields)
+    {
+        foreach (var (name, value) in fields) CheckLimits(id, name, value, otherFields: fields.Count - 1);
+    }
 
     /// <summary>Returns the fields. <paramref name="owner"/> is the recurring job, or null if it doesn't exist.</summary>
     public Dictionary<string, string> Read(string id, RecurringEntry? owner, bool requiresAll = false) =>
@@ -34,19 +38,15 @@ internal sealed class RecurringFields(ClusterRecords records, ILogger log)
     {
         var old = Find(id, owner, name);
         if (old is not null && old.Value == value) return;
-        if (!Fits(id, name, value, otherFields: old is null ? Read(id, owner).Count : 0)) return;
+        CheckLimits(id, name, value, otherFields: old is null ? Read(id, owner).Count : 0);
         var previous = old?.Lease?.JobId == unfinishedJob ? old?.Lease?.Previous : old?.Value;
         var lease = unfinishedJob is null ? null : new Lease(unfinishedJob, previous, DateTime.UtcNow);
         Save(id, new Field(name, value, owner?.Payload.CreatedAt, lease));
     }
 
     /// <summary>Writes the fields of an imported recurring job, and returns whether they have been replicated.</summary>
-    public bool Import(RecurringEntry owner, List<KeyValuePair<string, string>> fields) =>
-        fields.TrueForAll(field => Save(owner.Payload.Id, new Field(field.Key, field.Value, owner.Payload.CreatedAt, null)));
-
-    /// <summary>Returns the fields that are within the limits, and warns about the others.</summary>
-    public List<KeyValuePair<string, string>> Storable(string id, Dictionary<string, string> fields) =>
-        [.. fields.Where((field, at) => Fits(id, field.Key, field.Value, at))];
+    public bool Import(RecurringEntry owner, Dictionary<string, string> fields) =>
+        fields.All(field => Save(owner.Payload.Id, new Field(field.Key, field.Value, owner.Payload.CreatedAt, null)));
 
     public void Remove(string id)
     {
@@ -92,13 +92,12 @@ internal sealed class RecurringFields(ClusterRecords records, ILogger log)
 
     private static string NameOf(string id, string name) => PrefixOf(id) + JobIds.HashOf(name);
 
-    private bool Fits(string id, string name, string? value, int otherFields)
+    private static void CheckLimits(string id, string name, string? value, int otherFields)
     {
-        if (otherFields < FieldsMax && name.Length + (value?.Length ?? 0) <= FieldLengthMax) return true;
-        _ignored.Warn(
-            $"the field '{name[..Math.Min(name.Length, 100)]}' of recurring job '{id}'",
-            $"A recurring job can have {FieldsMax} extra fields of {FieldLengthMax} characters each.");
-        return false;
+        if (otherFields < FieldsMax && name.Length + (value?.Length ?? 0) <= FieldLengthMax) return;
+        throw new UnsupportedException(
+            $"the field '{JobRequests.Shorten(name, 100)}' of recurring job '{id}'",
+            $"A recurring job can have {FieldsMax} extra fields of {FieldLengthMax} characters each. Keep the rest in your own database.");
     }
 
     private Field? Find(string id, RecurringEntry? owner, string name) =>

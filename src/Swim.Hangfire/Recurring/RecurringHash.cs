@@ -9,6 +9,7 @@ namespace Swim.Hangfire.Recurring;
 internal static class RecurringHash
 {
     public const string LastJobId = nameof(LastJobId), CreatedAt = nameof(CreatedAt), LastExecution = nameof(LastExecution);
+    public const string Error = nameof(Error);
 
     private const string Job = nameof(Job), Cron = nameof(Cron), Zone = "TimeZoneId", Queue = nameof(Queue), Misfire = nameof(Misfire);
     private const string NextExecution = nameof(NextExecution);
@@ -17,7 +18,7 @@ internal static class RecurringHash
 
     /// <summary>Returns whether a field is one that Hangfire itself doesn't use.</summary>
     public static bool IsExtra(string name) =>
-        !IsDefinition(name) && name is not (CreatedAt or NextExecution or LastExecution or LastJobId or "V" or "Error" or "RetryAttempt");
+        !IsDefinition(name) && name is not (CreatedAt or NextExecution or LastExecution or LastJobId or "V" or Error or "RetryAttempt");
 
     public static Dictionary<string, string> ExtrasIn(Dictionary<string, string> fields) =>
         fields.Where(static field => IsExtra(field.Key)).ToDictionary();
@@ -36,6 +37,7 @@ internal static class RecurringHash
             [NextExecution] = Text(entry.NextExecution),
             [LastExecution] = Text(entry.LastExecution),
             [LastJobId] = entry.LastJobId,
+            [Error] = entry.Error,
             ["V"] = "2",
         };
         return hash.Where(static field => field.Value is not null).ToDictionary(static field => field.Key, static field => field.Value!);

@@ -6,21 +6,7 @@ namespace Swim.Hangfire.Recurring;
 /// <summary>The locks of recurring jobs within this process. The connection and the thread that took a lock can take it again.</summary>
 internal sealed class RecurringLocks
 {
-    private const long SharingCheckPeriodMs = 60_000;
-
     private readonly Dictionary<string, RecurringLock> _held = [];
-    private long _nextSharingCheckMs;
-
-    /// <summary>Returns true at most once a minute, to limit how often callers ask the cluster whether other instances exist.</summary>
-    public bool IsSharingCheckDue()
-    {
-        lock (_held)
-        {
-            if (Environment.TickCount64 < _nextSharingCheckMs) return false;
-            _nextSharingCheckMs = Environment.TickCount64 + SharingCheckPeriodMs;
-            return true;
-        }
-    }
 
     /// <exception cref="DistributedLockTimeoutException">Another caller didn't release the lock in time.</exception>
     public RecurringLock Enter(string id, object connection, TimeSpan timeout)
@@ -49,10 +35,10 @@ internal sealed class RecurringLocks
             if (--held.Depth > 0) return;
         }
 
-        // The lock in the storage is released first, so that the next caller in this process doesn't have to poll for it.
+        // The shared lock is released first, so that the next caller in this process doesn't have to poll for it.
         try
         {
-            held.InStorage?.Dispose();
+            held.Shared?.Dispose();
         }
         finally
         {
@@ -78,11 +64,11 @@ internal sealed class RecurringLock(string id, object connection, int thread, Ti
 
     public TimeSpan Timeout => timeout;
 
-    /// <summary>The same lock in the application's storage, which excludes other instances.</summary>
-    public IDisposable? InStorage { get; set; }
+    /// <summary>The same lock in the application's storage or in the cluster, which excludes other instances.</summary>
+    public IDisposable? Shared { get; set; }
 
-    /// <summary>Whether the application's storage has failed to provide the lock.</summary>
-    public bool IsStorageUnavailable { get; set; }
+    /// <summary>Whether the holder has found no such recurring job and has written nothing since, which is how a trigger ends.</summary>
+    public bool HasMissed { get; set; }
 
     /// <summary>Whether Hangfire has read the recurring job's hash, so that any later read is the application's.</summary>
     public bool HasReadHash { get; set; }

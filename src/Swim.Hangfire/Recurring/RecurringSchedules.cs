@@ -25,31 +25,67 @@ internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed
 
     // Writes are serialized, so that a held change can't overwrite a later one.
     private readonly Lock _writing = new();
-    private volatile bool _hasStarted, _isHolding;
+    private volatile bool _hasStarted;
+
+    // The error after which changes are held.
+    private volatile SwimException? _outage;
 
     public ScheduleStore Store => _store;
 
     public RecurringFields Fields => field ??= new(new ClusterRecords(cluster), _log);
+
+    public RecurringErrors Errors => field ??= new(new ClusterRecords(cluster));
 
     /// <summary>Why a held change was rejected, or null.</summary>
     public string? Rejection { get; private set; }
 
     public bool HasHeldChanges => !_held.IsEmpty || !_heldFields.IsEmpty;
 
-    public void OnStarted() => (_hasStarted, _isHolding) = (true, false);
+    private RecurringSpellings Spellings => LazyInitializer.EnsureInitialized(ref field, () => new RecurringSpellings(_store));
 
-    public RecurringEntry? Find(string id)
+    /// <exception cref="UnsupportedException">The startup code has removed an ID that exists only in another spelling.</exception>
+    public void CheckRemovals()
     {
-        var found = _held.GetValueOrDefault(id);
-        if (!_held.ContainsKey(id)) TryCall(() => found = _store.Find(id));
-        return found;
+        if (Spellings.TakeMissedRemovals() is [var missed, ..]) throw missed.Error;
+    }
+
+    public void OnStarted()
+    {
+        _hasStarted = true;
+        RejectMissedRemovals();
+    }
+
+    public RecurringEntry? Find(string id) => _held.TryGetValue(id, out var held) ? held : _store.Find(id);
+
+    /// <summary>Returns a recurring job with its error, or null if it doesn't exist.</summary>
+    public RecurringEntry? FindWithError(string id) => _held.TryGetValue(id, out var held) ? held
+        : _store.Find(id) is { } found ? found with { Error = Errors.Find(found.Payload) ?? found.Error }
+        : null;
+
+    /// <summary>
+    /// Reads a recurring job and its extra fields for <c>AddOrUpdate</c> or <c>TriggerJob</c>. While changes are held, it returns only what
+    /// this process has added, so a caller that finds nothing and adds nothing must call <see cref="ConfirmMissing"/>.
+    /// </summary>
+    public (RecurringEntry? Entry, Dictionary<string, string> Fields) ReadForChange(string id)
+    {
+        if (!_hasStarted) Spellings.OnUsedAtStartup(id);
+        var (entry, fields) = (_held.GetValueOrDefault(id), new Dictionary<string, string>());
+        TryCall(() => fields = FieldsOf(id, entry = FindWithError(id)));
+        return (entry, fields);
+    }
+
+    /// <summary>Throws if a recurring job that wasn't found may exist after all, or exists in another spelling.</summary>
+    public void ConfirmMissing(string id)
+    {
+        if (IsRemovalHeld(id)) return;
+        if (!_hasStarted && _outage is { } outage) throw outage;
+        Spellings.RequireNoOther(id);
     }
 
     /// <summary>Returns the extra fields of a recurring job. <paramref name="owner"/> is what <see cref="Find"/> has returned.</summary>
     public Dictionary<string, string> FieldsOf(string id, RecurringEntry? owner)
     {
-        Dictionary<string, string> fields = [];
-        if (!IsRemovalHeld(id)) TryCall(() => fields = Fields.Read(id, _held.ContainsKey(id) ? _store.Find(id) : owner));
+        var fields = IsRemovalHeld(id) ? [] : Fields.Read(id, _held.ContainsKey(id) ? _store.Find(id) : owner);
         foreach (var (name, value) in _heldFields.GetValueOrDefault(id) ?? []) fields[name] = value;
         return fields;
     }
@@ -71,20 +107,9 @@ internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed
         {
             var all = new Dictionary<string, string>(_heldFields.GetValueOrDefault(id) ?? []);
             foreach (var (name, value) in fields) all[name] = value;
+            RecurringFields.CheckLimits(id, all);
             if (!_held.ContainsKey(id) && TryCall(() => WriteFields(id, all, unfinishedJob))) _heldFields.TryRemove(id, out _);
-            else _heldFields[id] = Fields.Storable(id, all).ToDictionary();
-        }
-    }
-
-    public void WarnAboutOtherSpelling(string id)
-    {
-        try
-        {
-            if (_store.FindOtherSpelling(id) is { } other) StorageLog.IdsDifferInCase(_log, id, other);
-        }
-        catch (SwimException)
-        {
-            // The change itself has succeeded.
+            else _heldFields[id] = all;
         }
     }
 
@@ -118,33 +143,49 @@ internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed
     /// <exception cref="SwimException">The cluster is still unavailable.</exception>
     public void SaveHeldChanges()
     {
-        foreach (var id in _held.Keys.Union(_heldFields.Keys))
+        // Removals come first, because they can free an ID for another spelling.
+        foreach (var id in _held.Keys.Union(_heldFields.Keys).OrderByDescending(IsRemovalHeld))
         {
             lock (_writing)
             {
                 try
                 {
-                    if (_held.TryGetValue(id, out var entry)) Write(id, entry);
+                    if (_held.TryGetValue(id, out var entry)) Write(id, entry, isFromStartup: true);
                     if (_heldFields.TryGetValue(id, out var fields)) WriteFields(id, fields, null);
                     _heldFields.TryRemove(id, out _);
                 }
-                catch (SwimException rejected) when (!rejected.Retryable)
+                catch (Exception rejected) when (rejected is SwimException { Retryable: false } or UnsupportedException)
                 {
                     _held.TryRemove(id, out _);
                     _heldFields.TryRemove(id, out _);
-                    Rejection = $"The change to recurring job '{id}' wasn't saved. {rejected.Message}";
-                    HangfireLog.ChangeLost(_log, id, rejected.Message);
+                    Reject(id, rejected.Message);
                 }
             }
         }
+
+        RejectMissedRemovals();
     }
 
     public void Dispose()
     {
-        foreach (var id in _held.Keys.Union(_heldFields.Keys))
-            HangfireLog.ChangeLost(_log, id, "The application stopped first, or its host was never started.");
+        var earlier = Rejection;
+        RejectMissedRemovals();
+        foreach (var id in _held.Keys.Union(_heldFields.Keys)) Reject(id, "The application stopped first, or its host was never started.");
         _held.Clear();
         _heldFields.Clear();
+        // The call has already returned, and an exception here would keep the other services from being disposed of.
+        if (Rejection != earlier && Environment.ExitCode == 0) Environment.ExitCode = 1;
+    }
+
+    private void RejectMissedRemovals()
+    {
+        foreach (var (id, error) in Spellings.TakeMissedRemovals()) Reject(id, error.Message);
+    }
+
+    private void Reject(string id, string reason)
+    {
+        Rejection = $"The change to recurring job '{id}' wasn't saved. {reason}";
+        HangfireLog.ChangeLost(_log, id, reason);
     }
 
     private bool IsRemovalHeld(string id) => _held.TryGetValue(id, out var entry) && entry is null;
@@ -154,17 +195,24 @@ internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed
         lock (_writing)
         {
             if (entry is null) _heldFields.TryRemove(id, out _);
-            if (!TryCall(() => Write(id, entry))) _held[id] = entry;
+            if (!TryCall(() => Write(id, entry, isFromStartup: !_hasStarted))) _held[id] = entry;
         }
     }
 
-    private void Write(string id, RecurringEntry? entry)
+    private void Write(string id, RecurringEntry? entry, bool isFromStartup)
     {
-        var wasRemoved = entry is null && _store.Remove(id);
-        if (entry is null) Fields.Remove(id);
-        else _store.Save(entry);
+        if (entry is null) Delete(id, isFromStartup);
+        else _store.Save(entry, Spellings.RequireNoOther);
         _held.TryRemove(id, out _);
-        if (!wasRemoved) WarnAboutOtherSpelling(id);
+    }
+
+    private void Delete(string id, bool isFromStartup)
+    {
+        if (_store.Remove(id)) Spellings.OnRemoved(id);
+        else if (isFromStartup) Spellings.OnRemovalMissedAtStartup(id);
+        else Spellings.RequireNoOther(id);
+        Fields.Remove(id);
+        Errors.Clear(id);
     }
 
     private void WriteFields(string id, Dictionary<string, string> fields, string? unfinishedJob)
@@ -176,7 +224,7 @@ internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed
     // After one timeout, the remaining calls before startup don't wait again.
     private bool TryCall(Action call)
     {
-        if (_isHolding && !_hasStarted) return false;
+        if (_outage is not null && !_hasStarted) return false;
         try
         {
             call();
@@ -184,7 +232,7 @@ internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed
         }
         catch (SwimException outage) when (outage.Retryable && !_hasStarted)
         {
-            _isHolding = true;
+            _outage = outage;
             HangfireLog.ChangesHeld(_log, outage);
             return false;
         }

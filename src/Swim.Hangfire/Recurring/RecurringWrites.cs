@@ -1,3 +1,4 @@
+using Swim.Hangfire.Jobs;
 using Swim.Hangfire.Migration;
 using Swim.Hangfire.Storage;
 
@@ -12,6 +13,13 @@ internal sealed class RecurringWrites(SwimStorage storage, SwimConnection connec
     /// <summary>Gets or sets the recurring job's score in Hangfire's set, which is in Unix seconds.</summary>
     public double? NextExecution { get; set; }
 
+    private bool HasOnlyTimes => !RecurringHash.HasDefinition(_own) && (_own.Count > 0 || NextExecution is not null);
+
+    // AddOrUpdate and TriggerJob do this.
+    private bool ClearsError => _own.GetValueOrDefault(RecurringHash.Error) is "";
+
+    private bool IsTrigger => _own.ContainsKey(RecurringHash.LastExecution) && NextExecution is not null;
+
     public void Set(string name, string value) => (RecurringHash.IsExtra(name) ? _extra : _own)[name] = value;
 
     public void Remove()
@@ -19,6 +27,15 @@ internal sealed class RecurringWrites(SwimStorage storage, SwimConnection connec
         _isRemoved = true;
         _own.Clear();
         _extra.Clear();
+    }
+
+    /// <exception cref="UnsupportedException">The application has written a field that the adapter derives from the schedule.</exception>
+    public void Check()
+    {
+        if (!HasOnlyTimes || IsTrigger || ClearsError || connection.OldRecurringJob(id) is not null) return;
+        throw new UnsupportedException(
+            $"changing the field '{_own.Keys.FirstOrDefault("NextExecution")}' of recurring job '{id}'",
+            "Swim derives it from the schedule. Use AddOrUpdate or TriggerJob.");
     }
 
     /// <summary>Applies everything but the record of a trigger.</summary>
@@ -39,6 +56,7 @@ internal sealed class RecurringWrites(SwimStorage storage, SwimConnection connec
             storage.Recurring.Save(RecurringHash.Read(id, hash));
         }
 
+        if (ClearsError) storage.Recurring.Errors.Clear(id);
         if (_extra.Count == 0 || connection.IsTrial || TryWriteToOld(_extra, null)) return;
         var isOwnJob = unfinishedJob is not null
             && OccurrenceHandler.RecurringIdOf(name => connection.GetJobParameter(unfinishedJob, name)) == id;
@@ -50,21 +68,15 @@ internal sealed class RecurringWrites(SwimStorage storage, SwimConnection connec
     /// <summary>Records the times that <c>TriggerJob</c> writes, once <paramref name="storedJobs"/> have been stored.</summary>
     public void RecordExecution(ICollection<string> storedJobs)
     {
-        if (RecurringHash.HasDefinition(_own) || (_own.Count == 0 && NextExecution is null) || TryWriteToOld(_own, NextExecution)) return;
+        if (!HasOnlyTimes || TryWriteToOld(_own, NextExecution)) return;
         if (_own.GetValueOrDefault(RecurringHash.LastJobId) is { } triggered && storedJobs.Contains(triggered))
         {
             storage.Recurring.RecordTrigger(id, triggered);
         }
-        else if (_own.ContainsKey(RecurringHash.LastExecution) && NextExecution is not null)
+        else if (IsTrigger)
         {
             // A filter has cancelled the triggered job, perhaps because of an outdated field.
             storage.Recurring.Fields.ResetAbandoned(id, nextJob: null, storage.Jobs);
-        }
-        else
-        {
-            storage.Ignored.Warn(
-                $"changes to a recurring job's '{_own.Keys.FirstOrDefault("NextExecution")}'",
-                "Swim derives it from the schedule. Use AddOrUpdate or TriggerJob.");
         }
     }
 

@@ -66,7 +66,9 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed, Han
 
     /// <summary>Creates or replaces a schedule. Saving the same definition again writes nothing.</summary>
     /// <remarks>An existing schedule keeps its creation time and its last execution on Hangfire.</remarks>
-    public void Save(RecurringEntry entry)
+    /// <param name="entry">The recurring job.</param>
+    /// <param name="checkNewId">Can reject the ID of a recurring job that doesn't exist yet.</param>
+    public void Save(RecurringEntry entry, Action<string> checkNewId)
     {
         var payload = entry.Payload;
         if (Get(NameOf(payload.Id)) is { } schedule)
@@ -74,6 +76,10 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed, Han
             var old = StoredJson.ReadInput<RecurringPayload>(schedule.InputJson);
             payload = payload with { CreatedAt = old.CreatedAt, LastExecution = old.LastExecution, LastJobId = old.LastJobId };
             if (payload with { SavedCron = old.SavedCron } == old && CronOf(schedule) == entry.Cron) return;
+        }
+        else
+        {
+            checkNewId(payload.Id);
         }
 
         Replace(entry with { Payload = payload });
@@ -108,6 +114,7 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed, Han
                 : null,
             LastExecution = payload.LastExecution,
             LastJobId = payload.LastJobId,
+            Error = schedule.Problem.Length > 0 ? schedule.Problem : null,
         };
         if (schedule.LastRunId.Length == 0) return entry;
         var run = cluster.Client.GetAsync(schedule.LastRunId).BlockOrNull();
@@ -115,6 +122,10 @@ internal sealed class ScheduleStore(SecureClient cluster, AllowList allowed, Han
         {
             LastExecution = StoredJob.TimeOf(schedule.LastRunUnixMs),
             LastJobId = run is null ? null : Occurrence.Of(payload.Id, run)?.JobId,
+            // A run can fail without its handler seeing an exception, for example if it keeps crashing its process.
+            Error = run is { State: WorkflowState.Failed, Tasks: [.., { Error: { } error }] }
+                ? $"{error.Code}: {error.Message}"
+                : entry.Error,
         };
     }
 

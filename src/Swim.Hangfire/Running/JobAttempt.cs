@@ -5,7 +5,6 @@ using Hangfire;
 using Hangfire.Server;
 using Hangfire.States;
 using Hangfire.Storage;
-using Microsoft.Extensions.Logging;
 using Swim.Client;
 using Swim.Hangfire.Jobs;
 using Swim.Hangfire.Startup;
@@ -32,7 +31,6 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
     private readonly V1.Workflow _workflow;
     private readonly V1.Task _taskSnapshot;
     private readonly TaskContext _task;
-    private readonly ILogger _log;
     private readonly LockTimeouts _timeouts;
     private readonly ActiveAttempt _active;
     private readonly string? _timeoutSeries;
@@ -42,9 +40,9 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
 
     private IDisposable? _lockWatch;
 
-    public JobAttempt(SwimStorage storage, LockTimeouts timeouts, JobPayload payload, ActiveAttempt active, TaskContext task, ILogger log)
+    public JobAttempt(SwimStorage storage, LockTimeouts timeouts, JobPayload payload, ActiveAttempt active, TaskContext task)
     {
-        (_storage, _workflow, _taskSnapshot, _task, _log) = (storage, active.Run!, active.Run!.Tasks[^1], task, log);
+        (_storage, _workflow, _taskSnapshot, _task) = (storage, active.Run!, active.Run!.Tasks[^1], task);
         // The workflow may have been read from a node that doesn't know of this attempt, for example across a partition.
         if (_taskSnapshot.Executor.Length == 0) _taskSnapshot.Executor = Environment.MachineName;
         var progress = task.CheckpointJson.Length > 0 ? StoredJson.Read<PublicCheckpoint>(task.CheckpointJson).Progress : null;
@@ -83,7 +81,9 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
         IState? state = null;
         if (job.State!.Name == AwaitingState.StateName) state = change(StoredJob.NextStateOf(job.Payload));
         else if (job.State.Name == ScheduledState.StateName) state = change(new EnqueuedState(job.Payload.Queue));
-        return state is null or EnqueuedState ? change(NewProcessingState(server, worker)) : state;
+        if (state is null or EnqueuedState) state = change(NewProcessingState(server, worker));
+        job.Set(JobPipeline.ElectedParameter, null);
+        return state;
     }
 
     /// <summary>Returns the state to elect when the performer has returned.</summary>
@@ -182,7 +182,7 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
             try
             {
                 var context = new StateChangeContext(_storage, _connection, Payload.Id, state) { ServerId = _taskSnapshot.Executor };
-                var applied = _storage.Pipeline.StateChanger.ChangeState(context);
+                var applied = _storage.Pipeline.ChangerFor(_job, state).ChangeState(context);
                 _active.OnApplied(applied);
                 return applied;
             }
@@ -280,10 +280,7 @@ internal sealed class JobAttempt : IJobCancellationToken, IDisposable
     private JsonElement Output()
     {
         if (_job.State!.Data.TryGetValue("Result", out var result) && result.Length > ResultLengthMax && _job.State.Data.Remove("Result"))
-        {
             _job.State.Data[ParentOutcome.ResultDropped] = bool.TrueString;
-            HangfireLog.ResultDropped(_log, Payload.Id, result.Length);
-        }
 
         return StoredJson.Write(new JobProgress(_taskSnapshot.Generation, _job.State, _job.Changed));
     }

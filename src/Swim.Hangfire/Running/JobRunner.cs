@@ -57,7 +57,7 @@ internal sealed class JobRunner(
             // The cancellation of a job that has just been deleted may not have reached this process yet.
             if (run.State is V1.WorkflowState.Cancelling or V1.WorkflowState.Cancelled) throw task.Snooze(OutageDelay);
             active.Run = run;
-            using var attempt = new JobAttempt(storage, timeouts, job, active, task, _log);
+            using var attempt = new JobAttempt(storage, timeouts, job, active, task);
             return attempt.Run();
         }
         catch (SwimException outage)

@@ -23,13 +23,4 @@ internal static partial class LockLog
     /// </summary>
     [LoggerMessage(2232, LogLevel.Warning, "The jobs that wait for a lock couldn't be checked for timeouts. The check will be repeated")]
     public static partial void CheckFailed(ILogger log, Exception error);
-
-    /// <summary>
-    /// A Hangfire job with an election filter of your own waits for its lock, so the filter sees Processing later than on Hangfire. If it
-    /// must <see href="docs/reference/hangfire.md#lock-timeouts">act on waiting jobs</see>, set <c>ElectWaitingJobs</c>.
-    /// </summary>
-    [LoggerMessage(2233, LogLevel.Warning,
-        "Workflow {Workflow} waits for the lock '{Resource}', and its election filters won't see Processing until it gets the lock or "
-        + "times out. If a filter must delete or postpone waiting jobs, set ElectWaitingJobs. This warning isn't repeated")]
-    public static partial void ElectionDeferred(ILogger log, string workflow, string resource);
 }

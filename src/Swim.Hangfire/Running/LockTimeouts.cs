@@ -26,7 +26,6 @@ internal sealed class LockTimeouts(SwimStorage storage, HangfireJobsOptions opti
     private readonly ConcurrentDictionary<string, HeldLock> _byLabel = new();
     private readonly ILogger _log = loggers.CreateLogger(HangfireLog.Category);
     private long _pausedUntilMs, _rowsRead;
-    private bool _hasWarnedAboutElections;
 
     public override TimeSpan Period => TimeSpan.FromMilliseconds(CheckPeriodMsMin / 2);
 
@@ -45,7 +44,7 @@ internal sealed class LockTimeouts(SwimStorage storage, HangfireJobsOptions opti
         if (options.IgnoreLockTimeouts || holder.Labels.GetValueOrDefault(Tools.LockLabel) != label) return null;
         if (storage.Cluster.Client.Environment.Nodes is ISimulatedNodes) return null;
         // The waiting jobs usually have the holder's filters, and their election doesn't wait for the timeout.
-        var periodMs = options.ElectWaitingJobs && storage.Pipeline.HasCustomElection(call)
+        var periodMs = storage.Pipeline.HasCustomElection(call)
             ? CheckPeriodMsMin
             : Math.Clamp((long)timeout.TotalMilliseconds / 4, CheckPeriodMsMin, CheckPeriodMsMax);
         return _byLabel[label] = new HeldLock(this, label, resource, holder.Tasks[^1].Executor, periodMs);
@@ -156,19 +155,14 @@ internal sealed class LockTimeouts(SwimStorage storage, HangfireJobsOptions opti
         }
     }
 
+    // Returns whether the filters have replaced Processing, so that the job no longer waits for the lock.
     private bool Elect(HeldLock held, string workflowId)
     {
-        if (!options.ElectWaitingJobs)
-        {
-            if (!_hasWarnedAboutElections) LockLog.ElectionDeferred(_log, workflowId, held.Resource);
-            _hasWarnedAboutElections = true;
-            return false;
-        }
-
         lock (held.Gate)
         {
             return !held.IsReleased && ReadQueued(workflowId) is { } job
-                && TimedOutAttempt.Elect(storage, job, held.Server) is { } progress && TryRecord(job, progress);
+                && TimedOutAttempt.Elect(storage, job, held.Server) is { } progress && TryRecord(job, progress)
+                && progress.Parameters.GetValueOrDefault(JobPipeline.ElectedParameter) is null;
         }
     }
 

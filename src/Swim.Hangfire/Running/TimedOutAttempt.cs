@@ -17,6 +17,9 @@ internal static class TimedOutAttempt
     // Each record makes reading the job slower, and each adopted retry uses one of the job's 1,000 attempts.
     private const int RecordsMax = 10, AttemptsMax = 100;
 
+    // The values of JobPipeline.ElectedParameter. An election's record hides whether the job was waiting for a retry.
+    private const string ElectedFirst = "\"first\"", ElectedRetry = "\"retry\"";
+
     /// <summary>Returns a queued job's call and its lock's timeout, or null if the job must be left alone until it has the lock.</summary>
     public static (Job Call, TimeSpan Timeout)? Load(SwimStorage storage, StoredJob job, string resource)
     {
@@ -28,22 +31,34 @@ internal static class TimedOutAttempt
         return found?.Resource == resource ? (call, found.Value.Timeout) : null;
     }
 
-    /// <summary>Returns the state that the filters elect in place of Processing, or null if they would let the job start.</summary>
-    public static JobProgress? Elect(SwimStorage storage, StoredJob job, string server) =>
-        WouldStart(storage, job, server) ? null : WithJob(storage, job, (local, connection) =>
-            JobAttempt.Start(local, server, job.Run!.WorkflowId, state => Change(storage, connection, local, state, server))
-                is ScheduledState or EnqueuedState or FailedState or DeletedState or SucceededState
-                ? ProgressOf(job, local)
-                : null);
+    /// <summary>
+    /// Runs the election of Processing, which on Hangfire precedes the wait for the lock. Returns the state that replaces Processing, or
+    /// Enqueued with <see cref="JobPipeline.ElectedParameter"/>. Returns null if there is nothing to store.
+    /// </summary>
+    public static JobProgress? Elect(SwimStorage storage, StoredJob job, string server) => WithJob(storage, job, (local, connection) =>
+    {
+        if (local.Get(JobPipeline.ElectedParameter) is not null || local.State!.Name == DeletedState.StateName) return null;
+        var elected = IsRetry(job, local) ? ElectedRetry : ElectedFirst;
+        var state = JobAttempt.Start(local, server, job.Run!.WorkflowId, next => next is ProcessingState
+            ? ElectProcessing(storage, connection, local, next, server)
+            : Change(storage, connection, local, next, server));
+        if (state is ProcessingState)
+        {
+            // An interrupted attempt has left the job in Processing.
+            if (local.State.Name != EnqueuedState.StateName) local.State = StoredJob.Describe(new EnqueuedState(job.Payload.Queue));
+            local.Set(JobPipeline.ElectedParameter, elected);
+        }
+
+        var isKept = state is ProcessingState or ScheduledState or EnqueuedState or FailedState or DeletedState or SucceededState;
+        return isKept ? ProgressOf(job, local) : null;
+    });
 
     /// <summary>Returns the state that the filters have elected, or null if the job must keep waiting instead.</summary>
     public static JobProgress? Run(SwimStorage storage, StoredJob job, string resource, string server) =>
         WithJob(storage, job, (local, connection) =>
         {
             // A retry filter other than Hangfire's shows only afterwards that this was the job's last attempt.
-            var mayBeLastRetry = job.Progress?.Generation == job.Task!.Generation && job.Timeout?.Outcome.IsManual != true
-                && (local.State!.Name == ScheduledState.StateName || local.State.Name == EnqueuedState.StateName)
-                && storage.Pipeline.HasCustomElection(connection.GetJobData(job.Payload.Id)!.Job);
+            var mayBeLastRetry = IsRetry(job, local) && storage.Pipeline.HasCustomElection(connection.GetJobData(job.Payload.Id)!.Job);
             var state = JobAttempt.Start(local, server, job.Run!.WorkflowId, next => Change(storage, connection, local, next, server));
             var mayEnd = state is not ProcessingState || !mayBeLastRetry;
             if (state is ProcessingState)
@@ -56,25 +71,20 @@ internal static class TimedOutAttempt
             return isKept ? ProgressOf(job, local) : null;
         });
 
-    // This is a trial without locks or writes, because a job that keeps waiting goes through the election again when it starts.
-    private static bool WouldStart(SwimStorage storage, StoredJob job, string server)
+    private static bool IsRetry(StoredJob job, LocalJob local) => local.Get(JobPipeline.ElectedParameter) is { } elected
+        ? elected == ElectedRetry
+        : job.Progress?.Generation == job.Task!.Generation && job.Timeout?.Outcome.IsManual != true
+            && (local.State!.Name == ScheduledState.StateName || local.State.Name == EnqueuedState.StateName);
+
+    // Processing itself is applied only when the job starts or times out, because the job is listed as Enqueued until then.
+    private static IState ElectProcessing(SwimStorage storage, SwimConnection connection, LocalJob job, IState state, string server)
     {
-        storage.IsElectingEarly.Value = true;
-        try
-        {
-            return WithJob(storage, job, (local, connection) => JobAttempt.Start(local, server, job.Run!.WorkflowId, state =>
-            {
-                var data = connection.GetJobData(job.Payload.Id)!;
-                var candidate = new BackgroundJob(job.Payload.Id, data.Job, data.CreatedAt, data.ParametersSnapshot);
-                var elected = storage.Pipeline.Elect(storage, connection, candidate, state, local.State!.Name);
-                local.State = StoredJob.Describe(elected);
-                return elected;
-            })) is ProcessingState;
-        }
-        finally
-        {
-            storage.IsElectingEarly.Value = false;
-        }
+        var data = connection.GetJobData(job.Payload.Id)!;
+        var candidate = new BackgroundJob(job.Payload.Id, data.Job, data.CreatedAt, data.ParametersSnapshot);
+        using var transaction = new SwimTransaction(storage, connection);
+        state = storage.Pipeline.Elect(new ApplyStateContext(storage, connection, transaction, candidate, state, job.State!.Name));
+        transaction.CommitData(job.Payload.Id);
+        return state is ProcessingState ? state : Change(storage, connection, job, state, server, storage.Pipeline.Applier);
     }
 
     // Lets filters see a waiting job as they would in an attempt.
@@ -101,10 +111,12 @@ internal static class TimedOutAttempt
         }
     }
 
-    private static IState Change(SwimStorage storage, SwimConnection connection, LocalJob job, IState state, string server)
+    private static IState Change(
+        SwimStorage storage, SwimConnection connection, LocalJob job, IState state, string server,
+        IBackgroundJobStateChanger? changer = null)
     {
         var context = new StateChangeContext(storage, connection, job.Payload.Id, state) { ServerId = server };
-        var applied = storage.Pipeline.StateChanger.ChangeState(context);
+        var applied = (changer ?? storage.Pipeline.ChangerFor(job, state)).ChangeState(context);
         storage.Jobs.Attempts.Current?.OnApplied(applied);
         return applied;
     }

@@ -7,8 +7,8 @@ using Swim.Hangfire.Migration;
 
 namespace Swim.Hangfire.Startup;
 
-/// <summary>Logs each filter that may not work on the adapter once, and remembers those that may need Hangfire's storage.</summary>
-internal sealed class FilterReport(HangfireJobsOptions options, OldStorage old, IServiceProvider services, ILoggerFactory loggers)
+/// <summary>Remembers the filters that may need Hangfire's storage. In a dry run, it logs each filter that may not work.</summary>
+internal sealed class FilterReport(HangfireJobsOptions options, MigrationPlan plan, IServiceProvider services, ILoggerFactory loggers)
 {
     private const int FiltersMax = 100, MethodsMax = 10_000;
 
@@ -65,7 +65,7 @@ internal sealed class FilterReport(HangfireJobsOptions options, OldStorage old, 
             if (need == FilterNeed.Nothing || (need == FilterNeed.Unknown && IsTrusted(filter))) continue;
             if (_reported.Count == FiltersMax || !_reported.TryAdd(filter, need)) continue;
             // These extensions work while there is a storage, and the events that concern its removal name them.
-            if (need != FilterNeed.Storage || old.Storage is null)
+            if (plan.Import.DryRun && need != FilterNeed.Storage)
                 HangfireLog.FilterUnverified(_log, NameOf(filter), place, AdviceFor(need));
         }
     }
@@ -73,14 +73,10 @@ internal sealed class FilterReport(HangfireJobsOptions options, OldStorage old, 
     private bool IsTrusted(Type filter) =>
         options.TrustedFilters.Contains(NameOf(filter)) || options.TrustedFilters.Contains(filter.Name.Split('`')[0]);
 
-    private string AdviceFor(FilterNeed need) => need switch
+    private static string AdviceFor(FilterNeed need) => need switch
     {
         FilterNeed.Server => "It needs Hangfire's own server, and doesn't work on Swim. Remove it",
         FilterNeed.JobsInStorage => "It works only on jobs in Hangfire's own storage. Remove it",
-        FilterNeed.Storage => "It keeps data in Hangfire's storage, and fails without one. Configure one in AddHangfire",
-        _ when old.Storage is null =>
-            "It fails if it elects a custom state, or uses its own locks, sets, hashes, lists or counters, which need a storage in "
-            + "AddHangfire. If it does neither, call TrustFilter",
         _ => "It fails if it elects a custom state. If it uses its own locks, sets, hashes, lists or counters, keep Hangfire's storage "
             + "configured. If it does neither, call TrustFilter",
     };

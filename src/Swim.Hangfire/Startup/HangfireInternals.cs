@@ -15,14 +15,16 @@ internal static class HangfireInternals
 
     public static string Version => typeof(JobStorage).Assembly.GetName().Version!.ToString(3);
 
-    public static bool CanCreateProcessingState => typeof(ProcessingState).GetConstructor(
+    private static bool CanCreateProcessingState => typeof(ProcessingState).GetConstructor(
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic, [typeof(string), typeof(string)]) is not null;
 
     /// <summary>A job for asking Hangfire's components about jobs in general. It is never run.</summary>
     public static Job Probe { get; } = new(typeof(object).GetMethod(nameof(ToString))!);
 
-    /// <summary>Returns whether Hangfire marks a job that a server filter has cancelled with the item that an attempt looks for.</summary>
-    public static bool MarksCancelledJobs(SwimStorage storage)
+    public static bool AreKnown(SwimStorage storage) => CanCreateProcessingState && MarksCancelledJobs(storage);
+
+    // Returns whether Hangfire marks a job that a server filter has cancelled with the item that an attempt looks for.
+    private static bool MarksCancelledJobs(SwimStorage storage)
     {
         using var connection = new SwimConnection(storage);
         var job = new BackgroundJob("probe", Probe, DateTime.UtcNow);

@@ -25,9 +25,11 @@ internal static class KnownFilters
     public static bool HasCustomElection(IElectStateFilter filter) => !IsBuiltIn(filter.GetType())
         && !IsBuiltIn(filter.GetType().GetInterfaceMap(typeof(IElectStateFilter)).TargetMethods[0].DeclaringType!);
 
+    public static bool NeedsServer(string? extension) => extension is "Hangfire.Pro" or "Hangfire.Throttling";
+
     public static FilterNeed NeedOf(Type filter) => ExtensionOf(filter) switch
     {
-        "Hangfire.Pro" or "Hangfire.Throttling" => FilterNeed.Server,
+        var extension when NeedsServer(extension) => FilterNeed.Server,
         Tags or "FaceIT.Hangfire.Tags" => FilterNeed.JobsInStorage,
         "Hangfire.Console" or "Hangfire.MaximumConcurrentExecutions" => FilterNeed.Storage,
         "OpenTelemetry.Instrumentation.Hangfire" or "Sentry.Hangfire" => FilterNeed.Nothing,

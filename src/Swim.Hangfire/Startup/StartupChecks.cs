@@ -36,7 +36,8 @@ internal sealed class StartupChecks(IServiceCollection registrations, HangfireJo
         foreach (var process in services.GetServices<IBackgroundProcess>())
             yield return new($"background processes, such as {process.GetType().Name}", "Convert it to a BackgroundService.");
 
-        var filters = GlobalJobFilters.Filters.Select(static filter => filter.Instance.GetType()).DistinctBy(KnownFilters.ExtensionOf);
+        var filters = GlobalJobFilters.Filters.Select(static filter => filter.Instance.GetType()).Concat(ServerAttributes())
+            .DistinctBy(KnownFilters.ExtensionOf);
         foreach (var (extension, need) in filters.Select(static filter => (KnownFilters.ExtensionOf(filter), KnownFilters.NeedOf(filter))))
         {
             if (need == FilterNeed.Server) yield return new($"{extension}, which needs Hangfire's own server", "Remove the extension.");
@@ -48,9 +49,16 @@ internal sealed class StartupChecks(IServiceCollection registrations, HangfireJo
                 "Configure a storage in AddHangfire, or remove the extension.");
         }
 
-        if (options.Servers.Count > 0 && !HangfireInternals.CanCreateProcessingState)
+        if (options.Servers.Count > 0 && !HangfireInternals.AreKnown(services.GetRequiredService<SwimStorage>()))
             yield return new($"Hangfire {HangfireInternals.Version}, whose internals have changed", "Use Hangfire 1.8.25, or update Swim.");
     }
+
+    // Without its extension's server, such an attribute could be ignored silently. Only assemblies that can contain one are searched.
+    private IEnumerable<Type> ServerAttributes() => FilterSearch.InAttributes(options.Assemblies.Where(UsesServerExtension), options.Types)
+        .Select(static use => use.Type).Where(static filter => KnownFilters.NeedsServer(KnownFilters.ExtensionOf(filter)));
+
+    private static bool UsesServerExtension(Assembly assembly) =>
+        assembly.GetReferencedAssemblies().Any(static reference => KnownFilters.NeedsServer(reference.Name));
 
     private static bool IsServer(ServiceDescriptor service) => service.ServiceType == typeof(IHostedService) && !service.IsKeyedService
         && (service.ImplementationType ?? service.ImplementationFactory?.Method.ReturnType) is { } type && IsFromHangfire(type.Assembly);

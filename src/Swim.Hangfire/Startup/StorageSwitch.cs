@@ -11,10 +11,10 @@ namespace Swim.Hangfire.Startup;
 
 /// <summary>Makes Swim the current storage once the application has configured Hangfire, and keeps the storage that it replaces.</summary>
 internal sealed class StorageSwitch(
-    SwimStorage storage, MigrationPlan plan, StartupChecks checks, StartupGate gate, FilterReport filters, HangfireJobsOptions options,
-    IServiceProvider services, ILoggerFactory loggers, IHostApplicationLifetime? lifetime = null) : IHostedLifecycleService
+    SwimStorage storage, MigrationPlan plan, StartupChecks checks, StartupGate gate, IServiceProvider services, ILoggerFactory loggers,
+    IHostApplicationLifetime? lifetime = null) : IHostedLifecycleService
 {
-    private static readonly TimeSpan CallbacksTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CallbacksTimeout = TimeSpan.FromSeconds(30), StorageCheckTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ILogger _log = loggers.CreateLogger(HangfireLog.Category);
 
@@ -74,15 +74,16 @@ internal sealed class StorageSwitch(
     }
 
     // A Startup class configures the application only while the web server starts.
-    public Task StartedAsync(CancellationToken cancellationToken)
+    public async Task StartedAsync(CancellationToken cancellationToken)
     {
         Install(null);
         if (plan.Direction != MigrationDirection.None && storage.Old.Storage is null) throw NoOldStorage();
         if (plan.Direction != MigrationDirection.Return) CheckApplication();
+        if (plan.Direction == MigrationDirection.None) await RequireNoAbandonedJobsAsync(cancellationToken).ConfigureAwait(false);
+        storage.Recurring.CheckRemovals();
         // One of the application's callbacks may never return, or may be waiting for a job.
         if (lifetime is null) OnStarted();
         else lifetime.ApplicationStarted.Register(OpenAfterTimeout);
-        return Task.CompletedTask;
     }
 
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -128,22 +129,29 @@ internal sealed class StorageSwitch(
             if (!plan.Import.DryRun) throw problem;
             HangfireLog.WouldNotStart(_log, problem.Message);
         }
-
-        if (options.Servers.Count > 0 && !HangfireInternals.MarksCancelledJobs(storage))
-            HangfireLog.CancellationUnseen(_log, HangfireInternals.Version);
-
-        // The advice about an unused storage depends on the filters. Otherwise, searching large assemblies needn't delay startup.
-        if (plan.Direction == MigrationDirection.None && storage.Old.Storage is { } ignored) WarnOfIgnored(ignored);
-        else _ = DedicatedThread.RunAsync(filters.InspectApplication);
     }
 
-    private void WarnOfIgnored(JobStorage ignored)
+    // Jobs don't otherwise depend on the storage, so the application starts even if the storage doesn't answer.
+    private async Task RequireNoAbandonedJobsAsync(CancellationToken cancel)
     {
-        filters.InspectApplication();
-        var advice = filters.StorageUsers is { } names
-            ? $"Call ImportFromHangfire. Keep the storage, because these filters may keep data in it: {names}"
-            : "Call ImportFromHangfire, or remove the storage";
-        HangfireLog.StorageIgnored(_log, ignored.GetType().Name, advice);
+        if (storage.Old.Storage is not { } old || BuildTime.IsGeneratingOpenApi) return;
+        // A test cluster may have inherited the storage of an earlier test, because Hangfire keeps it in a static property.
+        if (services.GetRequiredService<SwimClient>().Environment.Nodes is ISimulatedNodes) return;
+        string? job = null;
+        try
+        {
+            job = await DedicatedThread.RunAsync(() => AbandonedJobs.FindOne(old)).WaitAsync(StorageCheckTimeout, cancel)
+                .ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is not OutOfMemoryException && !cancel.IsCancellationRequested)
+        {
+            HangfireLog.StorageUnchecked(_log, old.GetType().Name, error);
+        }
+
+        if (job is null) return;
+        throw new InvalidOperationException(
+            $"Hangfire's storage ({old.GetType().Name}) has unfinished jobs, such as {job}, and Swim wouldn't run them. "
+            + "Call ImportFromHangfire after AddHangfireJobs, or delete those jobs.");
     }
 
     private void OpenAfterTimeout() =>

@@ -102,12 +102,8 @@ internal abstract class ForwardingTransaction(SwimStorage storage, SwimConnectio
 
     private void Count(string key, Action<IWriteOnlyTransaction> write)
     {
-        if (OwnKeys.IsCounter(key))
-            OwnKey = key;
-        else if (storage.Old.Storage is null && key.StartsWith(OwnKeys.StatisticsPrefix, StringComparison.Ordinal))
-            storage.Ignored.Warn($"your own counters that start with '{OwnKeys.StatisticsPrefix}'", Jobs.UnsupportedException.AddStorage);
-        else
-            Write(Counter, key, write);
+        if (OwnKeys.IsCounter(key)) OwnKey = key;
+        else Write(Counter, key, write);
     }
 
     private void Write(string kind, string key, Action<IWriteOnlyTransaction> write)

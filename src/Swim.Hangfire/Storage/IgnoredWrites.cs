@@ -2,32 +2,38 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Hangfire.Storage;
 
-/// <summary>Warns once about each kind of write that the adapter accepts but can't apply.</summary>
+/// <summary>
+/// Warns once about each kind of write that the adapter can't apply, but that doesn't change what a job does. All other such writes throw.
+/// </summary>
 internal sealed class IgnoredWrites(ILogger log)
 {
     private const int RememberedMax = 1_000;
 
     private readonly HashSet<string> _logged = [];
 
-    public void WarnAboutParameters(IEnumerable<string> names)
+    public void OnExpiration()
     {
-        foreach (var name in names.Except([PendingParameters.RequeueParameter, DataHolder.Parameter]))
-        {
-            Warn(
-                $"the parameter '{name}' that a filter has set for a job that was deleted, was already in its queue, or didn't change",
-                "Set it when you create the job, or while it runs.");
-        }
+        if (IsFirst("expiration")) StorageLog.ExpirationIgnored(log);
     }
 
-    public void Warn(string write, string advice)
+    public void OnParameters(IEnumerable<string> names)
+    {
+        foreach (var name in PendingParameters.SetByFilters(names).Where(name => IsFirst($"parameter {name}")))
+            StorageLog.ParameterIgnored(log, name);
+    }
+
+    public void OnQueue(string elected, string kept)
+    {
+        if (IsFirst($"queue {elected} {kept}")) StorageLog.QueueKept(log, elected, kept);
+    }
+
+    private bool IsFirst(string write)
     {
         lock (_logged)
         {
-            if (_logged.Contains(write)) return;
+            if (_logged.Contains(write)) return false;
             if (_logged.Count == RememberedMax) _logged.Clear();
-            _logged.Add(write);
+            return _logged.Add(write);
         }
-
-        StorageLog.WriteIgnored(log, write, advice);
     }
 }

@@ -16,10 +16,16 @@ internal sealed class JobPipeline(IServiceProvider services)
     /// <summary>The parameter in which <c>[AutomaticRetry]</c> counts a job's retries.</summary>
     public const string RetryCountParameter = "RetryCount";
 
+    /// <summary>The parameter that a job has from when its filters elect Processing, as it waits for its lock, until it starts.</summary>
+    public const string ElectedParameter = "SwimElected";
+
     public IBackgroundJobFactory Factory => field ??= services.GetService<IBackgroundJobFactory>() ?? new BackgroundJobFactory(Filters);
 
     public IBackgroundJobStateChanger StateChanger =>
         field ??= services.GetService<IBackgroundJobStateChanger>() ?? new BackgroundJobStateChanger(Filters);
+
+    /// <summary>Gets a state changer that runs no election filters.</summary>
+    public IBackgroundJobStateChanger Applier => field ??= new BackgroundJobStateChanger(new ApplyFilterProvider(Filters));
 
     // Without a task scheduler, the performer abandons an asynchronous method when its token is cancelled.
     public IBackgroundJobPerformer Performer => field ??= services.GetService<IBackgroundJobPerformer>()
@@ -30,6 +36,10 @@ internal sealed class JobPipeline(IServiceProvider services)
     /// <summary>Returns the queue that Hangfire uses for an enqueued state.</summary>
     public static string QueueOf(Job job, string stateQueue) =>
         stateQueue == EnqueuedState.DefaultQueue ? job.Queue ?? stateQueue : stateQueue;
+
+    /// <summary>Returns the state changer for a change, so that no election runs twice.</summary>
+    public IBackgroundJobStateChanger ChangerFor(LocalJob job, IState state) =>
+        state is ProcessingState && job.Get(ElectedParameter) is not null ? Applier : StateChanger;
 
     /// <summary>Returns the name of the lock that the job's <c>[DisableConcurrentExecution]</c> takes, or null.</summary>
     public string? ResourceOf(SwimStorage storage, BackgroundJob job) => LockOf(storage, job)?.Resource;
@@ -84,15 +94,16 @@ internal sealed class JobPipeline(IServiceProvider services)
         using var connection = new SwimConnection(storage);
         connection.Add(new LocalJob(payload) { Created = job });
         var candidate = new BackgroundJob(payload.Id, job, payload.CreatedAt, payload.Parameters);
-        return QueueOf(job, (Elect(storage, connection, candidate, new EnqueuedState(queue), oldState) as EnqueuedState)?.Queue ?? queue);
+        using var transaction = connection.CreateWriteTransaction();
+        var elected = Elect(new ApplyStateContext(storage, connection, transaction, candidate, new EnqueuedState(queue), oldState));
+        return QueueOf(job, (elected as EnqueuedState)?.Queue ?? queue);
     }
 
     /// <summary>Returns the state that a job's filters elect, without applying it.</summary>
-    public IState Elect(SwimStorage storage, SwimConnection connection, BackgroundJob job, IState state, string oldState)
+    public IState Elect(ApplyStateContext change)
     {
-        using var transaction = connection.CreateWriteTransaction();
-        var election = new ElectStateContext(new ApplyStateContext(storage, connection, transaction, job, state, oldState));
-        foreach (var filter in FiltersOf<IElectStateFilter>(job.Job)) filter.OnStateElection(election);
+        var election = new ElectStateContext(change);
+        foreach (var filter in FiltersOf<IElectStateFilter>(change.BackgroundJob.Job)) filter.OnStateElection(election);
         return election.CandidateState;
     }
 

@@ -6,7 +6,7 @@ namespace Swim.Hangfire.Storage;
 /// </summary>
 internal static class OwnKeys
 {
-    public const string StatisticsPrefix = "stats:";
+    private const string StatisticsPrefix = "stats:";
 
     public static bool IsSet(string key) => key is "schedule" or "awaiting" or SwimConnection.RetrySet or SwimConnection.RecurringSet;
 

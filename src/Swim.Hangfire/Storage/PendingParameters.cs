@@ -19,6 +19,9 @@ internal sealed class PendingParameters(ClusterRecords records, StateFilters fil
     public static bool ArePossible(StoredJob job) =>
         ArePossible(job.Payload, job.Progress is not null || job.Run?.FinishedUnixMs > 0 || job.Task?.Generation > 0);
 
+    /// <summary>Leaves out the adapter's own parameters.</summary>
+    public static IEnumerable<string> SetByFilters(IEnumerable<string> names) => names.Except([RequeueParameter, DataHolder.Parameter]);
+
     public Dictionary<string, string?>? Find(string id) => records.Find<Dictionary<string, string?>>(NameOf(id));
 
     /// <exception cref="UnsupportedException">The parameters wouldn't fit in the job's checkpoint.</exception>

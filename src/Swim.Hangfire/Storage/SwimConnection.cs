@@ -52,13 +52,20 @@ internal sealed class SwimConnection(SwimStorage storage) : ForwardingConnection
     /// <summary>Gets the connection to the old storage, or null unless jobs are being imported.</summary>
     public IStorageConnection? Old => Storage.Old.IsImporting ? Inner : null;
 
+    // During a state change, the caller is a filter.
+    private bool IsChangingState => _local.Count + _changing.Count > 0;
+
     public void Add(LocalJob job) => _local[job.Payload.Id] = job;
 
     public void Forget(string id) => _local.Remove(id);
 
     public LocalJob? FindLocal(string id) => _local.GetValueOrDefault(id);
 
-    public override IWriteOnlyTransaction CreateWriteTransaction() => new SwimTransaction(Storage, this);
+    public override IWriteOnlyTransaction CreateWriteTransaction()
+    {
+        foreach (var held in _recurringLocks) held.HasMissed = false;
+        return new SwimTransaction(Storage, this);
+    }
 
     // Like any job without a state, it is dropped unless a transaction gives it one.
     public override string CreateExpiredJob(Job job, IDictionary<string, string?> parameters, DateTime createdAt, TimeSpan expireIn)
@@ -129,15 +136,8 @@ internal sealed class SwimConnection(SwimStorage storage) : ForwardingConnection
     {
         if (OwnKeys.RecurringIdOf(key) is not { } id) return base.GetAllEntriesFromHash(key);
         if (OldRecurringJob(id) is { } old) return old;
-        var found = Storage.Recurring.Find(id);
+        var (found, fields) = _recurringLocks.Find(held => held.Id == id) is { } locked ? ReadLocked(locked) : ReadRecurringJob(id);
         _lastRecurringJob = (id, found);
-        var fields = Storage.Recurring.FieldsOf(id, found);
-        if (_recurringLocks.Find(held => held.Id == id) is { } locked)
-        {
-            if ((locked.HasReadHash || fields.Count > 0) && Share(locked)) fields = Storage.Recurring.FieldsOf(id, found);
-            locked.HasReadHash = true;
-        }
-
         var hash = fields.Concat(found is null ? [] : RecurringHash.Of(found)).ToDictionary();
         return hash.Count == 0 ? null : hash;
     }
@@ -148,7 +148,8 @@ internal sealed class SwimConnection(SwimStorage storage) : ForwardingConnection
         if (OldRecurringJob(id) is { } old) return old.GetValueOrDefault(name);
         ShareRecurringLocks();
         if (RecurringHash.IsExtra(name)) return Storage.Recurring.FieldOf(id, name);
-        return Storage.Recurring.Find(id) is { } found ? RecurringHash.Of(found).GetValueOrDefault(name) : null;
+        var found = name == RecurringHash.Error ? Storage.Recurring.FindWithError(id) : Storage.Recurring.Find(id);
+        return found is null ? null : RecurringHash.Of(found).GetValueOrDefault(name);
     }
 
     public override long GetHashCount(string key) =>
@@ -194,6 +195,16 @@ internal sealed class SwimConnection(SwimStorage storage) : ForwardingConnection
     public void AddParameter(string id, string name, string value)
     {
         if (_changing.TryGetValue(id, out var changes)) changes[name] = value;
+    }
+
+    /// <summary>Throws if filters have set parameters that a job can't receive, because it is already in its queue.</summary>
+    public void CheckParameters(StoredJob job)
+    {
+        if (PendingParameters.ArePossible(job) || _changing.GetValueOrDefault(job.Payload.Id) is not { } changes) return;
+        if (PendingParameters.SetByFilters(changes.Keys).FirstOrDefault() is not { } name) return;
+        throw new UnsupportedException(
+            $"setting the parameter '{name}' while a job that is still in its first queue is requeued",
+            "Set it when you create the job, or while it runs.");
     }
 
     /// <summary>Stores the parameters that filters have set during a change that lets the job run again.</summary>
@@ -255,6 +266,26 @@ internal sealed class SwimConnection(SwimStorage storage) : ForwardingConnection
     private LocalJob? OwnJob(string id) => FindLocal(id)
         ?? (Storage.RunningJob.Value is { OnChanged: not null } running && running.Payload.Id == id ? running : null);
 
+    private (RecurringEntry? Entry, Dictionary<string, string> Fields) ReadRecurringJob(string id)
+    {
+        var found = Storage.Recurring.FindWithError(id);
+        return (found, Storage.Recurring.FieldsOf(id, found));
+    }
+
+    private (RecurringEntry? Entry, Dictionary<string, string> Fields) ReadLocked(RecurringLock held)
+    {
+        if (held.HasReadHash)
+        {
+            Share(held);
+            return ReadRecurringJob(held.Id);
+        }
+
+        held.HasReadHash = true;
+        var (found, fields) = Storage.Recurring.ReadForChange(held.Id);
+        held.HasMissed = found is null && !IsChangingState;
+        return fields.Count > 0 && Share(held) ? ReadRecurringJob(held.Id) : (found, fields);
+    }
+
     private Release LockRecurringJob(string id, TimeSpan timeout)
     {
         // The import already holds the lock in the application's storage.
@@ -265,12 +296,13 @@ internal sealed class SwimConnection(SwimStorage storage) : ForwardingConnection
         {
             _recurringLocks.Remove(held);
             Storage.RecurringLocks.Exit(held);
+            // TriggerJob reads just as AddOrUpdate does. Only now is it clear that the caller has taken the job's absence for an answer.
+            if (held is { Depth: 0, HasMissed: true }) Storage.Recurring.ConfirmMissing(id);
         });
         try
         {
-            if (held.InStorage is null && OldRecurringJob(id) is not null) held.InStorage = Storage.Old.LockRecurringJob(id, timeout);
-            // During a state change, the caller is a filter.
-            else if (_local.Count + _changing.Count > 0) Share(held);
+            if (held.Shared is null && OldRecurringJob(id) is not null) held.Shared = Storage.Old.LockRecurringJob(id, timeout);
+            else if (IsChangingState) Share(held);
             return release;
         }
         catch
@@ -284,33 +316,18 @@ internal sealed class SwimConnection(SwimStorage storage) : ForwardingConnection
     // the lock, so that ordinary recurring jobs don't depend on the application's storage.
     private bool Share(RecurringLock held)
     {
-        if (Storage.Old.Storage is null) WarnIfLockIsUnshared();
-        if (Storage.Old.Storage is null || held.InStorage is not null || held.IsStorageUnavailable) return false;
-        try
+        if (held.Shared is not null) return false;
+        if (Storage.Old.Storage is not null)
         {
-            held.InStorage = Storage.Old.LockRecurringJob(held.Id, held.Timeout);
+            held.Shared = Storage.Old.LockRecurringJob(held.Id, held.Timeout);
             Storage.StartMaintenance();
-            return true;
         }
-        catch (Exception error) when (error is not (DistributedLockTimeoutException or OutOfMemoryException))
+        else if (new SwimMonitor(Storage).CountServingProcesses() > 1)
         {
-            held.IsStorageUnavailable = true;
-            StorageLog.LockNotShared(Storage.Log, held.Id, error);
-            return false;
+            held.Shared = ClusterLock.Take(Storage.Cluster.Client, held.Id, held.Timeout);
         }
-    }
 
-    private void WarnIfLockIsUnshared()
-    {
-        try
-        {
-            if (Storage.RecurringLocks.IsSharingCheckDue() && new SwimMonitor(Storage).CountServingProcesses() > 1)
-                Storage.Ignored.Warn("other instances when it locks a recurring job for a filter", UnsupportedException.AddSharedStorage);
-        }
-        catch (SwimException)
-        {
-            // The next check repeats the question.
-        }
+        return held.Shared is not null;
     }
 
     private void ReleaseData(LocalJob job)
@@ -349,6 +366,6 @@ internal sealed class SwimConnection(SwimStorage storage) : ForwardingConnection
     private void EndChange(string id)
     {
         _changing.Remove(id, out var unsaved);
-        Storage.Ignored.WarnAboutParameters(unsaved!.Keys);
+        Storage.Ignored.OnParameters(unsaved!.Keys);
     }
 }

@@ -10,8 +10,6 @@ namespace Swim.Hangfire.Storage;
 /// <summary>Collects what Hangfire writes for a state change or a recurring job, and applies it wherever that job is stored.</summary>
 internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connection) : ForwardingTransaction(storage, connection)
 {
-    private const string Retention = "To keep finished jobs longer, set Retention or FailedRetention on the nodes.";
-
     private readonly Dictionary<string, IState> _states = [];
     private readonly Dictionary<string, string> _queues = [];
     private readonly Dictionary<string, RecurringWrites> _recurring = [];
@@ -39,8 +37,7 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
     public override void ExpireJob(string jobId, TimeSpan expireIn)
     {
         Annotate(jobId);
-        if (expireIn != Storage.JobExpirationTimeout)
-            Storage.Ignored.Warn("the expiration timeout that a filter sets for a job", Retention);
+        if (expireIn != Storage.JobExpirationTimeout) Storage.Ignored.OnExpiration();
     }
 
     public override void PersistJob(string jobId) => Annotate(jobId);
@@ -72,7 +69,7 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
         if (_queues.Keys.Except(_states.Keys).Any())
             throw new UnsupportedException("adding a job to a queue without changing its state", "Use Requeue.");
         if (_recurring.Count > 0) Storage.Outbox.RequireNoTransaction("changing or triggering a recurring job");
-        WarnAboutIgnoredWrites();
+        RejectDerivedWrites();
         // Hangfire repeats the first state change of a job that the cluster has failed to store.
         var isRepeated = _states.Count > 0
             && _states.All(change => Connection.FindLocal(change.Key)?.StateOfData?.Name == change.Value.Name);
@@ -97,8 +94,14 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
     public void CommitEnd(string id)
     {
         AddOwnWrite(DataHolder.Removing(id));
+        CommitData(unfinishedJob: null);
+    }
+
+    /// <summary>Commits what filters have written without a state change. <paramref name="unfinishedJob"/> is their job, or null.</summary>
+    public void CommitData(string? unfinishedJob)
+    {
         CommitForwardedWrites();
-        foreach (var writes in _recurring.Values) writes.Apply(unfinishedJob: null);
+        foreach (var writes in _recurring.Values) writes.Apply(unfinishedJob);
         ReleaseLocks();
     }
 
@@ -112,12 +115,18 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
         if (_annotatedJob is null || _states.ContainsKey(_annotatedJob)) _annotatedJob = jobId;
     }
 
-    private void WarnAboutIgnoredWrites()
+    private void RejectDerivedWrites()
     {
         if (_annotatedJob is not null && !_states.ContainsKey(_annotatedJob))
-            Storage.Ignored.Warn("ExpireJob, PersistJob and AddJobState outside a state change", Retention);
+        {
+            throw new UnsupportedException(
+                "ExpireJob, PersistJob and AddJobState outside a state change",
+                "Remove the call. To change how long finished jobs are kept, set Retention or FailedRetention on the nodes.");
+        }
+
         if (OwnKey is not null && _states.Count + _recurring.Count == 0)
-            Storage.Ignored.Warn($"direct writes to '{OwnKey}'", "Swim derives it from its jobs. Change the job instead.");
+            throw new UnsupportedException($"direct writes to '{OwnKey}'", "Swim derives it from its jobs. Change the job instead.");
+        foreach (var writes in _recurring.Values) writes.Check();
     }
 
     private (bool IsFirst, Action Apply) Prepare(string id, IState state)
@@ -139,6 +148,7 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
         Action InCluster(StoredJob job)
         {
             Storage.Changes.Check(job, state, queue);
+            if (state is not DeletedState) Connection.CheckParameters(job);
             var isMarked = job.Parameters.ContainsKey(DataHolder.Parameter);
             if (isMarked || HasData) RecordHolder(job.Payload with { Parameters = job.Parameters }, state);
             if (!isMarked && HasData) Connection.AddParameter(id, DataHolder.Parameter, DataHolder.Marked);
@@ -173,10 +183,7 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
         var previous = job.State?.Name;
         job.State = StoredJob.Describe(state);
         if (queue is not null && queue != job.Payload.Queue && queue != EnqueuedState.DefaultQueue)
-        {
-            Storage.Ignored.Warn(
-                $"a filter's choice of the queue '{queue}' for a job in the queue '{job.Payload.Queue}'", "A job keeps its first queue.");
-        }
+            Storage.Ignored.OnQueue(queue, job.Payload.Queue);
 
         var isAttemptOver = Ends(state) || previous == ProcessingState.StateName;
         if (isAttemptOver) CleanUp(job.Payload, mayHaveFields: Ends(state) && Storage.Filters.HasCustom(job), job.HasPendingParameters);
@@ -200,7 +207,7 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
                 Storage.Recurring.Fields.Settle(recurring, job.Id);
             if (!mayHaveParameters || Storage.PendingParameters.Find(job.Id) is not { } pending) return;
             Storage.PendingParameters.Remove(job.Id);
-            if (Connection.FindLocal(job.Id) is null) Storage.Ignored.WarnAboutParameters(pending.Keys);
+            if (Connection.FindLocal(job.Id) is null) Storage.Ignored.OnParameters(pending.Keys);
         }
         catch (SwimException outage)
         {

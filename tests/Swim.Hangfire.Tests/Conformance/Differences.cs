@@ -142,8 +142,21 @@ public abstract class Differences(Engine engine) : Suite(engine)
     }
 
     [Fact]
-    public async Task A_huge_result_is_not_stored_on_Swim() =>
-        Assert.Equal(!IsSwim, StateOf(await RunAsync(() => Work.Repeat(300_000))).Data.ContainsKey("Result"));
+    public async Task A_huge_result_cannot_be_read_on_Swim()
+    {
+        var id = await RunAsync(() => Work.Repeat(300_000));
+        Assert.Equal(IsSwim, StateOf(id).Data["Result"].Contains("too large", StringComparison.Ordinal));
+        OnlyOnHangfire(() => ResultOf<string>(id), "JsonReaderException");
+    }
+
+    [Fact]
+    public async Task Expiry_and_statistics_cannot_be_written_directly_on_Swim()
+    {
+        var id = await JobInAsync(Succeeded);
+        OnlyOnHangfire(() => Write(transaction => transaction.PersistJob(id)), "outside a state change");
+        OnlyOnHangfire(() => Write(static transaction => transaction.DecrementCounter("stats:succeeded")), "direct writes");
+        OnlyOnHangfire(() => Write(static transaction => transaction.IncrementCounter("stats:mine")), "custom counters");
+    }
 
     [Fact]
     public async Task A_continuation_that_needs_a_huge_result_fails_on_Swim()

@@ -49,12 +49,10 @@ public sealed class HangfireEngine : Engine
 
 public class SwimEngine : Engine
 {
-    protected virtual bool ElectsWaitingJobs => false;
-
     protected override void Add(IServiceCollection services) =>
         AddSwim(services.AddHangfire(Configure)).AddHangfireJobs(options =>
         {
-            options.Allow<Engine>().ElectWaitingJobs = ElectsWaitingJobs;
+            options.Allow<Engine>();
             foreach (var (workers, queues) in Servers) options.Serve(workers, queues);
         });
 
@@ -66,14 +64,9 @@ public class SwimEngine : Engine
 }
 
 /// <summary>The adapter in an application that has kept a Hangfire storage for the data of its filters.</summary>
-public class SwimWithStorageEngine : SwimEngine
+public sealed class SwimWithStorageEngine : SwimEngine
 {
     protected override void Configure(IGlobalConfiguration hangfire) => hangfire.UseInMemoryStorage(new InMemoryStorageOptions());
-}
-
-public sealed class ElectingSwimEngine : SwimWithStorageEngine
-{
-    protected override bool ElectsWaitingJobs => true;
 }
 
 /// <summary>The adapter in an application without a node, which is a worker of a separate node with TLS.</summary>

@@ -52,7 +52,20 @@ public abstract class LockElectionTests(Engine engine) : Suite(engine)
         Probe.Open();
         await ReachAsync(id, Succeeded);
         Assert.Equal(1, ReadExtended(connection => connection.GetCounter(Tag)));
+        Assert.Single(Events, "elected");
     }
+
+    [Fact]
+    public async Task A_job_that_times_out_is_elected_once_and_fails()
+    {
+        OnProcessing(_ => Probe.Add("elected"));
+        await HoldAsync();
+        await ReachAsync(Jobs.Enqueue(() => Impatient(Tag)), Failed);
+        Assert.Equal(["started", "elected"], Events);
+    }
+
+    [DisableConcurrentExecution("{0}", 1), AutomaticRetry(Attempts = 0)]
+    public static void Impatient(string tag) => Work.Record(tag, "ran");
 
     [DisableConcurrentExecution("{0}", 600)]
     public static Task HolderAsync(string tag) => Work.HoldAsync(tag, CancellationToken.None);
@@ -82,5 +95,5 @@ public abstract class LockElectionTests(Engine engine) : Suite(engine)
 
     public sealed class OnHangfire(HangfireEngine engine) : LockElectionTests(engine), IClassFixture<HangfireEngine>;
 
-    public sealed class OnSwim(ElectingSwimEngine engine) : LockElectionTests(engine), IClassFixture<ElectingSwimEngine>;
+    public sealed class OnSwim(SwimWithStorageEngine engine) : LockElectionTests(engine), IClassFixture<SwimWithStorageEngine>;
 }

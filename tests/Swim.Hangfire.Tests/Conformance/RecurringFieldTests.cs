@@ -98,24 +98,11 @@ public abstract class RecurringFieldTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
-    public void An_oversized_field_is_ignored_with_a_warning_on_Swim()
+    public void An_oversized_field_is_rejected_on_Swim()
     {
         Host.Recurring.AddOrUpdate(Tag, () => Work.Nothing(), LeapDay);
-        Set("Large", Work.Repeat(20_000));
-        Assert.Equal((!IsSwim, IsSwim ? 1 : 0), (Hash!.ContainsKey("Large"), WarningsAbout(2220, Tag)));
-    }
-
-    [Theory]
-    [InlineData("Report")]
-    [InlineData("Report for a@example.com")]
-    public void IDs_that_differ_only_in_case_cause_a_warning_on_Swim(string name)
-    {
-        Host.Recurring.AddOrUpdate(Tag + name, () => Work.Nothing(), LeapDay);
-        Host.Recurring.AddOrUpdate($"{Tag}{name}s", () => Work.Nothing(), LeapDay);
-        Assert.Equal(0, WarningsAbout(2221, Tag));
-        Host.Recurring.RemoveIfExists(Tag + name.ToUpperInvariant());
-        Host.Recurring.AddOrUpdate(Tag + name.ToUpperInvariant(), () => Work.Nothing(), LeapDay);
-        Assert.Equal(IsSwim ? 2 : 0, WarningsAbout(2221, Tag));
+        var error = Record.Exception(() => Set("Large", Work.Repeat(20_000)));
+        Assert.Equal((!IsSwim, IsSwim), (Hash!.ContainsKey("Large"), error is NotSupportedException));
     }
 
     [SkipWhileBusy]
@@ -192,17 +179,18 @@ public abstract class RecurringFieldTests(Engine engine) : Suite(engine)
         }
 
         [Fact]
-        public async Task Recurring_jobs_run_while_the_storage_is_unreachable()
+        public async Task Only_recurring_jobs_whose_filters_need_the_lock_wait_for_an_unreachable_storage()
         {
             Host.Get<OldStorage>().Storage = new UnreachableStorage();
             try
             {
                 Host.Recurring.AddOrUpdate(Tag, () => Work.Record(Tag, "ran"), "* * * * * *");
                 await SeeAsync("ran");
-                Assert.Equal(0, WarningsAbout(2227, Tag));
                 Host.Recurring.AddOrUpdate(Tag, () => AloneAsync(Tag), "* * * * * *");
+                await Wait.UntilAsync(() => Hash!.GetValueOrDefault("Error", "").Contains("The database is down."));
+                Assert.DoesNotContain("started", Events);
+                Host.Get<OldStorage>().Storage = null;
                 await SeeAsync("started");
-                Assert.NotEqual(0, WarningsAbout(2227, Tag));
                 Host.Recurring.RemoveIfExists(Tag);
             }
             finally
@@ -212,11 +200,10 @@ public abstract class RecurringFieldTests(Engine engine) : Suite(engine)
         }
 
         [Fact]
-        public void Writing_the_next_execution_causes_a_warning()
+        public void Writing_the_next_execution_throws()
         {
             Host.Recurring.AddOrUpdate(Tag, () => Work.Nothing(), LeapDay);
-            Set("NextExecution", "0");
-            Assert.Equal(1, WarningsAbout(2220, "'NextExecution'"));
+            Assert.Contains("'NextExecution'", Assert.ThrowsAny<NotSupportedException>(() => Set("NextExecution", "0")).Message);
         }
     }
 }

@@ -23,7 +23,7 @@ public abstract class StateFilterRecipeTests(Engine engine) : Suite(engine)
         var id = await JobInAsync(state);
         Assert.True(Jobs.Requeue(id));
         Assert.Equal("\"default\"", ParameterOf(await ReachAsync(id, Succeeded), "OriginalQueue"));
-        Assert.Equal(0, WarningsAbout(2220, "OriginalQueue"));
+        Assert.Equal(0, WarningsAbout(2243, "OriginalQueue"));
     }
 
     [Theory]
@@ -69,18 +69,27 @@ public abstract class StateFilterRecipeTests(Engine engine) : Suite(engine)
         var id = await JobInAsync(Scheduled);
         SetNoteOn<DeletedState>();
         Assert.True(Jobs.Delete(id));
-        Assert.Equal((IsSwim, IsSwim ? 1 : 0), (ParameterOf(id, "Note") is null, WarningsAbout(2220, "'Note'")));
+        Assert.Equal((IsSwim, IsSwim ? 1 : 0), (ParameterOf(id, "Note") is null, WarningsAbout(2243, "'Note'")));
+    }
+
+    [Fact]
+    public async Task A_parameter_that_cannot_reach_a_queued_job_makes_Requeue_throw_on_Swim()
+    {
+        var id = await JobInAsync(Enqueued);
+        SetNoteOn<EnqueuedState>();
+        var error = Record.Exception(() => Jobs.Requeue(id));
+        Assert.Equal((IsSwim, IsSwim), (ParameterOf(id, "Note") is null, error?.InnerException is NotSupportedException));
     }
 
     [Fact]
     public async Task A_prolonged_expiration_is_ignored_with_one_warning_on_Swim()
     {
         await JobInAsync(Succeeded);
-        Assert.Equal(0, WarningsAbout(2220, "expiration"));
+        Assert.Equal(0, WarningsAbout(2242, "expiration"));
         new Hooks(Tag) { Applied = static context => context.JobExpirationTimeout = TimeSpan.FromHours(2) }.Install();
         await JobInAsync(Succeeded);
         var expiry = Host.Monitor.JobDetails(await JobInAsync(Succeeded)).ExpireAt;
-        Assert.Equal(IsSwim ? 1 : 0, WarningsAbout(2220, "expiration"));
+        Assert.Equal(IsSwim ? 1 : 0, WarningsAbout(2242, "expiration"));
         if (!IsSwim) Assert.Equal(DateTime.UtcNow.AddHours(2), expiry!.Value, TimeSpan.FromMinutes(5));
     }
 

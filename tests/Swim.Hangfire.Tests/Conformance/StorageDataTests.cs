@@ -226,9 +226,7 @@ public abstract class StorageDataTests(Engine engine) : Suite(engine)
             await JobInAsync(Succeeded);
             Host.Recurring.AddOrUpdate(Tag, () => Work.Nothing(), Cron.Never());
             Write(transaction => transaction.SetRangeInHash($"recurring-job:{Tag}", [new("Busy", "no")]));
-            Assert.Equal(0, WarningsAbout(2220, ""));
-            Write(static transaction => transaction.AddToSet("schedule", "1", 0));
-            Assert.Equal(1, WarningsAbout(2220, "'schedule'"));
+            Assert.ThrowsAny<NotSupportedException>(() => Write(static transaction => transaction.AddToSet("schedule", "1", 0)));
 
             using var inner = (JobStorageConnection)Host.Get<OldStorage>().Storage!.GetConnection();
             Assert.Equal(0, inner.GetSetCount(["schedule", "awaiting", "retries", "recurring-jobs"], 1));

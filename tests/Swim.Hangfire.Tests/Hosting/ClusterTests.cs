@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using Hangfire.Server;
+using Hangfire.Storage;
 using Microsoft.AspNetCore.Builder;
 using Swim.Client;
+using Swim.Hangfire.Storage;
 using Swim.Node;
 
 namespace Swim.Hangfire.Tests.Hosting;
@@ -21,6 +23,24 @@ public sealed class ClusterTests
         Thread.Sleep(10);
         Interlocked.Decrement(ref _running);
         Work(context);
+    }
+
+    internal static async Task AssertLockIsSharedAsync(TestHost first, TestHost second)
+    {
+        await Wait.UntilAsync(() => new[] { first, second }.All(static host => ((SwimMonitor)host.Monitor).CountServingProcesses() == 2));
+        first.Recurring.AddOrUpdate("report", () => Work(null!), Cron.Never());
+
+        ReadUnderLock(first, Wait.Timeout, () =>
+            Assert.Throws<DistributedLockTimeoutException>(() => ReadUnderLock(second, TimeSpan.Zero, static () => { })));
+        ReadUnderLock(second, Wait.Timeout, static () => { });
+
+        static void ReadUnderLock(TestHost host, TimeSpan timeout, Action then)
+        {
+            using var connection = (JobStorageConnection)host.Storage.GetConnection();
+            using var _ = connection.AcquireDistributedLock("lock:recurring-job:report", timeout);
+            Assert.Null(connection.GetValueFromHash("recurring-job:report", "Running"));
+            then();
+        }
     }
 
     [Fact]
@@ -48,22 +68,12 @@ public sealed class ClusterTests
         Assert.Single((await second.Swim.ListSchedulesAsync(new())).Schedules);
     }
 
-    [Theory]
-    [InlineData(1, 0)]
-    [InlineData(2, 1)]
-    public async Task Several_instances_without_a_storage_warn_that_they_share_no_lock_of_a_recurring_job(int instances, int warnings)
+    [Fact]
+    public async Task Instances_without_a_storage_share_the_lock_of_a_recurring_job()
     {
         await using var first = await TestHost.NodeAsync(settings: TestKeys.Settings);
-        string[] joining = [.. TestKeys.Settings, $"Swim:Node:Seeds={first.Address()}"];
-        await using var second = instances > 1 ? await TestHost.NodeAsync(settings: joining) : null;
-        await Wait.UntilAsync(() => first.Monitor.Servers().Count == instances);
-        first.Recurring.AddOrUpdate("report", () => Work(null!), Cron.Never());
-
-        using var connection = (global::Hangfire.Storage.JobStorageConnection)first.Storage.GetConnection();
-        using (connection.AcquireDistributedLock("lock:recurring-job:report", TimeSpan.FromSeconds(5)))
-            Assert.Null(connection.GetValueFromHash("recurring-job:report", "Running"));
-
-        Assert.Equal(warnings, first.Log.Count(static entry => entry.Id == 2220));
+        await using var second = await TestHost.NodeAsync(settings: [.. TestKeys.Settings, $"Swim:Node:Seeds={first.Address()}"]);
+        await AssertLockIsSharedAsync(first, second);
     }
 
     [Fact]

@@ -90,18 +90,11 @@ public sealed class DisklessTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Two_workers_of_one_node_warn_that_they_share_no_lock_of_a_recurring_job()
+    public async Task Two_workers_of_one_node_share_the_lock_of_a_recurring_job()
     {
         await using var first = await Build(_node.Address()).StartAsync();
         await using var second = await Build(_node.Address()).StartAsync();
-        await Wait.UntilAsync(() => first.Monitor.Servers() is [{ WorkersCount: 4 }]);
-        first.Recurring.AddOrUpdate("report", () => Work.Run("report", null), Cron.Never());
-
-        using var connection = (global::Hangfire.Storage.JobStorageConnection)first.Storage.GetConnection();
-        using (connection.AcquireDistributedLock("lock:recurring-job:report", TimeSpan.FromSeconds(5)))
-            Assert.Null(connection.GetValueFromHash("recurring-job:report", "Running"));
-
-        Assert.Single(first.Log, static entry => entry.Id == 2220);
+        await ClusterTests.AssertLockIsSharedAsync(first, second);
     }
 
     private static TestHost Build(ServerAddress node, JobStorage? old = null, Action<SwimBuilder>? add = null) => TestHost.Build(services =>

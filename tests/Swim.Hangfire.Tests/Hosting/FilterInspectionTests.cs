@@ -14,7 +14,7 @@ namespace Swim.Hangfire.Tests.Hosting;
 /// <summary>What the startup check and the dry run say about an application's filters.</summary>
 public sealed class FilterInspectionTests : IDisposable
 {
-    private const int WouldImport = 2202, Finished = 2204, StorageIgnored = 2206, Unverified = 2216, WouldNotStart = 2217, Keep = 2218;
+    private const int WouldImport = 2202, Finished = 2204, Unverified = 2216, WouldNotStart = 2217, Keep = 2218;
 
     private readonly InMemoryStorage _old = MemoryStorage.Create();
     private readonly List<object> _globalFilters = [];
@@ -28,12 +28,12 @@ public sealed class FilterInspectionTests : IDisposable
     }
 
     [Fact]
-    public async Task Unknown_filters_are_named_once_with_their_place_and_the_application_starts()
+    public async Task A_dry_run_names_unknown_filters_once_with_their_place()
     {
         AddGlobal(new AuditAttribute());
         JobFilterProviders.Providers.Add(_provider);
 
-        await using var host = await StartAsync(hasStorage: false, static o => o.AllowType(typeof(Invoices)));
+        await using var host = await StartAsync(hasStorage: true, static o => o.AllowType(typeof(Invoices)), DryRun);
 
         await Wait.UntilAsync(() => Logged(host, Unverified).Count >= 5);
         host.Get<FilterReport>().InspectApplication();
@@ -69,14 +69,10 @@ public sealed class FilterInspectionTests : IDisposable
         AddGlobal(new AuditAttribute());
         void Trust(HangfireJobsOptions options) => options.TrustFilter(isTrusted ? typeof(AuditAttribute).FullName! : "AnotherFilter");
 
-        await using (var importing = await StartAsync(hasStorage: true, Trust, static swim => swim.ImportFromHangfire()))
-        {
-            await Wait.UntilAsync(() => Logged(importing, Finished).Count > 0);
-            Assert.Equal(isTrusted ? 0 : 1, Logged(importing, Keep).Count);
-        }
+        await using var host = await StartAsync(hasStorage: true, Trust, static swim => swim.ImportFromHangfire());
 
-        await using var host = await StartAsync(hasStorage: true, Trust);
-        Assert.EndsWith(isTrusted ? "remove the storage" : nameof(AuditAttribute), Assert.Single(Logged(host, StorageIgnored)));
+        await Wait.UntilAsync(() => Logged(host, Finished).Count > 0);
+        Assert.Equal(isTrusted ? 0 : 1, Logged(host, Keep).Count);
     }
 
     [Theory, InlineData("Hangfire.Console"), InlineData("Hangfire.MaximumConcurrentExecutions")]
@@ -112,14 +108,27 @@ public sealed class FilterInspectionTests : IDisposable
     }
 
     [Theory, InlineData("FaceIT.Hangfire.Tags", "Other"), InlineData("Fork", "Hangfire.Tags.States")]
-    public async Task A_process_that_trusts_Tags_starts_with_a_warning(string assembly, string space)
+    public async Task A_process_that_trusts_Tags_starts(string assembly, string space)
     {
         AddGlobal(FilterFrom(assembly, space));
 
         await using var host = await StartAsync(hasStorage: false, static o => o.TrustFilter("Hangfire.Tags"));
 
-        await Wait.UntilAsync(() => Logged(host, Unverified).Count > 0);
-        Assert.Contains("It works only on jobs in Hangfire's own storage", Assert.Single(Logged(host, Unverified)));
+        Assert.Same(host.Storage, JobStorage.Current);
+    }
+
+    [Fact]
+    public async Task An_attribute_of_an_extension_that_needs_Hangfires_server_stops_the_start()
+    {
+        var module = AssemblyBuilder.DefineDynamicAssembly(new("Hangfire.Throttling"), AssemblyBuilderAccess.Run).DefineDynamicModule("M");
+        var attribute = module.DefineType("SemaphoreAttribute", TypeAttributes.Public, typeof(AuditAttribute)).CreateType();
+        var jobs = module.DefineType("Jobs", TypeAttributes.Public);
+        jobs.SetCustomAttribute(attribute.GetConstructor([])!, [1, 0, 0, 0]);
+
+        var error = await Assert.ThrowsAnyAsync<NotSupportedException>(
+            () => StartAsync(hasStorage: false, options => options.AllowType(jobs.CreateType())));
+
+        Assert.Contains("Hangfire.Throttling, which needs Hangfire's own server", error.Message);
     }
 
     [Theory, InlineData("Hangfire.Pro"), InlineData("Hangfire.Throttling"), InlineData(nameof(Cleaner))]
@@ -172,8 +181,7 @@ public sealed class FilterInspectionTests : IDisposable
     {
         await using var host = await StartAsync(hasStorage: false);
 
-        Assert.True(HangfireInternals.CanCreateProcessingState);
-        Assert.True(HangfireInternals.MarksCancelledJobs(host.Get<SwimStorage>()));
+        Assert.True(HangfireInternals.AreKnown(host.Get<SwimStorage>()));
     }
 
     private static void DryRun(SwimBuilder swim) => swim.ImportFromHangfire(static import => import.DryRun = true);

@@ -1,5 +1,4 @@
 using Hangfire.States;
-using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Client.Jobs;
 using Swim.Hangfire.Jobs;
 using Swim.Hangfire.Running;
@@ -79,17 +78,16 @@ public sealed class LockTests : IDisposable
     }
 
     [Fact]
-    public async Task By_default_a_waiting_job_is_elected_once_and_a_warning_says_that_this_is_late()
+    public async Task A_filter_that_claims_a_key_elsewhere_sees_a_waiting_job_once()
     {
         await using var host = await StartAsync();
         await HoldAsync(host);
         var id = host.Jobs.Enqueue(() => WithClaim(_tag));
-        await ChecksAsync(host);
+        await Wait.UntilAsync(() => Probe.Events.Contains("claimed"));
         await ChecksAsync(host);
         Probe.Open();
         await host.WaitForStateAsync(id, "Succeeded");
-        Assert.Equal(["started", "finished", "claimed", "ran"], Probe.Events);
-        Assert.Single(host.Log, static entry => entry.Id == 2233);
+        Assert.Equal(["started", "claimed", "finished", "ran"], Probe.Events);
     }
 
     [Fact]
@@ -136,7 +134,7 @@ public sealed class LockTests : IDisposable
             var active = attempts.Begin(task.WorkflowId);
             active.Run = job.Run;
             using var attempt = new JobAttempt(
-                host.Get<Storage.SwimStorage>(), host.Get<LockTimeouts>(), job.Payload, active, task, NullLogger.Instance);
+                host.Get<Storage.SwimStorage>(), host.Get<LockTimeouts>(), job.Payload, active, task);
             var ending = Record.Exception(() => attempt.Run());
             attempts.End(active);
             checkpoint = task.CheckpointJson;

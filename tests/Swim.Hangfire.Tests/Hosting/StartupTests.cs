@@ -1,8 +1,10 @@
 using Hangfire.Server;
+using Hangfire.States;
 using Hangfire.Storage;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Swim.Client;
+using Swim.Hangfire.Migration;
 using Swim.Node;
 using Swim.Testing;
 
@@ -81,14 +83,31 @@ public sealed class StartupTests
             Assert.ThrowsAny<Exception>(() => add(new ServiceCollection().AddSwimNode())).Message;
     }
 
-    [Fact]
-    public async Task A_storage_that_nothing_imports_from_gets_a_warning()
+    [Theory, InlineData("queued"), InlineData("delayed"), InlineData("recurring")]
+    public async Task Jobs_in_a_storage_that_nothing_imports_from_stop_the_start(string kind)
     {
-        await using var host = await TestHost
-            .Build(static services => services.AddHangfire(static c => c.UseInMemoryStorage()).AddSwimNode().AddHangfireJobs(Serve))
-            .StartAsync();
+        using var old = MemoryStorage.Create();
+        var jobs = new BackgroundJobClient(old);
+        if (kind == "queued") jobs.Enqueue(() => HasStarted());
+        else if (kind == "delayed") jobs.Schedule(() => HasStarted(), TimeSpan.FromDays(1));
+        else new RecurringJobManager(old).AddOrUpdate("report", () => HasStarted(), Cron.Daily());
 
-        Assert.Contains(host.Log, static line => line.Id == 2206 && line.Text.Contains("InMemoryStorage"));
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => StartWithAsync(old));
+        Assert.Contains("Call ImportFromHangfire", error.Message);
+    }
+
+    [Fact]
+    public async Task A_storage_that_has_only_failed_and_deleted_jobs_can_stay()
+    {
+        using var old = MemoryStorage.Create();
+        var jobs = new BackgroundJobClient(old);
+        jobs.Delete(jobs.Enqueue(() => HasStarted()));
+        var failed = jobs.Schedule(() => HasStarted(), TimeSpan.FromDays(1));
+        jobs.ContinueJobWith(failed, () => HasStarted());
+        using (var connection = old.GetConnection()) OldStorage.Apply(old, connection, failed, new FailedState(new IOException()));
+
+        await using var host = await StartWithAsync(old);
+
         Assert.Same(host.Storage, JobStorage.Current);
     }
 
@@ -129,6 +148,7 @@ public sealed class StartupTests
         next.Recurring.AddOrUpdate("report", () => HasStarted(), Cron.Daily());
         next.Recurring.AddOrUpdate("report", () => HasStarted(), Cron.Yearly());
         next.Recurring.RemoveIfExists("obsolete");
+        Assert.Throws<SwimException>(() => next.Recurring.Trigger("stored"));
         await next.StartAsync();
         await previous.Web.StopAsync();
 
@@ -154,6 +174,9 @@ public sealed class StartupTests
     }
 
     private static void Serve(HangfireJobsOptions options) => options.Allow<StartupTests>().Serve();
+
+    private static Task<TestHost> StartWithAsync(JobStorage old) =>
+        TestHost.Build(services => services.AddHangfire(c => c.UseStorage(old)).AddSwimNode().AddHangfireJobs(Serve)).StartAsync();
 
     private static async Task AssertNoStartAsync(string remedy, Action<SwimBuilder> add) =>
         Assert.Contains(remedy, (await Assert.ThrowsAnyAsync<Exception>(() => TestHost.NodeAsync(add))).Message);

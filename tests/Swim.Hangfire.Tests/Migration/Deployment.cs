@@ -13,7 +13,7 @@ namespace Swim.Hangfire.Tests.Migration;
 /// <summary>An old storage with the old version's clients, and the new version of the application beside it.</summary>
 internal sealed class Deployment : IAsyncDisposable
 {
-    public const int Waiting = 2200, WouldImport = 2202, Stays = 2203, Finished = 2204, RoundFailed = 2205, Remaining = 2207;
+    public const int Waiting = 2200, WouldImport = 2202, Stays = 2241, Finished = 2204, RoundFailed = 2205, Remaining = 2207;
 
     private const string IdleServer = "old-server";
 

@@ -140,7 +140,7 @@ public sealed class JobImportTests(OldStorages storages)
         Assert.Single(move.Logged(Deployment.Stays), static line => line.Contains("Recurring job 'console' stays"));
         Assert.Contains("1 failed jobs and 5 others", move.Logged(Deployment.Finished)[^1]);
         Assert.Equal(["Awaiting", "Awaiting", "Enqueued", "Awaiting"], staying.Select(id => move.OldState(id).Name));
-        Assert.NotNull(move.OldRecurringJob("console"));
+        Assert.Contains("can't import this recurring job", move.OldRecurringJob("console")!["Error"]);
 
         Assert.True(move.New.Jobs.Requeue(failed));
         await move.AssertRanAsync("fine", "failed", "child", "grandchild");
