@@ -134,10 +134,10 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
     /// <exception cref="TimeoutException">A handler didn't return within <see cref="SwimTestOptions.HandlerPatience"/>.</exception>
     /// <exception cref="InvalidOperationException">A workflow method is blocked, or keeps continuing without waiting.</exception>
     /// <remarks>
-    /// By default, the clock doesn't skip ahead to delays, timeouts or occurrences of recurring jobs. Use <see cref="AdvanceAsync"/> to
-    /// reach them.
+    /// The clock moves to retries that are due within ten minutes, and runs any recurring jobs on the way. It stops before delays and
+    /// timeouts. Use <see cref="AdvanceAsync"/> to reach those.
     /// </remarks>
-    public Task SettleAsync() => _nodes.Driver.WaitUntilIdleAsync(null);
+    public Task SettleAsync() => _nodes.Driver.WaitUntilIdleAsync(static driver => driver.Clock.Settle());
 
     /// <summary>
     /// Advances the virtual clock, and processes each delay, timeout, retry and recurring job that becomes due, in order.
@@ -265,7 +265,11 @@ public sealed class SwimTestCluster : IAsyncDisposable, IDisposable
 
     private async Task ActAsync(Action<Driver> act)
     {
-        await _nodes.Driver.WaitUntilIdleAsync(null).ConfigureAwait(false);
-        await _nodes.Driver.WaitUntilIdleAsync(act).ConfigureAwait(false);
+        await SettleAsync().ConfigureAwait(false);
+        await _nodes.Driver.WaitUntilIdleAsync(driver =>
+        {
+            driver.Clock.Settle();
+            act(driver);
+        }).ConfigureAwait(false);
     }
 }

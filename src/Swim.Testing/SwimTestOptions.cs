@@ -33,13 +33,6 @@ public sealed record SwimTestOptions
     /// <remarks>If you turn this option off, retries wait until the test advances the clock.</remarks>
     public bool AutoAdvance { get; init; } = true;
 
-    /// <summary>
-    /// Gets a value indicating whether the clock can pass delays, timeouts and occurrences of recurring jobs when it automatically advances
-    /// to a retry. The default is <see langword="false"/>: the clock stops before such a timer, and the retry stays pending until the test
-    /// advances the clock or awaits the job's result.
-    /// </summary>
-    public bool RetriesPassTimers { get; init; }
-
     /// <summary>Gets the real time that a handler can take before the test fails. It must be positive. The default is 30 seconds.</summary>
     /// <remarks>The timeout doesn't apply while a debugger is attached.</remarks>
     public TimeSpan HandlerPatience { get; init; } = TimeSpan.FromSeconds(30);

@@ -52,7 +52,6 @@ internal sealed class ClusterController
         Clock = new TimeController(_cluster, skipper, ticks => context.Time.Elapsed = new TimeSpan(Math.Max(0, ticks - _settleTime.Ticks)))
         {
             AutoAdvance = context.Test.AutoAdvance,
-            PassesTimers = context.Test.RetriesPassTimers,
         };
         LogTo(context.Services.GetRequiredService<ILoggerFactory>());
         _cluster.Notices.OnNotice += FailIfBlocked;

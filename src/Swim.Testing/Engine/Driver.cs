@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Swim.Client.Hosting;
 using Swim.Core.Contract;
 using Swim.Node.Calls;
@@ -28,17 +27,14 @@ internal sealed class Driver : IDisposable
     private readonly CallDispatcher _calls;
     private readonly PeriodicServiceRunner _periodicServices;
     private readonly TimeSpan _handlerTimeout;
-    private readonly ILogger _log;
     private volatile IReadOnlyList<NodeSnapshot> _snapshots;
     private long? _graceFrom;
     private bool _isIdleRequested;
-    private bool _hasReportedRetry;
 
     /// <summary>Starts the nodes, and returns once they have formed a cluster.</summary>
     public Driver(TestClusterContext context)
     {
         _handlerTimeout = context.Test.HandlerPatience;
-        _log = context.Services.GetRequiredService<ILoggerFactory>().CreateLogger("Swim.Testing");
         Reading = new DocumentMemoryQuota(context.Node.Memory);
         _runner = new UserCodeRunner(Post, _handlerTimeout);
         Cluster = new ClusterController(context);
@@ -170,12 +166,7 @@ internal sealed class Driver : IDisposable
     private void BecomeIdle()
     {
         _snapshots = Cluster.TakeSnapshots();
-        if (_idleWaiters.Count > 0 && !_hasReportedRetry && Clock.IsRetryBehindSchedule)
-        {
-            _hasReportedRetry = true;
-            TestClusterLog.RetryBehindSchedule(_log);
-        }
-
+        Clock.OnIdle();
         foreach (var idle in _idleWaiters) idle.SetResult();
         _idleWaiters.Clear();
         _isIdleRequested = false;

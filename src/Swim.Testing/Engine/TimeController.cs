@@ -9,9 +9,9 @@ namespace Swim.Testing.Engine;
 /// time between deadlines. Each method whose name starts with Try takes one small step, and returns false if it has nothing to do.
 /// </summary>
 /// <remarks>
-/// A timer is a deadline that the application can observe: a delay, a timeout or a circuit breaker's pause. By default, the clock advances
-/// by itself to retries, but passes a timer or a schedule's occurrence only if the test advances it or waits for a workflow. All
-/// <c>long</c> times in this class are virtual ticks.
+/// A timer is a deadline that the application can observe: a delay, a timeout or a circuit breaker's pause. The clock advances by itself to
+/// retries, but passes a timer only if the test advances it or waits for a workflow. The same holds for a schedule's occurrence, except
+/// that settling passes those that precede a retry. All <c>long</c> times in this class are virtual ticks.
 /// </remarks>
 internal sealed class TimeController : IObserver
 {
@@ -71,6 +71,7 @@ internal sealed class TimeController : IObserver
     // The time that the application's clock shows.
     private long _visibleTicks;
     private bool _isAutoAdvancing;
+    private bool _isSettling;
 
     public TimeController(SimCluster cluster, TimeSkipper skipper, Action<long> onTimeChanged)
     {
@@ -82,9 +83,6 @@ internal sealed class TimeController : IObserver
     /// <summary>True if the clock advances by itself for retries and unfinished tasks.</summary>
     public required bool AutoAdvance { get; init; }
 
-    /// <summary>True if the clock may pass timers when it advances by itself.</summary>
-    public required bool PassesTimers { get; init; }
-
     public long Ticks => _cluster.Timeline.Ticks;
 
     /// <summary>A counter that increases whenever a workflow may have changed on any node.</summary>
@@ -94,11 +92,6 @@ internal sealed class TimeController : IObserver
 
     /// <summary>During an advance, the distance to its start or its end, whichever is nearer.</summary>
     public TimeSpan DistanceToAdvanceEdge => new(Math.Min(Ticks - _advanceStart, _advanceEnd - Ticks));
-
-    /// <summary>After settling, true if only the next occurrence of a schedule kept the clock from reaching a retry.</summary>
-    public bool IsRetryBehindSchedule => _isAutoAdvancing && !PassesTimers && _skipper.UntilOccurrence is not null
-        && Math.Min(_autoAdvanceUntil, TicksAfter(_skipper.UntilTimer(TimeSpan.Zero)) - BeforeTimer.Ticks) is var limit
-        && limit > Ticks && _skipper.HasRetryWithin(new TimeSpan(limit - Ticks));
 
     /// <summary>Called when the test has given the cluster something to do.</summary>
     public void OnNewWork()
@@ -120,6 +113,14 @@ internal sealed class TimeController : IObserver
     /// cut it short.
     /// </summary>
     public void OnFault() => _recoveringUntil = Ticks + StuckAfter.Ticks;
+
+    /// <summary>
+    /// Called when the test waits for the cluster without naming a time. Until the cluster is idle, retries pass the occurrences of
+    /// schedules, because a frequent schedule would otherwise leave unrelated jobs half done.
+    /// </summary>
+    public void Settle() => _isSettling = true;
+
+    public void OnIdle() => _isSettling = false;
 
     /// <summary>Stops advancing to retries until there is new work. Only work in progress continues.</summary>
     public void HoldRetries() => _isAutoAdvancing = false;
@@ -179,21 +180,23 @@ internal sealed class TimeController : IObserver
     /// <summary>Advances toward the time that the test has requested, but not beyond the next run of a background service.</summary>
     public bool TryAdvance(long nextServiceTicks)
     {
-        if (IsAdvancing && Ticks >= _requestedEnd && !PassesTimers && IsTimerInTheWay()) _advanceEnd = Ticks;
+        if (IsAdvancing && Ticks >= _requestedEnd && IsTimerInTheWay()) _advanceEnd = Ticks;
         if (IsAdvancing) SkipToNextDeadline(Math.Min(Ticks < _requestedEnd ? _requestedEnd : _advanceEnd, nextServiceTicks));
         return IsAdvancing || Ticks < Math.Min(_runUntil, _autoAdvanceUntil);
     }
 
     /// <summary>
-    /// Advances for unfinished tasks unless they are stuck, and for retries that are due soon. By default, it stops before the next timer.
+    /// Advances for unfinished tasks unless they are stuck, and for retries that are due soon. It stops before the next timer.
     /// </summary>
     public bool TryFinishWork(long nextServiceTicks)
     {
         if (!_isAutoAdvancing) return false;
-        if (PassesTimers || (Ticks < _recoveringUntil && _skipper.HasRunnableTasks))
+        if (Ticks < _recoveringUntil && _skipper.HasRunnableTasks)
             return TryWorkUntil(_autoAdvanceUntil, nextServiceTicks, _skipper.HasOpenTasks);
-        var timer = Math.Min(TicksAfter(_skipper.UntilTimer(TimeSpan.Zero)), TicksAfter(_skipper.UntilOccurrence));
-        return TryWorkUntil(Math.Min(_autoAdvanceUntil, timer - BeforeTimer.Ticks), nextServiceTicks, _skipper.HasRunnableTasks);
+        var limit = Math.Min(_autoAdvanceUntil, TicksAfter(_skipper.UntilTimer(TimeSpan.Zero)) - BeforeTimer.Ticks);
+        var hasRetry = _isSettling && limit > Ticks && _skipper.HasRetryWithin(new TimeSpan(limit - Ticks));
+        if (!hasRetry) limit = Math.Min(limit, TicksAfter(_skipper.UntilOccurrence) - BeforeTimer.Ticks);
+        return TryWorkUntil(limit, nextServiceTicks, _skipper.HasRunnableTasks);
     }
 
     /// <summary>

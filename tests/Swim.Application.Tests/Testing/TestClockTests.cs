@@ -28,13 +28,13 @@ public sealed class TestClockTests
     }
 
     [Fact]
-    public async Task Retries_pass_a_tick_only_while_the_test_awaits_their_job()
+    public async Task An_advance_stops_before_a_later_tick_and_awaiting_a_job_passes_it()
     {
         await using var cluster = Clusters.Mailing(
             out var journal, static swim => swim.AddSchedule<Mailer>("digest", "* * * * *", m => m.Send(1)));
         var job = await cluster.Client.EnqueueAsync<Mailer>(m => m.Bounce(), new() { Attempts = 6 });
 
-        await cluster.SettleAsync();
+        await cluster.AdvanceAsync(Zero);
         Assert.Equal(Enumerable.Repeat("bounce", 5), journal.Lines);
         await Assert.ThrowsAsync<WorkflowFailedException>(() => job.ResultAsync());
 
@@ -169,18 +169,6 @@ public sealed class TestClockTests
         await (await cluster.Client.StartAsync("tasks: [{ id: t, tool: 'a:outer' }]")).ResultAsync();
 
         Assert.Equal(["send 7 en"], journal.Lines);
-    }
-
-    [Fact]
-    public async Task Retries_pass_ticks_if_the_options_say_so()
-    {
-        await using var cluster = Clusters.Mailing(
-            out _, static swim => swim.AddSchedule<Mailer>("digest", "* * * * *", m => m.Send(1)), new() { RetriesPassTimers = true });
-        var job = await cluster.Client.EnqueueAsync<Mailer>(m => m.Bounce(), new() { Attempts = 7 });
-
-        await cluster.SettleAsync();
-
-        Assert.Equal(WorkflowState.Failed, await job.StateAsync());
     }
 
     [Fact]
