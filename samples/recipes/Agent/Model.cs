@@ -19,12 +19,30 @@ internal sealed class Model(IChatClient chat, AgentDb db)
         if (await db.Turns.FindAsync([turn.Conversation, turn.Number], cancel) is { } stored) return stored.ReadReply();
 
         var response = await AskAsync(await LoadContextAsync(turn, cancel), cancel);
+        RequireUsable(response);
         stored = StoredTurn.Of(turn, response.Messages);
         db.Turns.Add(stored);
 
         // If two attempts overlap, the primary key fails the second one, and its retry finds the first one's reply.
         await db.SaveChangesAsync(cancel);
         return stored.ReadReply();
+    }
+
+    // A reply without tool calls becomes the answer, so it must be a complete one. An unusable reply isn't stored, so that retrying the
+    // run asks the model again.
+    private static void RequireUsable(ChatResponse response)
+    {
+        var (contents, reason) = (response.Messages.SelectMany(static message => message.Contents).ToList(), response.FinishReason);
+        var hasCalls = contents.OfType<FunctionCallContent>().Any();
+        if (contents.OfType<ErrorContent>().FirstOrDefault() is { } refusal)
+            throw Failure("REPLY_REFUSED", $"The model refused: {refusal.Message}");
+        if (reason == ChatFinishReason.ContentFilter) throw Failure("REPLY_REFUSED", "A content filter stopped the model's reply.");
+        if (reason is not null && reason != ChatFinishReason.Stop && !(reason == ChatFinishReason.ToolCalls && hasCalls))
+            throw Failure("REPLY_INCOMPLETE", $"The model stopped before its reply was complete: {reason}.");
+        if (!hasCalls && string.IsNullOrWhiteSpace(response.Text))
+            throw Failure("REPLY_EMPTY", "The model replied with neither text nor a tool call.");
+
+        static TaskFailedException Failure(string code, string message) => new(code, message) { Retryable = false };
     }
 
     private static IEnumerable<ChatMessage> MessagesOf(List<Input> inputs) => inputs.Select(static input => input.CallId is { } id
@@ -60,10 +78,7 @@ internal sealed class Model(IChatClient chat, AgentDb db)
         var options = new ChatOptions { Instructions = Instructions, Tools = [.. AgentTools.Declarations], MaxOutputTokens = 8_192 };
         try
         {
-            var response = await chat.GetResponseAsync(messages, options, cancel);
-            return response.FinishReason == ChatFinishReason.Length || response.FinishReason == ChatFinishReason.ContentFilter
-                ? throw new TaskFailedException("REPLY_INCOMPLETE", $"The model stopped: {response.FinishReason}.") { Retryable = false }
-                : response;
+            return await chat.GetResponseAsync(messages, options, cancel);
         }
         catch (ClientResultException error)
         {

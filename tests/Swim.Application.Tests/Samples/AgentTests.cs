@@ -94,17 +94,27 @@ public sealed class AgentTests(ITestOutputHelper output)
         Assert.Equal((4, 4), (model.RequestCount, Assert.Single(await StepsAsync(cluster, run.Id)).Attempt));
     }
 
-    [Theory, InlineData(401, "stop", "MODEL_REJECTED"), InlineData(200, "length", "REPLY_INCOMPLETE")]
-    public async Task A_permanent_failure_is_not_retried_until_the_run_is_retried_manually(int status, string finishReason, string code)
+    [Theory]
+    [InlineData(401, "Hello.", null, "stop", "MODEL_REJECTED")]
+    [InlineData(200, null, "I won't do that.", "stop", "REPLY_REFUSED")]
+    [InlineData(200, "Your order", null, "content_filter", "REPLY_REFUSED")]
+    [InlineData(200, "Your order", null, "length", "REPLY_INCOMPLETE")]
+    [InlineData(200, "Let me look.", null, "tool_calls", "REPLY_INCOMPLETE")]
+    [InlineData(200, null, null, "stop", "REPLY_EMPTY")]
+    [InlineData(200, " \n", null, "stop", "REPLY_EMPTY")]
+    public async Task A_permanent_failure_is_not_retried_until_the_run_is_retried_manually(
+        int status, string? content, string? refusal, string finishReason, string code)
     {
         await using var model = await MockOpenAI.StartAsync();
         model.Failures.Enqueue(response => response.StatusCode = status);
-        model.FinishReason = finishReason;
+        model.Answer = (new { role = "assistant", content, refusal }, finishReason);
         await using var cluster = Start(model);
         var run = await StartAsync(cluster.Client);
 
-        Assert.Equal((code, 1), ((await run.EndAsync()).Tasks[0].Error.Code, model.RequestCount));
-        model.FinishReason = "stop";
+        var error = (await run.EndAsync()).Tasks[0].Error;
+        Assert.Equal((code, 1), (error.Code, model.RequestCount));
+        if (refusal is not null) Assert.Contains(refusal, error.Message);
+        model.Answer = null;
         await cluster.Client.RetryAsync(new() { WorkflowId = run.Id });
 
         Assert.Equal((WorkflowState.Succeeded, 2), ((await run.EndAsync()).State, model.RequestCount));

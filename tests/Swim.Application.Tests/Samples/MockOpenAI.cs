@@ -20,7 +20,8 @@ internal sealed class MockOpenAI(Func<int, (string Name, string Arguments)[]> ca
     /// <summary>Responses that replace the replies to the next requests.</summary>
     public ConcurrentQueue<Action<HttpResponse>> Failures { get; } = new();
 
-    public string FinishReason { get; set; } = "stop";
+    /// <summary>A message and a finish reason that replace the model's final answer.</summary>
+    public (object Message, string FinishReason)? Answer { get; set; }
 
     public int RequestCount => _requestCount;
 
@@ -86,10 +87,11 @@ internal sealed class MockOpenAI(Func<int, (string Name, string Arguments)[]> ca
         var calls = callsOfTurn(turn).Select((call, index) =>
             new { id = $"call_{turn}_{index}", type = "function", function = new { name = call.Name, arguments = call.Arguments } })
             .ToList();
-        object message = calls.Count > 0
-            ? new { role = "assistant", tool_calls = calls }
-            : new { role = "assistant", content = string.Join(' ', results.Select(static one => $"{one["content"]}".Split('\n')[0])) };
-        var choice = new { index = 0, message, finish_reason = calls.Count > 0 ? "tool_calls" : FinishReason };
+        var content = results.Count == 0 ? "Hello." : string.Join(' ', results.Select(static one => $"{one["content"]}".Split('\n')[0]));
+        var (message, reason) = calls.Count > 0
+            ? (new { role = "assistant", tool_calls = calls }, "tool_calls")
+            : Answer ?? (new { role = "assistant", content }, "stop");
+        var choice = new { index = 0, message, finish_reason = reason };
         return new { id = $"chat_{turn}", @object = "chat.completion", created = 1, model = "test-model", choices = new[] { choice } };
     }
 }
