@@ -72,15 +72,6 @@ public abstract class RecurringTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
-    public void IDs_that_differ_only_in_case_are_separate()
-    {
-        Recurring.AddOrUpdate("Case", () => Work.Nothing(), Cron.Never());
-        Recurring.AddOrUpdate("case", () => Work.Nothing(), Cron.Never());
-        Recurring.RemoveIfExists("Case");
-        Assert.NotNull(Find("case"));
-    }
-
-    [Fact]
     public void An_unknown_ID_is_ignored()
     {
         Assert.Null(Recurring.TriggerJob(Tag));

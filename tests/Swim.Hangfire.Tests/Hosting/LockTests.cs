@@ -133,8 +133,7 @@ public sealed class LockTests : IDisposable
             var task = new Client.TaskContext { WorkflowId = job.Run!.WorkflowId, Attempt = number, CheckpointJson = checkpoint };
             var active = attempts.Begin(task.WorkflowId);
             active.Run = job.Run;
-            using var attempt = new JobAttempt(
-                host.Get<Storage.SwimStorage>(), host.Get<LockTimeouts>(), job.Payload, active, task);
+            using var attempt = new JobAttempt(host.Get<Storage.SwimStorage>(), host.Get<LockTimeouts>(), job.Payload, active, task);
             var ending = Record.Exception(() => attempt.Run());
             attempts.End(active);
             checkpoint = task.CheckpointJson;
