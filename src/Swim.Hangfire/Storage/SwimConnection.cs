@@ -1,7 +1,6 @@
 using Hangfire.Common;
 using Hangfire.States;
 using Hangfire.Storage;
-using Swim.Client;
 using Swim.Hangfire.Jobs;
 using Swim.Hangfire.Migration;
 using Swim.Hangfire.Recurring;
