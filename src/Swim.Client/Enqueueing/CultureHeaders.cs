@@ -99,6 +99,6 @@ internal sealed class CultureHeaders
     private void Warn(TaskContext task, string name, string problem)
     {
         if (_warnedCultures.Count < WarningsMax && _warnedCultures.TryAdd(name, true))
-            WorkerLog.Doubtful(task.Logger, $"{task.HandlerName} was enqueued under the culture '{name}', {problem}");
+            WorkerLog.CultureUnavailable(task.Logger, $"{task.HandlerName} was enqueued under the culture '{name}', {problem}");
     }
 }

@@ -47,7 +47,7 @@ internal static partial class WorkerLog
     /// install or set.
     /// </summary>
     [LoggerMessage(2018, LogLevel.Warning, "A job's culture isn't available: {Reason}")]
-    public static partial void Doubtful(ILogger log, string reason);
+    public static partial void CultureUnavailable(ILogger log, string reason);
 
     /// <summary>A stored argument matches no parameter of the handler, for example because you removed the parameter.</summary>
     [LoggerMessage(2019, LogLevel.Information, "{Tool} ignores the stored argument '{Argument}', because it has no such parameter")]

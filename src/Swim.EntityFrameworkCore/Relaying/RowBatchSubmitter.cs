@@ -113,7 +113,7 @@ internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, Cancella
         calls.RemoveAll(static call => call.Result is not null);
         var batch = client.NewBatch();
         foreach (var call in calls) batch.Add(call.Submission);
-        foreach (var (call, result) in calls.Zip(await batch.SubmitAsync(cancel).ConfigureAwait(false)))
+        foreach (var (call, result) in calls.Zip(await batch.TrySubmitAsync(cancel).ConfigureAwait(false)))
         {
             call.Result = result.IsStored
                 ? new RowResult(result.Workflow.Acked, $"Workflow {result.Workflow.Id} is not on two disks of the cluster yet.")

@@ -64,6 +64,9 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
     {
         if (ended.Outcome.Kind == AttemptOutcomeKind.Succeeded) return TryRecordSuccess(cells, ended.Attempt, ended.Outcome.Output);
         var task = cells.Definition!.Tasks[ended.Attempt.Task];
+
+        // A worker's failure or stop has an output only if the handler returned early. Whatever it did until then must be compensated.
+        if (task.Need.IsForWorker && !ended.Outcome.Output.IsEmpty) return TryRecordSuccess(cells, ended.Attempt, ended.Outcome.Output);
         return !task.HasUndoableAttempts || MayStillTakeEffect(task, ended) || TryRecordEnd(cells, ended.Attempt);
     }
 
@@ -188,14 +191,19 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
         if (!task.HasUndoableAttempts) return true;
         if (cells.Effects is not { } effects) return cells.Root is not null;
         if (EffectOf(cells, attempt) is not { } id) return false;
-        if (effects.Find(id)?.HasSucceeded == true) return true;
-        var claim = KnownClaimOf(cells, attempt);
         var json = ReturnedWorkflow.IsEncodedIn(output) ? Null : output;
         var storesOutput = ReadsOutput(cells, task) && HasCapacity(cells, json.Length);
+        if (effects.Find(id) is { HasSucceeded: true } effect && !(storesOutput && HasNewerOutput(cells, effect, attempt))) return true;
+        var claim = KnownClaimOf(cells, attempt);
         var storedOutput = storesOutput ? writes.WriteChunks(cells.RootId, json) : claim.Output;
         Write(cells.Root!, id, claim with { Kind = EffectFactKind.Succeeded, Output = storedOutput, End = ClaimEndState.Untracked });
         return true;
     }
+
+    // An earlier attempt's handler may have returned early, so the undo needs the output of the attempt that has continued its work.
+    private static bool HasNewerOutput(WorkflowCells cells, Effect effect, AttemptId attempt) =>
+        cells.Definition!.Tasks[attempt.Task].Need.IsForWorker && cells.WinnerOf(attempt.Task) is null && !effect.AllUndos.Any()
+        && effect.Attempts.All(fact => fact.Kind != EffectFactKind.Succeeded || fact.Token < attempt.Token);
 
     // A worker can report an attempt that was started by a retry on the other side of a partition. Under a wrong key, its effect would be
     // compensated twice, so this returns null while that retry may still arrive. A retry that was lost with its disk is assumed to have

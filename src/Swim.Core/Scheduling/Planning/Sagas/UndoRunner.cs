@@ -111,8 +111,17 @@ internal sealed class UndoRunner(TurnContext turn, CellStore store, RunWriter wr
     {
         if (!effect.HasSucceeded || !readsOutput) return [.. "[]"u8];
         // A step may have run twice with different results. Its undo gets the one on which the workflow method has acted.
-        var bytes = parent.ReceivedResultUnless(effect.Source!.Output.Fingerprint) ?? root.BytesOf(effect.Source.Output);
+        var recorded = SuccessOf(parent, effect).Output;
+        var bytes = parent.ReceivedResultUnless(recorded.Fingerprint) ?? root.BytesOf(recorded);
         return bytes is { Length: > 0 } output ? [(byte)'[', .. output.Span, (byte)']'] : null;
+    }
+
+    // Of several results, the undo gets the one that completed the task. If none did, the latest attempt's result covers the most work.
+    private static AttemptFact SuccessOf(WorkflowCells parent, Effect effect)
+    {
+        var winner = parent.WinnerOf(effect.Source!.Task) is { } cell ? RunPayloads.Result(cell).Token : 0;
+        return effect.Attempts.Where(static fact => fact.Kind == EffectFactKind.Succeeded)
+            .MaxBy(fact => (fact.Token == winner, fact.Token))!;
     }
 
     private static WorkflowDefinition Inherit(WorkflowDefinition parent, int task, WorkflowDefinition body) => body with
