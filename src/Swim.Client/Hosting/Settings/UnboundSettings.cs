@@ -17,7 +17,8 @@ internal sealed class UnboundSettings(
     private static readonly string[] ConnectionKeys =
         [nameof(SwimClientOptions.Servers), nameof(SwimClientOptions.Token), nameof(SwimClientOptions.TokenFile)];
 
-    private static readonly string[] RemovedKeys = ["BackoffMin", "BackoffMax", "RejectsUnsavedMembers", "AnnouncesCluster"];
+    private static readonly string[] RemovedKeys =
+        ["BackoffMin", "BackoffMax", "RejectsUnsavedMembers", "AnnouncesCluster", "ElectWaitingJobs"];
 
     public static string AdviceForClient(string key) =>
         $"Use {Client}:{key}, and call AddSwimClient(configuration.GetSection(\"{Client}\")).";
