@@ -62,7 +62,7 @@ internal sealed class FlowBenchmark(SwimClient client, IReadOnlyList<int> proces
     {
         var workflow = FlowDocuments.Waits(size);
         var id = await SubmitAsync(workflow).ConfigureAwait(false);
-        await ForEachAsync(size, (at, cancel) => SignalAsync(id, $"approval-{at}", at, cancel)).ConfigureAwait(false);
+        await ForEachAsync(size, (at, cancel) => SignalAsync(id, $"answer-{at}", at, cancel)).ConfigureAwait(false);
         await EndAsync(id, workflow).ConfigureAwait(false);
     }
 
@@ -70,7 +70,7 @@ internal sealed class FlowBenchmark(SwimClient client, IReadOnlyList<int> proces
     {
         var (ids, workflow) = (new string[size], FlowDocuments.Approval);
         await ForEachAsync(size, async (at, _) => ids[at] = await SubmitAsync(workflow).ConfigureAwait(false)).ConfigureAwait(false);
-        await ForEachAsync(size, (at, cancel) => SignalAsync(ids[at], "approval", at, cancel)).ConfigureAwait(false);
+        await ForEachAsync(size, (at, cancel) => SignalAsync(ids[at], "answer", at, cancel)).ConfigureAwait(false);
         await ForEachAsync(size, (at, _) => EndAsync(ids[at], workflow with { Output = at })).ConfigureAwait(false);
     }
 

@@ -5,11 +5,11 @@ internal static class FlowDocuments
 {
     private const string Sum = "${{ sum($OUTPUT[all]) }}";
 
-    public static Case Approval { get; } = Of(1, "$OUTPUT[w]", "{'id':'w','wait_for':{'event':'approval','timeout':'1d'}}");
+    public static Case Approval { get; } = Of(1, "$OUTPUT[w]", "{'id':'w','wait_for':{'event':'answer','timeout':'1d'}}");
 
     public static Case Loop(int size) => Each(size, Echo("'$ITEM'"));
 
-    public static Case Waits(int size) => Each(size, "'wait_for':{'event':'approval-$INDEX','timeout':'1d'}");
+    public static Case Waits(int size) => Each(size, "'wait_for':{'event':'answer-$INDEX','timeout':'1d'}");
 
     public static Case Children(int size) =>
         Each(size, $"'input':'$ITEM','run':{{'output':'$OUTPUT[t]','tasks':[{{'id':'t',{Echo("'$INPUT'")}}}]}}");

@@ -14,7 +14,8 @@ internal static class Approver
     public static async Task ApproveAsync(Callers callers, string tag, string workflowId)
     {
         await Task.Delay(Random.Shared.Next(ThinkingMsMax)).ConfigureAwait(false);
-        var request = new SignalWorkflowRequest { WorkflowId = workflowId, Name = Event, EventId = tag, PayloadJson = Kind.DoneOf(tag) };
+        var answer = $$"""{"approved": true, "comment": {{Kind.DoneOf(tag)}}}""";
+        var request = new SignalWorkflowRequest { WorkflowId = workflowId, Name = Event, EventId = tag, PayloadJson = answer };
         await callers.InsistAsync(client => client.SignalAsync(request)).ConfigureAwait(false);
     }
 }

@@ -82,7 +82,7 @@ internal sealed record Kind(string Name, string[] Effects, Func<Order, string> T
         tasks:
           - { id: boss, wait_for: { event: {{Approver.Event}} } }
           - { id: {{EffectTask}}, depends_on: [boss], {{Sink.TaskFields(order.Folder)}} }
-        output: $OUTPUT[boss]
+        output: $OUTPUT[boss].comment
         """;
 
     private static string SagaTasks(Order order) => $$"""

@@ -52,7 +52,8 @@ public static partial class Flow
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="timeout"/> is out of range.</exception>
     /// <remarks>
     /// The run fails with <c>TIMEOUT</c> if no signal arrives in time, and with <c>REJECTED</c> if the payload's <c>Approved</c> property
-    /// is <see langword="false"/>. One signal completes every wait with that name in the flow.
+    /// is <see langword="false"/>. An <see cref="SwimEvent{T}.IsApproval">approval</see> accepts only a clear yes or no. One signal
+    /// completes every wait with that name in the flow.
     /// </remarks>
     public static Flow<TIn, TEvent> WaitFor<TIn, TOut, TEvent>(
         this Flow<TIn, TOut> flow, SwimEvent<TEvent> @event, TimeSpan? timeout = null, Expression<Func<TOut, object>>? by = null)
@@ -87,7 +88,8 @@ public static partial class Flow
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="timeout"/> is out of range.</exception>
     /// <remarks>
     /// The run fails with <c>TIMEOUT</c> if no signal arrives in time, and with <c>REJECTED</c> if the payload's <c>Approved</c> property
-    /// is <see langword="false"/>. One signal completes every wait with that name in the flow.
+    /// is <see langword="false"/>. An <see cref="SwimEvent{T}.IsApproval">approval</see> accepts only a clear yes or no. One signal
+    /// completes every wait with that name in the flow.
     /// </remarks>
     public static Flow<TIn, TNext> WaitFor<TIn, TOut, TEvent, TNext>(
         this Flow<TIn, TOut> flow, SwimEvent<TEvent> @event, TimeSpan? timeout, Expression<Func<TOut, TEvent, TNext>> combine,

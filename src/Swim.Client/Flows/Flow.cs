@@ -38,12 +38,7 @@ public static partial class Flow
     public static Flow<TIn, TOut> Bind<TIn, TOut>(FlowStep<TIn, TaskResult<TOut>> decide)
     {
         ArgumentNullException.ThrowIfNull(decide);
-        return new((input, json) =>
-        {
-            var output = decide.Call.Apply<TIn, TOut>(input, json);
-            output.Dependencies[0].MayReturnFlow = true;
-            return output;
-        });
+        return new(decide.Call.Apply<TIn, TOut>);
     }
 
     /// <summary>Creates a flow that wraps its input in an <see cref="Either{TLeft, TRight}"/>.</summary>

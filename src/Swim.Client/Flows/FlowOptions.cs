@@ -87,6 +87,11 @@ public sealed record FlowOptions
     /// <summary>Gets a callback for warnings about probable mistakes in the flow, which are found while its document is written.</summary>
     internal Action<string>? OnWarning { get; init; }
 
+    /// <summary>
+    /// Gets whether the flow is being submitted, as opposed to being called by a workflow method, which may be replaying a recorded call.
+    /// </summary>
+    internal bool IsSubmission { get; init; }
+
     /// <summary>Gets a callback that receives the sensitive paths of each step and wait while the document is written.</summary>
     internal Action<string>? OnSensitive { get; init; }
 

@@ -91,7 +91,10 @@ public static class FlowRuns
     /// </param>
     /// <param name="cancel">A token that cancels the request.</param>
     /// <returns>A task that completes when the signal is stored. Its result is the server's response.</returns>
-    /// <exception cref="SwimException">The run has finished, the flow has no wait for this signal, or no server responded.</exception>
+    /// <exception cref="SwimException">
+    /// The run has finished, the flow has no wait for this signal, the payload for an approval is neither a yes nor a no, or no server
+    /// responded.
+    /// </exception>
     /// <remarks>
     /// You can send a signal before the run waits for it. If no server responds, the signal may still arrive, so calling this method again
     /// can deliver a duplicate. See docs/guide/signals.md.
@@ -127,12 +130,11 @@ public static class FlowRuns
         if (options.KeyError is { } error) throw new ArgumentException(error, nameof(options));
         // This throws if the output type can't be serialized, so that the error comes before anything runs.
         options.Json.GetTypeInfo(typeof(TOut));
-        var warnings = new List<string>();
         var sensitive =
             SensitivePaths.Union(SensitiveMembers.In(typeof(TIn), json.Options), SensitiveMembers.In(typeof(TOut), json.Options));
         var compiling = options.For(handlers) with
         {
-            OnWarning = warnings.Add,
+            IsSubmission = true,
             OnSensitive = paths => sensitive = SensitivePaths.Union(sensitive, paths),
         };
         var request = new V1.SubmitWorkflowRequest
@@ -144,13 +146,11 @@ public static class FlowRuns
             IdempotencyKey = options.Key ?? options.IdempotencyKey,
             Labels = { options.Labels?.ToDictionary() ?? [] },
         };
-        warnings.ForEach(json.WarnOfFlow);
         return new Submission(request)
         {
             Name = options.Name,
             HasBusinessKey = options.Key is not null,
             Headers = SensitiveHeader.Add(options.Headers, sensitive),
-            Warnings = warnings,
         };
     }
 

@@ -32,8 +32,8 @@ public sealed class SwimEvent<T>
     public string Name { get; }
 
     /// <summary>
-    /// Gets a value indicating whether the dashboard lists runs that wait for this signal as needing approval. By default, it does so if
-    /// the name contains <c>approv</c>.
+    /// Gets a value indicating whether the signal is an approval, which the dashboard lists, and which a typed flow accepts only as a clear
+    /// yes or no. By default, it is one if the name contains <c>approv</c>.
     /// </summary>
     /// <remarks>Setting this property changes a typed flow's document.</remarks>
     public bool? IsApproval { get; init; }

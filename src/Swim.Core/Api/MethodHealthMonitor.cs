@@ -24,7 +24,7 @@ internal sealed class MethodHealthMonitor(TurnContext turn, CellStore store, Run
     private static readonly TimeSpan PeriodPerRun = TimeSpan.FromMilliseconds(0.5);
 
     /// <summary>For each kind of problem, the earliest time at which it is logged again.</summary>
-    private readonly Dictionary<string, long> _nextNoticeTicks = [];
+    private readonly Dictionary<MethodTroubleKind, long> _nextNoticeTicks = [];
 
     /// <summary>
     /// The runs whose decision was failing in the last scan. The generation of the method's task identifies that decision.
@@ -53,9 +53,10 @@ internal sealed class MethodHealthMonitor(TurnContext turn, CellStore store, Run
         var large = planned.FindAll(IsLarge);
         string?[] reports =
         [
-            Report("wait for a quorum", stalled, agreement.FindStallReason),
-            Report("are blocked", blocked, run => CauseOf(_failing[run.Id].Failure)),
-            Report("are past half of a limit", large, static run => MethodRunText.SizeWarningOf(run.Method!.Journal)),
+            Report(MethodTroubleKind.NoQuorum, "wait for a quorum", stalled, agreement.FindStallReason),
+            Report(MethodTroubleKind.Blocked, "are blocked", blocked, run => CauseOf(_failing[run.Id].Failure)),
+            Report(MethodTroubleKind.NearLimit, "are past half of a limit", large,
+                static run => MethodRunText.SizeWarningOf(run.Method!.Journal)),
         ];
         var text = string.Join(' ', reports.OfType<string>());
         Health = new MethodHealth(stalled.Count, blocked.Count, large.Count, text.Length == 0 ? null : text);
@@ -97,18 +98,18 @@ internal sealed class MethodHealthMonitor(TurnContext turn, CellStore store, Run
         return blocked;
     }
 
-    private string? Report(string problem, List<WorkflowCells> affected, Func<WorkflowCells, string?> describe)
+    private string? Report(MethodTroubleKind kind, string problem, List<WorkflowCells> affected, Func<WorkflowCells, string?> describe)
     {
         if (affected is not [var first, ..])
         {
-            _nextNoticeTicks.Remove(problem);
+            _nextNoticeTicks.Remove(kind);
             return null;
         }
 
         var text = $"Runs of workflow methods {problem}: {affected.Count}, such as {first.Id} of {first.Method!.Task.Tool}. {describe(first)}";
-        if (_nextNoticeTicks.TryGetValue(problem, out var dueTicks) && turn.Now.Ticks < dueTicks) return text;
-        _nextNoticeTicks[problem] = turn.Now.After(NoticePeriod);
-        turn.Outbox.Notify(new MethodTrouble(text));
+        if (_nextNoticeTicks.TryGetValue(kind, out var dueTicks) && turn.Now.Ticks < dueTicks) return text;
+        _nextNoticeTicks[kind] = turn.Now.After(NoticePeriod);
+        turn.Outbox.Notify(new MethodTrouble(kind, text));
         return text;
     }
 }

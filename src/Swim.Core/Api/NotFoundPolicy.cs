@@ -34,20 +34,21 @@ internal sealed class NotFoundPolicy(TurnContext turn, RepairedPeerTracker repai
         // the missing owners shut down cleanly after a repair. Otherwise it waits for them.
         if (relay is { IsFromClient: true, Command: not (FindCommand or ScheduleCommand) })
             return hasOwnerAnswered && missing.All(repairedPeers.IsStoppedAndRepaired) ? OwnerDownRejection(missing[0]) : null;
-        if (relay.IsFromClient && turn.Settings.StrictLookups) return OwnerDownRejection(missing[0]);
-        return missing.Where(owner => !CanSkip(owner, hasOwnerAnswered)).ToList() is [var needed, ..]
+        // Clients read a schedule before they create it, and the survivor of a crash must still be able to do that.
+        var mustBeCertain = relay is { IsFromClient: true, Command: not ScheduleCommand { Action: ScheduleAction.Get } };
+        return missing.Where(owner => !CanSkip(owner, hasOwnerAnswered, mustBeCertain)).ToList() is [var needed, ..]
             ? OwnerDownRejection(needed)
             : notFound;
     }
 
     // Returns true if "not found" may be reported without this owner, because little can be missed. In a cluster of two, this node must
-    // have repaired with the other member (its partner). Otherwise this node must have repaired since its startup, and the owner must have
-    // been stopped or replaced.
-    private bool CanSkip(NodeId owner, bool hasOwnerAnswered)
+    // have repaired with the other member (its partner), which may still be accepting work unless it was stopped. Otherwise this node must
+    // have repaired since its startup, and the owner must have been stopped or replaced.
+    private bool CanSkip(NodeId owner, bool hasOwnerAnswered, bool mustBeCertain)
     {
         var placement = turn.Placement;
-        if (owner == placement.Partner) return hasOwnerAnswered && repairedPeers.HasRepairedWith(owner);
         var wasStopped = placement.WasStopped(owner, placement.EpochOf(owner));
+        if (owner == placement.Partner) return hasOwnerAnswered && repairedPeers.HasRepairedWith(owner) && (wasStopped || !mustBeCertain);
         return repairedPeers.HasAny && (placement.IsReplaced(owner) || (hasOwnerAnswered && wasStopped));
     }
 

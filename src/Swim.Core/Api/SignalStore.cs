@@ -70,6 +70,7 @@ internal static class SignalStore
     {
         if ((CheckNameIsAwaited(mailbox.Definition!, signalEvent.Name) ?? CheckAcceptsSignals(mailbox)) is { } rejection) return rejection;
         if (sender != default && mailbox.Definition!.Kind == WorkflowKind.Job) return NotForJobs;
+        if (ApprovalSignalCheck.Validate(mailbox, signalEvent) is { } unclear) return unclear;
         if (writes.Memory.ValidateAddition(mailbox, signalEvent.Payload.Length) is { } full) return full;
         if (IsBacklogFull(writes, mailbox, signalEvent.Name, sender)) return BacklogFull;
         if (Assertions.Enabled) Assertions.Check(!IsKnown(mailbox, signalEvent), "a repeated signal is not stored again");

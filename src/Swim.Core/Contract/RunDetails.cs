@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
+using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
 
@@ -90,7 +91,7 @@ public sealed record AwaitedEvent(string Task, string Name)
     /// Returns true if an event's name suggests that a person should send it. This is the default for a wait that isn't explicitly marked,
     /// although any event can approve or reject.
     /// </summary>
-    public static bool IsApproval(string name) => name.Contains("approv", StringComparison.OrdinalIgnoreCase);
+    public static bool IsApproval(string name) => WaitTerms.SuggestsApproval(name);
 }
 
 /// <summary>Describes a failed attempt that will be retried.</summary>

@@ -192,9 +192,6 @@ public sealed record ReplicaSettings(NodeId Self, ulong ClusterId, int Replicas 
     /// </summary>
     internal TimeSpan? DecideAloneAfter { get; init; }
 
-    /// <summary>True if a client is told that a key or schedule doesn't exist only when a majority of its owners agree.</summary>
-    internal bool StrictLookups { get; init; }
-
     /// <summary>
     /// Gets a value indicating whether the planner reports each finished attempt and workflow for tracing. The default is false.
     /// </summary>

@@ -21,6 +21,12 @@ internal static class DeploymentOptionsValidator
                 yield return $"--initial-members {count} needs --seeds, to find the others.";
         }
 
+        if (options is { Ephemeral: true, NoPorts: true })
+        {
+            yield return "With --no-ports, an ephemeral node has no member to transfer its jobs to, so it would lose them at every "
+                + "restart. Remove --ephemeral, and put --data on a persistent volume.";
+        }
+
         if (options.Ephemeral && options.Advertise is { } host && !IPAddress.TryParse(host, out _))
             yield return $"--ephemeral needs an IP address in --advertise, not '{host}': the others look for it among the addresses of --seeds.";
         if (options.RemoveDeadAfter < TimeSpan.FromSeconds(1) || options.RemoveDeadAfter > TimeMax)

@@ -30,7 +30,7 @@ internal static class LocalMemberMeta
             Versions = PacketVersions.Spoken,
             Level = LanguageLevel.Spoken,
             HoldsLevel = !options.AutoRaiseLevel,
-            Links = new LinkReport { IsAdvisory = !options.DemoteUnreachable },
+            Links = new LinkReport(),
         };
     }
 

@@ -174,16 +174,6 @@ public sealed record NodeOptions
     public bool WorkerBreaker { get; init; }
 
     /// <summary>
-    /// Gets a value indicating whether this node reports a job key or recurring job as not found only if a majority of the nodes
-    /// responsible for it agree. The default is <see langword="false"/>.
-    /// </summary>
-    /// <remarks>
-    /// With this option, calls such as <c>FindAsync</c> fail with <c>NO_REPLICA_REACHABLE</c> if there is no such majority. By default, one
-    /// node of a two-node cluster can respond alone.
-    /// </remarks>
-    public bool StrictLookups { get; init; }
-
-    /// <summary>
     /// Gets a value indicating whether the cluster's language level may rise automatically. The default is <see langword="true"/>.
     /// </summary>
     /// <remarks>
@@ -191,16 +181,6 @@ public sealed record NodeOptions
     /// to <see langword="false"/> on any member to hold the level back. See docs/operations/upgrading.md.
     /// </remarks>
     public bool AutoRaiseLevel { get; init; } = true;
-
-    /// <summary>
-    /// Gets a value indicating whether a member that answers probes but can't be called hands over its work. The default is
-    /// <see langword="true"/>.
-    /// </summary>
-    /// <remarks>
-    /// If this option is <see langword="false"/> on any member, broken links are only reported, and the work behind them waits. See
-    /// docs/operations/troubleshooting.md.
-    /// </remarks>
-    public bool DemoteUnreachable { get; init; } = true;
 
     /// <summary>The time between two rounds of link tests. Tests shorten it.</summary>
     internal TimeSpan LinkTestPeriod { get; init; } = LinkMonitor.DefaultPeriod;
@@ -327,7 +307,7 @@ public sealed record NodeOptions
     /// <summary>Gets the cluster keys, for hosts that provide secrets as configuration. There are none by default.</summary>
     /// <remarks>
     /// Each key is 32 random bytes in Base64. Separate several keys with commas, and put the primary key first. The node never writes these
-    /// keys to disk, and ignores them if it has a <see cref="KeysFile"/>.
+    /// keys to disk, and doesn't start if its <see cref="KeysFile"/> has a different key.
     /// </remarks>
     public string? Keys { get; init; }
 
@@ -437,14 +417,11 @@ public sealed record NodeOptions
     /// <remarks>You can set this option only in code. The node doesn't dispose of the providers.</remarks>
     public IReadOnlyList<ILoggerProvider> LogTo { get; init; } = [];
 
-    // Links: [membership protocol](docs/internals/membership.md)
-    /// <summary>Gets the options of the membership protocol, which detects failed nodes.</summary>
-    /// <remarks>You can set these options only in code. They must be the same on every node.</remarks>
-    public SwimOptions Membership { get; init; } = new();
+    /// <summary>The options of the membership protocol, the same on every node. Local clusters and tests change them.</summary>
+    internal SwimOptions Membership { get; init; } = new();
 
-    /// <summary>Gets the maximum size of each write-ahead log file, in bytes. It must be at least 2 MiB. The default is 64 MiB.</summary>
-    /// <remarks>You can set this option only in code.</remarks>
-    public int LogSegmentBytes { get; init; } = new CellLogOptions().SegmentBytes;
+    /// <summary>The maximum size of each write-ahead log file, which must be at least 2 MiB. Tests reduce it.</summary>
+    internal int LogSegmentBytes { get; init; } = new CellLogOptions().SegmentBytes;
 
     /// <summary>Validates the options.</summary>
     /// <returns>
@@ -499,7 +476,6 @@ public sealed record NodeOptions
         MemoryBytes = Memory.Bytes,
         TicksOf = ParseCron,
         HastensSettling = UsesRollingUpdates,
-        StrictLookups = StrictLookups,
         LevelRaising = new() { FoundingDelay = Seeds.Count > 0 || Discovery is not null ? LevelRaising.DiscoveryDelay : TimeSpan.Zero },
     };
 }

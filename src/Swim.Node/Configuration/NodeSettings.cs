@@ -8,9 +8,6 @@ namespace Swim.Node.Configuration;
 /// <summary>Defines the settings of <c>swim node</c>, and reads them from command-line flags and environment variables.</summary>
 public static class NodeSettings
 {
-    internal const string LocalDiskIsDefault =
-        "is no longer a setting, because a node requires a local disk by default. Remove it. To use another, set --allow-unsafe-storage.";
-
     /// <summary>Gets all settings, in the order in which the command's help lists them.</summary>
     public static IReadOnlyList<NodeSetting> All { get; } =
     [
@@ -102,19 +99,10 @@ public static class NodeSettings
             + "never wait, or 'infinite' for no limit. The same on every node. Default: 5m with two owners, 'infinite' with more.",
             DecideAloneAfter),
 
-        // Links: [a majority of its owners agree](docs/operations/cluster.md#run-with-two-instances)
-        Flag("strict-lookups", "Reports a job key or schedule as not found only if a majority of its owners agree.",
-            (o, v) => o with { StrictLookups = v }),
-
         // Links: [raise its language level](docs/operations/upgrading.md#raise-the-language-level)
         Flag("auto-raise-level",
             "Lets the cluster raise its language level automatically. Set it to 'false' on any member to keep the option to downgrade.",
             (o, v) => o with { AutoRaiseLevel = v }),
-
-        // Links: [can't be called](docs/reference/cluster-guarantees.md#broken-links)
-        Flag("demote-unreachable",
-            "Moves the work of a member that can't be called. Set it to 'false' on any member to have broken links only reported.",
-            (o, v) => o with { DemoteUnreachable = v }),
 
         // Links: [worker processes](docs/operations/elastic-pools.md)
         Text("pools", "FILE", "A file that defines worker processes for the node to start.", (o, v) => o with { PoolsFile = v }),
@@ -265,7 +253,7 @@ public static class NodeSettings
         }
 
         if (options.NoPorts) faults.Add("--no-ports would make a standalone node unreachable. Use it only in an application.");
-        if (FindRemoved(environment) is { } removed) faults.Add(removed);
+        foreach (var removed in RemovedSettings.FindVariables(environment)) faults.Add(removed);
         if (options is { Tls: null, KeysFile: null, Keys: null, Join: null, DataDirectory.Length: > 0 } && PrivateKey.IsUnused(options))
         {
             faults.Add(
@@ -276,10 +264,6 @@ public static class NodeSettings
         foreach (var fault in options.Validate()) faults.Add(fault);
         return options;
     }
-
-    /// <summary>Returns an error message if a variable names a setting that no longer exists. Otherwise, returns null.</summary>
-    internal static string? FindRemoved(Func<string, string?> environment) =>
-        SettingText.Variable(environment, "SWIM_REQUIRE_LOCAL_DISK") is null ? null : $"SWIM_REQUIRE_LOCAL_DISK {LocalDiskIsDefault}";
 
     // Reads a setting's environment variable. A URL in a port variable is ignored, because Kubernetes sets variables such as
     // SWIM_GRPC_PORT=tcp://10.96.0.7:7400 in every container if a service is named swim-grpc.

@@ -192,7 +192,7 @@ internal sealed class EmbeddedNode(
     {
         if (_isBuild) return;
         await ApplicationCheck.RunAsync(handlers, schedules, () => Options, Time).ConfigureAwait(false);
-        ShutdownTimes.WarnOfConflicts(Options, host.Value, worker.Value, NodeLogging.BeforeStart(loggers));
+        ShutdownTimes.Check(Options, host.Value, worker.Value, NodeLogging.BeforeStart(loggers));
         var node = await StartUnlessLockedAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         if (node is null) _ = StopApplicationIfStartFailsAsync();
         // Wait for the node to join, so that the first calls succeed. The wait is limited, because the discovery table may be created by a

@@ -32,7 +32,7 @@ internal static class EmbeddedSettings
     {
         var options = new NodeOptions { Discovery = discovery, AllowUnsafeStorage = isDevelopment };
         var errors = UnknownKeys(configuration).ToList();
-        if (NodeSettings.FindRemoved(name => configuration[name]) is { } removed) errors.Add(removed);
+        errors.AddRange(RemovedSettings.FindVariables(name => configuration[name]));
         if (OverlapVariables.Any(name => !string.IsNullOrEmpty(configuration[name]))) options = options with { LockWait = OverlapLockWait };
         if (codeOptions.DefaultGrpcPort is { } port) options = options with { GrpcPort = port };
         var isAddressConfigured = false;
@@ -70,7 +70,7 @@ internal static class EmbeddedSettings
     /// <summary>Lists the node's settings, so that a warning about a misplaced key can suggest one of them.</summary>
     public static SettingSection DescribeSection() => new("Node", [.. NodeSettings.All.Select(KeyOf)], static _ => true);
 
-    private static OptionsValidationException Rejection(IEnumerable<string> errors) =>
+    public static OptionsValidationException Rejection(IEnumerable<string> errors) =>
         new(SwimWorkerRegistration.Name, typeof(SwimNodeOptions), errors.Select(ReplaceFlags));
 
     private static (int, int, int, string, string?) AddressOf(NodeOptions options) =>
@@ -132,8 +132,7 @@ internal static class EmbeddedSettings
     {
         var keys = NodeSettings.All.Select(KeyOf).ToList();
         return configuration.GetSection(Section).GetChildren().Where(entry => !keys.Contains(entry.Key, StringComparer.OrdinalIgnoreCase))
-            .Select(entry => entry.Key.Equals("RequireLocalDisk", StringComparison.OrdinalIgnoreCase)
-                ? $"{entry.Path} {NodeSettings.LocalDiskIsDefault}"
-                : $"{entry.Path} is not a setting of the node.{NearestName.Suggest(entry.Key, keys)}");
+            .Select(entry => RemovedSettings.FindKey(entry.Key, entry.Path)
+                ?? $"{entry.Path} is not a setting of the node.{NearestName.Suggest(entry.Key, keys)}");
     }
 }

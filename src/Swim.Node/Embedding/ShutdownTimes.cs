@@ -18,17 +18,29 @@ internal static class ShutdownTimes
         return worker.PlatformStopTimeout is { } platform && platform < hostTimeout ? platform : hostTimeout;
     }
 
-    public static void WarnOfConflicts(NodeOptions node, HostOptions host, SwimWorkerOptions worker, DeploymentLog log)
+    /// <summary>
+    /// Throws if the shutdown would have less time than the settings ask for, or than an ephemeral node needs. A node setting that asks for
+    /// less time is harmless, so it only causes a warning.
+    /// </summary>
+    public static void Check(NodeOptions node, HostOptions host, SwimWorkerOptions worker, DeploymentLog log)
     {
-        var defaults = new NodeOptions();
-        if (node.DrainTimeout != defaults.DrainTimeout && node.DrainTimeout != worker.DrainTimeout)
-            log.SettingIgnored("Swim:Node:DrainTimeout", "SwimWorkerOptions.DrainTimeout");
-        if (node.LeaveTimeout != defaults.LeaveTimeout && node.LeaveTimeout != host.ShutdownTimeout)
-            log.SettingIgnored("Swim:Node:LeaveTimeout", "HostOptions.ShutdownTimeout");
-        if (node.Ephemeral && host.ShutdownTimeout != Timeout.InfiniteTimeSpan
-            && worker.DrainTimeout > PlatformShutdown.LongestDrainWithin(host.ShutdownTimeout))
+        var (defaults, errors) = (new NodeOptions(), new List<string>());
+        var shutdown = host.ShutdownTimeout == Timeout.InfiniteTimeSpan ? DeploymentOptionsValidator.TimeMax : host.ShutdownTimeout;
+        Compare("Swim:Node:DrainTimeout", node.DrainTimeout, defaults.DrainTimeout, "SwimWorkerOptions.DrainTimeout", worker.DrainTimeout);
+        Compare("Swim:Node:LeaveTimeout", node.LeaveTimeout, defaults.LeaveTimeout, "HostOptions.ShutdownTimeout", shutdown);
+        if (node.Ephemeral && worker.DrainTimeout > PlatformShutdown.LongestDrainWithin(shutdown))
         {
-            log.NoTimeToLeave(host.ShutdownTimeout, worker.DrainTimeout);
+            errors.Add($"HostOptions.ShutdownTimeout ({shutdown}) leaves this ephemeral node no time to transfer its jobs after "
+                + $"SwimWorkerOptions.DrainTimeout ({worker.DrainTimeout}). Raise the former, or lower the latter.");
+        }
+
+        if (errors.Count > 0) throw EmbeddedSettings.Rejection(errors);
+
+        void Compare(string setting, TimeSpan wanted, TimeSpan byDefault, string replacement, TimeSpan effective)
+        {
+            if (wanted == byDefault || wanted == effective) return;
+            if (wanted < effective) log.SettingIgnored(setting, replacement);
+            else errors.Add($"{setting} has no effect in an application, which waits only {effective}. Set {replacement} instead.");
         }
     }
 }

@@ -118,7 +118,7 @@ public sealed class SwimNodeOptions
     /// <summary>Gets or sets the cluster keys, for hosts that provide secrets as configuration. There are none by default.</summary>
     /// <remarks>
     /// Each key is 32 random bytes in Base64. Separate several keys with commas, and put the primary key first. The node never writes these
-    /// keys to disk, and ignores them if it has a <see cref="KeysFile"/>.
+    /// keys to disk, and doesn't start if its <see cref="KeysFile"/> has a different key.
     /// </remarks>
     public string? Keys { get; set; }
 

@@ -24,6 +24,7 @@ internal sealed class RequestFields(IMessage message)
     /// <summary>Sets a field. Setting the same value twice is allowed, but two different values are rejected.</summary>
     public void Set(string name, JsonNode? value)
     {
+        if (IsRemoved(name)) return;
         var field = FieldOf(name);
         if (_valuesByField.TryGetValue(field.Name, out var previous))
         {
@@ -61,12 +62,17 @@ internal sealed class RequestFields(IMessage message)
     /// <summary>Sets a field from the text of a query parameter, a path segment or a header.</summary>
     public void SetText(string name, IReadOnlyList<string?> values)
     {
+        if (IsRemoved(name)) return;
         var field = FieldOf(name);
         if (field.IsMap) Set(name, MapOf(field, values));
         else if (field.IsRepeated) Set(name, new JsonArray([.. values.Select(value => ValueOf(field, value ?? ""))]));
         else if (values is [var value]) Set(name, ValueOf(field, value ?? ""));
         else throw ApiErrors.Invalid($"{field.Name} is given {values.Count} times.");
     }
+
+    // Clients of earlier releases may still send a field that has been removed, under its proto name or its JSON name.
+    private bool IsRemoved(string name) => message.Descriptor.FindFieldByName(name) is null && message.Descriptor.ToProto().ReservedName
+        .Any(removed => removed == name || removed.Replace("_", "").Equals(name, StringComparison.OrdinalIgnoreCase));
 
     private FieldDescriptor FieldOf(string name) =>
         message.Descriptor.Fields.InDeclarationOrder().FirstOrDefault(field => field.Name == name || field.JsonName == name)

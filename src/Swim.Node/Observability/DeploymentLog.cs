@@ -35,11 +35,18 @@ internal sealed partial class DeploymentLog(ILogger logger)
     public partial void NotStarted(string reason, Exception fault);
 
     /// <summary>
-    /// The node can't use the discovery table, or has found a second cluster in it.
+    /// The node can't use the discovery table.
     /// <see href="docs/operations/discovery.md#troubleshoot-discovery">Troubleshoot discovery</see>.
     /// </summary>
     [LoggerMessage(1086, LogLevel.Warning, "{Problem}")]
     public partial void DiscoveryFails(string problem);
+
+    /// <summary>
+    /// The node has found a <see href="docs/operations/discovery.md#troubleshoot-discovery">second cluster</see> in the discovery table.
+    /// Merge the two, or give one another name.
+    /// </summary>
+    [LoggerMessage(1413, LogLevel.Warning, "{Problem}")]
+    public partial void SecondCluster(string problem);
 
     /// <summary>The discovery problem is resolved.</summary>
     [LoggerMessage(1087, LogLevel.Information, "Discovery has no problem any more")]
@@ -68,28 +75,6 @@ internal sealed partial class DeploymentLog(ILogger logger)
     /// <summary>A node setting has no effect in an application. Use the option that the message names.</summary>
     [LoggerMessage(1180, LogLevel.Warning, "{Setting} has no effect in an application. Set {Replacement} instead")]
     public partial void SettingIgnored(string setting, string replacement);
-
-    /// <summary>
-    /// An ephemeral node may have no <see href="docs/operations/hosts.md#allow-time-for-graceful-shutdown">time to transfer its
-    /// data</see>. Raise <c>ShutdownTimeout</c>.
-    /// </summary>
-    [LoggerMessage(1181, LogLevel.Warning,
-        "HostOptions.ShutdownTimeout ({ShutdownTimeout}) may leave this ephemeral node no time to transfer its data after "
-        + "SwimWorkerOptions.DrainTimeout ({DrainTimeout}). Raise the former, or lower the latter")]
-    public partial void NoTimeToLeave(TimeSpan shutdownTimeout, TimeSpan drainTimeout);
-
-    /// <summary>The <c>Keys</c> setting is ignored, because the node has a keys file. Remove one of them.</summary>
-    [LoggerMessage(1182, LogLevel.Warning, "--keys is ignored, because the keys file {Path} takes precedence. Remove one of them")]
-    public partial void KeysIgnored(string path);
-
-    /// <summary>
-    /// <c>Ephemeral</c> is combined with <c>NoPorts</c>, so all jobs are lost at every restart. Remove <c>Ephemeral</c>, and use a
-    /// persistent volume.
-    /// </summary>
-    [LoggerMessage(1183, LogLevel.Warning,
-        "With both --ephemeral and --no-ports, this node has no other member to transfer its data to, so all jobs are lost at every "
-        + "restart. Remove --ephemeral, and put --data on a persistent volume")]
-    public partial void EphemeralWithoutPorts();
 
     /// <summary>
     /// <c>MemoryMib</c> exceeds the memory available to the .NET runtime, so it has no effect. Lower it, or raise the container's or heap's

@@ -23,6 +23,7 @@ internal sealed partial class NodeLog(ILogger logger)
     private readonly SkipLog _skips = new(logger);
     private readonly ChainLog _chains = new(logger);
     private readonly LevelLog _levels = new(logger);
+    private readonly MethodLog _methods = new(logger);
 
     /// <summary>The events about workflows and their tasks.</summary>
     public WorkLog Work { get; } = new(logger);
@@ -72,7 +73,7 @@ internal sealed partial class NodeLog(ILogger logger)
             case TasksUnserved m: Pools.Unserved(m.Count, m.Tool, m.Why); break;
             case ScheduleNotice m: _skips.Write(m); break;
             case ChainNotFollowed m: _chains.Write(m); break;
-            case MethodTrouble m: Pools.MethodsNeedHelp(m.Text); break;
+            case MethodTrouble m: _methods.Write(m); break;
             case SignalsLeftOver m: Work.SignalsLeftOver(m.Workflow, m.Count, m.FirstName); break;
             case SignalsPassedOver m: Work.SignalsPassedOver(m.Successor, m.Count, m.FirstName); break;
             case CallsAwaitCleanup m: Work.CallsAwaitCleanup(m.Workflow, m.Count, m.FirstName, m.Child); break;

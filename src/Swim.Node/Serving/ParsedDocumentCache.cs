@@ -26,6 +26,12 @@ internal sealed class ParsedDocument(WorkflowDefinition definition)
     /// <summary>Gets the values of the definition's waits that depend on the input, and may therefore cause warnings.</summary>
     public WaitInputValidator Waits => field ??= new(definition);
 
+    /// <summary>Gets the reasons to reject the document if it is new.</summary>
+    public DocumentError[] Mistakes => field ??= [.. WorkflowMistakes.Of(definition)];
+
+    /// <summary>Gets the reasons to reject the document as a new call of a workflow method.</summary>
+    public DocumentError[] StepMistakes => field ??= [.. WorkflowMistakes.OfStep(definition)];
+
     public CanonicalTemplate Template => field ??= new(Canonical);
 
     /// <summary>

@@ -20,6 +20,9 @@ internal sealed record WorkflowSource(string Document, string Format, IReadOnlyD
     /// <inheritdoc cref="ReaderOptions.IsStep"/>
     public bool IsStep { get; init; }
 
+    /// <inheritdoc cref="SubmitWorkflowRequest.FromOutbox"/>
+    public bool IsFromOutbox { get; init; }
+
     /// <summary>The number of characters in all the documents, and in the paths of the included documents.</summary>
     public int Length { get; } =
         Document.Length + (Included is { Count: > 0 } ? Included.Sum(static pair => pair.Key.Length + pair.Value.Length) : 0);
@@ -63,7 +66,10 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
     public async ValueTask<CompiledWorkflow> CompileAsync(SubmitWorkflowRequest request, ServerCallContext context)
     {
         var consistency = ReadConsistency(request.Consistency);
-        var source = new WorkflowSource(request.Document, request.Format, request.Documents, request.InputJson);
+        var source = new WorkflowSource(request.Document, request.Format, request.Documents, request.InputJson)
+        {
+            IsFromOutbox = request.FromOutbox,
+        };
         var compiled = await CompileAsync(source, Authorize, PoolsFor(context), context.CancellationToken).ConfigureAwait(false);
         return WithinLimit(compiled);
 
@@ -114,6 +120,7 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
         var options = new ReaderOptions { ErrorsMax = ProblemsMax };
         var reading = await pools.ReadAsync(request.Document, request.Format, request.Documents, options, cancel).ConfigureAwait(false);
         if (!reading.TryGet(out var parsed)) return (null, reading.Errors);
+        if (WorkflowMistakes.Of(parsed).ToList() is [_, ..] mistakes) return (null, mistakes);
         return CanonicalWorkflow.CheckSize(CanonicalWorkflow.Write(parsed), []) is { } tooLarge ? (null, [tooLarge]) : (parsed, []);
     }
 
@@ -167,8 +174,19 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
     }
 
     private async ValueTask<ParsedDocument> FindOrReadAsync(
-        WorkflowSource source, RunInput input, PoolCheck pools, CancellationToken cancel) =>
-        node.Documents.Find(source, input, node.ClusterSnapshot) ?? await ReadAsync(source, input, pools, cancel).ConfigureAwait(false);
+        WorkflowSource source, RunInput input, PoolCheck pools, CancellationToken cancel)
+    {
+        var parsed = node.Documents.Find(source, input, node.ClusterSnapshot)
+            ?? await ReadAsync(source, input, pools, cancel).ConfigureAwait(false);
+        RejectMistakes(source, parsed);
+        return parsed;
+    }
+
+    // The cache is shared by all kinds of source, so this check comes after it.
+    private static void RejectMistakes(WorkflowSource source, ParsedDocument parsed)
+    {
+        if (!source.IsFromOutbox && (source.IsStep ? parsed.StepMistakes : parsed.Mistakes) is [_, ..] mistakes) throw ToApiError(mistakes);
+    }
 
     private async ValueTask<CompiledWorkflow?> TryShareJobAsync(EncodedJob job, SubmitWorkflowRequest request, ServerCallContext context)
     {
@@ -195,7 +213,7 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
     private async ValueTask<CompiledWorkflow?> TryFillAsync(
         string template, string? key, DocumentNode? input, SubmitWorkflowRequest request, ServerCallContext context)
     {
-        var source = new WorkflowSource(template, request.Format, request.Documents, InputJson: "");
+        var source = new WorkflowSource(template, request.Format, request.Documents, InputJson: "") { IsFromOutbox = request.FromOutbox };
         var parsed = node.Documents.Find(source, input, node.ClusterSnapshot);
         try
         {
@@ -207,6 +225,7 @@ internal sealed class WorkflowCompiler(IApiNode node, ApiCall? worker = null)
             return null;
         }
 
+        RejectMistakes(source, parsed);
         RequireGrants(parsed, context);
         var labels = request.Labels.Count == 0 ? [] : LabelsOf(parsed.Definition, request.Labels);
         if (labels.Length > 0) parsed = parsed.Labelled;

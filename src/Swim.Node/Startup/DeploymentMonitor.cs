@@ -37,8 +37,6 @@ internal sealed class DeploymentMonitor(NodeOptions options, LinuxDisk disk, Dep
 
     public void WarnOfSettings()
     {
-        if (options is { Keys: not null, KeysFile: { } file }) log.KeysIgnored(file);
-        if (options is { Ephemeral: true, NoPorts: true }) log.EphemeralWithoutPorts();
         var availableMib = options.Memory.Bytes >> 20;
         if (options.MemoryMib is { } mib && mib > availableMib) log.MemoryUnavailable(mib, availableMib);
     }

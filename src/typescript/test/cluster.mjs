@@ -48,10 +48,10 @@ test('a failed job rejects with its code', async () => {
 test('a workflow receives its input and a signal', async () => {
   const tasks = [
     { id: 'approval', wait_for: { event: 'approved' } },
-    { id: 'echo', tool: 'test:echo', arguments: { order: '$INPUT', by: '$OUTPUT[approval]' } },
+    { id: 'echo', tool: 'test:echo', arguments: { order: '$INPUT', by: '$OUTPUT[approval].by' } },
   ];
   const run = await swim.submit({ tasks, output: '$OUTPUT[echo]' }, { input: 7 });
-  await run.signal('approved', 'ada');
+  await run.signal('approved', { by: 'ada' });
   assert.deepEqual(await run.result(), { order: 7, by: 'ada' });
 });
 

@@ -217,7 +217,7 @@ public sealed class DataDirectoryTests
     public async Task Jobs_are_also_lost_where_the_other_ephemeral_member_is_dead()
     {
         await using var all = new Instances();
-        var last = await all.StartAsync("a", "SWIM_EPHEMERAL=true", "shutdownTimeoutSeconds=2");
+        var last = await all.StartAsync("a", "SWIM_EPHEMERAL=true", "shutdownTimeoutSeconds=2", "Swim:Worker:DrainTimeout=0s");
         var dead = await all.StartAsync("b", "SWIM_EPHEMERAL=true", $"SWIM_SEEDS=127.0.0.1:{last.Node.GrpcPort}");
         await Instance.UntilTogetherAsync(last, dead);
         await Task.WhenAll(last.StoreJobAsync(), last.StoreJobAsync());
@@ -261,6 +261,8 @@ public sealed class DataDirectoryTests
     [Theory]
     [InlineData("SWIM_DATA=", "Swim:Node:Data is required outside")]
     [InlineData("Swim:Node:RequireLocalDisk=true", "Swim:Node:RequireLocalDisk is no longer a setting")]
+    [InlineData("Swim:Node:StrictLookups=true", "Swim:Node:StrictLookups is no longer a setting")]
+    [InlineData("SWIM_DEMOTE_UNREACHABLE=false", "SWIM_DEMOTE_UNREACHABLE is no longer a setting")]
     [InlineData("SWIM_REQUIRE_LOCAL_DISK=true", "set Swim:Node:AllowUnsafeStorage")]
     public async Task A_missing_directory_or_a_removed_setting_stops_the_start(string setting, string error)
     {

@@ -25,7 +25,7 @@ public sealed class MembersDb(DbContextOptions<MembersDb> options) : DbContext(o
 [Trait("Needs", "Linux")]
 public sealed class DiscoveryTests(Databases databases)
 {
-    private const int Founded = 1080, Problem = 1086;
+    private const int Founded = 1080, Problem = 1086, SecondCluster = 1413;
     private const string Ephemeral = "SWIM_EPHEMERAL=true";
 
     // With the real period, no running member of a busy machine is taken for silent.
@@ -46,7 +46,7 @@ public sealed class DiscoveryTests(Databases databases)
         await UntilAsync("a new cluster is reported", () => five.Any(static one => one.Lines(Founded).Count > 0));
         Assert.Single(five.SelectMany(static one => one.Lines(Founded)));
         await five[4].RunJobAsync();
-        Assert.Empty(five.SelectMany(static one => one.Lines(Problem)));
+        Assert.Empty(five.SelectMany(static one => one.Lines(Problem).Concat(one.Lines(SecondCluster))));
     }
 
     [Fact]
@@ -203,7 +203,7 @@ public sealed class DiscoveryTests(Databases databases)
 
         (a, b) = await PairAsync(all, "SWIM_BIND=127.0.52.3");
 
-        Assert.Empty(a.Lines(Problem).Concat(b.Lines(Problem)));
+        Assert.Empty(new[] { a, b }.SelectMany(static one => one.Lines(Problem).Concat(one.Lines(SecondCluster))));
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Microsoft.Extensions.Options;
 using Swim.Core.Backups;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
@@ -16,8 +17,7 @@ namespace Swim.Application.Tests.Deployment;
 [Trait("Needs", "Linux")]
 public sealed class HostingTests
 {
-    private const int NodeSettingIgnored = 1180, NoTimeToLeave = 1181, KeysIgnored = 1182, DrainTooLong = 2136;
-    private const int EphemeralWithoutPorts = 1183, MemoryUnavailable = 1184;
+    private const int NodeSettingIgnored = 1180, MemoryUnavailable = 1184, DrainTooLong = 2136;
 
     private readonly string _key = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
 
@@ -178,23 +178,32 @@ public sealed class HostingTests
     }
 
     [Fact]
-    public async Task Settings_without_effect_are_reported()
+    public async Task Configured_keys_must_agree_with_the_keys_file()
     {
         await using var all = new Instances();
         PrivateFile.Replace(all.PathOf("keys"), _key);
+        var (file, other) = ($"SWIM_KEYS_FILE={all.PathOf("keys")}", Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)));
 
-        var app = await all.StartAsync(
-            "a", "Swim:Node:DrainTimeout=1m", "SWIM_KEYS=unused", $"SWIM_KEYS_FILE={all.PathOf("keys")}",
-            "SWIM_EPHEMERAL=true", "shutdownTimeoutSeconds=9");
+        var error = await Assert.ThrowsAsync<IOException>(() => all.StartAsync("a", file, $"SWIM_KEYS={other},{_key}"));
+        await all.StartAsync("b", file, $"SWIM_KEYS={_key}");
 
-        Assert.Contains("Swim:Node:DrainTimeout", Assert.Single(app.Lines(NodeSettingIgnored)));
-        Assert.Single(app.Lines(KeysIgnored));
-        Assert.Single(app.Lines(NoTimeToLeave));
+        Assert.StartsWith("Swim:Node:Keys differs from the keys file", error.Message);
     }
 
     [Theory]
-    [InlineData(EphemeralWithoutPorts, 1, "SWIM_NO_PORTS=true SWIM_EPHEMERAL=true", "Swim:Node:NoPorts")]
-    [InlineData(EphemeralWithoutPorts, 0, "SWIM_NO_PORTS=true", "")]
+    [InlineData("SWIM_NO_PORTS=true SWIM_EPHEMERAL=true", "Remove Swim:Node:Ephemeral")]
+    [InlineData("SWIM_EPHEMERAL=true shutdownTimeoutSeconds=9", "no time to transfer its jobs")]
+    [InlineData("Swim:Node:DrainTimeout=1m", "Set SwimWorkerOptions.DrainTimeout instead")]
+    [InlineData("Swim:Node:LeaveTimeout=1m", "Set HostOptions.ShutdownTimeout instead")]
+    public async Task Settings_that_would_lose_or_interrupt_jobs_stop_the_start(string settings, string text)
+    {
+        await using var all = new Instances();
+        var error = await Assert.ThrowsAsync<OptionsValidationException>(() => all.StartAsync("a", settings.Split(' ')));
+        Assert.Contains(text, error.Message);
+    }
+
+    [Theory]
+    [InlineData(NodeSettingIgnored, 1, "Swim:Node:DrainTimeout=1s", "Swim:Node:DrainTimeout")]
     [InlineData(MemoryUnavailable, 1, "SWIM_MEMORY_MIB=2000000000", "Swim:Node:MemoryMib (2000000000)")]
     [InlineData(MemoryUnavailable, 0, "SWIM_MEMORY_MIB=64", "")]
     public async Task Only_settings_that_cannot_work_get_a_warning(int warning, int count, string settings, string text)

@@ -188,14 +188,14 @@ public sealed class StepRemedyTests : IDisposable
         Assert.Equal(WorkflowState.Succeeded, await run.StateAsync());
     }
 
-    [Theory, InlineData(true, "seat,flaky 1,close,undo seat"), InlineData(false, "seat,flaky 1,undo seat,close")]
-    public async Task Cleanup_follows_the_undos_of_a_flow_if_the_method_does_it(bool isInFlow, string done)
+    [Theory, InlineData(true, ""), InlineData(false, "seat,flaky 1,undo seat,close")]
+    public async Task Cleanup_follows_the_undos_of_a_flow_or_the_call_is_rejected(bool isInFlow, string done)
     {
         var flow = Flow.Step((Tools t, int n) => t.Note("seat")).Undo(Flow.Step((Tools t, int n) => t.Note("undo seat")))
             .Then(Flow.Step((Tools t, int n) => t.Flaky(n)));
         var called = isInFlow ? flow.Finally(Flow.Step((Tools t, int n) => t.Note("close"))) : flow;
 
-        await _cluster.RunAsync(async wf =>
+        var run = await _cluster.RunAsync(async wf =>
         {
             try
             {
@@ -207,7 +207,8 @@ public sealed class StepRemedyTests : IDisposable
             }
         });
 
-        Assert.Equal((done, isInFlow ? 1 : 0), (Done, CountOf(2009)));
+        Assert.Equal(done, Done);
+        Assert.Equal(isInFlow, $"{await run.StatusAsync()}".Contains("Finally would run before its undos", StringComparison.Ordinal));
     }
 
     [Theory, InlineData(true), InlineData(false)]

@@ -79,7 +79,7 @@ public sealed class EphemeralTests
         await using var cluster = await TestCluster.StartAsync(2);
         using var client = cluster.Client(0);
         using var lines = new KeptLines();
-        await using (var app = await StartAsync(cluster, lines, TimeSpan.FromSeconds(10)))
+        await using (var app = await StartAsync(cluster, lines, TimeSpan.FromSeconds(10), "Swim:Worker:DrainTimeout=7s"))
         {
             await UntilHealthyAsync(app);
             await cluster.StopNodeAsync(1);

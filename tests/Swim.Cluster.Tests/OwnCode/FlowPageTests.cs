@@ -31,7 +31,7 @@ public sealed class FlowPageTests
         Assert.Equal("81 layers", await app.Client.RunAsync(Pastry.Finish.Then(describe), new Dough(1)).WaitAsync(TestApp.Patience));
         Assert.Equal("2", (await app.RunAsync("bakery:accept", "arguments: { cake: apple, count: 2 }")).OutputJson);
         var large = await app.Client.StartAsync(TestApp.One("bakery:accept", "arguments: { cake: apple, count: 200 }"));
-        await large.SignalAsync("approval");
+        await large.SignalAsync("approval", "true");
         Assert.Equal("200", (await TestApp.EndOfAsync(large)).OutputJson);
     }
 

@@ -48,7 +48,7 @@ public sealed partial class HandlerTests
     {
         const string Document = """
             tasks:
-              - { id: ask, wait_for: { event: approval } }
+              - { id: ask, wait_for: { event: answer } }
               - { id: t, tool: 'a:pair', arguments: { item1: $INPUT.item1, item2: '$OUTPUT[ask].item2' } }
             output: $OUTPUT[t]
             """;
@@ -56,9 +56,9 @@ public sealed partial class HandlerTests
             swim.AddTask("a:pair", static (Tuple<DayOfWeek, Stack<double>> pair) => (pair.Item1, pair.Item2.Peek())));
 
         var approved = await app.Client.StartAsync(Document, (DayOfWeek.Friday, 0));
-        await approved.SignalAsync("approval", app.Client.WriteJson((0, new Stack<double>([1, double.MaxValue]))));
+        await approved.SignalAsync("answer", app.Client.WriteJson((0, new Stack<double>([1, double.MaxValue]))));
         var rejected = await app.Client.StartAsync(Document, (DayOfWeek.Friday, 0));
-        await rejected.SignalAsync("approval", System.Text.Json.JsonSerializer.Serialize(new { Approved = false }));
+        await rejected.SignalAsync("answer", System.Text.Json.JsonSerializer.Serialize(new { Approved = false }));
         var doubtful = await app.Client.StartAsync("tasks: [{ id: w, wait_for: { time: $INPUT.due } }]", new { Due = DateTime.MinValue });
 
         Assert.Equal((DayOfWeek.Friday, double.MaxValue), await approved.ResultAsync<(DayOfWeek, double)>().WaitAsync(TestApp.Patience));

@@ -32,12 +32,20 @@ public sealed class SlipTests
     [InlineData("foreach:[1], echo(`${SECRET[tok]}`)", "write $SECRET[tok].")]
     [InlineData("foreach:[1], echo(`{{item}}`)", "'{{item}}' is text")]
     [InlineData("foreach:[1], tasks:[{id:x, echo(`${ITEM}`)}]", "'${ITEM}' is text")]
-    [InlineData("foreach:[3.9, 3.10], echo($ITEM)", "3.10 in 'foreach' becomes 3.1.")]
     [InlineData("foreach:[1], echo(1), aggregate:total", "gives the text 'total'")]
-    [InlineData("echo(1), when:`$OUTPUT[b] == '$INPUT.s'`", "outside the quotes")]
     [InlineData("echo(1), depends_on:[b], when:`$STATE[b] == 'FAILED'`", "run_if: all_done")]
     [InlineData("echo(1), depends_on:[b], when:`$STATE[b] != 'SUCCEEDED'`", "run_if: all_done")]
-    public void What_is_probably_wrong_gets_a_warning(string task, string says) => Assert.Contains(says, Assert.Single(WarningsOf(task)));
+    public void What_would_give_a_wrong_result_is_a_mistake(string task, string says) =>
+        Assert.Contains(says, Assert.Single(WorkflowMistakes.Of(Read(task))).Message);
+
+    [Theory]
+    [InlineData("foreach:[3.9, 3.10], echo($ITEM)", "3.10 in 'foreach' becomes 3.1.")]
+    [InlineData("echo(1), when:`$OUTPUT[b] == '$INPUT.s'`", "outside the quotes")]
+    public void What_may_be_intended_gets_a_warning(string task, string says)
+    {
+        Assert.Empty(WorkflowMistakes.Of(Read(task)));
+        Assert.Contains(says, Assert.Single(WorkflowWarnings.Of(Read(task))));
+    }
 
     [Theory]
     [InlineData("echo(`$SECRET[tok] $$SECRET[tok] ${SECRET} {{item}} sum($INPUT)`)")]
@@ -46,7 +54,11 @@ public sealed class SlipTests
     [InlineData("echo(1), when:`$STATE[b] == 'FAIL' + 'ED' || 'x' + $STATE[b] == 'xFAILED'`")]
     [InlineData("echo(1), depends_on:[b], run_if:all_done, when:`$STATE[b] == 'FAILED'`")]
     [InlineData("echo(1), depends_on:[b], run_if:none_failed, when:`$STATE[b] == 'SKIPPED'`")]
-    public void What_makes_sense_gets_none(string task) => Assert.Empty(WarningsOf(task));
+    public void What_makes_sense_gets_neither(string task)
+    {
+        Assert.Empty(WorkflowMistakes.Of(Read(task)));
+        Assert.Empty(WorkflowWarnings.Of(Read(task)));
+    }
 
     [Fact]
     public void A_stored_document_is_not_refused()
@@ -62,10 +74,10 @@ public sealed class SlipTests
 
     private static string With(string task) => $"{{tasks:[{{id:b, echo(1)}}, {{id:t, {task}}}]}}";
 
-    private static IEnumerable<string> WarningsOf(string task)
+    private static WorkflowDefinition Read(string task)
     {
         var reading = Loose.Read(With(task));
         Assert.Empty(reading.Errors);
-        return WorkflowWarnings.Of(reading.Definition!);
+        return reading.Definition!;
     }
 }

@@ -53,10 +53,11 @@ public sealed class WaitTests
     [InlineData("{approved:false, Approved:true}", "REJECTED")]
     [InlineData("{Approved:true, order:{approved:false}}", "succeeded")]
     [InlineData("[{approved:false}]", "succeeded")]
-    public void A_no_counts_in_any_letter_case(string payload, string end)
+    [InlineData("false", "succeeded")]
+    public void A_negative_approved_member_rejects_any_event(string payload, string end)
     {
-        var cluster = Submit("{id:w, wait_for:{event:approval}}");
-        cluster.Signal("approval", payload);
+        var cluster = Submit("{id:w, wait_for:{event:go}}");
+        cluster.Signal("go", payload);
         Assert.Equal(end, FlowCluster.StatesOf(cluster.End()));
     }
 

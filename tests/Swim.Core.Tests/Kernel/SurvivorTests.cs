@@ -23,8 +23,10 @@ public sealed class SurvivorTests
         if (isOrderly) cluster.Stop(2);
         else cluster.Kill(2);
 
-        Assert.Equal("KEY_NOT_FOUND", CodeOf(cluster.Ask(1, Find, AtOnceMs)));
-        Assert.Equal("SCHEDULE_NOT_FOUND", CodeOf(cluster.Ask(1, new ScheduleCommand("default", "s", ScheduleAction.Pause), AtOnceMs)));
+        var pause = new ScheduleCommand("default", "s", ScheduleAction.Pause);
+        Assert.Equal(isOrderly ? "KEY_NOT_FOUND" : "NO_REPLICA_REACHABLE", CodeOf(cluster.Ask(1, Find, AtOnceMs)));
+        Assert.Equal(isOrderly ? "SCHEDULE_NOT_FOUND" : "NO_REPLICA_REACHABLE", CodeOf(cluster.Ask(1, pause, AtOnceMs)));
+        Assert.Equal("SCHEDULE_NOT_FOUND", CodeOf(cluster.Ask(1, pause with { Action = ScheduleAction.Get }, AtOnceMs)));
         Assert.Equal(AckLevel.Local, Assert.IsType<Submitted>(cluster.Ask(1, Job, AtOnceMs)).Acked);
         Assert.Equal(WorkflowState.Succeeded, Assert.IsType<Shown>(cluster.Ask(1, Get, AtOnceMs)).View.State);
     }

@@ -43,7 +43,9 @@ public sealed class MethodViewTests
         var next = run.Take("method");
         run.Cluster.RunFor(TwoLooksMs);
         Assert.Equal(1, Health(run).Blocked);
-        Assert.Contains($"{run.Id} of a:method. REPLAY_MISMATCH", Assert.Single(run.Cluster.Notices.OfType<MethodTrouble>()).Text);
+        var trouble = Assert.Single(run.Cluster.Notices.OfType<MethodTrouble>());
+        Assert.Equal(MethodTroubleKind.Blocked, trouble.Kind);
+        Assert.Contains($"{run.Id} of a:method. REPLAY_MISMATCH", trouble.Text);
 
         run.Decide(next, Wait(1, "go"));
         run.Cluster.RunFor(TwoLooksMs);

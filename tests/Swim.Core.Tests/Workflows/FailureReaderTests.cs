@@ -69,11 +69,20 @@ public sealed class FailureReaderTests
         Assert.Contains(says, error.Message);
     }
 
+    [Fact]
+    public void A_failure_handler_that_the_rollback_would_stop_is_a_mistake()
+    {
+        const string Handler = "'depends_on':['a'],'run_if':'any_failed'";
+
+        var mistake = Assert.Single(WorkflowMistakes.Of(ReadingSupport.ReadWell(Document($"{Undo},{Handler}"))));
+
+        Assert.Contains("Move it to 'on_failure'", mistake.Message);
+        Assert.Empty(WorkflowMistakes.Of(ReadingSupport.ReadWell(Document(Handler))));
+    }
+
     [Theory]
-    [InlineData($"{Undo},'depends_on':['a'],'run_if':'any_failed'", "Move it to 'on_failure'")]
     [InlineData("'compensate':{'tool':'a:b','if_unknown':'run','arguments':{'x':'$OUTPUT[b]'}}", "Pass $UNDO.key")]
     [InlineData("'compensate':{'tool':'a:b','if_unknown':'run','arguments':{'x':'$OUTPUT[b]','k':'$UNDO.key'}}", null)]
-    [InlineData("'depends_on':['a'],'run_if':'any_failed'", null)]
     public void What_probably_goes_wrong_is_warned_of(string fields, string? says)
     {
         var warnings = WorkflowWarnings.Of(ReadingSupport.ReadWell(Document(fields)));

@@ -55,8 +55,10 @@ public sealed class SignalTests(TwoNodes nodes)
         Assert.Equal(HttpStatusCode.BadRequest, await PostAsync(run.Id, "approval", "{"));
         Assert.Equal(HttpStatusCode.BadRequest, await PostAsync(run.Id, "", "1"));
         await Assert.ThrowsAsync<SwimException>(() => run.SignalAsync("approval", $"\"{new string('x', 32 * 1024)}\""));
-        await run.SignalAsync("approval", "5");
-        Assert.Equal("5", (await EndAsync(run)).OutputJson);
+        Assert.Equal(HttpStatusCode.BadRequest, await PostAsync(run.Id, "approval", "5"));
+        Assert.Contains("UNCLEAR_ANSWER", (await nodes.SwimAsync("signal", run.Id, "approval")).Error);
+        await run.SignalAsync("approval", "true");
+        Assert.Equal("true", (await EndAsync(run)).OutputJson);
     }
 
     private static Task<Workflow> EndAsync(WorkflowHandle run) => run.EndAsync().WaitAsync(TwoNodes.Patience);

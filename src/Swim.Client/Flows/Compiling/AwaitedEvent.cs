@@ -11,14 +11,17 @@ namespace Swim.Client.Flows.Compiling;
 /// <param name="Name">The signal's name, without the subject.</param>
 /// <param name="Subject">The value that is appended to the name, as in <c>approval/7</c>, or null if there is none.</param>
 /// <param name="Timeout">The time limit of the wait, or null for no limit.</param>
-/// <param name="IsApproval">Whether the dashboard lists the wait as needing approval, or null to decide by the name.</param>
+/// <param name="IsApproval">Whether the wait is an approval, or null to decide by the name.</param>
 /// <param name="Payload">The type of the signal's payload.</param>
 internal sealed record AwaitedEvent(string Name, FlowValue? Subject, TimeSpan? Timeout, bool? IsApproval, Type Payload)
 {
     /// <summary>Gets whether the signal has the same full name every time that the flow runs.</summary>
     public bool IsConstant => Subject is not FlowValue.Computed;
 
-    private string FullName => SubjectNames.Join(Name, Subject);
+    /// <summary>Gets whether the wait is an approval. A node applies the same rule to the name.</summary>
+    public bool NeedsApproval => IsApproval ?? FullName.Contains("approv", StringComparison.OrdinalIgnoreCase);
+
+    public string FullName => SubjectNames.Join(Name, Subject);
 
     public JsonObject Write(FlowOptions options)
     {
@@ -26,12 +29,6 @@ internal sealed record AwaitedEvent(string Name, FlowValue? Subject, TimeSpan? T
         var wait = new JsonObject { ["event"] = FullName }.With("timeout", Timeout is { } time ? DocumentSyntax.Duration(time) : null);
         return new() { ["wait_for"] = wait.With("approval", IsApproval) };
     }
-
-    /// <summary>Returns the warning for a later step that may return the same flow again, and so repeat this wait.</summary>
-    public string RepetitionWarningFor(string step) =>
-        $"If '{step}' returns a flow that waits for '{Name}' again, one signal is handled in every round, since events are kept. "
-        + "Give each round an event of its own: add 'by: x => x.Round' to the wait, and send the event with For(round). "
-        + "Or write the loop as a document with 'until', which takes each signal once.";
 
     /// <exception cref="InvalidOperationException">The same signal would complete both this wait and another wait.</exception>
     public ImmutableHashSet<string> AddTo(ImmutableHashSet<string> earlierEvents, bool isInLoop)

@@ -22,15 +22,24 @@ internal static class BranchCompiler
         (UntypedFlow Flow, FlowPort Input) whenFalse, JsonSerializerOptions json)
     {
         if (condition is FlowValue.Computed test)
-            return Join(CompileBranch("then", test.Text, whenTrue, json), CompileBranch("else", () => $"!{test.Text()}", whenFalse, json));
+        {
+            var then = new Branch(new object(), IsThen: true);
+            return Join(
+                CompileBranch(then, test.Text, whenTrue, json), CompileBranch(then.Opposite, () => $"!{test.Text()}", whenFalse, json));
+        }
+
         var (flow, input) = condition.Write()!.GetValue<bool>() ? whenTrue : whenFalse;
         return flow.Apply(input, json);
     }
 
     private static PlannedTask CompileBranch(
-        string name, Func<string> when, (UntypedFlow Flow, FlowPort Input) branch, JsonSerializerOptions json)
+        Branch side, Func<string> when, (UntypedFlow Flow, FlowPort Input) branch, JsonSerializerOptions json)
     {
-        var gate = new PlannedTask(name, branch.Input.Dependencies, _ => PlannedTask.Echo(FlowValue.Of(true)).With("when", when()));
+        var gate = new PlannedTask(
+            side.IsThen ? "then" : "else", branch.Input.Dependencies, _ => PlannedTask.Echo(FlowValue.Of(true)).With("when", when()))
+        {
+            Opens = side,
+        };
         return branch.Flow.Apply(new FlowPort(branch.Input.Value, [gate]), json).AsTask();
     }
 
@@ -39,6 +48,15 @@ internal static class BranchCompiler
     {
         var value =
             new FlowValue.Computed(() => $"$STATE[{whenTrue.Id}] == 'SUCCEEDED' ? $OUTPUT[{whenTrue.Id}] : $OUTPUT[{whenFalse.Id}]");
-        return new PlannedTask("chosen", [whenTrue, whenFalse], _ => PlannedTask.Echo(value).With("run_if", "any_succeeded")).Output;
+        return new PlannedTask("chosen", [whenTrue, whenFalse], _ => PlannedTask.Echo(value).With("run_if", "any_succeeded"))
+        {
+            IsJoin = true,
+        }.Output;
     }
+}
+
+/// <summary>Identifies one of the two branches of a choice.</summary>
+internal sealed record Branch(object Choice, bool IsThen)
+{
+    public Branch Opposite => this with { IsThen = !IsThen };
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -13,12 +14,16 @@ namespace Swim.Client.Flows.Compiling;
 internal sealed class FlowDocument(FlowOptions options)
 {
     private readonly Dictionary<string, int> _countsByName = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<ImmutableHashSet<Branch>>> _branchesByApproval = new(StringComparer.Ordinal);
     private int _undoCount;
 
     public FlowOptions Options => options;
 
     /// <summary>Gets whether the body of a loop is being written.</summary>
     public bool IsInLoop { get; private set; }
+
+    /// <summary>Gets the branches that contain the task that is being written, which also apply to the tasks nested in it.</summary>
+    public ImmutableHashSet<Branch> Branches { get; private set; } = [];
 
     public static string Write(UntypedFlow flow, IReadOnlyList<UntypedFlow> cleanUps, FlowOptions options)
     {
@@ -59,6 +64,28 @@ internal sealed class FlowDocument(FlowOptions options)
     /// Counts the compensations that are written, because a loop that contains one must specify its <c>rollback</c> mode.
     /// </summary>
     public void CountUndo(bool hasUndo) => _undoCount += hasUndo ? 1 : 0;
+
+    /// <exception cref="InvalidOperationException">Another wait for this approval can run too.</exception>
+    public void AddApproval(AwaitedEvent approval, ImmutableHashSet<Branch> branches)
+    {
+        if (!_branchesByApproval.TryGetValue(approval.FullName, out var others)) others = _branchesByApproval[approval.FullName] = [];
+        if (!others.TrueForAll(other => branches.Any(branch => other.Contains(branch.Opposite))))
+        {
+            throw new InvalidOperationException(
+                $"One '{approval.Name}' would answer two approvals. Give each wait its own event, or wait once before both.");
+        }
+
+        others.Add(branches);
+    }
+
+    public JsonObject WriteIn(ImmutableHashSet<Branch> branches, Func<FlowDocument, JsonObject> writeFields)
+    {
+        var outer = Branches;
+        Branches = branches;
+        var fields = writeFields(this);
+        Branches = outer;
+        return fields;
+    }
 
     /// <summary>Writes the tasks that <paramref name="end"/> depends on as <c>tasks</c>, and its value as <c>output</c>.</summary>
     public JsonObject AddBody(JsonObject fields, FlowPort end)

@@ -74,13 +74,14 @@ internal sealed class PlannedTask(string name, IReadOnlyList<PlannedTask> depend
     /// <summary>Gets or sets the names of the signals that this task and all earlier tasks wait for. <c>Write</c> sets it.</summary>
     private ImmutableHashSet<string> AwaitedNames { get; set; } = [];
 
-    /// <summary>Gets or sets whether this is the step of a <c>Bind</c>, whose handler may return a workflow.</summary>
-    public bool MayReturnFlow { get; set; }
+    /// <summary>Gets the branch that this task starts, or null if it isn't the gate of a branch.</summary>
+    public Branch? Opens { get; init; }
 
-    /// <summary>
-    /// Gets or sets the nearest signal with a constant name that this task or an earlier task waits for. <c>Write</c> sets it.
-    /// </summary>
-    private AwaitedEvent? LastConstantEvent { get; set; }
+    /// <summary>Gets whether the task joins the two branches of a choice, so that it runs after either of them.</summary>
+    public bool IsJoin { get; init; }
+
+    /// <summary>Gets or sets the branches that must be taken for this task to run. <c>Write</c> sets it.</summary>
+    private ImmutableHashSet<Branch> Branches { get; set; } = [];
 
     public FlowPort Output => field ??= new(new FlowValue.Computed(() => $"$OUTPUT[{Id}]", IsVariable: true), [this]);
 
@@ -92,16 +93,16 @@ internal sealed class PlannedTask(string name, IReadOnlyList<PlannedTask> depend
         AwaitedNames = dependencies.Select(static dependency => dependency.AwaitedNames).Distinct().DefaultIfEmpty([])
             .Aggregate(static (all, more) => all.Union(more));
         if (Event is not null) AwaitedNames = Event.AddTo(AwaitedNames, document.IsInLoop);
-        LastConstantEvent = Event is { IsConstant: true }
-            ? Event
-            : dependencies.Select(static dependency => dependency.LastConstantEvent).LastOrDefault(IsSet);
-        if (MayReturnFlow && LastConstantEvent is { } repeated) document.Options.OnWarning?.Invoke(repeated.RepetitionWarningFor(Id!));
-        var task = writeFields(document);
+        Branches = dependencies.Select(static dependency => dependency.Branches).Distinct().DefaultIfEmpty(document.Branches)
+            .Aggregate((all, more) => IsJoin ? all.Intersect(more) : all.Union(more));
+        if (Opens is not null) Branches = Branches.Add(Opens);
+
+        // A node checks this too, but it sees a flow from an outbox only after the transaction has committed.
+        if (document.Options.IsSubmission && Event is { IsConstant: true, NeedsApproval: true }) document.AddApproval(Event, Branches);
+        var task = document.WriteIn(Branches, writeFields);
         task.Insert(0, "id", Id);
         return task.With("depends_on", dependencies.Count == 0
             ? null
             : new JsonArray([.. dependencies.Select(static dependency => (JsonNode?)dependency.Id)]));
     }
-
-    private static bool IsSet(AwaitedEvent? awaited) => awaited is not null;
 }

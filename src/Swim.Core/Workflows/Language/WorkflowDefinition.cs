@@ -111,6 +111,9 @@ public sealed record WorkflowDefinition(
         ? Shared.EventNames
         : (field ??= new(AllTasks.Select(EventOf).OfType<string>(), StringComparer.Ordinal)).Contains("") ? null : field;
 
+    /// <summary>The waits of the workflow and its nested bodies, by their event.</summary>
+    internal EventWaitIndex EventWaits => field ??= Shared?.EventWaits ?? new(Template ?? this);
+
     /// <summary>The secrets that the tasks use, each in the form <c>$SECRET[name]</c>.</summary>
     internal HashSet<string> Secrets => field ??= Shared?.Secrets ??
     [
@@ -147,8 +150,8 @@ public sealed record WorkflowDefinition(
 
     // Returns the event that a task waits for, null if there is none, or an empty string if it can't be known.
     private static string? EventOf(TaskDefinition task) => task.Need.IsForWorker ? ""
-        : task.Tool != ControlTools.Wait || task.Arguments["event"] is not { } written ? null
-        : ValueTemplate.TextOf(written) is var name && ValueTemplate.IsIn(name) ? "" : name;
+        : WaitTerms.EventOf(task) is not { } name ? null
+        : ValueTemplate.IsIn(name) ? "" : name;
 }
 
 /// <summary>

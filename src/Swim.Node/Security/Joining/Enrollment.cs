@@ -41,7 +41,9 @@ internal static class Enrollment
         options = options with { Join = null, KeysFile = options.KeysFile ?? (File.Exists(files.Keys) ? files.Keys : null) };
         if (ClusterContact.Read(files.Joined) is { } joined) options = ApplyJoinedContact(options, joined);
         // The saved address wasn't known when the options were validated.
-        return OpenAccessCheck.FindError(options) is { } error ? throw new IOException(error) : options;
+        return (ClusterKeys.FindConflict(options) ?? OpenAccessCheck.FindError(options)) is { } error
+            ? throw new IOException(error)
+            : options;
     }
 
     private static async Task<NodeOptions> PrepareFilesAsync(

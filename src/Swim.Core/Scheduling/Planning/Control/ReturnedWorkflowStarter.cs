@@ -46,7 +46,7 @@ internal sealed class ReturnedWorkflowStarter(
         var passedKey = CellPayloads.AttemptEndKey(task.Index, attempt.Generation, attempt.Attempt, executor);
         if (cells.Find(CellKind.AttemptPassed, passedKey) is null)
             writes.WritePassed(cells.Id, attempt.Task, handlerStatus, "it returned a workflow");
-        var failure = Validate(root, cells, task, body, delegated: []) is { } reason
+        var failure = (Validate(root, cells, task, body, delegated: []) ?? ReturnedWaitCheck.Validate(cells, task, body!)) is { } reason
             ? new TaskFailure(ReturnedWorkflow.Invalid, $"The workflow that the handler returned {reason}.", false)
             : starter.TryBegin(scope, AsChildOf(task, body!), new ChildInput(1, input), attempt.Generation, inputs);
         if (failure is null) return true;

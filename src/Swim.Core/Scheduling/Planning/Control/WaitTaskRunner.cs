@@ -8,7 +8,6 @@ using Swim.Core.Runs.Control;
 using Swim.Core.Runs.Journals;
 using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
-using Swim.Core.Workflows.Documents;
 using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Planning.Control;
@@ -78,31 +77,39 @@ internal sealed class WaitTaskRunner(
         var root = cells.Mailbox!;
         var listeners = root.Run!.Cache.Listeners;
         (listeners.GetValueOrDefault(StableHash.Of(name)) ?? (listeners[StableHash.Of(name)] = [])).Add((cells.Id, task.Index));
-        if (EventMatcher.FirstFor(root, name, wait) is not var (timestamp, payload))
+        foreach (var (timestamp, payload) in EventMatcher.EventsFor(root, name, wait))
         {
-            var timeout = ControlOutcome.Failed(FlowCodes.Timeout, $"No event '{name}' came within 'timeout' of 'wait_for'.");
-            AwaitDeadline(cells, task, status, wait, timeout);
+            if (OutcomeOf(cells, task, status, name, payload) is not { } outcome) continue;
+            var use = EventMatcher.UsageKeyOf(cells, task.Index, status.Generation, timestamp);
+            if (root.Find(CellKind.EventUsed, use) is null) writes.Write(new CellKey(root.Id, CellKind.EventUsed, use), CellPayloads.Empty);
+            controls.TrySettle(cells, task, status, outcome);
             return;
         }
 
-        var use = EventMatcher.UsageKeyOf(cells, task.Index, status.Generation, timestamp);
-        if (root.Find(CellKind.EventUsed, use) is null) writes.Write(new CellKey(root.Id, CellKind.EventUsed, use), CellPayloads.Empty);
-        controls.TrySettle(cells, task, status, OutcomeOf(task, name, payload));
+        var timeout = ControlOutcome.Failed(FlowCodes.Timeout, $"No event '{name}' came within 'timeout' of 'wait_for'.");
+        AwaitDeadline(cells, task, status, wait, timeout);
     }
 
-    // A payload with `approved: false` fails the wait. With 'until', the document itself decides what a rejection means.
-    private static ControlOutcome OutcomeOf(TaskDefinition task, string name, byte[] payload) =>
-        task.Flow.Until is null && ValueNodes.Of(payload).Members.Any(IsRejection)
-            ? ControlOutcome.Failed(FlowCodes.Rejected, $"'{name}' was rejected: {System.Text.Encoding.UTF8.GetString(payload)}")
-            : new ControlOutcome(payload);
+    // Returns null for an unclear answer to an approval, which the wait ignores. Such a signal is stored only if the node that received it
+    // couldn't tell that it was for an approval, or is older than version 0.8.
+    private static ControlOutcome? OutcomeOf(WorkflowCells cells, TaskDefinition task, TaskStatus status, string name, byte[] payload)
+    {
+        // With 'until', the document itself decides what a rejection means.
+        var isYes = task.Flow.Until is null && ApprovalAnswer.HasRejection(payload) ? false
+            : !WaitTerms.NeedsAnswer(task, name) || HasSucceededWith(cells, task, status, payload) ? true
+            : ApprovalAnswer.Of(payload);
+        return isYes switch
+        {
+            true => new ControlOutcome(payload),
+            false => ControlOutcome.Failed(FlowCodes.Rejected, $"'{name}' was rejected: {System.Text.Encoding.UTF8.GetString(payload)}"),
+            null => null,
+        };
+    }
 
-    // .NET serializers write 'Approved', so case is ignored. If a payload has several spellings, one negative value is enough.
-    private static bool IsRejection(DocumentMember member) =>
-        member.Name.Equals("approved", StringComparison.OrdinalIgnoreCase) && IsNegative(member.Value);
-
-    // Forms and shell scripts send strings instead of Booleans.
-    private static bool IsNegative(DocumentNode value) =>
-        value.Kind == DocumentKind.Boolean ? !value.IsTrue : value.Value.Trim().ToUpperInvariant() is "FALSE" or "NO" or "0";
+    // Older versions took more payloads as a yes. Later tasks may have acted on such a decision, so it isn't revised.
+    private static bool HasSucceededWith(WorkflowCells cells, TaskDefinition task, TaskStatus status, byte[] payload) =>
+        status.State == TaskState.Succeeded && cells.WinnerOf(task.Index) is { } result
+        && RunPayloads.Result(result).Hash == Blob.FingerprintOf(payload);
 
     private void AwaitDelay(WorkflowCells cells, TaskDefinition task, TaskStatus status, WaitTarget wait)
     {

@@ -44,6 +44,25 @@ public static class WaitTerms
     internal static bool? ExplicitApprovalOf(JsonObject arguments) =>
         arguments[Approval] is { } setting ? setting.GetValueKind() == JsonValueKind.True : null;
 
+    /// <summary>Returns the stored name of the task's event, which may contain references, or null if it waits for none.</summary>
+    internal static string? EventOf(TaskDefinition task) =>
+        task.Tool == ControlTools.Wait && task.Arguments["event"] is { } name ? ValueTemplate.TextOf(name) : null;
+
+    /// <summary>Returns true if an event with this name is an approval, unless its wait says otherwise.</summary>
+    internal static bool SuggestsApproval(string name) => name.Contains("approv", StringComparison.OrdinalIgnoreCase);
+
+    internal static bool IsApproval(TaskDefinition wait, string name) => ExplicitApprovalOf(wait.Arguments) ?? SuggestsApproval(name);
+
+    /// <summary>Returns true if the wait takes only a yes or a no. With <c>until</c>, the document interprets the payload itself.</summary>
+    internal static bool NeedsAnswer(TaskDefinition wait, string name) => wait.Flow.Until is null && IsApproval(wait, name);
+
+    /// <summary>
+    /// Returns the condition by which a wait selects its event, without the wait's own ID, or null if it takes the first event. A typed
+    /// flow writes <c>until: true</c> to receive a rejection as a value.
+    /// </summary>
+    internal static string? FilterOf(TaskDefinition wait) =>
+        wait.Flow.Until is null or "true" ? null : wait.Flow.Until.Replace($"[{wait.Id}]", "[]");
+
     /// <summary>Returns the Unix time at which a wait with valid arguments ends at the latest, or 0 if it has no deadline.</summary>
     internal static long DeadlineMs(JsonObject arguments, long nowMs)
     {

@@ -31,17 +31,23 @@ internal static class EventMatcher
     }
 
     /// <summary>
-    /// Returns the earliest event that can complete a wait, or null. If an event ID was stored several times, its earliest timestamp
-    /// counts, together with the payload that has the lowest hash.
+    /// Returns the events that can complete a wait, earliest first. If an event ID was stored several times, its earliest timestamp counts,
+    /// together with the payload that has the lowest hash.
     /// </summary>
-    public static (HlcTimestamp Timestamp, byte[] Payload)? FirstFor(WorkflowCells root, string name, WaitTarget wait)
+    public static IEnumerable<(HlcTimestamp Timestamp, byte[] Payload)> EventsFor(WorkflowCells root, string name, WaitTarget wait)
     {
         var named = root.CellsFrom(CellKind.Event, new Subkey(StableHash.Of(name))).ToList();
         root.OwningBucket!.Budget.Spend((long)named.Count * TurnBudget.ItemCost);
-        var copies = named.GroupBy(static cell => cell.Key.Subkey.B)
-            .Where(sameId => IsEligible(sameId.First(), wait)).MinBy(static sameId => sameId.First().Timestamp);
-        var payloads = copies?.Select(static cell => CellPayloads.Read(cell, EventValue.Read).Payload);
-        return payloads is null ? null : (copies!.First().Timestamp, payloads.MinBy(static payload => StableHash.Of(payload))!);
+        var eligible = named.GroupBy(static cell => cell.Key.Subkey.B).Where(copies => IsEligible(copies.First(), wait));
+
+        // A heap takes linear time to build, and usually only its first event is needed.
+        var byTime = new PriorityQueue<IEnumerable<Cell>, (HlcTimestamp, int)>(
+            eligible.Select(static (copies, index) => ((IEnumerable<Cell>)copies, (copies.First().Timestamp, index))));
+        while (byTime.TryDequeue(out var copies, out _))
+        {
+            var payloads = copies.Select(static cell => CellPayloads.Read(cell, EventValue.Read).Payload);
+            yield return (copies.First().Timestamp, payloads.MinBy(static payload => StableHash.Of(payload))!);
+        }
     }
 
     /// <summary>Returns the timestamp of the last event that completed this wait in another round, or 0 if there is none.</summary>

@@ -41,7 +41,10 @@ internal sealed class Delivery
 
     // Any other rejection may pass, and may hide an earlier try that has succeeded.
     private static readonly string[] FinalCodes =
-        ["WORKFLOW_ENDED", "NO_REPLY", "NOT_A_METHOD", "UNKNOWN_EVENT", "TOO_MANY_EVENTS", "KEY_TAKEN", SignalCommand.Expired];
+    [
+        "WORKFLOW_ENDED", "NO_REPLY", "NOT_A_METHOD", "UNKNOWN_EVENT", "UNCLEAR_ANSWER", "TOO_MANY_EVENTS", "KEY_TAKEN",
+        SignalCommand.Expired,
+    ];
 
     private readonly OutgoingMessage _message;
     private readonly SignalCommand? _signal;

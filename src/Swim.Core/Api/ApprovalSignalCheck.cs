@@ -1,0 +1,45 @@
+using Swim.Core.Cells;
+using Swim.Core.Contract;
+using Swim.Core.Primitives;
+using Swim.Core.Runs;
+using Swim.Core.Runs.Control;
+using Swim.Core.Runs.Journals;
+using Swim.Core.Workflows.Control;
+
+namespace Swim.Core.Api;
+
+/// <summary>
+/// Rejects a signal that would answer an approval in a document with neither a yes nor a no. The planner would ignore such a signal, and
+/// its sender would never know.
+/// </summary>
+internal static class ApprovalSignalCheck
+{
+    // Error: UNCLEAR_ANSWER (workflow state). The signal answers an [approval](docs/reference/documents.md#approvals), but its payload is
+    // neither a clear yes nor a clear no. The approval is still open.
+    // Remedy: Send `true` or `false`. If the event isn't an approval, set `approval: false` on its wait.
+    private const string UnclearAnswer = "UNCLEAR_ANSWER";
+
+    public static Refused? Validate(WorkflowCells mailbox, EventValue signal) =>
+        NeedsAnswer(mailbox, signal.Name) && ApprovalAnswer.Of(signal.Payload) is null
+            ? new Refused(
+                RefusalReason.FailedPrecondition, UnclearAnswer,
+                $"'{signal.Name}' is an approval, and this payload is neither a clear yes nor a clear no. {ApprovalAnswer.Examples}")
+            : null;
+
+    private static bool NeedsAnswer(WorkflowCells mailbox, string name)
+    {
+        // The planner knows the exact names of the waits that have started.
+        if (mailbox.Run is { HasCache: true } run && run.Cache.Listeners.TryGetValue(StableHash.Of(name), out var listeners))
+        {
+            return listeners.Any(listener => mailbox.FindRelative(listener.Workflow) is { } cells
+                && WaitTerms.NeedsAnswer(cells.Definition!.Tasks[listener.Task], name));
+        }
+
+        // A workflow method interprets its signals itself.
+        if (mailbox.Method is not null) return false;
+
+        // If no wait matches, the signal is for a workflow that a handler has yet to return, so only its name can tell.
+        return mailbox.Tree().Select(cells => cells.Definition!.EventWaits.NeedsAnswer(name))
+            .FirstOrDefault(static need => need is not null) ?? WaitTerms.SuggestsApproval(name);
+    }
+}

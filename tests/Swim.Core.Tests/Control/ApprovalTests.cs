@@ -1,0 +1,71 @@
+using Swim.Core.Contract;
+using Swim.Core.Workflows.Control;
+using Xunit;
+
+namespace Swim.Core.Tests.Control;
+
+public sealed class ApprovalTests
+{
+    private const string Later = "{id:d, wait_for:{delay:5s}}";
+
+    [Theory]
+    [InlineData(true, "true", "Yes", "` APPROVED `", "accept", "{approved:true}", "{Approved:`True`, amount:5}", "{is_approved:1}")]
+    [InlineData(true, "{by:ada}", "{Comment:fine, By:ada}", "{decision:approve}", "{approved:true, rejected:false, status:paid}")]
+    [InlineData(false, "false", "no", "rejected", "Deny", "{approve:false}", "{isApproved:false}", "{approved:0, by:ada}")]
+    [InlineData(false, "{rejected:true}", "{verdict:Declined, comment:late}", "{approved:no, rejected:yes}")]
+    [InlineData(null, "null", "{}", "1", "0", "``", "maybe", "[true]", "{approved:null, by:ada}", "{approved:maybe}", "{aproved:false}")]
+    [InlineData(null, "{by:ada, ok:false}", "{rejected:false}", "{status:pending, by:ada}", "{answer:{approved:false}}")]
+    [InlineData(null, "{approved:true, Approved:false}", "{approved:true, rejected:true}", "{approved:true, decision:deny}")]
+    public void Only_a_clear_answer_counts(bool? expected, params string[] payloads) =>
+        Assert.All(payloads, payload => Assert.Equal(expected, ApprovalAnswer.Of(Loose.Bytes(payload))));
+
+    [Theory]
+    [InlineData("{id:w, wait_for:{event:approval}}", "approval", "true", "succeeded")]
+    [InlineData("{id:w, wait_for:{event:approval}}", "approval", "false", "REJECTED")]
+    [InlineData("{id:w, wait_for:{event:$INPUT, approval:true}}", "sign", "{isApproved:false}", "REJECTED")]
+    [InlineData($"{Later}, {{id:w, depends_on:[d], wait_for:{{event:sign, approval:true}}}}", "sign", "no", "succeeded REJECTED")]
+    [InlineData($"{Later}, {{id:l, depends_on:[d], foreach:[a], wait_for:{{event:`x-$ITEM-y`, approval:true}}}}", "x-a-y", "{by:ada}",
+        "succeeded succeeded")]
+    public void An_unclear_answer_is_refused_and_the_wait_stays_open(string tasks, string name, string answer, string end)
+    {
+        var cluster = new FlowCluster().Submit($"{{tasks:[{tasks}]}}", "sign").Pass(100);
+
+        var refusal = Assert.IsType<Refused>(cluster.Signal(name, "maybe", id: "one"));
+        Assert.False(Assert.IsType<Submitted>(cluster.Signal(name, answer, id: "one")).Existing);
+
+        Assert.Equal("UNCLEAR_ANSWER", refusal.Code);
+        Assert.Contains("""{"approved": false}""", refusal.Message);
+        Assert.Equal(end, FlowCluster.StatesOf(cluster.End()));
+    }
+
+    [Theory]
+    [InlineData("wait_for:{event:approval, approval:false}", "approval")]
+    [InlineData("wait_for:{event:approval}, until:`$OUTPUT[w] == 5`", "approval")]
+    [InlineData("wait_for:{event:`data-$INPUT`}", "data-1")]
+    public void Other_waits_take_any_payload(string wait, string name)
+    {
+        var other = "{id:x, when:`false`, wait_for:{event:`sign-$INPUT`, approval:true}}";
+        var cluster = new FlowCluster().Submit($"{{tasks:[{Later}, {other}, {{id:w, depends_on:[d], {wait}}}], output:$OUTPUT[w]}}", "1");
+
+        Assert.IsType<Submitted>(cluster.Signal(name, "5"));
+
+        Loose.Equal("5", cluster.End().Output);
+    }
+
+    [Theory]
+    [InlineData("yes", "succeeded")]
+    [InlineData(null, "TIMEOUT")]
+    public void An_unclear_answer_that_is_already_stored_never_approves(string? answer, string end)
+    {
+        // Until the waits start, either of them could have this name, so the node stores the signal.
+        const string Data = "{id:x, when:`false`, wait_for:{event:$INPUT.data}}";
+        const string Approval = "{id:w, depends_on:[d], wait_for:{event:$INPUT.ask, approval:true, timeout:1m}}";
+        var cluster = new FlowCluster().Submit($"{{tasks:[{Later}, {Data}, {Approval}]}}", "{data:rows, ask:sign}");
+        Assert.IsType<Submitted>(cluster.Signal("sign", "maybe"));
+
+        Assert.Equal("succeeded CONDITION running", FlowCluster.StatesOf(cluster.Pass(6_000).Show()));
+        if (answer is not null) cluster.Signal("sign", answer);
+
+        Assert.Equal($"succeeded CONDITION {end}", FlowCluster.StatesOf(cluster.End()));
+    }
+}
