@@ -188,27 +188,29 @@ public sealed class StepRemedyTests : IDisposable
         Assert.Equal(WorkflowState.Succeeded, await run.StateAsync());
     }
 
-    [Theory, InlineData(true, ""), InlineData(false, "seat,flaky 1,undo seat,close")]
-    public async Task Cleanup_follows_the_undos_of_a_flow_or_the_call_is_rejected(bool isInFlow, string done)
+    [Fact]
+    public async Task Cleanup_follows_the_undos_of_a_flow_and_must_be_in_the_method()
     {
         var flow = Flow.Step((Tools t, int n) => t.Note("seat")).Undo(Flow.Step((Tools t, int n) => t.Note("undo seat")))
             .Then(Flow.Step((Tools t, int n) => t.Flaky(n)));
-        var called = isInFlow ? flow.Finally(Flow.Step((Tools t, int n) => t.Note("close"))) : flow;
+        var withFinally = flow.Finally(Flow.Step((Tools t, int n) => t.Note("close")));
 
-        var run = await _cluster.RunAsync(async wf =>
+        await _cluster.RunAsync(async wf =>
         {
             try
             {
-                await wf.CallAsync("book", called, 1);
+                await wf.CallAsync("book", flow, 1);
             }
             finally
             {
-                if (!isInFlow) await wf.CallAsync((Tools t) => t.Note("close"), Cleanup);
+                await wf.CallAsync((Tools t) => t.Note("close"), Cleanup);
             }
         });
+        var blocked =
+            await Assert.ThrowsAsync<InvalidOperationException>(() => _cluster.RunAsync(wf => wf.CallAsync("book", withFinally, 1)));
 
-        Assert.Equal(done, Done);
-        Assert.Equal(isInFlow, $"{await run.StatusAsync()}".Contains("Finally would run before its undos", StringComparison.Ordinal));
+        Assert.Equal("seat,flaky 1,undo seat,close", Done);
+        Assert.Contains("Finally would run before its undos", blocked.Message);
     }
 
     [Theory, InlineData(true), InlineData(false)]
