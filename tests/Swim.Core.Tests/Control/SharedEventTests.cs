@@ -44,6 +44,7 @@ public sealed class SharedEventTests
     [InlineData($"{{id:l, matrix:{{x:[1,2]}}, {Ask}}}")]
     [InlineData($"{{id:l, foreach:[1,2], tasks:[{{id:w, {Ask}, until:`$OUTPUT[w].approved`}}]}}")]
     [InlineData("{id:l, foreach:[1,2], wait_for:{event:go, approval:true}}")]
+    [InlineData("{id:l, foreach:[1,2,1], wait_for:{event:`approval-$ITEM`}}")]
     [InlineData("{id:l, foreach:[1,2], wait_for:{event:`approval-$INPUT.id`}}")]
     [InlineData("{id:l, foreach:[1,2], wait_for:{event:`approval-${{ $RUN.id }}`}}")]
     [InlineData("{id:x, echo(1)}, {id:l, foreach:[1,2], wait_for:{event:`approval-$OUTPUT[x]`}}")]

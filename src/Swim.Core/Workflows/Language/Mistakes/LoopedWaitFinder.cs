@@ -53,9 +53,13 @@ internal static class LoopedWaitFinder
             var inner = this with { Body = body, Outer = this };
             if (body.Group!.Kind == GroupKind.Run) return inner with { Input = LoopsBehind(task.Arguments) };
             if (!body.Group.IsRepeated) return inner;
-            var loop = task.Arguments["foreach"] is JsonArray { Count: <= 1 } ? 0 : Loops + 1;
+            var items = task.Arguments["foreach"] as JsonArray;
+            var loop = items is { Count: <= 1 } ? 0 : Loops + 1;
             inner = inner with { Loops = Loops | loop, SequentialLoops = SequentialLoops | (body.MaxConcurrency == 1 ? loop : 0) };
-            return body.Group.Kind == GroupKind.Each ? inner with { Index = loop, Item = loop | LoopsBehind(task.Arguments) } : inner;
+            var hasEqualItems = items?.DistinctBy(ValueTemplate.TextOf).Count() < items?.Count;
+            return body.Group.Kind == GroupKind.Each
+                ? inner with { Index = loop, Item = (hasEqualItems ? 0 : loop) | LoopsBehind(task.Arguments) }
+                : inner;
         }
 
         public ulong LoopsBehind(JsonNode? value) => LoopsBehind(ValueTemplate.ReferencesIn(value).SelectMany(Variables.ReadBy));
