@@ -127,12 +127,13 @@ public sealed class MessageTests
     [Theory]
     [InlineData("rejected", "NEGATIVE"), InlineData("no key", "KEY_NOT_FOUND"), InlineData("no id", "NOT_FOUND")]
     [InlineData("finished", "WORKFLOW_ENDED"), InlineData("other kind", "KEY_TAKEN"), InlineData("job", "NOT_A_METHOD")]
-    [InlineData("enqueue", "KEY_TAKEN"), InlineData("signal a job", "UNKNOWN_EVENT")]
+    [InlineData("enqueue", "KEY_TAKEN"), InlineData("signal a job", "UNKNOWN_EVENT"), InlineData("approval", "UNCLEAR_ANSWER")]
     public async Task A_message_that_cannot_be_handled_fails_its_step(string problem, string code)
     {
         await using var cluster = StartCluster();
         var job = await cluster.Client.EnqueueAsync<Tools>(t => t.Echo(1), new() { Key = "job", Delay = FromDays(30) });
         var finished = await cluster.RunAsync(static _ => Task.CompletedTask, name: "nothing");
+        var asking = await cluster.Client.StartAsync("tasks: [{ id: ask, wait_for: { event: approval } }]");
 
         var run = await cluster.RunAsync(
             wf => problem switch
@@ -144,6 +145,7 @@ public sealed class MessageTests
                 "other kind" => Of(wf, "job").SignalAsync(Deposit, 1),
                 "signal a job" => wf.Workflow(job.Id).SignalAsync(Deposit, 1),
                 "job" => wf.Workflow(job.Id).AskAsync(Add, 1),
+                "approval" => wf.Workflow(asking.Id).SignalAsync(new SwimEvent<string>("approval"), "maybe"),
                 _ => wf.EnqueueAsync<Tools>(t => t.Note("x", null), new() { Key = "job" }),
             },
             name: problem);
