@@ -95,17 +95,21 @@ internal sealed class FlowGenerator(Prng prng, bool hasWorkers = false)
         return mayRepeat && prng.Chance(task.Action == FlowAction.Probe ? 150 : 300) ? task with { Until = place.DrawUntil(task) } : task;
     }
 
+    // A returned workflow may repeat an earlier wait's event only under a computed name, and the model expects that it can.
+    private static Formula EventName(string name, FlowPlace place) =>
+        place.IsReturned ? new Formula($"${{{{ $RUN.id == '' ? '' : '{name}' }}}}", _ => name) : Formula.Of(name);
+
     private FlowTask DrawLeaf(FlowPlace place) => prng.Next(25) switch
     {
         0 => New(FlowAction.Fail),
         1 => New(FlowAction.Delay) with { Ms = 1 + prng.Next(4_000) },
         2 => New(FlowAction.Time) with { Ms = MachineClock.TrueMs(0) + prng.Next(30_000) },
         // Nothing stops a handler, and a workflow that has ended takes no event.
-        3 when !place.IsInHandler => New(FlowAction.Event) with { Value = Formula.Of(Tick) },
+        3 when !place.IsInHandler => New(FlowAction.Event) with { Value = EventName(Tick, place) },
         < 7 => New(FlowAction.Event) with
         {
             Ms = 1_000 + prng.Next(8_000),
-            Value = place.HasItem ? new Formula("go-$INDEX", static scope => $"go-{scope.Index}") : Formula.Of("go-0"),
+            Value = place.HasItem ? new Formula("go-$INDEX", static scope => $"go-{scope.Index}") : EventName("go-0", place),
         },
         _ => NewTool(FlowAction.Probe, place) with
         {
