@@ -22,6 +22,7 @@ internal sealed partial class NodeLog(ILogger logger)
 {
     private readonly SkipLog _skips = new(logger);
     private readonly LevelLog _levels = new(logger);
+    private readonly MethodLog _methods = new(logger);
 
     /// <summary>The events about workflows and their tasks.</summary>
     public WorkLog Work { get; } = new(logger);
@@ -70,7 +71,7 @@ internal sealed partial class NodeLog(ILogger logger)
             case TaskStolen m: Work.Stolen(m.Workflow, m.Task, m.Attempt, m.Executor, m.Home); break;
             case TasksUnserved m: Pools.Unserved(m.Count, m.Tool, m.Why); break;
             case ScheduleNotice m: _skips.Write(m); break;
-            case MethodTrouble m: Pools.MethodsNeedHelp(m.Text); break;
+            case MethodTrouble m: _methods.Write(m); break;
             case SignalsLeftOver m: Work.SignalsLeftOver(m.Workflow, m.Count, m.FirstName); break;
             case SignalsPassedOver m: Work.SignalsPassedOver(m.Successor, m.Count, m.FirstName); break;
             case CallsAwaitCleanup m: Work.CallsAwaitCleanup(m.Workflow, m.Count, m.FirstName, m.Child); break;
