@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Grpc.Core;
+using Swim.Client;
 using Task = System.Threading.Tasks.Task;
 
 namespace Swim.Chaos;

@@ -67,10 +67,12 @@ internal sealed class ClusterJobs(SecureClient cluster, TransactionOutbox outbox
     /// <summary>Returns the job with that ID from the cluster or the outbox, or null.</summary>
     public StoredJob? Find(string id)
     {
-        if (FindRun(id) is { } run) return Read(run);
+        // Only a job whose ID is a GUID can be in the outbox. It is found there even if the cluster can't confirm its absence.
+        if (JobIds.GuidOf(id) is null) return FindRun(id) is { } imported ? Read(imported) : null;
+        if (Reachable.Find(() => FindRun(id)) is { } run) return Read(run);
         if (outbox.Find(id) is { } payload) return new StoredJob(payload, null, null);
         // The relay may have submitted and deleted the row between those two reads.
-        return JobIds.GuidOf(id) is not null && FindRun(id) is { } relayed ? Read(relayed) : null;
+        return FindRun(id) is { } relayed ? Read(relayed) : null;
     }
 
     /// <summary>Returns the job that a workflow represents, or null if it has been deleted or is another kind of workflow.</summary>
