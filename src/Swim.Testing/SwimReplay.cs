@@ -60,7 +60,10 @@ public sealed class SwimReplay
     public bool AcceptChangedDelays { get; init; }
 
     /// <summary>Gets the members of stored values that your code no longer needs to read. The list is empty by default.</summary>
-    /// <remarks>Write each name as it appears in the problem's message, such as <c>Quote.total</c>.</remarks>
+    /// <remarks>
+    /// Write each name as it appears in the problem's message, such as <c>Quote.total</c>. A member that seems to have been renamed is
+    /// always reported, because it would block the run.
+    /// </remarks>
     public IReadOnlyCollection<string> AcceptUnreadMembers { get; init; } = [];
 
     /// <summary>

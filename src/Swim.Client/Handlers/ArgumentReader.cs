@@ -14,37 +14,30 @@ namespace Swim.Client.Handlers;
 /// </summary>
 internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson json)
 {
-    private const string CompensationId = "undo";
-
     private static readonly JsonDocumentOptions AnyDepth = new() { MaxDepth = int.MaxValue };
 
-    /// <summary>Returns a value for each of the handler's inputs.</summary>
+    /// <summary>
+    /// Returns a value for each of the handler's inputs. For a workflow method, the caller must check for renamed members, because a
+    /// replay may have to accept them.
+    /// </summary>
     /// <exception cref="TaskFailedException">The arguments don't match the handler's parameters.</exception>
     public object?[] Read(IgnoredArgumentLog ignored)
     {
         if (handler.Inputs.All.Count == 0 && task.ArgumentsJson is "" or "{}") return [];
         using var document = LongJson.Parse(task.ArgumentsJson.Length > 0 ? task.ArgumentsJson : "{}", AnyDepth);
-        var values = Read(document.RootElement, ignored);
-        if (handler.Declared.IsWorkflow || task.TaskId is StepDocument.TaskId or CompensationId) WarnOfNestedMembers(document.RootElement);
+        var values = Read(document.RootElement);
+        if (!handler.Declared.IsWorkflow) RejectRenames(document.RootElement);
+        ignored.Report(handler, document.RootElement);
         return values;
     }
 
-    // Warns about nested members that deserialization drops. `IgnoredArgumentLog` covers the top level.
-    private void WarnOfNestedMembers(JsonElement arguments)
-    {
-        if (task.ArgumentsJson.LastIndexOf('{') <= 0) return;
-        var topLevelOwner = handler.Inputs.RecordFor(json.Options) is { } record ? NameOf(record) : handler.Declared.Name;
-        var nested = UnreadArguments.Find(handler, arguments, json)
-            .Where(member => member.Owner != topLevelOwner || Find(arguments, member.Name) is null);
-        json.Unread.Warn(nested, $"the arguments of {task.Tool}");
-    }
-
-    private object?[] Read(JsonElement arguments, IgnoredArgumentLog ignored)
+    /// <summary>Deserializes the parsed arguments, without a check for renamed members.</summary>
+    /// <exception cref="TaskFailedException">The arguments don't match the handler's parameters.</exception>
+    public object?[] Read(JsonElement arguments)
     {
         var record = handler.Inputs.RecordFor(json.Options);
         if (record is not null && arguments.GetPropertyCount() == 1 && arguments.TryGetProperty(HandlerInputs.WholeValue, out var whole))
             return [Read(handler.Inputs.All[0], whole)];
-        ignored.WarnOf(handler, arguments);
         if (record is not null) return [ReadRecord(record)];
         var names = handler.Inputs.NamesIn(json.Options).Names;
         var values = new object?[names.Length];
@@ -65,6 +58,14 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
         parameter.DefaultValue is { } value && Nullable.GetUnderlyingType(parameter.ParameterType) is { IsEnum: true } enumType
             ? Enum.ToObject(enumType, value)
             : parameter.DefaultValue;
+
+    // A document or a compensation may pass on a large output, of which the handler reads only a part.
+    private void RejectRenames(JsonElement arguments)
+    {
+        var minEvidence = task.TaskId is Jobs.JobDocument.TaskId or StepDocument.TaskId ? RenameEvidence.Possible : RenameEvidence.Weak;
+        if (UnreadArguments.FindRenames(handler, arguments, json, minEvidence) is { } renames)
+            throw new TaskFailedException("INVALID_ARGUMENT", $"{task.Tool}: {renames.Members.First().Explanation}");
+    }
 
     private object? ReadRecord(Type type)
     {
@@ -146,14 +147,10 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
     private IEnumerable<(string Name, Type Type)> Parameters() =>
         handler.Inputs.All.Select(parameter => (HandlerInputs.NameOf(parameter, json.Options), parameter.ParameterType));
 
-    // The error is retryable for jobs and for steps of workflow methods, because during a rollout, another version of the handler may be
-    // able to read the arguments.
+    // The error is retryable, because another version of the handler may be able to read the arguments.
     private TaskFailedException CreateMismatchError(string reason, IEnumerable<(string Name, Type Type)> expected, Exception? cause)
     {
         var list = string.Join(", ", expected.Select(static parameter => $"{parameter.Name} ({NameOf(parameter.Type)})"));
-        return new TaskFailedException("INVALID_ARGUMENT", $"{task.Tool}: {reason}.{(list.Length == 0 ? "" : $" It takes {list}.")}", cause)
-        {
-            Retryable = handler.Settings.RetryInvalidArguments || task.TaskId is Jobs.JobDocument.TaskId or StepDocument.TaskId,
-        };
+        return new("INVALID_ARGUMENT", $"{task.Tool}: {reason}.{(list.Length == 0 ? "" : $" It takes {list}.")}", cause);
     }
 }

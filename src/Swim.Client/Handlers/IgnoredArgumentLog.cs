@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Swim.Client.Handlers;
 
 /// <summary>
-/// Warns about a task's stored arguments that match no parameter of its handler, for example after a rename. It logs each name once per
-/// handler.
+/// Logs a task's stored arguments that match no parameter of its handler, for example because the parameter was removed. It logs each name
+/// once per handler.
 /// </summary>
 internal sealed class IgnoredArgumentLog(JsonSerializerOptions json, ILogger log)
 {
@@ -17,7 +17,7 @@ internal sealed class IgnoredArgumentLog(JsonSerializerOptions json, ILogger log
 
     private readonly ConcurrentDictionary<Handler, (HashSet<string>? Accepted, HashSet<string> Logged)> _byHandler = new();
 
-    public void WarnOf(Handler handler, JsonElement arguments)
+    public void Report(Handler handler, JsonElement arguments)
     {
         var (accepted, logged) = _byHandler.GetOrAdd(handler, static (handler, self) => (self.AcceptedNamesOf(handler.Inputs), []), this);
         if (accepted is null) return;
@@ -47,7 +47,8 @@ internal sealed class IgnoredArgumentLog(JsonSerializerOptions json, ILogger log
         if (contracts.Exists(static typeInfo => typeInfo.Kind != JsonTypeInfoKind.Object)
             || properties.Exists(static property => property.IsExtensionData))
             return null;
-        string[] metadata = [HandlerInputs.NullMarker, "$id", contract.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type"];
+        string[] metadata =
+            [HandlerInputs.NullMarker, HandlerInputs.WholeValue, "$id", contract.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type"];
         return properties.Select(static property => property.Name).Concat(metadata).ToHashSet(comparer);
     }
 }

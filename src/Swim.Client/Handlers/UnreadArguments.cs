@@ -13,21 +13,46 @@ internal static class UnreadArguments
     public static bool IsOptional(ParameterInfo parameter) =>
         parameter.HasDefaultValue || new NullabilityInfoContext().Create(parameter).WriteState != NullabilityState.NotNull;
 
-    public static IEnumerable<UnreadMember> Find(Handler handler, JsonElement arguments, ValueJson json, bool skipsIgnored = false)
+    public static IEnumerable<UnreadMember> Find(Handler handler, JsonElement arguments, ValueJson json) =>
+        Visit(handler, arguments, json).Found;
+
+    /// <summary>Returns the unread members that have at least this evidence of a rename, or null if there are none.</summary>
+    public static Renames? FindRenames(Handler handler, JsonElement arguments, ValueJson json, RenameEvidence minEvidence) =>
+        Visit(handler, arguments, json).RenamesIn(arguments, minEvidence);
+
+    private static UnreadMemberFinder Visit(Handler handler, JsonElement arguments, ValueJson json)
     {
-        var finder = new UnreadMemberFinder(json) { SkipsIgnored = skipsIgnored };
-        if (handler.Inputs.RecordFor(json.Options) is { } record)
+        var (finder, inputs) = (new UnreadMemberFinder(json), handler.Inputs);
+        if (inputs.RecordFor(json.Options) is { } record)
         {
             var isWhole = arguments.TryGetProperty(HandlerInputs.WholeValue, out var whole) && arguments.GetPropertyCount() == 1;
             finder.Visit(isWhole ? whole : arguments, record);
         }
-        else
+        else if (!TryVisitExactly(finder, inputs, arguments, json))
         {
-            var targets = handler.Inputs.All.Select(parameter => new UnreadMemberFinder.Target(
-                [.. handler.Inputs.NamesOf(parameter, json.Options)], parameter.ParameterType, IsOptional(parameter)));
+            var targets = inputs.All.Select(parameter =>
+                new UnreadMemberFinder.Target([.. inputs.NamesOf(parameter, json.Options)], parameter.ParameterType)
+                {
+                    IsOptional = IsOptional(parameter),
+                    IsParameter = true,
+                });
             finder.VisitMembers(arguments.EnumerateObject(), handler.Declared.Name, [.. targets]);
         }
 
-        return finder.Found.Where(static member => member.Name != HandlerInputs.NullMarker);
+        return finder;
+    }
+
+    // Handles the usual case, in which each argument has its parameter's name, without reflection.
+    private static bool TryVisitExactly(UnreadMemberFinder finder, HandlerInputs inputs, JsonElement arguments, ValueJson json)
+    {
+        var (names, matched) = (inputs.NamesIn(json.Options).Names, 0);
+        for (var index = 0; index < names.Length; index++)
+        {
+            if (!arguments.TryGetProperty(names[index], out var argument)) continue;
+            finder.Visit(argument, inputs.All[index].ParameterType);
+            matched++;
+        }
+
+        return matched == arguments.GetPropertyCount();
     }
 }

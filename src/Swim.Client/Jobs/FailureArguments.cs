@@ -64,5 +64,5 @@ internal sealed class FailureArguments(Func<CancellationToken, Task<string>> loa
         return hasOneMember && root.TryGetProperty(HandlerInputs.WholeValue, out var whole) ? whole : root;
     }
 
-    private T? Read<T>(JsonElement value) => (T?)json.Read(value, typeof(T));
+    private T? Read<T>(JsonElement value) => json.Read<T>(value.GetRawText());
 }

@@ -201,18 +201,20 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
         {
             written = json.WriteUtf8(value, parameter.ParameterType);
         }
+        catch (ArgumentException exception) when (exception.InnerException is LostDataException lost)
+        {
+            throw new ArgumentException($"The argument '{parameter.Name}' of {call.Task.Name} would not arrive intact. {lost.Message}", lost);
+        }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             // Getters may throw anything.
             throw CreateSerializationError(call, parameter, exception);
         }
 
-        if (json.FindUnreadableReason(written, parameter.ParameterType) is not { } reason) return written;
-        var message = $"The argument '{parameter.Name}' of {call.Task.Name} cannot be read back. {reason}";
-        if (call.IsLocal) throw new ArgumentException(message, nameof(call));
-        // This is only a warning, because a handler in another application may have other types or converters.
-        json.Warn(message);
-        return written;
+        // A handler in another application may have other types or converters. If it can't read the value, its attempt fails.
+        return call.IsLocal && json.FindUnreadableReason(written, parameter.ParameterType) is { } reason
+            ? throw new ArgumentException($"The argument '{parameter.Name}' of {call.Task.Name} cannot be read back. {reason}", nameof(call))
+            : written;
     }
 
     private static bool TakesRecord(HandlerBinding call, ParameterInfo parameter, ValueJson json)

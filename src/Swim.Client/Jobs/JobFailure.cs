@@ -21,6 +21,7 @@ public sealed record JobFailure(
     [property: JsonPropertyName("message")] string Message,
     [property: JsonPropertyName("attempts")] int Attempts)
 {
+    [JsonIgnore]
     private FailureArguments? _arguments;
 
     private FailureArguments Arguments => _arguments ?? throw new InvalidOperationException(

@@ -7,7 +7,7 @@ namespace Swim.Client.Values;
 
 /// <summary>
 /// Inspects a type's IL to find out which fields its properties expose and its constructors assign. Swim uses this to restore read-only
-/// properties that System.Text.Json writes but doesn't read, and to warn about data that would be lost.
+/// properties that System.Text.Json writes but doesn't read, and to find data that would be lost.
 /// </summary>
 internal static class BackingFields
 {
@@ -43,19 +43,39 @@ internal static class BackingFields
     public static IEnumerable<FieldInfo> ReadBy(MemberInfo? member, Type type)
     {
         if (member is not PropertyInfo { GetMethod: { } getter }) return [];
-        var (instructions, seen, pending) =
-            (new List<ILInstruction>(), new HashSet<MethodInfo> { getter }, new Stack<MethodInfo>([getter]));
-        while (pending.TryPop(out var method))
-        {
-            var onThisType = ILInstruction.Decode(method)
-                .FindAll(instruction => instruction.Member?.DeclaringType?.IsAssignableFrom(type) == true);
-            instructions.AddRange(onThisType);
-            foreach (var called in onThisType.Select(static instruction => instruction.Member).OfType<MethodInfo>().Where(seen.Add))
-                pending.Push(called);
-        }
-
+        var instructions = AccessesOf([getter], type);
         return instructions.Select(static instruction => instruction.Member).OfType<FieldInfo>().Distinct()
             .Where(field => !field.IsStatic && !instructions.Exists(instruction => instruction.Stores(field)));
+    }
+
+    /// <summary>
+    /// Returns true if the field is assigned by code that only answers a question: a getter, <c>GetHashCode</c> or <c>ToString</c>. A field
+    /// that can be null may also be filled by any method without parameters that returns a result.
+    /// </summary>
+    public static bool IsCache(FieldInfo field, Type type)
+    {
+        if (field.IsInitOnly || field.IsPublic) return false;
+        var canBeNull = !field.FieldType.IsValueType || Nullable.GetUnderlyingType(field.FieldType) is not null;
+        var queries = field.DeclaringType!.GetMethods(DeclaredMembers).Where(method => method.GetParameters() is []
+            && (method.IsSpecialName || method.Name is nameof(GetHashCode) or nameof(ToString)
+                || (canBeNull && method.ReturnType != typeof(void) && !method.ReturnType.IsAssignableFrom(type))));
+        return AccessesOf([.. queries], type).Exists(instruction => instruction.Stores(field)
+            || (!field.FieldType.IsValueType && instruction.Is("ldflda") && instruction.Member!.HasSameMetadataDefinitionAs(field)));
+    }
+
+    /// <summary>Returns true if the constructor assigns its parameter to the field unchanged, as a positional record's does.</summary>
+    public static bool IsAssignedFrom(FieldInfo field, ConstructorInfo? constructor, int position) =>
+        constructor is not null && AssignmentsIn(constructor, field).ToList() is [var instructions]
+        && instructions.FindAll(static instruction => !instruction.Is("nop")) is [var owner, var value]
+        && owner.Is("ldarg.0") && value.Is(position < 3 ? $"ldarg.{position + 1}" : "ldarg.s");
+
+    /// <summary>Returns true if an initializer or a constructor of the type assigns the member.</summary>
+    public static bool IsInitialized(MemberInfo? member, Type? type)
+    {
+        var (field, setter) = (Of(member), (member as PropertyInfo)?.SetMethod);
+        return type is not null && (IsInitialized(member, type.BaseType) || ConstructorsOf(type).SelectMany(ILInstruction.Decode).Any(
+            instruction => (field is not null && instruction.Stores(field))
+                || (setter is not null && instruction.Member?.HasSameMetadataDefinitionAs(setter) == true)));
     }
 
     /// <summary>
@@ -65,7 +85,7 @@ internal static class BackingFields
     public static bool IsRecomputed(FieldInfo field, ConstructorInfo? jsonConstructor)
     {
         var isScalar = Type.GetTypeCode(Nullable.GetUnderlyingType(field.FieldType) ?? field.FieldType) != TypeCode.Object;
-        if (!field.IsInitOnly || !isScalar || ConstructorsOf(field).ToList() is not [var only]) return false;
+        if (!field.IsInitOnly || !isScalar || ConstructorsOf(field.DeclaringType!).ToList() is not [var only]) return false;
         var isUsed = jsonConstructor?.HasSameMetadataDefinitionAs(only) == true;
         if (field.DeclaringType!.IsValueType && !isUsed) return false;
         // Skip the first `ldarg` of the assignment, which loads `this`.
@@ -80,10 +100,26 @@ internal static class BackingFields
     /// Returns true if every constructor that assigns the field creates a new collection, so that no other object shares it.
     /// </summary>
     public static bool IsUnshared(FieldInfo field) =>
-        ConstructorsOf(field).SelectMany(constructor => AssignmentsIn(constructor, field)).ToList() is { Count: > 0 } assignments
+        ConstructorsOf(field.DeclaringType!).SelectMany(constructor => AssignmentsIn(constructor, field)).ToList() is [_, ..] assignments
         && assignments.TrueForAll(static instructions => instructions.Exists(static instruction => instruction.Is("newobj"))
             && !instructions[^1].Is("ldsfld", "ldfld", "ldarg")
             && instructions[^1].Member is not MethodInfo { Name: not ("Add" or "set_Item") });
+
+    // Returns the instructions that use the type's own members, in these methods and in the methods of the type that they call.
+    private static List<ILInstruction> AccessesOf(MethodInfo[] methods, Type type)
+    {
+        var (instructions, seen, pending) = (new List<ILInstruction>(), methods.ToHashSet(), new Stack<MethodInfo>(methods));
+        while (pending.TryPop(out var method))
+        {
+            var onThisType = ILInstruction.Decode(method)
+                .FindAll(instruction => instruction.Member?.DeclaringType?.IsAssignableFrom(type) == true);
+            instructions.AddRange(onThisType);
+            foreach (var called in onThisType.Select(static instruction => instruction.Member).OfType<MethodInfo>().Where(seen.Add))
+                pending.Push(called);
+        }
+
+        return instructions;
+    }
 
     private static FieldInfo? AutoPropertyFieldOf(PropertyInfo property) =>
         property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", DeclaredMembers);
@@ -105,8 +141,8 @@ internal static class BackingFields
         instruction.Member?.DeclaringType is { } type && (type == typeof(decimal) || type == typeof(string) || type == typeof(Math));
 
     // Omits the copy constructor that every record has.
-    private static IEnumerable<ConstructorInfo> ConstructorsOf(FieldInfo field) => field.DeclaringType!.GetConstructors(DeclaredMembers)
-        .Where(constructor => constructor.GetParameters() is not [var only] || only.ParameterType != field.DeclaringType);
+    private static IEnumerable<ConstructorInfo> ConstructorsOf(Type type) => type.GetConstructors(DeclaredMembers)
+        .Where(constructor => constructor.GetParameters() is not [var only] || only.ParameterType != type);
 
     // Returns the instructions of each assignment to the field: those since the previous field assignment, or since the base constructor's
     // call.

@@ -10,7 +10,7 @@ namespace Swim.Client.Values;
 /// set of options.
 /// </summary>
 /// <param name="configured">The options that the application has configured, or null for the defaults.</param>
-/// <param name="log">The log for warnings about data that serialization loses.</param>
+/// <param name="log">The log for warnings about typed flows.</param>
 internal sealed class ClientJson(JsonSerializerOptions? configured, ILogger log)
 {
     private readonly ConditionalWeakTable<JsonSerializerOptions, ValueJson> _byOptions = [];
@@ -27,20 +27,20 @@ internal sealed class ClientJson(JsonSerializerOptions? configured, ILogger log)
     public ValueJson With(JsonSerializerOptions options) => _byOptions.GetValue(options, key =>
     {
         if (!key.IsReadOnly) key.MakeReadOnly(populateMissingResolver: true);
-        return new ValueJson(key, log) { RejectsLostData = true };
+        return new ValueJson(key, log);
     });
 
     public string Write(object? value, Type type) => Configured is { } options
         ? With(options).Write(value, type)
-        : WithOrWithoutFields(Defaults.Writing, Defaults.WritingNoFields, type, json => json.Write(value, type));
+        : WithOrWithoutFields(Defaults.Writing, Defaults.WritingNoFields, json => json.Write(value, type));
 
     public T? Read<T>(string text, JsonSerializerOptions? options) => (options ?? Configured) is { } effective
         ? With(effective).Read<T>(text)
-        : WithOrWithoutFields(Defaults.Reading, Defaults.ReadingNoFields, typeof(T), json => json.Read<T>(text));
+        : WithOrWithoutFields(Defaults.Reading, Defaults.ReadingNoFields, json => json.Read<T>(text));
 
     // Retries without public fields if the serializer rejects the type. A field may clash with a property's name, form a cycle, or have an
-    // unsupported type.
-    private T WithOrWithoutFields<T>(JsonSerializerOptions withFields, JsonSerializerOptions noFields, Type type, Func<ValueJson, T> use)
+    // unsupported type. A value whose data is only in such fields is still rejected.
+    private T WithOrWithoutFields<T>(JsonSerializerOptions withFields, JsonSerializerOptions noFields, Func<ValueJson, T> use)
     {
         try
         {
@@ -50,9 +50,7 @@ internal sealed class ClientJson(JsonSerializerOptions? configured, ILogger log)
             when (exception is InvalidOperationException or NotSupportedException or JsonException { LineNumber: null }
             && exception.TargetSite?.Module == typeof(JsonSerializer).Module)
         {
-            var result = use(With(noFields));
-            With(noFields).Warn($"The public fields in a {type.Name} are left out: {exception.Message}");
-            return result;
+            return use(With(noFields));
         }
     }
 

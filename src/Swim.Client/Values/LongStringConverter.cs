@@ -15,13 +15,15 @@ internal sealed class LongStringConverter : JsonConverter<string>
 
     private static JsonConverter<string> BuiltIn => JsonMetadataServices.StringConverter!;
 
+    public bool ChecksSurrogates { get; init; }
+
     /// <summary>
     /// Removes the number handling that an application's modifier may have set on every contract. It has no effect on a string, and the
     /// serializer rejects it for a custom converter.
     /// </summary>
     public static void ClearNumberHandling(JsonTypeInfo contract)
     {
-        if (contract.Converter is LongStringConverter) contract.NumberHandling = null;
+        if (contract.Converter is LongStringConverter or SurrogateCheck) contract.NumberHandling = null;
     }
 
     public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
@@ -34,6 +36,7 @@ internal sealed class LongStringConverter : JsonConverter<string>
 
     public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options)
     {
+        if (ChecksSurrogates) SurrogateCheck.Validate(value);
         if (value is not { Length: > SegmentLength })
         {
             writer.WriteStringValue(value);
@@ -49,6 +52,9 @@ internal sealed class LongStringConverter : JsonConverter<string>
     public override string ReadAsPropertyName(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         BuiltIn.ReadAsPropertyName(ref reader, typeToConvert, options);
 
-    public override void WriteAsPropertyName(Utf8JsonWriter writer, string value, JsonSerializerOptions options) =>
+    public override void WriteAsPropertyName(Utf8JsonWriter writer, string value, JsonSerializerOptions options)
+    {
+        if (ChecksSurrogates) SurrogateCheck.Validate(value);
         BuiltIn.WriteAsPropertyName(writer, value, options);
+    }
 }

@@ -1,141 +1,134 @@
 using System.Collections;
-using System.Collections.Specialized;
+using System.Collections.Concurrent;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Client.Values;
 
 /// <summary>
-/// Detects values that System.Text.Json writes without an error, but also without their data, such as a type whose state is all private.
-/// <c>ValueJson</c> uses it to warn about such a value, or to reject it before it is stored as a job's argument.
+/// Modifies System.Text.Json's contracts so that they throw <see cref="LostDataException"/> for a value that would be written without an
+/// error, but wouldn't be read back equal. Most types are known to round-trip from their declaration, and need only a check of the runtime
+/// type. A value of any other type is copied through JSON, and compared with its copy.
 /// </summary>
-internal static class LostDataDetector
+/// <param name="plain">The application's options.</param>
+/// <param name="reading">The options that deserialize values.</param>
+internal sealed class LostDataDetector(JsonSerializerOptions plain, JsonSerializerOptions reading)
 {
-    private const BindingFlags DeclaredMembers =
-        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly;
+    private readonly ConcurrentDictionary<Type, DataFields> _fields = new();
 
-    private const string Advice =
-        "Mark that member with [JsonInclude] or [JsonIgnore] from System.Text.Json, or add a JSON converter for the type.";
+    // Writes the JSON for a copy. It must not run a query or use up an iterator, because the value is still to be written.
+    private JsonSerializerOptions Copying =>
+        field ??= CreateReadOnly(new(plain) { TypeInfoResolver = plain.TypeInfoResolver!.WithAddedModifier(OmitFromCopy) });
 
-    /// <summary>
-    /// Modifies the contract so that it calls <paramref name="report"/> with an explanation whenever it writes a value that loses data. If
-    /// the value loses only fields that each instance generates for itself, the contract calls <paramref name="warn"/> instead.
-    /// </summary>
-    public static void Watch(JsonTypeInfo contract, JsonSerializerOptions plain, Action<string> report, Action<string>? warn = null)
+    public void Watch(JsonTypeInfo contract)
     {
         if (contract.Kind == JsonTypeInfoKind.None || Nullable.GetUnderlyingType(contract.Type) is not null) return;
-        var name = contract.Type.Name;
         if (contract.Kind != JsonTypeInfoKind.Object)
         {
-            var losesValues = contract.Kind == JsonTypeInfoKind.Enumerable && TypeAndBases(contract.Type)
-                .Any(static type => type == typeof(NameObjectCollectionBase) || type.FullName == "System.Xml.XmlNode");
-            if (!losesValues) return;
-            contract.OnSerializing += value =>
-            {
-                if (value is not ICollection { Count: 0 }) report($"{name} is written without its values. Use a dictionary or a string.");
-            };
+            if (CollectionLosses.CheckFor(contract) is { } findLoss) contract.OnSerializing += value => Reject(findLoss(value));
+            return;
         }
-        else if (UnwrittenFields(contract) is { Count: > 0 } fields)
-        {
-            contract.OnSerializing += value =>
-            {
-                if (value.GetType() != contract.Type) return;
-                if (FindLost(plain.GetTypeInfo(contract.Type), fields, value) is not var (lost, isGenerated)) return;
-                var member = $"non-public member '{lost.Name.TrimStart('<').Split('>')[0]}'";
-                if (isGenerated) warn?.Invoke($"{name} isn't stored with its {member}, so each copy generates its own value. {Advice}");
-                else report($"{name} would lose the data in its {member}. {Advice}");
-            };
-        }
+
+        var (type, fields) = (contract.Type, FieldsOf(contract.Type));
+        RemoveUnnamedDerivedTypes(contract);
+        if (!type.IsSealed) contract.OnSerializing += value => Reject(CopyComparer.FindDerivedLoss(value, type));
+        if (fields.MayChange) contract.OnSerializing += value => Reject(FindLoss(value, fields));
+        MarkComputedMembers(contract, fields);
     }
 
-    /// <summary>
-    /// Returns options that throw <see cref="ArgumentException"/> for a value that would be written empty. They accept such a value if it
-    /// is only a part of a larger object, such as an entity, because the handler may never read it.
-    /// </summary>
-    public static JsonSerializerOptions CreateRejectingOptions(JsonSerializerOptions options) => new(options)
+    /// <summary>Throws if there is a loss, unless it is in JSON that isn't read back.</summary>
+    public static void Reject(string? loss)
     {
-        TypeInfoResolver = options.TypeInfoResolver!.WithAddedModifier(contract =>
-        {
-            if (contract.Properties.Count == 0) Watch(contract, options, static loss => throw new ArgumentException(loss));
-            if (contract.Kind != JsonTypeInfoKind.Object) return;
-            var restored = new ReadOnlyMembers(options.GetTypeInfo(contract.Type)).RestoreTargets;
-            var isAnonymous = contract.Type.IsDefined(typeof(CompilerGeneratedAttribute));
-            var hasOtherData = !isAnonymous && contract.Properties.Count(IsReadBack) > 1;
-            foreach (var property in contract.Properties)
-            {
-                if (hasOtherData || !IsReadBack(property)) property.ShouldSerialize = static (_, _) => false;
-            }
-
-            bool IsReadBack(JsonPropertyInfo property) =>
-                property is not { Set: null, AssociatedParameter: null } || restored.ContainsKey(property.Name);
-        }),
-    };
+        if (loss is not null && !WriteScope.Current.IsInComputedMember) throw new LostDataException(loss);
+    }
 
     public static bool HasAttribute(MemberInfo member, params string[] fullNames) =>
         member.CustomAttributes.Any(attribute => fullNames.Contains(attribute.AttributeType.FullName));
 
-    private static IEnumerable<Type> TypeAndBases(Type? type)
+    private static JsonSerializerOptions CreateReadOnly(JsonSerializerOptions options)
     {
-        for (; type is not null; type = type.BaseType) yield return type;
+        options.MakeReadOnly();
+        return options;
     }
 
-    // Returns the non-public fields that hold data but aren't serialized. Most private fields are caches, so a field counts as data only if
-    // another serializer would write it, if it backs a property with an internal setter, or if the type has no serialized members.
-    private static List<FieldInfo> UnwrittenFields(JsonTypeInfo contract)
+    // A derived type without a discriminator is written in full, but would be read as its base. An abstract base can't be read at all.
+    private static void RemoveUnnamedDerivedTypes(JsonTypeInfo contract)
     {
-        var members = TypeAndBases(contract.Type).SelectMany(static type => type.GetMembers(DeclaredMembers))
-            .Where(static member => member is FieldInfo or PropertyInfo).ToList();
-        var isEmpty = contract.Properties.Count == 0;
-        var data = members.FindAll(
-            member => !IsPublic(member) && (IsOptedIn(member) || (isEmpty ? IsData(member) : IsInternalState(member))));
-        if (data.Count == 0) return [];
-        var covered = contract.Properties.Select(static property => property.AttributeProvider as MemberInfo)
-            .Concat(members.Where(static member => IsPublic(member) || member.IsDefined(typeof(JsonIgnoreAttribute))))
-            .SelectMany(member => BackingFields.ReadBy(member, contract.Type).Append(BackingFields.Of(member)))
-            .OfType<FieldInfo>().ToList();
-        return [.. data.Select(BackingFields.Of).OfType<FieldInfo>().Where(field => !covered.Exists(field.HasSameMetadataDefinitionAs))];
+        if (contract.Type.IsAbstract || contract.PolymorphismOptions is not { DerivedTypes: var derivedTypes }) return;
+        foreach (var unnamed in derivedTypes.Where(static derived => derived.TypeDiscriminator is null).ToList())
+            derivedTypes.Remove(unnamed);
+        if (derivedTypes.Count == 0) contract.PolymorphismOptions = null;
     }
 
-    private static bool IsPublic(MemberInfo member) => member is FieldInfo { IsPublic: true } or PropertyInfo { GetMethod.IsPublic: true };
-
-    private static bool IsOptedIn(MemberInfo member) => HasAttribute(
-        member, "Newtonsoft.Json.JsonPropertyAttribute", "Newtonsoft.Json.JsonExtensionDataAttribute",
-        "System.Runtime.Serialization.DataMemberAttribute");
-
-    private static bool IsInternalState(MemberInfo member) => member is PropertyInfo { SetMethod.IsAssembly: true }
-        && member.DeclaringType!.Namespace?.Split('.')[0] is not ("System" or "Microsoft");
-
-    private static bool IsData(MemberInfo member) =>
-        member is FieldInfo { FieldType: var type } && (type.IsValueType || type.IsAssignableTo(typeof(IEnumerable)));
-
-    // Returns a field that doesn't survive serialization. A field with the caller's data takes precedence over a generated one.
-    private static (FieldInfo Field, bool IsGenerated)? FindLost(JsonTypeInfo plain, List<FieldInfo> fields, object value)
+    // The serializer has no callback for a member, so each getter tells the scope which kind of member comes next.
+    private static void MarkComputedMembers(JsonTypeInfo contract, DataFields fields)
     {
+        if (!contract.Properties.Any(property => IsComputed(property) && !IsNumberOrDate(property.PropertyType))) return;
+        contract.OnSerializing += static _ => WriteScope.Current.EnterObject();
+        contract.OnSerialized += static _ => WriteScope.Current.LeaveObject();
+        foreach (var property in contract.Properties)
+        {
+            if (property.Get is not { } get || IsNumberOrDate(property.PropertyType)) continue;
+            var isComputed = IsComputed(property);
+            property.Get = owner =>
+            {
+                WriteScope.Current.EnterMember(isComputed);
+                return get(owner);
+            };
+        }
+
+        bool IsComputed(JsonPropertyInfo property) =>
+            fields.NotReadBack.Contains(property.Name) && BackingFields.Of(property.AttributeProvider as MemberInfo) is null;
+
+        static bool IsNumberOrDate(Type type) => Type.GetTypeCode(type) is not (TypeCode.Object or TypeCode.String or TypeCode.Char);
+    }
+
+    private DataFields FieldsOf(Type type) =>
+        _fields.GetOrAdd(type, static (type, options) => new DataFields(options.GetTypeInfo(type)), plain);
+
+    private string? FindLoss(object value, DataFields fields)
+    {
+        var scope = WriteScope.Current;
+        if (!fields.NeedsCopy(value) || scope.IsInComputedMember || scope.Verified.Contains(value)) return null;
         try
         {
-            // Writing properties an extra time would use up a sequence that can be read only once.
-            if (plain.Properties.Count > 0) return fields.Find(field => !HasDefault(field, value)) is { } set ? (set, false) : null;
-            // The constructor may compute a field again, so only a round trip shows whether it is lost.
-            var json = JsonSerializer.SerializeToUtf8Bytes(value, plain);
-            var copies = new FreshCopies(() => JsonSerializer.Deserialize(json, plain)!);
-            var changed = fields.FindAll(field => !copies.Restore(field, value));
-            if (changed.Count == 0) return null;
-            var data = changed.Find(field => IsDeclaredAsData(field) || !copies.Generate(field, value));
-            return (data ?? changed[0], IsGenerated: data is null);
+            if (fields.CanBeCreated)
+            {
+                var json = JsonSerializer.SerializeToUtf8Bytes(value, Copying.GetTypeInfo(fields.Type));
+                var copy = JsonSerializer.Deserialize(json, reading.GetTypeInfo(fields.Type))!;
+                return new CopyComparer(plain, FieldsOf, scope.Verified).FindLoss(value, copy);
+            }
         }
-        catch (Exception error) when (error is not OutOfMemoryException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            // The application's constructors may throw anything. A type without properties is written as {} in any case.
-            return plain.Properties.Count == 0 ? (fields[0], false) : null;
+            // Getters and constructors may throw anything. The real write or read then throws too, and reports it.
         }
+
+        // This type can't be read back, but a reader with other types can still use its JSON, if that has all of its data.
+        return fields.All.Find(data => !data.IsWritten && !data.HasDefault(value))?.DescribeLoss();
     }
 
-    private static bool HasDefault(FieldInfo field, object value) =>
-        FreshCopies.AreEqual(field.GetValue(value), Array.CreateInstance(field.FieldType, 1).GetValue(0));
+    private void OmitFromCopy(JsonTypeInfo contract)
+    {
+        if (Nullable.GetUnderlyingType(contract.Type) is not null) return;
+        if (contract.Kind == JsonTypeInfoKind.Enumerable)
+        {
+            contract.OnSerializing += static value =>
+            {
+                if (CollectionLosses.IsLazy(value)) throw new NotSupportedException("A lazy sequence can't be copied.");
+            };
+        }
 
-    private static bool IsDeclaredAsData(FieldInfo field) => field.DeclaringType!.GetMembers(DeclaredMembers)
-        .Any(member => IsOptedIn(member) && BackingFields.Of(member)?.HasSameMetadataDefinitionAs(field) == true);
+        foreach (var property in contract.Properties)
+        {
+            if (FieldsOf(contract.Type).NotReadBack.Contains(property.Name)) property.ShouldSerialize = static (_, _) => false;
+            else if (property is { Get: { } get, PropertyType: { IsInterface: true, GenericTypeArguments: [var element] } declared }
+                && declared.GetGenericTypeDefinition() == typeof(IEnumerable<>))
+                property.Get = owner => WithoutLazyElements(get(owner), element);
+        }
+
+        static object? WithoutLazyElements(object? value, Type element) =>
+            value is IEnumerable && CollectionLosses.IsLazy(value) ? Array.CreateInstance(element, 0) : value;
+    }
 }

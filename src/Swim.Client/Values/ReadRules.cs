@@ -8,11 +8,10 @@ namespace Swim.Client.Values;
 
 /// <summary>
 /// Modifies System.Text.Json's contracts for deserialization, so that values round-trip where they otherwise wouldn't. It restores
-/// read-only members and the order of stacks, and warns about members that can't be restored.
+/// read-only members and the order of stacks.
 /// </summary>
 /// <param name="appOptions">The application's options, which determine what is written.</param>
-/// <param name="warn">Called with a message each time that a value with an unrestorable member is read.</param>
-internal sealed class ReadRules(JsonSerializerOptions appOptions, Action<string> warn)
+internal sealed class ReadRules(JsonSerializerOptions appOptions)
 {
     private static readonly Type[] Stacks = [typeof(Stack), typeof(Stack<>), typeof(ConcurrentStack<>)];
 
@@ -25,11 +24,6 @@ internal sealed class ReadRules(JsonSerializerOptions appOptions, Action<string>
         {
             if (members.RestoreTargets.GetValueOrDefault(property.Name) is { } target) Restore(property, target);
         }
-
-        if (members.Lost.Count == 0) return;
-        var message = $"{string.Join(", ", members.Lost.Select(name => $"{contract.Type.Name}.{name}"))} is written and cannot be read "
-            + "back. Add a setter or a constructor parameter, or mark it with [JsonIgnore].";
-        contract.OnDeserialized += _ => warn(message);
     }
 
     private static bool IsStack(Type? type) =>

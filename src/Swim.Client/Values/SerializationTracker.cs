@@ -44,7 +44,7 @@ internal sealed class SerializationTracker
 
         // The serializer wraps `NotSupportedException`, to add the JSON path.
         if (exception is NotSupportedException { InnerException: NotSupportedException inner }) exception = inner;
-        var isFromSerializer = exception.TargetSite?.Module == typeof(JsonSerializer).Module;
+        var isFromSerializer = exception is LostDataException || exception.TargetSite?.Module == typeof(JsonSerializer).Module;
         // A `JsonException` with a line number comes from deserialization, which only the sequence's own code can have done.
         return !isFromSerializer || exception is JsonException { LineNumber: not null } ? exception : null;
     }

@@ -11,6 +11,10 @@ internal sealed class StringBuilderConverter : JsonConverter<StringBuilder>
     public override StringBuilder Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         new(reader.TokenType == JsonTokenType.StartObject && reader.TrySkip() ? "" : reader.GetString());
 
-    public override void Write(Utf8JsonWriter writer, StringBuilder value, JsonSerializerOptions options) =>
-        writer.WriteStringValue(value.ToString());
+    public override void Write(Utf8JsonWriter writer, StringBuilder value, JsonSerializerOptions options)
+    {
+        var text = value.ToString();
+        if (options.Converters.OfType<SurrogateCheck>().Any()) SurrogateCheck.Validate(text);
+        writer.WriteStringValue(text);
+    }
 }

@@ -1,5 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -8,33 +10,62 @@ namespace Swim.Client.Values;
 
 /// <summary>
 /// Compares stored JSON with the type that deserializes it, and collects the members that would be dropped, at any depth. It also rates how
-/// likely each one is to have been renamed. Workers use it for warnings, and <c>SwimReplay</c> uses it to check stored runs against new
-/// code.
+/// likely each one is to have been renamed. A likely rename fails an attempt or blocks a run, and <c>SwimReplay</c> also reports removed
+/// members.
 /// </summary>
 internal sealed class UnreadMemberFinder(ValueJson json)
 {
     // Each level of evidence has its own limit, so that a large object that is read only in part can't hide a rename.
     private const int CountMax = 256;
 
-    private static readonly JsonDocumentOptions AnyDepth = new() { MaxDepth = int.MaxValue };
     private static readonly ConditionalWeakTable<JsonTypeInfo, Target[]> Targets = [];
 
-    private readonly Dictionary<RenameEvidence, int> _counts = [];
     private readonly StringComparer _nameComparer =
         json.Options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
 
-    public HashSet<UnreadMember> Found { get; } = [];
+    private List<(UnreadMember Member, JsonProperty Stored)>? _renamed;
 
-    /// <summary>Gets whether a stored member counts as read if the type has it, but marks it with <c>[JsonIgnore]</c>.</summary>
-    public bool SkipsIgnored { get; init; }
+    public HashSet<UnreadMember> Found => field ??= [];
+
+    /// <summary>Gets whether the value is a signal's payload, to which the dashboard adds <c>by</c> and <c>comment</c>.</summary>
+    public bool IsSignal { get; init; }
+
+    private Dictionary<RenameEvidence, int> Counts => field ??= [];
 
     public static IReadOnlyCollection<UnreadMember> Find(string stored, Type type, ValueJson json)
     {
-        if (type == typeof(string) || type == typeof(JsonElement) || !stored.Contains('{', StringComparison.Ordinal)) return [];
-        using var document = LongJson.Parse(stored, AnyDepth);
         var finder = new UnreadMemberFinder(json);
-        finder.Visit(document.RootElement, type);
+        finder.FindRenames(stored, type, RenameEvidence.Strong);
         return finder.Found;
+    }
+
+    /// <summary>Visits a value, and returns its unread members that have at least this evidence, or null if there are none.</summary>
+    public Renames? FindRenames(string stored, Type type, RenameEvidence minEvidence)
+    {
+        if (type == typeof(string) || type == typeof(JsonElement) || !stored.Contains('{', StringComparison.Ordinal)) return null;
+        using var document = LongJson.Parse(stored, new JsonDocumentOptions
+        {
+            MaxDepth = int.MaxValue,
+            AllowTrailingCommas = json.Options.AllowTrailingCommas,
+            CommentHandling = json.Options.ReadCommentHandling,
+        });
+        Visit(document.RootElement, type);
+        return RenamesIn(document.RootElement, minEvidence);
+    }
+
+    /// <summary>Works like <see cref="FindRenames"/> for a value that has already been visited.</summary>
+    public Renames? RenamesIn(JsonElement root, RenameEvidence minEvidence)
+    {
+        if (_renamed is null) return null;
+        var text = JsonMarshal.GetRawUtf8Value(root);
+        var places = new List<(UnreadMember, Range)>();
+        foreach (var (member, stored) in _renamed)
+        {
+            var name = JsonMarshal.GetRawUtf8PropertyName(stored);
+            if (member.Evidence >= minEvidence && text.Overlaps(name, out var start)) places.Add((member, start..(start + name.Length)));
+        }
+
+        return places.Count == 0 ? null : new Renames(text.ToArray(), places);
     }
 
     public void Visit(JsonElement value, Type type)
@@ -46,11 +77,11 @@ internal sealed class UnreadMemberFinder(ValueJson json)
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // This check is only advisory, so a name or type that can't be inspected must not make a deserialized value fail.
+            // A name or type that can't be inspected is no evidence of a rename. Deserialization decides whether it is valid.
         }
     }
 
-    /// <summary>Matches stored members with their targets. Returns the settable targets that get no value.</summary>
+    /// <summary>Matches the members of a stored object with their targets. Returns the targets that get no value.</summary>
     public List<Target> VisitMembers(IEnumerable<JsonProperty> members, string owner, Target[] targets, bool hasExtensionData = false)
     {
         var unfilled = targets.Where(static target => target.IsSettable).ToList();
@@ -58,40 +89,53 @@ internal sealed class UnreadMemberFinder(ValueJson json)
         foreach (var member in members)
         {
             var name = member.Name;
+            if (name is Handlers.HandlerInputs.NullMarker or Workflows.Calls.StateArgument.Name) continue;
             if (Array.Find(targets, candidate => candidate.Names.Contains(name, _nameComparer)) is not { } target) unread.Add(member);
+            else if (target.IsIgnored && !target.IsSettable) Add(new(owner, name, RenameEvidence.None), member);
             else if (unfilled.Remove(target) && !target.HasConverter) Visit(member.Value, target.Type);
         }
 
+        unfilled.RemoveAll(static target => target.IsIgnored);
         foreach (var member in unread.Where(member => !hasExtensionData && member.Value.ValueKind != JsonValueKind.Null))
-            Add(new(owner, member.Name, EvidenceFor(member.Value, unfilled, unread.Count)));
+        {
+            var (evidence, target) = EvidenceFor(member, unfilled, unread.Count);
+            Add(new(owner, member.Name, evidence) { Unfilled = target?.Names[0], IsArgument = target?.IsParameter == true }, member);
+        }
+
         return unfilled;
     }
 
-    private static Target TargetOf(JsonPropertyInfo property) =>
-        new([property.Name], property.PropertyType, property.IsSetNullable || property.AssociatedParameter is { HasDefaultValue: true })
-        {
-            IsSettable = property is not { Set: null, AssociatedParameter: null },
-            HasConverter = property.CustomConverter is not null,
-            Getter = property.ShouldSerialize is null ? (property.AttributeProvider as PropertyInfo)?.GetMethod : null,
-        };
+    private static Target TargetOf(JsonPropertyInfo property, Type owner) => new([property.Name], property.PropertyType)
+    {
+        IsOptional = property.IsSetNullable || (property.AssociatedParameter is { IsMemberInitializer: false } parameter
+            ? parameter.HasDefaultValue
+            : !property.IsRequired && BackingFields.IsInitialized(property.AttributeProvider as MemberInfo, owner)),
+        IsSettable = property is not { Set: null, AssociatedParameter: null } && !IsIgnoredForReading(property),
+        IsIgnored = property.Get is null,
+        HasConverter = property.CustomConverter is not null,
+        Getter = property.ShouldSerialize is null ? (property.AttributeProvider as PropertyInfo)?.GetMethod : null,
+    };
+
+    // A property with [JsonIgnore] has neither accessor, but it can still belong to a constructor parameter.
+    private static bool IsIgnoredForReading(JsonPropertyInfo property) => property is { Get: null, Set: null }
+        && (property.AttributeProvider as MemberInfo)?.IsDefined(typeof(JsonIgnoreAttribute)) == true;
 
     /// <summary>Returns true if the first getter's IL only calls the second getter, as in <c>OldName =&gt; NewName</c>.</summary>
     private static bool Forwards(Target from, Target to) => to.Getter is not null
         && ILInstruction.Decode(from.Getter) is [_, { Member: { } called }, _] && called.HasSameMetadataDefinitionAs(to.Getter);
 
-    // A property with [JsonIgnore] has neither accessor.
     private static Target[] TargetsOf(JsonTypeInfo contract) =>
-        [.. contract.Properties.Where(static property => property is not { Get: null, Set: null }).Select(TargetOf)];
+        [.. contract.Properties.Select(property => TargetOf(property, contract.Type)).OrderBy(static target => target.IsIgnored)];
 
     private static bool HasExactly(JsonElement value, Target[] targets)
     {
-        if (value.GetPropertyCount() != targets.Length) return false;
-        foreach (var target in targets)
+        var count = 0;
+        for (; count < targets.Length && !targets[count].IsIgnored; count++)
         {
-            if (!value.TryGetProperty(target.Names[0], out _)) return false;
+            if (!value.TryGetProperty(targets[count].Utf8Name, out _)) return false;
         }
 
-        return true;
+        return value.GetPropertyCount() == count;
     }
 
     private void Visit(JsonElement value, JsonTypeInfo contract)
@@ -138,7 +182,8 @@ internal sealed class UnreadMemberFinder(ValueJson json)
         // This is the usual case, so it avoids the lists and strings of a full comparison.
         foreach (var target in targets)
         {
-            if (target is { IsSettable: true, HasConverter: false }) Visit(value.GetProperty(target.Names[0]), target.Type);
+            if (target is { IsSettable: true, IsIgnored: false, HasConverter: false, IsScalar: false })
+                Visit(value.GetProperty(target.Utf8Name), target.Type);
         }
     }
 
@@ -146,28 +191,27 @@ internal sealed class UnreadMemberFinder(ValueJson json)
     {
         var owner = TypeNames.Of(contract.Type);
         var members = value.EnumerateObject().Where(member => member.Name is not ("$id" or "$ref") and var name && name != discriminator);
-        if (SkipsIgnored)
-        {
-            var ignored = contract.Properties.Where(static property => property is { Get: null, Set: null });
-            members = members.ExceptBy(ignored.Select(static property => property.Name), static member => member.Name, _nameComparer);
-        }
-
         var unfilled = VisitMembers(members, owner, targets, contract.Properties.Any(static property => property.IsExtensionData));
         if (unfilled.Count == 0 || json.Options.DefaultIgnoreCondition != JsonIgnoreCondition.Never) return;
 
         // A computed property loses nothing, unless it is the old name of a member and forwards to the new one.
-        foreach (var getter in targets.Where(target => !target.IsSettable && value.TryGetProperty(target.Names[0], out _)))
+        foreach (var getter in targets.Where(static target => !target.IsSettable))
         {
-            if (unfilled.Exists(target => Forwards(getter, target))) Add(new(owner, getter.Names[0], RenameEvidence.Strong));
+            if (unfilled.Find(target => Forwards(getter, target)) is not { } renamed) continue;
+            foreach (var member in members.Where(member => member.NameEquals(getter.Names[0])))
+                Add(new(owner, member.Name, RenameEvidence.Strong) { Unfilled = renamed.Names[0] }, member);
         }
     }
 
-    private RenameEvidence EvidenceFor(JsonElement value, List<Target> unfilled, int unreadCount)
+    // Returns the evidence, and the target that is most likely to be the member's new name.
+    private (RenameEvidence, Target?) EvidenceFor(JsonProperty member, List<Target> unfilled, int unreadCount)
     {
-        if (unfilled.Exists(target => !target.IsOptional && CanHold(target, value))) return RenameEvidence.Strong;
-        return unfilled.Count == unreadCount && unfilled.Exists(target => !target.IsOptional || CanHold(target, value))
-            ? RenameEvidence.Weak
-            : RenameEvidence.None;
+        var (value, required) = (member.Value, unfilled.FindAll(static target => !target.IsOptional));
+        if (required.Find(target => CanHold(target, value)) is { } fitting) return (RenameEvidence.Strong, fitting);
+        if (required.Count == 0 && IsSignal && member.Name is "by" or "comment") return (RenameEvidence.None, null);
+        return (unfilled.Find(target => CanHold(target, value)) ?? required.FirstOrDefault()) is { } candidate
+            ? (unreadCount <= unfilled.Count ? RenameEvidence.Weak : RenameEvidence.Possible, candidate)
+            : (RenameEvidence.None, null);
     }
 
     private bool CanHold(Target target, JsonElement value)
@@ -185,15 +229,28 @@ internal sealed class UnreadMemberFinder(ValueJson json)
         };
     }
 
-    private void Add(UnreadMember member)
+    private void Add(UnreadMember member, JsonProperty stored)
     {
-        var count = _counts.GetValueOrDefault(member.Evidence);
-        if (count < CountMax && Found.Add(member)) _counts[member.Evidence] = count + 1;
+        if (member.Evidence > RenameEvidence.None) (_renamed ??= []).Add((member, stored));
+        var count = Counts.GetValueOrDefault(member.Evidence);
+        if (count < CountMax && stored.Value.ValueKind != JsonValueKind.Null && Found.Add(member)) Counts[member.Evidence] = count + 1;
     }
 
     /// <summary>A property or parameter that can receive a stored member under one of its names.</summary>
-    internal sealed record Target(string[] Names, Type Type, bool IsOptional)
+    internal sealed record Target(string[] Names, Type Type)
     {
+        public byte[] Utf8Name { get; } = Encoding.UTF8.GetBytes(Names[0]);
+
+        public bool IsScalar { get; } = Type.GetTypeCode(Type) != TypeCode.Object;
+
+        /// <summary>Gets whether the target is nullable, or has a default value.</summary>
+        public bool IsOptional { get; init; }
+
+        public bool IsParameter { get; init; }
+
+        /// <summary>Gets whether the target is never written, so that nobody expects it to get a value.</summary>
+        public bool IsIgnored { get; init; }
+
         public bool IsSettable { get; init; } = true;
 
         public bool HasConverter { get; init; }

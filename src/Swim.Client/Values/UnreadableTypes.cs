@@ -6,7 +6,7 @@ namespace Swim.Client.Values;
 
 /// <summary>
 /// Finds the types that System.Text.Json can serialize but can't deserialize, such as interfaces and classes without a usable constructor.
-/// Swim uses it to warn about a handler's parameters at startup, and to reject arguments when a job is enqueued.
+/// Swim uses it to reject such arguments when a job is enqueued.
 /// </summary>
 internal static class UnreadableTypes
 {
@@ -53,7 +53,7 @@ internal static class UnreadableTypes
         .Concat(contract.PolymorphismOptions?.DerivedTypes.Select(static derived => derived.DerivedType) ?? [])
         .Concat(contract.ElementType is { } element ? [element] : []);
 
-    private static bool CanBeCreated(JsonTypeInfo contract)
+    public static bool CanBeCreated(JsonTypeInfo contract)
     {
         if (contract.PolymorphismOptions?.DerivedTypes.All(static derived => derived.TypeDiscriminator is not null) == true) return true;
         if (contract.Kind == JsonTypeInfoKind.None)

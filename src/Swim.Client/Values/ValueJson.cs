@@ -10,13 +10,11 @@ namespace Swim.Client.Values;
 
 /// <summary>
 /// Serializes and deserializes the application's values, such as arguments, results and signal payloads. It uses the application's JSON
-/// options, and adds rules that make more types round-trip. It warns about data that would still be lost.
+/// options, and adds rules that make more types round-trip. It rejects a value that would still lose data, and stored JSON whose members
+/// seem to have been renamed.
 /// </summary>
 internal sealed class ValueJson
 {
-    [ThreadStatic]
-    private static bool _hasLostData;
-
     private readonly ConcurrentDictionary<string, bool> _loggedWarnings = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Type, Type?> _unreadable = new();
     private readonly JsonSerializerOptions _plain;
@@ -29,43 +27,38 @@ internal sealed class ValueJson
     public ValueJson(JsonSerializerOptions appOptions, ILogger log)
     {
         (Options, _log) = (appOptions, log);
-        Unread = new UnreadMemberLog(log);
-        _plain = appOptions = WithConverters(appOptions);
-        _writing = new(appOptions)
-        {
-            TypeInfoResolver = appOptions.TypeInfoResolver!.WithAddedModifier(new WriteRules(Warn).Apply)
-                .WithAddedModifier(contract => LostDataDetector.Watch(contract, _plain, OnLostData, Warn))
-                .WithAddedModifier(LongStringConverter.ClearNumberHandling),
-            Converters = { new LongStringConverter() },
-        };
+        _plain = appOptions = WithAdditions(appOptions);
         _reading = new(appOptions)
         {
-            TypeInfoResolver = appOptions.TypeInfoResolver!.WithAddedModifier(new ReadRules(appOptions, Warn).Apply)
+            TypeInfoResolver = appOptions.TypeInfoResolver!.WithAddedModifier(new ReadRules(appOptions).Apply)
                 .WithAddedModifier(LongStringConverter.ClearNumberHandling),
             // Nodes sort members by name, so the type discriminator may not be the first member.
             AllowOutOfOrderMetadataProperties = true,
             Converters = { new CollectionReaders(), new LongStringConverter() },
         };
         _reading.Converters.Insert(0, new EnumReaders(appOptions));
-        _writing.MakeReadOnly();
         _reading.MakeReadOnly();
+        _writing = CreateWritingOptions(new LostDataDetector(_plain, _reading));
+        _writer = new ReusableJsonWriter(_writing);
+    }
+
+    private ValueJson(ValueJson checking)
+    {
+        (Options, _log, _plain, _reading, Unchecked) = (checking.Options, checking._log, checking._plain, checking._reading, this);
+        _writing = CreateWritingOptions(detector: null);
         _writer = new ReusableJsonWriter(_writing);
     }
 
     /// <summary>Gets the options that were passed to the constructor, without Swim's additions.</summary>
     public JsonSerializerOptions Options { get; }
 
-    /// <summary>Gets whether <see cref="Write"/> throws if a value would lose its data, in addition to logging a warning.</summary>
-    public bool RejectsLostData { get; init; }
-
-    /// <summary>Gets whether <see cref="Warn"/> logs. It is false if the caller restores or reports the lost data itself.</summary>
-    public bool WarnsOfLosses { get; init; } = true;
-
-    public UnreadMemberLog Unread { get; }
+    /// <summary>
+    /// Gets a serializer that writes the same JSON, but accepts lost data. It is for a replay, whose steps are already recorded, and for a
+    /// caller that carries the lost data itself.
+    /// </summary>
+    public ValueJson Unchecked { get => field ??= new ValueJson(this); private init; }
 
     private bool KeepsReferences => Options.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles;
-
-    private JsonSerializerOptions RejectingOptions => field ??= LostDataDetector.CreateRejectingOptions(_plain);
 
     /// <summary>
     /// Returns a read-only copy of the options, with a reflection-based resolver, Swim's converters, and relaxed rules for required
@@ -75,33 +68,44 @@ internal sealed class ValueJson
     {
         var reflection = JsonSerializer.IsReflectionEnabledByDefault ? new DefaultJsonTypeInfoResolver() : null;
         var resolver = JsonTypeInfoResolver.Combine(appOptions.TypeInfoResolver, reflection).WithAddedModifier(RelaxRequiredParameters);
-        var json = WithConverters(new JsonSerializerOptions(appOptions) { TypeInfoResolver = resolver });
+        var json = WithAdditions(new JsonSerializerOptions(appOptions) { TypeInfoResolver = resolver });
         json.MakeReadOnly();
         return json;
     }
 
+    /// <inheritdoc cref="WriteUtf8"/>
     public string Write(object? value, Type type) => Encoding.UTF8.GetString(WriteUtf8(value, type));
 
+    /// <summary>Serializes a value.</summary>
+    /// <exception cref="ArgumentException">The value would lose data. The message names the member.</exception>
     public byte[] WriteUtf8(object? value, Type type)
     {
-        _hasLostData = false;
-        var written = _writer.Write(value, _writing.GetTypeInfo(type));
-        // This second pass throws only if the loss matters. It skips the members that the handler may never read.
-        if (_hasLostData && RejectsLostData) JsonSerializer.Serialize(Stream.Null, value, type, RejectingOptions);
-        return ForNode(written, Options);
+        using var scope = WriteScope.BeginOnThread();
+        try
+        {
+            return ForNode(_writer.Write(value, _writing.GetTypeInfo(type)), Options);
+        }
+        catch (LostDataException lost)
+        {
+            throw new ArgumentException(lost.Message, lost);
+        }
     }
 
     /// <summary>Returns true if the value's JSON is short, and is written without any application code that might fail.</summary>
     public bool IsSmallScalar(object value, Type type) =>
         value is bool or int or long or Guid or string { Length: <= 1_024 } && value.GetType() == type
-        && _writing.TryGetTypeInfo(type, out var contract)
+        && SurrogateCheck.IsValid(value as string) && _writing.TryGetTypeInfo(type, out var contract)
         && (contract.Converter is LongStringConverter || contract.Converter.GetType().Assembly == typeof(JsonSerializer).Assembly);
 
     /// <summary>
     /// Serializes a value to a buffer. This also supports asynchronous sequences, which receive <paramref name="cancel"/>.
     /// </summary>
-    public Task WriteAsync(JsonBuffer target, object? value, Type type, CancellationToken cancel) =>
-        JsonSerializer.SerializeAsync(target, value, _writing.GetTypeInfo(type), cancel);
+    /// <exception cref="LostDataException">The value would lose data.</exception>
+    public async Task WriteAsync(JsonBuffer target, object? value, Type type, CancellationToken cancel)
+    {
+        WriteScope.BeginInFlow();
+        await JsonSerializer.SerializeAsync(target, value, _writing.GetTypeInfo(type), cancel).ConfigureAwait(false);
+    }
 
     /// <summary>Converts serialized bytes into text that a node accepts.</summary>
     public string TextOf(byte[] written) => TextOf(written, Options);
@@ -109,11 +113,21 @@ internal sealed class ValueJson
     /// <inheritdoc cref="TextOf(byte[])"/>
     public static string TextOf(byte[] written, JsonSerializerOptions json) => Encoding.UTF8.GetString(ForNode(written, json));
 
-    public T? Read<T>(string json) => (T?)Read(json, typeof(T));
+    /// <summary>Deserializes a stored value, such as a result or a checkpoint.</summary>
+    /// <exception cref="JsonException">The JSON doesn't fit the type, or one of its members seems to have been renamed.</exception>
+    public T? Read<T>(string json)
+    {
+        var value = (T?)Read(json, typeof(T));
+        return new UnreadMemberFinder(this).FindRenames(json, typeof(T), RenameEvidence.Possible) is { } renames
+            ? throw renames.ToException()
+            : value;
+    }
 
+    /// <summary>Deserializes a value. The caller must check for renamed members.</summary>
     public object? Read(string json, Type type) =>
         LongJson.Deserialize(KeepsReferences ? ReferenceOrder.Repair(json, Options.MaxDepth) : json, _reading.GetTypeInfo(type));
 
+    /// <inheritdoc cref="Read(string, Type)"/>
     public object? Read(JsonElement json, Type type) =>
         KeepsReferences ? Read(json.GetRawText(), type) : json.Deserialize(_reading.GetTypeInfo(type));
 
@@ -145,22 +159,10 @@ internal sealed class ValueJson
         }
     }
 
-    /// <summary>Logs a warning about lost data, unless the same warning was already logged.</summary>
-    public void Warn(string loss)
-    {
-        if (WarnsOfLosses && !_loggedWarnings.ContainsKey(loss) && _loggedWarnings.TryAdd(loss, true)) ClientLog.ValueChanged(_log, loss);
-    }
-
     /// <summary>Logs a warning about a probable mistake in a flow, unless the same warning was already logged.</summary>
     public void WarnOfFlow(string warning)
     {
         if (!_loggedWarnings.ContainsKey(warning) && _loggedWarnings.TryAdd(warning, true)) ClientLog.DoubtfulFlow(_log, warning);
-    }
-
-    private void OnLostData(string loss)
-    {
-        Warn(loss);
-        _hasLostData = true;
     }
 
     // Makes the JSON acceptable to a node. A converter can write raw bytes that aren't UTF-8, which decoding replaces. Numbers that are out
@@ -171,12 +173,13 @@ internal sealed class ValueJson
         return json.NumberHandling.HasFlag(JsonNumberHandling.AllowReadingFromString) ? NumberRange.QuoteExtremes(written) : written;
     }
 
-    // These come last, so that the application's converters take precedence.
-    private static JsonSerializerOptions WithConverters(JsonSerializerOptions appOptions)
+    // Swim's converters come last, so that the application's converters take precedence.
+    private static JsonSerializerOptions WithAdditions(JsonSerializerOptions appOptions)
     {
         if (appOptions.Converters.OfType<NewtonsoftTokenConverter>().Any()) return appOptions;
         var json = new JsonSerializerOptions(appOptions)
         {
+            TypeInfoResolver = appOptions.TypeInfoResolver!.WithAddedModifier(NewtonsoftIgnore.Apply),
             Converters = { new BigIntegerConverter(), new StringBuilderConverter(), new NewtonsoftTokenConverter() },
         };
         json.MakeReadOnly();
@@ -200,5 +203,18 @@ internal sealed class ValueJson
         return !attributes.OfType<JsonRequiredAttribute>().Any()
             && (condition is JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenWriting
             || (condition == JsonIgnoreCondition.WhenWritingDefault && property.PropertyType.IsValueType));
+    }
+
+    private JsonSerializerOptions CreateWritingOptions(LostDataDetector? detector)
+    {
+        var resolver = _plain.TypeInfoResolver!.WithAddedModifier(WriteRules.Apply).WithAddedModifier(LongStringConverter.ClearNumberHandling);
+        var json = new JsonSerializerOptions(_plain)
+        {
+            TypeInfoResolver = detector is null ? resolver : resolver.WithAddedModifier(detector.Watch),
+            Converters = { new LongStringConverter { ChecksSurrogates = detector is not null } },
+        };
+        if (detector is not null) json.Converters.Add(new SurrogateCheck());
+        json.MakeReadOnly();
+        return json;
     }
 }

@@ -14,7 +14,7 @@ namespace Swim.Testing.Replay;
 
 /// <summary>
 /// Checks that the new code can read the stored values of one run, for <c>SwimReplay</c>. It finds problems that the replay itself doesn't
-/// detect, such as a renamed property whose value is silently lost. If the same type wrote a value, every unread member is reported.
+/// detect, such as a renamed property that would block the run. If the same type wrote a value, every unread member is reported.
 /// Otherwise the code may read only a part on purpose, so only an apparent rename is reported.
 /// </summary>
 internal sealed partial class StoredDataCheck
@@ -43,7 +43,7 @@ internal sealed partial class StoredDataCheck
     /// <summary>Checks the arguments, results and signals that the method has already received.</summary>
     public IEnumerable<ValueProblem> CheckReceived(Handler method)
     {
-        var minEvidence = _pending.StartedByDocument ? RenameEvidence.Weak : RenameEvidence.None;
+        var minEvidence = _pending.StartedByDocument ? RenameEvidence.Possible : RenameEvidence.None;
         var argumentProblems = _arguments.Length == 0
             ? []
             : _values.CheckArguments(_arguments, method, minEvidence, $"the arguments of {method.Origin}");
@@ -87,7 +87,7 @@ internal sealed partial class StoredDataCheck
         if (step.Completion.IsCompleted && !result.Contains('{', StringComparison.Ordinal)) return [];
         var isSameType = step.IsCall && _handlers.Find(step.Name, _trace) is { } handler && handler.Output == step.ResultType
             && (_handlers.IsRegistered(step.Name) || !handler.Method.IsAbstract);
-        var minEvidence = isSameType ? RenameEvidence.None : step.CallsExternalTool ? RenameEvidence.Strong : RenameEvidence.Weak;
+        var minEvidence = isSameType ? RenameEvidence.None : step.MinRenameEvidence;
         return _values.CheckValue(result, step.ResultType, minEvidence, $"the result of {step}");
     }
 

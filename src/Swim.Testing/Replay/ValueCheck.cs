@@ -17,6 +17,7 @@ internal sealed record ValueProblem(string Code, string Subject, string Message)
 /// <summary>
 /// Deserializes stored JSON with the new code's types, for <c>SwimReplay</c>. It reports values that can't be read, and stored members that
 /// nothing reads. An unread member counts only if it has at least the given evidence of a rename, and isn't in the accepted list.
+/// A renamed member can't be accepted, because a worker wouldn't accept it either.
 /// </summary>
 internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollection<string> accepted)
 {
@@ -26,7 +27,6 @@ internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollect
     private const int QuoteLengthMax = 600;
 
     private readonly ValueJson _json = new(options, NullLogger.Instance);
-    private readonly IgnoredArgumentLog _ignored = new(options, NullLogger.Instance);
 
     private StateShapes Shapes => field ??= new(_json);
 
@@ -42,7 +42,7 @@ internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollect
     {
         var (arguments, patch) = handler.Declared.IsWorkflow ? StateArgument.Split(stored, handler.Inputs, options) : (stored, null);
         var task = new V1.Assignment { Tool = handler.Declared.Name, ArgumentsJson = arguments.Length > 0 ? arguments : "{}" };
-        var values = new ArgumentReader(handler, task, _json).Read(_ignored);
+        var values = new ArgumentReader(handler, task, _json).Read(JsonMatcher.Parse(task.ArgumentsJson));
         return UnreadArguments.Find(handler, JsonMatcher.Parse(task.ArgumentsJson), _json).Where(member => member.Evidence >= minEvidence)
             .Concat(patch is { } state ? StateArgument.Restore(state, handler.Declared.Name, handler.Inputs, values, Shapes) : []);
     });
@@ -68,6 +68,12 @@ internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollect
     public bool CanRead(Handler handler) =>
         handler.Inputs.All.All(parameter => UnreadableTypes.FindIn(parameter.ParameterType, options) is null);
 
+    private static string AdviceFor(UnreadMember member) => member.Evidence > RenameEvidence.None
+        ? member.Advice
+        : $"If you don't need its value, add \"{member}\" to AcceptUnreadMembers.";
+
+    private bool IsAccepted(UnreadMember member) => accepted.Contains($"{member}", StringComparer.OrdinalIgnoreCase);
+
     /// <summary>Returns the accepted names of each required argument.</summary>
     private IEnumerable<IEnumerable<string>> RequiredBy(Handler handler) => handler.Inputs.RecordFor(options) is { } record
         ? _json.ReadingContractOf(record).Properties.Where(static property => property.IsRequired).Select(static property => new[]
@@ -81,12 +87,9 @@ internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollect
     {
         try
         {
-            var names = read().Select(static member => member.ToString()).Except(accepted, StringComparer.OrdinalIgnoreCase);
-            return [.. names.Select(name => new ValueProblem(
-                Unread,
-                name,
-                $"Nothing reads the stored member '{name}' in {location}. If you renamed it, restore the name or keep it with "
-                + $"[JsonPropertyName]. If you don't need its value, add \"{name}\" to AcceptUnreadMembers."))];
+            var unread = read().Where(member => member.Evidence > RenameEvidence.None || !IsAccepted(member));
+            return [.. unread.Select(member => new ValueProblem(
+                Unread, $"{member}", $"Nothing reads the stored member '{member}' in {location}. {AdviceFor(member)}"))];
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {

@@ -28,9 +28,13 @@ internal sealed record UndoCall(SwimTaskAttribute Task, StepArguments Arguments)
 /// Converts the arguments of <c>WorkflowContext.CallAsync</c> into a <c>StepCall</c>. The call can be a lambda, a handler name or a typed
 /// flow. An invalid call throws <c>ArgumentException</c>, which blocks the run.
 /// </summary>
-internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<HandlerCall, HandlerBinding> findHandler, RunMarks marks)
+internal sealed class CallReader(HandlerTable handlers, StepTable steps, Func<HandlerCall, HandlerBinding> findHandler)
 {
     private static readonly ParameterExpression Unused = Expression.Parameter(typeof(object));
+
+    private ValueJson Json => steps.Json;
+
+    private RunMarks Marks => steps.Marks;
 
     public StepCall Read(LambdaExpression lambda, LambdaExpression? undo, Type result)
     {
@@ -38,8 +42,8 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
         var handler = findHandler(call.Target);
         if (result.IsAssignableTo(typeof(ITaskResult)))
             throw new ArgumentException($"{call.Target} returns a TaskResult. Let it return a value, and make the further calls here.");
-        marks.Add(handler.Marks);
-        var arguments = JobArguments.Of(handler, call.Values, json, StepDocument.ExtraMember);
+        Marks.Add(handler.Marks);
+        var arguments = JobArguments.Of(handler, call.Values, Json, StepDocument.ExtraMember);
         return new StepCall(handler.Task, handler.Inputs, arguments, undo is null ? null : ReadUndo(undo));
     }
 
@@ -52,11 +56,11 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
                 throw new ArgumentException("Give the flow its input as a third argument.");
         }
 
-        var input = arguments is null ? [.. "{}"u8] : json.WriteUtf8(arguments, arguments.GetType());
+        var input = arguments is null ? [.. "{}"u8] : Json.WriteUtf8(arguments, arguments.GetType());
         var names = RecordMembers.FindNames(input, StepDocument.ExtraMember)
             ?? throw new ArgumentException($"The arguments of {tool} must be the properties of an object, as in 'new {{ id = 7 }}'.");
-        if (arguments is not null) marks.Add(arguments.GetType());
-        if (handlers.Find(tool) is { } local) marks.Add(local.Marks);
+        if (arguments is not null) Marks.Add(arguments.GetType());
+        if (handlers.Find(tool) is { } local) Marks.Add(local.Marks);
         var task = handlers.Find(tool)?.Settings.Renamed(tool, [])
             ?? new SwimTaskAttribute(tool) { IsWorkflow = tool.StartsWith(SwimWorkflowAttribute.Prefix, StringComparison.Ordinal) };
         return new StepCall(task, null, new JobArguments(input, names), null);
@@ -70,17 +74,17 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
         ArgumentNullException.ThrowIfNull(flow);
-        byte[] written = [(byte)'{', .. ArgumentNames.PrefixOf(StepDocument.FlowInput), .. json.WriteUtf8(input, typeof(TIn)), (byte)'}'];
+        byte[] written = [(byte)'{', .. ArgumentNames.PrefixOf(StepDocument.FlowInput), .. Json.WriteUtf8(input, typeof(TIn)), (byte)'}'];
         var arguments = new JobArguments(written, []);
-        marks.Add(typeof(TIn));
+        Marks.Add(typeof(TIn));
         return new StepCall(new SwimTaskAttribute(name), null, arguments, undo is null ? null : ReadUndo(undo)) { WriteFlow = Write };
 
         string Write(StepOptions step)
         {
-            var options = new FlowOptions { Name = name, Json = json.Options, Priority = step.Priority, Timeout = step.Timeout };
-            options = options with { OnSensitive = marks.Add };
+            var options = new FlowOptions { Name = name, Json = Json.Options, Priority = step.Priority, Timeout = step.Timeout };
+            options = options with { OnSensitive = Marks.Add };
             var document = "";
-            runOutside(() => document = FlowConstants.Compile(flow, options.For(handlers.Lookup), json));
+            runOutside(() => document = FlowConstants.Compile(flow, options.For(handlers.Lookup), Json));
             runOutside(() => WarnOfEarlyFinally(document));
             return document;
         }
@@ -108,7 +112,7 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
     {
         if (!document.Contains("\"finally\":", StringComparison.Ordinal)) return;
         if (!document.Contains("\"compensate\":", StringComparison.Ordinal)) return;
-        json.WarnOfFlow(
+        Json.WarnOfFlow(
             "When a workflow method calls a flow, the flow's Finally runs before its undos. To clean up after the undos, "
             + "move that step into a finally block of the method, and call it with Cleanup = true.");
     }
@@ -124,7 +128,7 @@ internal sealed class CallReader(HandlerTable handlers, ValueJson json, Func<Han
         }
 
         var handler = findHandler(HandlerCall.Of(body));
-        marks.Add(handler.Marks);
+        Marks.Add(handler.Marks);
         var result = undo.Parameters.ElementAtOrDefault(1) ?? Unused;
         var values =
             from parameter in handler.Inputs.All

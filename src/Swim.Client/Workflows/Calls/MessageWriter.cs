@@ -32,7 +32,7 @@ internal sealed record StepMessage(string Name, string Json, WorkflowMessage Mes
 /// <c>ArgumentException</c>, which blocks the run.
 /// </summary>
 /// <remarks>The wording of a step's name must never change, because it is stored in journals and compared in a replay.</remarks>
-internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowScheduler scheduler, string @namespace, RunMarks marks)
+internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowScheduler scheduler, string @namespace, StepTable steps)
 {
     private const int PayloadBytesMax = 32 << 10;
 
@@ -47,8 +47,8 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
             throw new ArgumentException(
                 "The recipient's ID must have 32 hexadecimal digits. For a job key, use WorkflowWithKey or Entity.");
         if (recipient.Start is { } start) message.Start = StartOfEntity(recipient, start).ToByteString();
-        marks.Add(type);
-        var json = environment.Json.Write(payload, type);
+        steps.Marks.Add(type);
+        var json = steps.Json.Write(payload, type);
         if (Encoding.UTF8.GetByteCount(json) > PayloadBytesMax)
             throw new ArgumentException($"The payload has more than {PayloadBytesMax >> 10} KiB of JSON. Store it, and send its ID.");
         return new StepMessage($"{(isRequest ? "request" : "signal")} {signal} to {recipient.Name}", json, message);
@@ -83,9 +83,9 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
             throw new ArgumentException($"A workflow method can reach only its own namespace, '{@namespace}'. Remove Namespace.");
         var call = JobCall.Read(lambda);
         var handler = environment.Find(call.Target, scheduler);
-        var job = JobDocument.Encode(call, handler, options, environment.Json, environment.Handlers.Lookup);
+        var job = JobDocument.Encode(call, handler, options, steps.Json, environment.Handlers.Lookup);
         var request = job.Request.ToWire();
-        marks.Add(handler.Marks);
+        steps.Marks.Add(handler.Marks);
         if (job.Headers is { } headers) HeaderRules.ValidateAndCopy(request.Headers, headers!, handler.Task.Name);
         request.KeyIsCustom = options is { Key: { } key, IfKeyExists: KeyRule.Once } && Syntax.GeneratedKeyFormat.Matches(key);
         if (request.Aliases.Count == 0) request.Aliases.Add(handler.Task.Aliases);

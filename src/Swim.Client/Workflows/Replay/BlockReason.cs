@@ -9,7 +9,8 @@ namespace Swim.Client.Workflows.Replay;
 /// </summary>
 internal sealed record BlockReason(string Code, string Message, Exception? Cause = null)
 {
-    // Error: UNREADABLE_VALUE (blocked run). A stored argument, result or signal payload can't be deserialized.
+    // Error: UNREADABLE_VALUE (blocked run). A stored argument, result or signal payload can't be deserialized, or has a member that was
+    // renamed.
     // Remedy: Deploy a type that accepts the value, or [discard the signal](docs/guide/signals.md#handle-a-malformed-signal).
     public const string UnreadableCode = "UNREADABLE_VALUE";
 
@@ -41,6 +42,8 @@ internal sealed record BlockReason(string Code, string Message, Exception? Cause
     public bool MayBeWrongPath => Code is not (StuckCode or EscapedCode);
 
     public bool IsStuck => Code == StuckCode;
+
+    public bool IsMismatch => Code == MismatchCode;
 
     // Error: WORKFLOW_EXCEPTION (blocked run). The method threw an unexpected exception.
     // Remedy: Fix the bug. To fail a run on purpose, throw `TaskFailedException`.
@@ -117,6 +120,9 @@ internal sealed record BlockReason(string Code, string Message, Exception? Cause
 
     public static BlockReason Unreadable(string what, Exception exception) =>
         new(UnreadableCode, $"{what} cannot be read: {Quote(exception)} Use a type that takes the stored value. {DeployAdvice}", exception);
+
+    public static BlockReason Renamed(string what, Values.UnreadMember member) =>
+        new(UnreadableCode, $"{what} cannot be read. {member.Explanation} {DeployAdvice}");
 
     public static BlockReason UnreadableSignal(RunKey run, Step wait, string eventId, Exception exception) => new(
         UnreadableCode,

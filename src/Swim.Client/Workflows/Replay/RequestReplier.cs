@@ -1,5 +1,4 @@
 using System.Text;
-using Swim.Client.Values;
 using DecisionCommand = Swim.V1.DecisionCommand;
 
 namespace Swim.Client.Workflows.Replay;
@@ -8,7 +7,7 @@ namespace Swim.Client.Workflows.Replay;
 /// Runs the handler that a workflow method has registered for a request or an isolated signal, and turns its result or failure into the
 /// reply. A replay doesn't compare replies.
 /// </summary>
-internal sealed class RequestReplier(StepTable steps, WorkflowScheduler scheduler, ValueJson json, StepWarnings warnings)
+internal sealed class RequestReplier(StepTable steps, WorkflowScheduler scheduler, StepWarnings warnings)
 {
     /// <summary>
     /// Runs the handler and adds the reply. A step failure or <c>TaskFailedException</c> becomes an error reply. Any other exception also
@@ -46,7 +45,7 @@ internal sealed class RequestReplier(StepTable steps, WorkflowScheduler schedule
         try
         {
             steps.Marks.Add(typeof(TReply));
-            var written = json.Write(reply, typeof(TReply));
+            var written = steps.Json.Write(reply, typeof(TReply));
             if (Encoding.UTF8.GetByteCount(written) <= RunLimits.ReplyBytesMax) return new DecisionCommand { Json = written };
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)

@@ -65,6 +65,13 @@ internal abstract class Step
     public bool CallsExternalTool =>
         IsCall && Message is null && (WorkerTool.IsMcp(Name) || WorkerTool.Reserved.Contains(Name.Split(':')[0]));
 
+    /// <summary>
+    /// Gets the evidence from which an unread member of the result counts as renamed. Callers read a tool's result only in part, and a
+    /// signal may come from a sender that omits optional members.
+    /// </summary>
+    public RenameEvidence MinRenameEvidence =>
+        CallsExternalTool ? RenameEvidence.Strong : IsWaitForEvent ? RenameEvidence.Weak : RenameEvidence.Possible;
+
     public abstract Type ResultType { get; }
 
     public abstract Task Completion { get; }
@@ -74,6 +81,10 @@ internal abstract class Step
 
     /// <summary>Converts a deadline for the protocol, which uses 0 for none.</summary>
     public static long UnixMsOf(DateTimeOffset? deadline) => deadline is { } time ? Math.Max(1, time.ToUnixTimeMilliseconds()) : 0;
+
+    public Renames? FindRenames(string result, ValueJson json) => ResultType == typeof(NoResult)
+        ? null
+        : new UnreadMemberFinder(json) { IsSignal = IsWaitForEvent }.FindRenames(result, ResultType, MinRenameEvidence);
 
     public abstract void Succeed(string result, ValueJson json);
 
@@ -92,7 +103,6 @@ internal sealed class Step<T> : Step
 {
     // Continuations must run synchronously. Otherwise, `Task.WhenAny` would continue on the thread pool.
     private readonly TaskCompletionSource<T> _completion = new();
-    private readonly WorkflowScheduler? _scheduler = TaskScheduler.Current as WorkflowScheduler;
 
     public Task<T> Task => _completion.Task;
 
@@ -116,7 +126,7 @@ internal sealed class Step<T> : Step
         };
 
     public override void Succeed(string result, ValueJson json) =>
-        _completion.SetResult(typeof(T) == typeof(NoResult) ? default! : Read(result, json));
+        _completion.SetResult(typeof(T) == typeof(NoResult) ? default! : (T)json.Read(result.Length > 0 ? result : "null", typeof(T))!);
 
     public override void Fail(string code, string message)
     {
@@ -126,13 +136,4 @@ internal sealed class Step<T> : Step
     }
 
     public override void Cancel(CancellationToken cause) => _completion.SetCanceled(cause);
-
-    private T Read(string result, ValueJson json)
-    {
-        var value = json.Read<T>(result.Length > 0 ? result : "null")!;
-        if (UnreadMemberFinder.Find(result, typeof(T), json) is not { Count: > 0 } unread) return value;
-        var minimumEvidence = CallsExternalTool ? RenameEvidence.Strong : RenameEvidence.None;
-        _scheduler?.RunOutside(() => json.Unread.Warn(unread.Where(member => member.Evidence >= minimumEvidence), $"the result of {this}"));
-        return value;
-    }
 }

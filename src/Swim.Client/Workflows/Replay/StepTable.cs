@@ -44,6 +44,11 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
 
     public RunMarks Marks { get; } = new(json.Options);
 
+    public RunRenames Renames { get; } = new();
+
+    /// <summary>Gets the serializer for the current decision. A replay never rejects a value, because its journal is final.</summary>
+    public ValueJson Json => Draft.IsReplay ? json.Unchecked : json;
+
     public int OpenCount => _open.Count;
 
     public int StepsOfLongRun { get; set; }
@@ -307,6 +312,7 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
         if (!wait.DiscardsUnreadable) return false;
         try
         {
+            if (wait.FindRenames(signal.Json, json) is { } renames) throw renames.ToException();
             var payload = json.Read(signal.Json.Length > 0 ? signal.Json : "null", wait.ResultType);
             if (payload is null && wait.IsRequest && !wait.ResultType.IsValueType)
                 throw new JsonException("The payload is missing or null.");
@@ -335,7 +341,10 @@ internal sealed class StepTable(RunKey run, WorkflowScheduler scheduler, ValueJs
     {
         try
         {
-            step.Succeed(input.Json, json);
+            var result = step.FindRenames(input.Json, json) is { } renames
+                ? Renames.Accept(renames, input.Json, Draft.IsReplay, $"The result of {step}")
+                : input.Json;
+            step.Succeed(result, json);
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {

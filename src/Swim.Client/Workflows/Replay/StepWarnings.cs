@@ -25,8 +25,11 @@ internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
         if (draft.End is { } end) ReportUnawaited(draft, open, hasReturned: end.Kind == Kind.Return);
     }
 
-    public void OnDiscarded(Step wait, string eventId, Exception reason) =>
-        Write(() => Discarded(log, Workflow, wait.Name, eventId, wait.Source, reason));
+    public void OnDiscarded(Step wait, string eventId, Exception reason) => Write(() =>
+    {
+        if (wait.IsRequest) RequestUnreadable(log, Workflow, wait.Name, eventId, wait.Source, reason);
+        else Discarded(log, Workflow, wait.Name, eventId, wait.Source, reason);
+    });
 
     public void OnHandlerFailed(DecisionDraft draft, Step wait, Exception reason)
     {
@@ -47,11 +50,21 @@ internal sealed partial class StepWarnings(WorkflowInstance run, ILogger log)
         ILogger log, string workflow, string signal, string eventId, SourceLine source, Exception exception);
 
     /// <summary>
-    /// A <see href="docs/guide/signals.md">signal</see> was <b>discarded</b> because its payload couldn't be deserialized.
+    /// A <see href="docs/guide/signals.md">signal</see> was <b>discarded</b> because its payload couldn't be deserialized, and its
+    /// event sets <c>DiscardUnreadable</c>.
     /// </summary>
     [LoggerMessage(2124, LogLevel.Warning,
         "Run {Workflow} discarded the signal '{Name}' with ID {SignalId}, because the wait at {Source} cannot read its payload.")]
     private static partial void Discarded(ILogger log, string workflow, string name, string signalId, SourceLine source, Exception why);
+
+    /// <summary>
+    /// A <see href="docs/guide/entities.md#reply-to-a-request">request</see> was rejected because its payload couldn't be deserialized. Its
+    /// sender gets the error <c>UNREADABLE_VALUE</c>.
+    /// </summary>
+    [LoggerMessage(2300, LogLevel.Warning,
+        "Run {Workflow} rejected the request '{Name}' with ID {SignalId}, because the handler at {Source} cannot read its payload.")]
+    private static partial void RequestUnreadable(
+        ILogger log, string workflow, string name, string signalId, SourceLine source, Exception why);
 
     /// <summary>
     /// A step was skipped because the run was cancelled or timed out. If it must still run, make it a

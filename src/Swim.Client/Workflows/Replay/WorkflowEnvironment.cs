@@ -22,8 +22,8 @@ internal sealed class WorkflowEnvironment(HandlerTable handlers, ILoggerFactory 
 
     public ValueJson Json { get; } = new(handlers.Json, HandlerLookup.LogOf(loggers));
 
-    /// <summary>Gets the types of the state that <c>ContinueAs</c> passes on. Their serializer leaves its warnings to that call.</summary>
-    public StateShapes Shapes { get; } = new(new ValueJson(handlers.Json, HandlerLookup.LogOf(loggers)) { WarnsOfLosses = false });
+    /// <summary>Gets the types of the state that <c>ContinueAs</c> passes on. That call checks for lost data itself.</summary>
+    public StateShapes Shapes => field ??= new(Json.Unchecked);
 
     public StateLossLog StateLosses { get; } = new(LogOf(loggers));
 
@@ -47,23 +47,16 @@ internal sealed class WorkflowEnvironment(HandlerTable handlers, ILoggerFactory 
         return _bindings[call];
     }
 
-    /// <exception cref="TaskFailedException">
-    /// The arguments don't match the method's parameters, or the method has strict state and would drop a part of them.
-    /// </exception>
+    /// <exception cref="TaskFailedException">The arguments, or the state in them, don't match the method's parameters.</exception>
     public object?[] ReadArguments(Handler method, string json)
     {
         var (arguments, patch) = StateArgument.Split(json, method.Inputs, handlers.Json);
         var values = ReadArguments(method, arguments, patch is null ? Json : Shapes.Json);
         var unread = patch is { } state ? StateArgument.Restore(state, method.Declared.Name, method.Inputs, values, Shapes) : [];
-        Json.Unread.Warn(unread, $"the arguments of {method.Declared.Name}");
-        if (!method.Settings.HasStrictState) return values;
-        var stored = JsonMatcher.Parse(arguments.Length > 0 ? arguments : "{}");
-        if (UnreadArguments.Find(method, stored, Json, skipsIgnored: true).Concat(unread).ToList() is not [_, ..] dropped) return values;
-        throw new TaskFailedException(
+        return unread.Count == 0 ? values : throw new TaskFailedException(
             "INVALID_ARGUMENT",
-            "The method has StrictState, and would drop stored data. If you renamed a member, keep its stored name with "
-            + "[JsonPropertyName]. To drop a member on purpose, keep it and mark it with [JsonIgnore]. "
-            + $"Nothing reads {string.Join(", ", dropped.Select(static member => $"'{member}'"))}.");
+            $"Nothing reads the stored state in '{string.Join("', '", unread)}'. If you renamed a member, keep its stored name with "
+            + "[JsonPropertyName]. To drop a member on purpose, keep it and mark it with [JsonIgnore].");
     }
 
     /// <summary>

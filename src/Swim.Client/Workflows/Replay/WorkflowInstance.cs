@@ -58,9 +58,9 @@ internal sealed class WorkflowInstance
         Steps = new StepTable(Key, Scheduler, environment.Json, environment.Documents, Warnings);
         Steps.StepsOfLongRun = environment.StepsOfLongRun;
         Signals = new SignalLoop(Steps, Scheduler);
-        Replies = new RequestReplier(Steps, Scheduler, environment.Json, Warnings);
-        Messages = new MessageWriter(environment, Scheduler, task.Namespace, Marks);
-        Calls = new CallReader(environment.Handlers, environment.Json, call => environment.Find(call, Scheduler), Marks);
+        Replies = new RequestReplier(Steps, Scheduler, Warnings);
+        Messages = new MessageWriter(environment, Scheduler, task.Namespace, Steps);
+        Calls = new CallReader(environment.Handlers, Steps, call => environment.Find(call, Scheduler));
         Marks.Add(SensitiveHeader.PathsIn(task.Headers));
         Marks.Add(Method.Marks);
         _mayHaveSensitiveCopies = SensitiveHeader.MayHaveCopies(task);
@@ -196,7 +196,7 @@ internal sealed class WorkflowInstance
         try
         {
             // A replay serializes the status too, because a getter or a lazy query in it may change the method's state.
-            Steps.Draft.StatusJson = _environment.Json.Write(status, type);
+            Steps.Draft.StatusJson = Steps.Json.Write(status, type);
             if (!Steps.Draft.IsReplay) CheckSize(Steps.Draft.StatusJson, RunLimits.StatusBytesMax, $"The status at {location}");
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
@@ -357,13 +357,21 @@ internal sealed class WorkflowInstance
         try
         {
             object?[] arguments = [];
-            Scheduler.RunOutside(() => arguments = _environment.ReadArguments(Method, started.Json));
+            Scheduler.RunOutside(() => arguments = ReadArguments(started.Json));
             Scheduler.Post(() => _methodTask = InvokeMethod(arguments));
         }
-        catch (TaskFailedException mismatch)
+        catch (Exception mismatch) when (mismatch is TaskFailedException or System.Text.Json.JsonException)
         {
             Scheduler.Block(BlockReason.Unreadable($"The arguments of {Method.Origin}", mismatch));
         }
+    }
+
+    private object?[] ReadArguments(string stored)
+    {
+        var parsed = JsonMatcher.Parse(stored.Length > 0 ? stored : "{}");
+        if (UnreadArguments.FindRenames(Method, parsed, _environment.Json, Values.RenameEvidence.Possible) is { } renames)
+            stored = Steps.Renames.Accept(renames, stored, Steps.Draft.IsReplay, $"The arguments of {Method.Origin}");
+        return _environment.ReadArguments(Method, stored);
     }
 
     private Task InvokeMethod(object?[] arguments)
@@ -384,7 +392,7 @@ internal sealed class WorkflowInstance
     {
         Scheduler.Post(() =>
         {
-            Steps.Draft.End = EndCommands.Of(completed, Method, Steps.Cancelled.IsCancellationRequested, _environment.Json);
+            Steps.Draft.End = EndCommands.Of(completed, Method, Steps.Cancelled.IsCancellationRequested, Steps.Json);
             CheckSize(Steps.Draft.End.Json, RunLimits.ResultBytesMax, $"The result of {Method.Origin}");
             if (Steps.Draft.End.Kind == DecisionCommand.Types.Kind.Return) CompleteReturn();
             Scheduler.Halt();

@@ -57,6 +57,16 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
         var instance = await CatchUpAsync(task.Decide.After == 0 ? null : cached, task, journal, stop).ConfigureAwait(false);
         if (instance is null) return new WorkerMessage { Stopped = true };
 
+        while (instance.Steps.Renames.Unsettled is { Count: > 0 } unsettled && instance.Scheduler.BlockReason is not { IsStuck: true })
+        {
+            var (member, renamed) = unsettled.GetAt(0);
+            var trial = NewInstance(task, [.. instance.Versions.Assumed], member);
+            if (await ReplayMissingAsync(trial, task, journal, stop).ConfigureAwait(false) is not { } tried)
+                return new WorkerMessage { Stopped = true };
+            if (tried.Scheduler.BlockReason is not { IsMismatch: true }) return Blocked(task, renamed);
+            unsettled.Remove(member);
+        }
+
         DecisionAnswer? answer = null;
         await Watchdog.RunAsync(instance, () => answer = instance.Decide(task.Decide)).ConfigureAwait(false);
 
@@ -131,7 +141,8 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
             ? BlockReason.TooOld(method.Origin, method.Version, requiredVersion)
             : null;
 
-    private WorkflowInstance NewInstance(Assignment task, int[] assumed) => new(_environment, task) { Versions = { Assumed = assumed } };
+    private WorkflowInstance NewInstance(Assignment task, int[] assumed, Values.UnreadMember? onTrial = null) =>
+        new(_environment, task) { Versions = { Assumed = assumed }, Steps = { Renames = { OnTrial = onTrial } } };
 
     private string? FindKindMismatch(Assignment task)
     {
@@ -198,7 +209,7 @@ internal sealed class WorkflowRunner(HandlerTable handlers, ILoggerFactory logge
         while (instance.LastDecisionId != task.Decide.After && instance.Scheduler.BlockReason is null)
         {
             if (await ReadPageAsync(task, journal, instance.LastDecisionId, stop).ConfigureAwait(false) is not { } page) return null;
-            if (page.FromStart) instance = NewInstance(task, []);
+            if (page.FromStart) instance = NewInstance(task, [], instance.Steps.Renames.OnTrial);
             await ReplayAsync(instance, [.. page.Decisions]).ConfigureAwait(false);
             _replayed.Add(page.Decisions.Count, KeyValuePair.Create<string, object?>("swim.tool", task.Tool));
         }
