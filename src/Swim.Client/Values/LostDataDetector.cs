@@ -2,6 +2,7 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Client.Values;
@@ -52,12 +53,14 @@ internal sealed class LostDataDetector(JsonSerializerOptions plain, JsonSerializ
         return options;
     }
 
-    // A derived type without a discriminator is written in full, but would be read as its base. An abstract base can't be read at all.
+    // A derived type without a discriminator is written in full, but would be read as its base. Falling back to the base's
+    // contract makes that contract reject it. An abstract base needs no check, because reading it throws.
     private static void RemoveUnnamedDerivedTypes(JsonTypeInfo contract)
     {
-        if (contract.Type.IsAbstract || contract.PolymorphismOptions is not { DerivedTypes: var derivedTypes }) return;
+        if (contract.Type.IsAbstract || contract.PolymorphismOptions is not { DerivedTypes: var derivedTypes } options) return;
         foreach (var unnamed in derivedTypes.Where(static derived => derived.TypeDiscriminator is null).ToList())
             derivedTypes.Remove(unnamed);
+        options.UnknownDerivedTypeHandling = JsonUnknownDerivedTypeHandling.FallBackToBaseType;
         if (derivedTypes.Count == 0) contract.PolymorphismOptions = null;
     }
 

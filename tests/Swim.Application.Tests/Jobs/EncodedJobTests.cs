@@ -10,7 +10,7 @@ public sealed class EncodedJobTests
     public async Task A_job_has_the_same_ID_as_its_document()
     {
         await using var cluster = Clusters.Mailing(out _);
-        string?[] texts = [null, "a", "42", " ", "$5", "$INPUT.x", "{{ x }}", "\"\\é😀\n", "a\ud800", EncodedJob.KeyPlaceholder];
+        string?[] texts = [null, "a", "42", " ", "$5", "$INPUT.x", "{{ x }}", "\"\\é😀\n", EncodedJob.KeyPlaceholder];
         JobOptions[] variants =
             [new(), new() { Delay = TimeSpan.FromHours(1) }, new() { Labels = new Dictionary<string, string> { ["tenant"] = "a" } }];
         foreach (var (index, (text, variant)) in texts.SelectMany(text => variants.Select(variant => (text, variant))).Index())

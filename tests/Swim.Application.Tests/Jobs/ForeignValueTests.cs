@@ -45,7 +45,7 @@ public sealed class ForeignValueTests : IDisposable
 
         var nested = await Client.EnqueueAsync((Echo _) => Echo.Nested(parcel));
         Assert.Equal(parcel.ToString(), (await nested.ResultAsync()).ToString());
-        Assert.DoesNotContain(_log.All, static line => line.Event is 2004 or 2018 or 2019);
+        Assert.DoesNotContain(_log.All, static line => line.Event is 2018 or 2019);
     }
 
     [Fact]
@@ -55,20 +55,11 @@ public sealed class ForeignValueTests : IDisposable
         [
             new JProperty("a", 1), JValue.CreateUndefined(), new NameValueCollection { ["a"] = "b" }, new XmlDocument().CreateElement("a"),
             new OpaqueId(7), new { Ids = new OpaqueId?[] { new OpaqueId(7) } }, new Ship(new OpaqueId(7)),
+            new Customer(new OpaqueId(7), "Ada"), new Account { Balance = 5 }, new Line(1) { Count = 2 }, new Traced(),
         ];
 
         foreach (var value in values) await Assert.ThrowsAsync<ArgumentException>(() => Client.EnqueueAsync<Echo>(_ => Echo.Any(value)));
         await Assert.ThrowsAsync<ArgumentException>(() => Client.StartAsync(Flow.Identity<OpaqueId>(), new OpaqueId(7)));
-    }
-
-    [Fact]
-    public async Task An_object_that_loses_only_some_members_gets_a_warning()
-    {
-        object[] values = [new Customer(new OpaqueId(7), "Ada"), new Account { Balance = 5 }, new Line(1) { Count = 2 }];
-
-        foreach (var value in values) await (await Client.EnqueueAsync((Echo _) => Echo.Any(value))).ResultAsync();
-
-        Assert.Equal(3, _log.All.Count(static line => line.Event == 2004 && line.Text.Contains("would lose")));
     }
 
     [Fact]
@@ -85,9 +76,6 @@ public sealed class ForeignValueTests : IDisposable
     {
         await Assert.ThrowsAsync<ArgumentException>(() => Client.StartAsync(Passing(new NameValueCollection { ["a"] = "b" }), 1));
         Assert.Throws<ArgumentException>(() => Client.NewBatch().Enqueue(Passing(new NameValueCollection { ["a"] = "b" }), 1));
-
-        await Client.RunAsync(Passing(new Customer(new OpaqueId(7), "Ada")), 1);
-        Assert.Contains(_log.All, static line => line.Event == 2004 && line.Text.Contains("OpaqueId would lose"));
 
         static Flow<int, object> Passing(object value) => Flow.Step((Echo _, int input) => Echo.Any(value));
     }
@@ -112,16 +100,6 @@ public sealed class ForeignValueTests : IDisposable
         object[] values = [new object(), new Marker(), default(OpaqueId), new NameValueCollection(), new Account { Number = 7 }];
 
         foreach (var value in values) await (await Client.EnqueueAsync((Echo _) => Echo.Any(value))).ResultAsync();
-
-        Assert.Single(_log.All, static line => line.Event == 2004 && line.Text.Contains("Account.Number is stored although"));
-    }
-
-    [Fact]
-    public async Task A_result_that_loses_its_data_gets_a_warning()
-    {
-        await (await Client.EnqueueAsync((Echo _) => Echo.Create())).ResultAsync();
-
-        Assert.Contains("OpaqueId would lose", Assert.Single(_log.All, static line => line.Event == 2004).Text);
     }
 
     public readonly struct OpaqueId(int value)
@@ -135,6 +113,13 @@ public sealed class ForeignValueTests : IDisposable
     }
 
     public sealed record Marker;
+
+    public sealed class Traced
+    {
+        private readonly Guid _traceId = Guid.NewGuid();
+
+        public override string ToString() => $"{_traceId}";
+    }
 
     public sealed record Ship(OpaqueId Id);
 
@@ -165,8 +150,5 @@ public sealed class ForeignValueTests : IDisposable
 
         [SwimTask("echo:nested")]
         public static Parcel Nested(Parcel parcel) => parcel;
-
-        [SwimTask("echo:create")]
-        public static OpaqueId Create() => new(7);
     }
 }

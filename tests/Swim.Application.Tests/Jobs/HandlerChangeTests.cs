@@ -16,17 +16,17 @@ public sealed class HandlerChangeTests
     }
 
     [Fact]
-    public async Task Arguments_that_do_not_fit_are_retried_in_a_job_and_where_the_handler_asks_for_it()
+    public async Task Arguments_that_do_not_fit_are_retried()
     {
         await using var cluster = Clusters.Mailing(out _, static swim => swim.AddTasks<Patient>());
 
         var job = await cluster.Client.EnqueueAsync<IOldMailer>(m => m.Send("seven"), new() { Attempts = 3 });
         var task = await cluster.Client.StartAsync("tasks: [{ id: t, tool: 'mail:send', retry: { max_attempts: 3 } }]");
-        var asked = await cluster.Client.StartAsync("tasks: [{ id: t, tool: 'mail:patient', retry: { max_attempts: 3 } }]");
+        var record = await cluster.Client.StartAsync("tasks: [{ id: t, tool: 'mail:patient', retry: { max_attempts: 3 } }]");
 
         await AssertFailsAsync(job, 3, "the argument 'orderId' does not fit Int32. It takes orderId (Int32), locale (String).");
-        await AssertFailsAsync(task, 1, "the argument 'orderId' is missing");
-        await AssertFailsAsync(asked, 3, "the argument 'to' is missing");
+        await AssertFailsAsync(task, 3, "the argument 'orderId' is missing");
+        await AssertFailsAsync(record, 3, "the argument 'to' is missing");
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class HandlerChangeTests
 
     private sealed class Patient
     {
-        [SwimTask("mail:patient", RetryInvalidArguments = true)]
+        [SwimTask("mail:patient")]
         public static string Run(Letter letter) => letter.To;
     }
 

@@ -64,7 +64,7 @@ public sealed class LargeValueTests
             TypeInfoResolver = new DefaultJsonTypeInfoResolver().WithAddedModifier(
                 static contract => contract.NumberHandling = JsonNumberHandling.AllowReadingFromString),
         });
-        var json = new ValueJson(options, NullLogger.Instance);
+        var json = new ValueJson(options, NullLogger.Instance).Unchecked;
         string[] specials = ["", "\U0001F600", "\uD83D", "\uDE00", "\uD83D\uD83D\uDE00", "é<\"\n"];
 
         // These lengths put each special character before, on and after the end of a segment.

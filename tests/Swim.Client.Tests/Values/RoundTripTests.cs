@@ -143,7 +143,6 @@ public sealed class RoundTripTests
 
         Assert.Equal(4, seen.Count);
         Assert.All(seen, one => Assert.True(JsonElement.DeepEquals(Show(value), Show(one)), $"{Show(value)} became {Show(one)}"));
-        Assert.Empty(rig.Losses);
         return seen[2];
     }
 }

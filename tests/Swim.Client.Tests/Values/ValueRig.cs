@@ -1,8 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Swim.Client.Handlers;
-using Swim.Client.Tests.Fakes;
 using Swim.Core.Workflows.Documents;
 using Xunit;
 
@@ -12,19 +10,16 @@ namespace Swim.Client.Tests.Values;
 internal sealed class ValueRig : IDisposable
 {
     private readonly ServiceProvider _services;
-    private readonly ListLoggers _loggers = new();
 
     public ValueRig(Action<SwimBuilder> add)
     {
-        var services = new ServiceCollection().AddSingleton<ILoggerFactory>(_loggers).AddMetrics().AddSwimClient();
+        var services = new ServiceCollection().AddLogging().AddMetrics().AddSwimClient();
         add(new SwimBuilder(services));
         _services = services.BuildServiceProvider();
         _services.GetRequiredService<HandlerTable>().CheckAsync().GetAwaiter().GetResult();
     }
 
     public SwimClient Client => _services.GetRequiredService<SwimClient>();
-
-    public List<string> Losses => [.. _loggers.Lines.Where(static line => line.Contains("does not arrive", StringComparison.Ordinal))];
 
     public static string ThroughNode(string json)
     {

@@ -55,15 +55,6 @@ public static class Quotes
         void Release(int order);
     }
 
-    public interface IExtendedPrices
-    {
-        [SwimTask("prices:charge")]
-        void Charge();
-
-        [SwimTask("prices:refund")]
-        void Refund(int payment, Extended quote);
-    }
-
     public sealed class Prices<T>
     {
         [SwimTask("prices:quote")]

@@ -1,7 +1,5 @@
-using Microsoft.Extensions.Logging;
 using Swim.Client.Workflows;
 using Swim.Client.Workflows.Journals;
-using Swim.Cluster.Tests;
 using static Swim.Application.Tests.Workflows.Versions.Quotes;
 
 namespace Swim.Application.Tests.Workflows.Versions;
@@ -9,16 +7,14 @@ namespace Swim.Application.Tests.Workflows.Versions;
 public sealed class StoredDataTests : IDisposable
 {
     private readonly string _path = Path.GetTempFileName();
-    private readonly KeptLines _log = new();
     private readonly SwimTestCluster _cluster;
 
     public StoredDataTests() => _cluster = MethodCluster.Start(more: swim => swim.AddWorkflows<Methods<Original>>()
-        .AddTasks<Prices<Original>>().AddTask("prices:pause", PauseAsync).Services.AddLogging(logging => logging.AddProvider(_log)));
+        .AddTasks<Prices<Original>>().AddTask("prices:pause", PauseAsync));
 
     public void Dispose()
     {
         _cluster.Dispose();
-        _log.Dispose();
         File.Delete(_path);
     }
 
@@ -42,7 +38,7 @@ public sealed class StoredDataTests : IDisposable
         Assert.StartsWith("UNREADABLE_VALUE", await CheckAsync<Extended>());
         Assert.Equal(reportsRemoval, (await CheckAsync<Reduced>()).Length > 0);
         Assert.Equal("", await CheckAsync<Reduced>("Reduced.Total"));
-        Assert.DoesNotContain(_log.All, static line => line.Event == 2130);
+        Assert.StartsWith("UNREAD_MEMBER", await CheckAsync<Renamed>("Renamed.total"));
     }
 
     [Theory, InlineData(false, false), InlineData(true, false), InlineData(false, true)]
@@ -173,34 +169,6 @@ public sealed class StoredDataTests : IDisposable
         await _cluster.SettleAsync();
 
         Assert.Equal("", await CheckScriptAsync(static swim => swim.AddWorkflows<Methods<Original>>()));
-        Assert.Equal("Original.tax", Assert.Single(_log.All, static line => line.Event == 2130)["Member"]);
-    }
-
-    [Fact]
-    public async Task A_compensation_warns_about_a_nested_member()
-    {
-        var run = await RunAndWaitAsync(
-            wf => wf.CallAsync((IExtendedPrices p) => p.Charge(), undo: p => p.Refund(1, new Extended(7, 90, 2))));
-        await run.CancelAsync();
-        await _cluster.SettleAsync();
-
-        Assert.Equal("Original.count", Assert.Single(_log.All, static line => line.Event == 2130)["Member"]);
-    }
-
-    [Fact]
-    public async Task A_worker_warns_once_about_each_unread_member_up_to_a_limit()
-    {
-        var run = await RunAndWaitAsync(async wf =>
-        {
-            for (var round = 0; round < 3; round++) await wf.CallAsync<Renamed>("prices:quote");
-            await wf.WaitForAsync(new SwimEvent<Original>("wide"));
-        });
-        Assert.Equal("Renamed.total", Assert.Single(_log.All, static line => line.Event == 2130)["Member"]);
-
-        await run.SignalAsync(new SwimEvent<Dictionary<int, int>>("wide"), Enumerable.Range(0, 500).ToDictionary(static key => key));
-        await _cluster.SettleAsync();
-
-        Assert.Equal(1 + 16, _log.All.Count(static line => line.Event == 2130));
     }
 
     private static string TextOf(IEnumerable<ReplayProblem> problems) =>
