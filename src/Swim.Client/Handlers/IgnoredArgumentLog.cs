@@ -47,8 +47,8 @@ internal sealed class IgnoredArgumentLog(JsonSerializerOptions json, ILogger log
         if (contracts.Exists(static typeInfo => typeInfo.Kind != JsonTypeInfoKind.Object)
             || properties.Exists(static property => property.IsExtensionData))
             return null;
-        string[] metadata =
-            [HandlerInputs.NullMarker, HandlerInputs.WholeValue, "$id", contract.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type"];
+        var discriminator = contract.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type";
+        string[] metadata = [HandlerInputs.NullMarker, HandlerInputs.WholeValue, "$id", discriminator];
         return properties.Select(static property => property.Name).Concat(metadata).ToHashSet(comparer);
     }
 }

@@ -203,7 +203,8 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
         }
         catch (ArgumentException exception) when (exception.InnerException is LostDataException lost)
         {
-            throw new ArgumentException($"The argument '{parameter.Name}' of {call.Task.Name} would not arrive intact. {lost.Message}", lost);
+            var message = $"The argument '{parameter.Name}' of {call.Task.Name} would not arrive intact. {lost.Message}";
+            throw new ArgumentException(message, lost);
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
@@ -213,7 +214,8 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
 
         // A handler in another application may have other types or converters. If it can't read the value, its attempt fails.
         return call.IsLocal && json.FindUnreadableReason(written, parameter.ParameterType) is { } reason
-            ? throw new ArgumentException($"The argument '{parameter.Name}' of {call.Task.Name} cannot be read back. {reason}", nameof(call))
+            ? throw new ArgumentException(
+                $"The argument '{parameter.Name}' of {call.Task.Name} cannot be read back. {reason}", nameof(call))
             : written;
     }
 

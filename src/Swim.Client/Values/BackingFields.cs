@@ -70,12 +70,14 @@ internal static class BackingFields
         && owner.Is("ldarg.0") && value.Is(position < 3 ? $"ldarg.{position + 1}" : "ldarg.s");
 
     /// <summary>Returns true if an initializer or a constructor of the type assigns the member.</summary>
-    public static bool IsInitialized(MemberInfo? member, Type? type)
+    public static bool IsInitialized(MemberInfo? member, Type? type) => type is not null
+        && (IsInitialized(member, type.BaseType) || ConstructorsOf(type).Any(constructor => IsAssignedBy(member, constructor)));
+
+    public static bool IsAssignedBy(MemberInfo? member, ConstructorInfo? constructor)
     {
         var (field, setter) = (Of(member), (member as PropertyInfo)?.SetMethod);
-        return type is not null && (IsInitialized(member, type.BaseType) || ConstructorsOf(type).SelectMany(ILInstruction.Decode).Any(
-            instruction => (field is not null && instruction.Stores(field))
-                || (setter is not null && instruction.Member?.HasSameMetadataDefinitionAs(setter) == true)));
+        return ILInstruction.Decode(constructor).Exists(instruction => (field is not null && instruction.Stores(field))
+            || (setter is not null && instruction.Member?.HasSameMetadataDefinitionAs(setter) == true));
     }
 
     /// <summary>

@@ -11,6 +11,8 @@ namespace Swim.Client.Values;
 internal static class CollectionLosses
 {
     private const BindingFlags Public = BindingFlags.Public | BindingFlags.Instance;
+    private const string LostOrder = "OrderedDictionary would lose its order. Use a list of pairs.";
+    private const string LostValues = "would lose its values. Use a dictionary or a string.";
 
     // Properties that describe the elements, or how they are stored.
     private static readonly string[] Bookkeeping = ["Count", "Length", "Capacity", "IsReadOnly", "Comparer", "SyncRoot"];
@@ -30,8 +32,9 @@ internal static class CollectionLosses
     }
 
     /// <summary>Returns true for an iterator or a query, whose enumeration runs code and may be possible only once.</summary>
-    public static bool IsLazy(object value) => value is IEnumerable and not (ICollection or string)
-        && !Implements(value.GetType(), typeof(ICollection<>)) && !Implements(value.GetType(), typeof(IReadOnlyCollection<>));
+    public static bool IsLazy(Type type) =>
+        type.IsAssignableTo(typeof(IEnumerable)) && type != typeof(string) && !type.IsAssignableTo(typeof(ICollection))
+        && !Implements(type, typeof(ICollection<>)) && !Implements(type, typeof(IReadOnlyCollection<>));
 
     public static bool IsUnordered(object value) => value.GetType() is var type
         && (Implements(type, typeof(ISet<>)) || Implements(type, typeof(IReadOnlySet<>)) || Implements(type, typeof(IDictionary<,>))
@@ -43,15 +46,16 @@ internal static class CollectionLosses
 
     private static Func<object, string?>? CheckFor(Type type, JsonTypeInfo contract)
     {
-        if (type.IsArray) return null;
+        // The public fields of an iterator are its parameters.
+        if (type.IsArray || type.IsDefined(typeof(CompilerGeneratedAttribute))) return null;
         if (Implements(type, typeof(IGrouping<,>)))
             return static _ => "IGrouping.Key would be lost, because only the elements are written. Use a dictionary.";
         for (var level = type; level is not null; level = level.BaseType)
         {
             if (level == typeof(OrderedDictionary) || level.Name == typeof(OrderedDictionary<,>).Name)
-                return static value => value is ICollection { Count: < 2 } ? null : "OrderedDictionary would lose its order. Use a list of pairs.";
+                return static value => value is ICollection { Count: < 2 } ? null : LostOrder;
             if (level == typeof(NameObjectCollectionBase) || level.FullName == "System.Xml.XmlNode")
-                return value => value is ICollection { Count: 0 } ? null : $"{type.Name} would lose its values. Use a dictionary or a string.";
+                return value => value is ICollection { Count: 0 } ? null : $"{type.Name} {LostValues}";
         }
 
         if (DataFields.IsFramework(type) || ExtraMembersOf(type, contract) is not { Count: > 0 } members) return null;

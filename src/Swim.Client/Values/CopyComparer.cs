@@ -34,8 +34,9 @@ internal sealed class CopyComparer(JsonSerializerOptions plain, Func<Type, DataF
         var actual = value.GetType();
         if (actual == declared || (IsProxy(actual) && actual.BaseType == declared)) return null;
         var (derived, written) = (TypeNames.Of(actual), TypeNames.Of(declared));
-        return $"{derived} would lose its own data and behavior, because it is declared as {written}. "
-            + $"Mark {written} with [JsonDerivedType(typeof({derived}), \"name\")], or declare the value as {derived}.";
+        return $"{derived} would lose its own data and behavior, because it is declared as {written}. " + (declared.IsAbstract
+            ? UnreadableTypes.Advice(declared)
+            : $"Mark {written} with [JsonDerivedType(typeof({derived}), \"name\")], or declare the value as {derived}.");
     }
 
     /// <summary>Returns an explanation of the first member that differs, or null.</summary>
@@ -74,7 +75,7 @@ internal sealed class CopyComparer(JsonSerializerOptions plain, Func<Type, DataF
         // A value that is declared as `object` is read as its JSON.
         if (copy is JsonElement or System.Text.Json.Nodes.JsonNode && type != copy.GetType()) return true;
         if ((type.IsValueType || type == typeof(string)) && DataFields.IsFramework(type) && original.Equals(copy)) return true;
-        if (type == typeof(object) || CollectionLosses.IsLazy(original)) return true;
+        if (type == typeof(object) || CollectionLosses.IsLazy(type)) return true;
         if (IsObject(type)) return AreEqualObjects(original, copy);
         return plain.GetTypeInfo(type).Kind != JsonTypeInfoKind.None && original is IEnumerable items
             ? copy is IEnumerable copied && HaveEqualItems(items, copied)

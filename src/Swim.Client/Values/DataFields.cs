@@ -160,7 +160,8 @@ internal sealed class DataFields
         if (serialized is not null) return new(field, Type, name, IsWritten: true);
         if (exposing.Count == 0 && BackingFields.IsCache(field, Type)) return null;
         var isWritten = written.Exists(property => Reads(MemberOf(property)));
-        return !isWritten && Properties.Exists(property => IsLeftOut(property) && Reads(property)) ? null : new(field, Type, name, isWritten);
+        var isLeftOut = !isWritten && Properties.Exists(property => IsLeftOut(property) && Reads(property));
+        return isLeftOut ? null : new(field, Type, name, isWritten);
 
         bool Reads(MemberInfo? member) => BackingFields.ReadBy(member, Type).Any(read => IsSame(read, field));
     }

@@ -1,4 +1,3 @@
-using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text.Json;
@@ -18,9 +17,7 @@ internal sealed class LostDataDetector(JsonSerializerOptions plain, JsonSerializ
 {
     private readonly ConcurrentDictionary<Type, DataFields> _fields = new();
 
-    // Writes the JSON for a copy. It must not run a query or use up an iterator, because the value is still to be written.
-    private JsonSerializerOptions Copying =>
-        field ??= CreateReadOnly(new(plain) { TypeInfoResolver = plain.TypeInfoResolver!.WithAddedModifier(OmitFromCopy) });
+    private JsonSerializerOptions Copying => field ??= CreateCopyingOptions();
 
     public void Watch(JsonTypeInfo contract)
     {
@@ -46,12 +43,6 @@ internal sealed class LostDataDetector(JsonSerializerOptions plain, JsonSerializ
 
     public static bool HasAttribute(MemberInfo member, params string[] fullNames) =>
         member.CustomAttributes.Any(attribute => fullNames.Contains(attribute.AttributeType.FullName));
-
-    private static JsonSerializerOptions CreateReadOnly(JsonSerializerOptions options)
-    {
-        options.MakeReadOnly();
-        return options;
-    }
 
     // A derived type without a discriminator is written in full, but would be read as its base. Falling back to the base's
     // contract makes that contract reject it. An abstract base needs no check, because reading it throws.
@@ -112,6 +103,15 @@ internal sealed class LostDataDetector(JsonSerializerOptions plain, JsonSerializ
         return fields.All.Find(data => !data.IsWritten && !data.HasDefault(value))?.DescribeLoss();
     }
 
+    // A converter would interrupt the tracking of references, so with those, a lazy sequence makes the copy fail instead.
+    private JsonSerializerOptions CreateCopyingOptions()
+    {
+        var options = new JsonSerializerOptions(plain) { TypeInfoResolver = plain.TypeInfoResolver!.WithAddedModifier(OmitFromCopy) };
+        if (plain.ReferenceHandler is null) options.Converters.Add(new LazySequenceSkipper());
+        options.MakeReadOnly();
+        return options;
+    }
+
     private void OmitFromCopy(JsonTypeInfo contract)
     {
         if (Nullable.GetUnderlyingType(contract.Type) is not null) return;
@@ -119,19 +119,11 @@ internal sealed class LostDataDetector(JsonSerializerOptions plain, JsonSerializ
         {
             contract.OnSerializing += static value =>
             {
-                if (CollectionLosses.IsLazy(value)) throw new NotSupportedException("A lazy sequence can't be copied.");
+                if (CollectionLosses.IsLazy(value.GetType())) throw new NotSupportedException("A lazy sequence can't be copied.");
             };
         }
 
-        foreach (var property in contract.Properties)
-        {
-            if (FieldsOf(contract.Type).NotReadBack.Contains(property.Name)) property.ShouldSerialize = static (_, _) => false;
-            else if (property is { Get: { } get, PropertyType: { IsInterface: true, GenericTypeArguments: [var element] } declared }
-                && declared.GetGenericTypeDefinition() == typeof(IEnumerable<>))
-                property.Get = owner => WithoutLazyElements(get(owner), element);
-        }
-
-        static object? WithoutLazyElements(object? value, Type element) =>
-            value is IEnumerable && CollectionLosses.IsLazy(value) ? Array.CreateInstance(element, 0) : value;
+        foreach (var property in contract.Properties.Where(property => FieldsOf(contract.Type).NotReadBack.Contains(property.Name)))
+            property.ShouldSerialize = static (_, _) => false;
     }
 }

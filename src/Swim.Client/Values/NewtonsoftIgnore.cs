@@ -4,7 +4,9 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Swim.Client.Values;
 
-/// <summary>Honors Newtonsoft.Json's <c>[JsonIgnore]</c>, because what an application hides from one serializer may be confidential.</summary>
+/// <summary>
+/// Honors Newtonsoft.Json's <c>[JsonIgnore]</c>, because what an application hides from one serializer may be confidential.
+/// </summary>
 internal static class NewtonsoftIgnore
 {
     /// <summary>Returns true if the member has the attribute, and System.Text.Json's <c>[JsonInclude]</c> doesn't overrule it.</summary>

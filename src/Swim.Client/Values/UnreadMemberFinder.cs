@@ -105,16 +105,20 @@ internal sealed class UnreadMemberFinder(ValueJson json)
         return unfilled;
     }
 
-    private static Target TargetOf(JsonPropertyInfo property, Type owner) => new([property.Name], property.PropertyType)
+    private static Target TargetOf(JsonPropertyInfo property, JsonTypeInfo owner) => new([property.Name], property.PropertyType)
     {
         IsOptional = property.IsSetNullable || (property.AssociatedParameter is { IsMemberInitializer: false } parameter
             ? parameter.HasDefaultValue
-            : !property.IsRequired && BackingFields.IsInitialized(property.AttributeProvider as MemberInfo, owner)),
+            : !property.IsRequired && HasInitializer(property.AttributeProvider as MemberInfo, owner)),
         IsSettable = property is not { Set: null, AssociatedParameter: null } && !IsIgnoredForReading(property),
         IsIgnored = property.Get is null,
         HasConverter = property.CustomConverter is not null,
         Getter = property.ShouldSerialize is null ? (property.AttributeProvider as PropertyInfo)?.GetMethod : null,
     };
+
+    private static bool HasInitializer(MemberInfo? member, JsonTypeInfo owner) =>
+        BackingFields.IsAssignedBy(member, owner.ConstructorAttributeProvider as ConstructorInfo)
+        || BackingFields.IsInitialized(member, owner.Type.BaseType);
 
     // A property with [JsonIgnore] has neither accessor, but it can still belong to a constructor parameter.
     private static bool IsIgnoredForReading(JsonPropertyInfo property) => property is { Get: null, Set: null }
@@ -125,7 +129,7 @@ internal sealed class UnreadMemberFinder(ValueJson json)
         && ILInstruction.Decode(from.Getter) is [_, { Member: { } called }, _] && called.HasSameMetadataDefinitionAs(to.Getter);
 
     private static Target[] TargetsOf(JsonTypeInfo contract) =>
-        [.. contract.Properties.Select(property => TargetOf(property, contract.Type)).OrderBy(static target => target.IsIgnored)];
+        [.. contract.Properties.Select(property => TargetOf(property, contract)).OrderBy(static target => target.IsIgnored)];
 
     private static bool HasExactly(JsonElement value, Target[] targets)
     {

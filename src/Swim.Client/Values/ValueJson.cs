@@ -207,7 +207,8 @@ internal sealed class ValueJson
 
     private JsonSerializerOptions CreateWritingOptions(LostDataDetector? detector)
     {
-        var resolver = _plain.TypeInfoResolver!.WithAddedModifier(WriteRules.Apply).WithAddedModifier(LongStringConverter.ClearNumberHandling);
+        var resolver = _plain.TypeInfoResolver!.WithAddedModifier(WriteRules.Apply)
+            .WithAddedModifier(LongStringConverter.ClearNumberHandling);
         var json = new JsonSerializerOptions(_plain)
         {
             TypeInfoResolver = detector is null ? resolver : resolver.WithAddedModifier(detector.Watch),

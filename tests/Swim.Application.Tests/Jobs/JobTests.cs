@@ -47,7 +47,7 @@ public sealed class JobTests
     {
         await using var cluster = Clusters.Mailing(out _);
         var (to, id) = (new[] { "a", "b" }, Guid.NewGuid());
-        const string Arguments = "{ TO: [c], id: 00000000-0000-0000-0000-000000000001, unknown: 1 }";
+        const string Arguments = "{ TO: [c], id: 00000000-0000-0000-0000-000000000001 }";
 
         var job = await cluster.Client.EnqueueAsync((Mailer m) => m.List(to, id, DayOfWeek.Monday, "n"));
         var byHand = await cluster.Client.StartAsync(

@@ -91,8 +91,8 @@ public sealed class LostDataTests
         await using var cluster = new SwimTestCluster(static swim => swim.AddTasks<Sink>());
 
         Assert.Throws<ArgumentException>(() => cluster.Client.NewBatch().Enqueue<Sink>(_ => Sink.Take(Sliced)));
-        Assert.Contains("Extended<Int32> would lose", Assert.ThrowsAny<Exception>(static () =>
-            new SwimTestCluster(static swim => swim.AddTasks<Sink>().AddSchedule<Sink>("daily", "0 0 * * *", _ => Sink.Take(Sliced)))).Message);
+        Assert.Contains("Extended<Int32> would lose", Assert.ThrowsAny<Exception>(static () => new SwimTestCluster(
+            static swim => swim.AddTasks<Sink>().AddSchedule<Sink>("daily", "0 0 * * *", _ => Sink.Take(Sliced)))).Message);
     }
 
     private static async Task<string> UseAsync(WorkflowContext wf, string place, Pair<int, Settable<int>> value)

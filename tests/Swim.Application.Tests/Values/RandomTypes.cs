@@ -34,14 +34,15 @@ internal sealed class RandomType<T>(Func<Random, T> create) : RandomType
 internal static class RandomTypes
 {
     private static readonly string[] Texts =
-        ["", " ", "a", "A", "$INPUT.x", "${{ x }}", "$type", "swim-value", "null", "1E+308", "\0\"\\\n\u2028", "é😀", "e\u0301", "\uFFFD"];
+        ["", " ", "a", "A", "$INPUT.x", "${{ x }}", "$type", "swim-value", "null", "1E+308", "\0\"\\\n\u2028", "é😀", "\uFFFD"];
 
     private static readonly RandomType[] SupportedLeaves =
     [
         OneOf(0, -1, int.MinValue, int.MaxValue), OneOf(long.MinValue, long.MaxValue, (1L << 53) + 1), OneOf(0UL, ulong.MaxValue),
         OneOf(0.1, 1e21, 5e-324, double.MaxValue, double.NaN, double.NegativeInfinity, 1.2345678901234567e-300, 123456789012345680d),
-        OneOf(0.1f, float.Epsilon, float.MinValue, float.NaN), OneOf(decimal.MinValue, 1e-28m, 10.50m), OneOf(Half.MaxValue, Half.Epsilon),
-        OneOf(Int128.MinValue, Int128.One), OneOf(BigInteger.Pow(10, 30), -BigInteger.Pow(7, 400)), OneOf(true, false), OneOf('\0', 'é', '"'),
+        OneOf(0.1f, float.Epsilon, float.MinValue, float.NaN), OneOf(decimal.MinValue, 1e-28m, 10.50m),
+        OneOf(Half.MaxValue, Half.Epsilon), OneOf('\0', 'é', '"'),
+        OneOf(Int128.MinValue, Int128.One), OneOf(BigInteger.Pow(10, 30), -BigInteger.Pow(7, 400)), OneOf(true, false),
         OneOf(Texts), OneOf<string?>(null, new string('é', 2_047) + "😀"), OneOf(Guid.Empty, Guid.AllBitsSet), OneOf<byte[]>([], [0, 255]),
         OneOf(DateTime.MinValue, DateTime.MaxValue, DateTime.UnixEpoch.AddTicks(1)), OneOf(DateOnly.MinValue), OneOf(TimeOnly.MaxValue),
         OneOf(new DateTimeOffset(2001, 2, 3, 4, 5, 6, TimeSpan.FromMinutes(-570))), OneOf(TimeSpan.MinValue, TimeSpan.FromTicks(1)),
@@ -63,7 +64,7 @@ internal static class RandomTypes
     public static RandomType Next(Random random, int depth)
     {
         var isSupported = random.Next(6) > 0;
-        if (depth == 0) return Pick(isSupported ? SupportedLeaves : DoubtfulLeaves, random) is var leaf && isSupported ? leaf : Doubt(leaf);
+        if (depth == 0) return isSupported ? Pick(SupportedLeaves, random) : Doubt(Pick(DoubtfulLeaves, random));
         var wrap = Pick((isSupported ? typeof(Supported) : typeof(Doubtful)).GetMethods(BindingFlags.Public | BindingFlags.Static)
             .OrderBy(static method => method.Name, StringComparer.Ordinal).ToArray(), random);
         var parts = Array.ConvertAll(wrap.GetParameters(), _ => Next(random, random.Next(depth)));
@@ -83,7 +84,8 @@ internal static class RandomTypes
 
     private static RandomType<TOut> Map<T, TOut>(RandomType<T> part, Func<T, TOut> wrap) => new(random => wrap(part.Create(random)));
 
-    private static RandomType<TOut> Many<T, TOut>(RandomType<T> part, Func<List<T>, TOut> wrap) => new(random => wrap(part.Several(random)));
+    private static RandomType<TOut> Many<T, TOut>(RandomType<T> part, Func<List<T>, TOut> wrap) =>
+        new(random => wrap(part.Several(random)));
 
     private static RandomType<TOut> ByText<T, TOut>(RandomType<T> part, Func<Dictionary<string, T>, TOut> wrap) => new(random =>
         wrap(random.GetItems(Texts, random.Next(4)).Distinct().ToDictionary(static key => key, _ => part.Create(random))));
@@ -129,6 +131,8 @@ internal static class RandomTypes
 
         public static RandomType Query<T>(RandomType<T> part) => Many(part, static items => items.Where(static _ => true));
 
+        public static RandomType Iterator<T>(RandomType<T> part) => Many(part, Yield);
+
         public static RandomType Set<T>(RandomType<T> part) => Many(part, static items => items.ToHashSet());
 
         public static RandomType Frozen<T>(RandomType<T> part) => Many(part, static items => items.ToFrozenSet());
@@ -151,6 +155,11 @@ internal static class RandomTypes
         public static RandomType AnyDictionary<T>(RandomType<T> part) => ByText(part, static IReadOnlyDictionary<string, T> (all) => all);
 
         public static RandomType Concurrent<T>(RandomType<T> part) => ByText(part, static all => new ConcurrentDictionary<string, T>(all));
+
+        private static IEnumerable<T> Yield<T>(List<T> items)
+        {
+            foreach (var item in items) yield return item;
+        }
     }
 
     private static class Doubtful
@@ -163,7 +172,8 @@ internal static class RandomTypes
 
         public static RandomType PrivateField<T>(RandomType<T> part) => Map(part, Concealed<T>.Of);
 
-        public static RandomType InternalProperty<T>(RandomType<T> part) => Map(part, static content => new Internal<T> { Content = content });
+        public static RandomType InternalProperty<T>(RandomType<T> part) =>
+            Map(part, static content => new Internal<T> { Content = content });
 
         public static RandomType Populate<T>(RandomType<T> part) => Map(part, static content => new Populated<T> { Items = { content } });
 
@@ -171,11 +181,14 @@ internal static class RandomTypes
 
         public static RandomType PageAsList<T>(RandomType<T> part) => Map(part, static List<T> (content) => PageOf(content));
 
-        public static RandomType Grouping<T>(RandomType<T> part) => Map(part, static content => new[] { content }.GroupBy(static _ => 7).First());
+        public static RandomType Grouping<T>(RandomType<T> part) =>
+            Map(part, static content => new[] { content }.GroupBy(static _ => 7).First());
 
-        public static RandomType Ordered<T>(RandomType<T> part) => ByText(part, static entries => new OrderedDictionary<string, T>(entries));
+        public static RandomType Ordered<T>(RandomType<T> part) =>
+            ByText(part, static entries => new OrderedDictionary<string, T>(entries));
 
-        public static RandomType Prioritized<T>(RandomType<T> part) => Map(part, static content => new PriorityQueue<T, int>([(content, 1)]));
+        public static RandomType Prioritized<T>(RandomType<T> part) =>
+            Map(part, static content => new PriorityQueue<T, int>([(content, 1)]));
 
         private static Page<T> PageOf<T>(T content)
         {

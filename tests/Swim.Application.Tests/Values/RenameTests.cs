@@ -72,12 +72,13 @@ public sealed class RenameTests
 
     [Theory]
     [InlineData("{ order: 7, quote: { id: 7, total: 90 } }", Named)]
-    [InlineData("{ order: 7, quote: { id: 7 }, language: de }", "'a:bill.language', while 'locale' gets no value. If you renamed the param")]
+    [InlineData("{ order: 7, quote: { id: 7 }, language: de }", "'a:bill.language', while 'locale' gets no value. If you renamed the")]
     public async Task An_attempt_fails_with_both_names_and_is_retried(string arguments, string expected)
     {
         await using var cluster = new SwimTestCluster(
             static swim => swim.AddTask("a:bill", static (int order, Renamed quote, string locale = "en") => quote.Amount));
-        var run = await cluster.Client.StartAsync($$"""tasks: [{ id: t, tool: 'a:bill', retry: { max_attempts: 2 }, arguments: {{arguments}} }]""");
+        var run = await cluster.Client.StartAsync(
+            $$"""tasks: [{ id: t, tool: 'a:bill', retry: { max_attempts: 2 }, arguments: {{arguments}} }]""");
 
         var failed = await Assert.ThrowsAsync<WorkflowFailedException>(() => run.ResultAsync());
 

@@ -153,7 +153,8 @@ internal readonly struct OrderId(long number)
 
     private sealed class Converter : JsonConverter<OrderId>
     {
-        public override OrderId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => new(reader.GetInt64());
+        public override OrderId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            new(reader.GetInt64());
 
         public override void Write(Utf8JsonWriter writer, OrderId value, JsonSerializerOptions options) =>
             writer.WriteNumberValue(value._number);

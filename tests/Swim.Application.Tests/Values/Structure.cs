@@ -20,6 +20,8 @@ internal sealed class Structure(Func<JsonElement, Type, object?> read)
         if (sent is IEnumerable items and not string)
             return received is IEnumerable others && HaveEqualItems(items, others) && HaveEqualFields(sent, received, IsOwn);
         if (sent.GetType() != received.GetType()) return false;
+        if (sent.GetType().GetProperty(nameof(PriorityQueue<,>.UnorderedItems)) is { } queued)
+            return AreEqual(queued.GetValue(sent), queued.GetValue(received));
         return sent switch
         {
             DateTime or DateTimeOffset => ((IFormattable)sent).ToString("O", CultureInfo.InvariantCulture)
@@ -30,7 +32,7 @@ internal sealed class Structure(Func<JsonElement, Type, object?> read)
         };
     }
 
-    private static bool IsOwn(Type type) => type.Namespace == typeof(Structure).Namespace;
+    private static bool IsOwn(Type type) => type.Namespace == typeof(Structure).Namespace && !type.Name.StartsWith('<');
 
     // Queries and other collections have classes that only .NET can create.
     private static Type ReadableTypeOf(object sent) => sent is IEnumerable && !sent.GetType().IsArray
