@@ -22,8 +22,8 @@ internal sealed class WorkflowEnvironment(HandlerTable handlers, ILoggerFactory 
 
     public ValueJson Json { get; } = new(handlers.Json, HandlerLookup.LogOf(loggers));
 
-    /// <summary>Gets the types of the state that <c>ContinueAs</c> passes on. Their serializer leaves its warnings to that call.</summary>
-    public StateShapes Shapes { get; } = new(new ValueJson(handlers.Json, HandlerLookup.LogOf(loggers)) { WarnsOfLosses = false });
+    /// <summary>Gets the types of the state that <c>ContinueAs</c> passes on. That call checks for lost data itself.</summary>
+    public StateShapes Shapes => field ??= new(Json.Unchecked);
 
     /// <summary>Gets or sets the number of steps after which <c>WorkflowContext.IsLong</c> is true. Only tests change it.</summary>
     public int StepsOfLongRun { get; set; } = RunLimits.StepsOfLongRun;
