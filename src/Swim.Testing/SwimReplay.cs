@@ -71,9 +71,9 @@ public sealed class SwimReplay
     /// their results. The default is <see langword="false"/>.
     /// </summary>
     /// <remarks>
-    /// This option saves one request per step, but skips compensations and values that the workflow method hasn't received yet.
+    /// Only the benchmark of replays sets this. It skips compensations, and values that the workflow method hasn't received yet.
     /// </remarks>
-    public bool JournalsOnly { get; init; }
+    internal bool JournalsOnly { get; init; }
 
     /// <summary>
     /// Gets the <see cref="SwimTestOptions.LongRunSteps"/> of the test cluster that recorded the runs. The default is 2,000, which is

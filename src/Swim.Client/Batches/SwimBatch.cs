@@ -90,8 +90,7 @@ public sealed class SwimBatch
     /// <summary>Submits all entries, and reports those that fail only in the results.</summary>
     internal async Task<IReadOnlyList<BatchResult>> TrySubmitAsync(CancellationToken cancel)
     {
-        if (_entries.Count > 0) _client.EnqueueWarnings.CheckTransaction(_entries[0].Name ?? "a document");
-        foreach (var entry in _entries) _client.EnqueueWarnings.CheckKeys(entry);
+        if (_client.Transactions.IsActive) return _client.Transactions.Save(_entries).ConvertAll(static row => new BatchResult(row));
         var results = new BatchResult[_entries.Count];
         foreach (var (index, result) in _skipped) results[index] = result;
         var unsent = Enumerable.Range(0, results.Length).Where(index => results[index] is null).ToList();

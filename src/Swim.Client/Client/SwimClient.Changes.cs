@@ -6,7 +6,7 @@ namespace Swim.Client;
 /// <content>Contains the methods that manage and inspect existing workflows.</content>
 public sealed partial class SwimClient
 {
-    internal SignalSender Signals => new(_caller, _options, Environment.NewKey, EnqueueWarnings);
+    internal SignalSender Signals => field ??= new(_caller, _options, Environment.NewKey);
 
     /// <summary>Sends a signal to a workflow. The signal is kept until the workflow waits for it.</summary>
     /// <remarks>
@@ -23,6 +23,7 @@ public sealed partial class SwimClient
     public Task<SignalWorkflowResponse> SignalAsync(SignalWorkflowRequest request, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(request);
+        Transactions.Reject("send a signal");
         return Signals.SendAsync(request, cancel);
     }
 

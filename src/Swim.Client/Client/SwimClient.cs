@@ -88,8 +88,6 @@ public sealed partial class SwimClient : IDisposable
         }
     }
 
-    internal EnqueueWarnings EnqueueWarnings => new(_caller.Log) { Transactions = Transactions };
-
     internal ClientEnvironment Environment { get; }
 
     internal FailoverCaller Caller => _caller;

@@ -20,13 +20,6 @@ internal static partial class ClientLog
     public static partial void FollowingOn(ILogger log, string workflowId, string code);
 
     /// <summary>
-    /// A value doesn't round-trip through <see href="docs/reference/serialization.md">serialization</see>. The message names the type and
-    /// member.
-    /// </summary>
-    [LoggerMessage(2004, LogLevel.Warning, "A value does not arrive as it left: {Loss}")]
-    public static partial void ValueChanged(ILogger log, string loss);
-
-    /// <summary>
     /// The server hasn't responded, so the client is resending the request. If the server is just slow, increase <c>ServerTimeout</c>.
     /// </summary>
     [LoggerMessage(2005, LogLevel.Warning,
@@ -40,13 +33,6 @@ internal static partial class ClientLog
     /// <summary>Another call to a failing server has failed.</summary>
     [LoggerMessage(2007, LogLevel.Debug, "{Server} failed again: {Code}: {Detail}")]
     public static partial void ServerFailedAgain(ILogger log, ServerAddress server, string code, string detail);
-
-    /// <summary>
-    /// A <see href="docs/guide/typed-flows.md">typed flow</see> may not behave as intended. For example, a loop could handle the same
-    /// signal in every iteration.
-    /// </summary>
-    [LoggerMessage(2009, LogLevel.Warning, "A flow may not do what it seems to: {Doubt}")]
-    public static partial void DoubtfulFlow(ILogger log, string doubt);
 
     /// <summary>
     /// The cluster stored a <see href="docs/guide/pausing.md#check-the-result">pause or its end</see>, and returned a warning about its

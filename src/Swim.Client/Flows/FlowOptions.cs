@@ -84,9 +84,6 @@ public sealed record FlowOptions
     /// <summary>Gets the lookup that resolves the steps' lambdas to handlers.</summary>
     internal HandlerLookup Handlers { get; private init; } = HandlerLookup.None;
 
-    /// <summary>Gets a callback for warnings about probable mistakes in the flow, which are found while its document is written.</summary>
-    internal Action<string>? OnWarning { get; init; }
-
     /// <summary>
     /// Gets whether the flow is being submitted, as opposed to being called by a workflow method, which may be replaying a recorded call.
     /// </summary>

@@ -64,8 +64,13 @@ public static class FlowRuns
     /// </code>
     /// </example>
     public static async Task<TOut> RunAsync<TIn, TOut>(
-        this SwimClient client, Flow<TIn, TOut> flow, TIn input, FlowOptions? options = null, CancellationToken cancel = default) =>
-        await (await client.StartAsync(flow, input, options, cancel).ConfigureAwait(false)).ResultAsync(cancel).ConfigureAwait(false);
+        this SwimClient client, Flow<TIn, TOut> flow, TIn input, FlowOptions? options = null, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(client);
+        client.Transactions.Reject("run a flow and wait for it");
+        var run = await client.StartAsync(flow, input, options, cancel).ConfigureAwait(false);
+        return await run.ResultAsync(cancel).ConfigureAwait(false);
+    }
 
     /// <summary>Registers a delegate as the handler of a step.</summary>
     /// <typeparam name="TIn">The input type.</typeparam>

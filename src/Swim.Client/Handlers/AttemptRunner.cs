@@ -162,7 +162,7 @@ internal sealed class AttemptRunner(
     {
         try
         {
-            return result.DocumentFor(new FlowOptions { Json = handlers.Json }.For(handlers.Lookup) with { OnWarning = _json.WarnOfFlow });
+            return result.DocumentFor(new FlowOptions { Json = handlers.Json }.For(handlers.Lookup));
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
@@ -309,7 +309,8 @@ internal sealed class AttemptRunner(
             // An iterator or a query is part of the handler although it runs only now, so its exception is an ordinary failure.
             if (tracker.FindSequenceException(exception) is { } handlerException) ExceptionDispatchInfo.Throw(handlerException);
             // Getters may throw anything. The handler has had its effect, so it must not run again.
-            var message = $"{task.Tool} returned a {output.GetType().Name}, which cannot be written as JSON. 'swim logs' shows why.";
+            var reason = exception is LostDataException ? exception.Message : "'swim logs' shows why.";
+            var message = $"{task.Tool} returned a {output.GetType().Name}, which cannot be written as JSON. {reason}";
             throw PermanentFailure("INVALID_RESULT", message, exception);
         }
     }

@@ -18,15 +18,6 @@ internal static class HandlerValidator
         CheckSettings(handler.Declared).Concat(CheckSignature(handler, json, isService)).OfType<string>()
             .Select(error => $"{handler.Origin}: {error}");
 
-    /// <summary>
-    /// Returns a warning for each input that can't be deserialized for some values, such as a list of an interface type that isn't empty.
-    /// </summary>
-    public static IEnumerable<string> FindWarnings(Handler handler, JsonSerializerOptions json) =>
-        from input in handler.Inputs.All
-        let unreadable = UnreadableTypes.FindIn(input.ParameterType, json)
-        where unreadable is not null
-        select $"The parameter '{input.Name}' of {handler.Origin} cannot always be read. {UnreadableTypes.Advice(unreadable)}";
-
     public static bool AreValid(SwimTaskAttribute settings) => CheckSettings(settings).All(static error => error is null);
 
     /// <summary>Parses a timeout into milliseconds. Returns 0 if none is set, and null if the text is invalid.</summary>

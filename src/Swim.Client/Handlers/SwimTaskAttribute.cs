@@ -68,16 +68,6 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     public string? HeartbeatTimeout { get; set; }
 
     /// <summary>
-    /// Gets or sets a value indicating whether a task can be retried when its arguments don't match the handler's parameters. The default
-    /// is <see langword="false"/>.
-    /// </summary>
-    /// <remarks>
-    /// A retry lets another version of your application run the task during a deployment. Jobs and steps of workflow methods retry this
-    /// error regardless of this property.
-    /// </remarks>
-    public bool RetryInvalidArguments { get; set; }
-
-    /// <summary>
     /// Gets or sets the maximum number of concurrent attempts of this handler across the cluster, from 1 to 100,000. The default is 0,
     /// which means no limit.
     /// </summary>
@@ -180,7 +170,7 @@ public sealed class SwimTaskAttribute(string name) : Attribute
     /// <summary>Gets whether <see cref="Attempts"/> was set explicitly.</summary>
     internal bool HasAttempts { get; private set; }
 
-    internal bool HasSettings => HasAttempts || Timeout is not null || HeartbeatTimeout is not null || RetryInvalidArguments || HasLimit
+    internal bool HasSettings => HasAttempts || Timeout is not null || HeartbeatTimeout is not null || HasLimit
         || HasStartRules || LimitGroup is not null;
 
     /// <summary>Gets the name, followed by the aliases.</summary>
@@ -194,7 +184,6 @@ public sealed class SwimTaskAttribute(string name) : Attribute
         HasAttempts = HasAttempts,
         Timeout = Timeout,
         HeartbeatTimeout = HeartbeatTimeout,
-        RetryInvalidArguments = RetryInvalidArguments,
         Concurrency = Concurrency,
         ConcurrencyBy = ConcurrencyBy,
         LimitInput = LimitInput,

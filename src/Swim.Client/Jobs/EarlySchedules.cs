@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Swim.Client.Jobs;
@@ -31,15 +29,6 @@ internal sealed class EarlySchedules(Func<bool> isBeforeStartup, Func<V1.CreateS
 
     /// <summary>Gets the reason why a change was rejected or is still unsaved, or null.</summary>
     public string? Problem => _rejection?.Message ?? (_pending.IsEmpty ? null : _outage);
-
-    /// <summary>Creates the instance for a worker, which must be able to start while its cluster is down.</summary>
-    public static EarlySchedules ForWorker(IServiceProvider services)
-    {
-        var lifetime = services.GetService<IHostApplicationLifetime>();
-        return new(
-            () => lifetime is { ApplicationStarted.IsCancellationRequested: false }, static _ => null,
-            services.GetRequiredService<ILoggerFactory>().CreateLogger(ScheduleLog.Category));
-    }
 
     /// <summary>Makes a call now if possible. Otherwise, holds the change for startup and returns the default value.</summary>
     public async Task<T?> CallOrHoldAsync<T>(Func<Task<T>> callAsync, ScheduleChange change, CancellationToken cancel)

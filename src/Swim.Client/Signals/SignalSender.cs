@@ -8,7 +8,7 @@ namespace Swim.Client.Signals;
 /// Sends a client's signals and requests. It generates an event ID if the caller gave none, so that retries are deduplicated, and sends
 /// each as a <see cref="SignalCall"/>.
 /// </summary>
-internal sealed class SignalSender(FailoverCaller caller, SwimClientOptions options, Func<string> newEventId, EnqueueWarnings warnings)
+internal sealed class SignalSender(FailoverCaller caller, SwimClientOptions options, Func<string> newEventId)
 {
     /// <inheritdoc cref="SignalCall.SendAsync"/>
     public Task<SignalWorkflowResponse> SendAsync(SignalWorkflowRequest request, CancellationToken cancel) =>
@@ -20,7 +20,7 @@ internal sealed class SignalSender(FailoverCaller caller, SwimClientOptions opti
 
     private async Task<SignalWorkflowResponse> CallAsync(SignalWorkflowRequest request, bool waitsForReply, CancellationToken cancel)
     {
-        warnings.CheckKey("event ID", "a signal", request.EventId);
+        KeyText.Validate("event ID", "a signal", request.EventId);
         var message = new SignalWorkflowRequest(request) { CallerFollows = true };
         if (message.EventId.Length == 0) (message.EventId, message.EventIdIsNew) = (newEventId(), true);
         var call = new SignalCall(caller, options, message);

@@ -57,6 +57,7 @@ internal sealed class SignalTarget(SwimClient client, string @namespace, Func<Ca
     private async Task<SignalWorkflowResponse> SendAsync(
         string name, SignalPayload payload, AskOptions options, bool waitsForReply, CancellationToken cancel)
     {
+        client.Transactions.Reject("send a signal or request");
         var (eventId, headers) = (options.EventId, HeadersOf(name, payload, options, waitsForReply));
 
         // A call with its own event ID may be a repeat. On a handle, it must start at the same run as the first call, or it could miss the

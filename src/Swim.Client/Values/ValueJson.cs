@@ -159,12 +159,6 @@ internal sealed class ValueJson
         }
     }
 
-    /// <summary>Logs a warning about a probable mistake in a flow, unless the same warning was already logged.</summary>
-    public void WarnOfFlow(string warning)
-    {
-        if (!_loggedWarnings.ContainsKey(warning) && _loggedWarnings.TryAdd(warning, true)) ClientLog.DoubtfulFlow(_log, warning);
-    }
-
     // Makes the JSON acceptable to a node. A converter can write raw bytes that aren't UTF-8, which decoding replaces. Numbers that are out
     // of range are quoted if the options can read them back.
     private static byte[] ForNode(byte[] written, JsonSerializerOptions json)

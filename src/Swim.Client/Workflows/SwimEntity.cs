@@ -40,6 +40,7 @@ public sealed class SwimEntity
     /// <exception cref="SwimException">Another kind of work has the key, or the cluster is unavailable.</exception>
     public async Task<WorkflowHandle> StartAsync(CancellationToken cancel = default)
     {
+        _client.Transactions.Reject("start an entity");
         var target = _start.Body is MethodCallExpression call ? HandlerCall.Of(call) : JobCall.Read(_start).Target;
         var method = _client.Handlers.Find(target).Task;
         if (!method.IsWorkflow)

@@ -71,6 +71,7 @@ internal sealed class RowBatchSubmitter(SwimClient client, ILogger log, Cancella
         try
         {
             var request = V1.SubmitWorkflowRequest.Parser.ParseFrom(row.Request);
+            request.FromOutbox = true;
             // Version 0.4 wrote no call ID. Without one, a row that is relayed after a later cancellation would escape that cancellation.
             if (request.CallId.Length == 0 && CancelRows.IsCancellableByKey(request, row.Id))
                 request.CallId = CallIds.Of(row.CreatedUnixMs, row.Id);

@@ -20,7 +20,7 @@ internal static class JobIds
     /// <summary>Returns the GUID of an ID that this class has created, or null for any other ID.</summary>
     public static Guid? GuidOf(string id) => Guid.TryParseExact(id, "D", out var guid) && guid.Version == Version ? guid : null;
 
-    public static bool IsPossible(string id) => id.Length > 0 && Submission.FindKeyError(KeyOf(id)) is null;
+    public static bool IsPossible(string id) => id.Length > 0 && Utf16.IsWellFormed(id) && Submission.FindKeyError(KeyOf(id)) is null;
 
     public static string KeyOf(string id) => $"hf/{id}";
 

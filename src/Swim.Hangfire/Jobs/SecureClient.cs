@@ -21,7 +21,7 @@ internal sealed class SecureClient(IServiceProvider services)
     {
         get
         {
-            var client = field ??= services.GetRequiredService<SwimClient>();
+            var client = field ??= services.GetRequiredService<SwimClient>().IgnoringTransactions;
             // The application's own node doesn't start without TLS.
             if (client.Environment.Nodes is not null || Environment.TickCount64 < Volatile.Read(ref _checkedUntilMs)) return client;
             if (client.StatusAsync().Block().Tls != "on")

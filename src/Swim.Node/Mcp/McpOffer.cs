@@ -14,6 +14,9 @@ namespace Swim.Node.Mcp;
 /// </summary>
 internal sealed class McpOffer
 {
+    /// <summary>The problem of a tool that is offered without its schema.</summary>
+    public const string NotValidated = "is not checked at submission: its schema is too large, or malformed";
+
     private int _remainingSchemaLength = HelloRules.SchemasLengthMax;
 
     public McpOffer(McpServerSettings server, IEnumerable<Tool> tools)
@@ -51,7 +54,7 @@ internal sealed class McpOffer
         Pool.Tasks.Add(new V1.WorkerTask { Name = tool.Name });
         var parsed = JsonDocumentReader.Read(JsonSerializer.SerializeToUtf8Bytes(tool.InputSchema)).Root?.ToJsonNode();
         if (WithoutDescriptions(parsed)?.ToJsonString() is not { } schema || schema.Length > _remainingSchemaLength)
-            return "is not checked at submission: its schema is too large, or malformed";
+            return NotValidated;
         _remainingSchemaLength -= schema.Length;
         Pool.Tasks[^1].InputSchemaJson = schema;
         return null;

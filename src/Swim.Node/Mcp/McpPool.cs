@@ -107,7 +107,12 @@ internal sealed class McpPool(McpServerSettings server, NodeParts parts, PoolLog
         var offer = new McpOffer(server, tools.Usable);
         await RemoveAsync(static worker => worker.State is { IsDraining: true, IsDrained: true }).ConfigureAwait(false);
         var problems = tools.Problems.Concat(offer.Problems).ToList();
-        foreach (var (tool, problem) in problems.Except(_loggedProblems)) log.ToolLimited(server.Name, tool, problem);
+        foreach (var (tool, problem) in problems.Except(_loggedProblems))
+        {
+            if (problem == McpOffer.NotValidated) log.ToolNotValidated(server.Name, tool, problem);
+            else log.ToolLeftOut(server.Name, tool, problem);
+        }
+
         _loggedProblems = problems;
         if (offer.Pool.Equals(_offered) && !_isWithdrawn) return;
         (_offered, _isWithdrawn) = (offer.Pool, false);

@@ -27,13 +27,6 @@ internal sealed partial class PoolLog(ILogger logger)
     [LoggerMessage(1117, LogLevel.Warning, "{Count} tasks wait for {Tool}, which no worker has served for five minutes. {Reason}")]
     public partial void Unserved(int count, string tool, string reason);
 
-    /// <summary>
-    /// Runs of workflow methods <see href="docs/operations/troubleshooting.md#a-workflow-method-waits">lack a quorum, are blocked or are
-    /// near a limit</see>. <c>Reason</c> gives their number, and one example with its fix. Repeated hourly.
-    /// </summary>
-    [LoggerMessage(1118, LogLevel.Warning, "{Reason}")]
-    public partial void MethodsNeedHelp(string reason);
-
     /// <summary>A circuit breaker changed state.</summary>
     [LoggerMessage(1150, LogLevel.Warning, "The circuit breaker {Category} in namespace {Namespace} is {State}")]
     public partial void BreakerMoved(string category, string @namespace, BreakerState state);
@@ -69,9 +62,13 @@ internal sealed partial class PoolLog(ILogger logger)
     [LoggerMessage(1311, LogLevel.Warning, "MCP server {Server} is not available, trying again: {Reason}")]
     public partial void Unavailable(string server, string reason);
 
-    /// <summary>A tool of an MCP server isn't offered, or its arguments aren't validated.</summary>
+    /// <summary>A tool of an MCP server can't be offered. Correct the server, or leave the tool out of its configuration.</summary>
     [LoggerMessage(1312, LogLevel.Warning, "MCP server {Server}: the tool '{Tool}' {Problem}")]
-    public partial void ToolLimited(string server, string tool, string problem);
+    public partial void ToolLeftOut(string server, string tool, string problem);
+
+    /// <summary>A tool of an MCP server has no usable schema, so wrong arguments are found only when it is called.</summary>
+    [LoggerMessage(1414, LogLevel.Warning, "MCP server {Server}: the tool '{Tool}' {Problem}")]
+    public partial void ToolNotValidated(string server, string tool, string problem);
 
     /// <summary>
     /// An MCP server returned an error when asked for its tools. Calls in progress continue. If this persists, check the server.

@@ -92,6 +92,7 @@ public sealed class TransactionScopeTests(Databases databases)
             {
                 ["jobs"] = () => jobs.EnqueueAsync<Mailer>(m => m.Send(1), new() { Key = "k", IfKeyExists = KeyRule.Replace }),
                 ["client"] = () => client.EnqueueAsync<Mailer>(m => m.Send(2), new() { Delay = TimeSpan.FromSeconds(5) }),
+                ["batch"] = () => BatchOf(client).SubmitAsync(),
                 ["flow"] = () => client.StartAsync(Sending, 3),
             };
             using (var transaction = NewScope())

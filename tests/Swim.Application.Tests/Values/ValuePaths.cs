@@ -131,7 +131,7 @@ internal sealed class ValuePaths<T>(string database) : ValuePaths
 
     private sealed class Methods(WorkflowContext wf)
     {
-        [SwimWorkflow("run", StrictState = true)]
+        [SwimWorkflow("run")]
         public async Task RunAsync(string path)
         {
             var id = wf.Headers["id"];
@@ -151,7 +151,7 @@ internal sealed class ValuePaths<T>(string database) : ValuePaths
             }
         }
 
-        [SwimWorkflow("continue", StrictState = true)]
+        [SwimWorkflow("continue")]
         public Task ContinueAsync(T state, int round)
         {
             if (round == 1) Received[wf.Headers["id"]] = state;

@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Client.Values;
 
 namespace Swim.Client.Flows.Compiling;
@@ -9,25 +11,35 @@ namespace Swim.Client.Flows.Compiling;
 /// </summary>
 internal static class FlowConstants
 {
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, ValueJson> DefaultWriters = [];
+
     [ThreadStatic]
     private static ValueJson? _writer;
 
     /// <summary>Compiles a flow, and writes its constants with <paramref name="writer"/>.</summary>
-    public static string Compile<TIn, TOut>(Flow<TIn, TOut> flow, FlowOptions options, ValueJson writer)
+    public static string Compile<TIn, TOut>(Flow<TIn, TOut> flow, FlowOptions options, ValueJson writer) =>
+        Using(writer, () => flow.ToDocument(options));
+
+    /// <summary>Accepts constants that lose data while <paramref name="compile"/> runs, as a replay of a recorded step must.</summary>
+    public static T WithoutChecks<T>(JsonSerializerOptions json, Func<T> compile) => Using(WriterFor(json).Unchecked, compile);
+
+    public static string Write(object? constant, Type type, JsonSerializerOptions json) => WriterFor(json).Write(constant, type);
+
+    private static ValueJson WriterFor(JsonSerializerOptions json) => _writer is { } writer && writer.Options == json
+        ? writer
+        : DefaultWriters.GetValue(json, static options => new ValueJson(options, NullLogger.Instance));
+
+    private static T Using<T>(ValueJson writer, Func<T> compile)
     {
         var outer = _writer;
         _writer = writer;
         try
         {
-            return flow.ToDocument(options);
+            return compile();
         }
         finally
         {
             _writer = outer;
         }
     }
-
-    public static string Write(object? constant, Type type, JsonSerializerOptions json) => _writer is { } writer && writer.Options == json
-        ? writer.Write(constant, type)
-        : ValueJson.TextOf(JsonSerializer.SerializeToUtf8Bytes(constant, json.GetTypeInfo(type)), json);
 }

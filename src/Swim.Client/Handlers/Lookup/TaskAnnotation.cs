@@ -47,7 +47,6 @@ internal sealed record TaskAnnotation(SwimTaskAttribute Task, MethodInfo Method)
             Aliases = [.. (Task.Aliases ?? []).Select(alias => WithSuffix(alias, suffix))],
             Timeout = sameNamed.Select(static task => task.Timeout).FirstOrDefault(IsSet),
             HeartbeatTimeout = sameNamed.Select(static task => task.HeartbeatTimeout).FirstOrDefault(IsSet),
-            RetryInvalidArguments = sameNamed.Exists(static task => task.RetryInvalidArguments),
             Concurrency = limited?.Task.Concurrency ?? 0,
             ConcurrencyBy = limited?.Task.ConcurrencyBy,
             LimitInput = limited?.FindInput(limited.Task.ConcurrencyBy),

@@ -34,7 +34,9 @@ internal sealed class StateComparer(StateShapes shapes, Func<object, object, boo
         if (original is null || copy is null || depth > DepthMax) return false;
         var shape = shapes.Of(original);
         if (shape.Kind != StateKind.Data && original.Equals(copy)) return true;
-        if (shape.Type.IsPrimitive) return false;
+        // JSON would hide half of a surrogate pair.
+        if (shape.Type.IsPrimitive || original is string) return false;
+        if (original is System.Text.StringBuilder text && copy is System.Text.StringBuilder other && !text.Equals(other)) return false;
         if (shape.HasIdentity && isKnownPair(original, copy) is { } isPair) return isPair;
         if (shape.ComparesAsJson) return shapes.Of(copy).ComparesAsJson && AreSimilar(shape.Type, copy) && HaveSameJson(original, copy);
         if (original is byte[] bytes) return copy is byte[] copied && bytes.AsSpan().SequenceEqual(copied);

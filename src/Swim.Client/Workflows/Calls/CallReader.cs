@@ -85,7 +85,6 @@ internal sealed class CallReader(HandlerTable handlers, StepTable steps, Func<Ha
             options = options with { OnSensitive = Marks.Add };
             var document = "";
             runOutside(() => document = FlowConstants.Compile(flow, options.For(handlers.Lookup), Json));
-            runOutside(() => WarnOfEarlyFinally(document));
             return document;
         }
     }
@@ -106,15 +105,6 @@ internal sealed class CallReader(HandlerTable handlers, StepTable steps, Func<Ha
                 $"An undo runs without the workflow method, so it can only pass on the result '{result}' or its properties. "
                 + $"Compute '{argument}' inside the undo's handler.", exception);
         }
-    }
-
-    private void WarnOfEarlyFinally(string document)
-    {
-        if (!document.Contains("\"finally\":", StringComparison.Ordinal)) return;
-        if (!document.Contains("\"compensate\":", StringComparison.Ordinal)) return;
-        Json.WarnOfFlow(
-            "When a workflow method calls a flow, the flow's Finally runs before its undos. To clean up after the undos, "
-            + "move that step into a finally block of the method, and call it with Cleanup = true.");
     }
 
     private UndoCall ReadUndo(LambdaExpression undo)

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Swim.Client.Flows.Compiling;
 
 namespace Swim.Client.Workflows.Calls;
 
@@ -17,13 +18,30 @@ internal sealed class StepDocumentCache(JsonSerializerOptions json)
     {
         // A replay needs no document, but it still writes a compensation, because a lazy query in its arguments may change the method's
         // state.
-        if (isReplay && call.Undo is null) return ("", call.Arguments.InputJson);
+        if (isReplay)
+        {
+            if (call.Undo is not null) EvaluateUndo(call, options);
+            return ("", call.Arguments.InputJson);
+        }
+
         var isPlain = call is { Inputs: not null, Undo: null } && options == StepOptions.Default;
         if (isPlain && _lastByHandler.TryGetValue(call.Task, out var last)
             && JsonNode.DeepEquals(last.References, call.Arguments.References))
             return (last.Document, call.Arguments.InputJson);
-        var written = new StepDocument(call, options, json).Write(isReplay);
+        var written = new StepDocument(call, options, json).Write(isReplay: false);
         if (isPlain) _lastByHandler[call.Task] = (call.Arguments.References, written.Document);
         return written;
+    }
+
+    private void EvaluateUndo(StepCall call, StepOptions options)
+    {
+        try
+        {
+            FlowConstants.WithoutChecks(json, () => new StepDocument(call, options, json).Write(isReplay: true));
+        }
+        catch (InvalidOperationException)
+        {
+            // The step keeps its stored compensation, even if that refers to a member that is no longer serialized.
+        }
     }
 }
