@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Globalization;
-using Swim.Client.Handlers;
 using Swim.Client.Jobs;
 
 namespace Swim.Client.Enqueueing;
@@ -18,13 +17,11 @@ internal sealed class CultureHeaders
 
     // The value that the `UIFormats` header has if it would otherwise repeat the `Formats` header.
     private const string SameFormats = "=";
-    private const int WarningsMax = 16;
 
     // Limits the cultures that aren't predefined. The runtime caches every culture forever, and names can come from web requests.
     private const int CustomNamesMax = 256;
 
     private readonly ConcurrentDictionary<string, CultureInfo> _customCultures = new();
-    private readonly ConcurrentDictionary<string, bool> _warnedCultures = new();
 
     public static bool Includes(string header) => header is Culture or UICulture or Formats or UIFormats;
 
@@ -71,8 +68,6 @@ internal sealed class CultureHeaders
 
     private void Write(IDictionary<string, string?> headers, string nameHeader, string formatsHeader, CultureInfo culture)
     {
-        // A process without culture data has only the invariant culture. It must pass on the culture that its own job was enqueued with.
-        if (culture.Name.Length == 0 && headers.TryGetValue(nameHeader, out var inherited) && Find(inherited ?? "") is null) return;
         headers[nameHeader] = culture.Name;
         if (FormatsOf(culture) is { } formats) headers[formatsHeader] = formats;
         else headers.Remove(formatsHeader);
@@ -82,23 +77,15 @@ internal sealed class CultureHeaders
     {
         // The process's own instance may be of a derived class, which cannot be rebuilt from headers.
         if (current.Name == name && FormatsOf(current) == formats) return current;
-        if (Find(name) is not { } stock)
-        {
-            Warn(task, name, "which this process does not have. Such jobs run under the process's own culture. Install ICU, and turn "
-                + "InvariantGlobalization off.");
-            return current;
-        }
-
+        var stock = Find(name)
+            ?? throw Unavailable(task, name, "which this process doesn't have. Install ICU, and turn InvariantGlobalization off.");
         if (formats is null) return stock;
-        if (CultureFormats.TryApply(formats, stock) is { } customized) return customized;
-        Warn(task, name, "with customizations that this process cannot rebuild. Such jobs use that culture's standard formats. Set the "
-            + "culture in middleware.");
-        return stock;
+        return CultureFormats.TryApply(formats, stock)
+            ?? throw Unavailable(task, name, "with customizations that this process can't rebuild. Set the culture in middleware instead.");
     }
 
-    private void Warn(TaskContext task, string name, string problem)
-    {
-        if (_warnedCultures.Count < WarningsMax && _warnedCultures.TryAdd(name, true))
-            WorkerLog.CultureUnavailable(task.Logger, $"{task.HandlerName} was enqueued under the culture '{name}', {problem}");
-    }
+    // Error: CULTURE_UNAVAILABLE (attempt). The worker uses `PropagateCulture`, and doesn't have the caller's culture.
+    // Remedy: Install ICU on the worker, and turn `InvariantGlobalization` off. The attempt is retried.
+    private static TaskFailedException Unavailable(TaskContext task, string name, string problem) =>
+        new("CULTURE_UNAVAILABLE", $"{task.HandlerName} was enqueued under the culture '{name}', {problem}");
 }

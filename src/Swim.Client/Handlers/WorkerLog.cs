@@ -42,13 +42,6 @@ internal static partial class WorkerLog
     [LoggerMessage(2017, LogLevel.Error, "A callback of the cancellation token of {Tool} threw")]
     public static partial void CallbackFailed(ILogger log, string tool, Exception fault);
 
-    /// <summary>
-    /// This process lacks the <see href="docs/guide/middleware.md">culture</see> under which a job was enqueued. The message says what to
-    /// install or set.
-    /// </summary>
-    [LoggerMessage(2018, LogLevel.Warning, "A job's culture isn't available: {Reason}")]
-    public static partial void CultureUnavailable(ILogger log, string reason);
-
     /// <summary>A stored argument matches no parameter of the handler, for example because you removed the parameter.</summary>
     [LoggerMessage(2019, LogLevel.Information, "{Tool} ignores the stored argument '{Argument}', because it has no such parameter")]
     public static partial void ArgumentIgnored(ILogger log, string tool, string argument);

@@ -42,9 +42,7 @@ public sealed class CultureTests
         var own = Customize("th-TH", static culture => culture.DateTimeFormat.Calendar = new GregorianCalendar());
         own.NumberFormat.NumberDecimalDigits = 1;
         CultureInfo.DefaultThreadCurrentCulture = CultureInfo.DefaultThreadCurrentUICulture = own;
-        using var log = new KeptLines();
-        await using var cluster = new SwimTestCluster(
-            swim => swim.AddTasks<Printer>().AddWorkflows<Printing>().PropagateCulture().Services.AddSingleton<ILoggerProvider>(log));
+        await using var cluster = new SwimTestCluster(static swim => swim.AddTasks<Printer>().AddWorkflows<Printing>().PropagateCulture());
         await cluster.SettleAsync();
         var client = cluster.Client;
         CultureInfo[] kinds = [own, .. Kinds()];
@@ -63,16 +61,14 @@ public sealed class CultureTests
             Assert.True(printed.All(text => text == expected), string.Join('\n', printed.Prepend(expected)));
         }
 
-        Assert.DoesNotContain(log.All, static line => line.Event == 2018);
         CultureInfo.CurrentCulture = CultureInfo.CurrentUICulture = new CultureInfo("de-DE");
         foreach (var formats in new[] { "", "[", "null", """{"Name":1}""", """{"Name":"de-DE","DayNames":[]}""", """{"a":1,"a":2}""" })
         {
             var headers = new Dictionary<string, string> { ["swim-culture-formats"] = formats };
-            var job = await client.EnqueueAsync((Printer _) => Printer.Print(), new() { Headers = headers });
-            Assert.Equal(Printer.Print(), await job.ResultAsync());
+            var job = await client.EnqueueAsync((Printer _) => Printer.Print(), new() { Headers = headers, Attempts = 1 });
+            Assert.Contains("CULTURE_UNAVAILABLE", (await Assert.ThrowsAsync<WorkflowFailedException>(() => job.ResultAsync())).Message);
         }
 
-        Assert.Single(log.All, static line => line.Event == 2018);
         CultureInfo.CurrentCulture = Customize("de-DE", static culture => culture.NumberFormat.NaNSymbol = new string('x', 5_000));
         var tooLarge = await Assert.ThrowsAsync<ArgumentException>(() => client.EnqueueAsync((Printer _) => Printer.Print()));
         Assert.Contains("swim-culture-formats", tooLarge.Message);

@@ -45,7 +45,7 @@ public sealed class ForeignValueTests : IDisposable
 
         var nested = await Client.EnqueueAsync((Echo _) => Echo.Nested(parcel));
         Assert.Equal(parcel.ToString(), (await nested.ResultAsync()).ToString());
-        Assert.DoesNotContain(_log.All, static line => line.Event is 2018 or 2019);
+        Assert.DoesNotContain(_log.All, static line => line.Event == 2019);
     }
 
     [Fact]

@@ -103,37 +103,17 @@ public sealed class HeaderTests
     }
 
     [Fact]
-    public async Task A_culture_that_the_process_lacks_is_reported_once_and_the_job_runs()
+    public async Task A_job_does_not_run_in_a_process_that_lacks_its_culture()
     {
-        using var log = new KeptLines();
-        await using var cluster = Clusters.Mailing(
-            out var journal, swim => swim.PropagateCulture().Services.AddSingleton<ILoggerProvider>(log));
+        await using var cluster = Clusters.Mailing(out var journal, static swim => swim.PropagateCulture());
         await cluster.SettleAsync();
         CultureInfo.CurrentCulture = new NamedCulture("tlh-QO");
 
-        await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(1));
-        await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(2));
-        await cluster.SettleAsync();
+        var job = await cluster.Client.EnqueueAsync<Mailer>(m => m.Send(1), new JobOptions { Attempts = 2 });
 
-        Assert.Equal(2, journal.Lines.Count);
-        Assert.Contains("the culture 'tlh-QO'", Assert.Single(log.All, static line => line.Event == 2018).Text);
-    }
-
-    [Fact]
-    public async Task A_process_without_culture_data_passes_on_the_culture_that_it_inherited()
-    {
-        var seen = new Journal();
-        await using var cluster = Clusters.Mailing(out _, swim => swim.PropagateCulture().AddTasks<Starter>().Use((task, next) =>
-        {
-            seen.Add(task.Headers["swim-culture"]);
-            return next();
-        }));
-        var headers = new Dictionary<string, string> { ["swim-culture"] = "de-DE" };
-
-        await cluster.Client.EnqueueAsync<Starter>(s => s.Forward(7), new() { Headers = headers });
-        await cluster.SettleAsync();
-
-        Assert.Equal(["de-DE", "de-DE"], seen.Lines);
+        var failure = await Assert.ThrowsAsync<WorkflowFailedException>(() => job.ResultAsync<object>());
+        Assert.Matches("CULTURE_UNAVAILABLE.*the culture 'tlh-QO'", failure.Message);
+        Assert.Empty(journal.Lines);
     }
 
     [Fact]
