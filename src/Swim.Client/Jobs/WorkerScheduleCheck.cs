@@ -25,7 +25,7 @@ internal sealed class WorkerScheduleCheck(IServiceProvider services) : IHostedSe
         {
             try
             {
-                await client.CreateScheduleAsync(new(request) { DryRun = true }, timeout.Token).ConfigureAwait(false);
+                await client.CreateScheduleAsync(TimingOf(request), timeout.Token).ConfigureAwait(false);
             }
             catch (SwimException invalid) when (invalid.Status == StatusCode.InvalidArgument)
             {
@@ -42,4 +42,17 @@ internal sealed class WorkerScheduleCheck(IServiceProvider services) : IHostedSe
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    // The real document could be rejected merely because no worker has announced its handler yet.
+    private static V1.CreateScheduleRequest TimingOf(V1.CreateScheduleRequest request) => new()
+    {
+        Namespace = request.Namespace,
+        Name = request.Name,
+        Cron = request.Cron,
+        TimeZone = request.TimeZone,
+        Replace = request.Replace,
+        DryRun = true,
+        Document = """{"tasks":[{"id":"check","wait_for":{"delay":"1s"}}]}""",
+        Format = "json",
+    };
 }

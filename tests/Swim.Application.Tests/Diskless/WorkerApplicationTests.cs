@@ -55,6 +55,20 @@ public sealed class WorkerApplicationTests(SeparateCluster cluster, Databases da
     }
 
     [Fact]
+    public async Task It_starts_with_a_schedule_for_a_handler_that_the_workers_of_its_pool_lack_so_far()
+    {
+        await using var old = new DisklessApp([cluster.Address], cluster.Token("admin"), static swim => swim.AddTasks<Mailer>());
+        await old.StartAsync();
+        await DisklessApp.UntilAsync(async () => (await old.HealthAsync()).Status == HealthStatus.Healthy);
+        await using var next = new DisklessApp([cluster.Address], cluster.Token("admin"), static swim =>
+            swim.AddSchedule<IDigests>("digest", "@yearly", digests => digests.Send()).Services.AddRemoteTasks<IDigests>());
+
+        await next.StartAsync();
+
+        Assert.True(next.Web.Lifetime.ApplicationStarted.IsCancellationRequested);
+    }
+
+    [Fact]
     public async Task It_does_not_start_with_a_schedule_that_its_node_rejects()
     {
         await using var app = new DisklessApp([cluster.Address], cluster.Token("admin"), static swim =>
@@ -109,4 +123,10 @@ public sealed class WorkerApplicationTests(SeparateCluster cluster, Databases da
     [InlineData("operate a:x serve=a", true, "a:* b:* serve=b")]
     public void Only_missing_grants_are_listed(string grants, bool enqueues, string missing) =>
         Assert.Equal(missing, string.Join(' ', GrantWarnings.FindMissing(grants, ["a:x", "a:y", "b:z"], enqueues)));
+
+    public interface IDigests
+    {
+        [SwimTask("mail:digest")]
+        void Send();
+    }
 }

@@ -25,7 +25,8 @@ public sealed class HandlerLimitTests
     [Fact]
     public async Task Jobs_batches_ticks_triggers_and_steps_share_the_limit_of_a_value()
     {
-        await using var cluster = Start(static swim => swim.AddSchedule<Shelves>("tick", "20 0 0 1 1 *", s => s.Scan(7)));
+        await using var cluster = Start(static swim =>
+            swim.AddSchedule<Shelves>("tick", "20 0 0 1 1 *", s => s.Scan(7), new() { Overlap = ScheduleOverlap.Allow }));
         var client = cluster.Client;
         await cluster.AdvanceAsync(TimeSpan.FromSeconds(10));
         var batch = client.NewBatch();

@@ -101,9 +101,21 @@ public sealed class UnawaitedWorkTests
         Assert.StartsWith(outcome, await run.FinishAsync());
     }
 
-    [Theory, InlineData(typeof(Racer), true), InlineData(typeof(CallerOfRacer), true), InlineData(typeof(Plain), false)]
-    public void A_race_is_found_in_the_class_and_in_the_code_that_it_calls(Type type, bool races) =>
-        Assert.Equal(races, WorkflowCode.RacesTasks(type));
+    [Theory]
+    [InlineData(nameof(Races.DirectAsync), true), InlineData(nameof(Races.InHelper), true), InlineData(nameof(Races.InLambda), true)]
+    [InlineData(nameof(Races.NoneAsync), false), InlineData(nameof(Races.WithDiscardAsync), false)]
+    public void A_race_counts_only_for_the_method_that_reaches_it_and_discards_no_task(string method, bool races) =>
+        Assert.Equal(races, RaceFinder.OnlyRaces(typeof(Races).GetMethod(method)!, typeof(Races)));
+
+    [Fact]
+    public async Task A_call_that_races_a_deadline_that_has_passed_does_not_block_the_run()
+    {
+        await using var cluster = MethodCluster.Start(more: static swim => swim.AddWorkflows<Races>());
+
+        var run = await cluster.Client.EnqueueAsync((Races races) => races.DirectAsync());
+
+        Assert.Equal("too late", await run.ResultAsync());
+    }
 
     private static PlayedRun Play(Func<WorkflowContext, Task> body) =>
         new(body) { Tool = "workflows:plain", Worker = PlayedRun.NewWorker(program: Program) };
@@ -117,13 +129,32 @@ public sealed class UnawaitedWorkTests
         public Task RunAsync(string name) => Scripted.Bodies[name](wf);
     }
 
-    private static class Racer
+    public sealed class Races(WorkflowContext wf)
     {
-        public static async Task<bool> WinsAsync(Task task, Task deadline) => await Task.WhenAny(task, deadline) == task;
+        [SwimWorkflow("late")]
+        public async Task<string> DirectAsync()
+        {
+            var deadline = wf.DelayAsync(TimeSpan.Zero);
+            await deadline;
+            return await Task.WhenAny(SendAsync(wf), deadline) == deadline ? "too late" : "sent";
+        }
+
+        public Task InHelper() => Racer.WinsAsync(SendAsync(wf), wf.DelayAsync(Hour));
+
+        public Task InLambda() => wf.ForEachAsync([1], 1, _ => Task.WhenAny(SendAsync(wf), wf.DelayAsync(Hour)));
+
+        public async Task NoneAsync() => await SendAsync(wf);
+
+        public async Task WithDiscardAsync()
+        {
+            _ = SendAsync(wf);
+            await DirectAsync();
+        }
     }
 
-    private static class CallerOfRacer
+    private static class Racer
     {
-        public static Task<bool> RunAsync(WorkflowContext wf) => Racer.WinsAsync(SendAsync(wf), wf.DelayAsync(Hour));
+        public static async Task<bool> WinsAsync<T>(T task, Task deadline)
+            where T : Task => await Task.WhenAny(task, deadline) == task;
     }
 }

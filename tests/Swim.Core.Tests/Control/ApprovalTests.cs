@@ -14,7 +14,7 @@ public sealed class ApprovalTests
     [InlineData(false, "false", "no", "rejected", "Deny", "{approve:false}", "{isApproved:false}", "{approved:0, by:ada}")]
     [InlineData(false, "{rejected:true}", "{verdict:Declined, comment:late}", "{approved:no, rejected:yes}")]
     [InlineData(null, "null", "{}", "1", "0", "``", "maybe", "[true]", "{approved:null, by:ada}", "{approved:maybe}", "{aproved:false}")]
-    [InlineData(null, "{by:ada, ok:false}", "{rejected:false}", "{status:pending, by:ada}", "{answer:{approved:false}}")]
+    [InlineData(null, "{by:null}", "{by:ada, ok:false}", "{rejected:false}", "{status:pending, by:ada}", "{answer:{approved:false}}")]
     [InlineData(null, "{approved:true, Approved:false}", "{approved:true, rejected:true}", "{approved:true, decision:deny}")]
     public void Only_a_clear_answer_counts(bool? expected, params string[] payloads) =>
         Assert.All(payloads, payload => Assert.Equal(expected, ApprovalAnswer.Of(Loose.Bytes(payload))));

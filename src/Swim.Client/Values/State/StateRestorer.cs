@@ -1,4 +1,3 @@
-using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
@@ -17,6 +16,12 @@ internal sealed class StateRestorer(StateShapes shapes, StateNames names)
     private readonly Dictionary<int, object?> _restored = [];
 
     public HashSet<UnreadMember> Unread { get; } = [];
+
+    /// <summary>Gets the names of all members in the ordinary arguments that the patch belongs to.</summary>
+    public Lazy<HashSet<string>> SerializedNames { get; init; } = new(static () => []);
+
+    /// <summary>Gets the unread member to restore under its apparent new name, or null.</summary>
+    public UnreadMember? OnTrial { get; init; }
 
     /// <summary>Finds the objects that other parts refer to. Call it for every value before restoring the first.</summary>
     public void Index(JsonElement patch, object? existing)
@@ -148,19 +153,24 @@ internal sealed class StateRestorer(StateShapes shapes, StateNames names)
             var name = part.Name;
             if (name.StartsWith('$')) continue;
             var unread = new UnreadMember(shape.Name, name, RenameEvidence.Strong);
-            if (shape.FindMember(name) is { Field: var field } member)
+            var member = shape.FindMember(name);
+            if (member is null)
+            {
+                // A stored member that the code lacks was simply removed, unless another member could be its new name.
+                if (shape.IsIgnored(name) || FindMemberWithoutValue(patch, shape) is not { } unfilled) continue;
+                unread = unread with { Unfilled = unfilled.Name };
+                if (unread == OnTrial) member = unfilled;
+                else Skip(unread);
+            }
+
+            if (member is { Field: var field })
                 field.SetValue(target, Restore(part.Value, field.GetValue(target), field.FieldType, unread, member.Converter?.Value));
-            else if (!shape.IsIgnored(name) && HasMemberWithoutValue(patch, shape, target)) Skip(unread);
         }
     }
 
-    // A stored member that the code lacks was simply removed, unless another member could be its new name.
-    private static bool HasMemberWithoutValue(JsonElement patch, StateShape shape, object target) => shape.Members
+    private StateMember? FindMemberWithoutValue(JsonElement patch, StateShape shape) => shape.Members
         .Except(patch.EnumerateObject().Select(part => shape.FindMember(part.Name)))
-        .Any(member => !member!.IsSerialized || IsEmpty(member.Field.GetValue(target)));
-
-    private static bool IsEmpty(object? value) => value is null or "" or ICollection { Count: 0 }
-        || (value is ValueType && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType())));
+        .FirstOrDefault(member => !member!.IsSerialized || !SerializedNames.Value.Contains(member.Name));
 
     // A mutable collection exists before its items do, because they may refer back to it.
     private object ApplyItems(JsonElement patch, StateShape shape, object? target, object? existing)

@@ -3,6 +3,7 @@ using System.Text;
 using Google.Protobuf;
 using Swim.Client.Enqueueing;
 using Swim.Client.Jobs;
+using Swim.Client.Signals;
 using Swim.Client.Workflows.Replay;
 using Swim.V1;
 
@@ -49,6 +50,15 @@ internal sealed class MessageWriter(WorkflowEnvironment environment, WorkflowSch
         if (recipient.Start is { } start) message.Start = StartOfEntity(recipient, start).ToByteString();
         steps.Marks.Add(type);
         var json = steps.Json.Write(payload, type);
+
+        // The payload can't be completed here, because it must equal that of a recorded step.
+        if (!steps.Draft.IsReplay && signal.Contains("approv", StringComparison.OrdinalIgnoreCase)
+            && SignalPayload.WithOmittedAnswer(json, payload, steps.Json.Options) != json)
+        {
+            throw new ArgumentException("The payload's JSON omits members with default values, so it would approve whatever they say. "
+                + "Mark them with [JsonIgnore(Condition = JsonIgnoreCondition.Never)].");
+        }
+
         if (Encoding.UTF8.GetByteCount(json) > PayloadBytesMax)
             throw new ArgumentException($"The payload has more than {PayloadBytesMax >> 10} KiB of JSON. Store it, and send its ID.");
         return new StepMessage($"{(isRequest ? "request" : "signal")} {signal} to {recipient.Name}", json, message);

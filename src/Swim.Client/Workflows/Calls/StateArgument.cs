@@ -47,11 +47,15 @@ internal static class StateArgument
         return ($"{{{string.Join(',', others)}}}", patch.Clone());
     }
 
-    /// <summary>Applies a patch to the values of a method's inputs. Returns the stored members that the code can't take.</summary>
+    /// <summary>
+    /// Applies a patch to the values that were read from <paramref name="arguments"/>. Returns the stored members that the code can't take.
+    /// </summary>
     public static IReadOnlyCollection<UnreadMember> Restore(
-        JsonElement patch, string method, HandlerInputs inputs, object?[] values, StateShapes shapes)
+        JsonElement patch, string arguments, string method, HandlerInputs inputs, object?[] values, StateShapes shapes,
+        UnreadMember? onTrial = null)
     {
-        var (restorer, json) = (new StateRestorer(shapes, new StateNames(inputs.All)), shapes.Json.Options);
+        var json = shapes.Json.Options;
+        var restorer = new StateRestorer(shapes, new(inputs.All)) { SerializedNames = new(() => NamesIn(arguments)), OnTrial = onTrial };
         List<(int Index, string Name, JsonElement Patch)> parts = inputs.RecordFor(json) is not null
             ? [(0, Name, patch)]
             : [.. patch.EnumerateObject().Select(part => (IndexOf(part.Name), part.Name, part.Value))];
@@ -76,6 +80,18 @@ internal static class StateArgument
         var buffer = new ArrayBufferWriter<byte>(arguments.Length);
         using (var writer = new Utf8JsonWriter(buffer)) WriteSorted(document.RootElement, writer);
         return JsonElement.Parse(buffer.WrittenSpan, AnyDepth);
+    }
+
+    private static HashSet<string> NamesIn(string arguments)
+    {
+        var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(arguments), new JsonReaderOptions { MaxDepth = int.MaxValue });
+        while (reader.Read())
+        {
+            if (reader.TokenType == JsonTokenType.PropertyName) names.Add(reader.GetString()!);
+        }
+
+        return names;
     }
 
     private static void WriteSorted(JsonElement value, Utf8JsonWriter writer)

@@ -57,7 +57,8 @@ internal sealed class StateCarrier(StateShapes shapes, HandlerBinding method, IR
     // Returns null if no patch is needed, or if a member is lost.
     private byte[]? FindPatch(JobArguments plain)
     {
-        var copies = Read(StateArgument.AsStored(plain.Input));
+        var stored = StateArgument.AsStored(plain.Input);
+        var copies = Read(stored);
         var differences = Compare(copies);
         if (!StateArgument.CanAddTo(plain, Inputs, Options)) ReportAll(differences, NoRoom);
         if (_losses.HasAny || !differences.Patch.IsWritten) return null;
@@ -68,7 +69,7 @@ internal sealed class StateCarrier(StateShapes shapes, HandlerBinding method, IR
             return null;
         }
 
-        StateArgument.Restore(JsonElement.Parse(patch), method.Task.Name, Inputs, copies, shapes);
+        StateArgument.Restore(JsonElement.Parse(patch), stored.GetRawText(), method.Task.Name, Inputs, copies, shapes);
         ReportAll(Compare(copies), Changed);
         return patch;
     }

@@ -25,4 +25,12 @@ internal sealed class RunRenames
         foreach (var member in renames.Members) Unsettled.TryAdd(member, BlockReason.Renamed(what, member));
         return stored;
     }
+
+    /// <summary>Leaves a replayed member of an entity's private state to a trial. Returns false if it has no new name to try.</summary>
+    public bool TryDefer(UnreadMember member, string what)
+    {
+        if (member.Unfilled is null) return false;
+        if (OnTrial is null) Unsettled.TryAdd(member, BlockReason.Renamed(what, member));
+        return true;
+    }
 }

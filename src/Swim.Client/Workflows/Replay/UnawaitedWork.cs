@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using Swim.Client.Handlers;
 using Swim.Client.Workflows.Escapes;
 using Kind = Swim.V1.DecisionCommand.Types.Kind;
 
@@ -9,6 +11,8 @@ namespace Swim.Client.Workflows.Replay;
 /// </summary>
 internal static class UnawaitedWork
 {
+    private static readonly ConditionalWeakTable<Handler, StrongBox<bool>> Racing = [];
+
     /// <summary>Returns the reason to block a run whose method has just finished, or null.</summary>
     /// <param name="run">The run.</param>
     /// <param name="stepsBeforeInput">The number of steps that had started before the input that let the method finish.</param>
@@ -18,21 +22,22 @@ internal static class UnawaitedWork
         // A failure or a cancellation is expected to abandon calls, except for cleanup calls. A message is delivered in any case.
         var hasReturned = run.Steps.Draft.End!.Kind == Kind.Return;
         var calls = run.Steps.OpenCalls.Where(call => hasReturned || call.Options!.Cleanup).OrderBy(static call => call.Order).ToList();
-        if (calls.Find(call => call.Order > stepsBeforeInput) is { } neverStarted) return BlockReason.Unawaited(neverStarted);
-        if (!hasReturned || run.Steps.Cancelled.IsCancellationRequested) return null;
+        var isSuccess = hasReturned && !run.Steps.Cancelled.IsCancellationRequested;
 
-        // An earlier call may have lost a race. `Task.WhenAny` leaves no trace on it if another task had already finished.
-        if (calls.Find(static call => RuntimeInternals.WasNeverAwaited(call.Completion)) is { } ignored && !MayRace())
-            return BlockReason.Unawaited(ignored);
-        return failures.Unobserved.FirstOrDefault(failure => EndCommands.FailureOf(failure) is null || !MayRace()) is { } exception
-            ? BlockReason.UnobservedFailure(exception, run.Scheduler.LastSeen)
-            : null;
+        // A call from an earlier input has had the chance to run, and counts only if nothing has ever awaited it.
+        var forgotten =
+            calls.Find(call => call.Order > stepsBeforeInput || (isSuccess && RuntimeInternals.WasNeverAwaited(call.Completion)));
+        if (forgotten is not null && !MayHaveLostRace(run)) return BlockReason.Unawaited(forgotten);
+        if (!isSuccess) return null;
+        var exception = failures.Unobserved.FirstOrDefault(failure => EndCommands.FailureOf(failure) is null || !MayHaveLostRace(run));
+        return exception is null ? null : BlockReason.UnobservedFailure(exception, run.Scheduler.LastSeen);
+    }
 
-        bool MayRace()
-        {
-            var mayRace = false;
-            run.Scheduler.RunOutside(() => mayRace = WorkflowCode.RacesTasks(run.Method.Source!.Owner.Type));
-            return mayRace;
-        }
+    private static bool MayHaveLostRace(WorkflowInstance run)
+    {
+        var result = false;
+        run.Scheduler.RunOutside(() => result = Racing.GetValue(
+            run.Method, static handler => new(RaceFinder.OnlyRaces(handler.Method, handler.Source!.Owner.Type))).Value);
+        return result;
     }
 }

@@ -13,10 +13,7 @@ internal static class WorkflowCode
     private const BindingFlags DeclaredMembers =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    private const int TypesMax = 200;
-
     private static readonly ConditionalWeakTable<Type, StrongBox<bool>> CancellationChecks = [];
-    private static readonly ConditionalWeakTable<Type, StrongBox<bool>> Races = [];
     private static readonly ConditionalWeakTable<Type, StrongBox<bool>> RuntimeAsyncUses = [];
 
     /// <summary>Returns the fields and methods that the class and its base classes refer to.</summary>
@@ -29,15 +26,15 @@ internal static class WorkflowCode
     public static bool ChecksCancellation(Type type) =>
         CancellationChecks.GetValue(type, static inspected => new(MembersUsedBy(inspected).Any(IsCancellationCheck))).Value;
 
-    /// <summary>
-    /// Returns true if the class, or application code that it calls, can abandon a task on purpose, because it races tasks or checks their
-    /// status.
-    /// </summary>
-    public static bool RacesTasks(Type type) => Races.GetValue(type, static inspected => new(FindRace(inspected))).Value;
-
     /// <summary>Returns true if the class, or a method of the application that it calls, is compiled with runtime async.</summary>
     public static bool UsesRuntimeAsync(Type type) =>
         RuntimeAsync.IsSupported && RuntimeAsyncUses.GetValue(type, static inspected => new(FindRuntimeAsync(inspected))).Value;
+
+    /// <summary>Returns true for a member that reveals how a task has finished, without throwing.</summary>
+    public static bool IsStatusCheck(MemberInfo member) => member is MethodInfo method
+        && typeof(Task).IsAssignableFrom(method.DeclaringType)
+        && (method.Name is "get_IsCanceled" or "get_IsCompletedSuccessfully" or "get_Status" or nameof(Task.ContinueWith)
+            || method.GetParameters().Any(static parameter => parameter.ParameterType == typeof(ConfigureAwaitOptions)));
 
     private static bool FindRuntimeAsync(Type? type) => type is not null && type != typeof(object)
         && (MethodsOf(type).Any(RuntimeAsync.IsUsedBy) || CallsRuntimeAsync(type) || FindRuntimeAsync(type.BaseType));
@@ -55,43 +52,8 @@ internal static class WorkflowCode
         }
     }
 
-    private static bool FindRace(Type start)
-    {
-        var (seen, unvisited) = (new HashSet<Type> { start }, new Stack<Type>([start]));
-        try
-        {
-            while (seen.Count < TypesMax && unvisited.TryPop(out var type))
-            {
-                var calls = MethodsOf(type).SelectMany(ILInstruction.Decode).Where(static step => step.Is("call"))
-                    .Select(static step => step.Member).OfType<MethodInfo>().ToList();
-                if (calls.Exists(IsRace)) return true;
-                foreach (var next in calls.Select(static call => call.DeclaringType).Append(type.BaseType).OfType<Type>())
-                {
-                    if (IsApplicationCode(next) && seen.Add(next)) unvisited.Push(next);
-                }
-            }
-
-            return unvisited.Count > 0;
-        }
-        catch (Exception exception) when (exception is TypeLoadException or IOException)
-        {
-            return true;
-        }
-    }
-
-    private static bool IsApplicationCode(Type type) =>
-        type.Assembly != typeof(WorkflowCode).Assembly && type.Namespace?.Split('.')[0] is not (nameof(System) or nameof(Microsoft));
-
-    private static bool IsRace(MethodInfo method) => IsStatusCheck(method)
-        || (method.DeclaringType == typeof(Task) && method.Name is nameof(Task.WhenAny) or "get_IsCompleted" or "get_IsFaulted");
-
     private static bool IsCancellationCheck(MemberInfo member) =>
         IsStatusCheck(member) || (member.DeclaringType == typeof(CancellationToken) && member.Name == "get_IsCancellationRequested");
-
-    private static bool IsStatusCheck(MemberInfo member) => member is MethodInfo method
-        && typeof(Task).IsAssignableFrom(method.DeclaringType)
-        && (method.Name is "get_IsCanceled" or "get_IsCompletedSuccessfully" or "get_Status" or nameof(Task.ContinueWith)
-            || method.GetParameters().Any(static parameter => parameter.ParameterType == typeof(ConfigureAwaitOptions)));
 
     // The bodies of async methods and lambdas are in nested types, which repeat the type parameters of their class.
     private static IEnumerable<MethodInfo> MethodsOf(Type type) =>

@@ -46,11 +46,13 @@ internal sealed class WorkflowEnvironment(HandlerTable handlers, ILoggerFactory 
     }
 
     /// <exception cref="TaskFailedException">The arguments, or the state in them, don't match the method's parameters.</exception>
-    public object?[] ReadArguments(Handler method, string json)
+    public object?[] ReadArguments(Handler method, string json, RunRenames renames, bool isReplay)
     {
         var (arguments, patch) = StateArgument.Split(json, method.Inputs, handlers.Json);
         var values = ReadArguments(method, arguments, patch is null ? Json : Shapes.Json);
-        var unread = patch is { } state ? StateArgument.Restore(state, method.Declared.Name, method.Inputs, values, Shapes) : [];
+        if (patch is not { } state) return values;
+        var unread = StateArgument.Restore(state, arguments, method.Declared.Name, method.Inputs, values, Shapes, renames.OnTrial)
+            .Where(member => !(isReplay && renames.TryDefer(member, $"The arguments of {method.Origin}"))).ToList();
         return unread.Count == 0 ? values : throw new TaskFailedException(
             "INVALID_ARGUMENT",
             $"Nothing reads the stored state in '{string.Join("', '", unread)}'. If you renamed a member, keep its stored name with "

@@ -365,7 +365,7 @@ internal sealed class WorkflowInstance
         var parsed = JsonMatcher.Parse(stored.Length > 0 ? stored : "{}");
         if (UnreadArguments.FindRenames(Method, parsed, _environment.Json, Values.RenameEvidence.Possible) is { } renames)
             stored = Steps.Renames.Accept(renames, stored, Steps.Draft.IsReplay, $"The arguments of {Method.Origin}");
-        return _environment.ReadArguments(Method, stored);
+        return _environment.ReadArguments(Method, stored, Steps.Renames, Steps.Draft.IsReplay);
     }
 
     private Task InvokeMethod(object?[] arguments)

@@ -45,7 +45,8 @@ internal static class ApprovalAnswer
 
     private static bool? OfMembers(IReadOnlyList<DocumentMember> members)
     {
-        var (hasYes, hasNo, isSignature) = (false, false, members.Count > 0);
+        var (hasYes, hasNo) = (false, false);
+        var isSignature = members.Any(static member => member.Value.Kind != DocumentKind.Null);
         foreach (var member in members)
         {
             var role = RoleOf(member.Name);
