@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Swim.Client.Values;
-using Swim.Client.Workflows.Calls;
 using Swim.V1;
 
 namespace Swim.Client.Handlers;
@@ -59,11 +58,9 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
             ? Enum.ToObject(enumType, value)
             : parameter.DefaultValue;
 
-    // A document or a compensation may pass on a large output, of which the handler reads only a part.
     private void RejectRenames(JsonElement arguments)
     {
-        var minEvidence = task.TaskId is Jobs.JobDocument.TaskId or StepDocument.TaskId ? RenameEvidence.Possible : RenameEvidence.Weak;
-        if (UnreadArguments.FindRenames(handler, arguments, json, minEvidence) is { } renames)
+        if (UnreadArguments.FindRenames(handler, arguments, json, UnreadArguments.MinEvidenceFor(task)) is { } renames)
             throw new TaskFailedException("INVALID_ARGUMENT", $"{task.Tool}: {renames.Members.First().Explanation}");
     }
 

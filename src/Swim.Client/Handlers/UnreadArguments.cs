@@ -10,8 +10,14 @@ namespace Swim.Client.Handlers;
 /// </summary>
 internal static class UnreadArguments
 {
-    public static bool IsOptional(ParameterInfo parameter) =>
-        parameter.HasDefaultValue || new NullabilityInfoContext().Create(parameter).WriteState != NullabilityState.NotNull;
+    public static bool IsOptional(ParameterInfo parameter) => parameter.HasDefaultValue || IsNullable(parameter);
+
+    /// <summary>
+    /// Returns the evidence from which a task's unread argument counts as renamed. A document or a compensation may pass on a large output,
+    /// of which the code reads only a part. Jobs, steps and continued runs have exactly the arguments that their lambda passed.
+    /// </summary>
+    public static RenameEvidence MinEvidenceFor(V1.Assignment task) =>
+        task.TaskId is Jobs.JobDocument.TaskId or Workflows.Calls.StepDocument.TaskId ? RenameEvidence.Possible : RenameEvidence.Weak;
 
     public static IEnumerable<UnreadMember> Find(Handler handler, JsonElement arguments, ValueJson json) =>
         Visit(handler, arguments, json).Found;
@@ -19,6 +25,9 @@ internal static class UnreadArguments
     /// <summary>Returns the unread members that have at least this evidence of a rename, or null if there are none.</summary>
     public static Renames? FindRenames(Handler handler, JsonElement arguments, ValueJson json, RenameEvidence minEvidence) =>
         Visit(handler, arguments, json).RenamesIn(arguments, minEvidence);
+
+    private static bool IsNullable(ParameterInfo parameter) =>
+        new NullabilityInfoContext().Create(parameter).WriteState != NullabilityState.NotNull;
 
     private static UnreadMemberFinder Visit(Handler handler, JsonElement arguments, ValueJson json)
     {
@@ -34,6 +43,7 @@ internal static class UnreadArguments
                 new UnreadMemberFinder.Target([.. inputs.NamesOf(parameter, json.Options)], parameter.ParameterType)
                 {
                     IsOptional = IsOptional(parameter),
+                    ReplacesNull = parameter is { HasDefaultValue: true, DefaultValue: not null } && IsNullable(parameter),
                     IsParameter = true,
                 });
             finder.VisitMembers(arguments.EnumerateObject(), handler.Declared.Name, [.. targets]);

@@ -36,6 +36,13 @@ internal static class BackingFields
             : null;
     }
 
+    /// <summary>Returns true if the getter only returns the field or a view of all its elements, possibly as another type.</summary>
+    public static bool Returns(PropertyInfo property, FieldInfo field) => Of(property)?.HasSameMetadataDefinitionAs(field)
+        ?? (ILInstruction.Decode(property.GetMethod) is var instructions
+            && instructions.Select(static instruction => instruction.Member).OfType<FieldInfo>().Distinct().ToList() is [var only]
+            && only.HasSameMetadataDefinitionAs(field) && (IsCollection(property.PropertyType) || !property.PropertyType.IsValueType)
+            && instructions.TrueForAll(static step => IsPassThrough(step) || IsCollectionView(step) || step.Is("ldnull")));
+
     /// <summary>
     /// Returns the instance fields that a getter reads, including through other members. A field that the getter also assigns is a cache,
     /// and is omitted.
@@ -48,26 +55,25 @@ internal static class BackingFields
             .Where(field => !field.IsStatic && !instructions.Exists(instruction => instruction.Stores(field)));
     }
 
-    /// <summary>
-    /// Returns true if the field is assigned by code that only answers a question: a getter, <c>GetHashCode</c> or <c>ToString</c>. A field
-    /// that can be null may also be filled by any method without parameters that returns a result.
-    /// </summary>
-    public static bool IsCache(FieldInfo field, Type type)
+    /// <summary>Returns true if the field is assigned by a getter, <c>GetHashCode</c> or <c>ToString</c>.</summary>
+    public static bool IsCache(FieldInfo field, Type type) => !field.IsInitOnly && !field.IsPublic
+        && field.DeclaringType!.GetMethods(DeclaredMembers).Any(method => method.GetParameters() is []
+            && (method.IsSpecialName || method.Name is nameof(GetHashCode) or nameof(ToString)) && Fills(method, field, type));
+
+    /// <summary>Returns the properties that fill a cache, except those that leave it to another one of them.</summary>
+    public static List<PropertyInfo> GettersOf(FieldInfo cache, List<PropertyInfo> properties, Type type)
     {
-        if (field.IsInitOnly || field.IsPublic) return false;
-        var canBeNull = !field.FieldType.IsValueType || Nullable.GetUnderlyingType(field.FieldType) is not null;
-        var queries = field.DeclaringType!.GetMethods(DeclaredMembers).Where(method => method.GetParameters() is []
-            && (method.IsSpecialName || method.Name is nameof(GetHashCode) or nameof(ToString)
-                || (canBeNull && method.ReturnType != typeof(void) && !method.ReturnType.IsAssignableFrom(type))));
-        return AccessesOf([.. queries], type).Exists(instruction => instruction.Stores(field)
-            || (!field.FieldType.IsValueType && instruction.Is("ldflda") && instruction.Member!.HasSameMetadataDefinitionAs(field)));
+        var filling = properties.FindAll(property =>
+            property.GetMethod is { } getter && getter.GetParameters() is [] && Fills(getter, cache, type));
+        return filling.FindAll(property => !AccessesOf([property.GetMethod!], type).Exists(instruction =>
+            filling.Exists(other => other != property && instruction.Member?.HasSameMetadataDefinitionAs(other.GetMethod!) == true)));
     }
 
     /// <summary>Returns true if the constructor assigns its parameter to the field unchanged, as a positional record's does.</summary>
     public static bool IsAssignedFrom(FieldInfo field, ConstructorInfo? constructor, int position) =>
         constructor is not null && AssignmentsIn(constructor, field).ToList() is [var instructions]
-        && instructions.FindAll(static instruction => !instruction.Is("nop")) is [var owner, var value]
-        && owner.Is("ldarg.0") && value.Is(position < 3 ? $"ldarg.{position + 1}" : "ldarg.s");
+        && instructions.FindAll(static instruction => !instruction.Is("nop")) is [{ LoadedArgument: 0 }, var value]
+        && value.LoadedArgument == position + 1 && OnlyAssigns(constructor);
 
     /// <summary>Returns true if an initializer or a constructor of the type assigns the member.</summary>
     public static bool IsInitialized(MemberInfo? member, Type? type) => type is not null
@@ -106,6 +112,24 @@ internal static class BackingFields
         && assignments.TrueForAll(static instructions => instructions.Exists(static instruction => instruction.Is("newobj"))
             && !instructions[^1].Is("ldsfld", "ldfld", "ldarg")
             && instructions[^1].Member is not MethodInfo { Name: not ("Add" or "set_Item") });
+
+    // A `Lazy<T>` is filled by reading it, and a reference also by passing it with `ref`.
+    private static bool Fills(MethodInfo method, FieldInfo field, Type type) => AccessesOf([method], type).Exists(instruction =>
+        instruction.Member!.HasSameMetadataDefinitionAs(field)
+        && (instruction.Is("stfld") || DataFields.IsLazyValue(field.FieldType)
+            || (!field.FieldType.IsValueType && instruction.Is("ldflda"))));
+
+    // Returns false if the constructor has a branch, or runs anything that could change its arguments or the fields that it has assigned.
+    private static bool OnlyAssigns(ConstructorInfo constructor) =>
+        ILInstruction.Decode(constructor).TrueForAll(instruction => instruction.Member switch
+        {
+            ConstructorInfo called when instruction.Code == OpCodes.Call => OnlyAssigns(called),
+            ConstructorInfo created => created.GetParameters() is [] || DataFields.IsFramework(created.DeclaringType!),
+            MethodInfo called => called.IsStatic && called.GetParameters() is [],
+            FieldInfo field => field.IsStatic
+                || (!instruction.Is("ldfld") && field.DeclaringType!.HasSameMetadataDefinitionAs(constructor.DeclaringType!)),
+            _ => !instruction.Is("starg", "ldarga", "stelem", "ldelema") && instruction.Code.FlowControl != FlowControl.Cond_Branch,
+        });
 
     // Returns the instructions that use the type's own members, in these methods and in the methods of the type that they call.
     private static List<ILInstruction> AccessesOf(MethodInfo[] methods, Type type)

@@ -10,6 +10,8 @@ namespace Swim.Client.Values;
 /// <summary>Finds the data that a collection has besides its elements, which are all that System.Text.Json writes.</summary>
 internal static class CollectionLosses
 {
+    public const string Advice = "Put the collection and that member into a record, or mark the member with [JsonIgnore].";
+
     private const BindingFlags Public = BindingFlags.Public | BindingFlags.Instance;
     private const string LostOrder = "OrderedDictionary would lose its order. Use a list of pairs.";
     private const string LostValues = "would lose its values. Use a dictionary or a string.";
@@ -40,6 +42,21 @@ internal static class CollectionLosses
         && (Implements(type, typeof(ISet<>)) || Implements(type, typeof(IReadOnlySet<>)) || Implements(type, typeof(IDictionary<,>))
             || type.Name == typeof(ConcurrentBag<>).Name);
 
+    /// <summary>
+    /// Returns true for a non-public field that may hold more than the elements. If a base class from .NET stores those, that is every
+    /// field of the application's. Otherwise, it is a number or string from which a public property is computed.
+    /// </summary>
+    public static bool MayBeExtra(FieldInfo field, Type type)
+    {
+        if (field.IsPublic || DataFields.IsFramework(field.DeclaringType!) || IsLazy(type)) return false;
+        var inherited = type.BaseType!;
+        while (!DataFields.IsFramework(inherited)) inherited = inherited.BaseType!;
+        return inherited.IsAssignableTo(typeof(IEnumerable)) || (Type.GetTypeCode(field.FieldType) != TypeCode.Object
+            && type.GetProperties(Public).Any(property => !Bookkeeping.Contains(property.Name) && property.GetIndexParameters() is []
+                && Type.GetTypeCode(property.PropertyType) != TypeCode.Object
+                && BackingFields.ReadBy(property, type).Any(field.HasSameMetadataDefinitionAs)));
+    }
+
     private static bool Implements(Type type, Type definition) => InterfaceNames
         .GetValue(type, static key => [.. key.GetInterfaces().Append(key).Select(static implemented => implemented.Name)])
         .Contains(definition.Name);
@@ -60,8 +77,7 @@ internal static class CollectionLosses
 
         if (DataFields.IsFramework(type) || ExtraMembersOf(type, contract) is not { Count: > 0 } members) return null;
         return value => FindChanged(members, value, contract) is { } lost
-            ? $"{TypeNames.Of(type)}.{lost.Name} would be lost, because only the elements of a collection are written. "
-                + "Put the collection and that member into a record, or mark the member with [JsonIgnore]."
+            ? $"{TypeNames.Of(type)}.{lost.Name} would be lost, because only the elements of a collection are written. {Advice}"
             : null;
     }
 

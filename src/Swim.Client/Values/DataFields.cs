@@ -13,19 +13,23 @@ namespace Swim.Client.Values;
 /// <param name="IsWritten">Whether a serialized member reads the field.</param>
 internal sealed record DataField(FieldInfo Field, Type Owner, string Name, bool IsWritten)
 {
+    /// <summary>Gets whether a serialized member returns the field's value, as opposed to computing something from it.</summary>
+    public bool IsExposed { get; init; }
+
     public bool HasDefault(object owner) => Field.GetValue(owner) is not { } value || value.GetType() == typeof(object)
         || (Field.FieldType.IsValueType && Nullable.GetUnderlyingType(Field.FieldType) is null
             && RuntimeHelpers.Equals(value, RuntimeHelpers.GetUninitializedObject(Field.FieldType)));
 
-    public string DescribeLoss() => $"{TypeNames.Of(Owner)}.{Name} would lose its value in JSON. " + (DataFields.IsFramework(Owner)
-        ? "Use another type, or add a JSON converter."
+    public string DescribeLoss() => $"{TypeNames.Of(Owner)}.{Name} would lose its value in JSON. " + (
+        DataFields.IsFramework(Owner) ? UnreadableTypes.FrameworkAdvice
+        : Owner.IsAssignableTo(typeof(IEnumerable)) ? CollectionLosses.Advice
         : "Give it a setter or a constructor parameter that keeps the value, and mark it with [JsonInclude] if it isn't public. "
             + "If it isn't data, mark it with [JsonIgnore].");
 }
 
 /// <summary>
 /// Finds the fields that hold the data of an object type, as opposed to caches, services and ignored members. It also decides whether the
-/// type's declaration alone shows that they all survive a round trip.
+/// type's declaration alone shows that they all survive a round trip. For a collection class, it finds the data besides the elements.
 /// </summary>
 internal sealed class DataFields
 {
@@ -50,6 +54,7 @@ internal sealed class DataFields
         var backed = written.ConvertAll(static property => (Property: property, Field: BackingFields.Of(MemberOf(property))));
         foreach (var field in Levels.SelectMany(static level => level.GetFields(Declared)))
         {
+            if (IsCollection && !CollectionLosses.MayBeExtra(field, Type)) continue;
             var exposing = backed.Where(pair => IsSame(pair.Field, field)).Select(static pair => pair.Property)
                 .OrderByDescending(IsReadBack).FirstOrDefault();
             if (exposing is not null && IsReadBack(exposing) && exposing.CustomConverter is not null) continue;
@@ -65,12 +70,20 @@ internal sealed class DataFields
             }
         }
 
+        // Comparing scalars first tells two elements of a set apart without following their references.
+        All = [.. All.OrderBy(static data => Type.GetTypeCode(data.Field.FieldType) == TypeCode.Object)];
+        _alwaysNeedsCopy |= Caches.Count > 0 || (All.Count > 0 && (contract.OnDeserializing ?? contract.OnDeserialized) is not null);
         CanBeCreated = MayChange && !Type.IsAbstract && UnreadableTypes.CanBeCreated(contract);
     }
 
     public Type Type => _contract.Type;
 
     public List<DataField> All { get; } = [];
+
+    /// <summary>Gets the caches, each with a property that fills it. A real cache gives that property the same value in a copy.</summary>
+    public List<(DataField Cache, PropertyInfo Property)> Caches { get; } = [];
+
+    public bool IsCollection => _contract.Kind != JsonTypeInfoKind.Object;
 
     /// <summary>Gets the JSON names of the members that are written, but ignored by deserialization.</summary>
     public HashSet<string> NotReadBack { get; }
@@ -94,6 +107,8 @@ internal sealed class DataFields
     private List<PropertyInfo> Properties => field ??= [.. Levels.SelectMany(static level => level.GetProperties(Declared))];
 
     public static bool IsFramework(Type type) => type.Namespace?.Split('.')[0] is "System" or "Microsoft";
+
+    public static bool IsLazyValue(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(Lazy<>);
 
     /// <summary>Returns true if the application has marked the member as something that needn't be stored.</summary>
     public static bool IsIgnored(MemberInfo member) =>
@@ -120,7 +135,7 @@ internal sealed class DataFields
 
     // Event handlers, locks, loggers and other services belong to the process, so nobody expects them to travel.
     private static bool IsService(Type type) =>
-        type.IsAssignableTo(typeof(Delegate)) || type.IsPointer || type.Name == typeof(Lazy<>).Name || type == typeof(TimeProvider)
+        type.IsAssignableTo(typeof(Delegate)) || type.IsPointer || type == typeof(TimeProvider)
         || type == typeof(Lock) || (IsFramework(type) && !type.IsAssignableTo(typeof(IEnumerable)) && !type.IsAssignableTo(typeof(Stream))
             && (type.IsInterface || type.IsAssignableTo(typeof(IDisposable))));
 
@@ -153,17 +168,36 @@ internal sealed class DataFields
     // Returns null if the field isn't data.
     private DataField? FindData(FieldInfo field, MemberInfo? serialized, List<JsonPropertyInfo> written)
     {
-        var exposing = Properties.FindAll(property => IsSame(BackingFields.Of(property), field));
-        if (serialized is null ? exposing.Exists(IsLeftOut) : IsIgnored(serialized)) return null;
-        if (IsIgnored(field) || IsService(field.FieldType)) return null;
-        var name = (serialized ?? exposing.FirstOrDefault())?.Name ?? field.Name.TrimStart('<').Split('>')[0];
-        if (serialized is not null) return new(field, Type, name, IsWritten: true);
-        if (exposing.Count == 0 && BackingFields.IsCache(field, Type)) return null;
-        var isWritten = written.Exists(property => Reads(MemberOf(property)));
-        var isLeftOut = !isWritten && Properties.Exists(property => IsLeftOut(property) && Reads(property));
-        return isLeftOut ? null : new(field, Type, name, isWritten);
+        var isLeftOut = serialized is null
+            ? Properties.Exists(property => IsLeftOut(property) && BackingFields.Returns(property, field))
+            : serialized.IsDefined(typeof(JsonIgnoreAttribute)) && IsIgnored(serialized);
+        if (isLeftOut || IsIgnored(field) || IsService(field.FieldType)) return null;
+        var exposing = serialized ?? Properties.Find(property => IsSame(BackingFields.Of(property), field));
+        if (IsLazyValue(field.FieldType) || (exposing is null && BackingFields.IsCache(field, Type)))
+        {
+            if (serialized is null && !IsFramework(field.DeclaringType!)) AddCache(field, written);
+            return null;
+        }
+
+        var isWritten = serialized is not null || written.Exists(property => Reads(MemberOf(property)));
+        // The application can't mark a field of .NET's, such as the parsed URI of a `DataContent`, so an ignored reader has to do.
+        if (!isWritten && IsFramework(field.DeclaringType!) && Properties.Exists(property => IsLeftOut(property) && Reads(property)))
+            return null;
+        var name = exposing?.Name ?? field.Name.TrimStart('<').Split('>')[0];
+        return new(field, Type, name, isWritten) { IsExposed = serialized is not null };
 
         bool Reads(MemberInfo? member) => BackingFields.ReadBy(member, Type).Any(read => IsSame(read, field));
+    }
+
+    // A `Lazy<T>` that nothing serializes is never evaluated, because it often creates a service.
+    private void AddCache(FieldInfo field, List<JsonPropertyInfo> written)
+    {
+        foreach (var property in BackingFields.GettersOf(field, Properties, Type).Where(property => !IsLeftOut(property)))
+        {
+            var isWritten = written.Exists(candidate => MemberOf(candidate)?.Name == property.Name);
+            if (!IsService(property.PropertyType) && (isWritten || !IsLazyValue(field.FieldType)))
+                Caches.Add((new(field, Type, property.Name, isWritten), property));
+        }
     }
 
     // Only the application's own contract modifier takes a public property out of the contract. Overrides are matched by name.

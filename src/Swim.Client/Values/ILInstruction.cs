@@ -18,6 +18,9 @@ internal readonly record struct ILInstruction(OpCode Code, MemberInfo? Member)
     private static readonly Dictionary<short, OpCode> Codes =
         typeof(OpCodes).GetFields().Select(static field => (OpCode)field.GetValue(null)!).ToDictionary(static code => code.Value);
 
+    /// <summary>Gets the index of the argument that the instruction loads, or null. In an instance method, 0 is <c>this</c>.</summary>
+    public int? LoadedArgument { get; private init; }
+
     /// <summary>Decodes a method's instructions. Returns an empty list if the method has no readable body.</summary>
     public static List<ILInstruction> Decode(MethodBase? method)
     {
@@ -28,8 +31,8 @@ internal readonly record struct ILInstruction(OpCode Code, MemberInfo? Member)
             var code = Codes[body[offset] == TwoByteOpCodePrefix ? BinaryPrimitives.ReadInt16BigEndian(body.AsSpan(offset)) : body[offset]];
             var operand = body.AsSpan(offset + code.Size);
             var namesMember = code.OperandType is OperandType.InlineField or OperandType.InlineMethod;
-            instructions.Add(
-                new ILInstruction(code, namesMember ? Resolve(method!, BinaryPrimitives.ReadInt32LittleEndian(operand)) : null));
+            var member = namesMember ? Resolve(method!, BinaryPrimitives.ReadInt32LittleEndian(operand)) : null;
+            instructions.Add(new ILInstruction(code, member) { LoadedArgument = ArgumentOf(code, operand) });
             RemoveProbe(instructions);
             offset += code.Size + SizeOf(code.OperandType, operand);
         }
@@ -67,6 +70,10 @@ internal readonly record struct ILInstruction(OpCode Code, MemberInfo? Member)
         };
         instructions.RemoveRange(instructions.Count - length, length);
     }
+
+    private static int? ArgumentOf(OpCode code, ReadOnlySpan<byte> operand) => code == OpCodes.Ldarg_S ? operand[0]
+        : code.Value >= OpCodes.Ldarg_0.Value && code.Value <= OpCodes.Ldarg_3.Value ? code.Value - OpCodes.Ldarg_0.Value
+        : null;
 
     private static MemberInfo? Resolve(MethodBase method, int token)
     {

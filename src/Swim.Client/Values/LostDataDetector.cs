@@ -25,6 +25,13 @@ internal sealed class LostDataDetector(JsonSerializerOptions plain, JsonSerializ
         if (contract.Kind != JsonTypeInfoKind.Object)
         {
             if (CollectionLosses.CheckFor(contract) is { } findLoss) contract.OnSerializing += value => Reject(findLoss(value));
+            WatchPrivateData(contract);
+            return;
+        }
+
+        if (DataFields.IsLazyValue(contract.Type))
+        {
+            contract.OnSerializing += static _ => Reject("Lazy<T> would lose its value. Pass the value itself, or use [JsonIgnore].");
             return;
         }
 
@@ -78,6 +85,19 @@ internal sealed class LostDataDetector(JsonSerializerOptions plain, JsonSerializ
         static bool IsNumberOrDate(Type type) => Type.GetTypeCode(type) is not (TypeCode.Object or TypeCode.String or TypeCode.Char);
     }
 
+    // A member that is declared as an interface promises only its elements.
+    private void WatchPrivateData(JsonTypeInfo collection)
+    {
+        if (collection.Type.IsInterface || collection.Type.IsArray) return;
+        var plainType = DataFields.IsFramework(collection.Type) ? collection.Type : null;
+        collection.OnSerializing += value =>
+        {
+            var type = value.GetType();
+            if (type == plainType || DataFields.IsFramework(type) || !plain.TryGetTypeInfo(type, out var actual)) return;
+            if (actual.Kind != JsonTypeInfoKind.None) Reject(FindLoss(value, FieldsOf(type)));
+        };
+    }
+
     private DataFields FieldsOf(Type type) =>
         _fields.GetOrAdd(type, static (type, options) => new DataFields(options.GetTypeInfo(type)), plain);
 
@@ -97,6 +117,7 @@ internal sealed class LostDataDetector(JsonSerializerOptions plain, JsonSerializ
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             // Getters and constructors may throw anything. The real write or read then throws too, and reports it.
+            scope.Uncopyable.Add(value);
         }
 
         // This type can't be read back, but a reader with other types can still use its JSON, if that has all of its data.
@@ -120,6 +141,15 @@ internal sealed class LostDataDetector(JsonSerializerOptions plain, JsonSerializ
             contract.OnSerializing += static value =>
             {
                 if (CollectionLosses.IsLazy(value.GetType())) throw new NotSupportedException("A lazy sequence can't be copied.");
+            };
+        }
+
+        // Otherwise, each object of a cycle would copy the whole graph, only to fail for the same reason.
+        if (contract.Kind != JsonTypeInfoKind.None && plain.ReferenceHandler is not null)
+        {
+            contract.OnSerializing += static value =>
+            {
+                if (WriteScope.Current.Uncopyable.Contains(value)) throw new NotSupportedException("A part of the value can't be copied.");
             };
         }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -13,7 +14,7 @@ namespace Swim.Client.Values;
 /// likely each one is to have been renamed. A likely rename fails an attempt or blocks a run, and <c>SwimReplay</c> also reports removed
 /// members.
 /// </summary>
-internal sealed class UnreadMemberFinder(ValueJson json)
+internal sealed class UnreadMemberFinder(JsonSerializerOptions options, Func<Type, JsonTypeInfo> contractOf)
 {
     // Each level of evidence has its own limit, so that a large object that is read only in part can't hide a rename.
     private const int CountMax = 256;
@@ -21,9 +22,14 @@ internal sealed class UnreadMemberFinder(ValueJson json)
     private static readonly ConditionalWeakTable<JsonTypeInfo, Target[]> Targets = [];
 
     private readonly StringComparer _nameComparer =
-        json.Options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
+        options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
 
     private List<(UnreadMember Member, JsonProperty Stored)>? _renamed;
+
+    public UnreadMemberFinder(ValueJson json)
+        : this(json.Options, json.ReadingContractOf)
+    {
+    }
 
     public HashSet<UnreadMember> Found => field ??= [];
 
@@ -39,6 +45,21 @@ internal sealed class UnreadMemberFinder(ValueJson json)
         return finder.Found;
     }
 
+    /// <summary>Deserializes a stored value with the application's own contract.</summary>
+    /// <exception cref="JsonException">The JSON doesn't fit the type, or one of its members seems to have been renamed.</exception>
+    public static T? Read<T>(string stored, JsonTypeInfo<T> contract)
+    {
+        var value = (T?)LongJson.Deserialize(stored, contract);
+        var finder = new UnreadMemberFinder(contract.Options, ContractOf);
+        return finder.FindRenames(stored, typeof(T), RenameEvidence.Possible) is { } renames ? throw renames.ToException() : value;
+
+        JsonTypeInfo ContractOf(Type type)
+        {
+            var found = type == typeof(T) ? contract : contract.Options.GetTypeInfo(type);
+            return found.Kind != JsonTypeInfoKind.None && Nullable.GetUnderlyingType(type) is { } inner ? ContractOf(inner) : found;
+        }
+    }
+
     /// <summary>Visits a value, and returns its unread members that have at least this evidence, or null if there are none.</summary>
     public Renames? FindRenames(string stored, Type type, RenameEvidence minEvidence)
     {
@@ -46,8 +67,8 @@ internal sealed class UnreadMemberFinder(ValueJson json)
         using var document = LongJson.Parse(stored, new JsonDocumentOptions
         {
             MaxDepth = int.MaxValue,
-            AllowTrailingCommas = json.Options.AllowTrailingCommas,
-            CommentHandling = json.Options.ReadCommentHandling,
+            AllowTrailingCommas = options.AllowTrailingCommas,
+            CommentHandling = options.ReadCommentHandling,
         });
         Visit(document.RootElement, type);
         return RenamesIn(document.RootElement, minEvidence);
@@ -73,7 +94,7 @@ internal sealed class UnreadMemberFinder(ValueJson json)
         if (value.ValueKind is not (JsonValueKind.Object or JsonValueKind.Array)) return;
         try
         {
-            Visit(value, json.ReadingContractOf(type));
+            Visit(value, contractOf(type));
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -96,7 +117,7 @@ internal sealed class UnreadMemberFinder(ValueJson json)
         }
 
         unfilled.RemoveAll(static target => target.IsIgnored);
-        foreach (var member in unread.Where(member => !hasExtensionData && member.Value.ValueKind != JsonValueKind.Null))
+        foreach (var member in hasExtensionData ? [] : unread)
         {
             var (evidence, target) = EvidenceFor(member, unfilled, unread.Count);
             Add(new(owner, member.Name, evidence) { Unfilled = target?.Names[0], IsArgument = target?.IsParameter == true }, member);
@@ -110,6 +131,9 @@ internal sealed class UnreadMemberFinder(ValueJson json)
         IsOptional = property.IsSetNullable || (property.AssociatedParameter is { IsMemberInitializer: false } parameter
             ? parameter.HasDefaultValue
             : !property.IsRequired && HasInitializer(property.AttributeProvider as MemberInfo, owner)),
+        ReplacesNull = property.AssociatedParameter is { IsMemberInitializer: false } associated
+            ? associated is { IsNullable: true, HasDefaultValue: true, DefaultValue: not null }
+            : property is { IsGetNullable: true, IsSetNullable: true } && HasInitializer(property.AttributeProvider as MemberInfo, owner),
         IsSettable = property is not { Set: null, AssociatedParameter: null } && !IsIgnoredForReading(property),
         IsIgnored = property.Get is null,
         HasConverter = property.CustomConverter is not null,
@@ -153,7 +177,7 @@ internal sealed class UnreadMemberFinder(ValueJson json)
             {
                 // A derived type without a discriminator is meant to be read as its base.
                 if (typeName is null) return;
-                contract = json.ReadingContractOf(derived);
+                contract = contractOf(derived);
             }
         }
 
@@ -196,7 +220,7 @@ internal sealed class UnreadMemberFinder(ValueJson json)
         var owner = TypeNames.Of(contract.Type);
         var members = value.EnumerateObject().Where(member => member.Name is not ("$id" or "$ref") and var name && name != discriminator);
         var unfilled = VisitMembers(members, owner, targets, contract.Properties.Any(static property => property.IsExtensionData));
-        if (unfilled.Count == 0 || json.Options.DefaultIgnoreCondition != JsonIgnoreCondition.Never) return;
+        if (unfilled.Count == 0 || options.DefaultIgnoreCondition != JsonIgnoreCondition.Never) return;
 
         // A computed property loses nothing, unless it is the old name of a member and forwards to the new one.
         foreach (var getter in targets.Where(static target => !target.IsSettable))
@@ -213,31 +237,36 @@ internal sealed class UnreadMemberFinder(ValueJson json)
         var (value, required) = (member.Value, unfilled.FindAll(static target => !target.IsOptional));
         if (required.Find(target => CanHold(target, value)) is { } fitting) return (RenameEvidence.Strong, fitting);
         if (required.Count == 0 && IsSignal && member.Name is "by" or "comment") return (RenameEvidence.None, null);
-        return (unfilled.Find(target => CanHold(target, value)) ?? required.FirstOrDefault()) is { } candidate
+        var fallback = value.ValueKind == JsonValueKind.Null ? null : required.FirstOrDefault();
+        return (unfilled.Find(target => CanHold(target, value)) ?? fallback) is { } candidate
             ? (unreadCount <= unfilled.Count ? RenameEvidence.Weak : RenameEvidence.Possible, candidate)
             : (RenameEvidence.None, null);
     }
 
     private bool CanHold(Target target, JsonElement value)
     {
+        // A null is lost only if the target would get another value.
+        if (value.ValueKind == JsonValueKind.Null) return target.ReplacesNull;
         if (target.HasConverter) return true;
         var type = Nullable.GetUnderlyingType(target.Type) ?? target.Type;
-        return (json.ReadingContractOf(target.Type).Kind, Type.GetTypeCode(type)) switch
+        return (contractOf(target.Type).Kind, Type.GetTypeCode(type)) switch
         {
             (JsonTypeInfoKind.Enumerable, _) => value.ValueKind == JsonValueKind.Array,
             (not JsonTypeInfoKind.None, _) => value.ValueKind == JsonValueKind.Object,
             (_, TypeCode.Object) => true,
             (_, TypeCode.Boolean) => value.ValueKind is JsonValueKind.True or JsonValueKind.False,
             (_, TypeCode.String or TypeCode.Char or TypeCode.DateTime) => value.ValueKind == JsonValueKind.String,
-            _ => value.ValueKind == JsonValueKind.Number || (type.IsEnum && value.ValueKind == JsonValueKind.String),
+            _ => value.ValueKind == JsonValueKind.Number || (value.ValueKind == JsonValueKind.String
+                && (type.IsEnum || double.TryParse(value.GetString(), NumberStyles.Float, CultureInfo.InvariantCulture, out _))),
         };
     }
 
     private void Add(UnreadMember member, JsonProperty stored)
     {
         if (member.Evidence > RenameEvidence.None) (_renamed ??= []).Add((member, stored));
+        else if (stored.Value.ValueKind == JsonValueKind.Null) return;
         var count = Counts.GetValueOrDefault(member.Evidence);
-        if (count < CountMax && stored.Value.ValueKind != JsonValueKind.Null && Found.Add(member)) Counts[member.Evidence] = count + 1;
+        if (count < CountMax && Found.Add(member)) Counts[member.Evidence] = count + 1;
     }
 
     /// <summary>A property or parameter that can receive a stored member under one of its names.</summary>
@@ -249,6 +278,9 @@ internal sealed class UnreadMemberFinder(ValueJson json)
 
         /// <summary>Gets whether the target is nullable, or has a default value.</summary>
         public bool IsOptional { get; init; }
+
+        /// <summary>Gets whether the target is nullable, but has another default value than null.</summary>
+        public bool ReplacesNull { get; init; }
 
         public bool IsParameter { get; init; }
 

@@ -10,6 +10,9 @@ namespace Swim.Client.Values;
 /// </summary>
 internal static class UnreadableTypes
 {
+    /// <summary>The advice for one of .NET's own types, which the application can't change.</summary>
+    public const string FrameworkAdvice = "Use another type, such as a string or a record of your own, or add a JSON converter.";
+
     // Bounds the search, because a generic type can contain ever larger instantiations of itself.
     private const int TypesMax = 2_000;
 
@@ -30,8 +33,10 @@ internal static class UnreadableTypes
         return null;
     }
 
-    public static string Advice(Type unreadable) => $"{TypeNames.Of(unreadable)} cannot be created from JSON. " + (unreadable.IsAbstract
-        ? "Use a concrete type, or mark it with [JsonDerivedType(typeof(Derived), \"name\")] for each of its types."
+    public static string Advice(Type unreadable) => $"{TypeNames.Of(unreadable)} cannot be created from JSON. " + (
+        DataFields.IsFramework(unreadable) ? FrameworkAdvice
+        : unreadable.IsAbstract
+            ? "Use a concrete type, or mark it with [JsonDerivedType(typeof(Derived), \"name\")] for each of its types."
         : "It needs a converter, or a public constructor whose parameters have the names and types of its properties.");
 
     private static JsonTypeInfo? ContractOf(Type type, JsonSerializerOptions json)

@@ -26,6 +26,9 @@ internal sealed class WriteScope : IDisposable
     /// <summary>Gets the objects that have already been compared with a copy, as parts of a larger object.</summary>
     public HashSet<object> Verified => field ??= new(ReferenceEqualityComparer.Instance);
 
+    /// <summary>Gets the objects whose copy has failed.</summary>
+    public HashSet<object> Uncopyable => field ??= new(ReferenceEqualityComparer.Instance);
+
     public static WriteScope BeginOnThread() => _onThread = new WriteScope();
 
     /// <summary>Starts a scope that lasts until the calling asynchronous method returns.</summary>

@@ -156,7 +156,7 @@ public sealed class WorkflowHandle
     /// The workflow doesn't exist, or the cluster was unavailable for <see cref="SwimClientOptions.FollowPatience"/>.
     /// </exception>
     public Task<T?> ResultAsync<T>(JsonTypeInfo<T> contract, CancellationToken cancel = default) =>
-        ResultAsync(output => (T?)LongJson.Deserialize(output, contract), cancel);
+        ResultAsync(output => UnreadMemberFinder.Read(output, contract), cancel);
 
     /// <summary>Requests cancellation of the workflow.</summary>
     /// <remarks>

@@ -43,7 +43,7 @@ internal sealed partial class StoredDataCheck
     /// <summary>Checks the arguments, results and signals that the method has already received.</summary>
     public IEnumerable<ValueProblem> CheckReceived(Handler method)
     {
-        var minEvidence = _pending.StartedByDocument ? RenameEvidence.Possible : RenameEvidence.None;
+        var minEvidence = _pending.StartedByDocument ? RenameEvidence.Weak : RenameEvidence.None;
         var argumentProblems = _arguments.Length == 0
             ? []
             : _values.CheckArguments(_arguments, method, minEvidence, $"the arguments of {method.Origin}");

@@ -1,5 +1,9 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Microsoft.Extensions.AI;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Application.Tests.Workflows;
@@ -26,6 +30,14 @@ public sealed class LostDataTests
             (new { Lines = new[] { Concealed<int>.Of(1) } }, "At 'Lines', Concealed<Int32>._content"), (new Scaled(1), "Scaled.Cents"),
             (new Retrying { Attempts = 0 }, "Retrying.Attempts"), (new Page<int> { Total = 1 }, "Page<Int32>.Total"),
             (new { Name = "\uD83D" }, "At 'Name', Half of a surrogate pair"), (new Pair<int, Payment>(1, new Voucher(1, "")), "Voucher"),
+            (Guarded<int>.Of([1]), "Guarded<Int32>._items"), (new Padded<int>([1]), "Padded<Int32>.Items"),
+            (new Rescaled(1), "Rescaled.Cents"), (new Swapped(1, 2, 3, 4, 5), "Swapped.D"), (new Revised(), "Revised.Revision"),
+            (Approvable.Approved(), "Approvable._at"), (new SelfNamed(), "SelfNamed.Id"), (Deferred.Of(5), "Deferred.Number"),
+            (new Converting { Cents = [1, 2] }, "Converting.Cents"), (new Converting { Headers = { ["a"] = 1 } }, "Converting.Headers"),
+            (new Projected([1]), "Projected.Cents"), (Paged.Of(7), "Paged._total"),
+            (new Pair<int, List<int>>(1, Paged.Of(7)), "Paged._total"), (new Pair<int, Lazy<int>>(1, new(5)), "At 'Second', Lazy<T>"),
+            (new Pair<int, Exception>(1, new TimeoutException()), "as Exception. Use another type"),
+            (new Pair<int, IPAddress>(1, IPAddress.Loopback), "as IPAddress. Use another type"),
         ];
 
         foreach (var (value, says) in values.Concat(values))
@@ -38,11 +50,12 @@ public sealed class LostDataTests
         var customer = new Customer("ada", NullLogger.Instance);
         customer.Changed += static (_, _) => { };
         customer.Raise(new Extended<int>());
-        _ = (customer.Greeting, customer.GetHashCode(), customer.GetInitials());
+        _ = (customer.Greeting, customer.GetHashCode(), customer.Initials);
 
         Assert.Equal("ada", Json.Read<Customer>(Json.Write(customer, typeof(Customer)))!.Name);
         Assert.Equal("""{"content":0}""", Json.Write(new Castle.Proxies.SettableProxy(), typeof(Settable<int>)));
         Assert.Equal("[]", Json.Write(new Page<int> { Total = 1 }, typeof(IReadOnlyList<int>)));
+        Assert.Contains("base64,AQ==", Json.Write(new DataContent(new byte[] { 1 }, "image/png"), typeof(DataContent)));
     }
 
     [Theory, InlineData(false), InlineData(true)]
@@ -57,6 +70,36 @@ public sealed class LostDataTests
         json.Write(root, typeof(Node));
 
         Assert.Equal(101, Node.Created - before);
+    }
+
+    [Theory, InlineData(false, false), InlineData(false, true), InlineData(true, false), InlineData(true, true)]
+    public void The_lines_of_an_order_do_not_copy_the_order_again(bool preserves, bool isUnreadable)
+    {
+        var handler = preserves ? ReferenceHandler.Preserve : ReferenceHandler.IgnoreCycles;
+        var json = new ValueJson(ValueJson.Complete(new() { ReferenceHandler = handler }), NullLogger.Instance);
+        var order = new Order("a") { Notes = isUnreadable ? Enumerable.Range(1, 2).Where(static note => note > 1) : [] };
+        for (var number = 0; number < 200; number++) order.Lines.Add(new(number) { Order = order });
+
+        json.Write(order, typeof(Order));
+
+        Assert.InRange(order.Lines.Max(static line => line.Reads), 1, 4);
+    }
+
+    [Fact]
+    public void Collections_whose_copies_have_another_order_are_accepted()
+    {
+        var items = Enumerable.Range(0, 300).Select(static number => new Settable<int[]> { Content = [number] }).ToList();
+        var byName = new ConcurrentDictionary<string, int>(Enumerable.Range(0, 300).ToDictionary(static number => $"{number}"));
+        var value = new Notifying<(ImmutableHashSet<Settable<int[]>> Set, ConcurrentDictionary<string, int> Map, Summed Sum)>
+        {
+            Content = ([.. items], byName, [1, 2]),
+        };
+
+        var (set, map, sum) = RoundTrip(value).Content;
+
+        Assert.Equal((300, 300, 6), (set.Count, map.Count, sum.Double));
+
+        static T RoundTrip<T>(T sent) => Json.Read<T>(Json.Write(sent, typeof(T)))!;
     }
 
     [Theory, MemberData(nameof(Places))]
@@ -112,6 +155,35 @@ public sealed class LostDataTests
         public static int Take(Pair<int, Settable<int>> value) => value.First;
     }
 
+    private sealed class Order
+    {
+        public Order(string name) => Name = name;
+
+        public string Name { get; private set; }
+
+        public ICollection<Line> Lines { get; } = new HashSet<Line>();
+
+        public IEnumerable<int> Notes { get; set; } = [];
+    }
+
+    private sealed class Line
+    {
+        public Line(int number) => Number = number;
+
+        [JsonIgnore]
+        public int Reads { get; private set; }
+
+        public int Number { get; private set; }
+
+        public int Mark
+        {
+            get => ++Reads * 0;
+            set => _ = value;
+        }
+
+        public Order? Order { get; set; }
+    }
+
     private sealed class Node
     {
         private static int _created;
@@ -150,9 +222,9 @@ public sealed class LostDataTests
         public string Greeting => _greeting ??= $"Hello, {Name}";
 
         [JsonIgnore]
-        public IReadOnlyList<IHolder<int>> Events => _events;
+        public IReadOnlyList<IHolder<int>>? Events => _events?.AsReadOnly();
 
-        public string GetInitials() => _initials ??= _upper[..1];
+        internal string Initials => _initials ??= _upper[..1];
 
         public override int GetHashCode() => _hash != 0 ? _hash : _hash = Name.GetHashCode(StringComparison.Ordinal);
 

@@ -50,7 +50,7 @@ internal static class RandomTypes
         OneOf(Color.Red, Color.Blue, (Color)99), OneOf(Rights.None, Rights.Read | Rights.Write, (Rights)128), OneOf<int?>(null, 0),
         OneOf<Color?>(null, Color.Green), OneOf<Wrapped<int>?>(null, new(1, 2)), OneOf(new Uri("https://a.example/%20?b")),
         OneOf(new Version(1, 2, 3)), OneOf(new StringBuilder("a\n")), OneOf(new Complex(1, -2)), OneOf(new Vector2(1, 2)),
-        OneOf(new OrderId(7)), OneOf<Payment>(new(1), new Card(2, "42")),
+        OneOf(new OrderId(7)), OneOf<Payment>(new(1), new Card(2, "42")), OneOf<Summed>([], [1, 2]),
     ];
 
     private static readonly RandomType[] DoubtfulLeaves =
@@ -59,7 +59,10 @@ internal static class RandomTypes
         OneOf(new Scaled(0), new Scaled(2)), OneOf(Wallet.Of(0), Wallet.Of(250)), OneOf(new Retrying { Attempts = 0 }, new Retrying()),
         OneOf(new OpaqueId(0), new OpaqueId(7)), OneOf(1..^2), OneOf(new Rune('a')), OneOf(new int[1, 2]),
         OneOf(System.Drawing.Color.Red), OneOf(new System.Collections.Specialized.NameValueCollection { ["a"] = "b" }),
-        OneOf(new Dictionary<string, int> { ["\uD83D"] = 1 }),
+        OneOf(new Dictionary<string, int> { ["\uD83D"] = 1 }), OneOf(new Rescaled(0), new Rescaled(2)), OneOf(new Swapped(1, 2, 3, 4, 5)),
+        OneOf(new Revised()), OneOf(new Approvable(), Approvable.Approved()), OneOf(new SelfNamed()), OneOf(Paged.Of(0), Paged.Of(7)),
+        OneOf(new Converting(), new Converting { Cents = [1, 2] }, new Converting { Headers = new() { ["a"] = 1 } }),
+        OneOf(new Projected([1])), OneOf(new Lazy<int>(5)),
     ];
 
     public static RandomType Next(Random random, int depth)
@@ -138,6 +141,9 @@ internal static class RandomTypes
 
         public static RandomType Frozen<T>(RandomType<T> part) => Many(part, static items => items.ToFrozenSet());
 
+        public static RandomType CopiedSet<T>(RandomType<T> part) =>
+            Many(part, static items => new Notifying<ImmutableHashSet<T>> { Content = [.. items] });
+
         public static RandomType Queue<T>(RandomType<T> part) => Many(part, static items => new Queue<T>(items));
 
         public static RandomType Stack<T>(RandomType<T> part) => Many(part, static items => new Stack<T>(items));
@@ -172,6 +178,10 @@ internal static class RandomTypes
             Map(part, static content => new Settable<IHolder<T>> { Content = new Extended<T> { Content = content } });
 
         public static RandomType PrivateField<T>(RandomType<T> part) => Map(part, Concealed<T>.Of);
+
+        public static RandomType IgnoredHelper<T>(RandomType<T> part) => Many(part, Guarded<T>.Of);
+
+        public static RandomType Appending<T>(RandomType<T> part) => Many(part, static items => new Padded<T>([.. items]));
 
         public static RandomType InternalProperty<T>(RandomType<T> part) =>
             Map(part, static content => new Internal<T> { Content = content });

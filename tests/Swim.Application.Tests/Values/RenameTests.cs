@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Swim.Application.Tests.Workflows;
 using Swim.Application.Tests.Workflows.Runtime;
 using Swim.Client.Workflows;
@@ -57,6 +58,14 @@ public sealed class RenameTests
         Assert.Null(new Client.Values.UnreadMemberFinder(new(FlowOptions.Default.Json, null!))
             .FindRenames(stored, type, Client.Values.RenameEvidence.Possible));
 
+    [Theory]
+    [InlineData("\"10.50\"", typeof(Settable<decimal?>), true), InlineData("\"NaN\"", typeof(Settable<double?>), true)]
+    [InlineData("\"text\"", typeof(Settable<decimal?>), false), InlineData("null", typeof(Limit), true)]
+    [InlineData("null", typeof(InitializedLimit), true), InlineData("null", typeof(OptionalLimit), false)]
+    public void A_quoted_number_or_a_null_is_renamed_if_the_new_member_would_differ(string value, Type type, bool isRename) =>
+        Assert.Equal(isRename, new Client.Values.UnreadMemberFinder(new(FlowOptions.Default.Json, null!))
+            .FindRenames($$"""{"old":{{value}}}""", type, Client.Values.RenameEvidence.Possible) is not null);
+
     [Fact]
     public async Task An_approval_from_the_dashboard_may_have_members_that_the_method_lacks()
     {
@@ -72,11 +81,12 @@ public sealed class RenameTests
 
     [Theory]
     [InlineData("{ order: 7, quote: { id: 7, total: 90 } }", Named)]
+    [InlineData("{ order: 7, quote: { id: 7 }, language: null }", "'a:bill.language', while 'locale' gets no value.")]
     [InlineData("{ order: 7, quote: { id: 7 }, language: de }", "'a:bill.language', while 'locale' gets no value. If you renamed the")]
     public async Task An_attempt_fails_with_both_names_and_is_retried(string arguments, string expected)
     {
         await using var cluster = new SwimTestCluster(
-            static swim => swim.AddTask("a:bill", static (int order, Renamed quote, string locale = "en") => quote.Amount));
+            static swim => swim.AddTask("a:bill", static (int order, Renamed quote, string? locale = "en") => quote.Amount));
         var run = await cluster.Client.StartAsync(
             $$"""tasks: [{ id: t, tool: 'a:bill', retry: { max_attempts: 2 }, arguments: {{arguments}} }]""");
 
@@ -106,6 +116,8 @@ public sealed class RenameTests
 
         Assert.Contains(Named, (await Assert.ThrowsAsync<JsonException>(() => job.Workflow.ResultAsync<Renamed>())).Message);
         Assert.Contains(Named, Assert.Throws<JsonException>(() => task.LastCheckpoint<Renamed>()).Message);
+        var contract = (JsonTypeInfo<Renamed>)JsonSerializerOptions.Web.GetTypeInfo(typeof(Renamed));
+        Assert.Contains(Named, (await Assert.ThrowsAsync<JsonException>(() => job.Workflow.ResultAsync(contract))).Message);
         Assert.Equal(new Reduced(7), await job.Workflow.ResultAsync<Reduced>());
     }
 
@@ -127,6 +139,15 @@ public sealed class RenameTests
     }
 
     private sealed record Verdict(bool Approved, string? Comment, string? Note);
+
+    private sealed record Limit(int? Max = 100);
+
+    private sealed record OptionalLimit(int? Max = null);
+
+    private sealed class InitializedLimit
+    {
+        public int? Max { get; set; } = 100;
+    }
 
     private sealed class Line
     {

@@ -165,3 +165,133 @@ internal readonly struct OpaqueId(long number)
 {
     public override string ToString() => $"{number}";
 }
+
+internal sealed class Guarded<T>
+{
+    private readonly List<T> _items = [];
+
+    [JsonIgnore]
+    public bool IsEmpty => _items.Count == 0;
+
+    public static Guarded<T> Of(List<T> items)
+    {
+        var created = new Guarded<T>();
+        created._items.AddRange(items);
+        return created;
+    }
+}
+
+internal sealed class Padded<T>
+{
+    public Padded(List<T?> items)
+    {
+        Items = items;
+        items.Add(default);
+    }
+
+    public List<T?> Items { get; }
+}
+
+internal sealed class Rescaled
+{
+    private int _cents;
+
+    public Rescaled(int cents)
+    {
+        _cents = cents;
+        Scale();
+    }
+
+    public int Cents => _cents;
+
+    private void Scale() => _cents *= 100;
+}
+
+internal sealed class Swapped(int a, int b, int c, int d, int e)
+{
+    public int A { get; } = a;
+
+    public int B { get; } = b;
+
+    public int C { get; } = c;
+
+    public int D { get; } = e;
+
+    public int E { get; } = d;
+}
+
+internal sealed class Revised : IJsonOnDeserialized
+{
+    public int Revision { get; set; }
+
+    public void OnDeserialized() => Revision++;
+}
+
+internal sealed class Approvable
+{
+    private DateTime? _at;
+
+    public bool IsApproved => _at is not null;
+
+    public static Approvable Approved() => new Approvable() is var created && created.Approve() ? created : new();
+
+    public bool Approve()
+    {
+        _at = DateTime.UnixEpoch;
+        return true;
+    }
+}
+
+internal sealed class SelfNamed
+{
+    private string? _id;
+
+    public string Id => _id ??= Guid.NewGuid().ToString();
+}
+
+internal sealed class Deferred
+{
+    private Lazy<int> _number = new(0);
+
+    public int Number => _number.Value;
+
+    public static Deferred Of(int number) => new() { _number = new(number) };
+}
+
+internal sealed class Converting
+{
+    public HashSet<int> Cents { get; set => field = [.. value.Select(static euros => euros * 100)]; } = [];
+
+    public Dictionary<string, int> Headers
+    {
+        get;
+        set => field = value.ToDictionary(static entry => $"x-{entry.Key}", static entry => entry.Value);
+    } = [];
+}
+
+internal sealed class Projected(IEnumerable<int> cents)
+{
+    public IEnumerable<int> Cents { get; } = cents.Select(static euros => euros * 100);
+}
+
+internal sealed class Paged : List<int>
+{
+    private int _total;
+
+    public int Pages => (_total + 1) / 2;
+
+    public static Paged Of(int total) => new() { _total = total };
+}
+
+internal sealed class Summed : System.Collections.ObjectModel.Collection<int>
+{
+    private int _sum;
+
+    public int Double => _sum * 2;
+
+    protected override void InsertItem(int index, int item)
+    {
+        base.InsertItem(index, item);
+        _sum += item;
+    }
+}

@@ -16,7 +16,7 @@ internal sealed class Structure(Func<JsonElement, Type, object?> read)
     public bool AreEqual(object? sent, object? received)
     {
         if (sent is null || received is null) return sent == received;
-        if (received is JsonElement json) return AreEqual(sent, read(json, ReadableTypeOf(sent)));
+        if (received is JsonElement json) return IsJsonOf(sent, json);
         if (sent is IEnumerable items and not string)
             return received is IEnumerable others && HaveEqualItems(items, others) && HaveEqualFields(sent, received, IsOwn);
         if (sent.GetType() != received.GetType()) return false;
@@ -39,6 +39,19 @@ internal sealed class Structure(Func<JsonElement, Type, object?> read)
         && !sent.GetType().IsPublic && !IsOwn(sent.GetType())
         ? sent.GetType().GetInterfaces().First(static type => type.Name == typeof(IEnumerable<>).Name)
         : sent.GetType();
+
+    // The search in a set also tries the JSON of other elements, which may be of another type.
+    private bool IsJsonOf(object sent, JsonElement json)
+    {
+        try
+        {
+            return AreEqual(sent, read(json, ReadableTypeOf(sent)));
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
 
     private bool HaveEqualFields(object sent, object received, Func<Type, bool> isCompared)
     {
