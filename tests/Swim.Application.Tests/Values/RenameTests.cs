@@ -106,6 +106,18 @@ public sealed class RenameTests
         Assert.Contains(Named, (await Assert.ThrowsAsync<InvalidOperationException>(cluster.SettleAsync)).Message);
     }
 
+    [Theory, InlineData("m", false), InlineData("swim-job", true)]
+    public async Task Only_a_document_may_pass_more_arguments_than_a_method_lacks(string task, bool isBlocked)
+    {
+        await using var cluster = new SwimTestCluster(static swim => swim.AddWorkflows<Noting>());
+        await cluster.Client.StartAsync(
+            $$"""tasks: [{ id: {{task}}, tool: 'workflows:note', replay: true, arguments: { id: 1, a: x, b: y } }]""");
+
+        var error = await Record.ExceptionAsync(cluster.SettleAsync);
+
+        Assert.Equal(isBlocked, error?.Message.Contains("while 'note' gets no value", StringComparison.Ordinal) ?? false);
+    }
+
     [Fact]
     public async Task Reading_a_result_or_a_checkpoint_throws()
     {
@@ -136,6 +148,12 @@ public sealed class RenameTests
         var quote = await (isSignal ? wf.WaitForAsync(new SwimEvent<T>("quote")) : wf.CallAsync<T>("prices:quote"));
         await wf.DelayAsync(TimeSpan.FromDays(1));
         return $"{await wf.CallAsync<int>("tools:echo", new { value = (int)priceOf(quote) })}";
+    }
+
+    private sealed class Noting(WorkflowContext wf)
+    {
+        [SwimWorkflow("note")]
+        public Task NoteAsync(int id, string? note = null) => wf.DelayAsync(TimeSpan.FromDays(id + (note?.Length ?? 0)));
     }
 
     private sealed record Verdict(bool Approved, string? Comment, string? Note);

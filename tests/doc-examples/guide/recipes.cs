@@ -8,6 +8,7 @@ partial class Example
     Func<string, int, StepOptions, Task<string>> CallOrdersAsync;
     Func<Turn, CancellationToken, Task<List<ChatMessage>>> LoadContextAsync;
     Func<List<ChatMessage>, CancellationToken, Task<ChatResponse>> AskAsync;
+    Action<ChatResponse> RequireUsable;
     AgentDb db;
     FlowHandle<string> run;
     Proposal proposal;

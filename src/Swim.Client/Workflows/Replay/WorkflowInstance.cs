@@ -30,6 +30,7 @@ internal sealed class WorkflowInstance
     private readonly WorkflowEnvironment _environment;
     private readonly EscapeMonitor _escapes;
     private readonly bool _mayHaveSensitiveCopies;
+    private readonly Values.RenameEvidence _minRenameEvidence;
 
     // The inputs that happened after the deadline of a pending condition, oldest first. See SignalLoop.MustPostpone.
     private readonly Queue<DecisionInput> _postponed = new();
@@ -66,6 +67,7 @@ internal sealed class WorkflowInstance
         Marks.Add(SensitiveHeader.PathsIn(task.Headers));
         Marks.Add(Method.Marks);
         _mayHaveSensitiveCopies = SensitiveHeader.MayHaveCopies(task);
+        _minRenameEvidence = UnreadArguments.MinEvidenceFor(task);
     }
 
     public RunKey Key { get; }
@@ -363,7 +365,7 @@ internal sealed class WorkflowInstance
     private object?[] ReadArguments(string stored)
     {
         var parsed = JsonMatcher.Parse(stored.Length > 0 ? stored : "{}");
-        if (UnreadArguments.FindRenames(Method, parsed, _environment.Json, Values.RenameEvidence.Possible) is { } renames)
+        if (UnreadArguments.FindRenames(Method, parsed, _environment.Json, _minRenameEvidence) is { } renames)
             stored = Steps.Renames.Accept(renames, stored, Steps.Draft.IsReplay, $"The arguments of {Method.Origin}");
         return _environment.ReadArguments(Method, stored, Steps.Renames, Steps.Draft.IsReplay);
     }
