@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Google.Protobuf.Collections;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -187,7 +188,7 @@ internal sealed class EnqueueHooks(IServiceProvider? root)
     /// Returns the failure handler's name, and adds the header with its concurrency limit. Returns an empty string if there is no failure
     /// handler, or if the job calls that handler itself.
     /// </summary>
-    private string FailureHandlerFor(string? name, IDictionary<string, string> headers, HandlerLookup handlers)
+    private string FailureHandlerFor(string? name, MapField<string, string> headers, HandlerLookup handlers)
     {
         if (_failureHandler?.SettingsIn(handlers) is not { } handler || handler.Name == name) return "";
         if (ReportHeaders.LimitOf(handler) is not { } limit) return handler.Name;

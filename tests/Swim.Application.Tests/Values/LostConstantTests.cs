@@ -46,7 +46,7 @@ public sealed class LostConstantTests
         }
     }
 
-    private static Task ChargeAsync(WorkflowContext wf, Settable<int> reason) =>
+    private static Task<Receipt> ChargeAsync(WorkflowContext wf, Settable<int> reason) =>
         wf.CallAsync((IBank b) => b.Charge(new(1, "")), undo: (b, receipt) => b.Refund("token", reason));
 
     private sealed record Receipt(int Id, [property: Newtonsoft.Json.JsonIgnore] string Token);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
 using System.Reflection;
 using System.Text;
@@ -31,6 +32,7 @@ internal sealed class RandomType<T>(Func<Random, T> create) : RandomType
 }
 
 /// <summary>Composes random types from scalars, by wrapping them in generic objects and collections.</summary>
+[SuppressMessage("Performance", "CA1859", Justification = "The wrappers are called by reflection, and all return the base type.")]
 internal static class RandomTypes
 {
     private static readonly string[] Texts =

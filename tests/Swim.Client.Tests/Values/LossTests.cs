@@ -21,7 +21,7 @@ public sealed class LossTests
         using var rig = new ValueRig(static swim => swim
             .AddTask("a:derived", static () => new Box<Animal[]>([new Dog("Rex", 3), new Dog("Bo", 1)]))
             .AddTask("a:page", static () => new Page { Total = 9 })
-            .AddTask("a:account", static () => new[] { 1 }.Select(static cents => new Account().Pay(cents)))
+            .AddTask("a:account", static () => Enumerable.Range(1, 1).Select(static cents => new Account().Pay(cents)))
             .AddTask("a:text", static () => "\uD83D")
             .AddTask("a:ordered", static () => new OrderedDictionary<string, int> { ["b"] = 1, ["a"] = 2 }));
 

@@ -127,7 +127,7 @@ internal sealed class Step<T> : Step
         };
 
     public override void Succeed(string result, ValueJson json) =>
-        _completion.SetResult(typeof(T) == typeof(NoResult) ? default! : (T)json.Read(result.Length > 0 ? result : "null", typeof(T))!);
+        _completion.SetResult(typeof(T) == typeof(NoResult) ? default! : (T)json.Read(result.Length > 0 ? result : "null", ResultType)!);
 
     public override void Fail(string code, string message)
     {

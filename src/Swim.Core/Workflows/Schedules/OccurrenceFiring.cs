@@ -2,7 +2,6 @@ using Swim.Core.Api;
 using Swim.Core.Cells;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Crdt;
 using Swim.Core.Planning;
 using Swim.Core.Primitives;

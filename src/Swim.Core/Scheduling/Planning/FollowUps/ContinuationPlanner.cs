@@ -1,6 +1,5 @@
 using Swim.Core.Cells;
 using Swim.Core.Cells.Journals;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Planning.Control;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
