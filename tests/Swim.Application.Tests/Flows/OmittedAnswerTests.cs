@@ -27,7 +27,7 @@ public sealed class OmittedAnswerTests
         await using var cluster = MethodCluster.Start();
         var run = await cluster.Client.StartAsync(Document);
 
-        var blocked = await Assert.ThrowsAsync<InvalidOperationException>(
+        var blocked = await Assert.ThrowsAsync<SwimException>(
             () => cluster.RunAsync(wf => wf.Workflow(run.Id).SignalAsync(Approval, new Verdict(false, "Ada"))));
 
         Assert.Contains("omits members with default values", blocked.Message);

@@ -32,6 +32,8 @@ internal sealed class PlayedRun
 
     public string Tool { get; init; } = "workflows:scripted";
 
+    public string? ArgumentsJson { get; init; }
+
     public List<Decision> Journal { get; } = [];
 
     public SortedDictionary<int, DecisionCommand> Open { get; } = [];
@@ -112,7 +114,10 @@ internal sealed class PlayedRun
         Id = ++_attempts,
         After = Journal.LastOrDefault()?.Id ?? 0,
         TimeUnixMs = StartMs + (1_000 * Journal.Count),
-        Inputs = { Journal.Count > 0 ? inputs ?? [] : [new() { Kind = InputKind.Started, Json = $$"""{"name":"{{_id}}"}""" }] },
+        Inputs =
+        {
+            Journal.Count > 0 ? inputs ?? [] : [new() { Kind = InputKind.Started, Json = ArgumentsJson ?? $$"""{"name":"{{_id}}"}""" }],
+        },
     };
 
     private void Store(DecisionRequest request, DecisionAnswer answer)

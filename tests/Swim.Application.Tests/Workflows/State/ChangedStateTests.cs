@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Swim.Application.Tests.Workflows.Runtime;
 using Swim.Client.Workflows;
 using Swim.Client.Workflows.Journals;
 
@@ -52,15 +53,34 @@ public sealed class ChangedStateTests : IDisposable
     }
 
     [Fact]
-    public async Task A_private_field_that_is_renamed_or_retyped_blocks_the_run()
+    public async Task The_replay_check_reports_a_private_field_that_is_renamed_or_retyped()
     {
         await ContinueAsync();
 
         Assert.Empty(await CheckAsync<Account<Wallet>>());
         Assert.Empty(await CheckAsync<Account<RenamedWithCare>>());
-        Assert.Matches("UNREADABLE_VALUE.*'Renamed._total'", Assert.Single(await CheckAsync<Account<Renamed>>()));
+        Assert.Matches("UNREAD_MEMBER.*'Renamed._total'", Assert.Single(await CheckAsync<Account<Renamed>>()));
         Assert.Matches("UNREADABLE_VALUE.*'Retyped._total'", Assert.Single(await CheckAsync<Account<Retyped>>()));
-        Assert.Matches("UNREADABLE_VALUE.*'Published._total'", Assert.Single(await CheckAsync<Account<Published>>()));
+        Assert.Matches("UNREAD_MEMBER.*'Published._total'", Assert.Single(await CheckAsync<Account<Published>>()));
+    }
+
+    [Theory, InlineData(false, false, true), InlineData(true, false, true), InlineData(true, true, false)]
+    public async Task A_renamed_private_field_blocks_a_run_unless_it_has_used_the_default(bool hasStarted, bool hasActed, bool isBlocked)
+    {
+        await using var before = PlayedRun.NewProgram(static services => new SwimBuilder(services).AddWorkflows<Statement<Ignoring>>());
+        await using var after = PlayedRun.NewProgram(static services => new SwimBuilder(services).AddWorkflows<Statement<Renamed>>());
+        var run = new PlayedRun(static _ => Task.CompletedTask)
+        {
+            Tool = "workflows:statement",
+            ArgumentsJson = """{"owner":"Ada","swim-state":{"_total":5}}""",
+            Worker = PlayedRun.NewWorker(program: before),
+        };
+        if (hasStarted) await run.DecideAsync();
+        if (hasActed) await run.DecideAsync([run.EndOf(1)]);
+
+        run.Worker = PlayedRun.NewWorker(program: after);
+
+        Assert.Matches(isBlocked ? "^UNREADABLE_VALUE.*'Renamed._total'" : "^sent 0$", await run.FinishAsync());
     }
 
     [Fact]
@@ -114,6 +134,17 @@ public sealed class ChangedStateTests : IDisposable
             wf.On(Deposit, amount => wallet.Add(amount));
             await wf.WaitUntilAsync(() => wf.IsLong);
             wf.ContinueAs((Account<T> a) => a.RunAsync(wallet));
+        }
+    }
+
+    public sealed class Statement<T>(WorkflowContext wf)
+        where T : IWallet
+    {
+        [SwimWorkflow("statement")]
+        public async Task<string> RunAsync(T wallet)
+        {
+            await wf.DelayAsync(TimeSpan.FromDays(1));
+            return $"sent {await wf.CallAsync<int>("tools:echo", new { value = wallet.Add(0) })}";
         }
     }
 
