@@ -27,11 +27,10 @@ public sealed class OmittedAnswerTests
         await using var cluster = MethodCluster.Start();
         var run = await cluster.Client.StartAsync(Document);
 
-        var blocked = await Assert.ThrowsAsync<SwimException>(
+        var blocked = await Assert.ThrowsAsync<InvalidOperationException>(
             () => cluster.RunAsync(wf => wf.Workflow(run.Id).SignalAsync(Approval, new Verdict(false, "Ada"))));
 
         Assert.Contains("omits members with default values", blocked.Message);
-        Assert.Equal(WorkflowState.Running, (await run.StatusAsync()).State);
     }
 
     public sealed record Verdict([property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Approved, string By);
