@@ -44,7 +44,9 @@ internal sealed class ValueCheck(JsonSerializerOptions options, IReadOnlyCollect
         var task = new V1.Assignment { Tool = handler.Declared.Name, ArgumentsJson = arguments.Length > 0 ? arguments : "{}" };
         var values = new ArgumentReader(handler, task, _json).Read(JsonMatcher.Parse(task.ArgumentsJson));
         return UnreadArguments.Find(handler, JsonMatcher.Parse(task.ArgumentsJson), _json).Where(member => member.Evidence >= minEvidence)
-            .Concat(patch is { } state ? StateArgument.Restore(state, arguments, handler.Declared.Name, handler.Inputs, values, Shapes) : []);
+            .Concat(patch is { } state
+                ? StateArgument.Restore(state, arguments, handler.Declared.Name, handler.Inputs, values, Shapes)
+                : []);
     });
 
     /// <summary>Checks only the names of arguments whose values aren't known yet.</summary>
