@@ -24,6 +24,15 @@ internal static class ApprovalSignalCheck
             ? new Refused(
                 RefusalReason.FailedPrecondition, UnclearAnswer,
                 $"'{signal.Name}' is an approval, and this payload is neither a clear yes nor a clear no. {ApprovalAnswer.Examples}")
+            : CheckName(mailbox, signal.Name);
+
+    // In a loop, each approval has its own name, so the default name of `swim approve` would be stored without any effect.
+    private static Refused? CheckName(WorkflowCells mailbox, string name) =>
+        mailbox.Method is null && WaitTerms.SuggestsApproval(name) && mailbox.Definition!.EventWaits.ComputedApproval is { } awaited
+        && mailbox.Tree().All(cells => cells.Definition!.EventWaits.NeedsAnswer(name) is null)
+            ? new Refused(
+                RefusalReason.FailedPrecondition, "UNKNOWN_EVENT",
+                $"No task of the workflow waits for '{name}'. Its approvals are named '{awaited}', so pass the name of one of them.")
             : null;
 
     private static bool NeedsAnswer(WorkflowCells mailbox, string name)

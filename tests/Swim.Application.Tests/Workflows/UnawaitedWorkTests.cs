@@ -102,10 +102,27 @@ public sealed class UnawaitedWorkTests
     }
 
     [Theory]
-    [InlineData(nameof(Races.DirectAsync), true), InlineData(nameof(Races.InHelper), true), InlineData(nameof(Races.InLambda), true)]
-    [InlineData(nameof(Races.NoneAsync), false), InlineData(nameof(Races.WithDiscardAsync), false)]
-    public void A_race_counts_only_for_the_method_that_reaches_it_and_discards_no_task(string method, bool races) =>
-        Assert.Equal(races, RaceFinder.OnlyRaces(typeof(Races).GetMethod(method)!, typeof(Races)));
+    [InlineData(nameof(Races.DirectAsync), "Race"), InlineData(nameof(Races.InHelper), "Race"), InlineData(nameof(Races.InLambda), "Race")]
+    [InlineData(nameof(Races.NoneAsync), "None"), InlineData(nameof(Races.WithDiscardAsync), "Race, Discard")]
+    public void A_race_counts_only_for_the_method_that_reaches_it(string method, string uses) =>
+        Assert.Equal(uses, RaceFinder.UsesOf(typeof(Races).GetMethod(method)!, typeof(Races)).ToString());
+
+    [Theory, InlineData("background", "NOT_AWAITED"), InlineData("winner", "NOT_AWAITED"), InlineData("checked-winner", null)]
+    public async Task A_background_call_or_a_failed_winner_blocks_the_run_unless_it_is_checked(string method, string? code)
+    {
+        await using var program = PlayedRun.NewProgram(static services => new SwimBuilder(services).AddWorkflows<Races>());
+        var run = new PlayedRun(static _ => Task.CompletedTask)
+        {
+            Tool = $"workflows:{method}",
+            ArgumentsJson = "{}",
+            Worker = PlayedRun.NewWorker(program: program),
+        };
+        await run.DecideAsync();
+
+        var end = await run.DecideAsync([method == "background" ? run.EndOf(2) : new() { Kind = InputKind.Failed, Step = 1, Code = "NO" }]);
+
+        Assert.Equal(code, end.Failure?.Code);
+    }
 
     [Fact]
     public async Task A_call_that_races_a_deadline_that_has_passed_does_not_block_the_run()
@@ -138,6 +155,20 @@ public sealed class UnawaitedWorkTests
             await deadline;
             return await Task.WhenAny(SendAsync(wf), deadline) == deadline ? "too late" : "sent";
         }
+
+        [SwimWorkflow("background")]
+        public async Task BackgroundAsync()
+        {
+            _ = SendAsync(wf);
+            await wf.DelayAsync(Hour);
+        }
+
+        [SwimWorkflow("winner")]
+        public async Task WinnerAsync() => await Task.WhenAny(wf.CallAsync((Tools t) => t.Note("mail")), wf.DelayAsync(Hour));
+
+        [SwimWorkflow("checked-winner")]
+        public async Task<bool> CheckedWinnerAsync() =>
+            (await Task.WhenAny(wf.CallAsync((Tools t) => t.Note("mail")), wf.DelayAsync(Hour))).IsFaulted;
 
         public Task InHelper() => Racer.WinsAsync(SendAsync(wf), wf.DelayAsync(Hour));
 

@@ -16,6 +16,7 @@ public sealed class ApprovalTests
     [InlineData(null, "null", "{}", "1", "0", "``", "maybe", "[true]", "{approved:null, by:ada}", "{approved:maybe}", "{aproved:false}")]
     [InlineData(null, "{by:null}", "{by:ada, ok:false}", "{rejected:false}", "{status:pending, by:ada}", "{answer:{approved:false}}")]
     [InlineData(null, "{approved:true, Approved:false}", "{approved:true, rejected:true}", "{approved:true, decision:deny}")]
+    [InlineData(null, "{status:accepted, data:{approved:false}}")]
     public void Only_a_clear_answer_counts(bool? expected, params string[] payloads) =>
         Assert.All(payloads, payload => Assert.Equal(expected, ApprovalAnswer.Of(Loose.Bytes(payload))));
 
@@ -36,6 +37,15 @@ public sealed class ApprovalTests
         Assert.Equal("UNCLEAR_ANSWER", refusal.Code);
         Assert.Contains("""{"approved": false}""", refusal.Message);
         Assert.Equal(end, FlowCluster.StatesOf(cluster.End()));
+    }
+
+    [Fact]
+    public void An_answer_that_names_no_approval_of_a_loop_is_refused()
+    {
+        var cluster = new FlowCluster().Submit("{tasks:[{id:l, foreach:[a], wait_for:{event:`approval-$ITEM`}}]}", "sign").Pass(100);
+
+        Assert.Equal("UNKNOWN_EVENT", Assert.IsType<Refused>(cluster.Signal("approval", "true", id: "one")).Code);
+        Assert.IsType<Submitted>(cluster.Signal("approval-a", "true", id: "two"));
     }
 
     [Theory]

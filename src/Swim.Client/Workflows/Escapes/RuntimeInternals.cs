@@ -84,7 +84,7 @@ internal static class RuntimeInternals
     public static bool WasNeverAwaited(Task task) =>
         RuntimeMembers.Current.Supports(RuntimeMembers.AwaitCheck) && Read(task, "m_continuationObject", typeof(Task)) is null;
 
-    private static bool HasContinuations(Task task) => Read(task, "m_continuationObject", typeof(Task)) is { } next
+    public static bool HasContinuations(Task task) => Read(task, "m_continuationObject", typeof(Task)) is { } next
         && (next is not List<object?> continuations || continuations.Exists(static continuation => continuation is not null));
 
     // The runtime's own callbacks cancel their state. Any other callback could do anything, and yields null.

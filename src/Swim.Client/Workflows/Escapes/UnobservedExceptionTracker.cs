@@ -3,6 +3,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Swim.Client.Workflows.Escapes;
 
+/// <summary>Holds a failed task of a workflow method with its exception, which can't be read from the task without observing it.</summary>
+internal sealed record TaskFault(Task Task, Exception Exception)
+{
+    /// <summary>Gets whether the method was waiting for the task. If it is still unobserved, that wait was a <c>Task.WhenAny</c>.</summary>
+    public bool HasWonRace { get; init; }
+
+    public bool IsLogged { get; set; }
+}
+
 /// <summary>
 /// Tracks the exceptions of tasks that a workflow method doesn't await. Tasks that its scheduler has run are checked after each decision,
 /// and when the method returns. Others, such as an async method that throws before its first await, are logged when they are garbage
@@ -16,12 +25,11 @@ internal sealed class UnobservedExceptionTracker(ILogger log, string workflowId)
     private static readonly ConditionalWeakTable<Exception, Action<Exception>> Reporters = Subscribe();
 
     private readonly Action<Exception> _report = CreateReporter(log, workflowId);
-    private readonly List<Fault> _faults = [];
+    private readonly List<TaskFault> _faults = [];
     private Exception? _lastThrown;
 
-    /// <summary>Gets the exceptions of the failed tasks that the method hasn't awaited or read so far.</summary>
-    public IEnumerable<Exception> Unobserved =>
-        _faults.Where(static fault => RuntimeInternals.IsUnobserved(fault.Task)).Select(static fault => fault.Exception);
+    /// <summary>Gets the failed tasks that the method hasn't awaited or read so far.</summary>
+    public IEnumerable<TaskFault> Unobserved => _faults.Where(static fault => RuntimeInternals.IsUnobserved(fault.Task));
 
     public void OnThrown(Exception exception, bool isReplay)
     {
@@ -32,16 +40,16 @@ internal sealed class UnobservedExceptionTracker(ILogger log, string workflowId)
     // Reading the task's exception would mark it as observed, so the last exception that was thrown stands in for it.
     public void OnFaulted(Task task)
     {
-        if (_lastThrown is not null) OnFaulted(task, _lastThrown);
+        if (_lastThrown is not null) OnFaulted(new TaskFault(task, _lastThrown));
     }
 
-    public void OnFaulted(Task task, Exception exception)
+    public void OnFaulted(TaskFault fault)
     {
         if (_faults.Count >= TasksMax) return;
-        _faults.Add(new Fault(task, exception));
+        _faults.Add(fault);
 
         // The task is also collected if its run is evicted from the cache, although a later decision may await it or report it.
-        Reporters.Remove(exception);
+        Reporters.Remove(fault.Exception);
     }
 
     /// <summary>
@@ -54,7 +62,7 @@ internal sealed class UnobservedExceptionTracker(ILogger log, string workflowId)
         foreach (var fault in _faults.Where(fault => !fault.IsLogged && (isLast || fault.Exception is not StepFailedException)))
         {
             fault.IsLogged = true;
-            if (!isReplay) _report(fault.Exception);
+            if (!isReplay && !fault.HasWonRace) _report(fault.Exception);
         }
 
         // This marks the exceptions as observed, so that the runtime doesn't report them again.
@@ -88,10 +96,5 @@ internal sealed class UnobservedExceptionTracker(ILogger log, string workflowId)
             }
         };
         return [];
-    }
-
-    private sealed record Fault(Task Task, Exception Exception)
-    {
-        public bool IsLogged { get; set; }
     }
 }

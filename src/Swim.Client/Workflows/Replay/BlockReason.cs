@@ -135,8 +135,8 @@ internal sealed record BlockReason(string Code, string Message, Exception? Cause
     public static BlockReason UnobservedFailure(Exception exception, SourceLine lastSeen) => new(
         UnawaitedCode,
         $"The method returned without awaiting a task that threw {exception.GetType().Name} "
-        + $"{DescribeLocation(new StackTrace(exception, true), lastSeen)}: {Quote(exception)} "
-        + $"Await that task, or catch the exception inside it. {DeployAdvice}",
+        + $"{DescribeLocation(new StackTrace(exception, true), lastSeen)}. Await that task, even if Task.WhenAny has returned it, or "
+        + $"catch the exception inside it. {DeployAdvice} The exception says: {Quote(exception)}",
         exception);
 
     public static BlockReason Unreadable(string what, Exception exception) =>

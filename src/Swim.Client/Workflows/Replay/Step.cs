@@ -131,11 +131,13 @@ internal sealed class Step<T> : Step
 
     public override void Fail(string code, string message)
     {
-        var (failure, isIgnored) = (new StepFailedException(Number, Name, code, message), RuntimeInternals.WasNeverAwaited(Task));
+        var failure = new StepFailedException(Number, Name, code, message);
+        var (isIgnored, isAwaited) = (RuntimeInternals.WasNeverAwaited(Task), RuntimeInternals.HasContinuations(Task));
         _completion.SetException(failure);
+
         // A method is free to ignore a wait or a message, and the loser of a race. Reading the exception marks it as observed.
-        if (isIgnored && IsCall && Message is null) EscapeMonitor.Current?.Exceptions.OnFaulted(Task, failure);
-        else _ = Task.Exception;
+        if (!IsCall || Message is not null || !(isIgnored || isAwaited)) _ = Task.Exception;
+        else EscapeMonitor.Current?.Exceptions.OnFaulted(new TaskFault(Task, failure) { HasWonRace = isAwaited });
     }
 
     public override void Cancel(CancellationToken cause) => _completion.SetCanceled(cause);

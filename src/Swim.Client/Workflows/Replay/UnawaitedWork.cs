@@ -11,7 +11,7 @@ namespace Swim.Client.Workflows.Replay;
 /// </summary>
 internal static class UnawaitedWork
 {
-    private static readonly ConditionalWeakTable<Handler, StrongBox<bool>> Racing = [];
+    private static readonly ConditionalWeakTable<Handler, StrongBox<TaskUses>> UsesByMethod = [];
 
     /// <summary>Returns the reason to block a run whose method has just finished, or null.</summary>
     /// <param name="run">The run.</param>
@@ -23,21 +23,29 @@ internal static class UnawaitedWork
         var hasReturned = run.Steps.Draft.End!.Kind == Kind.Return;
         var calls = run.Steps.OpenCalls.Where(call => hasReturned || call.Options!.Cleanup).OrderBy(static call => call.Order).ToList();
         var isSuccess = hasReturned && !run.Steps.Cancelled.IsCancellationRequested;
+        if (calls.Find(IsForgotten) is { } forgotten) return BlockReason.Unawaited(forgotten);
+        var missed = isSuccess ? failures.Unobserved.FirstOrDefault(IsMissed) : null;
+        return missed is null ? null : BlockReason.UnobservedFailure(missed.Exception, run.Scheduler.LastSeen);
 
-        // A call from an earlier input has had the chance to run, and counts only if nothing has ever awaited it.
-        var forgotten =
-            calls.Find(call => call.Order > stepsBeforeInput || (isSuccess && RuntimeInternals.WasNeverAwaited(call.Completion)));
-        if (forgotten is not null && !MayHaveLostRace(run)) return BlockReason.Unawaited(forgotten);
-        if (!isSuccess) return null;
-        var exception = failures.Unobserved.FirstOrDefault(failure => EndCommands.FailureOf(failure) is null || !MayHaveLostRace(run));
-        return exception is null ? null : BlockReason.UnobservedFailure(exception, run.Scheduler.LastSeen);
+        // A call from an earlier input has had the chance to run. If a branch is still awaiting it, that branch may have lost a race.
+        bool IsForgotten(Step call) =>
+            call.Order > stepsBeforeInput || (isSuccess && RuntimeInternals.WasNeverAwaited(call.Completion))
+                ? !OnlyRaces()
+                : isSuccess && RuntimeInternals.HasContinuations(call.Completion)
+                    && !Uses(run, TaskUses.Race | TaskUses.StatusCheck | TaskUses.Unknown);
+
+        bool IsMissed(TaskFault fault) => fault.HasWonRace
+            ? !Uses(run, TaskUses.StatusCheck | TaskUses.Unknown)
+            : EndCommands.FailureOf(fault.Exception) is null || !OnlyRaces();
+
+        bool OnlyRaces() => Uses(run, TaskUses.Race | TaskUses.StatusCheck) && !Uses(run, TaskUses.Discard);
     }
 
-    private static bool MayHaveLostRace(WorkflowInstance run)
+    private static bool Uses(WorkflowInstance run, TaskUses any)
     {
-        var result = false;
-        run.Scheduler.RunOutside(() => result = Racing.GetValue(
-            run.Method, static handler => new(RaceFinder.OnlyRaces(handler.Method, handler.Source!.Owner.Type))).Value);
-        return result;
+        var uses = TaskUses.None;
+        run.Scheduler.RunOutside(() => uses = UsesByMethod.GetValue(
+            run.Method, static handler => new(RaceFinder.UsesOf(handler.Method, handler.Source!.Owner.Type))).Value);
+        return (uses & any) != TaskUses.None;
     }
 }

@@ -104,8 +104,7 @@ public sealed class ContinueTests
         });
         var first = await cluster.RunAsync(async wf =>
         {
-            _ = wf.CallAsync((Scripted scripted) => scripted.RunAsync(slowToStop));
-            await wf.DelayAsync(FromMinutes(1));
+            await Task.WhenAny(wf.CallAsync((Scripted scripted) => scripted.RunAsync(slowToStop)), wf.DelayAsync(FromMinutes(1)));
             wf.ContinueAs((Ledger ledger) => ledger.RunAsync(new() { 7 }, 5));
         });
         await cluster.AdvanceAsync(FromMinutes(2));

@@ -60,6 +60,9 @@ internal static class ApprovalAnswer
             hasYes |= value == true && role != Role.Rejects;
             hasNo |= value == (role == Role.Rejects);
             isSignature &= role == Role.Signs;
+
+            // An envelope such as `status: accepted` must not overrule a no inside it.
+            if (member.Value.Kind == DocumentKind.Map && OfMembers(member.Value.Members) == false) return null;
         }
 
         return isSignature ? true : hasYes == hasNo ? null : hasYes;
