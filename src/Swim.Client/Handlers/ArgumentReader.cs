@@ -23,7 +23,7 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
     public object?[] Read(IgnoredArgumentLog ignored)
     {
         if (handler.Inputs.All.Count == 0 && task.ArgumentsJson is "" or "{}") return [];
-        using var document = LongJson.Parse(task.ArgumentsJson.Length > 0 ? task.ArgumentsJson : "{}", AnyDepth);
+        using var document = ParseArguments();
         var values = Read(document.RootElement);
         if (!handler.Declared.IsWorkflow) RejectRenames(document.RootElement);
         ignored.Report(handler, document.RootElement);
@@ -58,10 +58,14 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
             ? Enum.ToObject(enumType, value)
             : parameter.DefaultValue;
 
+    private JsonDocument ParseArguments() => LongJson.Parse(task.ArgumentsJson.Length > 0 ? task.ArgumentsJson : "{}", AnyDepth);
+
+    private string? ExplainRename(JsonElement arguments) =>
+        UnreadArguments.FindRenames(handler, arguments, json, UnreadArguments.MinEvidenceFor(task))?.Members.First().Explanation;
+
     private void RejectRenames(JsonElement arguments)
     {
-        if (UnreadArguments.FindRenames(handler, arguments, json, UnreadArguments.MinEvidenceFor(task)) is { } renames)
-            throw new TaskFailedException("INVALID_ARGUMENT", $"{task.Tool}: {renames.Members.First().Explanation}");
+        if (ExplainRename(arguments) is { } rename) throw new TaskFailedException("INVALID_ARGUMENT", $"{task.Tool}: {rename}");
     }
 
     private object? ReadRecord(Type type)
@@ -148,6 +152,9 @@ internal sealed class ArgumentReader(Handler handler, Assignment task, ValueJson
     private TaskFailedException CreateMismatchError(string reason, IEnumerable<(string Name, Type Type)> expected, Exception? cause)
     {
         var list = string.Join(", ", expected.Select(static parameter => $"{parameter.Name} ({NameOf(parameter.Type)})"));
-        return new("INVALID_ARGUMENT", $"{task.Tool}: {reason}.{(list.Length == 0 ? "" : $" It takes {list}.")}", cause);
+        var message = $"{task.Tool}: {reason}.{(list.Length == 0 ? "" : $" It takes {list}.")}";
+        // Renaming a required member makes deserialization fail before the usual check for renames.
+        using var arguments = ParseArguments();
+        return new("INVALID_ARGUMENT", ExplainRename(arguments.RootElement) is { } rename ? $"{message} {rename}" : message, cause);
     }
 }

@@ -209,7 +209,7 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             // Getters may throw anything.
-            throw CreateSerializationError(call, parameter, exception);
+            throw CreateSerializationError(call, parameter, exception, json.ThrowingGetters.Find(value, parameter.ParameterType));
         }
 
         // A handler in another application may have other types or converters. If it can't read the value, its attempt fails.
@@ -231,7 +231,11 @@ internal sealed class JobArguments(byte[] input, IReadOnlyList<string> members)
         }
     }
 
-    private static ArgumentException CreateSerializationError(HandlerBinding call, ParameterInfo parameter, Exception exception) => new(
-        $"The argument '{parameter.Name}' of {call.Task.Name} cannot be written as JSON. Pass an ID or a record of plain values, "
-        + $"and load the rest in the handler. {exception.Message}", nameof(call), exception);
+    private static ArgumentException CreateSerializationError(
+        HandlerBinding call, ParameterInfo parameter, Exception exception, string? advice = null)
+    {
+        advice ??= "Pass an ID or a record of plain values, and load the rest in the handler.";
+        var message = $"The argument '{parameter.Name}' of {call.Task.Name} cannot be written as JSON. {advice} {exception.Message}";
+        return new(message, nameof(call), exception);
+    }
 }

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Collections.Specialized;
 using System.Reflection;
 using System.Runtime.CompilerServices;
@@ -41,6 +42,11 @@ internal static class CollectionLosses
     public static bool IsUnordered(object value) => value.GetType() is var type
         && (Implements(type, typeof(ISet<>)) || Implements(type, typeof(IReadOnlySet<>)) || Implements(type, typeof(IDictionary<,>))
             || type.Name == typeof(ConcurrentBag<>).Name);
+
+    public static bool IsSetOrDictionary(Type type) =>
+        Implements(type, typeof(ISet<>)) || Implements(type, typeof(IReadOnlySet<>)) || Implements(type, typeof(IImmutableSet<>))
+        || Implements(type, typeof(IDictionary<,>)) || Implements(type, typeof(IReadOnlyDictionary<,>))
+        || Implements(type, typeof(IDictionary));
 
     /// <summary>
     /// Returns true for a non-public field that may hold more than the elements. If a base class from .NET stores those, that is every

@@ -13,8 +13,8 @@ namespace Swim.Client.Values;
 /// </summary>
 /// <param name="plain">The application's options.</param>
 /// <param name="fieldsOf">Returns the fields to compare.</param>
-/// <param name="verified">Receives the objects that were compared, so that nested objects aren't copied a second time.</param>
-internal sealed class CopyComparer(JsonSerializerOptions plain, Func<Type, DataFields> fieldsOf, HashSet<object> verified)
+/// <param name="scope">Receives what was compared, so that nested objects and comparers aren't checked a second time.</param>
+internal sealed class CopyComparer(JsonSerializerOptions plain, Func<Type, DataFields> fieldsOf, WriteScope scope)
 {
     // Bounds the search for the copies of set elements that look alike.
     private const int MismatchesMax = 10_000;
@@ -36,6 +36,9 @@ internal sealed class CopyComparer(JsonSerializerOptions plain, Func<Type, DataF
     /// <summary>Returns true for a subclass that EF Core generates for lazy loading or change tracking. It adds no data.</summary>
     public static bool IsProxy(Type type) => type.Namespace == "Castle.Proxies";
 
+    public static bool OverridesEquals(Type type) =>
+        type.GetMethod(nameof(Equals), BindingFlags.Public | BindingFlags.Instance, [typeof(object)])?.DeclaringType != typeof(object);
+
     /// <summary>Returns an explanation if the value's class would be replaced by its base class.</summary>
     public static string? FindDerivedLoss(object value, Type declared)
     {
@@ -53,7 +56,7 @@ internal sealed class CopyComparer(JsonSerializerOptions plain, Func<Type, DataF
     {
         if (!HaveEqualFields(original, copy)) return _loss;
         var pairs = _pairs.FindAll(static pair => pair.Fields.MayChange);
-        verified.UnionWith(pairs.Where(static pair => !pair.Fields.Type.IsValueType).Select(static pair => pair.Original));
+        scope.Verified.UnionWith(pairs.Where(static pair => !pair.Fields.Type.IsValueType).Select(static pair => pair.Original));
         // The copy of a lazy sequence is empty, so nothing that is computed from it can be compared.
         return _hasLazySequence ? null : pairs.Select(FindCacheLoss).FirstOrDefault(static loss => loss is not null);
     }
@@ -70,9 +73,6 @@ internal sealed class CopyComparer(JsonSerializerOptions plain, Func<Type, DataF
         && data.Field.FieldType.Name == typeof(IEnumerable<>).Name && CollectionLosses.IsLazy(copied.GetType());
 
     private static int HashOfScalar(object? value) => value is IConvertible or Guid ? value.GetHashCode() : 0;
-
-    private static bool OverridesEquals(Type type) =>
-        type.GetMethod(nameof(Equals), BindingFlags.Public | BindingFlags.Instance, [typeof(object)])?.DeclaringType != typeof(object);
 
     private string? FindCacheLoss((object Original, object Copy, DataFields Fields) pair)
     {
@@ -124,6 +124,9 @@ internal sealed class CopyComparer(JsonSerializerOptions plain, Func<Type, DataF
 
     private bool AreEqual(object? original, object? copy)
     {
+        // A lost comparer is reported when its collection is written, because the declared type is known only then.
+        if (original is IEnumerable and not string && ComparerLosses.FindRestored(original, copy) is { } kept)
+            scope.KeepsComparer.Add(kept);
         if (ReferenceEquals(original, copy) || !RuntimeHelpers.TryEnsureSufficientExecutionStack()) return true;
         if (original is null) return false;
         var type = original.GetType();

@@ -40,6 +40,9 @@ internal sealed class DataFields
 
     // The fields that round-trip, except that an initializer would replace a null or zero.
     private readonly List<DataField> _initialized = [];
+
+    // The get-only sets and dictionaries, which keep a custom comparer only if the constructor creates them with it.
+    private readonly List<FieldInfo> _refilled = [];
     private readonly bool _alwaysNeedsCopy;
 
     /// <summary>Analyzes a type's contract, which must come from the application's own options.</summary>
@@ -62,6 +65,7 @@ internal sealed class DataFields
             {
                 All.Add(new(field, Type, MemberOf(exposing)!.Name, IsWritten: true));
                 if (MayGetInitialValue(exposing, field)) _initialized.Add(All[^1]);
+                if (_restored.ContainsKey(exposing.Name) && ComparerLosses.AppliesTo(field.FieldType)) _refilled.Add(field);
             }
             else if (FindData(field, MemberOf(exposing), written) is { } data)
             {
@@ -89,7 +93,7 @@ internal sealed class DataFields
     public HashSet<string> NotReadBack { get; }
 
     /// <summary>Gets whether any value of the type might change in a round trip.</summary>
-    public bool MayChange => _alwaysNeedsCopy || _initialized.Count > 0;
+    public bool MayChange => _alwaysNeedsCopy || _initialized.Count > 0 || _refilled.Count > 0;
 
     public bool CanBeCreated { get; }
 
@@ -124,6 +128,11 @@ internal sealed class DataFields
         foreach (var data in _initialized)
         {
             if (data.HasDefault(value)) return true;
+        }
+
+        foreach (var collection in _refilled)
+        {
+            if (ComparerLosses.HasCustomComparer(collection.GetValue(value))) return true;
         }
 
         return false;

@@ -17,7 +17,7 @@ internal sealed class LostDataDetector(JsonSerializerOptions plain, JsonSerializ
 {
     private readonly ConcurrentDictionary<Type, DataFields> _fields = new();
 
-    private JsonSerializerOptions Copying => field ??= CreateCopyingOptions();
+    private JsonSerializerOptions Copying => field ??= LazySequenceSkipper.CreateOptions(plain, OmitFromCopy);
 
     public void Watch(JsonTypeInfo contract)
     {
@@ -25,6 +25,8 @@ internal sealed class LostDataDetector(JsonSerializerOptions plain, JsonSerializ
         if (contract.Kind != JsonTypeInfoKind.Object)
         {
             if (CollectionLosses.CheckFor(contract) is { } findLoss) contract.OnSerializing += value => Reject(findLoss(value));
+            if (ComparerLosses.AppliesTo(contract.Type))
+                contract.OnSerializing += value => Reject(ComparerLosses.FindLoss(value, contract));
             WatchPrivateData(contract);
             return;
         }
@@ -111,7 +113,7 @@ internal sealed class LostDataDetector(JsonSerializerOptions plain, JsonSerializ
             {
                 var json = JsonSerializer.SerializeToUtf8Bytes(value, Copying.GetTypeInfo(fields.Type));
                 var copy = JsonSerializer.Deserialize(json, reading.GetTypeInfo(fields.Type))!;
-                return new CopyComparer(plain, FieldsOf, scope.Verified).FindLoss(value, copy);
+                return new CopyComparer(plain, FieldsOf, scope).FindLoss(value, copy);
             }
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
@@ -124,26 +126,9 @@ internal sealed class LostDataDetector(JsonSerializerOptions plain, JsonSerializ
         return fields.All.Find(data => !data.IsWritten && !data.HasDefault(value))?.DescribeLoss();
     }
 
-    // A converter would interrupt the tracking of references, so with those, a lazy sequence makes the copy fail instead.
-    private JsonSerializerOptions CreateCopyingOptions()
-    {
-        var options = new JsonSerializerOptions(plain) { TypeInfoResolver = plain.TypeInfoResolver!.WithAddedModifier(OmitFromCopy) };
-        if (plain.ReferenceHandler is null) options.Converters.Add(new LazySequenceSkipper());
-        options.MakeReadOnly();
-        return options;
-    }
-
     private void OmitFromCopy(JsonTypeInfo contract)
     {
         if (Nullable.GetUnderlyingType(contract.Type) is not null) return;
-        if (contract.Kind == JsonTypeInfoKind.Enumerable)
-        {
-            contract.OnSerializing += static value =>
-            {
-                if (CollectionLosses.IsLazy(value.GetType())) throw new NotSupportedException("A lazy sequence can't be copied.");
-            };
-        }
-
         // Otherwise, each object of a cycle would copy the whole graph, only to fail for the same reason.
         if (contract.Kind != JsonTypeInfoKind.None && plain.ReferenceHandler is not null)
         {

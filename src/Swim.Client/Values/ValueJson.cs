@@ -58,6 +58,8 @@ internal sealed class ValueJson
     /// </summary>
     public ValueJson Unchecked { get => field ??= new ValueJson(this); private init; }
 
+    public ThrowingGetterFinder ThrowingGetters => field ??= new(_plain);
+
     private bool KeepsReferences => Options.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles;
 
     /// <summary>

@@ -26,6 +26,9 @@ internal sealed class WriteScope : IDisposable
     /// <summary>Gets the objects that have already been compared with a copy, as parts of a larger object.</summary>
     public HashSet<object> Verified => field ??= new(ReferenceEqualityComparer.Instance);
 
+    /// <summary>Gets the collections whose custom comparer is restored by the object that holds them.</summary>
+    public HashSet<object> KeepsComparer => field ??= new(ReferenceEqualityComparer.Instance);
+
     /// <summary>Gets the objects whose copy has failed.</summary>
     public HashSet<object> Uncopyable => field ??= new(ReferenceEqualityComparer.Instance);
 
