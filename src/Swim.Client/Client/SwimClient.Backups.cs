@@ -23,7 +23,9 @@ public sealed partial class SwimClient
     /// </exception>
     /// <example>
     /// <code>
-    /// await using var file = File.Create("swim.backup");
+    /// var ownerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    /// var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = ownerOnly };
+    /// await using var file = new FileStream("swim.backup", options);
     /// long count = await swim.BackupAsync(file);
     /// </code>
     /// </example>
