@@ -47,7 +47,7 @@ public sealed class RemedyTests
     [Fact, Trait("Speed", "Long")]
     public Task Removing_a_system_timer_continues_the_blocked_run() => FixAsync(
         static wf => Task.WhenAny(wf.DelayAsync(TimeSpan.FromSeconds(2)), Task.Delay(TimeSpan.FromSeconds(1))),
-        "A system timer",
+        "started a system timer",
         static wf => wf.DelayAsync(TimeSpan.FromSeconds(2)));
 
     [Theory, InlineData(true), InlineData(false), Trait("Speed", "Long")]
