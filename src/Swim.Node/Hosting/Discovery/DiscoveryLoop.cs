@@ -162,7 +162,7 @@ internal sealed class DiscoveryLoop(
         _guard.OnRenewed(_flag, ReachesMajority);
         // A silent entry doesn't prove that its instance is gone, so a minority must not remove the other members.
         _running = ReachesMajority ? new SeedList(view.Addresses, IsOnlySelf: false) : null;
-        Report(DiscoveryAdvice.SecondCluster(_options.Store, view.OtherClusterMembers), log.SecondCluster);
+        Report(DiscoveryAdvice.SecondCluster(_options.Store, view.OtherClusterMembers), problem => log.SecondCluster(problem));
         return true;
     }
 
@@ -182,7 +182,8 @@ internal sealed class DiscoveryLoop(
         _failedAt = nodeOptions.Clock.GetTimestamp();
         _running = null;
         _notJoinedReason = DiscoveryAdvice.StoreUnusable(_options.Store, exception);
-        if (membership.IsReady) Report($"The node works, but new instances may not find it: {_notJoinedReason}", log.DiscoveryFails);
+        if (membership.IsReady)
+            Report($"The node works, but new instances may not find it: {_notJoinedReason}", problem => log.DiscoveryFails(problem));
     }
 
     private void Report(string? problem, Action<string> warn)
