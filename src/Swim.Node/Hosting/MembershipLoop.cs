@@ -142,6 +142,9 @@ internal sealed class MembershipLoop : IDisposable
         _udp.Start(packet => CountIfDropped(_loop.TryPost(now => { _core.OnDatagram(now, packet, _outbox); ProcessOutputs(); })));
     }
 
+    /// <summary>Waits until the loop has handled its start. A node that has nobody to join is then ready.</summary>
+    public Task WaitForStartAsync() => _loop.CallAsync(static _ => true);
+
     /// <summary>
     /// Handles another node's request to exchange member lists (push-pull). Returns the response, or null if the request is rejected.
     /// </summary>

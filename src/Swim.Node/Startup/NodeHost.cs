@@ -351,6 +351,7 @@ public sealed class NodeHost : IAsyncDisposable
                 _hadData && !_membership.HadLeft, () => Parts.Departure.HasLeft || (_options.Ephemeral && _stopState != Aborted),
                 () => Parts.State.DegradedReason is not null, _stopping.Token));
         if (identity.WasMember) _searching = Faults.TryAsync("Searching for peers", SearchForPeersAsync);
+        await _membership.WaitForStartAsync().WaitAsync(cancellation).ConfigureAwait(false);
     }
 
     private Task SearchForPeersAsync() => new PeerSearch(_options, Id, _membership, _state, _log.Deployment).RunAsync(_stopping.Token);

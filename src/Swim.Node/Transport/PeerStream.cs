@@ -98,28 +98,35 @@ internal sealed class PeerStream : IAsyncDisposable
     {
         while (!_stop.IsCancellationRequested)
         {
+            // The sender and the reader of credits may both notice that a stream has broken, but an idle sender doesn't.
+            var isCounted = 0;
+            void CountBreak()
+            {
+                if (Interlocked.Exchange(ref isCounted, 1) == 0) _counters.Add("peer_streams_broken");
+            }
+
             try
             {
                 await _queue.Reader.WaitToReadAsync(_stop.Token).ConfigureAwait(false);
                 using var closing = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, Replaced());
                 using var call = _client().Exchange(_identity, cancellationToken: _stop.Token);
-                await PumpAsync(call, closing.Token).ConfigureAwait(false);
+                await PumpAsync(call, CountBreak, closing.Token).ConfigureAwait(false);
             }
             catch (Exception exception)
             {
                 // The gRPC client passes on exceptions from HTTP, TLS and the socket, so no list of types would be complete.
                 if (_stop.IsCancellationRequested) return;
-                _counters.Add("peer_streams_broken");
+                CountBreak();
                 if (!IsNetworkError(exception)) OnError(exception);
                 await Task.Delay(ReopenAfter, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }
 
-    private async Task PumpAsync(AsyncDuplexStreamingCall<PeerFrames, PeerCredit> call, CancellationToken closing)
+    private async Task PumpAsync(AsyncDuplexStreamingCall<PeerFrames, PeerCredit> call, Action onBroken, CancellationToken closing)
     {
         var window = new SendWindow(WindowFrames);
-        var credits = ReadCreditsAsync(call.ResponseStream, window, closing);
+        var credits = ReadCreditsAsync(call.ResponseStream, window, onBroken, closing);
         while (await HasMoreAsync(closing).ConfigureAwait(false))
         {
             var batch = NextBatch();
@@ -159,7 +166,7 @@ internal sealed class PeerStream : IAsyncDisposable
         return batch;
     }
 
-    private async Task ReadCreditsAsync(IAsyncStreamReader<PeerCredit> credits, SendWindow window, CancellationToken closing)
+    private async Task ReadCreditsAsync(IAsyncStreamReader<PeerCredit> credits, SendWindow window, Action onBroken, CancellationToken closing)
     {
         var wasOpen = false;
         try
@@ -180,7 +187,9 @@ internal sealed class PeerStream : IAsyncDisposable
         finally
         {
             // Closing the window lets the sender open the next stream, so the end of this one is reported first.
-            if (wasOpen && !_stop.IsCancellationRequested && !closing.IsCancellationRequested) _onClosed();
+            var isUnexpected = !_stop.IsCancellationRequested && !closing.IsCancellationRequested;
+            if (isUnexpected && wasOpen) _onClosed();
+            if (isUnexpected) onBroken();
             window.Close();
         }
     }

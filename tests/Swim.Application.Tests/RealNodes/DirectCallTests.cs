@@ -17,6 +17,7 @@ public sealed class DirectCallTests
         await using var app = await TestApp.NodeAsync(static _ => { });
         using var stopping = new CancellationTokenSource();
         var node = await app.Web.Services.GetRequiredService<EmbeddedNode>().Parts with { Stopping = stopping.Token };
+        Assert.True(node.HasJoined);
         var ended = new List<string>();
         var client = new V1.Workflows.WorkflowsClient(new LocalInvoker(node, default) { OnCallFinished = (_, status) => ended.Add(status) });
         var stored = await client.SubmitWorkflowAsync(new() { Document = Waiting });

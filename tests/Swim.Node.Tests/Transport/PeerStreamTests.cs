@@ -58,11 +58,7 @@ public sealed class PeerStreamTests
         await peer.WaitForAsync(1, Patience);
         if (takes) peer.Give();
         peer.Close();
-        for (var end = DateTime.UtcNow + Patience; counters["peer_streams_broken"] == 0 && DateTime.UtcNow < end;)
-        {
-            Send(stream, BitConverter.GetBytes(2));
-            await Task.Delay(5);
-        }
+        await Security.ClosedCluster.UntilAsync(() => counters["peer_streams_broken"] == 1);
 
         Assert.Equal(expected, Volatile.Read(ref closed));
     }
