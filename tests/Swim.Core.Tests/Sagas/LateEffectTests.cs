@@ -124,6 +124,28 @@ public sealed class LateEffectTests
         Assert.Equal("Waived", order.Settle(1_000));
     }
 
+    [Theory]
+    [InlineData("succeeds", "refund(1) Undone")]
+    [InlineData("returns early", "refund(7) Undone")]
+    [InlineData("fails", "refund(5) Unknown")]
+    [InlineData("hangs", "refund(5) Unknown")]
+    public void A_partial_result_does_not_settle_the_work_of_the_next_attempt(string next, string expected)
+    {
+        var order = new Order("skip", "retry: {max_attempts: 2},", cancels: false, then: ", {id: wait, wait_for: {delay: 1d}}");
+        order.Node.Say(order.Charge.Connection, Partial(order.Charge, "5"));
+        order.Node.Pass(10_000);
+        var second = order.Node.Assigned.Dequeue();
+
+        if (next is "succeeds" or "fails") order.Node.End(second, hasFailed: next == "fails");
+        order.Node.Ask(new CancelCommand("default", second.Dispatch.Attempt.Workflow));
+        if (next == "returns early") order.Node.Say(second.Connection, Partial(second, "7"));
+
+        Assert.Equal(expected, order.Settle(60_000));
+
+        static ResultInput Partial(AssignToWorker attempt, string output) =>
+            new(attempt.Token, AttemptOutcomeKind.Succeeded, Encoding.UTF8.GetBytes(output), TaskFailure.None) { IsUnfinished = true };
+    }
+
     [Fact]
     public void A_handler_is_heard_for_ten_minutes()
     {
@@ -182,12 +204,12 @@ public sealed class LateEffectTests
 
     private sealed class Order
     {
-        public Order(string ifUnknown, string fields = "", bool cancels = true)
+        public Order(string ifUnknown, string fields = "", bool cancels = true, string then = "")
         {
             Node.Connect(slots: 2);
             Node.Ask(KernelCluster.Submission(Loose.Json($$"""
                 {tasks: [{id: charge, tool: `a:b`, {{fields}}
-                  compensate: {tool: `a:b`, arguments: {paid: $OUTPUT[charge]}, if_unknown: {{ifUnknown}} } }]}
+                  compensate: {tool: `a:b`, arguments: {paid: $OUTPUT[charge]}, if_unknown: {{ifUnknown}} } }{{then}}]}
                 """)));
             Node.Pass(1_000);
             Charge = Node.Assigned.Dequeue();

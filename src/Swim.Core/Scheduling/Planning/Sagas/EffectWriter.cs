@@ -66,7 +66,8 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
         var task = cells.Definition!.Tasks[ended.Attempt.Task];
 
         // A worker's failure or stop has an output only if the handler returned early. Whatever it did until then must be compensated.
-        if (task.Need.IsForWorker && !ended.Outcome.Output.IsEmpty) return TryRecordSuccess(cells, ended.Attempt, ended.Outcome.Output);
+        if (task.Need.IsForWorker && !ended.Outcome.Output.IsEmpty)
+            return TryRecordSuccess(cells, ended.Attempt, ended.Outcome.Output, hasReturnedEarly: true);
         return !task.HasUndoableAttempts || MayStillTakeEffect(task, ended) || TryRecordEnd(cells, ended.Attempt);
     }
 
@@ -185,7 +186,7 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
             InputOutcomes = [.. inputs.Select(DependencyOutcome.Of)],
         };
 
-    private bool TryRecordSuccess(WorkflowCells cells, AttemptId attempt, ReadOnlyMemory<byte> output)
+    private bool TryRecordSuccess(WorkflowCells cells, AttemptId attempt, ReadOnlyMemory<byte> output, bool hasReturnedEarly = false)
     {
         var task = cells.Definition!.Tasks[attempt.Task];
         if (!task.HasUndoableAttempts) return true;
@@ -197,6 +198,10 @@ internal sealed class EffectWriter(TurnContext turn, RunWriter writes)
         var claim = KnownClaimOf(cells, attempt);
         var storedOutput = storesOutput ? writes.WriteChunks(cells.RootId, json) : claim.Output;
         Write(cells.Root!, id, claim with { Kind = EffectFactKind.Succeeded, Output = storedOutput, End = ClaimEndState.Untracked });
+
+        // The attempt has also finished without success, so its output doesn't cover the work of a later attempt.
+        if (hasReturnedEarly && storesOutput)
+            Write(cells.Root!, id, claim with { Kind = EffectFactKind.Claimed, End = ClaimEndState.Ended });
         return true;
     }
 

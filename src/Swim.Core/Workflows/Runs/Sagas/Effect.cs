@@ -112,16 +112,28 @@ internal sealed class Effect
     // undo has run.
     private bool MayStillHappen()
     {
-        var ended = Attempts.Where(static fact => fact.End == ClaimEndState.Ended).Select(static fact => (fact.Workflow, fact.Token))
-            .ToHashSet();
+        var ended = EndedAttempts();
         return Attempts.Any(fact => fact.End == ClaimEndState.Awaited && !ended.Contains((fact.Workflow, fact.Token)));
     }
 
+    // Returns true if the only results are from handlers that returned early, and a later attempt may have continued their work.
+    private bool MayHaveUnreportedWork()
+    {
+        if (!Attempts.Any(static fact => fact.End == ClaimEndState.Ended)) return false;
+        var ended = EndedAttempts();
+        var results = Attempts.Where(static fact => fact.Kind == EffectFactKind.Succeeded).ToList();
+        return results.TrueForAll(fact => ended.Contains((fact.Workflow, fact.Token)))
+            && Attempts.Max(static fact => fact.Token) > results.Max(static fact => fact.Token);
+    }
+
+    private HashSet<(WorkflowId, ulong)> EndedAttempts() =>
+        [.. Attempts.Where(static fact => fact.End == ClaimEndState.Ended).Select(static fact => (fact.Workflow, fact.Token))];
+
     // An effect needs an undo if it has succeeded, or if its outcome is unknown and its task asks for an undo in that case. A successful
-    // undo settles the effect, unless no attempt has succeeded and one may still take effect.
+    // undo settles the effect, unless an attempt without a result may have done more than the undo has reversed.
     private EffectStanding DetermineStatus()
     {
-        if (HasUndoSucceeded && (HasSucceeded || !MayStillHappen())) return EffectStanding.Undone;
+        if (HasUndoSucceeded && !(HasSucceeded ? MayHaveUnreportedWork() : MayStillHappen())) return EffectStanding.Undone;
         if (CurrentFactsOf(EffectFactKind.Waived).Any()) return EffectStanding.Waived;
         if (HasUndoSucceeded) return EffectStanding.Unknown;
         var needsUndo = HasSucceeded || Source?.IsUndoneIfUnknown == true;
