@@ -9,8 +9,8 @@ using Swim.Core.Workflows.Control;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Rejects a signal that would answer an approval in a document with neither a yes nor a no. The planner would ignore such a signal, and
-/// its sender would never know.
+/// Rejects a signal that would answer an approval in a document with neither a yes nor a no, or that contradicts the answer that stands.
+/// The planner would ignore such a signal, and its sender would never know.
 /// </summary>
 internal static class ApprovalSignalCheck
 {
@@ -19,12 +19,24 @@ internal static class ApprovalSignalCheck
     // Remedy: Send `true` or `false`. If the event isn't an approval, set `approval: false` on its wait.
     private const string UnclearAnswer = "UNCLEAR_ANSWER";
 
+    // Error: ALREADY_ANSWERED (workflow state). The [approval](docs/reference/documents.md#approvals) already has the opposite answer,
+    // which stands. The signal wasn't stored.
+    // Remedy: To stop approved work, cancel the run. To ask again after a rejection, retry the task, and then send the new answer.
+    private const string AlreadyAnswered = "ALREADY_ANSWERED";
+
     public static Refused? Validate(WorkflowCells mailbox, EventValue signal) =>
         NeedsAnswer(mailbox, signal.Name) && ApprovalAnswer.Of(signal.Payload) is null
             ? new Refused(
                 RefusalReason.FailedPrecondition, UnclearAnswer,
                 $"'{signal.Name}' is an approval, and this payload is neither a clear yes nor a clear no. {ApprovalAnswer.Examples}")
-            : CheckName(mailbox, signal.Name);
+            : CheckName(mailbox, signal.Name) ?? CheckContradiction(mailbox, signal);
+
+    private static Refused? CheckContradiction(WorkflowCells mailbox, EventValue signal) =>
+        mailbox.Method is null && ApprovalAnswer.Of(signal.Payload) is { } isYes && StandingAnswer.Contradicts(mailbox, signal.Name, isYes)
+            ? new Refused(RefusalReason.FailedPrecondition, AlreadyAnswered, isYes
+                ? $"'{signal.Name}' was already rejected, and that answer stands. To ask again, retry the task once it has failed."
+                : $"'{signal.Name}' was already approved, and that answer stands. To stop the work, cancel the run.")
+            : null;
 
     // In a loop, each approval has its own name, so the default name of `swim approve` would be stored without any effect.
     private static Refused? CheckName(WorkflowCells mailbox, string name) =>

@@ -1,4 +1,5 @@
 using Swim.Core.Contract;
+using Swim.Core.Tests.Operations;
 using Swim.Core.Workflows.Control;
 using Xunit;
 
@@ -7,6 +8,7 @@ namespace Swim.Core.Tests.Control;
 public sealed class ApprovalTests
 {
     private const string Later = "{id:d, wait_for:{delay:5s}}";
+    private const string KeepsOpen = "{id:open, wait_for:{delay:1h}}";
 
     [Theory]
     [InlineData(true, "true", "Yes", "` APPROVED `", "accept", "{approved:true}", "{Approved:`True`, amount:5}", "{is_approved:1}")]
@@ -37,6 +39,54 @@ public sealed class ApprovalTests
         Assert.Equal("UNCLEAR_ANSWER", refusal.Code);
         Assert.Contains("""{"approved": false}""", refusal.Message);
         Assert.Equal(end, FlowCluster.StatesOf(cluster.End()));
+    }
+
+    [Theory]
+    [InlineData("{id:w, wait_for:{event:approval}}", "approval")]
+    [InlineData("{id:w, wait_for:{event:approval}, until:`true`}", "approval")]
+    [InlineData($"{Later}, {{id:w, depends_on:[d], wait_for:{{event:approval}}}}", "approval")]
+    [InlineData($"{Later}, {{id:l, depends_on:[d], foreach:[a], wait_for:{{event:`sign-$ITEM`, approval:true}}}}", "sign-a")]
+    [InlineData("{id:l, foreach:[a,b], max_concurrency:1, wait_for:{event:`approval-$ITEM`}}", "approval-a")]
+    [InlineData("{id:g, until:`$OUTPUT[g]`, tasks:[{id:w, wait_for:{event:approval}}], output:$OUTPUT[w]}", "approval")]
+    public void A_no_after_a_yes_is_refused(string tasks, string name)
+    {
+        var cluster = new FlowCluster().Submit($"{{tasks:[{tasks}, {KeepsOpen}]}}").Pass(100);
+        Assert.IsType<Submitted>(cluster.Signal(name, "true", id: "one"));
+
+        var refusal = Assert.IsType<Refused>(cluster.Pass(500).Signal(name, "{approved:false}", door: 2));
+
+        Assert.Equal("ALREADY_ANSWERED", refusal.Code);
+        Assert.Contains($"'{name}' was already approved", refusal.Message);
+        Assert.True(Assert.IsType<Submitted>(cluster.Signal(name, "false", id: "one")).Existing);
+        Assert.False(Assert.IsType<Submitted>(cluster.Signal(name, "yes")).Existing);
+    }
+
+    [Theory, InlineData(0), InlineData(6_000)]
+    public void A_yes_after_a_no_counts_once_the_task_was_retried(int pauseMs)
+    {
+        const string Group = $"{{id:g, tasks:[{Later}, {{id:w, depends_on:[d], wait_for:{{event:approval}}}}]}}";
+        var cluster = new FlowCluster().Submit($"{{tasks:[{Group}, {KeepsOpen}]}}");
+        cluster.Signal("approval", "false");
+
+        Assert.Contains("was already rejected", Assert.IsType<Refused>(cluster.Pass(6_000).Signal("approval", "true")).Message);
+        cluster.Retry("d", from: true);
+        Assert.IsType<Submitted>(cluster.Pass(pauseMs).Signal("approval", "true"));
+
+        Assert.Contains("was already approved", Assert.IsType<Refused>(cluster.Signal("approval", "no")).Message);
+        Assert.Equal("succeeded running", FlowCluster.StatesOf(cluster.Pass(6_000).Show()));
+    }
+
+    [Theory]
+    [InlineData("{id:w, wait_for:{event:approval, approval:false}}")]
+    [InlineData("{id:w, wait_for:{event:approval}, until:`!$OUTPUT[w]`}")]
+    [InlineData("{id:g, until:`$RUN.round == 2`, every:1m, tasks:[{id:w, wait_for:{event:approval}}]}")]
+    [InlineData($"{Later}, {{id:g, depends_on:[d], until:`$RUN.round == 2`, tasks:[{{id:w, wait_for:{{event:approval}}}}]}}")]
+    public void The_opposite_answer_is_accepted_for_another_round_or_as_data(string tasks)
+    {
+        var cluster = new FlowCluster().Submit($"{{tasks:[{tasks}, {KeepsOpen}]}}");
+        cluster.Signal("approval", "true");
+
+        Assert.IsType<Submitted>(cluster.Pass(500).Signal("approval", "false"));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Swim.Core.Contract;
+using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Tests.Kernel;
@@ -17,6 +18,7 @@ internal sealed class FlowCluster
         {
             Tool = Answer,
             OnStart = Starts.Add,
+            OnAssigned = (_, assignment) => Assigned.Enqueue(assignment),
         };
         Nodes.RunFor(1_000);
     }
@@ -24,6 +26,8 @@ internal sealed class FlowCluster
     public KernelCluster Nodes { get; }
 
     public List<StartTask> Starts { get; } = [];
+
+    public Queue<AssignToWorker> Assigned { get; } = [];
 
     /// <summary>The argument <c>value</c> of each attempt.</summary>
     public List<string?> Values { get; } = [];

@@ -45,7 +45,10 @@ internal sealed partial class FlowClients(Workload work, Submission submission)
     {
         var answer = id % 2 == 0 ? "approved" : "Approved";
         var payload = Formula.Fields(("n", _prng.Next(3)), (answer, _prng.Chance(850)), ("by", _prng.Next(1_000)));
-        Ask(new SignalCommand(Namespace, submission.Id, name, $"e{id}", CanonicalJson.Write(payload)));
+        var variants = submission.Expected.Flow!.AllTasks.Where(static task => task.Action == FlowAction.Event)
+            .Select(static wait => $"{wait.Value!.Written}").Where(written => written.StartsWith($"{name}/", StringComparison.Ordinal));
+        foreach (var variant in variants.Prepend(name))
+            Ask(new SignalCommand(Namespace, submission.Id, variant, $"e{id}", CanonicalJson.Write(payload)));
     }
 
     private void Cancel()

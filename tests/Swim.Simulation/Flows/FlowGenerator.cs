@@ -95,9 +95,8 @@ internal sealed class FlowGenerator(Prng prng, bool hasWorkers = false)
         return mayRepeat && prng.Chance(task.Action == FlowAction.Probe ? 150 : 300) ? task with { Until = place.DrawUntil(task) } : task;
     }
 
-    // A returned workflow may repeat an earlier wait's event only under a computed name, and the model expects that it can.
-    private static Formula EventName(string name, FlowPlace place) =>
-        place.IsReturned ? new Formula($"${{{{ $RUN.id == '' ? '' : '{name}' }}}}", _ => name) : Formula.Of(name);
+    // A returned workflow must not repeat an earlier wait's event, so each of its waits has its own variant of the name.
+    private Formula EventName(string name, FlowPlace place) => Formula.Of(place.IsReturned ? $"{name}/{_tasks}" : name);
 
     private FlowTask DrawLeaf(FlowPlace place) => prng.Next(25) switch
     {

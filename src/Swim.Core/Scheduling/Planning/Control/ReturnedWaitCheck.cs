@@ -10,27 +10,22 @@ using Swim.Core.Workflows.Documents;
 namespace Swim.Core.Planning.Control;
 
 /// <summary>
-/// Checks that a workflow that a handler has returned doesn't wait for a signal that belongs to another wait of the run. A submitted
-/// document is checked by <see cref="WorkflowMistakes"/>, which can't know what its handlers will return.
+/// Checks that a workflow that a handler has returned doesn't wait for a signal that has completed an earlier wait of the run. A submitted
+/// document is checked by <see cref="WorkflowMistakes"/>, which can't know what its handlers will return. Approvals that run side by side
+/// or have computed names are left to <see cref="SharedApprovalCheck"/>.
 /// </summary>
 internal static class ReturnedWaitCheck
 {
     /// <summary>Returns the reason to reject <paramref name="body"/> as the result of the task, or null.</summary>
     public static string? Validate(WorkflowCells cells, TaskDefinition task, WorkflowDefinition body)
     {
-        var waits = body.AllTasks
-            .Where(static wait => WaitTerms.EventOf(wait) is { } name && !ValueTemplate.IsIn(name) && WaitTerms.FilterOf(wait) is null)
-            .ToList();
-        if (waits.Count == 0 || cells.Mailbox is not { } mailbox) return null;
-        var approvals = NamesOf(waits.Where(static wait => WaitTerms.IsApproval(wait, WaitTerms.EventOf(wait)!)));
-        var shared = FindEarlier(cells, task, mailbox, NamesOf(waits)) ?? FindAnywhere(cells, task, mailbox, approvals);
-        return shared is null
+        var names = body.AllTasks.Where(static wait => WaitTerms.FilterOf(wait) is null).Select(WaitTerms.EventOf).OfType<string>()
+            .Where(static name => !ValueTemplate.IsIn(name)).ToHashSet();
+        return names.Count == 0 || cells.Mailbox is not { } mailbox || FindEarlier(cells, task, mailbox, names) is not { } shared
             ? null
             : $"waits for '{DocumentPath.Shorten(shared)}', as another task of this run does, so one signal would complete both waits. "
                 + "Give each wait its own event, with a name such as 'approval-$INPUT.id', or in a typed flow with 'by: x => x.Id'";
     }
-
-    private static HashSet<string> NamesOf(IEnumerable<TaskDefinition> waits) => [.. waits.Select(static wait => WaitTerms.EventOf(wait)!)];
 
     // Looks at the tasks that have led to this one, which include the earlier rounds of a recursion.
     private static string? FindEarlier(WorkflowCells cells, TaskDefinition task, WorkflowCells mailbox, HashSet<string> names)
@@ -41,8 +36,8 @@ internal static class ReturnedWaitCheck
             if (!seen.Add(index)) continue;
             var earlier = cells.Definition!.Tasks[index];
             foreach (var dependency in earlier.DependsOn) pending.Push(dependency);
-            var candidates = cells.ChildOf(index)?.Tree().SelectMany(EventsOf) ?? [EventOf(cells, earlier)];
-            if (candidates.OfType<string>().FirstOrDefault(names.Contains) is { } name) return name;
+            if (EventOf(cells, earlier) is { } own && names.Contains(own)) return own;
+            if (EventsOfChild(cells, index) is { } events && names.FirstOrDefault(events.Contains) is { } name) return name;
         }
 
         return cells != mailbox && cells is { IsStep: false, Parent: { } parent }
@@ -50,14 +45,15 @@ internal static class ReturnedWaitCheck
             : null;
     }
 
-    // Waits that run side by side may share an event, unless it is an approval. The task's previous child belongs to an earlier round or
-    // try, after which its wait needs a newer event.
-    private static string? FindAnywhere(WorkflowCells cells, TaskDefinition task, WorkflowCells mailbox, HashSet<string> approvals)
+    // Every element of a later loop asks for these events, so they are collected once for each status of the task. A child that is still
+    // running isn't earlier: its waits run side by side with the new ones.
+    private static HashSet<string>? EventsOfChild(WorkflowCells cells, int task)
     {
-        if (approvals.Count == 0) return null;
-        var previous = cells.ChildOf(task.Index)?.Tree().ToHashSet() ?? [];
-        return mailbox.Tree().Where(other => !previous.Contains(other) && other.Mailbox == mailbox).SelectMany(EventsOf).OfType<string>()
-            .FirstOrDefault(approvals.Contains);
+        if (cells.StatusOf(task) is not { } status || !status.State.IsTerminal() || cells.ChildOf(task) is not { } child) return null;
+        var cache = child.Run!.Cache;
+        if (cache.TreeEvents.Status != status.Timestamp.Value)
+            cache.TreeEvents = (status.Timestamp.Value, [.. child.Tree().SelectMany(EventsOf).OfType<string>()]);
+        return cache.TreeEvents.Names;
     }
 
     private static IEnumerable<string?> EventsOf(WorkflowCells cells) => cells.Definition!.Tasks.Select(task => EventOf(cells, task));

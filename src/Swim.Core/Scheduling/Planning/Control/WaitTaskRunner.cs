@@ -27,8 +27,16 @@ internal sealed class WaitTaskRunner(
         foreach (var error in arguments.Select(static argument => WaitTerms.ValidateArgument(argument.Key, argument.Value))
             .OfType<string>())
             values.Fail(ToolFailureCode.InvalidArgument, error);
-        var after = EventMatcher.LastUsedTimestamp(scope.Cells, scope.Task!.Value, scope.Generation);
-        if (values.Failure is { } failure) controls.FailToStart(scope, failure);
+        var (task, failure) = (scope.Cells.Definition!.Tasks[scope.Task!.Value], values.Failure);
+        var after = EventMatcher.LastUsedTimestamp(scope.Cells, task.Index, scope.Generation);
+        if (failure is null && arguments["event"] is { } resolved)
+        {
+            var name = ValueTemplate.TextOf(resolved);
+            failure = SharedApprovalCheck.TryReserve(scope.Cells, task, scope.Generation, name);
+            after = Math.Max(after, SharedApprovalCheck.LastSpentTimestamp(scope.Cells, task, name));
+        }
+
+        if (failure is not null) controls.FailToStart(scope, failure);
         else controls.Begin(scope, new WaitTarget(after, Math.Min(WaitTerms.DeadlineMs(arguments, turn.Now.WallMs), DueByMsOf(scope))));
     }
 
@@ -77,6 +85,7 @@ internal sealed class WaitTaskRunner(
         var root = cells.Mailbox!;
         var listeners = root.Run!.Cache.Listeners;
         (listeners.GetValueOrDefault(StableHash.Of(name)) ?? (listeners[StableHash.Of(name)] = [])).Add((cells.Id, task.Index));
+        SharedApprovalCheck.OnListening(cells, task, name);
         foreach (var (timestamp, payload) in EventMatcher.EventsFor(root, name, wait))
         {
             if (OutcomeOf(cells, task, status, name, payload) is not { } outcome) continue;

@@ -33,6 +33,14 @@ internal sealed class EventWaitIndex
         return candidates.Count == 0 ? null : candidates.TrueForAll(computed => WaitTerms.NeedsAnswer(computed.Wait, name));
     }
 
+    /// <summary>Returns the waits whose event has this name, or may turn out to have it.</summary>
+    public IEnumerable<TaskDefinition> WaitsFor(string name) => _byLiteralName[name]
+        .Concat(_computed.Where(computed => CanProduce(computed.Name, name)).Select(static computed => computed.Wait));
+
+    /// <summary>Returns true if the task waits for an event that has this name, or may turn out to have it.</summary>
+    public static bool MayWaitFor(TaskDefinition task, string name) => WaitTerms.EventOf(task) is { } written
+        && (ValueTemplate.IsIn(written) ? ValueTemplate.Parse(written, out _) is { } parsed && CanProduce(parsed, name) : written == name);
+
     // Each reference matches any text, like an asterisk in a file pattern.
     private static bool CanProduce(ValueTemplate template, ReadOnlySpan<char> name)
     {

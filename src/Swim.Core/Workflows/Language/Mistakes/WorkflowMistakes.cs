@@ -22,14 +22,15 @@ internal static partial class WorkflowMistakes
     public static IEnumerable<DocumentError> OfStep(WorkflowDefinition definition) =>
         ToErrors(OfWaits(definition).Concat(EarlyCleanupMistakes(definition)));
 
+    /// <summary>Describes the waits that one signal would complete by mistake.</summary>
+    public static IEnumerable<string> OfWaits(WorkflowDefinition definition) =>
+        LoopedWaitFinder.Find(definition).Concat(RepeatedWaitFinder.Find(definition));
+
     /// <summary>Returns the name of a wait's event as the author wrote it.</summary>
     public static string EventTextOf(TaskDefinition wait) => DocumentPath.Shorten(ValueTemplate.ToShown(WaitTerms.EventOf(wait)!));
 
     private static IEnumerable<DocumentError> ToErrors(IEnumerable<string> mistakes) => mistakes.Distinct().Take(ErrorsMax)
         .Select(static mistake => new DocumentError(DocumentErrorCode.InvalidArgument, mistake, 0, 0, "$"));
-
-    private static IEnumerable<string> OfWaits(WorkflowDefinition definition) =>
-        LoopedWaitFinder.Find(definition).Concat(RepeatedWaitFinder.Find(definition));
 
     private static IEnumerable<string> OfTasks(WorkflowDefinition definition) => definition.Tasks.SelectMany(task =>
         Of(definition, task).Select(mistake => $"Task '{task.Id}': {mistake}").Concat(task.Flow.Body is { } body ? OfTasks(body) : []));

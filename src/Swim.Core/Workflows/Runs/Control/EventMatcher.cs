@@ -59,6 +59,14 @@ internal static class EventMatcher
         return used is null ? 0 : ~used.Key.Subkey.B;
     }
 
+    /// <summary>Returns the timestamp of the last event with this name that completed any wait, or 0 if there is none.</summary>
+    public static ulong LastUsedTimestamp(WorkflowCells root, string name)
+    {
+        var used = root.Run!.Cache.UsedEvents ??= [.. root.OfKind(CellKind.EventUsed).Select(static cell => ~cell.Key.Subkey.B)];
+        return root.CellsFrom(CellKind.Event, new Subkey(StableHash.Of(name))).Select(static cell => cell.Timestamp.Value)
+            .Where(used.Contains).DefaultIfEmpty().Max();
+    }
+
     /// <summary>
     /// Returns the subkey of the cell that records that a wait has used an event. <c>A</c> identifies the wait, <c>B</c> is the event's
     /// timestamp, and <c>C</c> identifies the round. The timestamp is inverted, so that the latest use sorts first.

@@ -22,6 +22,11 @@ internal static class FlowCodes
     // Remedy: To ask again, retry the task and send a new event.
     public const string Rejected = "REJECTED";
 
+    // Error: SHARED_APPROVAL (workflow logic). An [approval](docs/reference/documents.md#approvals) has the same name as another one of
+    // the run, so one signal would answer both.
+    // Remedy: Remove repeated items from the loop, or give each approval its own name, and submit the workflow again.
+    public const string SharedApproval = "SHARED_APPROVAL";
+
     // Error: CHILD_FAILED (workflow logic). A loop, group or child workflow didn't succeed.
     // Remedy: Fix its failed tasks, or relax its [completion rule](docs/reference/documents.md#completion).
     public const string ChildFailed = "CHILD_FAILED";

@@ -46,6 +46,23 @@ internal sealed class PlannerCache
     public SortedSet<ulong>? NewEvents { get; set; }
 
     /// <summary>
+    /// For a workflow that stores events, the approvals in its tree that have started, by the event's name. Entries may be outdated. Null
+    /// until an approval starts.
+    /// </summary>
+    public Dictionary<string, SortedSet<(WorkflowId Workflow, int Task)>>? Approvals { get; set; }
+
+    /// <summary>For a workflow that stores events, the timestamps of those that have completed a wait. Null until needed.</summary>
+    public HashSet<ulong>? UsedEvents { get; set; }
+
+    /// <summary>Whether the workflow's document has waits that one signal would complete by mistake, or null if not yet known.</summary>
+    public bool? SharesEvents { get; set; }
+
+    /// <summary>
+    /// For a finished child workflow, the events of the waits in its tree, and the timestamp of its parent task's status at that time.
+    /// </summary>
+    public (ulong Status, HashSet<string>? Names) TreeEvents { get; set; }
+
+    /// <summary>
     /// For a top-level workflow, the number of tasks in its tree. Unless it is exact, it may include the tasks of earlier rounds.
     /// </summary>
     public (int Count, bool IsExact)? TreeTaskCount { get; set; }
@@ -57,7 +74,7 @@ internal sealed class PlannerCache
     public (ulong Stamp, long Ticks) FutureStart { get; set; }
 
     /// <summary>Discards the values that are outdated if another node has planned the run in the meantime.</summary>
-    public void Invalidate() => (NewEvents, TreeTaskCount) = (null, null);
+    public void Invalidate() => (NewEvents, TreeTaskCount, Approvals, TreeEvents) = (null, null, null, default);
 
     public void OnEvent(ulong nameHash) => NewEvents?.Add(nameHash);
 }
