@@ -32,7 +32,7 @@ internal sealed class AttemptRunner(
 
     private readonly ILogger _log = loggers.CreateLogger("Swim.Tasks");
     private readonly IgnoredArgumentLog _ignoredArguments = new(handlers.Json, loggers.CreateLogger("Swim.Tasks"));
-    private readonly LargeResultLimiter _largeResults = new(MemoryBudget.HeapLimit);
+    private readonly LargeResultLimiter _largeResults = new(MemoryBudget.HeapLimit, TimeProvider.System);
     private readonly ValueJson _json = new(handlers.Json, loggers.CreateLogger("Swim.Tasks"));
 
     private bool IsApplicationStopping => application?.ApplicationStopping.IsCancellationRequested == true;
@@ -284,15 +284,16 @@ internal sealed class AttemptRunner(
         if (output is null) return "null";
         if (_json.IsSmallScalar(output, type)) return _json.Write(output, type);
         var (lease, stop) = (context.Outbox!.Result, context.Stopping);
-        if (lease is not null)
-            await _largeResults.ReserveAsync(task, output, lease, TimeLeftOf(task, context.Outbox), stop).ConfigureAwait(false);
+        using var turn = lease is null
+            ? null
+            : await _largeResults.ReserveAsync(task, output, lease, TimeLeftOf(task, context.Outbox), stop).ConfigureAwait(false);
         using var json = new ResultBuffer(OutputBytesMax);
         var tracker = SerializationTracker.Begin();
         try
         {
             var writing = _json.WriteAsync(json, output, type, stop);
             // An asynchronous sequence can take arbitrarily long, and must not hold up other results.
-            if (!writing.IsCompleted) lease?.Release();
+            if (!writing.IsCompleted) turn?.Dispose();
             await writing.ConfigureAwait(false);
             if (lease is not null) _largeResults.OnSerialized(task, json.Length, lease);
             return _json.TextOf(json.ToArray());
