@@ -1,9 +1,11 @@
 using System.Text.Json;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Swim.Client.Enqueueing;
 using Swim.Client.Handlers;
 using Swim.Client.Handlers.Lookup;
+using Swim.Client.Values;
 
 namespace Swim.Client;
 
@@ -41,6 +43,10 @@ internal sealed record ClientEnvironment(JsonSerializerOptions? HandlerJson, ILo
             Outboxes = [.. services.GetServices<IAmbientOutbox>()],
             Hooks = services.GetService<EnqueueHooks>() ?? EnqueueHooks.None,
         };
+
+    /// <summary>Returns the serializers of a client that has the <paramref name="configured"/> options, or none.</summary>
+    public ClientJson CreateJson(JsonSerializerOptions? configured, ILogger log) =>
+        new(configured, log) { LocalHandlerOptions = HandlerJson, ServesHandlers = Handlers?.ServedNames.Count > 0 };
 
     /// <summary>Returns a random string to use as an idempotency key, request ID or event ID.</summary>
     public string NewKey() => NewGuid().ToString("N");

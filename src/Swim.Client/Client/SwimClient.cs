@@ -5,7 +5,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Swim.Client.Enqueueing;
 using Swim.Client.Handlers.Lookup;
 using Swim.Client.Keys;
-using Swim.Client.Values;
 using Swim.V1;
 
 namespace Swim.Client;
@@ -65,7 +64,7 @@ public sealed partial class SwimClient : IDisposable
         _options = options = options with { Servers = [.. options.EffectiveServers] };
         _caller = new FailoverCaller(options, loggers ?? NullLoggerFactory.Instance, environment.Nodes);
         _watcher = new WorkflowWatcher(_caller, options);
-        Json = new ClientJson(options.Json, _caller.Log) { LocalHandlerOptions = environment.HandlerJson };
+        Json = environment.CreateJson(options.Json, _caller.Log);
         Handlers = environment.Handlers ?? HandlerLookup.CreateEmpty(_caller.Log);
         Environment = environment;
         _suggestedKeys = environment.Nodes is null ? new SuggestedKeys(environment.Time) : null;

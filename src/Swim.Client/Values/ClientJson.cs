@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Logging;
 
 namespace Swim.Client.Values;
@@ -21,13 +22,16 @@ internal sealed class ClientJson(JsonSerializerOptions? configured, ILogger log)
     /// <summary>Gets the options of the handlers in the same application, or null if it has none.</summary>
     public JsonSerializerOptions? LocalHandlerOptions { get; init; }
 
+    /// <summary>Gets whether the application runs any handlers. One that only hosts a node has their options, too.</summary>
+    public bool ServesHandlers { get; init; }
+
     /// <summary>Gets the serializer for values that go to handlers or come from them.</summary>
     public ValueJson ForHandlers => field ??= With(LocalHandlerOptions ?? Configured ?? Flows.FlowOptions.Default.Json);
 
     public ValueJson With(JsonSerializerOptions options) => _byOptions.GetValue(options, key =>
     {
         if (!key.IsReadOnly) key.MakeReadOnly(populateMissingResolver: true);
-        return new ValueJson(key, log);
+        return new ValueJson(key, log, HasOtherConverters(key) ? LocalHandlerOptions : null);
     });
 
     public string Write(object? value, Type type) => Configured is { } options
@@ -37,6 +41,22 @@ internal sealed class ClientJson(JsonSerializerOptions? configured, ILogger log)
     public T? Read<T>(string text, JsonSerializerOptions? options) => (options ?? Configured) is { } effective
         ? With(effective).Read<T>(text)
         : WithOrWithoutFields(Defaults.Reading, Defaults.ReadingNoFields, json => json.Read<T>(text));
+
+    public T? ReadWith<T>(string text, JsonTypeInfo<T> contract)
+    {
+        var value = UnreadMemberFinder.Read(text, contract);
+        // Handlers need reflection. Testing for it lets the trimmer remove the comparison from a client that has none.
+        if (JsonSerializer.IsReflectionEnabledByDefault && HasOtherConverters(contract.Options))
+            With(contract.Options).CompareConverters(text, typeof(T));
+        return value;
+    }
+
+    private bool HasOtherConverters(JsonSerializerOptions options)
+    {
+        if (LocalHandlerOptions is null) return false;
+        var converters = ConverterComparer.CustomConvertersOf(LocalHandlerOptions);
+        return (ServesHandlers || converters.Any()) && !converters.SequenceEqual(ConverterComparer.CustomConvertersOf(options));
+    }
 
     // Retries without public fields if the serializer rejects the type. A field may clash with a property's name, form a cycle, or have an
     // unsupported type. A value whose data is only in such fields is still rejected.

@@ -23,7 +23,7 @@ internal sealed class LongStringConverter : JsonConverter<string>
     /// </summary>
     public static void ClearNumberHandling(JsonTypeInfo contract)
     {
-        if (contract.Converter is LongStringConverter or SurrogateCheck) contract.NumberHandling = null;
+        if (contract.Converter is LongStringConverter or SurrogateCheck or JsonNodeCheck) contract.NumberHandling = null;
     }
 
     public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)

@@ -21,10 +21,14 @@ internal sealed class ValueJson
     private readonly JsonSerializerOptions _writing;
     private readonly JsonSerializerOptions _reading;
     private readonly ReusableJsonWriter _writer;
+    private readonly ConverterComparer? _converters;
     private readonly ILogger _log;
 
     /// <summary>Creates a serializer. The options must be read-only.</summary>
-    public ValueJson(JsonSerializerOptions appOptions, ILogger log)
+    /// <param name="appOptions">The options to write and read with.</param>
+    /// <param name="log">The log for warnings.</param>
+    /// <param name="handlers">For a client, the options of its application's handlers if those have other converters.</param>
+    public ValueJson(JsonSerializerOptions appOptions, ILogger log, JsonSerializerOptions? handlers = null)
     {
         (Options, _log) = (appOptions, log);
         _plain = appOptions = WithAdditions(appOptions);
@@ -40,6 +44,7 @@ internal sealed class ValueJson
         _reading.MakeReadOnly();
         _writing = CreateWritingOptions(new LostDataDetector(_plain, _reading));
         _writer = new ReusableJsonWriter(_writing);
+        if (handlers is not null) _converters = new ConverterComparer(_plain, _reading, handlers);
     }
 
     private ValueJson(ValueJson checking)
@@ -85,7 +90,8 @@ internal sealed class ValueJson
         using var scope = WriteScope.BeginOnThread();
         try
         {
-            return ForNode(_writer.Write(value, _writing.GetTypeInfo(type)), Options);
+            var written = ForNode(_writer.Write(value, _writing.GetTypeInfo(type)), Options);
+            return _converters?.FindInSent(value, type, written) is { } change ? throw new ArgumentException(change) : written;
         }
         catch (LostDataException lost)
         {
@@ -120,9 +126,17 @@ internal sealed class ValueJson
     public T? Read<T>(string json)
     {
         var value = (T?)Read(json, typeof(T));
+        CompareConverters(json, typeof(T));
         return new UnreadMemberFinder(this).FindRenames(json, typeof(T), RenameEvidence.Possible) is { } renames
             ? throw renames.ToException()
             : value;
+    }
+
+    /// <summary>Throws <see cref="JsonException"/> if these options would read another value than a handler has written.</summary>
+    public void CompareConverters(string json, Type type)
+    {
+        if (_converters?.FindInReceived(KeepsReferences ? ReferenceOrder.Repair(json, Options.MaxDepth) : json, type) is { } change)
+            throw new JsonException(change);
     }
 
     /// <summary>Deserializes a value. The caller must check for renamed members.</summary>
@@ -210,7 +224,12 @@ internal sealed class ValueJson
             TypeInfoResolver = detector is null ? resolver : resolver.WithAddedModifier(detector.Watch),
             Converters = { new LongStringConverter { ChecksSurrogates = detector is not null } },
         };
-        if (detector is not null) json.Converters.Add(new SurrogateCheck());
+        if (detector is not null)
+        {
+            json.Converters.Add(new SurrogateCheck());
+            json.Converters.Add(new JsonNodeCheck());
+        }
+
         json.MakeReadOnly();
         return json;
     }

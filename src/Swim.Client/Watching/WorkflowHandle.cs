@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Swim.Client.Flows.Compiling;
 using Swim.Client.Signals;
-using Swim.Client.Values;
 using Swim.V1;
 
 namespace Swim.Client;
@@ -156,7 +155,7 @@ public sealed class WorkflowHandle
     /// The workflow doesn't exist, or the cluster was unavailable for <see cref="SwimClientOptions.FollowPatience"/>.
     /// </exception>
     public Task<T?> ResultAsync<T>(JsonTypeInfo<T> contract, CancellationToken cancel = default) =>
-        ResultAsync(output => UnreadMemberFinder.Read(output, contract), cancel);
+        ResultAsync(output => _client.Json.ReadWith(output, contract), cancel);
 
     /// <summary>Requests cancellation of the workflow.</summary>
     /// <remarks>

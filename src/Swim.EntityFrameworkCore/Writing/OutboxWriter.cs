@@ -45,7 +45,7 @@ internal sealed record OutboxWriter
         var jsonOptions = services is null ? null : ClientJsonOptionsReader.Read(services);
         _log = loggers.CreateLogger("Swim.Outbox");
         Environment = services is null ? ClientEnvironment.None : ClientEnvironment.Of(services);
-        _json = new ClientJson(jsonOptions, loggers.CreateLogger<SwimClient>()) { LocalHandlerOptions = Environment.HandlerJson };
+        _json = Environment.CreateJson(jsonOptions, loggers.CreateLogger<SwimClient>());
         _relays = relays;
         _setups = [.. services?.GetServices<OutboxSetup>() ?? []];
         MustRelay = services?.GetService<IServiceProviderIsService>()?.IsService(typeof(SwimClient)) == true;
