@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Swim.Client.Hosting;
 
 namespace Swim.Client.Jobs;
 
@@ -29,6 +30,8 @@ internal sealed class EarlySchedules(Func<bool> isBeforeStartup, Func<V1.CreateS
 
     /// <summary>Gets the reason why a change was rejected or is still unsaved, or null.</summary>
     public string? Problem => _rejection?.Message ?? (_pending.IsEmpty ? null : _outage);
+
+    private HeldChangeGuard Guard => LazyInitializer.EnsureInitialized(ref field, () => new HeldChangeGuard(DropPending));
 
     /// <summary>Makes a call now if possible. Otherwise, holds the change for startup and returns the default value.</summary>
     public async Task<T?> CallOrHoldAsync<T>(Func<Task<T>> callAsync, ScheduleChange change, CancellationToken cancel)
@@ -89,14 +92,18 @@ internal sealed class EarlySchedules(Func<bool> isBeforeStartup, Func<V1.CreateS
         }
     }
 
-    /// <summary>Logs an error for each change that is still held, and drops it.</summary>
-    public void Abandon()
-    {
-        while (_pending.TryDequeue(out var change))
-            ScheduleLog.NotSaved(log, change.Name, "The application stopped first, or its host was never started.");
-    }
+    /// <summary>Drops the changes that are still held, and fails the process if there are any.</summary>
+    public void Abandon() => Guard.Abandon();
 
     public void Dispose() => Abandon();
+
+    private bool DropPending()
+    {
+        var hasChanges = !_pending.IsEmpty;
+        while (_pending.TryDequeue(out var change))
+            ScheduleLog.NotSaved(log, change.Name, "The application stopped first, or its host was never started.");
+        return hasChanges;
+    }
 
     private void Hold(ScheduleChange change)
     {
@@ -105,6 +112,7 @@ internal sealed class EarlySchedules(Func<bool> isBeforeStartup, Func<V1.CreateS
         if (_pending.Count >= CountMax)
             throw new InvalidOperationException($"Only {CountMax} schedule changes can wait for startup. Make them in a hosted service.");
         _pending.Enqueue(change);
+        Guard.Watch();
         Held?.Invoke();
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Hangfire.States;
 using Microsoft.Extensions.Logging;
 using Swim.Client;
+using Swim.Client.Hosting;
 using Swim.Hangfire.Jobs;
 using Swim.Hangfire.Storage;
 
@@ -42,6 +43,8 @@ internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed
     public bool HasHeldChanges => !_held.IsEmpty || !_heldFields.IsEmpty;
 
     private RecurringSpellings Spellings => LazyInitializer.EnsureInitialized(ref field, () => new RecurringSpellings(_store));
+
+    private HeldChangeGuard Guard => LazyInitializer.EnsureInitialized(ref field, () => new HeldChangeGuard(DropUnsaved));
 
     /// <exception cref="UnsupportedException">The startup code has removed an ID that exists only in another spelling.</exception>
     public void CheckRemovals()
@@ -108,6 +111,7 @@ internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed
             var all = new Dictionary<string, string>(_heldFields.GetValueOrDefault(id) ?? []);
             foreach (var (name, value) in fields) all[name] = value;
             RecurringFields.CheckLimits(id, all);
+            Guard.Watch();
             if (!_held.ContainsKey(id) && TryCall(() => WriteFields(id, all, unfinishedJob))) _heldFields.TryRemove(id, out _);
             else _heldFields[id] = all;
         }
@@ -166,15 +170,16 @@ internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed
         RejectMissedRemovals();
     }
 
-    public void Dispose()
+    public void Dispose() => Guard.Abandon();
+
+    private bool DropUnsaved()
     {
         var earlier = Rejection;
         RejectMissedRemovals();
         foreach (var id in _held.Keys.Union(_heldFields.Keys)) Reject(id, "The application stopped first, or its host was never started.");
         _held.Clear();
         _heldFields.Clear();
-        // The call has already returned, and an exception here would keep the other services from being disposed of.
-        if (Rejection != earlier && Environment.ExitCode == 0) Environment.ExitCode = 1;
+        return Rejection != earlier;
     }
 
     private void RejectMissedRemovals()
@@ -194,6 +199,7 @@ internal sealed class RecurringSchedules(SecureClient cluster, AllowList allowed
     {
         lock (_writing)
         {
+            Guard.Watch();
             if (entry is null) _heldFields.TryRemove(id, out _);
             if (!TryCall(() => Write(id, entry, isFromStartup: !_hasStarted))) _held[id] = entry;
         }

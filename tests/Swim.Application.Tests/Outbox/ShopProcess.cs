@@ -23,6 +23,7 @@ internal static class ShopProcess
     {
         [Jobs.CultureTests.Command] => Jobs.CultureTests.RunInChildAsync(),
         [Limits.SmallHeapTests.Command, var load] => Limits.SmallHeapTests.RunInChildAsync(load),
+        [Schedules.EarlyScheduleTests.Command, var ending] => Schedules.EarlyScheduleTests.RunInChildAsync(ending),
         _ => RunAsync(args),
     };
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Grpc.Core;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
@@ -10,6 +11,8 @@ namespace Swim.Application.Tests.Schedules;
 
 public sealed class EarlyScheduleTests : IDisposable
 {
+    public const string Command = "early-schedule";
+
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("swim-early-");
     private readonly KeptLines _log = new();
 
@@ -66,6 +69,24 @@ public sealed class EarlyScheduleTests : IDisposable
         }
 
         Assert.Equal("lost", Assert.Single(_log.All, static line => line.Event == 2164)["Schedule"]);
+    }
+
+    [Theory, Trait("Speed", "Long")]
+    [InlineData("dispose", 1), InlineData("return", 1), InlineData("start", 0)]
+    public async Task A_process_fails_if_it_ends_with_an_unsaved_change(string ending, int exitCode)
+    {
+        using var child = Process.Start(
+            new ProcessStartInfo("dotnet", [GetType().Assembly.Location, Command, ending]) { RedirectStandardError = true })!;
+        try
+        {
+            var errors = await child.StandardError.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(5));
+            await child.WaitForExitAsync();
+            Assert.Equal((exitCode, exitCode != 0), (child.ExitCode, errors.Contains("AddSwimClient", StringComparison.Ordinal)));
+        }
+        finally
+        {
+            child.Kill();
+        }
     }
 
     [Fact, Trait("Speed", "Long")]
@@ -147,6 +168,22 @@ public sealed class EarlyScheduleTests : IDisposable
         await host.Services.GetRequiredService<SwimTestCluster>().AdvanceAsync(TimeSpan.FromMinutes(2));
 
         Assert.Equal(["send 1 en"], host.Services.GetRequiredService<Journal>().Lines);
+    }
+
+    internal static async Task RunInChildAsync(string ending)
+    {
+        using var test = new EarlyScheduleTests();
+        var host = test.Build();
+        await ClientOf(host).SetScheduleAsync<Mailer>("digest", "@daily", m => m.Send(1));
+        if (ending == "start")
+        {
+            await host.StartAsync();
+            await host.StopAsync();
+        }
+
+        if (ending != "return") host.Dispose();
+        // This is what `return 0` in Main does.
+        Environment.ExitCode = 0;
     }
 
     private static SwimClient ClientOf(IHost host) => host.Services.GetRequiredService<SwimClient>();
