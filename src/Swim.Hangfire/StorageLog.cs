@@ -53,11 +53,12 @@ internal static partial class StorageLog
     public static partial void ExpirationIgnored(ILogger log);
 
     /// <summary>
-    /// A job parameter wasn't stored, because the job was deleted or its state didn't change. Each parameter is logged once.
+    /// A job parameter wasn't stored, because the job was deleted inside a transaction, or its state change failed. Each parameter is
+    /// logged once.
     /// </summary>
     [LoggerMessage(2243, LogLevel.Warning,
-        "The parameter '{Parameter}' of a Hangfire job wasn't stored, because the job was deleted or its state didn't change. "
-        + "This warning isn't repeated")]
+        "The parameter '{Parameter}' of a Hangfire job wasn't stored, because the job was deleted inside a transaction, or its state "
+        + "didn't change. This warning isn't repeated")]
     public static partial void ParameterIgnored(ILogger log, string parameter);
 
     /// <summary>A filter has elected another queue for a stored job, which stays in its first queue. Each pair is logged once.</summary>

@@ -9,7 +9,7 @@ namespace Swim.Hangfire.Running;
 /// <summary>
 /// A background service that finds continuations that no longer have a link, which is the task that releases a continuation when its parent
 /// has finished. A backup can contain a continuation without its link, or a finished link without its signal, and a continuation that is
-/// retried through Swim's API starts waiting again.
+/// retried through Swim's API starts waiting again. The service also removes the parameters that are left of expired jobs.
 /// </summary>
 internal sealed class ContinuationSweep(SwimStorage storage, StartupGate startup, ILoggerFactory loggers) : PeriodicService
 {
@@ -29,6 +29,7 @@ internal sealed class ContinuationSweep(SwimStorage storage, StartupGate startup
             if (storage.Cluster.Client.Environment.Nodes is ISimulatedNodes) return null;
             startup.WaitUntilStarted(cancel);
             ContinuationHandler.SettleOverlooked(storage, cancel);
+            storage.PendingParameters.RemoveOrphans(storage.Jobs, cancel);
             return null;
         }
         catch (Exception error) when (error is not OutOfMemoryException)

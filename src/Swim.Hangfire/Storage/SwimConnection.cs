@@ -190,6 +190,12 @@ internal sealed class SwimConnection(SwimStorage storage) : ForwardingConnection
         return release;
     }
 
+    /// <summary>Throws if this connection may have lost the lock of a recurring job to another instance.</summary>
+    public void RequireLocks()
+    {
+        foreach (var held in _recurringLocks) (held.Shared as ClusterLock)?.RequireHeld();
+    }
+
     /// <summary>Adds one of the adapter's parameters to those that filters have set during a change.</summary>
     public void AddParameter(string id, string name, string value)
     {
@@ -211,6 +217,14 @@ internal sealed class SwimConnection(SwimStorage storage) : ForwardingConnection
     {
         if (_changing.GetValueOrDefault(job.Payload.Id) is not { Count: > 0 } changes || !PendingParameters.ArePossible(job)) return;
         Storage.PendingParameters.Add(job, changes);
+        changes.Clear();
+    }
+
+    /// <summary>Stores the parameters that filters have set during a deletion, if the job can still be read and requeued.</summary>
+    public void SaveParametersOfDeleted(StoredJob job)
+    {
+        if (_changing.GetValueOrDefault(job.Payload.Id) is not { } changes) return;
+        if (!PendingParameters.IsErasedByDeletion(job) && PendingParameters.SetByFilters(changes.Keys).Any()) Storage.PendingParameters.Add(job, changes);
         changes.Clear();
     }
 
@@ -323,7 +337,8 @@ internal sealed class SwimConnection(SwimStorage storage) : ForwardingConnection
         }
         else if (new SwimMonitor(Storage).CountServingProcesses() > 1)
         {
-            held.Shared = ClusterLock.Take(Storage.Cluster.Client, held.Id, held.Timeout);
+            var client = Storage.Cluster.Client;
+            held.Shared = ClusterLock.Take(client, client.Environment.Time, held.Id, held.Timeout);
         }
 
         return held.Shared is not null;

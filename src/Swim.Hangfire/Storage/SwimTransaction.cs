@@ -66,6 +66,7 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
     // before a job can start and read it. Only a deletion comes before that data, which often releases what the job has held.
     public override void Commit()
     {
+        Connection.RequireLocks();
         if (_queues.Keys.Except(_states.Keys).Any())
             throw new UnsupportedException("adding a job to a queue without changing its state", "Use Requeue.");
         if (_recurring.Count > 0) Storage.Outbox.RequireNoTransaction("changing or triggering a recurring job");
@@ -100,6 +101,7 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
     /// <summary>Commits what filters have written without a state change. <paramref name="unfinishedJob"/> is their job, or null.</summary>
     public void CommitData(string? unfinishedJob)
     {
+        Connection.RequireLocks();
         CommitForwardedWrites();
         foreach (var writes in _recurring.Values) writes.Apply(unfinishedJob);
         ReleaseLocks();
@@ -193,21 +195,20 @@ internal sealed class SwimTransaction(SwimStorage storage, SwimConnection connec
     {
         var (id, isInTransaction) = (job.Payload.Id, Storage.Outbox.IsInTransaction);
         if (state is not DeletedState) Connection.SaveParameters(job);
-        else if (job.Run is null && isInTransaction) PostponeRow(job.Payload);
+        else if (!isInTransaction) Connection.SaveParametersOfDeleted(job);
+        else if (job.Run is null) PostponeRow(job.Payload);
         Storage.Changes.Apply(job, state, outcome => ContinuationHandler.SettleAll(Storage, id, outcome));
-        if (state is DeletedState && !isInTransaction) CleanUp(job.Payload, mayHaveFields: true, PendingParameters.ArePossible(job));
+        if (state is DeletedState && !isInTransaction) CleanUp(job.Payload, mayHaveFields: true, PendingParameters.IsErasedByDeletion(job));
     }
 
     // The state has already changed, so an outage must not make Hangfire repeat the change.
-    private void CleanUp(JobPayload job, bool mayHaveFields, bool mayHaveParameters)
+    private void CleanUp(JobPayload job, bool mayHaveFields, bool removesParameters)
     {
         try
         {
             if (mayHaveFields && OccurrenceHandler.RecurringIdOf(job.Parameters.GetValueOrDefault) is { } recurring)
                 Storage.Recurring.Fields.Settle(recurring, job.Id);
-            if (!mayHaveParameters || Storage.PendingParameters.Find(job.Id) is not { } pending) return;
-            Storage.PendingParameters.Remove(job.Id);
-            if (Connection.FindLocal(job.Id) is null) Storage.Ignored.OnParameters(pending.Keys);
+            if (removesParameters && Storage.PendingParameters.Find(job.Id) is not null) Storage.PendingParameters.Remove(job.Id);
         }
         catch (SwimException outage)
         {

@@ -1,5 +1,6 @@
 using Hangfire.Server;
 using Hangfire.States;
+using Swim.Hangfire.Storage;
 
 namespace Swim.Hangfire.Tests.Conformance;
 
@@ -64,12 +65,35 @@ public abstract class StateFilterRecipeTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
-    public async Task A_parameter_of_a_deleted_job_is_ignored_with_a_warning_on_Swim()
+    public async Task A_parameter_that_a_filter_sets_when_a_job_is_deleted_is_kept()
     {
-        var id = await JobInAsync(Scheduled);
+        var id = Jobs.Schedule(() => RecordNote(Tag, null), Tomorrow);
         SetNoteOn<DeletedState>();
         Assert.True(Jobs.Delete(id));
-        Assert.Equal((IsSwim, IsSwim ? 1 : 0), (ParameterOf(id, "Note") is null, WarningsAbout(2243, "'Note'")));
+        Assert.Equal("\"changed from Scheduled\"", ParameterOf(id, "Note"));
+        Assert.True(Jobs.Requeue(id));
+        await ReachAsync(id, Succeeded);
+        Assert.Equal(["changed from Scheduled"], Events);
+        Assert.Equal(0, WarningsAbout(2243, "'Note'"));
+    }
+
+    [Theory]
+    [InlineData(Scheduled)]
+    [InlineData(Enqueued)]
+    public async Task The_parameters_of_a_deleted_job_stay_as_long_as_the_job(string state)
+    {
+        var id = await JobInAsync(state);
+        SetNoteOn<DeletedState>();
+        Assert.True(Jobs.Delete(id));
+        await Wait.UntilAsync(() => ParameterOf(id, "Note") == $"\"changed from {state}\"");
+        if (Host.Storage is not SwimStorage storage) return;
+        await Wait.UntilAsync(() => storage.Jobs.Find(id)!.Run!.FinishedUnixMs > 0);
+
+        storage.PendingParameters.RemoveOrphans(storage.Jobs, default);
+        Assert.NotNull(storage.PendingParameters.Find(id));
+        await Host.Swim.DeleteAsync(new() { WorkflowId = storage.Jobs.Find(id)!.Run!.WorkflowId });
+        storage.PendingParameters.RemoveOrphans(storage.Jobs, default);
+        Assert.Null(storage.PendingParameters.Find(id));
     }
 
     [Fact]
