@@ -26,14 +26,6 @@ internal static partial class EscapeLog
     public static partial void SystemTimer(ILogger log, string workflowId, SourceLine source);
 
     /// <summary>
-    /// The run was cancelled while it awaited a task that isn't a step, so its remaining <c>finally</c> blocks are skipped. Await
-    /// <c>task.WaitAsync(wf.CancellationToken)</c>.
-    /// </summary>
-    [LoggerMessage(2112, LogLevel.Warning, "Workflow {WorkflowId} was cancelled while it awaited a task that is not a step, "
-        + "after {Source}. Its remaining finally blocks are skipped. To run them, await task.WaitAsync(wf.CancellationToken).")]
-    public static partial void CancelledWhileWaiting(ILogger log, string workflowId, SourceLine source);
-
-    /// <summary>
     /// Runtime events are disabled, so Swim may miss <see href="docs/guide/determinism.md">nondeterministic code</see>. Set
     /// <c>EventSourceSupport</c> to <c>true</c> in the project file.
     /// </summary>

@@ -84,6 +84,15 @@ internal sealed record BlockReason(string Code, string Message, Exception? Cause
         $"The method waits after {lastSeen}, but has no open step that could wake it. If it awaits a TaskCompletionSource, semaphore or "
         + $"channel, the code that should signal it has ended: check the log for its exception. {AwaitAdvice} {DeployAdvice}");
 
+    // Error: CLEANUP_UNREACHABLE (blocked run). The run was cancelled while it awaited a task that isn't a step, so its `finally` blocks
+    // can't run.
+    // Remedy: [Pass the run's token](docs/guide/workflow-cancellation.md#make-other-waits-cancellable), or force the cancellation.
+    public static BlockReason CleanupUnreachable(SourceLine lastSeen) => new(
+        "CLEANUP_UNREACHABLE",
+        $"The run was cancelled or timed out while it awaited a task that isn't a step, after {lastSeen}, so its finally blocks can't "
+        + $"run. Await task.WaitAsync(wf.CancellationToken) instead. {DeployAdvice} To skip the finally blocks and only compensate, run "
+        + "'swim cancel --force'.");
+
     public static BlockReason AsyncVoid(SourceLine lastSeen) => new(
         EscapedCode, $"An 'async void' method or lambda began {DescribeLocation(new StackTrace(true), lastSeen)}. Return a Task, and await it. {DeployAdvice}");
 

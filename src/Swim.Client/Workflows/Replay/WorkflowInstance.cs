@@ -329,14 +329,18 @@ internal sealed class WorkflowInstance
         if (isCancelled) Steps.Draft.End = new DecisionCommand { Kind = DecisionCommand.Types.Kind.Cancelled };
     }
 
-    // Finishes a cancelled run that has no open steps. Nothing can wake the method anymore, and its compensations must not wait for a
-    // deployment.
+    // Finishes a cancelled run that has no open steps. Nothing can wake the method anymore, so its finally blocks won't run. If those may
+    // have cleanup steps, the run is blocked instead.
     private void EndAsCancelled()
     {
+        if (!Steps.Draft.IsReplay && CleanupSearch.MayFindIn(Method.Source!.Implementation))
+        {
+            Scheduler.Block(BlockReason.CleanupUnreachable(Scheduler.LastSeen));
+            return;
+        }
+
         Steps.Draft.End = new DecisionCommand { Kind = DecisionCommand.Types.Kind.Cancelled };
         Scheduler.Halt();
-        if (Steps.Draft.IsReplay) return;
-        _escapes.Log(() => EscapeLog.CancelledWhileWaiting(_environment.Log, Key.WorkflowId, Scheduler.LastSeen));
     }
 
     private void Commit(ulong id, int bytes)

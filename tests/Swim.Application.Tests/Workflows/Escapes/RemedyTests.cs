@@ -1,5 +1,6 @@
 using Swim.Application.Tests.Workflows.Runtime;
 using Swim.Client.Workflows;
+using Swim.Client.Workflows.Replay;
 using Swim.Cluster.Tests;
 using Swim.Cluster.Tests.OwnCode;
 
@@ -108,6 +109,13 @@ public sealed class RemedyTests
         await TestCluster.UntilAsync("the run waits", async () => await run.StatusAsync<string>() is not null);
 
         await run.CancelAsync();
+        if (!hasToken)
+        {
+            await TestCluster.UntilAsync("the run is blocked", async () =>
+                $"{await app.Client.ExplainAsync(run.Id)}".Contains("finally blocks can", StringComparison.Ordinal));
+            await run.ForceCancelAsync();
+        }
+
         await run.EndAsync().WaitAsync(TestApp.Patience);
 
         Assert.Equal(effects, string.Join(' ', _effects.Done));
@@ -116,13 +124,62 @@ public sealed class RemedyTests
     [Fact]
     public async Task A_cancelled_run_ends_after_its_last_cleanup_step_and_replays()
     {
-        var run = new PlayedRun(static wf => Task.WhenAll(wf.CallAsync((Tools t) => t.Echo(1), Cleanup), new TaskCompletionSource().Task));
+        await using var program = PlayedRun.NewProgram(static services => new SwimBuilder(services).AddWorkflows<Waiting>());
+        var run = new PlayedRun(Stuck) { Tool = "workflows:waiting", ArgumentsJson = "{}", Worker = PlayedRun.NewWorker(program: program) };
         run.Worker.ChecksReplay = true;
         await run.DecideAsync();
 
         await run.DecideAsync([PlayedRun.Cancel]);
 
         Assert.Equal(("Cancelled", 3), (await run.FinishAsync(), run.Journal.Count));
+    }
+
+    [Fact]
+    public async Task A_cancelled_run_that_cannot_reach_its_cleanup_is_blocked_until_it_passes_the_token()
+    {
+        var run = new PlayedRun(static wf => Waiting.WithCleanupAsync(wf, Stuck(wf)));
+        await run.DecideAsync();
+
+        Assert.Equal("CLEANUP_UNREACHABLE", (await run.DecideAsync([PlayedRun.Cancel])).Failure.Code);
+        run.Deploy(static wf => Waiting.WithCleanupAsync(wf, Stuck(wf).WaitAsync(wf.CancellationToken)));
+        await run.DecideAsync([PlayedRun.Cancel]);
+
+        Assert.Contains("close", Assert.Single(run.Open.Values).Json);
+        Assert.Equal("Cancelled", await run.FinishAsync());
+    }
+
+    [Theory]
+    [InlineData(nameof(Waiting.RunAsync), false), InlineData(nameof(Waiting.WithCleanupAsync), true)]
+    [InlineData(nameof(Waiting.ThroughLambdaAsync), true), InlineData(nameof(Waiting.ThroughDelegateAsync), true)]
+    public void Cleanup_is_found_in_the_code_that_a_method_calls(string method, bool mayHaveCleanup) =>
+        Assert.Equal(mayHaveCleanup, CleanupSearch.MayFindIn(typeof(Waiting).GetMethod(method)!));
+
+    private static Task Stuck(WorkflowContext wf) => Task.WhenAll(wf.WaitForAsync(Scripted.Number), new TaskCompletionSource().Task);
+
+    public sealed class Waiting(WorkflowContext wf)
+    {
+        public static async Task WithCleanupAsync(WorkflowContext context, Task work)
+        {
+            try
+            {
+                await work;
+            }
+            finally
+            {
+                await NoteAsync(context, "close");
+            }
+        }
+
+        public static Task ThroughDelegateAsync(Func<Task> work) => work();
+
+        [SwimWorkflow("waiting")]
+        public async Task RunAsync()
+        {
+            using var unused = new CancellationTokenSource();
+            await Task.WhenAll(wf.CallAsync((Tools t) => t.Echo(1), Cleanup), new TaskCompletionSource().Task);
+        }
+
+        public Task ThroughLambdaAsync(Task[] work) => Task.WhenAll(work.Select(async one => await WithCleanupAsync(wf, one)));
     }
 
     private static async Task ListenAsync(WorkflowContext wf, TaskCompletionSource signed)
