@@ -224,7 +224,8 @@ internal sealed class SwimConnection(SwimStorage storage) : ForwardingConnection
     public void SaveParametersOfDeleted(StoredJob job)
     {
         if (_changing.GetValueOrDefault(job.Payload.Id) is not { } changes) return;
-        if (!PendingParameters.IsErasedByDeletion(job) && PendingParameters.SetByFilters(changes.Keys).Any()) Storage.PendingParameters.Add(job, changes);
+        if (!PendingParameters.IsErasedByDeletion(job) && PendingParameters.SetByFilters(changes.Keys).Any())
+            Storage.PendingParameters.Add(job, changes);
         changes.Clear();
     }
 
