@@ -36,11 +36,8 @@ internal sealed record NodeSetup(
     /// <summary>The value for <see cref="MembershipSetup.InitialMembers"/>.</summary>
     public int InitialMembers { get; init; }
 
-    /// <summary>
-    /// The settings with which the node raises the cluster's language level automatically, as a real node does. With the default, null,
-    /// only commands raise the level.
-    /// </summary>
-    public LevelRaising? LevelRaising { get; init; }
+    /// <summary>The settings with which the node raises the cluster's language level. The default is that of a real node.</summary>
+    public LevelRaising? LevelRaising { get; init; } = new() { FoundingDelay = Seeds.Count > 0 ? LevelRaising.DiscoveryDelay : default };
 
     /// <summary>
     /// Generates the random configuration of node <paramref name="index"/> in a cluster of <paramref name="nodes"/> nodes.

@@ -7,14 +7,10 @@ internal static class Cancellations
 {
     /// <summary>True if a client asked for it, or it has lost its key with an excuse. Ask only about a cancelled run.</summary>
     public static bool IsAllowed(Workload work, Submission run) =>
-        WasAsked(work, run) || (CanLoseKey(work, run) && work.Cluster.Evidence.Keys.ExcusesLoss(run.Id));
+        WasAsked(work, run) || (run.HasRival && work.Cluster.Evidence.Keys.ExcusesLoss(run.Id));
 
     /// <summary>True if a client asked for it, or a rival can take its key. <see cref="KeyAnswersStandChecker"/> judges that.</summary>
-    public static bool HasCause(Workload work, Submission run) => WasAsked(work, run) || CanLoseKey(work, run);
+    public static bool HasCause(Workload work, Submission run) => WasAsked(work, run) || run.HasRival;
 
     private static bool WasAsked(Workload work, Submission run) => work.Submissions.Any(one => one.Id == run.Id && one.CancelAsked);
-
-    // The lowest ID wins, unless the key is guarded and another workflow was chosen first.
-    private static bool CanLoseKey(Workload work, Submission run) => run.HasRival
-        && (work.Cluster.Evidence.Keys.IsLevelStored || work.Submissions.Any(rival => rival.Key == run.Key && rival.Id < run.Id));
 }

@@ -11,7 +11,7 @@ internal sealed class LevelRisesChecker : IChecker
 
     public string? FindViolation(Simulator cluster) => cluster.Nodes.Any(LevelWaitsForMembersChecker.HoldsBack)
         ? null
-        : cluster.UpNodes.Where(static node => node.Replica!.ClusterLevel < LanguageLevel.Spoken)
+        : cluster.UpNodes.Where(static node => node.Replica!.ClusterLevel < LanguageLevel.Trial)
             .Select(static node => $"n{node.Index} uses language level {node.Replica!.ClusterLevel}, although no member holds it back")
             .FirstOrDefault();
 }

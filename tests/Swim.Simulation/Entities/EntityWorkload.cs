@@ -29,22 +29,9 @@ internal sealed class EntityWorkload(MethodLedger ledger, TimeSpan from, TimeSpa
     /// <summary>Starts that many entities. The first one always has a key with the default rule.</summary>
     public IReadOnlyList<Entity> Start(int count)
     {
-        RaiseLevel();
         List<Entity> entities = [.. Enumerable.Range(0, count).Select(index => new Entity(NextKey(), index > 0 && Chance.Chance(400)))];
         foreach (var entity in entities) Start(entity);
         return entities;
-    }
-
-    // This is done at the start, because a simulated node doesn't hold back a worker's answer while it raises the level.
-    private void RaiseLevel()
-    {
-        var isRaised = false;
-        var level = AreFollowed ? JournalLimits.LevelOfMessages : JournalLimits.LevelOfChains;
-        _caller.Repeat(Second, () =>
-        {
-            if (!isRaised) _caller.Ask(new RaiseLevelCommand(level), reply => isRaised |= reply is not Refused);
-            return !isRaised;
-        });
     }
 
     private string NextKey()

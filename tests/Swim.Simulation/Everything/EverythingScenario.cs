@@ -43,7 +43,7 @@ internal static class EverythingScenario
                 Buckets = prng.Chance(500) ? 1 + prng.Next(4) : 0,
                 DelayMsMax = 3_000,
                 MajorityPerMille = recipe.Has(Feature.Majority) ? 400 : 0,
-                RepeatsPerMille = recipe.Has(Feature.NewestLevel) ? 300 : 150,
+                RepeatsPerMille = 300,
                 Rewrite = new Documents(recipe).Draw,
             },
             HealAt = recipe.HealAt,
@@ -60,7 +60,6 @@ internal static class EverythingScenario
         work.Cluster.World.Observers.Add(transcript);
         var operators = new Operators(recipe, work, transcript);
         operators.Start();
-        if (recipe.Has(Feature.NewestLevel)) NewestLevel.Raise(work.Cluster);
         if (recipe.Has(Feature.Isolation)) Orders.Approve(work);
         for (var key = 0; recipe.Has(Feature.Keys) && key < Keys; key++)
             new KeyClient(work.Cluster, transcript, $"again-{key}", recipe.Has(Feature.Delete)).Start(WorkFrom);

@@ -82,9 +82,6 @@ internal enum Feature
     // These jobs must not run twice.
     AtMostOnce,
 
-    // An operator raises the language level at the start, which guards keys, and more clients compete for them.
-    NewestLevel,
-
     // These faults affect single links, while every member still answers probes.
     BrokenLinks,
     SlowLinks,

@@ -35,7 +35,7 @@ internal sealed class Recipe
         if (nodes == 1 || LosesDisk || _features.Overlaps([Feature.Ephemeral, Feature.Majority, Feature.Leave]))
             _features.Remove(Feature.SeparateStart);
         if (Has(Feature.SeparateStart)) _features.ExceptWith([Feature.Keys, Feature.ReusableKeys, Feature.Methods, Feature.Entities]);
-        if (Has(Feature.SeparateStart) || !Has(Feature.NewestLevel)) _features.Remove(Feature.Messages);
+        if (Has(Feature.SeparateStart)) _features.Remove(Feature.Messages);
 
         // A frame that has outlived its workflow is like an old copy of a directory, which must not return during a join.
         if (Has(Feature.SeparateStart) && Has(Feature.ShortRetention)) _features.Remove(Feature.LateFrames);
@@ -102,7 +102,7 @@ internal sealed class Recipe
     // What excuses much or takes long is rarer.
     private static int PerMille(Feature feature) => feature switch
     {
-        Feature.FaultMix or Feature.Discovery or Feature.NewestLevel => 650,
+        Feature.FaultMix or Feature.Discovery => 650,
         Feature.ShortRetention or Feature.History or Feature.Keys or Feature.Delete or Feature.Methods => 500,
         Feature.SmallMemory or Feature.BrokenLinks or Feature.SlowLinks => 250,
         Feature.Ephemeral or Feature.Remove or Feature.ClockStep or Feature.ClockCorrection or Feature.SlowLoop => 150,

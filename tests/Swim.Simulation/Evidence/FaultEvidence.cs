@@ -25,7 +25,7 @@ internal sealed class FaultEvidence
         Keys = new KeyLog(cluster);
         foreach (var observer in (IObserver[])[Writes, Disks, Disruptions, Requests, Deletions, Keys])
             cluster.World.Observers.Add(observer);
-        cluster.Watchers.AddRange([Disks, Disruptions, Keys]);
+        cluster.Watchers.AddRange([Disks, Disruptions]);
         cluster.Notices.OnNotice += Writes.OnNotice;
         cluster.Notices.OnNotice += Quorums.OnNotice;
         cluster.Notices.OnNotice += Keys.OnNotice;

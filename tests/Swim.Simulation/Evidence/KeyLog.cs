@@ -1,22 +1,17 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 using Swim.Simulation.Checkers;
 
 namespace Swim.Simulation.Evidence;
 
 /// <summary>Records what clients were told about their idempotency keys, and which keys were decided without a quorum.</summary>
-internal sealed class KeyLog(Simulator simulator) : IObserver, IWatcher
+internal sealed class KeyLog(Simulator simulator) : IObserver
 {
     private readonly HashSet<WorkflowId> _acknowledged = [];
     private readonly HashSet<WorkflowId> _rejected = [];
 
     // The workflows that compete for a key have the same place.
     private readonly HashSet<ulong> _unconfirmedPlaces = [];
-    private TimeSpan? _levelStoredAt;
-
-    /// <summary>True once every running node has known that the cluster uses the language level of guarded keys.</summary>
-    public bool IsLevelStored => _levelStoredAt is not null;
 
     public bool WasAcknowledged(WorkflowId workflow) => _acknowledged.Contains(workflow);
 
@@ -24,14 +19,14 @@ internal sealed class KeyLog(Simulator simulator) : IObserver, IWatcher
     public bool WasRejected(WorkflowId workflow) => _rejected.Contains(workflow);
 
     /// <summary>
-    /// True if the answers about the workflow's key may turn out wrong: a decision was reported as unconfirmed, the key was used before the
-    /// level was stored, or quorum checks don't cover it. Ask only about users' keys with the default rule.
+    /// True if the answers about the workflow's key may turn out wrong: a decision was reported as unconfirmed, a run with the key was
+    /// deleted, or quorum checks don't cover it. Ask only about users' keys with the default rule.
     /// </summary>
     public bool MayChangeHands(WorkflowId workflow)
     {
         var evidence = simulator.Evidence;
-        return _unconfirmedPlaces.Contains(workflow.Place) || !IsLevelStored || !evidence.Quorums.Covers(workflow)
-            || evidence.Writes.OfRun(workflow).Any(write => write.At < _levelStoredAt || evidence.Deletions.WasDeleted(write.Workflow));
+        return _unconfirmedPlaces.Contains(workflow.Place) || !evidence.Quorums.Covers(workflow)
+            || evidence.Writes.OfRun(workflow).Any(write => evidence.Deletions.WasDeleted(write.Workflow));
     }
 
     /// <summary>Uses the excuse for an acknowledged workflow that has lost its key. Call it only when an invariant seems broken.</summary>
@@ -47,12 +42,5 @@ internal sealed class KeyLog(Simulator simulator) : IObserver, IWatcher
     public void OnNotice(int node, Notice notice)
     {
         if (notice is KeyUnconfirmed unconfirmed) _unconfirmedPlaces.Add(unconfirmed.Workflow.Place);
-    }
-
-    public void Look(Simulator cluster)
-    {
-        if (IsLevelStored || !cluster.UpNodes.Any()) return;
-        if (cluster.UpNodes.All(static node => node.Replica!.ClusterLevel >= LanguageLevel.OfQuorumChecks))
-            _levelStoredAt = cluster.Elapsed;
     }
 }

@@ -29,9 +29,6 @@ internal sealed class TrackedWrite(Cell cell, int node, TimeSpan at)
     /// <summary>The indexes of the bucket's home owners, on the writer's ring.</summary>
     public required IReadOnlyList<int> Owners { get; init; }
 
-    /// <summary>True if some machine ran a version without quorum checks, or the writer hadn't heard of its upgrade yet.</summary>
-    public required bool HadOlderMember { get; init; }
-
     /// <summary>For a claim, the executing node, and <see cref="DisruptionLog.Workers"/> if the task needs a worker.</summary>
     public required IReadOnlyList<int> Executors { get; init; }
 

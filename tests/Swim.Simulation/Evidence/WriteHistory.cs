@@ -59,8 +59,6 @@ internal sealed class WriteHistory(Simulator cluster) : IObserver
             Missed = FindMissed(node, replica.FindInMemory(number)!),
             Executors = ExecutorsOf(cell, replica),
             Owners = number == Buckets.System ? [] : Array.ConvertAll(placement.Map.HomeOwners(number).ToArray(), cluster.World.IndexOf),
-            HadOlderMember = placement.Lowest?.Meta.Level < LanguageLevel.OfQuorumChecks
-                || cluster.Nodes.Any(static member => member.Level < LanguageLevel.OfQuorumChecks),
             HadQuorumOfOne = number != Buckets.System && IsQuorumOfOne(placement, number),
         };
         _byDot[(number, cell.Dot)] = write;

@@ -58,10 +58,7 @@ internal sealed class EmbeddedTrial : IObserver
         }
 
         RunUntil(() => _cluster.Nodes.All(node => node.Replica is { IsReady: true } ready && ready.Placement!.Map.Members.Length == nodes));
-        _cluster.RunFor(Settling);
-        _cluster.Nodes[0].Ask(new RaiseLevelCommand(LanguageLevel.Spoken), static _ => { });
-        RunUntil(() => _cluster.Nodes.All(static node => node.Replica!.ClusterLevel == LanguageLevel.Spoken));
-        _cluster.RunFor(Settling);
+        _cluster.RunFor(2 * Settling);
     }
 
     /// <summary>The node and the time at which each attempt has started.</summary>

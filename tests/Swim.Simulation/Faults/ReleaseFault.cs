@@ -4,7 +4,7 @@ using Swim.Core.Workflows;
 namespace Swim.Simulation.Faults;
 
 /// <summary>
-/// From its next start, a node runs this release, which raises the language level automatically unless a member opts out.
+/// From its next start, a node runs the next release, which raises the language level automatically unless a member opts out.
 /// </summary>
 internal sealed record ReleaseFault(int Node, bool OptsOut) : Fault
 {
@@ -21,7 +21,7 @@ internal sealed record ReleaseFault(int Node, bool OptsOut) : Fault
     internal override void Inject(Simulator cluster)
     {
         var node = cluster.Nodes[Node];
-        node.ConfigureLevelRaising(Raising with { IsFirstStartAtLevel = node.Level < LanguageLevel.Spoken }, OptsOut);
-        node.Upgrade(LanguageLevel.Spoken);
+        node.ConfigureLevelRaising(Raising with { IsFirstStartAtLevel = node.Level < LanguageLevel.Trial }, OptsOut);
+        node.Upgrade(LanguageLevel.Trial);
     }
 }

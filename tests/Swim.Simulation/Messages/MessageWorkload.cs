@@ -27,11 +27,9 @@ internal sealed class MessageWorkload(MethodLedger ledger, TimeSpan from, TimeSp
     public EntityWork Start()
     {
         Cluster.World.Observers.Add(_log);
-        var isRaised = false;
         _caller.After(from - Second, () => _caller.Repeat(Second / 2, () =>
         {
-            if (isRaised) OpenAccount();
-            else _caller.Ask(new RaiseLevelCommand(JournalLimits.LevelOfMessages), reply => isRaised |= reply is not Refused);
+            OpenAccount();
             return _log.Opened.Runs.Count == 0 && Remaining > Second;
         }));
 

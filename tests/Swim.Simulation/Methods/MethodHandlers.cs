@@ -61,20 +61,6 @@ internal sealed class MethodHandlers(MethodLedger ledger, Prng prng) : IWorkerHa
     private ServedPool Pool(string name, params string[] tools) =>
         new(name, Slots, [.. tools.Select(static tool => new HandlerOffer(tool, Timeout: TimeSpan.FromMinutes(5)))]);
 
-    // A real node raises the level for each answer that needs it, so the level returns after the loss of every disk that had it.
-    private static void RaiseLevel(SimNode node, IEnumerable<DecisionCommand> commands)
-    {
-        var level = commands.Select(LevelOf).DefaultIfEmpty().Max();
-        if (node.Serves && node.Replica!.ClusterLevel < level) node.Ask(new RaiseLevelCommand(level), static _ => { });
-
-        static int LevelOf(DecisionCommand command) => command switch
-        {
-            { Kind: CommandKind.Send } or { RollsBackWithRequest: true } or { FollowsChain: true } => JournalLimits.LevelOfMessages,
-            { Kind: CommandKind.Continue or CommandKind.Reply } => JournalLimits.LevelOfChains,
-            _ => 0,
-        };
-    }
-
     private ToolOutcome RunStep(SimAttempt attempt)
     {
         if (ledger.Cluster.World.SkipsHandler(attempt.Assignment.Dispatch.Arguments))
@@ -135,7 +121,6 @@ internal sealed class MethodHandlers(MethodLedger ledger, Prng prng) : IWorkerHa
         if (instance.HasMetBug && !ledger.IsBugFixed(asked.Run)) return ToolOutcome.Failed("EXCEPTION", "The code has a bug.");
         var made = ledger.OnDecided(asked.Run, asked.Request, answer.Commands, instance.Received);
         _cache[asked.Run] = instance;
-        RaiseLevel(asked.Node, made.Commands);
 
         // A slow last decision gives a signal time to arrive after the poll has expired.
         var takes = DurationOf(prng.Next(prng.Chance(made.EndsDrain ? 600 : 100) ? 1_500 : 5));

@@ -36,9 +36,8 @@ internal sealed class Transcript(Simulator cluster) : IObserver
 
     public Job? Find(WorkflowId id) => _jobs.GetValueOrDefault(id);
 
-    /// <summary>True if another document was sent under the same key, and can win: it has a lower ID, or keys are guarded.</summary>
-    public bool HasRival(Job job) => _firstSent.Keys.Any(other => other.Place == job.Id.Place && other != job.Id
-        && (other.CompareTo(job.Id) < 0 || cluster.Evidence.Keys.IsLevelStored));
+    /// <summary>True if another document was sent under the same key.</summary>
+    public bool HasRival(Job job) => _firstSent.Keys.Any(other => other.Place == job.Id.Place && other != job.Id);
 
     public void OnCommandSent(Command command)
     {

@@ -23,7 +23,6 @@ internal static class KeysScenario
     {
         Faults = Faults(new FaultDraw(prng, nodes, From, Until, new FaultPlan())),
         Work = new WorkloadPlan(160, From, Until, 1) { RepeatsPerMille = 600, RivalsPerMille = 900, RivalWithin = Second / 5 },
-        Clients = static work => NewestLevel.Raise(work.Cluster),
         HealAt = Until + (8 * Second),
         Within = 60 * Second,
         Checkers = static work => [new KeysAreConfirmedChecker(work!.Cluster), .. Promises.All(work)],

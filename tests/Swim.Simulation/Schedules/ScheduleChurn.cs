@@ -27,7 +27,6 @@ internal sealed class ScheduleChurn(Simulator cluster, string name, TimeSpan unt
             client._caller.After(TimeSpan.FromSeconds(4), () => client._caller.Repeat(TimeSpan.FromSeconds(3), client.TryEdit));
         }
 
-        if (expectsCollection) clients[0]._caller.Repeat(TimeSpan.FromSeconds(3), clients[0].RaiseLevel);
         return new OnlyLastVersionStaysChecker(clients.ConvertAll(static client => client._delete.Id), expectsCollection);
     }
 
@@ -39,12 +38,6 @@ internal sealed class ScheduleChurn(Simulator cluster, string name, TimeSpan unt
         if (cell.Key.Kind != CellKind.Tombstone || cell.Key.Workflow != _delete.Id || cluster.Elapsed >= until) return;
         _awaitsCollection = false;
         if (_caller.Prng.Chance(500)) _caller.After(TimeSpan.Zero, Save);
-    }
-
-    private bool RaiseLevel()
-    {
-        _caller.Ask(new RaiseLevelCommand(LanguageLevel.OfJobControl));
-        return cluster.Elapsed < until;
     }
 
     private bool TryEdit()

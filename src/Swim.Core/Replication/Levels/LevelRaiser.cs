@@ -1,6 +1,7 @@
 using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Repair;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
 
@@ -77,6 +78,9 @@ internal sealed class LevelRaiser(
             _mustReset = !_startedEmpty && settings.IsFirstStartAtLevel;
         }
 
+        // A node of the previous release takes the level from the cell alone.
+        if (store.System.Level.Stored < LanguageLevel.Minimum && readiness.IsReady && !turn.IsDiskFull) WriteLevel(LanguageLevel.Minimum);
+
         var elapsed = turn.Now.Since(_lastCheckTicks ?? turn.Now.Ticks);
         _lastCheckTicks = turn.Now.Ticks;
         if (!IsReached) Advance(settings, elapsed < GapMax ? elapsed : TimeSpan.Zero);
@@ -141,7 +145,9 @@ internal sealed class LevelRaiser(
 
     private void WriteCountdown(TimeSpan counted) => Write(LevelCountdownCell.KeyOf(Level), LevelCountdownCell.Encode(counted));
 
-    private void Raise() => Write(SystemCells.KeyOfLevel(Level), SystemCells.Encode(turn.Self, turn.Now.WallMs));
+    private void Raise() => WriteLevel(Level);
+
+    private void WriteLevel(int level) => Write(SystemCells.KeyOfLevel(level), SystemCells.Encode(turn.Self, turn.Now.WallMs));
 
     private void Write(CellKey key, byte[] payload)
     {

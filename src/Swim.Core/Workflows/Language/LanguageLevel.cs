@@ -24,6 +24,9 @@ public static class LanguageLevel
     /// </summary>
     public const int Spoken = 6;
 
+    /// <summary>The level that every member supports and every cluster uses, whatever its data says.</summary>
+    public const int Minimum = 6;
+
     /// <summary>
     /// From this level on, a node supports the document fields for handling failures, such as compensation and retry policies.
     /// </summary>

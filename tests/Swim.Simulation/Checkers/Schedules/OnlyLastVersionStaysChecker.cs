@@ -48,7 +48,7 @@ internal sealed class OnlyLastVersionStaysChecker(IReadOnlyList<WorkflowId> sche
 
     private string? CheckFreed(Simulator cluster, WorkflowCells? cells)
     {
-        if (cells is null || cluster.Nodes.Any(static node => node.Level < LanguageLevel.OfJobControl)) return null;
+        if (cells is null) return null;
         if (expectsCollection && StoredSchedule.Of(cells) is null) return "keeps the remains";
         var version = cells.Find(CellKind.Schedule, default);
         var hasOldChunk = cells.All.Any(cell => IsOverwritten(cell, version) && !cluster.Evidence.ExcusesRestamped(cell));

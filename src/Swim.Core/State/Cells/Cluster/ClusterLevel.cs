@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Cells;
 
@@ -18,8 +19,11 @@ internal sealed class ClusterLevel
 {
     private long _bucketVersion;
 
-    /// <summary>The level. It is 0 until it is first raised.</summary>
-    public int Value { get; private set; }
+    /// <summary>The level in use.</summary>
+    public int Value => Math.Max(Stored, LanguageLevel.Minimum);
+
+    /// <summary>The highest level that has a cell, or 0.</summary>
+    public int Stored { get; private set; }
 
     /// <summary>Rereads the system bucket if it has changed. Returns true if the level has increased.</summary>
     public bool Refresh(CellStore store)
@@ -31,8 +35,8 @@ internal sealed class ClusterLevel
         var levels = bucket.Cells.Where(static cell => cell.Key.Kind == CellKind.LevelRaised)
             .Select(static cell => (int)cell.Key.Subkey.A);
         var highest = levels.DefaultIfEmpty(0).Max();
-        if (highest <= Value) return false;
-        Value = highest;
+        if (highest <= Stored) return false;
+        Stored = highest;
         return true;
     }
 }
