@@ -118,7 +118,7 @@ internal sealed partial class Explainer(
         : status.Detail.Failure.Code is [_, ..] code ? $"failed ({code})"
         : "was interrupted";
 
-    private NodeId PlannerOf(WorkflowCells cells) => turn.Placement.PlannerOf(cells.Bucket, cells.Level);
+    private NodeId PlannerOf(WorkflowCells cells) => turn.Placement.PlannerOf(cells.Bucket);
 
     // Checks the reasons in the order in which they take effect. `ahead` is the number of tasks before this one in the ready queue, or null
     // if the task isn't queued.

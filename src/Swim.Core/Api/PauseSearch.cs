@@ -26,7 +26,7 @@ internal sealed class PauseSearch
         Reply = notPaused;
         var (placement, settings) = (turn.Placement, turn.Settings);
         var members = placement.LivePeers.Append(turn.Self);
-        _awaited = [.. members.Where(member => member != answeredBy && placement.LevelOf(member) >= LanguageLevel.OfBackups)];
+        _awaited = [.. members.Where(member => member != answeredBy)];
 
         // A paused member may wait for acknowledgments before it replies. A silent member must not make the client time out.
         var latestTicks = relay.StartTicks + (settings.CommandTimeout - settings.AckTimeout).Ticks;

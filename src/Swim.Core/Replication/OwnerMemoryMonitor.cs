@@ -220,8 +220,7 @@ internal sealed class OwnerMemoryMonitor(TurnContext turn, CellStore store)
     {
         _reportedBytes = HeldBytes;
         _pushingPeers.RemoveWhere(turn.Placement.IsDown);
-        foreach (var writer in _pushingPeers.Where(writer => turn.Placement.LevelOf(writer) >= MemoryReport.Level))
-            turn.Send(writer, LocalReport);
+        foreach (var writer in _pushingPeers) turn.Send(writer, LocalReport);
     }
 
     // Returns the first node whose report matches, checking this node and then the bucket's other acting owners.

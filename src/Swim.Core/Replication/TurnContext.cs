@@ -57,21 +57,8 @@ internal sealed class TurnContext(ReplicaSettings settings, Prng prng)
     /// </summary>
     public bool MayServeReads(int bucket) => !IsDiskFull || _isBucketDurable!(bucket);
 
-    /// <summary>
-    /// Returns true if this node may be the planner of some workflow in the bucket, given the cluster's language level (feature version).
-    /// Above level 0, a workflow may use features that the first owner doesn't support, so any acting owner may have to plan it.
-    /// </summary>
-    public bool MayPlanInBucket(int bucket, int level) => level == 0 ? Placement.Plans(bucket) : Placement.Acts(bucket);
-
-    /// <summary>
-    /// Returns true if this node is the workflow's planner, which schedules its tasks. The planner is the first acting (currently serving)
-    /// owner that supports the workflow's language level.
-    /// </summary>
-    public bool Plans(WorkflowCells workflow) =>
-        CouldBePlanner(workflow.Bucket) && Placement.PlannerOf(workflow.Bucket, workflow.Level) == Self;
-
-    // This check avoids reading the workflow's definition if an earlier owner supports every level that this node does.
-    private bool CouldBePlanner(int bucket) => Placement.PlannerOf(bucket, Placement.LevelOf(Self)) == Self;
+    /// <summary>Returns true if this node is the workflow's planner, which schedules its tasks.</summary>
+    public bool Plans(WorkflowCells workflow) => Placement.Plans(workflow.Bucket);
 
     /// <summary>Returns true if the bucket's writes spread by gossip instead of by a push to each owner.</summary>
     public bool UsesGossip(int bucket) => bucket == Buckets.System || settings.Replicas > ReplicaSettings.PushedOwnersMax;

@@ -102,7 +102,7 @@ public sealed partial class ScheduleTests
         new ScheduleEditor(node.Call, node.Store, node.Writes, Version('b')).Apply();
         node.Writes.Write(first.Key, first.PayloadBytes);
 
-        node.Store.PurgesOldSchedules = true;
+        node.Store.BeginPurgingOldSchedules();
 
         Assert.True(HoldsOnly(node.Store.Find(ScheduleId), 'a'));
     }

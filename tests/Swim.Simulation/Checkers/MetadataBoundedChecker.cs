@@ -21,15 +21,15 @@ internal sealed class MetadataBoundedChecker(Workload work) : IChecker
     public string? FindViolation(Simulator cluster)
     {
         if (!work.IsSettled) return "a client still waits for its answer";
-        // The cluster keeps its origin, and the language level that it has used.
-        var kept = work.Submissions.Any(static one => one.Expected.Flow is not null) ? 1 : 0;
+        // The cluster keeps its origin, and its language level.
+        const int Kept = 1;
         var forgetting = cluster.World.Retention;
         var round = forgetting.HintTtl + (cluster.Nodes.Count * TurnMax);
         var lagMax = 2 * forgetting.Grace > round ? 2 * forgetting.Grace : round;
         foreach (var node in cluster.Nodes)
         {
             if (node.Replica is not { } replica) return $"n{node.Index} is down";
-            if (replica.CellCount - replica.OriginCellCount > kept || replica.TombstoneCount > 0)
+            if (replica.CellCount - replica.OriginCellCount > Kept || replica.TombstoneCount > 0)
                 return $"n{node.Index} still has {replica.CellCount} cells and {replica.TombstoneCount} tombstones";
             if (replica.FloorLag > lagMax) return $"the floor of n{node.Index} lags by {replica.FloorLag}";
         }

@@ -49,7 +49,10 @@ internal sealed class ProgressDuringFaultChecker(Workload work) : IChecker, IWat
         var owners = cluster.Owners.Of(submission.Id).ToList();
         var hasDetected = _detectedAt.TryGetValue(node.Index, out var detected) && detected + PatienceAfterDetection <= cluster.Elapsed;
         var hasMajority = QuorumEvidence.IsMajority(owners.Count(owner => !IsApart(owner)), owners.Count);
-        return cluster.Nodes.Any(IsApart) && (hasMajority || (hasDetected && submission.Expected.Effects > 0))
+
+        // An owner that couldn't confirm a key has acknowledged nothing, and leaves the job to the owners that can.
+        var worksAlone = hasDetected && submission.Expected.Effects > 0 && !Owners.Cells(node, submission.Id)!.IsKeyUndecided;
+        return cluster.Nodes.Any(IsApart) && (hasMajority || worksAlone)
             && evidence.Writes.SubmissionsOf(submission.Id)
                 .Any(write => write.FirstStoredAt.TryGetValue(node.Index, out var stored) && stored <= since);
 

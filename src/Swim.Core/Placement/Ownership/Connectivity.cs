@@ -32,8 +32,8 @@ internal sealed class Connectivity
                select new ReportedLink(member, peer, link.Error, link.IsLasting),
         ];
 
-        // An older member would choose other planners.
-        IsEnforced = all.TrueForAll(static member => member.Meta is { Level: >= LanguageLevel.OfQuorumChecks, Links.IsAdvisory: false });
+        // A member that only reports its links would choose other planners.
+        IsEnforced = all.TrueForAll(static member => !member.Meta.Links.IsAdvisory);
         if (!IsEnforced) return;
         _cutOff.UnionWith(all.Where(static member => member.IsLive && member.Meta.Links.IsCutOff).Select(static member => member.Id));
         foreach (var link in BrokenLinks.Where(link => link.IsLasting && !_cutOff.Contains(link.From.Id) && !_cutOff.Contains(link.To.Id)))

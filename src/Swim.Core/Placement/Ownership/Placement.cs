@@ -14,9 +14,8 @@ namespace Swim.Core.Ownership;
 /// </summary>
 /// <remarks>
 /// A bucket's home owners are the members that the ring assigns to it. Its acting owners are the home owners that are up, plus other
-/// members as temporary stand-ins if too few are. The first acting owner is the planner, which schedules the bucket's workflows. A language
-/// level is the version of the features that a member supports. An instance is immutable except for its caches, and must be used by one
-/// thread only.
+/// members as temporary stand-ins if too few are. The first acting owner is the planner, which schedules the bucket's workflows. An instance
+/// is immutable except for its caches, and must be used by one thread only.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Placement
@@ -92,16 +91,9 @@ public sealed class Placement
         return ring;
     }
 
-    // The central scheduler is the member with the lowest ID among those that ask for the role. There is none while any member, up or down,
-    // is too old to support it, because that member would permanently compute a different ring.
-    private static MemberRecord? FindCentre(MembersSnapshot members)
-    {
-        var all = members.Members.Values;
-        var candidate = all.FirstOrDefault(static member => member.IsOnRing && member.Meta.CentreShare > 0);
-        var isSupported = candidate is not null
-            && all.All(static member => member.State == MemberState.Left || member.Meta.Level >= LanguageLevel.OfCentre);
-        return isSupported ? candidate : null;
-    }
+    // The central scheduler is the member with the lowest ID among those that ask for the role.
+    private static MemberRecord? FindCentre(MembersSnapshot members) =>
+        members.Members.Values.FirstOrDefault(static member => member.IsOnRing && member.Meta.CentreShare > 0);
 
     /// <summary>Builds the placement for <paramref name="members"/>, with a ring that is up to date with them.</summary>
     public static Placement Build(ulong clusterId, int replicas, NodeId self, MembersSnapshot members, Placement? previous) =>
@@ -269,22 +261,11 @@ public sealed class Placement
     /// <summary>Returns true if this node is the bucket's planner. The node may still have to become ready before it plans.</summary>
     public bool Plans(int bucket) => ActingOwners(bucket) is [var first, ..] && first == Self;
 
-    /// <summary>
-    /// Returns the planner for a workflow of this bucket and language level: the first acting owner that supports the level, or
-    /// <c>NodeId.None</c>.
-    /// </summary>
-    public NodeId PlannerOf(int bucket, int level)
-    {
-        foreach (var owner in ActingOwners(bucket))
-        {
-            if (level == 0 || LevelOf(owner) >= level) return owner;
-        }
-
-        return NodeId.None;
-    }
+    /// <summary>Returns the bucket's planner, or <c>NodeId.None</c>.</summary>
+    public NodeId PlannerOf(int bucket) => ActingOwners(bucket) is [var first, ..] ? first : NodeId.None;
 
     /// <summary>
-    /// Gets the member, up or down, with the lowest language level. Work that needs a higher level is rejected. Null if no member is known.
+    /// Gets the member, up or down, with the lowest language level, or null if no member is known. The cluster's level can't rise above it.
     /// </summary>
     public MemberRecord? Lowest => field ??=
         _members.Members.Values.Where(static member => member.State != MemberState.Left).MinBy(static member => member.Meta.Level);
@@ -302,12 +283,10 @@ public sealed class Placement
     /// </summary>
     public bool MayRun(NodeId node, TaskNeed need)
     {
-        var (capabilities, level) = (ToolCatalog.CapabilitiesFor(need), Math.Max(need.Level, ToolCatalog.Find(need.Tool)?.Level ?? 0));
+        var capabilities = ToolCatalog.CapabilitiesFor(need);
         return IsEligible(node) && (!IsFlapping(node) || !_members.Members.Keys.Any(other => !IsFlapping(other) && IsEligible(other)));
 
-        bool IsEligible(NodeId member) => CanRun(member) && SupportsLevel(member) && capabilities.All(_members.Members[member].Meta.Has);
-
-        bool SupportsLevel(NodeId member) => level == 0 || LevelOf(member) >= level;
+        bool IsEligible(NodeId member) => CanRun(member) && capabilities.All(_members.Members[member].Meta.Has);
     }
 
     /// <summary>

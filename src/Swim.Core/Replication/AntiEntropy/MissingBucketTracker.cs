@@ -107,7 +107,7 @@ internal sealed class MissingBucketTracker(TurnContext turn, InitialSync initial
 
     private void Send(IEnumerable<NodeId> peers, BucketsLacked announcement)
     {
-        foreach (var peer in peers.Where(peer => turn.Placement.LevelOf(peer) >= BucketsLacked.Level)) turn.Send(peer, announcement);
+        foreach (var peer in peers) turn.Send(peer, announcement);
     }
 
     /// <summary>Adds buckets to those that this node doesn't plan, even if their copy completes a moment later.</summary>

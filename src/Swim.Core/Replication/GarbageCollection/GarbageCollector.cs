@@ -98,7 +98,7 @@ internal sealed class GarbageCollector(
     {
         if (_startedMs == 0) (_startedMs, _lastVisitTicks) = (turn.Now.WallMs, turn.Now.Ticks);
         _horizon.OnPlacement();
-        store.PurgesOldSchedules = turn.Placement.Lowest?.Meta.Level >= LanguageLevel.OfJobControl;
+        store.BeginPurgingOldSchedules();
         store.Writers.Horizon = _horizon.Value;
         store.Writers.SetDepartedNodes(turn.Placement.LeftMembers, turn.Now.WallMs);
     }
@@ -182,8 +182,7 @@ internal sealed class GarbageCollector(
             if (store.Find(_nextBucket) is { } bucket)
             {
                 store.CloseRecordIfLarge();
-                if (turn.MayPlanInBucket(_nextBucket, store.System.Level.Value) && isComplete(_nextBucket))
-                    remaining -= Collect(bucket, horizon, remaining);
+                if (turn.Placement.Plans(_nextBucket) && isComplete(_nextBucket)) remaining -= Collect(bucket, horizon, remaining);
                 if (remaining == 0) Expedite(_nextBucket);
                 origins.OnBucketVisited(bucket);
                 PurgeTombstones(bucket, horizon);
@@ -204,8 +203,7 @@ internal sealed class GarbageCollector(
         {
             var bucketNumber = _expeditedBuckets.Min;
             store.CloseRecordIfLarge();
-            var (bucket, plans) =
-                (store.Find(bucketNumber), turn.MayPlanInBucket(bucketNumber, store.System.Level.Value) && isComplete(bucketNumber));
+            var (bucket, plans) = (store.Find(bucketNumber), turn.Placement.Plans(bucketNumber) && isComplete(bucketNumber));
             var collected = bucket is not null && plans ? Collect(bucket, horizon, remaining) : 0;
             remaining -= collected;
             if (collected > 0) continue;
@@ -256,7 +254,7 @@ internal sealed class GarbageCollector(
                 "only a ready node of a running cluster collects workflows");
         }
 
-        var due = bucket.Workflows.Where(cells => turn.Plans(cells) && IsDue(cells, horizon)).Take(limit).ToList();
+        var due = bucket.Workflows.Where(cells => IsDue(cells, horizon)).Take(limit).ToList();
         if (Assertions.Enabled)
         {
             Assertions.Check(
@@ -310,10 +308,8 @@ internal sealed class GarbageCollector(
         writes.Write(tombstone.Created, new CellKey(cells.Id, CellKind.Tombstone, default), CellPayloads.Encode(tombstone));
     }
 
-    // The language level is checked because, after a downgrade, a node of release 0.5 would let the tombstone delete the next schedule of
-    // that name.
     private bool IsScheduleDue(WorkflowCells cells, HlcTimestamp horizon) =>
-        store.System.Level.Value >= LanguageLevel.OfJobControl && !ScheduleVersions.Exists(cells) && cells.Submission is not null
+        !ScheduleVersions.Exists(cells) && cells.Submission is not null
         && cells.All.Max(static cell => cell.Timestamp) < horizon && acks.IsEverywhere(cells.Bucket, cells.Version);
 
     // The decision uses only the cells' timestamps and the slowest member's clock, so every planner reaches the same result. A workflow is

@@ -31,11 +31,8 @@ internal sealed class OriginWriter(TurnContext turn, CellStore store, CellWriter
 
     private ClusterOriginTracker Origins => store.System.Origins;
 
-    private bool WritesOrigins => turn.Settings.Level >= LanguageLevel.OfLongOperation;
-
-    // The live peers that have a lower ID and can write origins. They get the first chance to write.
-    private IEnumerable<NodeId> EarlierWriters =>
-        turn.Placement.LivePeers.Where(peer => peer < turn.Self && turn.Placement.LevelOf(peer) >= LanguageLevel.OfLongOperation);
+    // The live peers that have a lower ID get the first chance to write.
+    private IEnumerable<NodeId> EarlierWriters => turn.Placement.LivePeers.Where(peer => peer < turn.Self);
 
     /// <summary>Returns true if this node stores old work and knows of no origin.</summary>
     public bool NeedsOrigin(long nowMs) => Origins.Count == 0 && store.WorkflowBuckets.Any(bucket => HasOldWork(bucket, nowMs));
@@ -83,7 +80,7 @@ internal sealed class OriginWriter(TurnContext turn, CellStore store, CellWriter
     /// </summary>
     public void OnTick()
     {
-        if (turn.IsDiskFull || !WritesOrigins) return;
+        if (turn.IsDiskFull) return;
         if (Origins.IsLocalUnwritten && HasWaitedForTurn())
             Write(ClusterOriginTracker.KeyOfOrigin(turn.Self), OriginCell.Encode(turn.Self, turn.Now.WallMs, Origins.LocalMembers));
         if (!Origins.IsJoinUnrecorded || Origins.IsLocalUnwritten || EarlierWriters.Any()) return;
@@ -120,10 +117,7 @@ internal sealed class OriginWriter(TurnContext turn, CellStore store, CellWriter
             _youngWork = (_youngWork?.Members ?? [.. members], store.Clock.Last);
     }
 
-    private void RecordOrigin(IEnumerable<NodeId> members)
-    {
-        if (WritesOrigins) Origins.AddLocalOrigin(members.Append(turn.Self));
-    }
+    private void RecordOrigin(IEnumerable<NodeId> members) => Origins.AddLocalOrigin(members.Append(turn.Self));
 
     private void Write(CellKey key, byte[] payload)
     {

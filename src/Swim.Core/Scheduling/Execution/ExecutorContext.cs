@@ -24,22 +24,12 @@ internal readonly record struct ExecutorContext(Now Now, Placement Placement, Ou
         if (to != NodeId.None) Outbox.Add(new SendToPeer(to, message));
     }
 
-    /// <summary>
-    /// Sends credit grants, without the fields that a planner's release can't read. <c>group</c> is the number of a worker group, or 0 for
-    /// the node's own slots.
-    /// </summary>
+    /// <summary>Sends credit grants. <c>group</c> is the number of a worker group, or 0 for the node's own slots.</summary>
     public void SendGrants(IEnumerable<(NodeId Planner, CreditGrant Grant)> grants, long group = 0)
     {
-        foreach (var (planner, grant) in grants)
-        {
-            var compatible = Placement.LevelOf(planner) >= Scheduling.Level ? grant : grant with { Load = default, Keys = [] };
-            Send(planner, compatible with { ExecutorEpoch = Placement.Epoch, Group = group });
-        }
+        foreach (var (planner, grant) in grants) Send(planner, grant with { ExecutorEpoch = Placement.Epoch, Group = group });
     }
 
-    /// <summary>
-    /// Returns the planner of the attempt's workflow: its first available owner whose release supports workers and logs, or
-    /// <c>NodeId.None</c>.
-    /// </summary>
-    public NodeId PlannerOf(AttemptId attempt) => Placement.PlannerOf(Buckets.BucketOf(attempt.Workflow.Place), WorkerTool.Level);
+    /// <summary>Returns the planner of the attempt's workflow, or <c>NodeId.None</c>.</summary>
+    public NodeId PlannerOf(AttemptId attempt) => Placement.PlannerOf(Buckets.BucketOf(attempt.Workflow.Place));
 }

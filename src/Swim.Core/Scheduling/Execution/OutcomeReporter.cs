@@ -116,14 +116,7 @@ internal sealed class OutcomeReporter
 
     private static void Report(ExecutorContext context, PendingOutcome pending)
     {
-        var owner = NextOwner(context.Placement, pending);
-
-        // An owner of the first release can't read the newer fields. It gets the bare outcome, and the logs go to a newer owner.
-        var canDecode = pending.End.IsPlain || context.Placement.LevelOf(owner) >= WorkerTool.Level;
-        if (!canDecode && pending.End.Notes is { } notes) context.Send(context.PlannerOf(notes.Attempt), notes);
-        // An owner of an older release would mistake a late outcome for the task's result.
-        if (!pending.End.IsLate || context.Placement.LevelOf(owner) >= LanguageLevel.OfLongOperation)
-            context.Send(owner, canDecode ? pending.End : new AttemptEnded(pending.End.Attempt, pending.End.Outcome));
+        context.Send(NextOwner(context.Placement, pending), pending.End);
         pending.DueTicks = context.Now.After(ResendFirst * Math.Min(1 << Math.Min(pending.Tries, 10), ResendMax / ResendFirst));
         pending.Tries++;
     }

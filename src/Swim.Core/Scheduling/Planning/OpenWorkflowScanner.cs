@@ -40,7 +40,7 @@ internal sealed class OpenWorkflowScanner(TurnContext turn, CellStore store, Pla
     public void Add(int bucket)
     {
         if (bucket == Buckets.System || store.Find(bucket) is not { WorkflowCount: > 0 }) return;
-        if (!turn.MayPlanInBucket(bucket, store.System.Level.Value)) return;
+        if (!turn.Placement.Plans(bucket)) return;
         (_addedBuckets ??= new()).Add(bucket);
         _urgentScan.Add(bucket);
         _idleJobScan.Add(bucket);

@@ -20,14 +20,11 @@ internal sealed class PlannerRole(
     public bool Plans(WorkflowId workflow)
     {
         var bucket = Buckets.BucketOf(workflow.Place);
-        if (!turn.MayPlanInBucket(bucket, store.System.Level.Value) || !HasCompleteReplica(bucket)) return false;
+        if (!turn.Placement.Plans(bucket) || !HasCompleteReplica(bucket)) return false;
         if (takeover.IsInProgress(bucket) || refusals.IsProbablyDeleted(workflow)) return false;
         if (readiness.AwaitsMissingPeer) return false;
         if (turn.Placement.IsDemoted && demoted.IsLeftToOthers(store.Find(workflow))) return false;
-        if (store.System.Pause.IsPaused && !IsStoppingOrFinished(store.Find(workflow))) return false;
-
-        // In a cluster with several language levels, the planner is the first acting owner that can read the workflow.
-        return store.System.Level.Value == 0 || store.Find(workflow) is not { } cells || turn.Plans(cells);
+        return !store.System.Pause.IsPaused || IsStoppingOrFinished(store.Find(workflow));
     }
 
     /// <summary>

@@ -60,7 +60,7 @@ internal sealed class ReadyTaskPipeline
         LimitGate = new LimitGate(turn, store, Declared);
         LimitOwner = new LimitOwner(turn);
         Queue = new ReadyQueue(turn, store, Offers);
-        _advertiser = new BacklogAdvertiser(turn, store, Offers, Queue.Tasks);
+        _advertiser = new BacklogAdvertiser(turn, Offers, Queue.Tasks);
         _preemptions = new PreemptionRequester(turn, Queue.Tasks, _advertiser);
         Credits = new WorkStealingScheduler(turn, Offers, _advertiser);
         Unserved = new UnservedTaskMonitor(turn, Queue.Tasks, Offers);

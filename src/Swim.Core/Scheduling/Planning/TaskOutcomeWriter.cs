@@ -134,10 +134,8 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
     private static TimeSpan RequestedDelayOf(AttemptOutcome outcome) =>
         new(Math.Min(outcome.Failure.RetryAfter.Ticks, WorkflowLimits.RetryAfterMax.Ticks));
 
-    // `Lowest` is the member with the lowest language level (feature version), and snoozes came in the same level as submission options. An
-    // older planner would count a snooze as a failure, so all planners do that while such a node is a member.
-    private bool MaySnooze(WorkflowCells cells, AttemptId attempt) => turn.Placement.Lowest?.Meta.Level >= SubmissionOptions.Level
-        && cells.CountSnoozes(attempt.Task, attempt.Generation) < WorkflowLimits.SnoozesMax;
+    private static bool MaySnooze(WorkflowCells cells, AttemptId attempt) =>
+        cells.CountSnoozes(attempt.Task, attempt.Generation) < WorkflowLimits.SnoozesMax;
 
     private static TimeSpan? RetryDelayOf(WorkflowCells cells, TaskDefinition task, AttemptEnded report, int failures)
     {
@@ -171,10 +169,7 @@ internal sealed class TaskOutcomeWriter(TurnContext turn, CellStore store, RunWr
         writes.Write(timestamp, new CellKey(workflow, CellKind.AttemptEnd, key), CellPayloads.Encode(withDuration));
     }
 
-    // Returns the time from the claim to the loss, which `LossRecord` uses to tell whether the task caused a crash. Returns null unless
-    // every member has the level `OfLongOperation`, which introduced the field, because the first release would reject such a cell.
-    private long? RunMsOf(ulong token, HlcTimestamp lostAt) =>
-        token != 0 && turn.Placement.Lowest?.Meta.Level >= LanguageLevel.OfLongOperation
-        ? Math.Max(0, lostAt.PhysicalMs - new HlcTimestamp(token).PhysicalMs)
-        : null;
+    // Returns the time from the claim to the loss, which `LossRecord` uses to tell whether the task caused a crash.
+    private static long? RunMsOf(ulong token, HlcTimestamp lostAt) =>
+        token == 0 ? null : Math.Max(0, lostAt.PhysicalMs - new HlcTimestamp(token).PhysicalMs);
 }

@@ -11,7 +11,7 @@ namespace Swim.Core.Planning.WorkStealing;
 /// requests credits for the waiting tasks, and a small reserve so that a ready task can start at once. The reserves of all planners add up
 /// to one credit per slot. An executor from which nothing is wanted gets no messages. <c>WorkStealingScheduler</c> describes the protocol.
 /// </summary>
-internal sealed class BacklogAdvertiser(TurnContext turn, CellStore store, SlotOfferTable offers, SlotQueue queue)
+internal sealed class BacklogAdvertiser(TurnContext turn, SlotOfferTable offers, SlotQueue queue)
 {
     private const int ReserveMax = 256;
 
@@ -151,7 +151,7 @@ internal sealed class BacklogAdvertiser(TurnContext turn, CellStore store, SlotO
     {
         var (node, _, group) = offer.Source;
         var reserve = turn.Now.Ticks < offer.Reserve.UntilTicks ? Math.Min(Math.Min(ReserveMax, offer.Slots), ReserveOf(offer)) : 0;
-        var need = new CreditNeed(offer.WaitingCount, reserve, BidsFor(offer));
+        var need = new CreditNeed(offer.WaitingCount, reserve, offer.Bids());
 
         // The executor would keep granting credits for a fairness key that has no tasks left here, and the planner's other keys would get
         // those turns. With a factor of 0, the demand is sent at once.
@@ -188,15 +188,6 @@ internal sealed class BacklogAdvertiser(TurnContext turn, CellStore store, SlotO
         }
 
         return false;
-    }
-
-    // A bid summarizes waiting tasks with their priority, so that an executor can rank planners. Until the cluster's language level has
-    // priorities, it may have planners whose tasks don't age. All bids are then normal, so that those planners aren't outbid.
-    private Bid[] BidsFor(SlotOffer offer)
-    {
-        if (turn.Placement.LevelOf(offer.Source.Executor) < Scheduling.Level) return [];
-        if (store.System.Level.Value >= Scheduling.Level) return offer.Bids();
-        return Array.ConvertAll(offer.Bids(), static bid => new Bid(bid.Precedence with { Priority = Priority.Normal }, bid.Count));
     }
 
     // Sets the reserves. Half of a node's slots are for its own planner, or all of them if it is alone. The other half is shared by the

@@ -125,8 +125,7 @@ internal sealed class SlotOfferTable
                 : all;
 
     private IEnumerable<SlotOffer> CapableOf(TaskNeed need) => need.IsForWorker
-        ? Nearest(_workerOffers.Keys.Where(node => _placement.LevelOf(node) >= need.Level))
-            .SelectMany(UsableOn).Where(offer => offer.Group!.Meets(need))
+        ? Nearest(_workerOffers.Keys).SelectMany(UsableOn).Where(offer => offer.Group!.Meets(need))
         : Nodes.Where(offer => _placement.MayRun(offer.Source.Executor, need));
 
     private IEnumerable<NodeId> Nearest(IEnumerable<NodeId> ascending) =>

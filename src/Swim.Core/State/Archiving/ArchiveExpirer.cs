@@ -90,7 +90,7 @@ internal sealed class ArchiveExpirer(
     {
         if (_localBuckets?.Placement == turn.Placement) return _localBuckets;
 
-        var planned = BucketsWhere(bucket => turn.Placement.PlannerOf(bucket, turn.Settings.Level) == turn.Self);
+        var planned = BucketsWhere(turn.Placement.Plans);
         var owned = BucketsWhere(bucket => turn.Placement.Map.IsHomeOwner(bucket, turn.Self));
         return _localBuckets = new LocalBuckets(turn.Placement, planned, owned);
     }

@@ -48,7 +48,7 @@ internal sealed class ArchivingPolicy(TurnContext turn, RunTable runs, Replicati
 
             // Only the planner can do the remaining work, and it does so as soon as it has the cells. So another owner can archive the
             // workflow from then on.
-            var planner = turn.Placement.PlannerOf(cells.Bucket, cells.Level);
+            var planner = turn.Placement.PlannerOf(cells.Bucket);
             needsPlanning |= planner == turn.Self;
             return planner != turn.Self && acks.IsReplicatedTo(planner, cells.Bucket, cells.Version);
         }

@@ -78,7 +78,6 @@ internal sealed class BackupServer(TurnContext turn, CellStore store, Replicator
 
     private Refused? StartSession(CommandOrigin caller, BackupCommand command)
     {
-        if (LevelRequirements.CheckMembers(turn, LanguageLevel.OfBackups) is { } tooOld) return tooOld;
         // If all of the bucket's regular (home) owners are down, this node serves in their place, but only so that the check can report
         // which owners are missing.
         if (!turn.Placement.Map.IsHomeOwner(command.BucketNumber, turn.Self) && !turn.Placement.IsOrphan(command.BucketNumber))

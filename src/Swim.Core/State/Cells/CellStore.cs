@@ -44,6 +44,7 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
     private bool _wantsCheckpoint;
     private readonly DiskRollbackDetector _rollbackDetector = new();
     private readonly ChangedWorkflows _changedWorkflows = new();
+    private bool _purgesOldSchedules;
 
     // The buckets that have changed since the last checkpoint began.
     private readonly HashSet<int> _dirtyBuckets = [];
@@ -119,19 +120,14 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
         : task.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>
-    /// True while every member discards the chunks of old schedule versions. It is false during replay, because any release may have
-    /// written the log.
+    /// Discards the chunks of old schedule versions, now and whenever one is replaced. Call it only after the replay of the log, which a
+    /// release that kept such chunks may have written.
     /// </summary>
-    public bool PurgesOldSchedules
+    public void BeginPurgingOldSchedules()
     {
-        get;
-        set
-        {
-            if (field == value) return;
-            field = value;
-            if (!value) return;
-            foreach (var cells in WorkflowBuckets.SelectMany(static bucket => bucket.Workflows)) PurgeOldScheduleVersions(cells);
-        }
+        if (_purgesOldSchedules) return;
+        _purgesOldSchedules = true;
+        foreach (var cells in WorkflowBuckets.SelectMany(static bucket => bucket.Workflows)) PurgeOldScheduleVersions(cells);
     }
 
     /// <summary>Switches to a new writer ID for all further writes.</summary>
@@ -616,10 +612,10 @@ internal sealed class CellStore(HybridLogicalClock clock, StoreResources? resour
 
     private bool Apply(Bucket bucket, Cell cell, bool isLocal = false)
     {
-        if (PurgesOldSchedules && cell.Key.Kind == CellKind.Chunk
+        if (_purgesOldSchedules && cell.Key.Kind == CellKind.Chunk
             && ScheduleVersions.IsObsolete(cell, ScheduleVersions.CurrentOf(bucket.Find(cell.Key.Workflow)))) return false;
         if (!bucket.Merge(cell, isLocal)) return false;
-        if (PurgesOldSchedules && ScheduleVersions.IsVersion(cell)) PurgeOldScheduleVersions(bucket.Find(cell.Key.Workflow)!);
+        if (_purgesOldSchedules && ScheduleVersions.IsVersion(cell)) PurgeOldScheduleVersions(bucket.Find(cell.Key.Workflow)!);
         Budget.Spend(cell.Payload.Length + TurnBudget.ItemCost);
         if (bucket.Number != Swim.Core.Primitives.Buckets.System) _changedWorkflows.Add(cell.Key.Workflow);
         return true;

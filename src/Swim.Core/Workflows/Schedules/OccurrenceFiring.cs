@@ -195,15 +195,11 @@ internal sealed class OccurrenceFiring(
         if (!IsTriggered(run)) _lastRun = run;
         if (mustQueue || _overlap == OverlapPolicy.Queue) WaitFor(open.Id);
         else if (_overlap == OverlapPolicy.Skip) Skip(open.Id);
-        else if (open.Id == run) send(CancellationOf(run), _ => OnCancelled(run));
+        else if (open.Id == run) send(new CancelOverlapCommand(_namespace, run, due.OccurrenceMs), _ => OnCancelled(run));
 
         // A workflow method is cancelled only with a quorum anyway. A busy chain could outrun a separate check for each run.
         else SendAlongChain(new CancelCommand(_namespace, open.Id), _ => OnCancelled(open.Id));
     }
-
-    private BucketCommand CancellationOf(WorkflowId run) => turn.Placement.Lowest?.Meta.Level >= LanguageLevel.OfQuorumChecks
-        ? new CancelOverlapCommand(_namespace, run, due.OccurrenceMs)
-        : new CancelCommand(_namespace, run);
 
     private void Skip(WorkflowId open)
     {

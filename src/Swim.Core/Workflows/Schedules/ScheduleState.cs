@@ -187,10 +187,8 @@ internal sealed class ScheduleState(TurnContext turn, WorkflowCells cells, Store
     // missed.
     private long ClampToPast(long ms) => ms > FutureThresholdMs(turn) ? NowMs - stored.Timing.JitterMs - MissedAfterMs : ms;
 
-    // The zone is omitted while any member is too old to support it, because a run must read the same values on every node that stores it.
-    private RunZone? ZoneAt(long unixMs) => Occurrences is { } occurrences && LevelRequirements.CheckMembers(turn, RunZone.Level) is null
-        ? new RunZone(occurrences.Zone, occurrences.OffsetMinutesAt(unixMs))
-        : null;
+    private RunZone? ZoneAt(long unixMs) =>
+        Occurrences is { } occurrences ? new RunZone(occurrences.Zone, occurrences.OffsetMinutesAt(unixMs)) : null;
 
     private WorkflowId? RunIdOf(long occurrenceMs) => BuildSubmission(Rfc3339Text.Format(occurrenceMs))?.Id;
 

@@ -43,8 +43,7 @@ internal sealed class CatalogSender(SlotGroupTable groups)
         _nextSendTicks = now.After(ResendAfter);
         foreach (var member in placement.LivePeers.Prepend(placement.Self))
         {
-            if (placement.LevelOf(member) >= WorkerTool.Level && _ackedEpochByMember.GetValueOrDefault(member) < placement.EpochOf(member))
-                context.Send(member, _catalog!);
+            if (_ackedEpochByMember.GetValueOrDefault(member) < placement.EpochOf(member)) context.Send(member, _catalog!);
         }
     }
 

@@ -27,7 +27,7 @@ internal sealed class ReturnedWorkflowStarter(
     public bool TryCommit(NodeId executor, WorkflowCells cells, AttemptEnded ended, TaskStatus? status)
     {
         if (status is not null && (status.IsControl || status.State.IsTerminal())) return true;
-        if (cells.Root is not { } root || store.System.Level.Value < TaskFlow.Level) return false;
+        if (cells.Root is not { } root) return false;
         var (attempt, (canonical, input)) = (ended.Attempt, ReturnedWorkflow.Decode(ended.Outcome.Output));
         var (task, inputs) = (cells.Definition!.Tasks[attempt.Task], RecordedInputsOf(cells, attempt, executor));
         // The claim was made on another side of a partition, and its cells haven't arrived yet.

@@ -13,8 +13,7 @@ namespace Swim.Core.Planning.Limits;
 public sealed record LimitKey(string Namespace, string Name, TimeSpan Period)
 {
     /// <summary>Returns the node that grants the limit's permits, which is the planner of the bucket that its name hashes to.</summary>
-    public NodeId OwnerIn(Placement placement) =>
-        placement.PlannerOf(Buckets.BucketOf(StableHash.Of(Name, StableHash.Of(Namespace))), Scheduling.Level);
+    public NodeId OwnerIn(Placement placement) => placement.PlannerOf(Buckets.BucketOf(StableHash.Of(Name, StableHash.Of(Namespace))));
 }
 
 /// <summary>Identifies a request for a permit.</summary>

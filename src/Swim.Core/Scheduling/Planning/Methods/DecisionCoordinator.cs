@@ -42,10 +42,7 @@ internal sealed class DecisionCoordinator(TurnContext turn, CellStore store, Run
         if (Assertions.Enabled)
             Assertions.Check(method.Journal.FinalCommand is null, "a method that has finished is not asked for another decision");
         var previousId = method.Journal.Decisions is [.., var last] ? last.Id : 0;
-
-        // An older node would omit the times when a worker reads the journal through it, and the replay would then differ.
-        var withTimes = turn.Placement.Lowest is not { Meta.Level: < JournalLimits.LevelOfMessages };
-        var deliveredInputs = inputs.Take(dispatch.Attempt, dispatch.Arguments, withTimes);
+        var deliveredInputs = inputs.Take(dispatch.Attempt, dispatch.Arguments);
         var request = new DecisionRequest(IdOf(dispatch.Attempt.Token), previousId, inputs.TimeMs, deliveredInputs)
         {
             MinVersion = method.Journal.MinVersion,

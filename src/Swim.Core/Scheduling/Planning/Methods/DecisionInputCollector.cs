@@ -40,7 +40,7 @@ internal sealed class DecisionInputCollector(WorkflowCells root, Journal journal
     /// <summary>
     /// Returns the inputs of the next decision. <c>arguments</c> is used only for the first decision, which starts the method.
     /// </summary>
-    public List<DecisionInput> Take(AttemptId attempt, ReadOnlyMemory<byte> arguments, bool withTimes)
+    public List<DecisionInput> Take(AttemptId attempt, ReadOnlyMemory<byte> arguments)
     {
         if (journal.Decisions.Count == 0) return [new DecisionInput(InputKind.Started) { Json = arguments, Seed = journal.Key }];
         // A cancellation overtakes the input on which the run is blocked, or on which it would continue as a new run. Otherwise, it would
@@ -64,7 +64,7 @@ internal sealed class DecisionInputCollector(WorkflowCells root, Journal journal
             // Polls (waits with a zero timeout) expire together, so that a method can find several event names empty at the same moment.
             var isFull = inputs.Count >= count && journal.FindStep(input.Step)?.IsPoll != true;
             if (inputs is [var first, ..] && (isFull || bytes > JournalLimits.DecisionBytesMax || !MayFollow(input, first))) break;
-            inputs.Add(withTimes ? input with { AtMs = Math.Max(0, atMs + journal.AheadMs) } : input);
+            inputs.Add(input with { AtMs = Math.Max(0, atMs + journal.AheadMs) });
         }
 
         return inputs;

@@ -90,18 +90,11 @@ internal sealed class DecisionValidator(
                 $"has {command.Json.Length} bytes, and {bytesMax} are allowed: pass large data by reference",
             _ when command.RequestStep != 0 && !HasEvent(command.RequestStep) =>
                 $"serves step {command.RequestStep}, which has received no signal",
-            _ when (command.RollsBackWithRequest || command.Kind == CommandKind.Send)
-                && store.System.Level.Value < JournalLimits.LevelOfMessages =>
-                $"needs language level {JournalLimits.LevelOfMessages}, of which this node has not heard yet",
             not CommandKind.Send when command.Outgoing is not null => "must not have a message",
             CommandKind.Call => ValidateCall(command.Document),
             CommandKind.Send => ValidateMessage(command),
             CommandKind.Wait => ValidateWait(command),
             CommandKind.Return when command.Json.IsEmpty => "has no value",
-            CommandKind.Reply or CommandKind.Continue when store.System.Level.Value < JournalLimits.LevelOfChains =>
-                $"needs language level {JournalLimits.LevelOfChains}, of which this node has not heard yet",
-            CommandKind.Continue when command.FollowsChain && store.System.Level.Value < JournalLimits.LevelOfMessages =>
-                $"needs language level {JournalLimits.LevelOfMessages} to continue as a new run, of which this node has not heard yet",
             CommandKind.Reply when command.Json.IsEmpty == (command.Code.Length == 0) => "must have either a value or an error code",
             CommandKind.Reply when !HasEvent(command.Step) => $"names step {command.Step}, which has received no signal",
             CommandKind.Continue when commandsAfter != 1 || !answer.ContinuesAsNew => "must directly precede the return",
@@ -118,11 +111,6 @@ internal sealed class DecisionValidator(
             ? command with { Delegated = delegated }
             : command;
 
-    private string? ValidateLevel(IReadOnlyList<string> delegated) =>
-        delegated is [var tool, ..] && store.System.Level.Value < JournalLimits.LevelOfGrants
-            ? $"needs language level {JournalLimits.LevelOfGrants} to use the method's grant for {tool}: see 'swim level'"
-            : null;
-
     private bool HasEvent(int step) =>
         _journal.FindStep(step)?.HasEvent == true || request.Inputs.Any(input => input.Kind == InputKind.Event && input.Step == step);
 
@@ -137,8 +125,7 @@ internal sealed class DecisionValidator(
         // Continuing as the same method needs no grant, because another method's grants may have started this run.
         var task = root.Method!.Task;
         IReadOnlyList<string> delegated = [.. Delegation.For(root, answer.Grants, body).Where(tool => tool != task.Tool)];
-        if ((ReturnedWorkflowStarter.Validate(root, root, task, body, [.. delegated, task.Tool]) ?? ValidateLevel(delegated)) is { } reason)
-            return reason;
+        if (ReturnedWorkflowStarter.Validate(root, root, task, body, [.. delegated, task.Tool]) is { } reason) return reason;
         _childDefinitions[document] = StepDefinitionCache.OfSuccessor(root, body);
         return store.ParseDefinition(_childDefinitions[document]) is null ? "has a document that cannot be run" : null;
     }
@@ -153,7 +140,7 @@ internal sealed class DecisionValidator(
         if (store.ParseDefinition(message.Definition.ToArray()) is not { Group: null } started)
             return "starts a workflow that cannot be read by this version";
         var delegated = Delegation.For(root, answer.Grants, started);
-        return ReturnedWorkflowStarter.ValidatePermissions(root.Root!, started, delegated) ?? ValidateLevel(delegated);
+        return ReturnedWorkflowStarter.ValidatePermissions(root.Root!, started, delegated);
     }
 
     private string? ValidateWait(DecisionCommand wait)
@@ -174,8 +161,7 @@ internal sealed class DecisionValidator(
         var body = store.ParseDefinition(answer.Documents[document]);
         store.Budget.Spend(TurnBudget.EvaluationCost);
         var delegated = Delegation.For(root, answer.Grants, body);
-        if ((ReturnedWorkflowStarter.Validate(root.Root!, root, task, body, delegated) ?? ValidateLevel(delegated)) is { } reason)
-            return reason;
+        if (ReturnedWorkflowStarter.Validate(root.Root!, root, task, body, delegated) is { } reason) return reason;
         if (delegated.Count > 0) _delegatedByDocument[document] = delegated;
         if (body is not
             {
