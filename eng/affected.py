@@ -26,14 +26,14 @@ CHECK_INPUTS = {
         "src/typescript/*",
         "src/python/*",
         "samples/workers/mailer/*",
-        "tests/compose/*",
+        "tests/integration/compose/*",
         "docs/guide/cluster-quickstart.md",
     ],
-    "production": ["src/*", "tests/production/*", "README.md", "docs/operations/production.md"],
+    "production": ["src/*", "README.md", "docs/operations/production.md"],
     "audit": ["*.csproj"],
     "coverlet": ["tests/Swim.Client.Tests/*.csproj", "tests/Swim.Application.Tests/*.csproj"],
     "newest-runtime": ["tests/Swim.Application.Tests/*.csproj", "src/Swim.Cli/*.csproj"],
-    "packages": ["src/*", "samples/shop/*", "tests/analyzer/*", "README.md", "docs/guide/*"],
+    "packages": ["src/*", "samples/shop/*", "README.md", "docs/guide/*"],
     "docs": ["src/Swim.Cli/*.csproj", "samples/*", "docs/guide/*", "docs/operations/*", "docs/reference/*"],
     "site": ["src/*", "*.md", "docs/*"],
     "demo": ["src/Swim.Cli/*.csproj", "samples/text-statistics/*"],
@@ -42,19 +42,19 @@ CHECK_INPUTS = {
     "sweeps": ["tests/Swim.Simulation/*.csproj", "tests/planted-bugs/*"],
 }
 
-# Optional checks run only if one of their own files has changed: one of these, or a script with the check's name.
-CHECK_SCRIPTS = ["scripts/*.sh", "chaos/scenarios/*.sh"]
+# Optional checks run only if one of their own files has changed: one of these, or a script or folder with the check's name.
+CHECK_SCRIPTS = ["eng/*.sh", "chaos/scenarios/*.sh"]
+CHECK_FOLDERS = ["tests/integration/*/*"]
 OPTIONAL_CHECK_INPUTS = {
     "actionlint": [".github/*"],
     "aspire": ["samples/aspire/*"],
     "long-history": ["tests/Swim.Simulation.Tests/History/*"],
     "long-scenarios": ["tests/Swim.Simulation.Tests/Scenarios/*"],
-    "foreign": ["tests/foreign/*"],
-    "peers": ["tests/peers/*"],
+    "peers": ["tests/benchmarks/peers/*"],
     "workers": ["samples/workers/*", "src/python/*", "src/typescript/*"],
     "python": ["src/python/*", "protos/swim/v1/work*.proto"],
     "typescript": ["src/typescript/*", "protos/swim/v1/work*.proto"],
-    "compose": ["src/Swim.Cli/Compose/*", "tests/compose/*", "docker-compose.*.yml"],
+    "compose": ["src/Swim.Cli/Compose/*", "docker-compose.*.yml"],
     "kubernetes": ["samples/kubernetes/*"],
     "lowest-versions": ["tests/Swim.LowestVersions/*"],
 }
@@ -123,7 +123,8 @@ def tests_reading_checkout(project: str) -> list[str]:
 def affected_checks(changed: list[str]) -> list[str]:
     projects = files_matching("*.csproj")
     inputs = {project: inputs_of(project) for project in projects}
-    known = READ_BY_TESTS + [pattern for table in (CHECK_INPUTS, OPTIONAL_CHECK_INPUTS) for row in table.values() for pattern in row]
+    known = READ_BY_TESTS + CHECK_FOLDERS
+    known += [pattern for table in (CHECK_INPUTS, OPTIONAL_CHECK_INPUTS) for row in table.values() for pattern in row]
     affected = set(changed)
     for file in changed:
         users = projects_using(file, inputs)
@@ -144,6 +145,7 @@ def affected_checks(changed: list[str]) -> list[str]:
         checks.append(f"repository-tests --filter ({terms})&{NOT_LAYER_TESTS}&Runs!=Release {' '.join(filters)}")
     checks += [name for name, patterns in CHECK_INPUTS.items() if any(matches(path, patterns) for path in affected)]
     checks += [pathlib.Path(file).stem for file in changed if matches(file, CHECK_SCRIPTS)]
+    checks += [file.split("/")[2] for file in changed if matches(file, CHECK_FOLDERS)]
     return checks + [name for name, patterns in OPTIONAL_CHECK_INPUTS.items() if any(matches(file, patterns) for file in changed)]
 
 

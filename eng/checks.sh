@@ -69,34 +69,35 @@ chaos_group_of() {
 define_checks() {
   local name group scenarios
   define_check always format check_format
-  define_check always lint scripts/lint.sh
-  define_check always patches scripts/planted-bugs.sh --check
+  define_check always lint eng/lint/run.sh
+  define_check always patches eng/planted-bugs.sh --check
   define_check always tests readme_test_command
   define_check always long-tests scripts/test.sh --strict --long --filter "$LONG_TESTS"
   define_check always coverlet under_coverlet
-  define_check always newest-runtime scripts/newest-runtime.sh
-  define_check always audit scripts/audit.sh
-  define_check always packages scripts/package.sh --built
-  define_check always docs scripts/docs.sh
+  define_check always newest-runtime tests/integration/newest-runtime/run.sh
+  define_check always audit eng/audit.sh
+  define_check always packages tests/integration/packages/run.sh --built
+  define_check always docs tests/integration/docs/run.sh
   define_check always site scripts/site.sh
   define_check always demo scripts/demo.sh
-  define_check always cluster-quickstart scripts/cluster-quickstart.sh
-  define_check always production scripts/production.sh
-  define_check always sweeps scripts/sweeps.sh --planted
+  define_check always cluster-quickstart tests/integration/cluster-quickstart/run.sh
+  define_check always production tests/integration/production/run.sh
+  define_check always sweeps eng/sweeps.sh --planted
 
   define_check simulation long-history scripts/test.sh --long --filter "$HISTORY_TESTS" Swim.Simulation.Tests
   define_check simulation long-scenarios scripts/test.sh --long --filter "$SCENARIO_TESTS" Swim.Simulation.Tests
-  define_check simulation large-clusters scripts/sweeps.sh --large
-  define_check simulation wide-sweeps scripts/sweeps.sh
+  define_check simulation large-clusters eng/sweeps.sh --large
+  define_check simulation wide-sweeps eng/sweeps.sh
   define_check release release-tests scripts/test.sh --strict --long --filter Runs=Release
-  define_check release sabotage scripts/sweeps.sh --sabotage
+  define_check release sabotage eng/sweeps.sh --sabotage
 
-  for name in actionlint foreign workers mcp prometheus nginx kubernetes wine; do define_check integration "$name" "scripts/$name.sh"; done
-  for name in python typescript compose; do define_check integration "$name" "scripts/$name.sh"; done
+  for name in actionlint foreign workers mcp prometheus nginx kubernetes wine python typescript compose; do
+    define_check integration "$name" "tests/integration/$name/run.sh"
+  done
   define_check integration peers build_peers
   define_check integration lowest-versions dotnet run --project tests/Swim.LowestVersions -c Release
   define_check integration history long_history
-  define_check integration native-packages scripts/package.sh
+  define_check integration native-packages tests/integration/packages/run.sh
 
   scenarios="$(chaos/run.sh --list)"
   for name in $scenarios; do
@@ -109,12 +110,12 @@ define_checks() {
   for name in upgrade upgrade-entities to-tls; do define_check release "$name" chaos/run.sh "$name" --older "$LAST_RELEASE"; done
   for name in scale polyglot; do define_check release "$name" chaos/run.sh "$name"; done
   for name in tcp-blocked tcp-inbound mtu-black-hole cut-pair clock-tls; do define_check release "$name" chaos/run.sh "$name"; done
-  define_check release aspire scripts/aspire.sh
-  define_check release planted-bugs scripts/planted-bugs.sh
+  define_check release aspire tests/integration/aspire/run.sh
+  define_check release planted-bugs eng/planted-bugs.sh
   define_check release more-seeds scripts/sim.sh --scenario everything,methods --seeds 17-100
-  define_check integration containers scripts/containers.sh
+  define_check integration containers tests/integration/containers/run.sh
 
-  define_check experiment all-seeds scripts/sweeps.sh --all-seeds
+  define_check experiment all-seeds eng/sweeps.sh --all-seeds
   for name in split-48h rollouts-100; do define_check experiment "$name" scripts/sim.sh --scenario "$name" --nodes 3; done
   for name in cut-48h sweep-full calm-10k join-storm; do define_check experiment "$name" scripts/sim.sh --membership "$name"; done
 }
@@ -135,14 +136,14 @@ under_coverlet() {
 }
 
 # The load of the other engines is not part of the solution.
-build_peers() { dotnet build tests/peers/dotnet -c Release --tl:off -nologo -v:quiet; }
+build_peers() { dotnet build tests/benchmarks/peers/dotnet -c Release --tl:off -nologo -v:quiet; }
 
 # Only its answers count here: exit code 1 means a missed time target, which says nothing on a busy machine.
 long_history() {
   local data status=0
-  build_project tests/Swim.Benchmarks || return
+  build_project tests/benchmarks/Swim.Benchmarks || return
   data="$(mktemp -d)"
-  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll history check "$data" 100000 || status=$?
+  dotnet tests/benchmarks/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll history check "$data" 100000 || status=$?
   rm -rf "$data"
   ((status <= 1))
 }

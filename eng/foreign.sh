@@ -29,9 +29,9 @@ need_clients() {
   for name in "$@"; do "has_$name" || { echo "no working $name after installing ${missing[*]}" >&2; return 1; }; done
 }
 
-# python_client SCRIPT ARGS...: a script of tests/foreign/python, at most two minutes.
+# python_client SCRIPT ARGS...: a script of tests/integration/foreign/python, at most two minutes.
 python_client() {
-  timeout 120 env PYTHONPATH="$PYTHON_STUBS" PYTHONDONTWRITEBYTECODE=1 "$PYTHON" "$ROOT/tests/foreign/python/$1" "${@:2}"
+  timeout 120 env PYTHONPATH="$PYTHON_STUBS" PYTHONDONTWRITEBYTECODE=1 "$PYTHON" "$ROOT/tests/integration/foreign/python/$1" "${@:2}"
 }
 
 # make_python_stubs: from protos/, by Debian's own compiler.

@@ -58,10 +58,10 @@ LAST_RELEASE="$(sed -n 's/^readonly LAST_RELEASE=//p' eng/checks.sh)"
 
 if [[ $NAME == cluster ]]; then
   # The driver and the swim command run no nodes here, so a change to the product rebuilds only the application.
-  build_program tests/Swim.Benchmarks swim-bench "$ROOT/tests/Swim.Benchmarks"
+  build_program tests/benchmarks/Swim.Benchmarks swim-bench "$ROOT/tests/benchmarks/Swim.Benchmarks"
   driver="$PROGRAM" release=none
-  current="$(tests/peers/build.sh)"
-  if [[ " $* " == *' --compare '* ]]; then release="$(tests/peers/build.sh "$LAST_RELEASE")"; fi
+  current="$(tests/benchmarks/peers/build.sh)"
+  if [[ " $* " == *' --compare '* ]]; then release="$(tests/benchmarks/peers/build.sh "$LAST_RELEASE")"; fi
   if [[ " $* " == *' --tls '* ]]; then
     [[ -f $NODE_PROGRAM ]] || build_swim
     (umask 077 && head -c 32 /dev/urandom | base64 >"$WORK/keys")
@@ -73,7 +73,8 @@ fi
 
 if [[ $NAME != hangfire-adapter ]]; then scripts/swim.sh --version; fi
 echo "Building the benchmarks." >&2
-build_project tests/Swim.Benchmarks >&2
+build_project tests/benchmarks/Swim.Benchmarks >&2
+readonly BENCH=tests/benchmarks/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll
 # The one that is installed, or that of Debian, unpacked into a folder; nothing is installed.
 find_serf() {
   if command -v serf; then return; fi
@@ -87,39 +88,39 @@ find_serf() {
 if [[ $NAME == membership ]]; then
   serf="$(find_serf)"
   if [[ -z $serf ]]; then echo "no serf to compare with: neither installed nor to be had from Debian" >&2; fi
-  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll membership "$COMMIT" "$WORK" "$ROOT/src/Swim.Cli/bin/Release/net10.0/swim.dll" ${serf:+"$serf"}
+  dotnet "$BENCH" membership "$COMMIT" "$WORK" "$ROOT/src/Swim.Cli/bin/Release/net10.0/swim.dll" ${serf:+"$serf"}
   exit
 fi
 if [[ $NAME == peers ]]; then
-  today="$(tests/peers/build.sh)"
+  today="$(tests/benchmarks/peers/build.sh)"
   last=none
   for part in "${2:-all}" "${@:3}"; do
-    if [[ $part != @(defaults|methods|entities|bulk-tuned) ]]; then last="$(tests/peers/build.sh "$LAST_RELEASE")"; fi
+    if [[ $part != @(defaults|methods|entities|bulk-tuned) ]]; then last="$(tests/benchmarks/peers/build.sh "$LAST_RELEASE")"; fi
   done
   dotnet build-server shutdown >/dev/null
-  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll peers "$COMMIT" "$WORK" "$today" "$last" \
-    tests/peers/serve.sh "${@:2}"
+  dotnet "$BENCH" peers "$COMMIT" "$WORK" "$today" "$last" \
+    tests/benchmarks/peers/serve.sh "${@:2}"
   exit
 fi
 if [[ $NAME == hangfire-adapter ]]; then
-  build_project tests/peers/dotnet >&2
-  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT" "$WORK" tests/peers/serve.sh
+  build_project tests/benchmarks/peers/dotnet >&2
+  dotnet "$BENCH" "$NAME" "$COMMIT" "$WORK" tests/benchmarks/peers/serve.sh
   exit
 fi
 if [[ $NAME == history ]]; then
-  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll history "$COMMIT" "$WORK" "${2:-10000000}" "${@:3}"
+  dotnet "$BENCH" history "$COMMIT" "$WORK" "${2:-10000000}" "${@:3}"
   exit
 fi
 if [[ $NAME == adapt ]]; then
-  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll adapt "$COMMIT" "${2:-20}" "${@:3}"
+  dotnet "$BENCH" adapt "$COMMIT" "${2:-20}" "${@:3}"
   exit
 fi
 if [[ $NAME == gossip || $NAME == ring ]]; then
-  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT"
+  dotnet "$BENCH" "$NAME" "$COMMIT"
   exit
 fi
 if [[ $NAME == @(state|workers|delayed|survivor|methods|entity-heap) ]]; then
-  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT" "$WORK" "${@:2}"
+  dotnet "$BENCH" "$NAME" "$COMMIT" "$WORK" "${@:2}"
   exit
 fi
 
@@ -130,7 +131,7 @@ if [[ $NAME == steal || $NAME == backlog || $NAME == flow || $NAME == schedules 
   wait_ready n0
   for ((i = 1; i < count; i++)); do start_node "n$i" --slots "$slots" "${ports[@]}" --seeds "${NODE_GRPC[n0]}"; done
   until_holds "all have joined" sees_alive "${NODE_GRPC[n0]}" "$count"
-  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "$COMMIT" "${NODE_GRPC[n0]}" "$slots" "${NODE_PID[@]}"
+  dotnet "$BENCH" "$NAME" "$COMMIT" "${NODE_GRPC[n0]}" "$slots" "${NODE_PID[@]}"
   exit
 fi
 
@@ -140,7 +141,7 @@ if [[ $NAME == page ]]; then
     echo "usage: scripts/bench.sh page [all|screens|search] [JOBS, at least 100]" >&2
     exit 2
   fi
-  bench() { dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$@"; }
+  bench() { dotnet "$BENCH" "$@"; }
   web_of() { sed -nE 's/^ready .*\bhttp=([^ ]+).*/\1/p' "$WORK/$1.out"; }
   if [[ $part != search ]]; then
     start_node n0 "${ports[@]}"
@@ -171,7 +172,7 @@ if [[ $NAME == tls ]]; then
   done
   for name in {clear,tls}{1,2}; do wait_ready "$name"; done
   SWIM_TOKEN="$(swim token user bench --may submit --data "$WORK/tls0")" \
-    dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll tls "$COMMIT" "${NODE_GRPC[clear0]}" "$WORK" "$SECONDS_EACH"
+    dotnet "$BENCH" tls "$COMMIT" "${NODE_GRPC[clear0]}" "$WORK" "$SECONDS_EACH"
   exit
 fi
 
@@ -182,8 +183,8 @@ wait_ready n0
 for name in n1 n2; do start_node "$name" --cluster bench3 "${ports[@]}" --seeds "${NODE_GRPC[n0]}"; done
 for name in n1 n2; do wait_ready "$name"; done
 if [[ $NAME == centre ]]; then
-  dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll centre "$COMMIT" "${NODE_GRPC[alone]}" "${NODE_GRPC[n0]}" \
+  dotnet "$BENCH" centre "$COMMIT" "${NODE_GRPC[alone]}" "${NODE_GRPC[n0]}" \
     "${NODE_PID[alone]},${NODE_PID[n0]},${NODE_PID[n1]},${NODE_PID[n2]}" "${@:2}"
   exit
 fi
-dotnet tests/Swim.Benchmarks/bin/Release/net10.0/swim-bench.dll "$NAME" "${NODE_GRPC[alone]}" "${NODE_GRPC[n0]}" "$WORK" "$COMMIT" "$SECONDS_EACH"
+dotnet "$BENCH" "$NAME" "${NODE_GRPC[alone]}" "${NODE_GRPC[n0]}" "$WORK" "$COMMIT" "$SECONDS_EACH"

@@ -95,7 +95,7 @@ try() {
       try_here "$2"
       status=0
       ;;
-    win-x64*) scripts/wine.sh "$2" && status=0 || status=$? ;;
+    win-x64*) tests/integration/wine/run.sh "$2" && status=0 || status=$? ;;
   esac
   if ((status == 77)); then not_run+=("${2##*/}"); fi
   ((status == 0 || status == 77)) || fail "${2##*/} does not work"

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034 # Other files of chaos/ read the variables.
 # Sourced by chaos/run.sh: with --compose the nodes are the containers of docker-compose.cluster.yml, on an engine that is found or
-# started as for scripts/containers.sh.
+# started as for tests/integration/containers/run.sh.
 
 has_container_means() {
   local file

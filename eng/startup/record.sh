@@ -12,7 +12,7 @@ forget_packages() { rm -rf src/Swim.Node/obj/Release/*/ahead artifacts/load/toda
 
 dotnet build eng/startup -c Release -o "$work/hook" --tl:off -nologo -v:quiet
 forget_packages
-program="$(UsesStartupProfile=false tests/peers/build.sh)"
+program="$(UsesStartupProfile=false tests/benchmarks/peers/build.sh)"
 forget_packages
 # With so long a delay, nothing is compiled a second time. The value is hexadecimal.
 { sleep 8; echo job; sleep 3; } | DOTNET_TC_CallCountingDelayMs=FFFFF DOTNET_STARTUP_HOOKS="$work/hook/Swim.StartupProfile.dll" \
