@@ -286,11 +286,11 @@ public sealed record NodeOptions
     public TimeSpan LeaveTimeout { get; init; } = TimeSpan.FromSeconds(25);
 
     /// <summary>
-    /// Gets the time that built-in tasks have to finish when <c>swim node</c> shuts down, up to 24 hours. The default is 8 seconds, which
-    /// fits within Docker's 10-second stop timeout.
+    /// Gets the time that built-in tasks have to finish when <c>swim node</c> shuts down, up to 24 hours. The default is 8 seconds.
     /// </summary>
     /// <remarks>
-    /// An ephemeral node uses <see cref="LeaveTimeout"/> instead, and a node in an application uses <c>SwimWorkerOptions.DrainTimeout</c>.
+    /// The default fits within Docker's 10-second stop timeout. An ephemeral node uses <see cref="LeaveTimeout"/> instead, and a node in an
+    /// application uses <c>SwimWorkerOptions.DrainTimeout</c>.
     /// </remarks>
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(8);
 

@@ -78,12 +78,14 @@ public static class NodeSettings
             (o, v) => o with { Aging = v }),
 
         // Links: [rejects new work](docs/reference/priorities-and-limits.md#backpressure)
-        Integer("max-queued", "N", "The number of queued tasks at which the node rejects new work.", (o, v) => o with { MaxQueued = v }),
+        Integer("max-queued", "N", "The number of queued tasks at which the node rejects new work. At least 1.",
+            (o, v) => o with { MaxQueued = v }),
 
         Integer("memory-mib", "N", "The memory that the node can use, in MiB. At least 64. Default: the .NET runtime's limit.",
             (o, v) => o with { MemoryMib = v }),
 
-        Integer("slots", "N", "How many built-in tasks run concurrently. With 0, this node runs none.", (o, v) => o with { Slots = v }),
+        Integer("slots", "N", "How many built-in tasks run concurrently, up to 100,000. With 0, this node runs none.",
+            (o, v) => o with { Slots = v }),
 
         Flag("allow-shell", "Allows shell:exec to run programs on this node. If no node allows it, workflows that use it are rejected.",
             (o, v) => o with { AllowShell = v }),
@@ -162,8 +164,8 @@ public static class NodeSettings
 
         // Links: [cluster keys themselves](docs/operations/tls-and-tokens.md#provide-keys-through-configuration)
         Text("keys", "KEY,...",
-            "The cluster keys themselves. Ignored if there is a keys file. Prefer the variable to the flag, because other users can see "
-            + "a command line.", (o, v) => o with { Keys = v }),
+            "The cluster keys themselves. A keys file, if there is one, must have the same keys. Prefer the variable to the flag, because "
+            + "other users can see a command line.", (o, v) => o with { Keys = v }),
 
         // Details: An application's [single instance](docs/operations/tls-and-tokens.md#a-single-instance) generates its own key. The
         // [Hangfire adapter](docs/guide/from-hangfire.md#run-several-instances) requires `on`.

@@ -21,6 +21,10 @@ internal static partial class NodeSettingRows
         return NodeSettings.All.Zip(((CollectionExpressionSyntax)list).Elements, static (setting, node) => Row(setting, new(node)));
     }
 
+    /// <summary>Returns each setting's default and description, with the property that it sets.</summary>
+    public static IEnumerable<(string Text, OptionProperty Property)> Descriptions() =>
+        NodeSettings.All.Zip(Create(), static (setting, row) => (string.Join(' ', row[^2..]), PropertySetBy(setting)));
+
     /// <summary>Returns the node's options that no setting can change.</summary>
     public static IEnumerable<OptionProperty> CodeOnly() => OptionProperty.Of(new SwimNodeOptions(), "o.").Concat(Defaults.Values).ExceptBy(
         NodeSettings.All.SelectMany(static setting => new[] { CodeNameOf(setting), PropertySetBy(setting).Name }),
