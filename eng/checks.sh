@@ -3,9 +3,9 @@
 #
 # A check's group says when it runs:
 #   always              in every CI run, and before a release
-#   integration, chaos, simulation
-#                       one of each group in a CI run, in rotation; all of them before a release
+#   integration, chaos  one of each group in a CI run, in rotation; all of them before a release
 #   release             only before a release
+#   part                one in a CI run, in rotation. Each is a part of the long tests or sweeps, which a release runs whole.
 #   experiment          only with --experiments
 # A check exits with 77 if this machine can't run it.
 # shellcheck disable=SC2034 # check.sh reads these variables.
@@ -27,16 +27,15 @@ stage_of() {
     format | lint | patches) echo static ;;
     # Coverlet rewrites the test assemblies in place, so it can't run beside other tests.
     tests | affected-tests | repository-tests | coverlet | newest-runtime) echo tests ;;
-    long-tests) echo long-tests ;;
+    long-tests | long-core-* | long-nodes-* | long-applications-*) echo long-tests ;;
     audit | packages | docs | demo) echo packages ;;
-    site | sweeps | wide-sweeps | large-clusters | planted-bugs | more-seeds) echo background ;;
+    site | sweeps | long-simulations-* | wide-sweeps* | large-clusters* | planted-bugs | more-seeds) echo background ;;
     *) echo clusters ;;
   esac
 }
 
-# The long tests of every CI run. The others are in the checks long-history, long-scenarios and release-tests.
 readonly HISTORY_TESTS=Simulation.Tests.History. SCENARIO_TESTS=Simulation.Tests.Scenarios.
-readonly LONG_TESTS="Runs!=Release&FullyQualifiedName!~$HISTORY_TESTS&FullyQualifiedName!~$SCENARIO_TESTS"
+readonly OTHER_TESTS="FullyQualifiedName!~$HISTORY_TESTS&FullyQualifiedName!~$SCENARIO_TESTS"
 
 CHECKS=()
 declare -A CHECK_GROUP=() CHECK_COMMAND=()
@@ -46,6 +45,12 @@ define_check() {
   CHECKS+=("$2")
   CHECK_GROUP[$2]=$1
   CHECK_COMMAND[$2]="${*:3}"
+}
+
+# define_parts NAME COUNT COMMAND ARGUMENT...: defines NAME-1 and so on. Choose COUNT so that a part takes about two minutes on two cores.
+define_parts() {
+  local part
+  for ((part = 1; part <= $2; part++)); do define_check part "$1-$part" "$3" --part "$part/$2" "${@:4}"; done
 }
 
 # checks_in GROUP...: prints their names in the order in which they run.
@@ -67,14 +72,14 @@ chaos_group_of() {
 }
 
 define_checks() {
-  local name group scenarios
+  local name group scenarios rotating=(--strict --long --filter 'Runs!=Always&Runs!=Release')
   define_check always format check_format
   define_check always lint eng/lint/run.sh
   define_check always patches eng/planted-bugs.sh --check
   define_check always tests readme_test_command
-  define_check always long-tests scripts/test.sh --strict --long --filter "$LONG_TESTS"
-  define_check always coverlet under_coverlet
-  define_check always newest-runtime tests/integration/newest-runtime/run.sh
+  define_check always long-tests scripts/test.sh --strict --long --filter Runs=Always
+  define_check integration coverlet under_coverlet
+  define_check integration newest-runtime tests/integration/newest-runtime/run.sh
   define_check always audit eng/audit.sh
   define_check always packages tests/integration/packages/run.sh --built
   define_check always docs tests/integration/docs/run.sh
@@ -84,12 +89,19 @@ define_checks() {
   define_check always production tests/integration/production/run.sh
   define_check always sweeps eng/sweeps.sh --planted
 
-  define_check simulation long-history scripts/test.sh --long --filter "$HISTORY_TESTS" Swim.Simulation.Tests
-  define_check simulation long-scenarios scripts/test.sh --long --filter "$SCENARIO_TESTS" Swim.Simulation.Tests
-  define_check simulation large-clusters eng/sweeps.sh --large
-  define_check simulation wide-sweeps eng/sweeps.sh
-  define_check release release-tests scripts/test.sh --strict --long --filter Runs=Release
+  define_check release long-history scripts/test.sh --long --filter "$HISTORY_TESTS" Swim.Simulation.Tests
+  define_check release long-scenarios scripts/test.sh --long --filter "$SCENARIO_TESTS" Swim.Simulation.Tests
+  define_check release large-clusters eng/sweeps.sh --large
+  define_check release wide-sweeps eng/sweeps.sh
+  define_check release release-tests scripts/test.sh --strict --long --filter "Runs!=Always&$OTHER_TESTS"
   define_check release sabotage eng/sweeps.sh --sabotage
+
+  define_parts long-core 1 scripts/test.sh "${rotating[@]}" Swim.{Core,Analyzers,Docs}.Tests
+  define_parts long-nodes 3 scripts/test.sh "${rotating[@]}" Swim.{Node,Cluster,Browser,Client}.Tests
+  define_parts long-applications 2 scripts/test.sh "${rotating[@]}" Swim.{Application,Hangfire,Conformance,SingleSignOn}.Tests
+  define_parts long-simulations 6 scripts/test.sh "${rotating[@]}" Swim.Simulation.Tests
+  define_parts wide-sweeps 3 eng/sweeps.sh
+  define_parts large-clusters 2 eng/sweeps.sh --large
 
   for name in actionlint foreign workers mcp prometheus nginx kubernetes wine python typescript compose; do
     define_check integration "$name" "tests/integration/$name/run.sh"
@@ -97,7 +109,7 @@ define_checks() {
   define_check integration peers build_peers
   define_check integration lowest-versions dotnet run --project tests/Swim.LowestVersions -c Release
   define_check integration history long_history
-  define_check integration native-packages tests/integration/packages/run.sh
+  define_check release native-packages tests/integration/packages/run.sh
 
   scenarios="$(chaos/run.sh --list)"
   for name in $scenarios; do
@@ -113,7 +125,7 @@ define_checks() {
   define_check release aspire tests/integration/aspire/run.sh
   define_check release planted-bugs eng/planted-bugs.sh
   define_check release more-seeds scripts/sim.sh --scenario everything,methods --seeds 17-100
-  define_check integration containers tests/integration/containers/run.sh
+  define_check release containers tests/integration/containers/run.sh
 
   define_check experiment all-seeds eng/sweeps.sh --all-seeds
   for name in split-48h rollouts-100; do define_check experiment "$name" scripts/sim.sh --scenario "$name" --nodes 3; done

@@ -4,15 +4,21 @@
 # Clusters of 100 nodes run only with --all-seeds, or on their own with --large.
 # With --planted: only the runs that catch the planted bugs, which every CI run includes.
 # With --sabotage: each kind of sabotage, which the checkers must catch.
+# A leading --part K/N runs only every Nth sweep, starting with the Kth.
 # With --release: every planted bug and the long simulations, through scripts/check.sh.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/env.sh"
 source "$ROOT/eng/frugal.sh"
 cd "$ROOT"
 
+part=1 parts=1 count=0
+if [[ ${1:-} == --part && ${2:-} =~ ^([1-9])/([1-9])$ ]] && ((BASH_REMATCH[1] <= BASH_REMATCH[2])); then
+  part=${BASH_REMATCH[1]} parts=${BASH_REMATCH[2]}
+  shift 2
+fi
 readonly MODE="$*"
 if [[ $MODE != @(|--all-seeds|--large|--planted|--sabotage|--release) ]]; then
-  echo "usage: eng/sweeps.sh [--all-seeds | --large | --planted | --sabotage | --release]" >&2
+  echo "usage: eng/sweeps.sh [--part K/N] [--all-seeds | --large | --planted | --sabotage | --release]" >&2
   exit 2
 fi
 
@@ -25,6 +31,7 @@ trap 'rm -rf "$WORK"' EXIT
 cp -r tests/Swim.Simulation/bin/Release/net10.0/. "$WORK"
 
 sweep() {
+  ((count++ % parts + 1 == part)) || return 0
   echo "-- [$SECONDS s] scripts/sim.sh $*"
   dotnet "$WORK/swim-sim.dll" "$@"
 }

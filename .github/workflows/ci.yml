@@ -25,11 +25,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The stages are those of eng/checks.sh. The jobs run in parallel, so there is also time for two checks that .ci/run leaves out.
+        # The stages are those of eng/checks.sh. The jobs run in parallel, so there is also time for checks that .ci/run leaves out.
         # A release runs as one job, because scripts/publish.sh needs the results of all checks.
         checks: >-
           ${{ fromJSON(inputs.release && '["--release"]' || '["--stage static", "--stage tests", "--stage long-tests", "--stage packages",
-          "--stage clusters", "--stage background", "release-tests wide-sweeps"]') }}
+          "--stage clusters", "--stage background", "release-tests wide-sweeps", "native-packages containers"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ inputs.release && 300 || 90 }}
     # The checks expect root on Debian 12. They make networks and mounts, and their container engine needs a /tmp that is no overlay.
