@@ -67,7 +67,7 @@ public sealed class RuleTests
             Assert.Single(found).GetMessage(CultureInfo.InvariantCulture));
     }
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Trait("Speed", "Long")]
     public async Task Code_that_is_being_typed_does_not_crash_the_analyzer()
     {
         const string statements = "while (day > default) { var w = wf.WaitForAsync(Added); if (await Task.WhenAny(w, Task.Delay(1)) == w) break; }";

@@ -88,6 +88,7 @@ public sealed class ApplicationTests(Chromium chromium)
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task Markup_in_a_name_label_argument_error_or_log_stays_text()
     {
         _mayFail.SetResult();
@@ -113,6 +114,7 @@ public sealed class ApplicationTests(Chromium chromium)
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task Another_site_can_neither_send_a_form_nor_frame_the_page()
     {
         await using var app = await StartAsync();

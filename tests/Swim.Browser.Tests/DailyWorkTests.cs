@@ -10,6 +10,7 @@ public sealed class DailyWorkTests(Chromium chromium, Showroom room) : IClassFix
     private const string Waiting = "{ name: ask, tasks: [{ id: a, wait_for: { event: go } }] }";
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task Ten_runs_with_long_arguments_and_errors_fit_on_the_first_screen()
     {
         var text = string.Join(' ', Enumerable.Repeat("a long text", 30));
@@ -90,6 +91,7 @@ public sealed class DailyWorkTests(Chromium chromium, Showroom room) : IClassFix
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task Closing_a_dialog_returns_the_focus_to_its_button()
     {
         var run = (await StartAsync("focus", 1))[0];

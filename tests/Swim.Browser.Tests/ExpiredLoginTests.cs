@@ -12,6 +12,7 @@ public sealed class ExpiredLoginTests(Chromium chromium)
     private volatile int _rejection;
 
     [BrowserFact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task The_page_asks_the_user_to_sign_in_again_instead_of_blaming_the_node()
     {
         await using var app = await TestApp.NodeAsync(static _ => { }, web =>

@@ -16,6 +16,7 @@ public sealed class JourneyTests(Chromium chromium)
         """;
 
     [BrowserFact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_run_is_submitted_approved_and_retried_and_the_page_follows_it()
     {
         using var nodes = new NodeProcesses();

@@ -88,6 +88,7 @@ public sealed class MethodPageTests(Chromium chromium)
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_step_leads_to_its_flow_or_method_and_an_approval_reaches_the_child()
     {
         await using var app = await StartAsync();

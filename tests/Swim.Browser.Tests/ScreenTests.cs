@@ -86,6 +86,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task A_wrong_address_is_told_its_cause()
     {
         (string Query, int Status, string Cause)[] addresses =
@@ -152,6 +153,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task The_rollback_names_each_compensation_even_before_it_starts()
     {
         const string Loop = "tasks: [{ id: pay, foreach: [1], rollback: together, tool: 'builtin:delay', arguments: { ms: 1 }, "
@@ -167,6 +169,7 @@ public sealed class ScreenTests(Chromium chromium, Showroom room) : IClassFixtur
     }
 
     [BrowserFact]
+    [Trait("Speed", "Long")]
     public async Task A_run_is_rolled_back_and_an_undo_that_fails_is_waived()
     {
         const string Paid = "tasks: [{ id: pay, tool: 'builtin:echo', arguments: { value: 1 }, "

@@ -33,6 +33,7 @@ public sealed class BadInputTests
 
     [Theory]
     [MemberData(nameof(Documents))]
+    [Trait("Speed", "Long")]
     public async Task A_bad_document_is_refused_with_code_and_place_and_changes_nothing(string what, string format, string document, StatusCode code, string says)
     {
         await using var cluster = await TestCluster.StartAsync(1);

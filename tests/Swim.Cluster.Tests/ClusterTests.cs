@@ -50,6 +50,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task An_acked_workflow_is_there_and_finishes_after_every_node_was_stopped_and_started_again()
     {
         await using var cluster = await TestCluster.StartAsync(3);

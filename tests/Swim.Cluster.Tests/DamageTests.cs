@@ -70,6 +70,7 @@ public sealed class DamageTests
     [InlineData("cut", "the file is cut")]
     [InlineData("missing", "the log is missing")]
     [InlineData("flipped", "record 3 is damaged")]
+    [Trait("Speed", "Long")]
     public async Task A_node_that_is_its_own_seed_does_not_start_without_its_work(string fault, string told)
     {
         var home = Directory.CreateTempSubdirectory("swim-damage-");

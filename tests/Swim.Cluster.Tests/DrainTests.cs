@@ -15,6 +15,7 @@ public sealed class DrainTests
     };
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_draining_node_gets_no_task_until_it_is_cancelled_and_answers_all_the_same()
     {
         await using var cluster = await TestCluster.StartAsync(3);

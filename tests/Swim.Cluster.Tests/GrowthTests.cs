@@ -50,6 +50,7 @@ public sealed class GrowthTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData(true, null), InlineData(false, null), InlineData(true, 3)]
+    [Trait("Speed", "Long")]
     public async Task The_first_instance_and_each_new_one_serve_at_once(bool hasWork, int? initialMembers)
     {
         await StartAsync(0);
@@ -146,6 +147,7 @@ public sealed class GrowthTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_member_that_reaches_nobody_warns_or_waits()
     {
         await StartAsync(0);

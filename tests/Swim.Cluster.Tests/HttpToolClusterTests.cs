@@ -14,6 +14,7 @@ namespace Swim.Cluster.Tests;
 public sealed class HttpToolClusterTests
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_server_that_asks_for_a_pause_is_given_it_and_then_answers()
     {
         var asked = new List<long>();

@@ -74,6 +74,7 @@ public sealed class InputTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Large_inputs_and_outputs_are_shown_by_every_node_task_by_task()
     {
         await using var cluster = await TestCluster.StartAsync(3);

@@ -17,6 +17,7 @@ public sealed class LastVoterTests
 
     [Fact]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public async Task The_last_voter_leaves_only_with_force_and_the_workflow_is_then_stuck()
     {
         await using var cluster = await TestCluster.StartAsync(2);

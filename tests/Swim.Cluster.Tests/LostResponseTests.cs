@@ -17,6 +17,7 @@ public sealed class LostResponseTests
     [InlineData("GetWorkflow")]
     [InlineData("DeleteWorkflow")]
     [InlineData("Drain")]
+    [Trait("Speed", "Long")]
     public async Task Each_call_succeeds_and_takes_effect_once(string method)
     {
         await using var cluster = await TestCluster.StartAsync(1);
@@ -38,6 +39,7 @@ public sealed class LostResponseTests
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_lost_error_reaches_the_caller_as_that_error()
     {
         await using var cluster = await TestCluster.StartAsync(1);

@@ -16,6 +16,7 @@ public sealed class MeasuredTests
         """;
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Workflows_are_counted_once_in_a_cluster()
     {
         await using var cluster = await TestCluster.StartAsync(3);

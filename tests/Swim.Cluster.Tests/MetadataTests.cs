@@ -9,6 +9,7 @@ namespace Swim.Cluster.Tests;
 public sealed class MetadataTests
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Every_node_makes_the_ring_by_the_weights_that_the_members_announce()
     {
         var weight = 1;

@@ -44,6 +44,7 @@ public sealed class MonitorTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Round_trips_are_measured_and_foretold_over_gRPC_and_HTTP()
     {
         await using var cluster = await TestCluster.StartAsync(3);

@@ -16,6 +16,7 @@ public sealed class ParallelismTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public async Task Five_independent_tasks_run_at_the_same_time(int nodes)
     {
         string[] ids = ["t1", "t2", "t3", "t4", "t5"];

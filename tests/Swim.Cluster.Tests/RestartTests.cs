@@ -50,6 +50,7 @@ public sealed class RestartTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task What_only_a_checkpoint_still_tells_is_there_after_a_restart()
     {
         await using var cluster = await TestCluster.StartAsync(1, (_, options) => options with { CheckpointMib = 1 });

@@ -75,6 +75,7 @@ public sealed class SampleTests(SampleTests.Node node) : IClassFixture<SampleTes
     }
 
     [PythonFact]
+    [Trait("Speed", "Long")]
     public async Task Orders_refuses_a_file_in_a_code_page_since_nobody_can_know_which()
     {
         var run = await node.RunOrdersAsync(Utf8(Orders), Encoding.Latin1.GetBytes(Customers));

@@ -13,6 +13,7 @@ public sealed class SuggestedKeyTests
     private const string Document = """{"name": "echo", "tasks": [{"id": "a", "tool": "builtin:echo", "arguments": {"value": 1}}]}""";
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task The_called_node_plans_the_workflows_that_have_no_key_of_their_own()
     {
         await using var cluster = await TestCluster.StartAsync(4);

@@ -71,6 +71,7 @@ public sealed class WatchTests
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_follower_of_an_ended_workflow_gets_one_snapshot_and_of_an_unknown_one_a_refusal()
     {
         await using var cluster = await TestCluster.StartAsync(1);

@@ -12,6 +12,7 @@ public sealed class ExampleTests
 
     [Theory]
     [MemberData(nameof(Paths))]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task The_examples_compile(string path)
     {
         var errors = await ExampleCompiler.FindErrorsAsync(Pages[path]);

@@ -115,6 +115,7 @@ public sealed class DataDirectoryTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_node_notices_that_its_link_leads_to_a_copy_of_its_directory()
     {
         await using var all = new Instances();
@@ -230,6 +231,7 @@ public sealed class DataDirectoryTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_directory_in_memory_must_be_chosen_and_an_existing_one_opens_degraded()
     {
         await using var all = new Instances(parent: "/dev/shm");

@@ -68,6 +68,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
+    [Trait("Speed", "Long")]
     public async Task Of_two_writers_that_have_read_the_same_only_the_first_succeeds(string kind)
     {
         await using var all = await DeployAsync(kind);
@@ -123,6 +124,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Theory, InlineData("Name=shop-staging"), InlineData("SWIM_CLUSTER=other"), InlineData("environment=Staging")]
+    [Trait("Speed", "Long")]
     public async Task Another_scope_is_another_cluster(string setting)
     {
         await using var all = await DeployAsync();
@@ -267,6 +269,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task An_instance_that_may_bootstrap_joins_a_cluster_that_runs()
     {
         await using var all = await DeployAsync();
@@ -277,6 +280,7 @@ public sealed class DiscoveryTests(Databases databases)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Ephemeral_instances_hand_their_jobs_on_and_the_last_one_empties_the_list()
     {
         await using var all = await DeployAsync();

@@ -10,6 +10,7 @@ namespace Swim.Application.Tests.Deployment;
 public sealed class NodeRestartTests
 {
     [Fact]
+    [Trait("Runs", "Always")]
     public async Task Calls_wait_for_the_restart_and_stored_jobs_survive_it()
     {
         await using var instances = new Instances(RestartingAfter(TimeSpan.FromMilliseconds(10)));

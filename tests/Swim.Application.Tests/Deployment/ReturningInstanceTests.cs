@@ -18,6 +18,7 @@ public sealed class ReturningInstanceTests
     private readonly MemoryMemberStore _store = new();
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task It_accepts_jobs_but_starts_none_until_it_has_read_the_table()
     {
         await using var all = Deploy();

@@ -74,6 +74,7 @@ public sealed class SingleInstanceTests : IAsyncLifetime, IAsyncDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Long")]
     public async Task A_node_that_others_have_joined_keeps_its_cluster(bool hasKey)
     {
         var a = await (hasKey ? _all.StartAsync("a", NoPort) : _all.StartAsync("a"));

@@ -14,6 +14,7 @@ public sealed class MappedApiTests(SeparateCluster cluster) : IClassFixture<Sepa
     private const string Echo = "tasks: [{ id: a, tool: 'builtin:echo', arguments: { value: 1 } }]";
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task The_dashboard_shows_the_cluster_and_acts_in_the_name_of_its_user()
     {
         await using var app = await StartAsync("operate");

@@ -28,6 +28,7 @@ public sealed class DeclaredLimitTests
     [Theory]
     [InlineData(1, "slow"), InlineData(3, "slow"), InlineData(1, "unlimited"), InlineData(3, "unlimited")]
     [InlineData(1, "yaml"), InlineData(3, "yaml"), InlineData(1, "steps")]
+    [Trait("Speed", "Long")]
     public async Task An_enforced_rate_applies_whatever_was_stored_with_the_work(int nodes, string caller)
     {
         await using var cluster = Start(nodes);
@@ -126,6 +127,7 @@ public sealed class DeclaredLimitTests
     }
 
     [Theory, InlineData(1, 1_000), InlineData(3, 1_000)]
+    [Trait("Speed", "Long")]
     public async Task A_tenant_that_waits_for_its_rate_limit_holds_up_no_other_tenant(int nodes, int backlog)
     {
         await using var cluster = Start(nodes);
@@ -160,6 +162,7 @@ public sealed class DeclaredLimitTests
     }
 
     [Theory, InlineData(1), InlineData(3)]
+    [Trait("Speed", "Long")]
     public async Task A_new_tenant_takes_its_turn_beside_an_old_backlog(int nodes)
     {
         await using var cluster = Start(nodes);

@@ -8,6 +8,7 @@ namespace Swim.Application.Tests.Handlers;
 public sealed class SelfWaitTests
 {
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_wait_fails_only_if_the_handler_itself_holds_the_limit()
     {
         await using var app = await TestApp.NodeAsync(static swim => swim.AddTasks<Index>().AddWorkflows<Refresh>());

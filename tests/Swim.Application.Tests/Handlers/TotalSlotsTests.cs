@@ -12,6 +12,7 @@ public sealed class TotalSlotsTests
     private readonly ConcurrentQueue<TaskContext> _started = new();
 
     [Theory, InlineData(1, 1), InlineData(1, 4), InlineData(3, 1), InlineData(3, 2)]
+    [Trait("Runs", "Always")]
     public async Task Each_instance_fills_its_limit_and_waiting_uses_neither_timeouts_nor_attempts(int nodes, int total)
     {
         await using var cluster = Start(nodes, o => o.TotalSlots = total);

@@ -20,6 +20,7 @@ public sealed class CloseBreakerTests : IAsyncLifetime, IAsyncDisposable
     Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task One_call_releases_the_jobs_of_all_nodes_and_names_a_node_that_is_down()
     {
         var first = await _all.StartAsync("a");

@@ -36,7 +36,7 @@ public sealed class RateRestartTests
         Assert.Equal(3, app.Mail.Sent.Length);
     }
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Trait("Speed", "Long")]
     public async Task A_rate_limit_holds_while_each_node_is_down_in_turn()
     {
         await using var app = new MailApp(nodes: 3, static swim => swim.AddTasks<Quota>());

@@ -12,6 +12,7 @@ public sealed class CultureTests
     public const string Command = "cultures";
 
     [IcuFact, Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public async Task Every_kind_of_culture_reaches_the_handler_in_a_process_with_another_default()
     {
         using var child = Process.Start(new ProcessStartInfo("dotnet", [typeof(CultureTests).Assembly.Location, Command])

@@ -40,6 +40,7 @@ public sealed class EncodedJobTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_node_gets_keys_even_if_it_prefers_no_bucket()
     {
         var source = new RandomKeyGenerator(static () => new BucketSet());

@@ -30,7 +30,8 @@ public sealed class KeyModelTests(Databases databases)
         Cancel,
     }
 
-    [Property(MaxTest = 5, StartSize = 30, EndSize = 50, Replay = "1,3"), Trait("Speed", "Slow")]
+    [Property(MaxTest = 5, StartSize = 30, EndSize = 50, Replay = "1,3"), Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public Task A_few_sequences_follow_the_model((byte Step, byte Choice)[] steps) => RunAsync(ReusableRules, steps);
 
     [Property(MaxTest = 80, StartSize = 30, EndSize = 60, Replay = "2,5"), Trait("Speed", "Long")]

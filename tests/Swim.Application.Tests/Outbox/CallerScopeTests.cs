@@ -18,6 +18,7 @@ public sealed class CallerScopeTests(Databases databases)
     [InlineData("jobs", "scoped"), InlineData("context", "scoped"), InlineData("context", "pool"), InlineData("context", "late pool")]
     [InlineData("context", "factory"), InlineData("context", "pooled factory"), InlineData("context", "lambda")]
     [InlineData("factory", "scoped factory"), InlineData("headers", "scoped")]
+    [Trait("Speed", "Long")]
     public async Task A_known_scope_is_used(string way, string registration) =>
         Assert.Equal(TenantIds, await RunAsync(way, registration, isExplicit: false));
 

@@ -11,6 +11,7 @@ public sealed class HeldRowTests(Databases databases)
 {
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public async Task Jobs_run_at_once_and_only_once_though_the_nodes_are_up_in_turn(string kind)
     {
         await using var shop = await HoldingAsync(await databases.NewAsync(kind), 3);

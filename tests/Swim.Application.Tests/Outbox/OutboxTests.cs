@@ -122,6 +122,7 @@ public sealed class OutboxTests(Databases databases)
     }
 
     [Theory, InlineData(Databases.Sqlite), PostgreSqlData, MariaDbData]
+    [Trait("Speed", "Long")]
     public async Task A_row_stays_until_two_disks_have_its_job_and_starts_only_one(string kind)
     {
         await using var cluster = Start(await databases.NewAsync(kind), nodes: 3);

@@ -110,6 +110,7 @@ public sealed class RowOwnerTests(Databases databases) : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_restored_cluster_adopts_the_abandoned_rows_of_its_predecessor()
     {
         var connection = await databases.NewAsync(Databases.Sqlite);

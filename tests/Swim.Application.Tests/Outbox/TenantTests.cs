@@ -59,6 +59,7 @@ public sealed class TenantTests(Databases databases) : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task On_a_real_node_a_database_that_hangs_holds_up_no_other_and_a_new_tenant_is_found()
     {
         await CreateAsync(Databases.Sqlite, "hangs", "north", "south");

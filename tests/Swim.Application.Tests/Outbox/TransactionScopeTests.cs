@@ -79,6 +79,7 @@ public sealed class TransactionScopeTests(Databases databases)
     }
 
     [Theory, PostgreSqlData, MariaDbData]
+    [Trait("Speed", "Long")]
     public async Task With_an_outbox_work_starts_only_if_the_scope_commits(string kind)
     {
         await using var shop = Shops.Start(await databases.NewAsync(kind), more: static swim =>

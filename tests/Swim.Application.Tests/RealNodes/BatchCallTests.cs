@@ -31,6 +31,7 @@ public sealed class BatchCallTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task More_than_one_call_takes_are_stored_in_their_order()
     {
         await using var app = await TestApp.NodeAsync(static _ => { });

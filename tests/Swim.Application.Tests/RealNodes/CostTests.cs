@@ -27,6 +27,7 @@ public sealed class CostTests(ITestOutputHelper output) : IClassFixture<EscapeTr
     [Theory]
     [InlineData(1, 2.2, 0, 36_800)]
     [InlineData(3, 6.6, 12, 93_000)]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_job_costs_no_more_than_it_did(int nodes, double recordsMax, double messagesMax, int bytesMax)
     {
         using var listener = Listen();
@@ -58,6 +59,7 @@ public sealed class CostTests(ITestOutputHelper output) : IClassFixture<EscapeTr
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task Enqueueing_allocates_little_and_keys_add_little_to_that()
     {
         await using var app = await TestApp.NodeAsync(static swim => swim.AddTasks<Echo>());

@@ -17,6 +17,7 @@ public sealed class OpenTelemetryMetricsTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Long")]
     public async Task The_SDK_gets_every_metric_of_the_page_with_its_bounds(bool listensBeforeNode)
     {
         await using var app = await StartAsync(listensBeforeNode);
@@ -89,6 +90,7 @@ public sealed class OpenTelemetryMetricsTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Gauges_follow_the_node_although_nobody_requests_the_page()
     {
         await using var app = await StartAsync();

@@ -18,6 +18,7 @@ public sealed class OpenTelemetryTracesTests
     [InlineData(0, 0, 0)]
     [InlineData(.25, 10, 40)]
     [InlineData(1, 100, 100)]
+    [Trait("Speed", "Long")]
     public async Task The_root_sampler_keeps_or_drops_all_spans_of_a_workflow_without_a_trace(double ratio, int least, int most)
     {
         var ids = await RunAsync(Job, 100, new TraceIdRatioBasedSampler(ratio), "Swim.Orchestrator");

@@ -17,6 +17,7 @@ namespace Swim.Application.Tests.RealNodes;
 public sealed class OwnClientTests
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_trace_has_the_submission_and_its_attempts_with_their_exceptions_and_no_request()
     {
         var spans = new ConcurrentQueue<Activity>();
@@ -49,6 +50,7 @@ public sealed class OwnClientTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task With_TLS_its_calls_are_in_the_audit_trail_and_another_token_is_judged()
     {
         var audit = Path.GetTempFileName();
@@ -89,6 +91,7 @@ public sealed class OwnClientTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_call_before_the_start_says_why_nobody_answers_and_starts_nothing()
     {
         // Bound and not listening: connections are refused, and nobody else gets the port.

@@ -12,6 +12,7 @@ public sealed class AgentRecipeTests
     private const string Seven = """{"order":7}""";
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Only_an_approved_refund_reaches_the_server()
     {
         await using var model = await MockOpenAI.StartAsync(static turn =>
@@ -26,6 +27,7 @@ public sealed class AgentRecipeTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task The_model_is_told_of_its_mistakes_and_continues()
     {
         await using var model = await MockOpenAI.StartAsync(
@@ -41,6 +43,7 @@ public sealed class AgentRecipeTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Another_worker_continues_the_conversation_after_the_approval()
     {
         await using var model = await MockOpenAI.StartAsync(("find", Seven), ("refund", Seven));

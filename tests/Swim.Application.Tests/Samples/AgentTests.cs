@@ -34,6 +34,7 @@ public sealed class AgentTests(ITestOutputHelper output)
     }
 
     [Theory, InlineData(1), InlineData(3)]
+    [Trait("Speed", "Long")]
     public async Task Crashes_neither_lose_the_conversation_nor_repeat_a_model_call(int nodes)
     {
         await using var model = await MockOpenAI.StartAsync(SearchPolicy, Refund);
@@ -102,6 +103,7 @@ public sealed class AgentTests(ITestOutputHelper output)
     [InlineData(200, "Let me look.", null, "tool_calls", "REPLY_INCOMPLETE")]
     [InlineData(200, null, null, "stop", "REPLY_EMPTY")]
     [InlineData(200, " \n", null, "stop", "REPLY_EMPTY")]
+    [Trait("Speed", "Long")]
     public async Task A_permanent_failure_is_not_retried_until_the_run_is_retried_manually(
         int status, string? content, string? refusal, string finishReason, string code)
     {
@@ -135,6 +137,7 @@ public sealed class AgentTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Many_large_results_in_one_turn_still_fit_into_the_next_run()
     {
         await using var model = await MockOpenAI.StartAsync(static turn => turn == 0 ? [.. Enumerable.Repeat(SearchManual, 12)] : []);

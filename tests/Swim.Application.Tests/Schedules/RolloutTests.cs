@@ -36,6 +36,7 @@ public sealed class RolloutTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Instances_that_are_nodes_agree_too_also_with_TLS()
     {
         var keys = Path.GetTempFileName();

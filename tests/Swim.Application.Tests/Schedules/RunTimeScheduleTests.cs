@@ -7,6 +7,7 @@ public sealed class RunTimeScheduleTests
     private static readonly V1.ScheduleRequest Report = new() { Name = Name };
 
     [Theory, InlineData(1), InlineData(3)]
+    [Trait("Speed", "Long")]
     public async Task A_schedule_is_set_changed_and_removed(int nodes)
     {
         await using var cluster = Clusters.Mailing(out var journal, options: new() { Nodes = nodes });
@@ -56,6 +57,7 @@ public sealed class RunTimeScheduleTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_schedule_without_ticks_runs_only_by_hand()
     {
         await using var cluster = Clusters.Mailing(out var journal, static swim => Declare(swim));

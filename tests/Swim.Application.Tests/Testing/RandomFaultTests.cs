@@ -6,7 +6,7 @@ public sealed class RandomFaultTests
     private const int JobCount = 100;
 
     [Theory, InlineData(1), InlineData(3)]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public Task A_backlog_of_correct_jobs_succeeds_although_many_run_twice(int nodes) =>
         SwimTestCluster.ExploreAsync(2, new() { Nodes = nodes }, RunBacklogAsync);
 

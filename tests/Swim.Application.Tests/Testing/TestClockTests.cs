@@ -108,6 +108,7 @@ public sealed class TestClockTests
     }
 
     [Theory, InlineData(1), InlineData(3)]
+    [Trait("Speed", "Long")]
     public async Task An_exact_advance_moves_the_clock_by_the_time_given(int nodes)
     {
         await using var cluster = Clusters.Mailing(
@@ -172,6 +173,7 @@ public sealed class TestClockTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public Task A_tick_does_not_cut_the_recovery_from_a_fault_short() => SwimTestCluster.ExploreAsync(10, static async options =>
     {
         await using var cluster = Clusters.Mailing(

@@ -123,6 +123,7 @@ public sealed class TestClusterTests
     }
 
     [Theory, InlineData(true), InlineData(false)]
+    [Trait("Speed", "Long")]
     public async Task The_cluster_waits_for_a_handler_that_has_given_up_waiting_for_a_job(bool isGivenUpBefore)
     {
         using var giving = new CancellationTokenSource();
@@ -213,6 +214,7 @@ public sealed class TestClusterTests
     }
 
     [Theory, InlineData(true), InlineData(false)]
+    [Trait("Speed", "Long")]
     public async Task It_replaces_the_node_or_the_servers_of_an_application(bool isNode)
     {
         var data = Path.Combine(Path.GetTempPath(), $"swim-unused-{Guid.NewGuid():N}");

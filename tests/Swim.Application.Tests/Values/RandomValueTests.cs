@@ -23,6 +23,7 @@ public sealed class RandomValueTests(Databases databases, ITestOutputHelper outp
     private readonly List<(string Path, bool HasArrived)> _outcomes = [];
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task On_every_path_a_value_arrives_equal_or_causes_an_error()
     {
         var random = new Random(Seed);
@@ -39,6 +40,7 @@ public sealed class RandomValueTests(Databases databases, ITestOutputHelper outp
 
     // This leaves out the cluster, so that it can try many more types.
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Through_the_JSON_of_a_node_a_value_arrives_equal_or_causes_an_error()
     {
         var random = new Random(Seed);

@@ -52,7 +52,7 @@ public sealed class MethodFaultTests
             Assert.Equal(await run.ResultAsync<string>(), Assert.Single(cluster.Effects().Done));
         });
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Trait("Speed", "Long")]
     public async Task Only_the_larger_side_of_a_partition_takes_a_signal_and_goes_on()
     {
         await using var cluster = Start(new() { Nodes = 3 });

@@ -19,6 +19,7 @@ public sealed class RunningTotalTimeoutTests
     [Theory]
     [InlineData(false, "slow:hang didn't finish within its TotalTimeout. Its last error was DOWN: It is down.")]
     [InlineData(true, "slow:hang didn't finish within its TotalTimeout.")]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_running_attempt_is_cancelled_and_not_repeated(bool isAtMostOnce, string message)
     {
         await using var app = await StartAsync();

@@ -175,7 +175,7 @@ public sealed class CommandTests : IAsyncLifetime
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task Time_that_runs_out_is_exit_code_4_and_the_id_is_told()
     {
         _node.Answers.Get = (_, _) => FakeNode.Running();

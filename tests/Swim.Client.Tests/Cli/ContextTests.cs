@@ -41,6 +41,7 @@ public sealed class ContextTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task The_command_line_goes_before_the_environment_and_that_before_the_context_in_use()
     {
         await OkAsync("context", "add", "here", Server);

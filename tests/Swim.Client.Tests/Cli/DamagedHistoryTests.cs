@@ -25,6 +25,7 @@ public sealed class DamagedHistoryTests : IDisposable
     public void Dispose() => _home.Delete(recursive: true);
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task The_runs_of_missing_files_are_left_out_of_a_backup_and_then_given_up()
     {
         await SealJobsAsync();

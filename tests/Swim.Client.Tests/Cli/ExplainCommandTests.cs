@@ -43,6 +43,7 @@ public sealed class ExplainCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Programs_get_the_answer_as_it_is()
     {
         var run = await CliRun.OfAsync(["explain", FakeNode.WorkflowId, "-s", Server, "-o", "json"]);

@@ -9,6 +9,7 @@ public sealed class PoolCommandTests : DevNodeTests
 {
     [Fact]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public async Task A_pool_stays_paused_until_it_is_resumed_with_a_valid_rate()
     {
         Assert.StartsWith("mail is now paused.", (await PoolAsync("pause", "mail", "--reason", "outage")).Out, StringComparison.Ordinal);

@@ -37,6 +37,7 @@ public sealed class ScheduleCommandTests : DevNodeTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Deleting_warns_only_where_an_application_declares_the_schedule()
     {
         await ScheduleAsync("create", "by-hand", "-", "--cron", "@yearly");
@@ -59,6 +60,7 @@ public sealed class ScheduleCommandTests : DevNodeTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Create_accepts_a_dialect_and_warns_of_a_header_that_a_replacement_removes()
     {
         await ScheduleAsync("create", "s", "-", "--cron", "@yearly", "--header", "tenant=acme");
@@ -70,6 +72,7 @@ public sealed class ScheduleCommandTests : DevNodeTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task List_shows_the_last_run_only_on_a_terminal()
     {
         await ScheduleAsync("create", "s", "-", "--cron", "@yearly");

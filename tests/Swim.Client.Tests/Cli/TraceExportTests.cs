@@ -18,6 +18,7 @@ public sealed class TraceExportTests : IDisposable
 
     [Fact]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public async Task A_node_sends_the_spans_of_workflow_and_attempt_before_it_ends()
     {
         var bodies = new ConcurrentQueue<string>();

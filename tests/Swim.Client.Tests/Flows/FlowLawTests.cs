@@ -57,6 +57,7 @@ public sealed class FlowLawTests
     public static TheoryData<string> ResultLaws => [.. OfResultsOnly.Keys];
 
     [Theory, MemberData(nameof(HashLaws))]
+    [Trait("Speed", "Long")]
     public void Both_sides_have_one_hash(string law) => ForAll(Of(depth: 2).ArrayOf(4), count: 25, seed: law.Length, flows =>
     {
         var sides = OfHash[law](flows[0], flows[1], flows[2], flows[3]);

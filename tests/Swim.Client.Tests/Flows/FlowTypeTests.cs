@@ -22,6 +22,7 @@ public sealed class FlowTypeTests
     [InlineData("Flow.Step((A tasks, B b) => tasks.Run(b)).Then(ab)", "Flow.Step((A tasks, B b) => tasks.Run(b)).Then(ba)")]
     [InlineData("TaskResult.Workflow(ab, new A())", "TaskResult.Workflow(ab, new B())")]
     [InlineData("FlowRuns.RunAsync(null, ab, new A())", "FlowRuns.RunAsync(null, ab, new B())")]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public void Wrong_types_do_not_compile(string right, string wrong)
     {
         Assert.Empty(ErrorsIn(right));

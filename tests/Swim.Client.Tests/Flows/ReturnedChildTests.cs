@@ -80,6 +80,7 @@ public sealed class ReturnedChildTests
     });
 
     [Theory, InlineData(1), InlineData(2), InlineData(3)]
+    [Trait("Speed", "Long")]
     public void Both_sides_of_a_partition_end_with_one_child(int node)
     {
         var run = Start(new(), Waits);

@@ -30,6 +30,7 @@ public sealed class RoundTripTests
     private readonly VirtualRun _flows = new();
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Numbers()
     {
         await AssertArrivesAsync((byte.MaxValue, sbyte.MinValue, short.MinValue, uint.MaxValue, long.MinValue, ulong.MaxValue, 'é', true));
@@ -79,6 +80,7 @@ public sealed class RoundTripTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Objects_keep_all_their_members()
     {
         await AssertArrivesAsync((new Person { Name = "Kim", Age = 7 }, Tuple.Create(1, "a"), new { Name = "x", Pair = (1, 2) }));

@@ -67,6 +67,7 @@ public sealed partial class HandlerTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Values_that_do_not_fit_fail_at_once_and_are_named()
     {
         await using var app = await TestApp.NodeAsync(static swim => swim.AddJsonContext(Generated.Default)
@@ -86,6 +87,7 @@ public sealed partial class HandlerTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_handler_extends_its_deadline_and_a_silent_one_times_out()
     {
         await using var app = await TestApp.NodeAsync(static swim => swim

@@ -27,6 +27,7 @@ public sealed class ReturnedWorkflowTests
     ];
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task What_a_worker_returns_is_checked_and_run_and_the_handler_is_not_tried_again()
     {
         var calls = new int[Cases.Length];

@@ -11,6 +11,7 @@ public sealed class WorkerTests
     [Theory]
     [InlineData("any")]
     [InlineData("majority")]
+    [Trait("Speed", "Long")]
     public async Task A_worker_that_loses_its_node_continues_the_same_attempt_at_another(string consistency)
     {
         await using var cluster = await TestCluster.StartAsync(3);
@@ -35,6 +36,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task An_application_that_stops_hands_its_task_over_with_checkpoint_and_log()
     {
         await using var cluster = await TestCluster.StartAsync(2);
@@ -100,6 +102,7 @@ public sealed class WorkerTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task What_a_program_prints_is_its_log_while_it_runs_and_afterwards()
     {
         await using var cluster = await TestCluster.StartAsync(1, static (_, options) => options with { AllowShell = true });

@@ -8,6 +8,7 @@ public sealed class ClosedPoolTests : IDisposable
     private readonly string _pools = Path.GetTempFileName(), _servers = Path.GetTempFileName();
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task The_workers_and_MCP_servers_that_a_node_starts_serve_it_with_TLS_on()
     {
         await File.WriteAllTextAsync(_pools, $"pools: {{ p: {{ {PoolCluster.Command("worker")} }} }}");

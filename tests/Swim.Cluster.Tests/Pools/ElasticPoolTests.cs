@@ -82,6 +82,7 @@ public sealed class ElasticPoolTests
     [InlineData("command: no-such-program", 1302, "there is no program 'no-such-program'")]
     [InlineData("command: [sh, -c, 'echo no licence >&2; exit 3']", 1302, "exit code 3, last output: no licence")]
     [InlineData("command: [sleep, 300], start_timeout: 1s", 1303, "did not connect")]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_program_that_is_no_worker_is_explained_and_tried_again(string fields, int number, string text)
     {
         await using var cluster = await PoolCluster.WithPoolAsync(fields);

@@ -57,6 +57,7 @@ public sealed class McpAnswerTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task An_answer_that_never_ends_fails_only_its_call()
     {
         await using var mock = await StartAsync();

@@ -17,6 +17,7 @@ public sealed class McpHttpTests
     [InlineData(true)]
     [InlineData(false)]
     [Trait("Counter", "swim_mcp_calls_total")]
+    [Trait("Speed", "Long")]
     public async Task A_server_is_called_with_its_headers_and_connected_again_when_it_forgets_its_client(bool isStateless)
     {
         await using var server = await StartAsync(isStateless);

@@ -62,6 +62,7 @@ public sealed class McpRefusalTests
     [Theory]
     [InlineData(404)]
     [InlineData(400)]
+    [Trait("Speed", "Long")]
     public async Task Calls_are_sent_again_in_a_new_session_and_each_tool_runs_once(int status)
     {
         await using var mock = await StartAsync();

@@ -68,6 +68,7 @@ public sealed class McpStdioTests
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_task_waits_for_a_server_that_comes_later_prints_a_banner_and_exits_on_discovery()
     {
         await using var cluster = await PoolCluster.WithServerAsync("command: sh, args: [server.sh]");

@@ -14,6 +14,7 @@ public sealed class FollowedChangesTests
     [InlineData(1, 1, 20)]
     [InlineData(0, 500, 500)]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public void An_owner_that_can_sends_only_the_tasks_that_changed(int level, int least, int most)
     {
         var cluster = new ScheduledCluster(3, 1, (node, meta) => node == 2 ? meta with { Level = level } : meta);

@@ -44,6 +44,7 @@ public sealed class SubmissionPreferenceTests
     [Theory]
     [InlineData(1, 0.70)]
     [InlineData(6, 0.55)]
+    [Trait("Speed", "Long")]
     public void A_node_that_receives_all_submissions_does_not_store_them_all(int submitters, double shareMax)
     {
         const int Jobs = 12_000;

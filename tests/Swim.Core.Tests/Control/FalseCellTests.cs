@@ -104,6 +104,7 @@ public sealed class FalseCellTests
     [InlineData("foreach:[1], after(9000, 1)", 1, TaskState.Claimed, 1, null)]
     [InlineData("foreach:[1], after(9000, 1)", 1, TaskState.Running, 1, -1)]
     [InlineData("after(9000, 1)", 1, TaskState.Running, 1, 0)]
+    [Trait("Speed", "Long")]
     public void A_task_with_an_impossible_status_is_left_as_it_is(string task, int generation, TaskState state, int attempt, int? round)
     {
         _cluster.Submit($"{{tasks:[{{id:t, {task}}}]}}").Pass(500);

@@ -12,6 +12,7 @@ public abstract class LatticeLaws<T>(Lattice<T> lattice)
     public bool Merge_is_commutative(History history) => Laws.MergeCommutative(lattice, history);
 
     [Property]
+    [Trait("Speed", "Long")]
     public bool Merge_is_associative(History history) => Laws.MergeAssociative(lattice, history);
 
     [Property]

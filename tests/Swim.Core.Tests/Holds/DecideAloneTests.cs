@@ -59,6 +59,7 @@ public sealed class DecideAloneTests
     [InlineData(0, 3, 3)]
     [InlineData(30, 0, 3)]
     [InlineData(null, 0, 0)]
+    [Trait("Speed", "Long")]
     public void The_setting_limits_the_wait_of_a_minority(int? seconds, int startedAtOnce, int startedLater)
     {
         var cluster = Start(nodes: 3, seconds is null ? null : TimeSpan.FromSeconds(seconds.Value));

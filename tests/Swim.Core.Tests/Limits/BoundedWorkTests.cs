@@ -32,6 +32,7 @@ public sealed class BoundedWorkTests(ITestOutputHelper output)
     [Theory]
     [MemberData(nameof(ToRun))]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public void One_call_of_the_core_does_bounded_work(string shape)
     {
         var costly = CostlyDocuments.ToRun[shape](new CostlyDocuments(StableHash.Of(shape, Seed)));

@@ -27,6 +27,7 @@ public sealed class LinkMonitorTests
     [InlineData(3, false, true)]
     [InlineData(40, true, false)]
     [InlineData(40, false, true)]
+    [Trait("Speed", "Long")]
     public void A_member_that_cannot_call_or_be_called_is_demoted_within_30_seconds(int nodes, bool isInboundCut, bool isOutboundCut)
     {
         Start(nodes);

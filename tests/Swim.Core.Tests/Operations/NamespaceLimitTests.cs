@@ -17,6 +17,7 @@ public sealed class NamespaceLimitTests
     [InlineData(7, 0, 0, 7, 0)]
     [InlineData(0, 8, 0, 4, 2)]
     [InlineData(0, 0, 6, 6, 3)]
+    [Trait("Speed", "Long")]
     public void A_burst_through_all_nodes_meets_one_limit(int workflows, int queued, int rate, int atOnce, int later)
     {
         Set(new NamespaceLimits("a", workflows, queued, rate, 20_000));

@@ -67,6 +67,7 @@ public sealed class OverviewTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_run_is_open_in_each_slot_before_its_end_and_leaves_the_slots_after_15_minutes()
     {
         var cluster = new FlowCluster().Submit("{tasks:[{id:a, wait_for:{delay:`60s`}}]}").Pass(100_000);

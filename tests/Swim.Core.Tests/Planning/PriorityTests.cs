@@ -100,6 +100,7 @@ public sealed class PriorityTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void The_slot_goes_to_the_task_that_preempted_and_waiting_gives_no_right_to_preempt()
     {
         var cluster = OneSlot();
@@ -113,6 +114,7 @@ public sealed class PriorityTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_task_preempts_from_behind_many_keys_that_have_aged()
     {
         var cluster = OneSlot();

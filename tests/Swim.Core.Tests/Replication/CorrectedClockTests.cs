@@ -58,6 +58,7 @@ public sealed class CorrectedClockTests
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void A_node_that_starts_while_the_others_slew_slews_with_them(int nodes)
     {
         var cluster = Started(nodes);

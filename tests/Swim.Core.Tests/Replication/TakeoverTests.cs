@@ -21,6 +21,7 @@ public sealed class TakeoverTests
     public void The_next_planner_repairs_first_and_repeats_nothing() => Assert.Equal(Jobs, CountStarts());
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void It_plans_after_a_second_if_the_other_owner_is_silent()
     {
         var (cluster, jobs) = Submit();

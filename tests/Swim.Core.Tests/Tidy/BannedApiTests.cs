@@ -32,6 +32,7 @@ public sealed class BannedApiTests
     [InlineData("_ = System.HashCode.Combine(1, 2);")]
     [InlineData("_ = \"x\".GetHashCode();")]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public async Task A_banned_call_is_an_error(string statement) => Assert.Contains(await FindingsAsync(statement), static finding => finding.Id == "RS0030");
 
     [Fact]

@@ -22,6 +22,7 @@ public sealed class LayersTests
 
     [Fact]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public void No_folder_uses_a_later_one()
     {
         var faults = Core.Faults().ToList();
@@ -30,6 +31,7 @@ public sealed class LayersTests
 
     [Fact]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public void A_use_of_a_later_folder_is_found() => Assert.Equal(
         ["src/Swim.Core/Primitives/Planted.cs uses src/Swim.Core/Placement/HashRing/HashRing.cs"],
         Core.FaultsOf("Primitives/Planted.cs", "class Planted { Swim.Core.Ring.HashRing ring; }"));

@@ -15,6 +15,7 @@ public abstract class BeforeStartupTests : Suite
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_recurring_job_that_is_removed_while_no_server_runs_leaves_nothing_to_run()
     {
         Host.Recurring.AddOrUpdate(Tag, () => Work.Record(Tag, "ran"), "* * * * * *");
@@ -27,6 +28,7 @@ public abstract class BeforeStartupTests : Suite
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_recurring_job_that_is_updated_while_no_server_runs_uses_its_new_call()
     {
         Host.Recurring.AddOrUpdate(Tag, () => Work.Record(Tag, "old"), "* * * * * *");

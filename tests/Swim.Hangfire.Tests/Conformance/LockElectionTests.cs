@@ -6,6 +6,7 @@ namespace Swim.Hangfire.Tests.Conformance;
 public abstract class LockElectionTests(Engine engine) : Suite(engine)
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_duplicate_of_the_holder_is_deleted_long_before_its_timeout()
     {
         OnProcessing(context =>
@@ -22,6 +23,7 @@ public abstract class LockElectionTests(Engine engine) : Suite(engine)
     }
 
     [Theory, InlineData(true), InlineData(false)]
+    [Trait("Speed", "Long")]
     public async Task A_filter_can_postpone_a_waiting_job_and_then_delete_it(bool timesOutAtOnce)
     {
         OnProcessing(context =>
@@ -56,6 +58,7 @@ public abstract class LockElectionTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_job_that_times_out_is_elected_once_and_fails()
     {
         OnProcessing(_ => Probe.Add("elected"));

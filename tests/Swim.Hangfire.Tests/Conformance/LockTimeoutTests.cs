@@ -7,6 +7,7 @@ namespace Swim.Hangfire.Tests.Conformance;
 public abstract class LockTimeoutTests(Engine engine) : Suite(engine)
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Jobs_without_retries_are_skipped_while_the_lock_is_held()
     {
         var holder = await HoldAsync();
@@ -19,6 +20,7 @@ public abstract class LockTimeoutTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task An_occurrence_is_skipped_while_the_lock_is_held()
     {
         await HoldAsync();
@@ -48,6 +50,7 @@ public abstract class LockTimeoutTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_job_that_has_failed_stays_failed_until_it_is_requeued()
     {
         var holder = await HoldAsync();
@@ -71,6 +74,7 @@ public abstract class LockTimeoutTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_job_that_has_failed_can_be_requeued_and_deleted_while_the_lock_is_held()
     {
         var holder = await HoldAsync();
@@ -86,6 +90,7 @@ public abstract class LockTimeoutTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task The_retry_filter_schedules_the_job()
     {
         var holder = await HoldAsync();
@@ -108,6 +113,7 @@ public abstract class LockTimeoutTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_job_in_a_queue_without_an_idle_worker_does_not_time_out()
     {
         var holder = await HoldAsync("solo");
@@ -120,6 +126,7 @@ public abstract class LockTimeoutTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_job_behind_one_that_blocks_the_last_worker_does_not_time_out()
     {
         await HoldAsync("alpha");
@@ -134,6 +141,7 @@ public abstract class LockTimeoutTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_backlog_drains_although_it_takes_longer_than_the_timeout()
     {
         var ids = Enumerable.Range(0, 3).Select(_ => Jobs.Enqueue("solo", () => Slow(Tag))).ToList();
@@ -141,6 +149,7 @@ public abstract class LockTimeoutTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_backlog_with_retries_drains_one_job_at_a_time()
     {
         var holder = await HoldAsync();
@@ -152,6 +161,7 @@ public abstract class LockTimeoutTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_job_fails_if_its_retry_policy_excludes_the_timeout()
     {
         await HoldAsync();

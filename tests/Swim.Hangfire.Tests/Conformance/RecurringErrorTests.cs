@@ -10,6 +10,7 @@ public abstract class RecurringErrorTests(Engine engine) : Suite(engine)
     private string? Error => Read(connection => connection.GetRecurringJobs([Tag])).Single().Error;
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task An_occurrence_that_cannot_create_its_job_sets_the_error_until_the_job_is_updated()
     {
         new Hooks(Tag) { Creating = static _ => throw new IOException("The tenant is unknown.") }.Install();
@@ -51,12 +52,14 @@ public abstract class RecurringErrorTests(Engine engine) : Suite(engine)
     public sealed class OnHangfire(HangfireEngine engine) : RecurringErrorTests(engine), IClassFixture<HangfireEngine>
     {
         [Fact]
+        [Trait("Speed", "Long")]
         public Task A_fingerprint_lets_one_job_run() => AssertFingerprintWorksAsync();
     }
 
     public sealed class OnSwimWithStorage(SwimWithStorageEngine engine) : RecurringErrorTests(engine), IClassFixture<SwimWithStorageEngine>
     {
         [Fact]
+        [Trait("Speed", "Long")]
         public Task A_fingerprint_lets_one_job_run() => AssertFingerprintWorksAsync();
     }
 
@@ -72,6 +75,7 @@ public abstract class RecurringErrorTests(Engine engine) : Suite(engine)
         }
 
         [Fact]
+        [Trait("Speed", "Long")]
         public async Task An_occurrence_that_succeeds_clears_the_error()
         {
             new Hooks(Tag) { Creating = _ => Assert.True(Probe.Opened.IsCompleted) }.Install();

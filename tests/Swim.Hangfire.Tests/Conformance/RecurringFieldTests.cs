@@ -15,6 +15,7 @@ public abstract class RecurringFieldTests(Engine engine) : Suite(engine)
     private Dictionary<string, string>? Hash => Read(connection => connection.GetAllEntriesFromHash(Key));
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Occurrences_are_skipped_while_the_previous_job_runs()
     {
         Host.Recurring.AddOrUpdate(Tag, () => AloneAsync(Tag), "* * * * * *");
@@ -28,6 +29,7 @@ public abstract class RecurringFieldTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_trigger_is_skipped_until_the_previous_job_is_deleted()
     {
         Host.Recurring.AddOrUpdate(Tag, () => AloneAsync(Tag), LeapDay);
@@ -41,6 +43,7 @@ public abstract class RecurringFieldTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task The_lock_is_reentrant_and_is_held_while_an_occurrence_is_created()
     {
         new Hooks(Tag)
@@ -155,6 +158,7 @@ public abstract class RecurringFieldTests(Engine engine) : Suite(engine)
     public sealed class OnSwim(SwimEngine engine) : RecurringFieldTests(engine), IClassFixture<SwimEngine>
     {
         [Fact]
+        [Trait("Speed", "Long")]
         public async Task A_flag_is_reset_if_its_job_ends_without_running_the_filter()
         {
             Host.Recurring.AddOrUpdate(Tag, "unserved", () => AloneAsync(Tag), "* * * * * *");
@@ -179,6 +183,7 @@ public abstract class RecurringFieldTests(Engine engine) : Suite(engine)
         }
 
         [Fact]
+        [Trait("Speed", "Long")]
         public async Task Only_recurring_jobs_whose_filters_need_the_lock_wait_for_an_unreachable_storage()
         {
             Host.Get<OldStorage>().Storage = new UnreachableStorage();

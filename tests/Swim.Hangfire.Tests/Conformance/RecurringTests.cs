@@ -9,6 +9,7 @@ public abstract class RecurringTests(Engine engine) : Suite(engine)
     private IRecurringJobManagerV2 Recurring => (IRecurringJobManagerV2)Host.Recurring;
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_recurring_job_runs_repeatedly_until_it_is_removed()
     {
         RecurringJob.AddOrUpdate(Tag, () => RecordRecurringId(Tag, null!), "* * * * * *");

@@ -31,6 +31,7 @@ public abstract class RetryTests(Engine engine) : Suite(engine)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_retry_runs_after_its_delay()
     {
         await RunAsync(() => RetrySoon(Tag));

@@ -6,6 +6,7 @@ namespace Swim.Hangfire.Tests.Conformance;
 public abstract class StateChangeTests(Engine engine) : Suite(engine)
 {
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_delayed_job_does_not_start_before_it_is_due()
     {
         var due = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds() + 1);
@@ -94,6 +95,7 @@ public abstract class StateChangeTests(Engine engine) : Suite(engine)
 
     // Under load, a method often returns before the cancellation has reached its token.
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Filters_never_see_a_job_succeed_that_has_deleted_itself()
     {
         new Hooks(Tag) { Applied = context => Probe.Add(context.NewState.Name) }.Install();

@@ -44,6 +44,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Three_instances_share_jobs_continuations_locks_and_recurring_jobs()
     {
         await using var first = await TestHost.NodeAsync(settings: TestKeys.Settings);
@@ -69,6 +70,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Instances_without_a_storage_share_the_lock_of_a_recurring_job()
     {
         await using var first = await TestHost.NodeAsync(settings: TestKeys.Settings);
@@ -77,6 +79,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Separate_workers_run_the_queues_that_they_serve_for_a_separate_client()
     {
         const string Pools = "hangfire:* hangfire.default:* hangfire.video:*";

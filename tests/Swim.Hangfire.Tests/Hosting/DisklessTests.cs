@@ -26,6 +26,7 @@ public sealed class DisklessTests : IAsyncLifetime
     public Task DisposeAsync() => _node.DisposeAsync().AsTask();
 
     [Fact]
+    [Trait("Runs", "Always")]
     public async Task A_dry_run_and_then_an_import_start_while_the_cluster_is_down()
     {
         using var old = new InMemoryStorage();

@@ -11,6 +11,7 @@ public sealed class ListCostTests
     private const int Count = 60;
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Lists_and_counts_read_only_their_own_jobs_and_paging_reads_them_once()
     {
         // Without Serve, nothing lists jobs in the background.
@@ -51,6 +52,7 @@ public sealed class ListCostTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_long_backlog_makes_the_checks_for_lock_timeouts_rarer()
     {
         var tag = Guid.NewGuid().ToString("N");

@@ -17,6 +17,7 @@ public sealed class LockTests : IDisposable
     public void Dispose() => Probe.Open();
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task The_last_attempt_waits_and_timeouts_use_up_no_retries()
     {
         await using var host = await StartAsync();
@@ -31,6 +32,7 @@ public sealed class LockTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Timeouts_do_not_end_a_job_with_another_retry_policy()
     {
         await using var host = await StartAsync();
@@ -43,6 +45,7 @@ public sealed class LockTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Each_holder_restarts_the_clock()
     {
         await using var host = await StartAsync();
@@ -66,6 +69,7 @@ public sealed class LockTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task The_option_turns_timeouts_off()
     {
         await using var host = await StartAsync(ignoreTimeouts: true);
@@ -78,6 +82,7 @@ public sealed class LockTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_filter_that_claims_a_key_elsewhere_sees_a_waiting_job_once()
     {
         await using var host = await StartAsync();
@@ -91,6 +96,7 @@ public sealed class LockTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_job_that_was_stored_without_the_label_keeps_its_lock_and_waits()
     {
         await using var host = await StartAsync();
@@ -149,6 +155,7 @@ public sealed class LockTests : IDisposable
     }
 
     [Theory, InlineData("Failed"), InlineData("Succeeded"), InlineData("Scheduled")]
+    [Trait("Speed", "Long")]
     public async Task Requeue_runs_a_job_that_has_adopted_a_timeout(string state)
     {
         await using var host = await StartAsync(ignoreTimeouts: true);

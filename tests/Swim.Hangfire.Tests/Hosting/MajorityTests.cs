@@ -26,6 +26,7 @@ public sealed class MajorityTests
 
     // The application's client calls node 0, so cutting that node off also gives the attempts an outdated view of their jobs.
     [Theory, InlineData(true, 0), InlineData(true, 2), InlineData(false, 0), InlineData(false, 2)]
+    [Trait("Speed", "Long")]
     public async Task In_a_partition_only_the_larger_side_runs_jobs_and_takes_locks_if_they_need_a_majority(bool needsMajority, int cutOff)
     {
         using var old = MemoryStorage.Create();
@@ -68,6 +69,7 @@ public sealed class MajorityTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Jobs_run_and_can_be_changed_after_two_of_three_nodes_have_crashed()
     {
         var start = DateTimeOffset.UtcNow;
@@ -120,6 +122,7 @@ public sealed class MajorityTests
     }
 
     [PostgreSqlFact]
+    [Trait("Speed", "Long")]
     public async Task A_job_from_the_outbox_needs_a_majority_and_runs_on_a_single_node()
     {
         using var server = new PostgreSqlServer();

@@ -41,6 +41,7 @@ public sealed class PortTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task An_instance_that_another_has_joined_keeps_its_ports()
     {
         await using var first = await TestHost.NodeAsync();

@@ -14,6 +14,7 @@ public sealed class RemovalTests
     }
 
     [Theory, InlineData(true), InlineData(false)]
+    [Trait("Speed", "Long")]
     public async Task A_test_host_runs_jobs_on_its_own_storage_and_server_without_a_node(bool removesFirst)
     {
         using var storage = MemoryStorage.Create();

@@ -122,6 +122,7 @@ public sealed class StartupTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task An_application_that_deletes_processing_jobs_at_startup_keeps_its_queued_jobs()
     {
         await using var previous = await TestHost.Build(static services =>
@@ -136,6 +137,7 @@ public sealed class StartupTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Recurring_jobs_are_held_while_another_process_has_the_data_directory()
     {
         await using var previous = await TestHost.NodeAsync();
@@ -160,6 +162,7 @@ public sealed class StartupTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_test_cluster_runs_delayed_jobs_on_its_own_clock()
     {
         await using var host = await TestHost.NodeAsync(static swim => swim.Services.AddSwimTestCluster());

@@ -9,6 +9,7 @@ namespace Swim.Hangfire.Tests.Migration;
 public sealed class CappedCountTests(OldStorages storages)
 {
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task The_dry_run_counts_all_failed_jobs_and_finds_the_continuations_of_each()
     {
         const int Failed = 1_002;

@@ -41,6 +41,7 @@ public sealed class FilterDataTests(OldStorages storages) : IDisposable
     }
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task An_overdue_occurrence_runs_with_a_filter_that_keeps_a_flag(string kind)
     {
         await using var move = new Deployment(storages, kind);

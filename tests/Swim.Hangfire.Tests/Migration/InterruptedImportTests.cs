@@ -10,6 +10,7 @@ namespace Swim.Hangfire.Tests.Migration;
 public sealed class InterruptedImportTests(OldStorages storages)
 {
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task A_failure_at_each_write_loses_nothing_and_duplicates_nothing(string kind)
     {
         await using var move = new Deployment(storages, kind);
@@ -60,6 +61,7 @@ public sealed class InterruptedImportTests(OldStorages storages)
     }
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task A_job_that_is_locked_or_keeps_failing_does_not_hold_up_the_others(string kind)
     {
         await using var move = new Deployment(storages, kind);
@@ -97,6 +99,7 @@ public sealed class InterruptedImportTests(OldStorages storages)
     }
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task A_job_whose_ID_belongs_to_a_different_job_in_Swim_stays_and_leaves_that_job_alone(string kind)
     {
         await using var move = new Deployment(storages, kind);

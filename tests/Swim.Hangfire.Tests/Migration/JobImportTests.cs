@@ -15,6 +15,7 @@ public sealed class JobImportTests(OldStorages storages)
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task Unfinished_jobs_move_with_their_IDs_queues_due_times_and_parameters_and_run_once(string kind)
     {
         await using var move = new Deployment(storages, kind);
@@ -54,6 +55,7 @@ public sealed class JobImportTests(OldStorages storages)
     }
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task A_retrying_job_has_only_its_remaining_attempts(string kind)
     {
         await using var move = new Deployment(storages, kind, CompatibilityLevel.Version_110);
@@ -73,6 +75,7 @@ public sealed class JobImportTests(OldStorages storages)
     }
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task Jobs_move_when_the_application_serializes_everything_with_type_names_and_in_camel_case(string kind)
     {
         await using var move = new Deployment(storages, kind, CompatibilityLevel.Version_110);
@@ -93,6 +96,7 @@ public sealed class JobImportTests(OldStorages storages)
     }
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task Continuations_keep_their_options(string kind)
     {
         await using var move = new Deployment(storages, kind);
@@ -120,6 +124,7 @@ public sealed class JobImportTests(OldStorages storages)
     }
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task Failed_and_disallowed_jobs_stay_with_their_children_and_are_reported(string kind)
     {
         await using var move = new Deployment(storages, kind);
@@ -147,6 +152,7 @@ public sealed class JobImportTests(OldStorages storages)
     }
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task A_job_whose_class_is_gone_stays_and_can_be_deleted(string kind)
     {
         await using var move = new Deployment(storages, kind);
@@ -171,6 +177,7 @@ public sealed class JobImportTests(OldStorages storages)
     }
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task A_dry_run_reports_what_would_move_and_changes_nothing(string kind)
     {
         await using var move = new Deployment(storages, kind);
@@ -199,6 +206,7 @@ public sealed class JobImportTests(OldStorages storages)
     }
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task Later_passes_import_new_jobs_and_leave_moved_jobs_alone(string kind)
     {
         await using var move = new Deployment(storages, kind);

@@ -12,6 +12,7 @@ public sealed class RecurringImportTests(OldStorages storages)
     private static readonly string Distant = Cron.Yearly(DateTime.UtcNow.AddMonths(6).Month);
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task Changes_before_a_recurring_job_moves_are_kept(string kind)
     {
         await using var move = new Deployment(storages, kind);

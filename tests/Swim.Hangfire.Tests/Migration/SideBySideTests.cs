@@ -36,6 +36,7 @@ public sealed class SideBySideTests(OldStorages storages)
     }
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task A_server_that_crashed_holds_the_import_only_until_its_timeout(string kind)
     {
         await using var move = new Deployment(storages, kind);
@@ -50,6 +51,7 @@ public sealed class SideBySideTests(OldStorages storages)
     }
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long")]
     public async Task Calls_for_jobs_that_have_not_moved_reach_the_old_storage(string kind)
     {
         await using var move = new Deployment(storages, kind);
@@ -98,6 +100,7 @@ public sealed class SideBySideTests(OldStorages storages)
     }
 
     [Theory, OnPostgreSql, OnRedis, OnSqlite]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task Jobs_that_are_deleted_during_the_import_stay_deleted(string kind)
     {
         await using var move = new Deployment(storages, kind);

@@ -107,6 +107,7 @@ public sealed class AllowListTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_job_that_is_not_allowed_is_rejected_when_it_is_created()
     {
         await using var host = await TestHost.NodeAsync();
@@ -131,6 +132,7 @@ public sealed class AllowListTests : IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_result_that_is_not_allowed_fails_the_continuation_before_it_runs()
     {
         await using var host = await TestHost.NodeAsync();

@@ -16,6 +16,7 @@ public sealed class TransactionTests(PostgreSqlServer server) : IClassFixture<Po
     public static void Record(string name) => Ran.Enqueue(name);
 
     [PostgreSqlFact]
+    [Trait("Speed", "Long")]
     public async Task A_job_and_its_continuation_commit_with_the_transaction()
     {
         await using var host = await StartAsync();
@@ -36,6 +37,7 @@ public sealed class TransactionTests(PostgreSqlServer server) : IClassFixture<Po
     }
 
     [PostgreSqlFact]
+    [Trait("Speed", "Long")]
     public async Task A_job_and_a_deletion_roll_back_with_the_transaction()
     {
         await using var host = await StartAsync();

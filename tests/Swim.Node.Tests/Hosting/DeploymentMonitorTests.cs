@@ -11,6 +11,7 @@ namespace Swim.Node.Tests.Hosting;
 public sealed class DeploymentMonitorTests
 {
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task The_watch_survives_a_failed_allocation_and_still_reports_a_lost_directory()
     {
         using var directory = new TemporaryDirectory();

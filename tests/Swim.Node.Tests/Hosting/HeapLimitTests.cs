@@ -84,6 +84,7 @@ public sealed class HeapLimitTests(ITestOutputHelper output) : IDisposable
         AssertFullNodeRecoversAsync("{ id: t, foreach: '${{ range(40) }}', tool: 'builtin:echo', arguments: { value: $INPUT } }", 3_000);
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_document_that_the_heap_cannot_check_is_refused_before_it_is_read()
     {
         await StartAsync();

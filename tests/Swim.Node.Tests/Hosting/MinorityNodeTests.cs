@@ -42,6 +42,7 @@ public sealed class MinorityNodeTests : IAsyncLifetime, IDisposable
 
     [Fact]
     [Trait("Counter", "swim_keys_unconfirmed_total")]
+    [Trait("Speed", "Long")]
     public async Task Unconfirmed_keys_and_held_work_are_reported()
     {
         var node = await StartMinorityAsync(decideAloneAfter: null);

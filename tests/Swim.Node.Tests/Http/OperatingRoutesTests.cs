@@ -24,6 +24,7 @@ public sealed class OperatingRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_schedule_fires_and_its_run_is_retried_read_and_deleted()
     {
         const string Failing = "tasks: [{ id: a, tool: 'builtin:fail', arguments: { message: broken } }]";
@@ -79,6 +80,7 @@ public sealed class OperatingRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_submission_beyond_a_limit_is_told_when_to_come_back()
     {
         await PostAsync("/v1/namespaces/rest?rate=1/h");
@@ -89,6 +91,7 @@ public sealed class OperatingRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Labels_and_documents_can_stand_in_the_query()
     {
         const string Document = "tasks: [{ id: a, run: child.yaml }]";

@@ -72,6 +72,7 @@ public sealed class WatchStreamTests(LiveNode node) : IClassFixture<LiveNode>
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_follower_of_a_node_that_stops_is_told_to_go_elsewhere()
     {
         var leaving = new LiveNode();

@@ -16,6 +16,7 @@ public sealed class ScheduleControlTests(TwoNodes nodes) : IDisposable
     public void Dispose() => _http.Dispose();
 
     [Fact]
+    [Trait("Runs", "Always")]
     public async Task Only_the_cron_expression_changes()
     {
         var input = $"\"{new string('x', 100_000)}\"";

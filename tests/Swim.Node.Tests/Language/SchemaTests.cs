@@ -71,6 +71,7 @@ public sealed partial class SchemaTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void They_agree_on_changed_documents()
     {
         var changed = Enumerable.Range(0, Mutations).Select(SchemaSamples.Mutation).DistinctBy(static one => one.ToJsonString()).ToList();

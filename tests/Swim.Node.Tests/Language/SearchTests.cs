@@ -27,6 +27,7 @@ public sealed partial class SearchTests(TwoNodes nodes) : IDisposable
     [InlineData("zoe\u0308+shop")]
     [InlineData("Invoice-2027-")]
     [InlineData("tenant: Acme")]
+    [Trait("Speed", "Long")]
     public async Task Every_interface_finds_the_same_runs(string text)
     {
         const string Input = """{"orderId": 880417, "email": "zo\u00eb\u002Bshop@example.com"}""";

@@ -19,7 +19,8 @@ public sealed class MaskingTests
         LoggerMessage.Define<string>(LogLevel.Warning, 1, "Using {Value}");
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public async Task A_job_is_masked_everywhere_while_its_handler_and_the_API_get_the_real_values()
     {
         await using var node = await MaskingNode.StartAsync(static swim => swim.AddTasks<Bank>());

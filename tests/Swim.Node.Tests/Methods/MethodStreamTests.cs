@@ -67,6 +67,7 @@ public sealed class MethodStreamTests(TwoNodes nodes)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_worker_reads_a_journal_in_pages_and_only_while_it_holds_a_decision()
     {
         using var worker = await StartAsync(nodes);

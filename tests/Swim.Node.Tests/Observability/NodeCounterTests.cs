@@ -78,6 +78,7 @@ public sealed class NodeCounterTests
 
     [Fact]
     [Trait("Counter", "swim_workflows_collected_total")]
+    [Trait("Speed", "Long")]
     public async Task Expired_workflows_are_counted()
     {
         var second = TimeSpan.FromSeconds(1);
@@ -97,6 +98,7 @@ public sealed class NodeCounterTests
     [Trait("Counter", "swim_membership_sent_bytes_total"), Trait("Counter", "swim_membership_received_bytes_total")]
     [Trait("Counter", "swim_peer_frames_sent_total"), Trait("Counter", "swim_peer_frames_received_total")]
     [Trait("Counter", "swim_peer_sent_bytes_total"), Trait("Counter", "swim_peer_received_bytes_total")]
+    [Trait("Speed", "Long")]
     public async Task New_members_receive_what_the_first_one_sends()
     {
         var options = new NodeOptions { Replicas = 2 };

@@ -15,6 +15,7 @@ public sealed class McpSizeTests
     [InlineData("\r\n\r\n", true)]
     [InlineData("\r\n", false)]
     [InlineData("\n", false)]
+    [Trait("Speed", "Long")]
     public async Task Events_are_counted_apart_and_the_lines_of_one_together(string between, bool isRead)
     {
         var half = Encoding.ASCII.GetBytes($"data: {new string('x', Max / 2)}{between}");

@@ -14,6 +14,7 @@ public sealed class SchemaVerdictTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public void What_we_refuse_the_library_refuses_too(bool isDraft7)
     {
         var dialect = isDraft7 ? Dialect.Draft07 : Dialect.Draft202012;

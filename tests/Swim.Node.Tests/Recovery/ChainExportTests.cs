@@ -16,6 +16,7 @@ namespace Swim.Node.Tests.Recovery;
 public sealed class ChainExportTests
 {
     [Fact]
+    [Trait("Runs", "Always")]
     public async Task The_open_run_restarts_with_its_state_unless_the_cluster_still_has_its_chain()
     {
         using var files = new TemporaryDirectory();

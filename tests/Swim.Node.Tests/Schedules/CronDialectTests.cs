@@ -13,7 +13,7 @@ public sealed class CronDialectTests
     [TzdataTheory]
     [InlineData("hangfire"), InlineData("quartz")]
     [Trait("Needs", "Linux")]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void Generated_expressions_have_the_same_occurrences_as_in_the_original_library(string dialect)
     {
         for (var seed = 0; seed < 500; seed++)

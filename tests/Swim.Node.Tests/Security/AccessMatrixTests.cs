@@ -66,6 +66,7 @@ public sealed partial class AccessMatrixTests
 
     [Theory]
     [MemberData(nameof(Hostings))]
+    [Trait("Runs", "Always")]
     public async Task MapSwim_allows_each_user_exactly_the_rights_that_the_application_names(SiteHosting hosting)
     {
         await using var site = await MappedSite.StartAsync(hosting, static app =>

@@ -19,6 +19,7 @@ public sealed class GrantTests
     private const string OfWorker = "{ tasks: [{ id: a, tool: 'shop:one' }], output: '$OUTPUT[a]' }";
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task Programs_and_inner_addresses_need_their_grant_also_after_another_has_used_the_host()
     {
         // The node that is asked runs nothing, so the grant has to travel.
@@ -45,6 +46,7 @@ public sealed class GrantTests
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task Each_entry_of_a_batch_is_judged_by_its_token_also_a_document_that_the_node_has_read_for_another()
     {
         await using var cluster = await StartAsync(1, static options => options with { AllowShell = true });
@@ -93,6 +95,7 @@ public sealed class GrantTests
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_worker_serves_only_its_pools_and_a_submitter_uses_only_the_granted_ones()
     {
         await using var cluster = await StartAsync(1);

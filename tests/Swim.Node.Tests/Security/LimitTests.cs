@@ -44,6 +44,7 @@ public sealed class LimitTests
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_client_whose_first_node_hangs_in_the_handshake_goes_on_to_the_next()
     {
         await using var cluster = await StartAsync(1);

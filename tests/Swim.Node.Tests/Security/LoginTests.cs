@@ -40,6 +40,7 @@ public sealed class LoginTests
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_backup_uses_the_keys_if_the_saved_token_is_not_an_administrators()
     {
         await using var cluster = await StartAsync(1);

@@ -11,6 +11,7 @@ namespace Swim.Node.Tests.Security;
 public sealed class LogoutTests
 {
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task Logging_out_ends_one_session_on_every_node_and_revoking_the_token_ends_all()
     {
         await using var cluster = await StartAsync(2);
@@ -55,6 +56,7 @@ public sealed class LogoutTests
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_logout_that_cannot_be_stored_says_so()
     {
         await using var cluster = await StartAsync(1);
@@ -86,6 +88,7 @@ public sealed class LogoutTests
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_rejected_form_gets_a_page_and_only_a_real_action_is_confirmed()
     {
         await using var cluster = await StartAsync(1);

@@ -54,6 +54,7 @@ public sealed partial class RoleTests
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task Every_request_with_a_namespace_is_refused_in_another()
     {
         await using var cluster = await StartAsync(1);
@@ -97,6 +98,7 @@ public sealed partial class RoleTests
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_certificate_opens_only_what_nodes_ask_of_each_other_and_only_under_its_own_ID()
     {
         await using var cluster = await StartAsync(1);

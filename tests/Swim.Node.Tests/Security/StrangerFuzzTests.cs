@@ -37,6 +37,7 @@ public sealed class StrangerFuzzTests
     }
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public void No_certificate_breaks_the_check_and_no_changed_one_passes()
     {
         var (whole, judged) = (First.Issue(new NodeId(7), ["localhost"], DateTimeOffset.UtcNow).RawData, 0);

@@ -60,6 +60,7 @@ public sealed partial class TenantTests
     };
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task A_team_learns_nothing_about_another_and_operates_only_its_own_namespace()
     {
         Assert.Equal(ApiMethods.All.Where(static api => api.Rule.Role == Role.Read).Select(static api => api.Rule.Name).Order(),

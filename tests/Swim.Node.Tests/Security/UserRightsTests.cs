@@ -51,6 +51,7 @@ public sealed class UserRightsTests
     [InlineData("misspelled policy", "'oprators'")]
     [InlineData("rights only", ").RequireAuthorization();")]
     [InlineData("overridden policy", "ignores the RequireAuthorization")]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task An_application_that_does_not_name_its_users_does_not_start(
         string mapping, string error, SiteHosting hosting = SiteHosting.EmbeddedWithoutTls)
     {
@@ -76,6 +77,7 @@ public sealed class UserRightsTests
 
     [Theory]
     [MemberData(nameof(Hostings))]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task An_approver_answers_only_an_awaited_approval_and_is_recorded(SiteHosting hosting)
     {
         await using var site = await MappedSite.StartAsync(hosting, MappedSite.MapWithRights);
@@ -134,6 +136,7 @@ public sealed class UserRightsTests
 
     [Theory]
     [MemberData(nameof(Hostings))]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task Namespaces_and_handlers_limit_a_user_and_rejections_are_recorded(SiteHosting hosting)
     {
         await using var site = await MappedSite.StartAsync(hosting, MappedSite.MapWithRights);

@@ -23,6 +23,7 @@ public sealed partial class LayersTests
 
     [Fact]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public void No_folder_uses_a_later_one()
     {
         var faults = Node.Faults().ToList();
@@ -34,6 +35,7 @@ public sealed partial class LayersTests
     [InlineData("object Of(Task<NodeHost> host) => host.ContinueWith(done => done.Result.Parts.State.Loop);", "Hosting/StateLoop.cs")]
     [InlineData("Unknown value;", "CS0246")]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public void A_use_of_a_later_folder_is_found_and_so_is_a_name_that_is_not_resolved(string member, string fault) => Assert.Contains(
         Node.FaultsOf("Disk/Planted.cs", $"namespace Swim.Node.Disk; class Planted {{ {member} }}"),
         found => found.Contains(fault, StringComparison.Ordinal));

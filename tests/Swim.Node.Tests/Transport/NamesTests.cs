@@ -20,7 +20,7 @@ public sealed class NamesTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public async Task Packets_soon_reach_a_member_that_has_restarted_elsewhere_or_whose_name_was_unknown(bool wasKnown)
     {
         using var meter = new Meter("test");

@@ -225,6 +225,7 @@ public sealed class ShellToolTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_child_left_in_the_background_does_not_hold_the_answer()
     {
         using var directory = new TemporaryDirectory();

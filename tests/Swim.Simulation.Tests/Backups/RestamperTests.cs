@@ -152,6 +152,7 @@ public sealed class RestamperTests
     [InlineData(false, false, false)]
     [InlineData(true, true, true)]
     [InlineData(true, false, true)]
+    [Trait("Speed", "Long")]
     public void A_tombstone_that_only_one_owner_had_dropped_spares_the_next_use_of_its_key(bool isReusedBefore, bool seals, bool failsOver)
     {
         const string Parent = """

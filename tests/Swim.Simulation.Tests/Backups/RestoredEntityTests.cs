@@ -32,6 +32,7 @@ public sealed class RestoredEntityTests
     [InlineData(false, 0)]
     [InlineData(true, 0)]
     [InlineData(true, 8)]
+    [Trait("Speed", "Long")]
     public void It_has_one_open_run_that_receives_the_signals_from_during_the_backup(bool startsBeforeBackup, int signalsBeforeBackup)
     {
         StartCluster();

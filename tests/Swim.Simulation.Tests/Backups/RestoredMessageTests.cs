@@ -33,6 +33,7 @@ public sealed class RestoredMessageTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Long")]
     public void A_sender_that_repeats_a_signal_and_a_job_causes_each_only_once(bool startsBeforeBackup)
     {
         _cluster.Submit("account", DocumentOf(Account));
@@ -53,6 +54,7 @@ public sealed class RestoredMessageTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_signal_from_a_run_that_the_backup_lacks_is_reported()
     {
         _cluster.Submit("account", DocumentOf(Account));

@@ -40,6 +40,7 @@ public sealed class ResumeTests
     [InlineData(8, 0, false)]
     [InlineData(8, 5, false)]
     [InlineData(8, 0, true)]
+    [Trait("Speed", "Long")]
     public void A_resume_takes_effect_while_the_joining_nodes_have_copied_nothing(int nodes, int askedNode, bool mostNodesHang)
     {
         var (restored, id) = RestoreWithStalledCopy(nodes);
@@ -113,6 +114,7 @@ public sealed class ResumeTests
 
     [Theory]
     [MemberData(nameof(FaultsOnEachNode))]
+    [Trait("Speed", "Long")]
     public void A_cluster_that_is_not_paused_says_so_while_one_node_is_unhealthy(Fault fault, int unhealthyNode)
     {
         var cluster = new SealingCluster(3);

@@ -16,6 +16,7 @@ public sealed class SharedPayloadTests
         """;
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void It_counts_until_the_last_of_two_backups_has_its_pages()
     {
         var (cluster, pages) = SealDuringTwoBackups();

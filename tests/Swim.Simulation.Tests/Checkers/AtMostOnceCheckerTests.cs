@@ -49,6 +49,7 @@ public sealed class AtMostOnceCheckerTests : IObserver
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_deletion_is_no_excuse()
     {
         Assert.IsType<Operated>(_cluster.Ask(new DeleteCommand("default", Submit(Job, seconds: 5))));
@@ -59,6 +60,7 @@ public sealed class AtMostOnceCheckerTests : IObserver
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_run_that_reuses_a_released_key_is_excused()
     {
         Assert.IsType<Operated>(_cluster.Ask(new DeleteCommand("default", Submit(Job, seconds: 5))));
@@ -69,6 +71,7 @@ public sealed class AtMostOnceCheckerTests : IObserver
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_manual_retry_excuses_one_more_start()
     {
         var id = Submit(Job, seconds: 1);

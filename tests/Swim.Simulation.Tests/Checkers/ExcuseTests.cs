@@ -29,6 +29,7 @@ public sealed class ExcuseTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_lone_node_without_faults_needs_no_excuse() => Assert.Empty(Run("split", 1, 1));
 
     private static string Unwrapped(string text) => string.Join(' ', text.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries));

@@ -20,6 +20,7 @@ public sealed class JobCountTests(ITestOutputHelper output)
     [InlineData(3, 0.61, 0.36, 0.33, Rare, Rare)]
     [InlineData(6, 0.84, 0.63, 0.54, Rare, Rare)]
     [InlineData(12, 1.5, 1.28, 1.09, Rare, Rare)]
+    [Trait("Speed", "Long")]
     public void Jobs_of_64_callers_stay_within_their_limits(
         int nodes, double messages, double writes, double syncs, double forwards, double dispatches) =>
         AssertWithin(new(messages, writes, syncs, forwards, dispatches), Count(nodes, TimedHandlers.Job, callers: 64, workflows: 1_500));
@@ -28,6 +29,7 @@ public sealed class JobCountTests(ITestOutputHelper output)
     [InlineData(3, 5.0, 4.7, 4.5, Rare, Rare)]
     [InlineData(6, 5.1, 4.8, 4.5, Rare, Rare)]
     [InlineData(12, 5.3, 5.0, 4.6, Rare, Rare)]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public void Jobs_of_one_caller_stay_within_their_limits(
         int nodes, double messages, double writes, double syncs, double forwards, double dispatches) =>
         AssertWithin(new(messages, writes, syncs, forwards, dispatches), Count(nodes, TimedHandlers.Job, callers: 1, workflows: 300));
@@ -36,6 +38,7 @@ public sealed class JobCountTests(ITestOutputHelper output)
     [Theory]
     [InlineData(64, 320, 4.8, 2.1, 2.6, Rare, Rare)]
     [InlineData(1, 50, 37.6, 22.8, 32.3, Rare, Rare)]
+    [Trait("Speed", "Long")]
     public void Five_step_methods_on_three_nodes_stay_within_their_limits(
         int callers, int runs, double messages, double writes, double syncs, double forwards, double dispatches) =>
         AssertWithin(new(messages, writes, syncs, forwards, dispatches), Count(3, TimedHandlers.Method, callers, runs));

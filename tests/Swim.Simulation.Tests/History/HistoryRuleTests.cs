@@ -219,6 +219,7 @@ public sealed class HistoryRuleTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void An_older_workflow_counts_as_copied_only_once_it_is_whole()
     {
         var (joining, job) = (new JoiningCluster(), JoiningCluster.Job(JoiningCluster.Sleeps));
@@ -230,6 +231,7 @@ public sealed class HistoryRuleTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_workflow_runs_while_its_first_owner_still_copies()
     {
         var cluster = new SealingCluster(3, joining: 1, static world => world.Archiving = AtOnce with { BatchBytes = 20_000 });

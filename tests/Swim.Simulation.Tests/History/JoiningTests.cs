@@ -25,6 +25,7 @@ public sealed class JoiningTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void The_node_that_has_the_history_does_not_wait_for_the_empty_one_after_a_start()
     {
         _joining.Join();

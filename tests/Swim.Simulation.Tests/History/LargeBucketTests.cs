@@ -74,6 +74,7 @@ public sealed class LargeBucketTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void What_cannot_be_sealed_stops_the_copy_with_a_warning_until_it_has_ended()
     {
         var ids = Join(Waits, AllKeys);

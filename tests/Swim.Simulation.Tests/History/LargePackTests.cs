@@ -34,6 +34,7 @@ public sealed class LargePackTests
     [InlineData(1, 30_000, 20)]
     [InlineData(30_000, 1, 3)]
     [InlineData(3, 256, 400)]
+    [Trait("Speed", "Long")]
     public void A_pack_comes_back_in_pieces_and_whole_as_earlier_releases_read_it(int workflows, int each, int bytes)
     {
         List<Cell>[] packs = [Cells(1, 2, 10), Cells(workflows, each, bytes), Cells(1, 3, 500)];

@@ -13,7 +13,7 @@ public sealed class ReadBacklogTests
     [InlineData(1, 1_024)]
     [InlineData(1, 3)]
     [InlineData(3, 1_024)]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void A_recurring_job_whose_last_run_is_archived_keeps_running(int nodes, int waitingMax)
     {
         var cluster = new SealingCluster(nodes, adjust: world => world.Archiving = AtOnce with { WaitingMax = waitingMax });

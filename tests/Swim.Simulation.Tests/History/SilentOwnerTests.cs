@@ -20,6 +20,7 @@ public sealed class SilentOwnerTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
+    [Trait("Speed", "Long")]
     public void While_they_are_slow_it_neither_repeats_nor_denies_their_finished_jobs(int replicas)
     {
         var cluster = new SealingCluster(4, joining: 1, world => world.Replicas = replicas);

@@ -19,7 +19,7 @@ public sealed class TextSearchTests
     private static readonly ListCommand All = new("default", ListPlace.Start, 100, 0, "", "", BucketSet.All());
 
     [Theory, InlineData(1), InlineData(5)]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void Slices_and_pages_contain_every_match_once_and_in_order(int nodes)
     {
         var cluster = new SealingCluster(nodes, adjust: WithSmallSteps);
@@ -60,7 +60,7 @@ public sealed class TextSearchTests
     }
 
     [Fact]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void Workflows_that_release_0_6_archived_are_searched_in_full()
     {
         var cluster = new SealingCluster(adjust: static world =>

@@ -17,6 +17,7 @@ public sealed class UnreadableRunTests
     public void A_schedule_goes_on_after_a_run_that_cannot_be_read() => Assert.True(FiresAfterDamage());
 
     [Theory, InlineData(false), InlineData(true)]
+    [Trait("Speed", "Long")]
     public void An_unreadable_run_keeps_its_key_for_its_retention_and_then_expires(bool losesRows) => Assert.True(Expires(losesRows));
 
     [Theory, InlineData(false, "NOT_FOUND"), InlineData(true, Unreadable)]
@@ -77,6 +78,7 @@ public sealed class UnreadableRunTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_backup_leaves_nothing_out_that_another_owner_can_read()
     {
         var cluster = new SealingCluster(3);

@@ -12,6 +12,7 @@ public sealed class IsolatedNodeTests
     private const int Jobs = 30;
 
     [Theory, InlineData(2), InlineData(3), InlineData(5), InlineData(20)]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public void Its_jobs_run_within_45_seconds(int nodes) => AssertJobsRun(nodes);
 
     [Fact]

@@ -245,6 +245,7 @@ public sealed class KeyRuleTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_key_that_was_used_a_thousand_times_reads_no_history_and_keeps_no_memory()
     {
         var cluster = new JobCluster(

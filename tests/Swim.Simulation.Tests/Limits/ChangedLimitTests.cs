@@ -39,6 +39,7 @@ public sealed class ChangedLimitTests
     [InlineData(3, 0, null)]
     [InlineData(3, 1, null)]
     [InlineData(3, 2, null)]
+    [Trait("Speed", "Long")]
     public void A_new_concurrency_limit_still_counts_them_after_their_planner_is_killed(int nodes, int planner, int? restartSeconds)
     {
         var cluster = new LimitCluster(nodes);

@@ -19,7 +19,7 @@ public sealed class RandomLimitTests
     [Theory]
     [InlineData(1, 6)]
     [InlineData(3, 3)]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void Jobs_start_when_their_limits_allow_it_and_not_before(int nodes, int seeds) => RunSeeds(nodes, 1, seeds);
 
     [Theory]

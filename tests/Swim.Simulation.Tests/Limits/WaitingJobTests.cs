@@ -37,7 +37,7 @@ public sealed class WaitingJobTests
     [InlineData(0, 1)]
     [InlineData(1, 0)]
     [InlineData(1, 2)]
-    [Trait("Speed", "Slow")]
+    [Trait("Speed", "Long")]
     public void A_new_job_takes_its_turn_beside_another_tenants_old_backlog_that_waits_for_slots(int backlogPlanner, int jobPlanner)
     {
         var cluster = new LimitCluster(nodes: 3);

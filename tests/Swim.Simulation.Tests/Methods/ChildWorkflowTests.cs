@@ -56,6 +56,7 @@ public sealed class ChildWorkflowTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_flow_that_was_cancelled_and_has_succeeded_beyond_a_cut_is_undone_once()
     {
         var (cluster, order, owners) = BeginFlow();
@@ -69,6 +70,7 @@ public sealed class ChildWorkflowTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_flow_whose_late_success_only_the_old_planner_has_noted_is_undone_once()
     {
         var (cluster, order, owners) = BeginFlow();

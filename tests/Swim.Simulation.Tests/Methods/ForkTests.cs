@@ -52,6 +52,7 @@ public sealed class ForkTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Force_undoes_a_child_of_the_lost_branch_whose_success_its_caller_never_heard_of()
     {
         var (cluster, order) = Begin(Retract, AwaitApproval, UndoableChild, Charge, Back, AwaitApproval);

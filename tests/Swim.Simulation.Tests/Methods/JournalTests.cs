@@ -19,6 +19,7 @@ public sealed class JournalTests
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(false, true)]
+    [Trait("Speed", "Long")]
     public void A_method_with_every_statement_keeps_its_promises(bool fails, bool drains)
     {
         var cluster = new MethodCluster(3);
@@ -36,6 +37,7 @@ public sealed class JournalTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Delays_keep_their_length_after_a_decision_from_the_future_was_restamped()
     {
         var cluster = new MethodCluster(1);
@@ -54,6 +56,7 @@ public sealed class JournalTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_decision_that_only_its_planner_has_is_replaced_unseen()
     {
         var (cluster, order, owners) = Begin(Statement.Charge, Statement.AwaitApproval);
@@ -72,6 +75,7 @@ public sealed class JournalTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_new_planner_waits_for_the_decisions_that_it_has_missed()
     {
         var (cluster, order, owners) = Begin(Statement.AwaitApproval);
@@ -89,6 +93,7 @@ public sealed class JournalTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void An_event_that_is_lost_with_its_planner_was_not_acknowledged()
     {
         var (cluster, order, owners) = Begin();
@@ -105,6 +110,7 @@ public sealed class JournalTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_step_that_may_run_once_does_not_begin_on_a_claim_that_only_its_planner_has()
     {
         var (cluster, order, owners) = Begin(Statement.Ship);
@@ -119,6 +125,7 @@ public sealed class JournalTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void The_late_answer_of_an_earlier_attempt_is_dropped()
     {
         var (cluster, order, owners) = Begin(Statement.Charge);
@@ -162,6 +169,7 @@ public sealed class JournalTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_delayed_rival_with_a_lower_id_does_not_hold_up_a_ready_one()
     {
         var cluster = new MethodCluster(2);

@@ -27,6 +27,7 @@ public sealed class QuorumTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void One_of_two_goes_on_while_the_other_is_stopped()
     {
         var cluster = new MethodCluster(2);
@@ -46,6 +47,7 @@ public sealed class QuorumTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Speed", "Long")]
     public void One_of_two_waits_after_a_crash_until_the_other_returns_or_is_removed(bool isRemoved)
     {
         var cluster = new MethodCluster(2);
@@ -61,6 +63,7 @@ public sealed class QuorumTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
+    [Trait("Speed", "Long")]
     public void After_the_survivor_of_a_stop_has_crashed_neither_goes_on_alone(int restarted)
     {
         var cluster = new MethodCluster(2);
@@ -76,6 +79,7 @@ public sealed class QuorumTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Both_of_two_wait_in_a_partition()
     {
         var cluster = new MethodCluster(2);
@@ -88,6 +92,7 @@ public sealed class QuorumTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Two_that_are_cut_apart_while_both_drain_do_not_go_on_alone()
     {
         var cluster = new MethodCluster(2);
@@ -102,6 +107,7 @@ public sealed class QuorumTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Two_of_three_go_on_whichever_is_down()
     {
         var cluster = new MethodCluster(3);
@@ -118,6 +124,7 @@ public sealed class QuorumTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void The_minority_stores_runs_and_runs_jobs_while_only_the_majority_decides()
     {
         var cluster = new MethodCluster(3);

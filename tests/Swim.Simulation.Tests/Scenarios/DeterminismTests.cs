@@ -44,6 +44,7 @@ public sealed class DeterminismTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void Other_seeds_give_other_traces()
     {
         var hashes = Enumerable.Range(1, 5).Select(seed => ScenarioRunner.Run(Scenario.Find("join")!, 10, (ulong)seed).TraceHash).ToList();

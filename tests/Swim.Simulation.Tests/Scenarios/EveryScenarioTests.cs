@@ -42,6 +42,7 @@ public sealed class EveryScenarioTests
     [InlineData("upgrade-auto", 3, 1)]
     [InlineData("keys", 7, 3)]
     [InlineData("schedules", 3, 1)]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public void Every_promise_holds_in_a_sample_of_the_main_scenarios(string name, int nodes, ulong seed)
     {
         var run = ScenarioRunner.Run(Scenario.Find(name)!, nodes, seed);

@@ -10,6 +10,7 @@ public sealed class FastClockTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public void A_cluster_with_one_clock_three_seconds_ahead_keeps_every_promise(ulong seed)
     {
         Simulator? cluster = null;

@@ -16,6 +16,7 @@ public sealed class FullDiskTests
     [InlineData(5, 1)]
     [InlineData(3, 2)]
     [InlineData(1, 1)]
+    [Trait("Speed", "Long")]
     public void A_node_whose_disk_is_full_answers_reads_and_refuses_writes(int nodes, ulong seed)
     {
         var run = ScenarioRunner.Run(Scenario.Find("full")!, nodes, seed, prepared => prepared.Watchers.Add(new Watching(looked =>

@@ -43,6 +43,7 @@ public sealed class HostDecisionTests
     }
 
     [Theory, InlineData(true), InlineData(false)]
+    [Trait("Speed", "Long")]
     public void A_slow_node_rejects_submissions_until_it_has_caught_up(bool shedsLoad)
     {
         Start(shedsLoad);
@@ -86,6 +87,7 @@ public sealed class HostDecisionTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void A_flagged_pod_stays_a_member_and_its_job_survives()
     {
         var checker = IsolatePod();
@@ -103,6 +105,7 @@ public sealed class HostDecisionTests
     }
 
     [Theory, InlineData(true), InlineData(false)]
+    [Trait("Speed", "Long")]
     public void A_removed_pod_acknowledges_nothing_when_the_database_returns(bool hasRegistered)
     {
         IsolatePod(hasRegistered);

@@ -9,6 +9,7 @@ public sealed class ScheduleScenarioTests
     [Theory]
     [InlineData("schedules", 15)]
     [InlineData("schedules-mixed", 1)]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public void Each_tick_runs_as_the_oracle_says(string name, ulong seed) =>
         Assert.Empty(ScenarioRunner.Run(Scenario.Find(name)!, 3, seed).Broken);
 

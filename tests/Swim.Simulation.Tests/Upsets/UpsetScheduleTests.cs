@@ -54,6 +54,7 @@ public sealed class UpsetScheduleTests
     }
 
     [Theory, InlineData(10, 8, 15), InlineData(60, 118, 23)]
+    [Trait("Speed", "Long")]
     public void A_short_stop_queues_no_ticks_behind_a_run_that_waits_for_days(int period, int stopAt, int stop)
     {
         var cluster = new UpsetCluster(Upset.Restart) { Handler = static _ => new("QUOTA", "", Retryable: true, TimeSpan.FromDays(3)) };

@@ -32,6 +32,7 @@ public sealed class EntityNodeTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_chain_continues_and_answers_from_history_files()
     {
         await using var app = await StartAsync("Swim:Node:HistoryAfterMib=0");
@@ -50,6 +51,7 @@ public sealed class EntityNodeTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_backlog_is_rejected_while_the_run_still_has_room_to_receive_it()
     {
         var text = new SwimEvent<string>("text");

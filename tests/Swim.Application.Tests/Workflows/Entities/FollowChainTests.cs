@@ -137,6 +137,7 @@ public sealed class FollowChainTests
     [InlineData(ScheduleOverlap.Skip, "1 2 3 4 5 6 7 8")]
     [InlineData(ScheduleOverlap.Queue, "1 2 3 4 5 6 7 8 1 2")]
     [InlineData(ScheduleOverlap.CancelRunning, "1 2 3 4 5 6 1 2 3 4")]
+    [Trait("Speed", "Long")]
     public async Task An_overlap_policy_applies_to_the_whole_chain(ScheduleOverlap overlap, string pages)
     {
         await using var cluster = Start();

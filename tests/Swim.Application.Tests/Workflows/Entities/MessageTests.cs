@@ -43,6 +43,7 @@ public sealed class MessageTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public Task Equal_messages_each_count_once_under_random_faults() =>
         SwimTestCluster.ExploreAsync(3, new() { Nodes = 3, RandomFaults = true }, async options =>
         {

@@ -91,7 +91,7 @@ public sealed class TestClusterEntityTests
         Assert.Equal(1, await run.AskAsync(Append, 1, "once"));
     }
 
-    [Theory, InlineData(null), InlineData(0), Trait("Speed", "Slow")]
+    [Theory, InlineData(null), InlineData(0), Trait("Speed", "Long")]
     public async Task A_workflow_that_continues_endlessly_without_waiting_fails_the_test(int? waitMs)
     {
         await using var cluster = Start(new());
@@ -102,7 +102,7 @@ public sealed class TestClusterEntityTests
         Assert.Matches(@"workflows:countdown has continued .* 250 times in a row at TestClusterEntityTests.cs:\d+", error.Message);
     }
 
-    [Fact, Trait("Speed", "Slow")]
+    [Fact, Trait("Speed", "Long")]
     public async Task A_workflow_that_waits_in_each_run_may_continue_often()
     {
         await using var cluster = Start(new());

@@ -30,6 +30,7 @@ public sealed class SuccessorVersionTests : IAsyncLifetime
     }
 
     [Theory, InlineData(false), InlineData(true)]
+    [Trait("Speed", "Long")]
     public async Task A_successor_waits_while_only_older_workers_are_left(bool startsAsAnotherMethod)
     {
         WorkflowHandle first;

@@ -19,6 +19,7 @@ public sealed class DevClusterTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
+    [Trait("Speed", "Long"), Trait("Runs", "Always")]
     public async Task The_first_command_it_shows_runs_any_node_answers_and_ctrl_c_leaves_nothing_behind()
     {
         await using var dev = DevProcess.Start(_directory, "--port", "0");

@@ -89,6 +89,7 @@ public sealed class LiveRunTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task What_takes_longer_than_a_second_says_what_it_waits_for_and_takes_that_away()
     {
         var gate = new TaskCompletionSource();
@@ -102,6 +103,7 @@ public sealed class LiveRunTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_plain_terminal_is_told_once_what_is_waited_for_and_a_file_nothing()
     {
         var gate = new TaskCompletionSource();

@@ -75,6 +75,7 @@ public sealed class BystanderTests
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public void No_job_waits_longer_than_ten_minutes_for_its_first_trial()
     {
         var cluster = new CrashingCluster(1, Host.Worker);

@@ -45,6 +45,7 @@ public sealed class LackedBucketsTests
 
     [Theory]
     [MemberData(nameof(CopyTimesMs))]
+    [Trait("Speed", "Long")]
     public void A_bucket_has_one_planner_whenever_its_copy_ends(int copyMs)
     {
         RunAndCountPlanners(copyMs);

@@ -118,6 +118,7 @@ public sealed class RepairTests
 
     [Fact]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public void A_context_is_learned_with_the_last_page_only_and_a_broken_stream_goes_on_where_it_was()
     {
         Fill(1, Range(1, 40_000), 40_000);
@@ -200,6 +201,7 @@ public sealed class RepairTests
 
     [Fact]
     [Trait("Speed", "Long")]
+    [Trait("Runs", "Always")]
     public void Two_replicas_become_equal_whatever_they_hold_and_whatever_is_lost_and_no_context_is_ever_ahead()
     {
         for (var seed = 1UL; seed <= 25; seed++)

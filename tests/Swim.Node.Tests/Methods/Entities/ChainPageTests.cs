@@ -45,6 +45,7 @@ public sealed class ChainPageTests(TallyNode node)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task A_request_is_shown_with_its_reply_or_error_as_text()
     {
         var run = node.Client.Workflow((await node.StartChainAsync(1))[0]);
@@ -62,6 +63,7 @@ public sealed class ChainPageTests(TallyNode node)
     }
 
     [Fact]
+    [Trait("Speed", "Long")]
     public async Task Messages_are_listed_by_their_arrival_and_the_title_labels_the_initial_input()
     {
         var run = node.Client.Workflow((await node.StartChainAsync(1))[0]);
