@@ -17,18 +17,21 @@ namespace Swim.Core.Api;
 /// <remarks>
 /// <c>CommandServer</c> passes a submission to <c>SubmissionServer.Serve</c>, which takes these steps:
 /// <list type="number">
-/// <item>If the job key is reusable, <c>JobKeyServer.Resolve</c> completes the submission, and <c>JobKeyServer.TryHandle</c> may reject it,
-/// or skip it in favor of an open workflow.</item>
+/// <item>If the job key is reusable, <c>JobKeyServer.Decide</c> returns a <c>KeyDecision</c>. It may reject the submission, or skip it in
+/// favor of an open workflow.</item>
+/// <item>If a plain key has a proposal that is still undecided, the submission waits for that decision in <c>KeyWaitTable</c>.</item>
 /// <item><c>SubmissionServer.Validate</c> checks ownership, the idempotency key, the language level, the parent of a continuation, the
 /// backlog and memory.</item>
 /// <item>If the workflow has already been deleted, its tombstone proves that it was stored, and the reply is sent immediately.</item>
-/// <item>If the namespace has limits, <c>SubmissionServer.RequestAdmission</c> asks the node that enforces them.
-/// <c>SubmissionServer.ServeAgain</c> then starts again at step 1, because the state may have changed.</item>
+/// <item>If the namespace has limits, <c>SubmissionServer.RequestAdmission</c> asks the node that enforces them.</item>
 /// <item><c>RunWriter.WriteDefinition</c> stores the workflow, <c>JobKeyServer.OnStored</c> applies the key's rule, and
 /// <c>PlanningWorklist.PlanNow</c> plans the workflow in the same turn.</item>
-/// <item>If the key is a user's, <c>KeyWaitTable.Add</c> waits until it has been given to this workflow or to another.</item>
+/// <item>If the key is a user's, the reply waits in <c>KeyWaitTable</c> until this workflow or another has been given the key.</item>
 /// <item><c>DurabilityWaitTable.Add</c> sends the reply once enough owners have the workflow.</item>
 /// </list>
+/// <para>
+/// The state may change while a submission waits in step 2 or 5, so <c>SubmissionServer.ServeAgain</c> then starts at step 1.
+/// </para>
 /// <para>Invariants:</para>
 /// <list type="bullet">
 /// <item>A repeated submission has the same ID, and writes nothing if the workflow is already complete here.</item>
@@ -58,39 +61,48 @@ internal sealed class SubmissionServer(
     public required KeyWaitTable KeyWaits { get; init; }
 
     /// <summary>Returns the reply, or null if the reply is sent later.</summary>
-    public Reply? Serve(CommandOrigin caller, SubmitCommand received, bool isAdmitted = false)
+    public Reply? Serve(CommandOrigin caller, SubmitCommand submit) => Serve(new PendingSubmission(caller, submit));
+
+    /// <summary>Continues a submission once the key of the proposal that it waited for is decided.</summary>
+    public Reply? OnKeyDecided(KeyWait wait, WorkflowCells proposal) => wait switch
     {
-        var isReusable = received.Options?.IsReusable == true;
-        var submit = isReusable ? JobKeys.Resolve(received) : received;
-        // A retried call skips the key's rule, because it finds the workflow that its first try stored.
-        if (isReusable && HolderOf(submit) is null && JobKeys.TryHandle(caller, submit, out var keyRejection)) return keyRejection;
-        var hasPlainKey = submit.Key.Length > 0 && !isReusable;
-        if (hasPlainKey && FindUndecidedProposal(submit) is { } proposal)
-            return KeyWaits.Add(caller, submit.Id, proposal, () => ServeAgain(caller, received, isAdmitted));
+        KeyWait.BeforeStoring => ServeAgain(wait.Submission),
+        KeyWait.BeforeAcknowledging stored => Acknowledge(proposal, stored.Durability),
+        _ => throw new InvariantException("every wait for a key can be resumed"),
+    };
+
+    private Reply? Serve(PendingSubmission pending)
+    {
+        var submit = pending.Command;
+        if (submit.Options is { IsReusable: true }) return ServeWithReusableKey(pending, JobKeys.Resolve(submit));
+        return submit.Key.Length > 0 && FindUndecidedProposal(submit) is { } proposal
+            ? AwaitKey(new KeyWait.BeforeStoring(pending), proposal)
+            : Store(pending, submit);
+    }
+
+    private Reply? ServeWithReusableKey(PendingSubmission pending, SubmitCommand submit) => JobKeys.Decide(submit) switch
+    {
+        KeyDecision.Store or KeyDecision.Repeat => Store(pending, submit),
+        KeyDecision.StoreWithArgumentsOf(var newer) => Store(pending, JobKeys.LateReplacements.WithArgumentsOf(newer, submit)),
+        KeyDecision.Supersede(var newer) => Store(pending, submit, supersededBy: newer),
+        KeyDecision.Skip(var holder) => JobKeys.Skip(pending.Caller, submit, holder),
+        KeyDecision.Reject(var rejection) => rejection,
+        _ => throw new InvariantException("every decision about a key has an action"),
+    };
+
+    // Stores the workflow unless it is already stored, and acknowledges it. `submit` is the pending command after its key's rule.
+    private Reply? Store(PendingSubmission pending, SubmitCommand submit, WorkflowId? supersededBy = null)
+    {
+        var (caller, hasPlainKey) = (pending.Caller, submit.Key.Length > 0 && submit.Options?.IsReusable != true);
         if (Validate(submit) is { } rejection) return Reject(caller, rejection);
 
         // `AckLevel.K` means that two owners have stored the workflow.
         if (finder.FindTombstone(submit.Id) is not null) return new Submitted(submit.Id, AckLevel.K, hasPlainKey);
         var isStored = store.Find(submit.Id)?.IsComplete == true;
-        if (!isStored && !isAdmitted && store.System.Limits.ContainsKey(submit.Namespace))
-        {
-            RequestAdmission(caller, submit, received);
-            return null;
-        }
-
         if (!isStored)
         {
-            if (Assertions.Enabled)
-            {
-                Assertions.Check(
-                    turn.Placement.Acts(submit.Bucket) && !turn.IsDiskFull,
-                    "only an acting owner with disk space stores a submission");
-            }
-
-            var options = Keys.MarkProposal(submit, JobKeys.OptionsToStore(submit));
-            writes.WriteDefinition(ReferenceEquals(options, submit.Options) ? submit : submit with { Options = options });
-            JobKeys.OnStored(submit);
-            Plans.PlanNow(submit.Id);
+            if (!pending.IsAdmitted && store.System.Limits.ContainsKey(submit.Namespace)) return RequestAdmission(pending, submit);
+            Write(submit, supersededBy);
         }
 
         if (Assertions.Enabled)
@@ -102,7 +114,28 @@ internal sealed class SubmissionServer(
 
         var cells = store.Find(submit.Id)!;
         var wait = waits.CreateWait(caller, cells, submit.Ack) with { Existing = isStored && hasPlainKey };
-        return cells.IsKeyUndecided ? KeyWaits.Add(caller, cells.Id, cells, () => Acknowledge(cells, wait)) : Acknowledge(cells, wait);
+        return cells.IsKeyUndecided ? AwaitKey(new KeyWait.BeforeAcknowledging(pending, wait), cells) : Acknowledge(cells, wait);
+    }
+
+    private void Write(SubmitCommand submit, WorkflowId? supersededBy)
+    {
+        if (Assertions.Enabled)
+        {
+            Assertions.Check(
+                turn.Placement.Acts(submit.Bucket) && !turn.IsDiskFull, "only an acting owner with disk space stores a submission");
+        }
+
+        var options = Keys.MarkProposal(submit, JobKeys.OptionsToStore(submit));
+        writes.WriteDefinition(ReferenceEquals(options, submit.Options) ? submit : submit with { Options = options });
+        JobKeys.OnStored(submit, supersededBy);
+        Plans.PlanNow(submit.Id);
+    }
+
+    private Reply? AwaitKey(KeyWait wait, WorkflowCells proposal)
+    {
+        if (Keys.TryDecide(proposal, hasCaller: wait.Submitted == proposal.Id)) return OnKeyDecided(wait, proposal);
+        KeyWaits.Add(proposal.Id, wait);
+        return null;
     }
 
     // The wait doesn't cover the choice of the key, which any owner would repeat for a sole proposal. So both share one round trip.
@@ -130,7 +163,6 @@ internal sealed class SubmissionServer(
         return proposal.Rivals.FirstOrDefault(rival => rival.Id == submit.Id) ?? proposal;
     }
 
-    // Don't reword this message, because `LegacyMessageParser` parses it for older nodes.
     private Refused KeyTaken(WorkflowId holder) => new(
         RefusalReason.AlreadyExists, "KEY_TAKEN",
         $"Workflow {holder} already uses this idempotency key with a different document or input. Choose another key.")
@@ -139,16 +171,21 @@ internal sealed class SubmissionServer(
         IsKeyUnconfirmed = store.Find(holder)?.IsKeyUnconfirmed == true,
     };
 
-    private void RequestAdmission(CommandOrigin caller, SubmitCommand submit, SubmitCommand received)
+    // Always returns null, because the reply is sent once the node that enforces the limits has answered.
+    private Reply? RequestAdmission(PendingSubmission pending, SubmitCommand submit)
     {
         var admit = new AdmitCommand(submit.Namespace, submit.Id, store.ParseDefinition(submit.Definition)?.Tasks.Count ?? 0);
-        relay.SendInternal(admit, reply => caller.SendReply(turn, reply as Refused ?? ServeAgain(caller, received, isAdmitted: true)));
+        relay.SendInternal(
+            admit, reply => pending.Caller.SendReply(turn, reply as Refused ?? ServeAgain(pending with { IsAdmitted = true })));
+        return null;
     }
 
-    private Reply? ServeAgain(CommandOrigin caller, SubmitCommand submit, bool isAdmitted)
+    // `CommandServer` has checked both conditions for the first try, but they may have changed during a wait.
+    private Reply? ServeAgain(PendingSubmission pending)
     {
-        if (ArchiveGate.MustWait(submit)) return ArchiveGate.LoadAndServe(caller, submit, () => ServeAgain(caller, submit, isAdmitted));
-        return PlannerRole.HasCompleteReplica(submit.Bucket) ? Serve(caller, submit, isAdmitted) : OwnerRejections.NotYet;
+        var (caller, submit, _) = pending;
+        if (ArchiveGate.MustWait(submit)) return ArchiveGate.LoadAndServe(caller, submit, () => ServeAgain(pending));
+        return PlannerRole.HasCompleteReplica(submit.Bucket) ? Serve(pending) : OwnerRejections.NotYet;
     }
 
     private Refused? Validate(SubmitCommand submit)

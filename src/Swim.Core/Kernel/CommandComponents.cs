@@ -55,7 +55,7 @@ internal sealed class CommandComponents
         ScheduleServer = new ScheduleServer(turn, store, writes, Schedules, _durabilityWaits, Relay, components.PlannerRole);
         Backups = new BackupServer(turn, store, replicator);
         var archiveGate = new ArchiveLoadGate(turn, replicator.ArchiveLoader, keyHistory);
-        KeyWaits = new KeyWaitTable(turn, store, components.Planner.Keys, replicator.InitialSync);
+        KeyWaits = new KeyWaitTable(turn, store, components.Planner.Keys, replicator.InitialSync, OnKeyDecided);
         components.Planner.Holds.OnKeyCheckAdvanced = KeyWaits.MarkDue;
         Submissions = new SubmissionServer(turn, store, writes, Finder, _durabilityWaits, Relay)
         {
@@ -216,6 +216,8 @@ internal sealed class CommandComponents
         HeldWork.OnTick();
         MethodMonitor.OnTick();
     }
+
+    private Reply? OnKeyDecided(KeyWait wait, WorkflowCells proposal) => Submissions.OnKeyDecided(wait, proposal);
 
     private PageReply? List(PageCommand command, BucketSet served, BucketSet missing, Action<PageReply?> onCompleted) => command switch
     {

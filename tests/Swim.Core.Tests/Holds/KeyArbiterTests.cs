@@ -4,7 +4,6 @@ using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows;
 using Xunit;
 
 namespace Swim.Core.Tests.Holds;
@@ -20,9 +19,7 @@ public sealed class KeyArbiterTests
     public KeyArbiterTests()
     {
         _cluster = new KernelCluster(3) { OnStart = start => _started.Add(start.TaskName) };
-        _cluster.RunFor(1_000);
-        Assert.IsType<LevelAccepted>(_cluster.Ask(1, new RaiseLevelCommand(LanguageLevel.OfQuorumChecks)));
-        _cluster.RunFor(3_000);
+        _cluster.RunFor(4_000);
     }
 
     [Fact]
@@ -121,18 +118,6 @@ public sealed class KeyArbiterTests
         Assert.Equal(AckLevel.K, Assert.IsType<Submitted>(_cluster.Ask(1, Job("a", key))).Acked, AtLeast);
 
         Assert.Equal(isChecked, requests > 0);
-    }
-
-    [Fact]
-    public void A_node_that_does_not_know_the_level_yet_checks_keys()
-    {
-        var cluster = new KernelCluster(
-            3, adjust: static (_, usual) => usual with { LevelRaising = new() { FoundingDelay = TimeSpan.FromMinutes(1) } });
-        cluster.RunFor(1_000);
-        cluster.Cut(1);
-
-        Assert.True(Assert.IsType<Submitted>(cluster.Ask(1, _rivals[0])).IsKeyUnconfirmed);
-        Assert.All(cluster.Replicas.Values, static replica => Assert.True(replica.ClusterLevel < LanguageLevel.OfQuorumChecks));
     }
 
     private static bool AtLeast(AckLevel expected, AckLevel actual) => actual >= expected;

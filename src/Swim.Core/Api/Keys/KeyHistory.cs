@@ -8,7 +8,6 @@ using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Journals;
 using Swim.Core.Runs.Keys;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
@@ -60,9 +59,6 @@ internal sealed class KeyHistory(TurnContext turn, CellStore store, RunWriter wr
     /// </summary>
     public void Write(KeyRecord record, CallId id, TimeSpan retention = default)
     {
-        // A node of release 0.5 would keep every record in memory.
-        if (LevelRequirements.CheckMembers(turn, LanguageLevel.OfJobControl) is not null) return;
-
         // The place is still archived at this point only if its history file is unreadable.
         if (BucketOf(record.Place) is not { } bucket || bucket.MustLoad(record.Place)) return;
         if (!IsPlausible(id) || CancellationRecord.Find(bucket, record.ShadowPlace)?.Call >= id) return;

@@ -1,7 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Replication;
 using Swim.Core.Runs;
 using Swim.Core.Runs.Keys;
 using Swim.Core.Workflows;
@@ -9,20 +8,26 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Decides what happens to a <c>Replace</c> call that arrives after a newer one with the same job key, as a row from an outbox can. If the
-/// late call ran with its own arguments, it would overwrite the newer job's work with outdated data. If it were dropped, a job that reads
-/// the database might never see the transaction that enqueued it. So it runs with the newer job's arguments.
+/// Handles a <c>Replace</c> call that arrives after a newer one with the same job key, as a row from an outbox can. If the late call ran
+/// with its own arguments, it would overwrite the newer job's work with outdated data. If it were dropped, a job that reads the database
+/// might never see the transaction that enqueued it. So it runs with the newer job's arguments.
 /// </summary>
-internal sealed class LateReplacementPolicy(TurnContext turn, CellStore store, KeyHistory history)
+internal sealed class LateReplacementPolicy(CellStore store, KeyHistory history)
 {
-    /// <summary>Returns the submission with the newer job's document, input and headers, if that job has started or finished.</summary>
-    public SubmitCommand WithNewestArguments(SubmitCommand submit)
+    /// <summary>Returns the job of a newer call that overrides this one, or null if there is none.</summary>
+    public NewerJob? FindNewerJob(SubmitCommand submit)
     {
-        if (history.FindNewerJob(submit) is not { } id || store.Find(id) is not { } newer || !Overrides(newer, submit)) return submit;
-        if (WasCancelled(newer) || newer is { IsOpen: true, Phase: WorkflowPhase.Active, HasStarted: false }) return submit;
+        if (history.FindNewerJob(submit) is not { } id) return null;
 
-        // A planner of release 0.5 would not recognize a repetition of the call, because the job's ID has another content hash.
-        if (LevelRequirements.CheckMembers(turn, LanguageLevel.OfJobControl) is not null) return submit;
+        // An archived job has been loaded for this command, so a job that is missing was deleted.
+        if (store.Find(id) is not { } newer) return new NewerJob(id, JobStage.Withdrawn);
+        return Overrides(newer, submit) ? new NewerJob(id, StageOf(newer)) : null;
+    }
+
+    /// <summary>Returns the submission with the document, input and headers of a newer job.</summary>
+    public SubmitCommand WithArgumentsOf(WorkflowId id, SubmitCommand submit)
+    {
+        var newer = store.Find(id)!;
         return submit with
         {
             Id = submit.Id with { Content = id.Content },
@@ -33,14 +38,12 @@ internal sealed class LateReplacementPolicy(TurnContext turn, CellStore store, K
         };
     }
 
-    /// <summary>Returns the newer job if a user has cancelled or deleted it. The late call must not bring that work back.</summary>
-    public WorkflowId? FindWithdrawnSuccessor(SubmitCommand submit) =>
-        history.FindNewerJob(submit) is { } id && (store.Find(id) is not { } newer || (Overrides(newer, submit) && WasCancelled(newer)))
-            ? id
-            : null;
-
-    private static bool WasCancelled(WorkflowCells job) =>
-        job.Cause is StopCause.Cancelled or StopCause.KeepEffects or StopCause.RolledBack;
+    private static JobStage StageOf(WorkflowCells newer) => newer switch
+    {
+        { Cause: StopCause.Cancelled or StopCause.KeepEffects or StopCause.RolledBack } => JobStage.Withdrawn,
+        { IsOpen: true, Phase: WorkflowPhase.Active, HasStarted: false } => JobStage.Waiting,
+        _ => JobStage.Started,
+    };
 
     // Returns true if the newer job does the same work, and the late call's sender has the grants to run it.
     private bool Overrides(WorkflowCells newer, SubmitCommand submit)

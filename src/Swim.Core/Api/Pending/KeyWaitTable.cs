@@ -7,11 +7,24 @@ using Swim.Core.Replication.Repair;
 
 namespace Swim.Core.Api;
 
+/// <summary>A submission that waits for the decision about a proposal's key. The derived type is the reason for the wait.</summary>
+internal abstract record KeyWait(PendingSubmission Submission)
+{
+    public WorkflowId Submitted => Submission.Command.Id;
+
+    /// <summary>The submission has found an earlier proposal with its key, so it may turn out to be a repetition or a conflict.</summary>
+    public sealed record BeforeStoring(PendingSubmission Submission) : KeyWait(Submission);
+
+    /// <summary>The submission is stored as the proposal. If it gets the key, its reply then waits for <c>Durability</c>.</summary>
+    public sealed record BeforeAcknowledging(PendingSubmission Submission, DurabilityWait Durability) : KeyWait(Submission);
+}
+
 /// <summary>
 /// Holds the submissions whose key hasn't been given to a workflow yet (see <c>KeyArbiter</c>). Until then, neither success nor
-/// <c>KEY_TAKEN</c> would be certain.
+/// <c>KEY_TAKEN</c> would be certain. <paramref name="onDecided"/> continues a submission, and returns its reply or null.
 /// </summary>
-internal sealed class KeyWaitTable(TurnContext turn, CellStore store, KeyArbiter arbiter, InitialSync initialSync)
+internal sealed class KeyWaitTable(
+    TurnContext turn, CellStore store, KeyArbiter arbiter, InitialSync initialSync, Func<KeyWait, WorkflowCells, Reply?> onDecided)
 {
     // Error: KEY_UNDECIDED (unavailable). The owners of a job key haven't yet agreed which submission gets it. The workflow may still
     // start. Clients normally see `NO_REPLICA_REACHABLE` instead.
@@ -21,20 +34,13 @@ internal sealed class KeyWaitTable(TurnContext turn, CellStore store, KeyArbiter
         RefusalReason.Unavailable, "KEY_UNDECIDED",
         "Most of the nodes that store this key haven't confirmed it yet. Try again with the same key.");
 
-    private readonly WaitsByWorkflow<KeyWait> _waits = new();
+    private readonly WaitsByWorkflow<Entry> _waits = new();
     private readonly SortedSet<WorkflowId> _due = [];
 
     public bool Has(WorkflowId workflow) => _waits.Of(workflow) is not null;
 
-    /// <summary>
-    /// Calls <paramref name="resume"/> for the reply once the proposal's key is decided. Returns that reply if the key can be decided now.
-    /// </summary>
-    public Reply? Add(CommandOrigin caller, WorkflowId submitted, WorkflowCells proposal, Func<Reply?> resume)
-    {
-        if (arbiter.TryDecide(proposal, hasCaller: submitted == proposal.Id)) return resume();
-        _waits.Add(proposal.Id, new KeyWait(caller, submitted, turn.Now.After(turn.Settings.CommandTimeout), resume));
-        return null;
-    }
+    public void Add(WorkflowId proposal, KeyWait wait) =>
+        _waits.Add(proposal, new Entry(wait, turn.Now.After(turn.Settings.CommandTimeout)));
 
     /// <summary>Notes that a workflow's cells or its check have changed, for the next call to <see cref="ResumeDue"/>.</summary>
     public void MarkDue(WorkflowId workflow)
@@ -62,20 +68,28 @@ internal sealed class KeyWaitTable(TurnContext turn, CellStore store, KeyArbiter
 
     private void Resume(WorkflowId workflow)
     {
-        if (_waits.Of(workflow) is not { } waits) return;
+        if (_waits.Of(workflow) is not { } entries) return;
         store.CloseRecordIfLarge();
-        foreach (var wait in waits.Where(wait => turn.Now.Ticks >= wait.Deadline)) wait.Caller.SendReply(turn, Undecided);
-        waits.RemoveAll(wait => turn.Now.Ticks >= wait.Deadline);
+        foreach (var entry in entries.Where(HasExpired)) entry.Caller.SendReply(turn, Undecided);
+        entries.RemoveAll(HasExpired);
         var proposal = store.Find(workflow) is { } cells && turn.Placement.Acts(cells.Bucket) ? cells : null;
-        var hasCaller = waits.Exists(wait => wait.Submitted == workflow);
+        if (entries.Count > 0 && proposal is not null)
+        {
+            // A node that has become a home owner meanwhile must first copy the bucket, which may show that the key is taken.
+            if (initialSync.IsInProgress(proposal.Bucket)) return;
+            if (!arbiter.TryDecide(proposal, hasCaller: entries.Exists(entry => entry.Wait.Submitted == workflow))) return;
+        }
 
-        // A node that has become a home owner meanwhile must first copy the bucket, which may show that the key is taken.
-        if (waits.Count > 0 && proposal is not null && initialSync.IsInProgress(proposal.Bucket)) return;
-        if (waits.Count > 0 && proposal is not null && !arbiter.TryDecide(proposal, hasCaller)) return;
-        var resumed = waits.ToList();
+        // A resumed submission may wait again, so the entries are removed first.
         _waits.Remove(workflow);
-        foreach (var wait in resumed) wait.Caller.SendReply(turn, proposal is null ? OwnerRejections.NotOwner : wait.Resume());
+        foreach (var entry in entries)
+            entry.Caller.SendReply(turn, proposal is null ? OwnerRejections.NotOwner : onDecided(entry.Wait, proposal));
     }
 
-    private sealed record KeyWait(CommandOrigin Caller, WorkflowId Submitted, long Deadline, Func<Reply?> Resume);
+    private bool HasExpired(Entry entry) => turn.Now.Ticks >= entry.Deadline;
+
+    private readonly record struct Entry(KeyWait Wait, long Deadline)
+    {
+        public CommandOrigin Caller => Wait.Submission.Caller;
+    }
 }

@@ -67,15 +67,22 @@ internal sealed class QuorumChecker(
         turn.Placement.Map.HomeOwners(bucket).ToArray().Count(IsResponsive) < quorums.SizeOf(bucket);
 
     /// <summary>
-    /// Returns true if a member can no longer act on a check of an earlier ring, and this node has whatever it decided there. Otherwise,
-    /// this starts the repair that will show it.
+    /// Returns true if a member can no longer act on a check of an earlier ring, and this node has whatever it decided there.
     /// </summary>
+    public bool HasSettledEarlierRings(NodeId member) => _repairedOnThisRing.Contains(member) || turn.Placement.HasLeft(member)
+        || (turn.Placement.Find(member) is null && store.System.Removals.Find(member) is not null);
+
+    /// <summary>Starts the repair after which <see cref="HasSettledEarlierRings"/> is true, unless the member is down.</summary>
+    public void SettleEarlierRings(NodeId member)
+    {
+        if (!turn.Placement.IsDown(member)) repairer.Open(member);
+    }
+
+    /// <summary>Returns <see cref="HasSettledEarlierRings"/>, and calls <see cref="SettleEarlierRings"/> if that is false.</summary>
     public bool TrySettleEarlierRings(NodeId member)
     {
-        var isGone = turn.Placement.HasLeft(member)
-            || (turn.Placement.Find(member) is null && store.System.Removals.Find(member) is not null);
-        if (isGone || _repairedOnThisRing.Contains(member)) return true;
-        if (!turn.Placement.IsDown(member)) repairer.Open(member);
+        if (HasSettledEarlierRings(member)) return true;
+        SettleEarlierRings(member);
         return false;
     }
 

@@ -21,9 +21,9 @@ internal sealed class JobKeyEnforcer(CellStore store, RunWriter writes, ReplanQu
     /// </summary>
     public void OnChanged(WorkflowId id)
     {
-        // Job keys exist only from the language level that introduced submission options. A key is identified by its hash, called its
-        // place.
-        if (store.System.Level.Value < SubmissionOptions.Level || store.Find(Buckets.BucketOf(id.Place)) is not { } bucket) return;
+        if (store.Find(Buckets.BucketOf(id.Place)) is not { } bucket) return;
+
+        // A key is identified by its hash, called its place.
         if (CancellationRecord.KeyPlaceOf(id) is { } keyPlace)
         {
             if (CancellationRecord.Find(bucket, keyPlace) is { } cancellation)
