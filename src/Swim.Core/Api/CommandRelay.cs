@@ -15,11 +15,9 @@ namespace Swim.Core.Api;
 /// <list type="number">
 /// <item><c>CommandRelay.OnCommand</c> receives a client's command, or <c>CommandRelay.SendInternal</c> receives one from another
 /// component.</item>
-/// <item><c>CommandRelay.Send</c> validates the command. If the command needs a higher language level, a <c>RaiseLevelCommand</c> is
-/// forwarded first.</item>
-/// <item><c>CommandRelay.StartForwarding</c> creates a <c>RelayedCommand</c> with the acting owners, and
-/// <c>CommandRelay.SendToNextOwner</c> sends a <c>Forward</c> message to the first. If a client's command goes to this node,
-/// <c>CommandRelay.DeliverLocal</c> delivers it within the turn.</item>
+/// <item><c>CommandRelay.Send</c> creates a <c>RelayedCommand</c> with the acting owners, and <c>CommandRelay.SendToNextOwner</c> sends a
+/// <c>Forward</c> message to the first. If a client's command goes to this node, <c>CommandRelay.DeliverLocal</c> delivers it within the
+/// turn.</item>
 /// <item><c>CommandServer.OnForward</c> serves the command on the owner, which replies with a <c>ForwardAnswer</c>.</item>
 /// <item><c>CommandRelay.OnAnswer</c> moves on to the next owner after most Unavailable and NotFound rejections.
 /// <c>NotFoundPolicy.Evaluate</c> decides when "not found" is final.</item>
@@ -55,9 +53,21 @@ internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPo
     private long _requestCount;
     private bool _isDeliveringLocal;
 
-    /// <summary>Forwards a command from this node's API, and puts its reply in the outbox.</summary>
-    public void OnCommand(long commandId, BucketCommand command) => Send(command, isFromClient: true, mayServeInTurn: true, reply =>
-        turn.Outbox.Add(new Answer(commandId, reply) { LocalCommand = _isDeliveringLocal ? command : null }));
+    /// <summary>
+    /// Forwards a command from this node's API, and puts its reply in the outbox. Only these commands can bring new data into the cluster,
+    /// so only they are checked against the language level.
+    /// </summary>
+    public void OnCommand(long commandId, BucketCommand command)
+    {
+        if (LevelRequirements.CheckActive(command.RequiredLevel, store.System.Level.Value) is { } rejection)
+        {
+            turn.Outbox.Add(new Answer(commandId, rejection));
+            return;
+        }
+
+        Send(command, isFromClient: true, mayServeInTurn: true, reply =>
+            turn.Outbox.Add(new Answer(commandId, reply) { LocalCommand = _isDeliveringLocal ? command : null }));
+    }
 
     /// <summary>Delivers the commands and replies that this node has sent to itself. Returns false if there were none.</summary>
     public bool DeliverLocal(CommandServer server)
@@ -151,31 +161,14 @@ internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPo
     private bool MayBeOutdated(RelayedCommand relay, Reply reply) =>
         relay.IsFromClient && reply is Refused { Code: WorkflowFinder.Collected } && !HaveAllAnswered(relay);
 
-    private Refused? Validate(BucketCommand command, int level)
-    {
-        if (_relayByRequest.Count >= PendingMax) return Busy;
-        if (command.OwnerLevel > 0 && OwnersOf(command) is [] && LevelRequirements.CheckMembers(turn, command.OwnerLevel) is { } tooOld)
-            return tooOld;
-        return level <= store.System.Level.Value ? null : LevelRequirements.CheckMembers(turn, level);
-    }
-
-    // If the command needs a language level that the cluster doesn't use yet, the level is raised first.
     private void Send(BucketCommand command, bool isFromClient, bool mayServeInTurn, Action<Reply> onReply)
     {
-        var level = LevelRequirements.Of(command, command.LeastLevel);
-        if (Validate(command, level) is { } rejection) onReply(rejection);
-        else if (level <= store.System.Level.Value) StartForwarding(command, onReply, isFromClient, mayServeInTurn);
-        else StartForwarding(new RaiseLevelCommand(level), AfterRaise);
-
-        void AfterRaise(Reply reply)
+        if (_relayByRequest.Count >= PendingMax)
         {
-            if (reply is LevelAccepted) StartForwarding(command, onReply, isFromClient);
-            else onReply(reply);
+            onReply(Busy);
+            return;
         }
-    }
 
-    private void StartForwarding(BucketCommand command, Action<Reply> onReply, bool isFromClient = false, bool mayServeInTurn = false)
-    {
         // This node has the caller's previous view, so the owner can omit unchanged tasks.
         if (command is GetCommand { Seen: not null, Page: null } get) command = get with { AcceptsDelta = true };
         var request = Forward.NumberOf(turn.Placement.Epoch, ++_requestCount);
@@ -229,8 +222,6 @@ internal sealed class CommandRelay(TurnContext turn, CellStore store, NotFoundPo
     private NodeId[] OwnersOf(BucketCommand command)
     {
         var owners = turn.Placement.ActingOwners(command.Bucket);
-        if (command.OwnerLevel is > 0 and var minLevel)
-            owners = Array.FindAll(owners, candidate => turn.Placement.LevelOf(candidate) >= minLevel);
         if (Array.IndexOf(owners, command.PreferredOwner) > 0) owners = [.. owners.OrderBy(owner => owner != command.PreferredOwner)];
         return turn.IsDiskFull && Array.IndexOf(owners, turn.Self) < 0 ? [.. owners, turn.Self] : owners;
     }

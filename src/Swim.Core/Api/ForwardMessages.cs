@@ -11,8 +11,8 @@ namespace Swim.Core.Api;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Forward(long Request, Command Command) : PeerMessage
 {
-    /// <summary>The lowest request number. Owners up to release 0.3 omit past attempts from their replies to lower numbers.</summary>
-    public const long FirstThatReadsAttempts = 1L << 62;
+    /// <summary>The lowest request number.</summary>
+    public const long FirstNumber = 1L << 62;
 
     internal override bool JoinsTurn => true;
 
@@ -20,7 +20,7 @@ public sealed record Forward(long Request, Command Command) : PeerMessage
     /// Returns a request number that includes the node's epoch (its start counter). A late reply to an earlier process then matches no
     /// request.
     /// </summary>
-    internal static long NumberOf(ulong epoch, long count) => FirstThatReadsAttempts + ((long)(ushort)epoch << 44) + count;
+    internal static long NumberOf(ulong epoch, long count) => FirstNumber + ((long)(ushort)epoch << 44) + count;
 }
 
 /// <summary>The owner's reply to a <see cref="Forward"/> message.</summary>
@@ -37,9 +37,6 @@ public sealed record ForwardAnswer(long Request, Reply Reply) : PeerMessage
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ListUnderWay(long Request) : PeerMessage
 {
-    /// <summary>The language level from which nodes understand this message.</summary>
-    public const int Level = 3;
-
     internal static WireForm<ListUnderWay> Form =>
         new(1, static (ref to, message) => to.Write(message.Request), static (ref from) => new(from.ReadInt64()));
 }

@@ -2,13 +2,13 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
 /// <summary>
-/// Checks that the cluster supports a command's language level, the version number that tells which nodes understand a feature. Every
-/// member must support the level, even a member that is down. The cluster must also have been raised to that level before anything that
-/// needs it is stored. See docs/internals/network-and-upgrades.md.
+/// Keeps data out of the cluster until the language level that it needs is active. The level is the version number that tells which formats
+/// every member understands. See docs/internals/network-and-upgrades.md.
 /// </summary>
 internal static class LevelRequirements
 {
@@ -17,25 +17,35 @@ internal static class LevelRequirements
         new(RefusalReason.Unavailable, "NEWER_LANGUAGE", "This node's version is too old to read the workflow. Another node can answer.");
 
     /// <summary>
-    /// Returns the level that the cluster must use for the command. It is 0 for everything that the first release supports.
+    /// Returns the rejection for a request that needs a level above the active one, or null. A request never raises the level, because
+    /// that would rule out a downgrade without the operator's consent.
     /// </summary>
-    public static int Of(BucketCommand command, int minimum = 0) => Math.Max(command.ClusterLevel, minimum);
+    public static Refused? CheckActive(int required, int active)
+    {
+        if (required <= Math.Max(active, LanguageLevel.Minimum)) return null;
+        return new Refused(RefusalReason.FailedPrecondition, "MEMBER_TOO_OLD",
+            $"This feature needs language level {required}, which the cluster doesn't use yet. Upgrade all nodes to the new release first, "
+            + "and then run 'swim level raise'.");
+    }
 
-    /// <summary>Returns a rejection that names a member which doesn't support the level, or null if all members support it.</summary>
+    /// <summary>Returns a rejection that names a member which doesn't support the level, even one that is down, or null.</summary>
     public static Refused? CheckMembers(TurnContext turn, int level)
     {
-        if (level == 0 || turn.Placement.Lowest is not { } lowest || lowest.Meta.Level >= level) return null;
+        if (turn.Placement.Lowest is not { } lowest || lowest.Meta.Level >= level) return null;
         return new Refused(RefusalReason.FailedPrecondition, "MEMBER_TOO_OLD",
             $"This needs language level {level}, but member {lowest.Meta.Name} ({lowest.Id}, {EnumName.Of(lowest.State)}) understands "
             + $"only {lowest.Meta.Level}. Upgrade it, or remove it with 'swim remove' if it does not come back.");
     }
 
-    /// <summary>Returns the reason why this owner can't store the command's data yet, or null if it can.</summary>
+    /// <summary>
+    /// Returns a retryable rejection if this owner hasn't heard yet of the level that the command needs, or null. The node that received
+    /// the command has already checked that the level is active.
+    /// </summary>
     public static Refused? CheckCanStore(TurnContext turn, CellStore store, BucketCommand command)
     {
-        if (Of(command) is var level && CheckMembers(turn, level) is { } rejection) return rejection;
+        var level = command.RequiredLevel;
         return level <= store.System.Level.Value ? null : new Refused(
             RefusalReason.Unavailable, "LEVEL_NOT_YET_HERE",
-            $"This node has not heard yet that the cluster uses language level {level}. Try again.");
+            $"Member {turn.Placement.NameOf(turn.Self)} has not heard yet that the cluster uses language level {level}. Try again.");
     }
 }

@@ -33,8 +33,7 @@ internal sealed class ListHandler(
     /// <summary>Starts gathering a list that this node's API has requested.</summary>
     public void OnCommand(long commandId, PageCommand command)
     {
-        var rejection = _listByCommand.Count >= PendingListsMax ? Busy : LevelRequirements.CheckMembers(turn, command.OwnerLevel);
-        if (rejection is not null) turn.Outbox.Add(new Answer(commandId, rejection));
+        if (_listByCommand.Count >= PendingListsMax) turn.Outbox.Add(new Answer(commandId, Busy));
         else SendRequests(_listByCommand[commandId] = new PendingList(commandId, command, turn.Now.Ticks));
     }
 
@@ -49,7 +48,7 @@ internal sealed class ListHandler(
         var wasDiskFull = turn.IsDiskFull;
         var part = served.IsEmpty ? command.PageOf([], false, missing) : buildPart(command, served, missing, ReplyLater);
         if (part is not null) caller.SendReply(turn, part);
-        else if (turn.Placement.LevelOf(caller.Node) >= ListUnderWay.Level) turn.Send(caller.Node, new ListUnderWay(caller.Request));
+        else turn.Send(caller.Node, new ListUnderWay(caller.Request));
 
         // If the disk has become full in the meantime, the part may reveal changes that aren't in the log.
         void ReplyLater(PageReply? result) =>
@@ -99,10 +98,7 @@ internal sealed class ListHandler(
             var request = Forward.NumberOf(turn.Placement.Epoch, ++_requestCount);
             pending.OnSent(request, owner, buckets, turn.Now.Ticks);
             _listByRequest[request] = pending;
-
-            // An owner that has joined since the list began may be too old, and would ignore a filter. Its request expires instead.
-            if (turn.Placement.LevelOf(owner) >= pending.List.OwnerLevel)
-                turn.Send(owner, new Forward(request, pending.List with { Buckets = buckets }));
+            turn.Send(owner, new Forward(request, pending.List with { Buckets = buckets }));
         }
     }
 

@@ -18,7 +18,7 @@ namespace Swim.Core.Api;
 /// go into one log record. Most operations also write an <c>Intervention</c> cell, which appears in the history and makes a repeated
 /// request harmless. <c>WorkflowChangeServer</c> creates an instance for each command. See docs/internals/execution.md.
 /// </summary>
-internal sealed class OperationHandler(TurnContext turn, CellStore store, RunWriter writes, KeyHistory keyHistory, WorkflowCells cells)
+internal sealed class OperationHandler(TurnContext turn, RunWriter writes, KeyHistory keyHistory, WorkflowCells cells)
 {
     public static readonly Operated Done = new(AckLevel.None, [], 0);
 
@@ -61,7 +61,7 @@ internal sealed class OperationHandler(TurnContext turn, CellStore store, RunWri
         if (conflicts.Validate(command) is { } conflict) return conflict;
         var selection = cells.Method is null ? new RetrySelection(cells, command) : MethodRetry.SelectionFor(cells);
         var undos = cells == _root ? Rollback.FailedUndos(command.Task) : [];
-        if (undos.Count == 0 && new RunUnblocker(turn, store, writes, cells).TryUnblock(command) is { } unblocked) return unblocked;
+        if (undos.Count == 0 && new RunUnblocker(turn, writes, cells).TryUnblock(command) is { } unblocked) return unblocked;
         if (undos.Count == 0 && cells.MethodRoot is not null && MethodRetry.Validate(cells, command) is { } notRetryable)
             return notRetryable;
         // Failed compensations are retried first, and alone, because the rest of the workflow waits for them.

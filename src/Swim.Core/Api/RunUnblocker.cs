@@ -1,6 +1,5 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Planning;
 using Swim.Core.Planning.Methods;
 using Swim.Core.Replication;
@@ -15,7 +14,7 @@ namespace Swim.Core.Api;
 /// Carries out the manual retry of a workflow method's run that is blocked by a missing grant. The run gets only the tool that its error
 /// names. Copying all of the caller's grants would expose them to anyone who can signal the run.
 /// </summary>
-internal sealed class RunUnblocker(TurnContext turn, CellStore store, RunWriter writes, WorkflowCells run)
+internal sealed class RunUnblocker(TurnContext turn, RunWriter writes, WorkflowCells run)
 {
     /// <summary>Returns the reply, or null if this isn't a retry of one whole run that a missing grant blocks.</summary>
     public Reply? TryUnblock(RetryCommand command)
@@ -49,9 +48,6 @@ internal sealed class RunUnblocker(TurnContext turn, CellStore store, RunWriter 
     private Refused? Validate(RetryCommand command, string tool)
     {
         if (!MethodGrants.CanDelegate(tool)) return Reject("PERMISSION_DENIED", MissingGrant.AdviceFor(tool, run.Id));
-        if (OperationHandler.CheckGrants(command.By, [tool]) is { } denial) return denial;
-        return store.System.Level.Value >= JournalLimits.LevelOfGrants ? null : Reject(
-            "NOTHING_TO_RETRY",
-            $"Adding the grant {tool} needs language level {JournalLimits.LevelOfGrants}. Run 'swim level raise', and retry again.");
+        return OperationHandler.CheckGrants(command.By, [tool]);
     }
 }

@@ -52,8 +52,11 @@ internal sealed class SystemHandler(
     /// <summary>Raises the cluster's language level, provided that every member supports the new level.</summary>
     public Reply? Serve(CommandOrigin caller, RaiseLevelCommand command)
     {
-        if ((NotOwnerRejection ?? LevelRequirements.CheckMembers(turn, command.Level)) is { } rejection) return rejection;
-        if (store.System.Level.Value < command.Level) WriteMarker(SystemCells.KeyOfLevel(command.Level));
+        if (NotOwnerRejection is { } rejection) return rejection;
+        if (command.Level > store.System.Level.Value && LevelRequirements.CheckMembers(turn, command.Level) is { } tooOld) return tooOld;
+
+        // The minimum level is active even before its cell exists, but the reply says how durable that cell is.
+        if (store.System.Level.Stored < command.Level) WriteMarker(SystemCells.KeyOfLevel(command.Level));
         return ReplyWhenDurable(caller, level => new LevelAccepted(command.Level, level));
     }
 
@@ -74,13 +77,13 @@ internal sealed class SystemHandler(
         var pauses = store.System.Pause.Pools;
         var active = pauses.Active.Where(pause => pause.Namespace == command.Namespace).ToList();
         if (command.Set is not { } change) return new PoolPausesShown(active, AckLevel.None);
-        if ((NotOwnerRejection ?? LevelRequirements.CheckCanStore(turn, store, command)) is { } rejection) return rejection;
+        if (NotOwnerRejection is { } rejection) return rejection;
         var key = PoolPauseTable.KeyOf(change);
         var addsCell = store.Find(Buckets.System)?.Find(SystemCells.Id)?.Find(key.Kind, key.Subkey) is null;
         var addsPause = change.IsActive && !active.Exists(pause => pause.Name == change.Name);
         if ((addsCell && pauses.StoredCount >= PoolPauseTable.StoredMax) || (addsPause && pauses.Active.Count >= PoolPauseTable.ActiveMax))
             return TooManyPauses;
-        writes.WriteSystem(key, CellPayloads.Write((ref writer) => PoolPause.Form.Write(ref writer, change, command.ClusterLevel)));
+        writes.WriteSystem(key, CellPayloads.Write((ref writer) => PoolPause.Form.Write(ref writer, change)));
         return ReplyWhenDurable(caller, level => new PoolPausesShown(active, level));
     }
 

@@ -11,8 +11,7 @@ namespace Swim.Core.Api;
 public static class ViewFingerprint
 {
     /// <summary>
-    /// Returns a hash of everything in the view except past attempts, which nodes of earlier versions don't see. It is equal on nodes that
-    /// show the same view, and is never zero.
+    /// Returns a hash of everything in the view except past attempts. It is equal on nodes that show the same view, and is never zero.
     /// </summary>
     public static ulong Fingerprint(this WorkflowView view) => new ViewHasher().Of(view);
 }

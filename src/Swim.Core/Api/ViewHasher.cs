@@ -5,7 +5,6 @@ using MessagePack;
 using Swim.Core.Api.Wire;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Api;
 
@@ -35,10 +34,8 @@ public sealed class ViewHasher
             else Append(hash, task, view.Tasks[task]);
         }
 
-        hash.Append(Write(view, static (ref writer, rest) => ViewCodec.WriteTail(ref writer, rest, level: 0)));
-        if (view.Facts?.Rollback is { } rollback)
-            // `Spoken` is the highest language level that this node supports.
-            hash.Append(Write(rollback, static (ref writer, shown) => RollbackView.Form.Write(ref writer, shown, LanguageLevel.Spoken)));
+        hash.Append(Write(view, static (ref writer, rest) => ViewCodec.WriteTail(ref writer, rest, MergeReportCodec.WriteForFingerprint)));
+        if (view.Facts?.Rollback is { } rollback) hash.Append(Write(rollback, RollbackView.Form.Write));
         return Math.Max(1, hash.GetCurrentHashAsUInt64());
     }
 

@@ -58,7 +58,7 @@ internal sealed class WorkflowChangeServer(
         // The discard was appended and confirmed, but the journal doesn't show it, because an earlier entry is missing here. Appending it
         // again could repeat forever.
         if (isAppended) return OwnerRejections.NotYet;
-        var rejection = OwnerRejections.CheckCanChange(turn, run) ?? LevelRequirements.CheckMembers(turn, command.ClusterLevel)
+        var rejection = OwnerRejections.CheckCanChange(turn, run) ?? LevelRequirements.CheckCanStore(turn, store, command)
             ?? quorum.Validate(run.IsOpen || SignalStore.ValidateDiscard(run, command) is null ? run : null);
         if (rejection is not null) return rejection;
         if (!run.IsOpen || quorum.KnowsWhetherFinished(run))
@@ -107,7 +107,7 @@ internal sealed class WorkflowChangeServer(
             _ => null,
         };
         var reply = OwnerRejections.CheckCanChange(turn, cells) ?? quorum.Validate(run, isForced: command is ForceCancelCommand)
-            ?? new OperationHandler(turn, store, writes, keyHistory, cells).Execute(command);
+            ?? new OperationHandler(turn, writes, keyHistory, cells).Execute(command);
         if (reply is not Operated || command is RetryCommand { IsDryRun: true }) return reply;
         if (command is DeleteCommand) return AwaitDeletion(caller, command);
         var wait = waits.CreateWait(caller, cells.Root!) with { PreparedReply = reply };

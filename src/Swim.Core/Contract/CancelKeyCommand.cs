@@ -18,11 +18,6 @@ internal sealed record CancelKeyCommand(string Namespace, string Key, CallId Cal
 
     internal override bool IsRead => false;
 
-    // The language level (feature version) that the serving owner must support, and that the cluster must be raised to first.
-    internal override int OwnerLevel => SubmissionOptions.Level;
-
-    internal override int ClusterLevel => SubmissionOptions.Level;
-
     internal override int Bucket => Buckets.BucketOf(Place);
 
     internal override (string Namespace, WorkflowId Id) Subject => (Namespace, default);

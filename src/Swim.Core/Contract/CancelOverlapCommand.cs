@@ -1,5 +1,4 @@
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
@@ -10,8 +9,6 @@ namespace Swim.Core.Contract;
 internal sealed record CancelOverlapCommand(string Namespace, WorkflowId Id, long OccurrenceMs) : WorkflowCommand(Namespace, Id)
 {
     internal override bool IsRead => false;
-
-    internal override int OwnerLevel => LanguageLevel.OfQuorumChecks;
 
     internal static WireForm<CancelOverlapCommand> Form => CommandForm.Of<CancelOverlapCommand>(
         1,

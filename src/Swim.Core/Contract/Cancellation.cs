@@ -9,9 +9,6 @@ public sealed record CancelCommand(string Namespace, WorkflowId Id) : WorkflowCo
 {
     internal override bool IsRead => false;
 
-    // An owner of any version can serve this command.
-    internal override int OwnerLevel => 0;
-
     internal static WireForm<CancelCommand> Form => CommandForm.Of<CancelCommand>(
         0,
         static (ref _, _) => { },

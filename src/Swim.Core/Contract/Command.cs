@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Swim.Core.Primitives;
+using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
@@ -15,17 +16,8 @@ public abstract record Command
     /// </summary>
     public Principal? By { get; init; }
 
-    /// <summary>
-    /// The minimum language level (feature version) that all members must support for this command, such as the level of its workflow's
-    /// features. Only the node that first receives the command uses this value, so it isn't encoded.
-    /// </summary>
-    public int LeastLevel { get; init; }
-
     /// <summary>True if the command changes nothing. A node serves such a command even if its disk is full or its clock is wrong.</summary>
     internal abstract bool IsRead { get; }
-
-    /// <summary>The language level that an owner must support to decode the command.</summary>
-    internal abstract int OwnerLevel { get; }
 
     /// <summary>The workflow or schedule that the command applies to. The ID is zero if there is none.</summary>
     internal virtual (string Namespace, WorkflowId Id) Subject => ("", default);
@@ -37,8 +29,11 @@ public abstract record BucketCommand : Command
 {
     internal abstract int Bucket { get; }
 
-    /// <summary>The language level of the data that the command stores. The cluster must be raised to this level first.</summary>
-    internal virtual int ClusterLevel => 0;
+    /// <summary>
+    /// The language level that must be active before the command's data is stored. Override it for data that a member at
+    /// <see cref="LanguageLevel.Minimum"/> would misread, and call <c>LevelRequirements.CheckCanStore</c> where the command is served.
+    /// </summary>
+    internal virtual int RequiredLevel => LanguageLevel.Minimum;
 
     /// <summary>The owner to try before the others, provided that it is an acting owner of the bucket.</summary>
     internal virtual NodeId PreferredOwner => NodeId.None;

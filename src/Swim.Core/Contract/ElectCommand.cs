@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
@@ -22,10 +21,6 @@ public readonly record struct VoteCount(NodeId Candidate, int Votes);
 public sealed record ElectCommand(IReadOnlyList<Ballot> Ballots) : SystemCommand
 {
     internal override bool IsRead => false;
-
-    // An owner must support the central scheduler in order to count votes. Older nodes store the votes without reading them, so the
-    // cluster's language level (feature version) doesn't have to rise.
-    internal override int OwnerLevel => LanguageLevel.OfCentre;
 
     internal static WireForm<ElectCommand> Form => CommandForm.Of<ElectCommand>(
         1,

@@ -17,8 +17,6 @@ public sealed record ExplainCommand(string Namespace, WorkflowId Id, string Task
 {
     internal override bool IsRead => true;
 
-    internal override int OwnerLevel => 0;
-
     internal static WireForm<ExplainCommand> Form => CommandForm.Of<ExplainCommand>(
         1,
         static (ref to, explain) => to.Write(explain.Task),
@@ -41,13 +39,13 @@ public sealed record Explained(
 
     internal static WireForm<Explained> Form => new(
         7,
-        static (ref to, reply, level) =>
+        static (ref to, reply) =>
         {
             to.WriteIdFields(reply.Id);
             to.Write((byte)reply.State);
             to.Write(reply.AnsweredBy.Value);
             to.Write(reply.Planner.Value);
-            TaskExplanation.Form.WriteList(ref to, reply.Tasks, level);
+            TaskExplanation.Form.WriteList(ref to, reply.Tasks);
             to.Write(reply.More);
         },
         static (ref from) => new(
@@ -66,7 +64,6 @@ public sealed record Explained(
 public sealed record TaskExplanation(
     string Task, TaskState State, WaitReason Reason, string Text, long SinceUnixMs = 0, long UntilUnixMs = 0)
 {
-    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static readonly WireForm<TaskExplanation> Form = new WireForm<TaskExplanation>(
         6,
         static (ref to, task) =>
@@ -81,7 +78,6 @@ public sealed record TaskExplanation(
         static (ref from) => new(
             from.ReadText(), (TaskState)from.ReadByte(), (WaitReason)from.ReadByte(), from.ReadText(), from.ReadInt64(), from.ReadInt64()))
         .Then(
-            RunBrief.Level,
             static task => task.Event.Length > 0,
             static (ref to, task) => to.Write(task.Event),
             static (ref from, task) => task with { Event = from.ReadText() });

@@ -1,8 +1,6 @@
 using System.ComponentModel;
 using Swim.Core.Clocks;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
 
@@ -17,13 +15,10 @@ public sealed record HistoryCommand(string Namespace, WorkflowId Id, HlcTimestam
     /// <summary>The maximum page size.</summary>
     public const int LimitMax = 2_000;
 
-    /// <summary>True to set <see cref="HistoryEntry.SignalName"/> and its payload. An owner older than version 0.7 ignores this.</summary>
+    /// <summary>True to set <see cref="HistoryEntry.SignalName"/> and its payload.</summary>
     internal bool WithSignals { get; init; }
 
     internal override bool IsRead => true;
-
-    // The minimum language level (feature version) of an owner that serves the command.
-    internal override int OwnerLevel => TaskFlow.Level;
 
     internal static WireForm<HistoryCommand> Form => CommandForm.Of<HistoryCommand>(
         3,
@@ -35,7 +30,6 @@ public sealed record HistoryCommand(string Namespace, WorkflowId Id, HlcTimestam
         },
         static (ref from, ns, id) => new(ns, id, new(from.ReadUInt64()), (int)from.ReadCount(LimitMax), from.ReadText()))
         .Then(
-            LanguageLevel.OfJobControl,
             static history => history.WithSignals,
             static (ref to, history) => to.Write(history.WithSignals),
             static (ref from, history) => history with { WithSignals = from.ReadBoolean() });
@@ -53,14 +47,13 @@ public sealed record HistoryShown(IReadOnlyList<HistoryEntry> Entries, bool HasM
 
     internal static WireForm<HistoryShown> Form => new WireForm<HistoryShown>(
         2,
-        static (ref to, reply, level) =>
+        static (ref to, reply) =>
         {
-            HistoryEntry.Form.WriteList(ref to, reply.Entries, level);
+            HistoryEntry.Form.WriteList(ref to, reply.Entries);
             to.Write(reply.HasMore);
         },
         static (ref from) => new(from.ReadList(HistoryEntry.Form.Read), from.ReadBoolean()))
         .Then(
-            LanguageLevel.OfJobControl,
             static reply => reply.WithSignals,
             static (ref to, reply) => to.Write(reply.WithSignals),
             static (ref from, reply) => reply with { WithSignals = from.ReadBoolean() });
@@ -92,12 +85,10 @@ public sealed record HistoryEntry(HlcTimestamp Timestamp, HistoryKind Kind, stri
             By = from.ReadText(),
         })
         .Then(
-            LanguageLevel.OfJobControl,
             static entry => entry.SignalName.Length > 0,
             static (ref to, entry) => to.Write(entry.SignalName),
             static (ref from, entry) => entry with { SignalName = from.ReadText() })
         .Then(
-            LanguageLevel.OfJobControl,
             static entry => !entry.SignalJson.IsEmpty,
             static (ref to, entry) => to.Write(entry.SignalJson.Span),
             static (ref from, entry) => entry with { SignalJson = from.ReadBinary(SignalCommand.PayloadBytesMax) });

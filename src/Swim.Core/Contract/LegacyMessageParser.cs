@@ -3,9 +3,8 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Contract;
 
 /// <summary>
-/// Extracts two facts from error messages, for the codecs that exchange data with releases up to 0.3. Those releases have no fields for
-/// these facts, and both write and parse them as part of a message. The wording of the two messages must not change while such a node can
-/// be a cluster member.
+/// Extracts two facts from error messages. Some rejections and cells have these facts only as part of a message, so the wording of the two
+/// messages must not change.
 /// </summary>
 internal static class LegacyMessageParser
 {

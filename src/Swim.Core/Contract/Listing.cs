@@ -1,8 +1,6 @@
 using System.ComponentModel;
 using Swim.Core.Clocks;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
 
@@ -106,17 +104,6 @@ public sealed record ListCommand(
     /// owner examines a limited number of workflows per request, and reports how far it got in <see cref="PageReply.SearchedTo"/>.
     /// </summary>
     internal string Text { get; init; } = "";
-
-    // The language level (feature version) that introduced the newest filter in use. An owner must support that level.
-    internal override int OwnerLevel => this switch
-    {
-        { Text.Length: > 0 } => LanguageLevel.OfTextSearch,
-        { Finished.IsSet: true } or { Due.IsSet: true } => LanguageLevel.OfJobControl,
-        { Activities: not 0 } or { Key.Length: > 0 } => RunBrief.Level,
-        { Focus: not null } => RunDetails.Level,
-        { Search: not null } => TaskFlow.Level,
-        _ => 0,
-    };
 
     internal override PageReply PageOf(IEnumerable<ListEntry> entries, bool hasMore, BucketSet missing) =>
         new Listed([.. entries.OfType<WorkflowSummary>()], hasMore, missing);

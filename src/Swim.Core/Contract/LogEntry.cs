@@ -50,9 +50,6 @@ public sealed record LogsCommand(string Namespace, WorkflowId Id, string Task, i
 {
     internal override bool IsRead => true;
 
-    // The minimum language level (feature version) of an owner that serves the command.
-    internal override int OwnerLevel => WorkerTool.Level;
-
     internal static WireForm<LogsCommand> Form => CommandForm.Of<LogsCommand>(
         3,
         static (ref to, logs) =>

@@ -8,12 +8,7 @@ namespace Swim.Core.Contract;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FindCommand(string Namespace, string Key) : BucketCommand
 {
-    /// <summary>The language level (feature version) that introduced this command.</summary>
-    internal const int Level = 3;
-
     internal override bool IsRead => true;
-
-    internal override int OwnerLevel => Level;
 
     /// <summary>The placement hash of the key, which selects the bucket that stores the key's workflows.</summary>
     internal ulong Place => WorkflowId.PlaceOf(Namespace, Key);
@@ -44,17 +39,11 @@ public sealed record Found(WorkflowId Id) : Reply
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record InputCommand(string Namespace, WorkflowId Id, string Task, int Attempt) : WorkflowCommand(Namespace, Id)
 {
-    /// <summary>The language level (feature version) that introduced this command.</summary>
-    internal const int Level = 3;
-
     internal override bool IsRead => true;
-
-    internal override int OwnerLevel => Level;
 
     /// <summary>
     /// If not null, the command asks only for what is needed to mask the task with this name, or the workflow if the name is empty. The
-    /// reply then has the sensitive paths as a header, and the start of the input if there are any paths. A node older than version 0.7
-    /// ignores this field, and replies with the whole input and the stored headers.
+    /// reply then has the sensitive paths as a header, and the start of the input if there are any paths.
     /// </summary>
     internal string? MaskedTask { get; init; }
 
@@ -67,7 +56,6 @@ public sealed record InputCommand(string Namespace, WorkflowId Id, string Task, 
         },
         static (ref from, ns, id) => new(ns, id, from.ReadText(), from.ReadIndex()))
         .Then(
-            0,
             static command => command.MaskedTask is not null,
             static (ref to, command) => to.Write(command.MaskedTask),
             static (ref from, command) => command with { MaskedTask = from.ReadText() });
@@ -88,7 +76,6 @@ public sealed record InputShown(ReadOnlyMemory<byte> Input, ReadOnlyMemory<byte>
     /// <summary>The task's latest checkpoint, if its handler has made it public.</summary>
     internal ReadOnlyMemory<byte> Checkpoint { get; init; }
 
-    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static WireForm<InputShown> Form => new WireForm<InputShown>(
         4,
         static (ref to, shown) =>
@@ -102,12 +89,10 @@ public sealed record InputShown(ReadOnlyMemory<byte> Input, ReadOnlyMemory<byte>
             from.ReadBinary(WorkflowLimits.DefinitionBytesMax), from.ReadBinary(WorkflowLimits.DefinitionBytesMax),
             from.ReadBinary(WorkflowLimits.DefinitionBytesMax), from.ReadIndex()))
         .Then(
-            SubmissionOptions.Level,
             static shown => !shown.Headers.IsEmpty,
             static (ref to, shown) => to.Write(shown.Headers.Span),
             static (ref from, shown) => shown with { Headers = from.ReadBinary(SubmissionOptions.HeaderJsonBytesMax) })
         .Then(
-            LanguageLevel.OfJobControl,
             static shown => !shown.Checkpoint.IsEmpty,
             static (ref to, shown) => to.Write(shown.Checkpoint.Span),
             static (ref from, shown) => shown with { Checkpoint = from.ReadBinary(WorkflowLimits.DefinitionBytesMax) });

@@ -14,8 +14,6 @@ public sealed record RemoveMemberCommand(NodeId Node, bool Force) : SystemComman
 {
     internal override bool IsRead => false;
 
-    internal override int OwnerLevel => 0;
-
     internal static WireForm<RemoveMemberCommand> Form => CommandForm.Of<RemoveMemberCommand>(
         2,
         static (ref to, remove) =>
@@ -27,18 +25,14 @@ public sealed record RemoveMemberCommand(NodeId Node, bool Force) : SystemComman
 }
 
 /// <summary>
-/// Raises the cluster's language level, the feature version that every member must support from then on. A node sends this command before
-/// the first command that needs the level. The reply is <c>LevelAccepted</c>.
+/// Raises the cluster's language level, which every member must support from then on. It is sent for <c>swim level raise</c> and by
+/// <c>LevelRaiser</c>, and never on behalf of a feature. The reply is <c>LevelAccepted</c>.
 /// </summary>
 /// <param name="Level">The new level, which is at least 1.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RaiseLevelCommand(int Level) : SystemCommand
 {
     internal override bool IsRead => false;
-
-    internal override int OwnerLevel => 0;
-
-    internal override int ClusterLevel => Level;
 
     internal static WireForm<RaiseLevelCommand> Form => CommandForm.Of<RaiseLevelCommand>(
         1,

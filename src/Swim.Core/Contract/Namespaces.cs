@@ -50,10 +50,6 @@ public sealed record NamespacesCommand(NamespaceLimits? Set) : SystemCommand
 {
     internal override bool IsRead => Set is null;
 
-    internal override int OwnerLevel => NamespaceLimits.Level;
-
-    internal override int ClusterLevel => Set is null ? 0 : NamespaceLimits.Level;
-
     internal static WireForm<NamespacesCommand> Form => CommandForm.Of<NamespacesCommand>(
         1,
         static (ref to, command) => to.WriteOptional(command.Set, static (ref inner, set) => set.Write(ref inner)),
@@ -78,8 +74,6 @@ public sealed record NamespacesShown(IReadOnlyList<NamespaceLimits> All) : Reply
 public sealed record AdmitCommand(string Namespace, WorkflowId Id = default, int Tasks = 0) : BucketCommand
 {
     internal override bool IsRead => Id == default;
-
-    internal override int OwnerLevel => NamespaceLimits.Level;
 
     internal override int Bucket => NamespaceLimits.BucketOf(Namespace);
 

@@ -1,7 +1,5 @@
 using System.ComponentModel;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
 
@@ -22,9 +20,6 @@ public abstract record OperateCommand(string Namespace, WorkflowId Id) : Workflo
     public string Reason { get; init; } = "";
 
     internal override bool IsRead => false;
-
-    // The minimum language level (feature version) of an owner that serves the command.
-    internal override int OwnerLevel => TaskFlow.Level;
 }
 
 /// <summary>Runs the task in <paramref name="Task"/> again. If it is empty, all failed and cancelled tasks run again.</summary>
@@ -42,16 +37,11 @@ public sealed record RetryCommand(string Namespace, WorkflowId Id, string Task =
 
     /// <summary>True if a filter selected the workflow. A bulk retry skips workflows that are outdated, such as replaced jobs.</summary>
     internal bool IsBulk { get; init; }
-
-    internal override int ClusterLevel => IsDryRun ? 0 : TaskFlow.Level;
 }
 
 /// <summary>Pauses or resumes a workflow. While it is paused, no further task starts in the workflow or its children.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PauseCommand(string Namespace, WorkflowId Id, bool IsPaused) : OperateCommand(Namespace, Id)
-{
-    internal override int ClusterLevel => TaskFlow.Level;
-}
+public sealed record PauseCommand(string Namespace, WorkflowId Id, bool IsPaused) : OperateCommand(Namespace, Id);
 
 /// <summary>Deletes a finished workflow and its children.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -62,27 +52,18 @@ public sealed record DeleteCommand(string Namespace, WorkflowId Id) : OperateCom
 /// that element are compensated.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RollbackCommand(string Namespace, WorkflowId Id, string Task = "") : OperateCommand(Namespace, Id)
-{
-    internal override int OwnerLevel => LanguageLevel.OfFailures;
-}
+public sealed record RollbackCommand(string Namespace, WorkflowId Id, string Task = "") : OperateCommand(Namespace, Id);
 
 /// <summary>
 /// Records that an operator has resolved effects manually, so that they need no compensation. <c>Task</c> is either the name of a task, or
 /// the idempotency key of one effect.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WaiveCommand(string Namespace, WorkflowId Id, string Task) : OperateCommand(Namespace, Id)
-{
-    internal override int OwnerLevel => LanguageLevel.OfFailures;
-}
+public sealed record WaiveCommand(string Namespace, WorkflowId Id, string Task) : OperateCommand(Namespace, Id);
 
 /// <summary>Cancels a workflow without starting a rollback.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record KeepEffectsCommand(string Namespace, WorkflowId Id) : OperateCommand(Namespace, Id)
-{
-    internal override int OwnerLevel => LanguageLevel.OfFailures;
-}
+public sealed record KeepEffectsCommand(string Namespace, WorkflowId Id) : OperateCommand(Namespace, Id);
 
 /// <summary>
 /// The reply to a successful manual operation. <c>Acked</c> says how durable the change is. For a retry, rollback or waiver, <c>Tasks</c>
@@ -100,7 +81,6 @@ public sealed record Operated(AckLevel Acked, IReadOnlyList<string> Tasks, int C
     /// <summary>The grant that a retry has added to a blocked run, for the audit trail, or an empty string.</summary>
     internal string Granted { get; init; } = "";
 
-    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static WireForm<Operated> Form => new WireForm<Operated>(
         3,
         static (ref to, reply) =>
@@ -111,12 +91,10 @@ public sealed record Operated(AckLevel Acked, IReadOnlyList<string> Tasks, int C
         },
         static (ref from) => new((AckLevel)from.ReadByte(), from.ReadTexts(), from.ReadIndex()))
         .Then(
-            LanguageLevel.SkipsFields,
             static reply => reply.Warning.Length > 0,
             static (ref to, reply) => to.Write(reply.Warning),
             static (ref from, reply) => reply with { Warning = from.ReadText() })
         .Then(
-            LanguageLevel.OfQuorumChecks,
             static reply => reply.Granted.Length > 0,
             static (ref to, reply) => to.Write(reply.Granted),
             static (ref from, reply) => reply with { Granted = from.ReadText() });

@@ -11,9 +11,6 @@ namespace Swim.Core.Contract;
 public sealed record OverviewCommand(string Namespace, BucketSet Buckets)
     : PageCommand(Namespace, ListPlace.Start, ListCommand.LimitMax, Buckets)
 {
-    // The minimum language level (feature version) of an owner that serves the command.
-    internal override int OwnerLevel => RunDetails.Level;
-
     internal override (string Namespace, WorkflowId Id) Subject => (Namespace, default);
 
     internal override PageReply PageOf(IEnumerable<ListEntry> entries, bool hasMore, BucketSet missing) =>
@@ -52,17 +49,13 @@ public sealed record OverviewPart(
     /// <summary>The number of intervals, which together cover 15 minutes.</summary>
     public const int SlotCount = 60;
 
-    /// <summary>
-    /// The number of <see cref="Concerns"/> flags that owners of every version count. Newer owners may append more counts.
-    /// </summary>
+    /// <summary>The number of <see cref="Concerns"/> flags that an owner counts. A later release may append more counts.</summary>
     public const int ConcernCount = 5;
 
     /// <summary>The maximum length of each of the lists of failures, tools and namespaces.</summary>
     public const int ListedMax = 100;
 
-    /// <summary>
-    /// The number of unfinished workflows, indexed by <see cref="RunActivity"/>. It is empty if the owner is below language level 4.
-    /// </summary>
+    /// <summary>The number of unfinished workflows, indexed by <see cref="RunActivity"/>.</summary>
     internal IReadOnlyList<int> Activities { get; init; } = [];
 }
 

@@ -1,5 +1,4 @@
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
@@ -44,16 +43,11 @@ internal sealed record PoolPausesCommand(string Namespace, PoolPause? Set = null
 {
     internal static WireForm<PoolPausesCommand> Form => CommandForm.Of<PoolPausesCommand>(
         1,
-        static (ref to, command) => PoolPause.Form.Write(ref to, command.Set, LanguageLevel.OfJobControl),
+        static (ref to, command) => PoolPause.Form.Write(ref to, command.Set),
         static (ref from, ns, _) => new(ns, from.ReadOptional(PoolPause.Form.Read)),
         static command => (command.Namespace, default));
 
     internal override bool IsRead => Set is null;
-
-    // The language level (feature version) that the serving owner must support, and that the cluster must be raised to first.
-    internal override int OwnerLevel => LanguageLevel.OfJobControl;
-
-    internal override int ClusterLevel => IsRead ? 0 : OwnerLevel;
 }
 
 /// <summary>
@@ -63,9 +57,9 @@ internal sealed record PoolPausesShown(IReadOnlyList<PoolPause> Active, AckLevel
 {
     internal static WireForm<PoolPausesShown> Form => new(
         2,
-        static (ref to, reply, level) =>
+        static (ref to, reply) =>
         {
-            PoolPause.Form.WriteList(ref to, reply.Active, level);
+            PoolPause.Form.WriteList(ref to, reply.Active);
             to.Write((byte)reply.Acked);
         },
         static (ref from) => new(from.ReadList(PoolPause.Form.Read), from.ReadOneOf(AckLevel.None, AckLevel.All)));

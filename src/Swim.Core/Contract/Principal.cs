@@ -35,8 +35,6 @@ public sealed record RevokeTokenCommand(ulong Token) : SystemCommand
 {
     internal override bool IsRead => false;
 
-    internal override int OwnerLevel => 0;
-
     internal static WireForm<RevokeTokenCommand> Form => CommandForm.Of<RevokeTokenCommand>(
         1,
         static (ref to, revoke) => to.Write(revoke.Token),

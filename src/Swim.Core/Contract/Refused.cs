@@ -10,7 +10,7 @@ namespace Swim.Core.Contract;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Refused(RefusalReason Reason, string Code, string Message) : Reply
 {
-    /// <summary>How long to wait before trying again, or zero if unknown. It isn't sent to nodes of the first release.</summary>
+    /// <summary>How long to wait before trying again, or zero if unknown.</summary>
     public TimeSpan RetryAfter { get; init; }
 
     /// <summary>If the idempotency key is already in use, the workflow that has it. It is null otherwise.</summary>

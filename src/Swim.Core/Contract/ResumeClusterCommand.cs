@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
@@ -11,9 +10,6 @@ namespace Swim.Core.Contract;
 public sealed record ResumeClusterCommand : SystemCommand
 {
     internal override bool IsRead => false;
-
-    // The minimum language level (feature version) of an owner that serves the command.
-    internal override int OwnerLevel => LanguageLevel.OfBackups;
 
     internal static WireForm<ResumeClusterCommand> Form =>
         CommandForm.Of<ResumeClusterCommand>(0, static (ref _, _) => { }, static (ref _, _, _) => new());

@@ -34,13 +34,13 @@ public sealed record RollbackView(int Undone, int Owed, int Failed, int Unknown)
 
     internal static WireForm<RollbackView> Form { get; } = new(
         5,
-        static (ref to, view, level) =>
+        static (ref to, view) =>
         {
             to.Write(view.Undone);
             to.Write(view.Owed);
             to.Write(view.Failed);
             to.Write(view.Unknown);
-            EffectView.Form.WriteList(ref to, view.Effects, level);
+            EffectView.Form.WriteList(ref to, view.Effects);
         },
         static (ref from) => new(from.ReadIndex(), from.ReadIndex(), from.ReadIndex(), from.ReadIndex())
         {

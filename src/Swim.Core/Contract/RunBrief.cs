@@ -25,9 +25,7 @@ internal enum RunActivity : byte
     Waiting = 5,
 }
 
-/// <summary>
-/// A workflow's activity, key and input summary, which views and lists include from language level (feature version) 4 on.
-/// </summary>
+/// <summary>A workflow's activity, key and input summary, which views and lists include.</summary>
 /// <param name="Activity">What the workflow is doing.</param>
 /// <param name="DueUnixMs">
 /// The time at which a scheduled or retrying workflow continues, or since which a queued workflow has been ready. It is 0 otherwise.
@@ -36,12 +34,9 @@ internal enum RunActivity : byte
 /// <param name="Input">A short, single-line summary of the input.</param>
 internal sealed record RunBrief(RunActivity Activity, long DueUnixMs, string Key, string Input)
 {
-    public const int Level = 4;
-
     /// <summary>The number of activities, including <see cref="RunActivity.None"/>.</summary>
     public const int ActivityCount = (int)RunActivity.Waiting + 1;
 
-    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     public static WireForm<RunBrief> Form { get; } = new WireForm<RunBrief>(
         4,
         static (ref to, brief) =>
@@ -53,12 +48,10 @@ internal sealed record RunBrief(RunActivity Activity, long DueUnixMs, string Key
         },
         static (ref from) => new((RunActivity)from.ReadByte(), from.ReadInt64(), from.ReadText(), from.ReadText()))
         .Then(
-            Level,
             static brief => brief.IsMethod,
             static (ref to, brief) => to.Write(brief.IsMethod),
             static (ref from, brief) => brief with { IsMethod = from.ReadBoolean() })
         .Then(
-            JournalLimits.LevelOfChains,
             static brief => brief.Chain is not null,
             static (ref to, brief) => to.WriteOptional(brief.Chain, RunChain.Write),
             static (ref from, brief) => brief with { Chain = from.ReadOptional(RunChain.Read) });

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
@@ -59,7 +58,6 @@ public sealed record RunFailure(string Task, string Tool, string Code, string Me
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AwaitedEvent(string Task, string Name)
 {
-    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static WireForm<AwaitedEvent> Form { get; } = new WireForm<AwaitedEvent>(
         2,
         static (ref to, wait) =>
@@ -69,12 +67,10 @@ public sealed record AwaitedEvent(string Task, string Name)
         },
         static (ref from) => new(from.ReadText(), from.ReadText()))
         .Then(
-            RunBrief.Level,
             static wait => wait.NeedsApproval != IsApproval(wait.Name),
             static (ref to, wait) => to.Write(wait.NeedsApproval),
             static (ref from, wait) => wait with { NeedsApproval = from.ReadBoolean() })
         .Then(
-            LanguageLevel.OfMethods,
             static wait => wait.Receiver is not null,
             static (ref to, wait) => to.WriteId(wait.Receiver ?? default),
             static (ref from, wait) => wait with { Receiver = from.ReadId().OrNull() });
@@ -99,10 +95,10 @@ internal sealed record FailedAttempt(int Attempt, RunFailure Failure)
 {
     public static WireForm<FailedAttempt> Form { get; } = new(
         2,
-        static (ref to, failed, level) =>
+        static (ref to, failed) =>
         {
             to.Write(failed.Attempt);
-            RunFailure.Form.Write(ref to, failed.Failure, level);
+            RunFailure.Form.Write(ref to, failed.Failure);
         },
         static (ref from) => new(from.ReadIndex(), RunFailure.Form.Read(ref from)));
 }
@@ -135,9 +131,6 @@ public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnl
     /// <summary>The maximum number of entries in <c>Waits</c>, which keeps a page of 1,000 workflows small.</summary>
     public const int WaitsMax = 5;
 
-    /// <summary>The language level (feature version) that introduced these details.</summary>
-    internal const int Level = 3;
-
     internal AddedTaskCount Added { get; init; }
 
     /// <summary>The attempt that failed, if the workflow is <see cref="RunActivity.Retrying"/>. It is null otherwise.</summary>
@@ -148,11 +141,11 @@ public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnl
 
     internal static WireForm<RunDetails> Form { get; } = new WireForm<RunDetails>(
         5,
-        static (ref to, details, level) =>
+        static (ref to, details) =>
         {
             to.Write((int)details.Concerns);
-            RunFailure.Form.Write(ref to, details.Failure, level);
-            AwaitedEvent.Form.WriteList(ref to, details.Waits, level);
+            RunFailure.Form.Write(ref to, details.Failure);
+            AwaitedEvent.Form.WriteList(ref to, details.Waits);
             to.Write(details.WaitCount);
             to.Write(details.HasUndos);
         },
@@ -160,25 +153,20 @@ public sealed record RunDetails(Concerns Concerns, RunFailure? Failure, IReadOnl
             (Concerns)from.ReadIndex(), from.ReadOptional(RunFailure.Form.Read), from.ReadList(AwaitedEvent.Form.Read, WaitsMax),
             from.ReadIndex(), from.ReadBoolean()))
         .Then(
-            RunBrief.Level,
             static details => details.Added != default,
-            static (ref to, details, level) => AddedTaskCount.Form.Write(ref to, details.Added, level),
+            static (ref to, details) => AddedTaskCount.Form.Write(ref to, details.Added),
             static (ref from, details) => details with { Added = AddedTaskCount.Form.Read(ref from) })
         .Then(
-            RunBrief.Level,
             static details => details.Retry is not null,
-            static (ref to, details, level) => FailedAttempt.Form.Write(ref to, details.Retry, level),
+            static (ref to, details) => FailedAttempt.Form.Write(ref to, details.Retry),
             static (ref from, details) => details with { Retry = from.ReadOptional(FailedAttempt.Form.Read) })
         .Then(
-            RunBrief.Level,
             static details => details.Block is not null,
-            static (ref to, details, level) => RunFailure.Form.Write(ref to, details.Block, level),
+            static (ref to, details) => RunFailure.Form.Write(ref to, details.Block),
             static (ref from, details) => details with { Block = from.ReadOptional(RunFailure.Form.Read) });
 }
 
-/// <summary>
-/// Filters for a list of workflows, which all members must support language level 3 to use. An empty filter matches every workflow.
-/// </summary>
+/// <summary>Filters for a list of workflows. An empty filter matches every workflow.</summary>
 /// <param name="Concerns">The concerns that a workflow must all have.</param>
 /// <param name="NamePart">A string that the workflow's name must contain, ignoring case.</param>
 /// <param name="FailedTool">The tool that the workflow's <see cref="RunFailure"/> must have.</param>

@@ -5,8 +5,7 @@ using Swim.Core.Primitives;
 namespace Swim.Core.Contract;
 
 /// <summary>
-/// A workflow's labels, pause state and parent, which views and lists include from language level (feature version) 2 on. Each label has
-/// the form <c>name=value</c>.
+/// A workflow's labels, pause state and parent, which views and lists include. Each label has the form <c>name=value</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, WorkflowId? Parent)
@@ -23,7 +22,7 @@ public sealed record RunFacts(IReadOnlyList<string> Labels, bool IsPaused, Workf
     public ScheduleView? Schedule { get; init; }
 }
 
-/// <summary>Filters for a list of workflows, which all members must support language level 2 to use.</summary>
+/// <summary>Filters for a list of workflows.</summary>
 /// <param name="Labels">
 /// The labels that a workflow must all have. Each is either <c>name=value</c>, or a name that matches any value.
 /// </param>

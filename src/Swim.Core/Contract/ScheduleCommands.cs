@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
 
@@ -14,9 +13,6 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
 {
     /// <summary>The size limit for the definition and the input together, in bytes.</summary>
     public const int DocumentBytesMax = 1024 * 1024;
-
-    /// <summary>The language level (feature version) that introduced <see cref="CountsForOverlap"/>.</summary>
-    internal const int OverlapCountingLevel = 3;
 
     /// <summary>The second half of every schedule's ID, which is "schedule" in ASCII.</summary>
     internal const ulong IdContent = 0x7363_6865_6475_6c65;
@@ -61,28 +57,12 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
 
     internal override bool IsRead => Action == ScheduleAction.Get;
 
-    internal override int OwnerLevel => Action == ScheduleAction.SetCron || WithDocument ? LanguageLevel.OfJobControl : StoredLevel;
-
-    internal override int ClusterLevel => CountsForOverlap || IsSave ? StoredLevel : 0;
+    internal override int RequiredLevel => CanonicalWorkflow.LevelOf(Definition.Span);
 
     internal override int Bucket => Buckets.BucketOf(Id.Place);
 
     internal override (string Namespace, WorkflowId Id) Subject => (Namespace, Id);
 
-    private bool IsSave => Action is ScheduleAction.Create or ScheduleAction.Replace or ScheduleAction.SetCron;
-
-    /// <summary>The language level of the newest feature that the command uses.</summary>
-    private int StoredLevel => ScheduleSyntax.Split(Timing.Cron).Dialect.Length > 0 ? LanguageLevel.OfJobControl
-        : SavesNewSyntax ? LanguageLevel.OfManualSchedules
-        : Options is not null ? SubmissionOptions.Level
-        : CountsForOverlap ? OverlapCountingLevel
-        : TaskFlow.Level;
-
-    // An older node would reject every command for a name with a colon, and would mistake a schedule without occurrences for one with an
-    // unknown time zone.
-    private bool SavesNewSyntax => IsSave && (Name.Contains(':', StringComparison.Ordinal) || ScheduleSyntax.IsNever(Timing.Cron));
-
-    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static WireForm<ScheduleCommand> Form => CommandForm.Of<ScheduleCommand>(
         7,
         static (ref to, command) =>
@@ -105,22 +85,18 @@ public sealed record ScheduleCommand(string Namespace, string Name, ScheduleActi
         },
         static command => (command.Namespace, default))
         .Then(
-            0,
             static command => command.CountsForOverlap,
             static (ref to, command) => to.Write(command.CountsForOverlap),
             static (ref from, command) => command with { CountsForOverlap = from.ReadBoolean() })
         .Then(
-            SubmissionOptions.Level,
             static command => command.Options is not null,
             static (ref to, command) => to.WriteOptional(command.Options, SubmissionOptions.Write),
             static (ref from, command) => command with { Options = from.ReadOptional(SubmissionOptions.Read) })
         .Then(
-            0,
             static command => command.ExpectedDialect is not null,
             static (ref to, command) => to.Write(command.ExpectedDialect),
             static (ref from, command) => command with { ExpectedDialect = from.TryReadNil() ? null : from.ReadText(1_024) })
         .Then(
-            0,
             static command => command.WithDocument,
             static (ref to, command) => to.Write(command.WithDocument),
             static (ref from, command) => command with { WithDocument = from.ReadBoolean() });
@@ -173,24 +149,21 @@ public sealed record ScheduleShown(ScheduleView? View, AckLevel Acked) : Reply
 
     internal static WireForm<ScheduleShown> Form => new WireForm<ScheduleShown>(
         2,
-        static (ref to, reply, level) =>
+        static (ref to, reply) =>
         {
-            ScheduleView.Form.Write(ref to, reply.View, level);
+            ScheduleView.Form.Write(ref to, reply.View);
             to.Write((byte)reply.Acked);
         },
         static (ref from) => new(from.ReadOptional(ScheduleView.Form.Read), (AckLevel)from.ReadByte()))
         .Then(
-            LanguageLevel.OfJobControl,
             static reply => reply.ReplacedOptions is not null,
             static (ref to, reply) => to.WriteOptional(reply.ReplacedOptions, SubmissionOptions.Write),
             static (ref from, reply) => reply with { ReplacedOptions = from.ReadOptional(SubmissionOptions.Read) })
         .Then(
-            LanguageLevel.OfJobControl,
             static reply => !reply.Definition.IsEmpty,
             static (ref to, reply) => to.Write(reply.Definition.Span),
             static (ref from, reply) => reply with { Definition = from.ReadBinary(ScheduleCommand.DocumentBytesMax) })
         .Then(
-            LanguageLevel.OfJobControl,
             static reply => !reply.Input.IsEmpty,
             static (ref to, reply) => to.Write(reply.Input.Span),
             static (ref from, reply) => reply with { Input = from.ReadBinary(ScheduleCommand.DocumentBytesMax) });
@@ -205,8 +178,6 @@ public sealed record ListSchedulesCommand(string Namespace, ListPlace After, int
 {
     /// <summary>Includes only schedules whose name contains this string, ignoring case.</summary>
     internal string NamePart { get; init; } = "";
-
-    internal override int OwnerLevel => NamePart.Length > 0 ? LanguageLevel.OfJobControl : TaskFlow.Level;
 
     internal override PageReply PageOf(IEnumerable<ListEntry> entries, bool hasMore, BucketSet missing) =>
         new SchedulesListed([.. entries.OfType<ListedSchedule>()], hasMore, missing);

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using MessagePack;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract;
 
@@ -125,13 +124,12 @@ public sealed record ScheduleView(
     string Name, string Workflow, ScheduleTiming Timing, bool IsPaused, ScheduleProgress Progress, TickRange Backfill, string SavedBy,
     string Problem)
 {
-    /// <summary>The labels of the schedule's runs, each as <c>name=value</c>. Owners below language level 3 report none.</summary>
+    /// <summary>The labels of the schedule's runs, each as <c>name=value</c>.</summary>
     public IReadOnlyList<string> Labels { get; init; } = [];
 
-    /// <summary>The newest run. It has the default value if there is no run, or if the owner is below language level 5.</summary>
+    /// <summary>The newest run. It has the default value if there is no run.</summary>
     internal LastRun LastRun { get; init; }
 
-    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static WireForm<ScheduleView> Form { get; } = new WireForm<ScheduleView>(
         8,
         static (ref to, view) =>
@@ -149,12 +147,10 @@ public sealed record ScheduleView(
             from.ReadText(), from.ReadText(), ScheduleTiming.Read(ref from), from.ReadBoolean(),
             ScheduleProgress.Read(ref from), TickRange.Read(ref from), from.ReadText(), from.ReadText()))
         .Then(
-            LanguageLevel.SkipsFields,
             static view => view.Labels.Count > 0,
             static (ref to, view) => to.WriteTexts(view.Labels),
             static (ref from, view) => view with { Labels = from.ReadTexts() })
         .Then(
-            LanguageLevel.OfJobControl,
             static view => view.LastRun != default,
             static (ref to, view) => view.LastRun.Write(ref to),
             static (ref from, view) => view with { LastRun = LastRun.Read(ref from) });

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Contract;
 
@@ -53,14 +52,8 @@ public sealed record SignalCommand(string Namespace, WorkflowId Id, string Name,
 
     internal override bool IsRead => false;
 
-    // Requests need a newer language level (feature version) than plain signals, on the serving owner and in the whole cluster.
-    internal override int OwnerLevel => Math.Max(ClusterLevel, TaskFlow.Level);
-
-    internal override int ClusterLevel => DeadlineMs > 0 ? JournalLimits.LevelOfMessages : IsRequest ? JournalLimits.LevelOfChains : 0;
-
     internal override TimeSpan ServiceTime => Wait;
 
-    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static WireForm<SignalCommand> Form => CommandForm.Of<SignalCommand>(
         3,
         static (ref to, signal) =>
@@ -71,32 +64,26 @@ public sealed record SignalCommand(string Namespace, WorkflowId Id, string Name,
         },
         static (ref from, ns, id) => new(ns, id, from.ReadText(1_024), from.ReadText(1_024), from.ReadBinary(PayloadBytesMax)))
         .Then(
-            0,
             static signal => signal.IsRequest,
             static (ref to, signal) => to.Write((long)signal.Wait.TotalMilliseconds),
             static (ref from, signal) => signal with { Wait = TimeSpan.FromMilliseconds(from.ReadCount(WaitMsMax)) })
         .Then(
-            JournalLimits.LevelOfChains,
             static signal => signal.MaySkipRuns,
             static (ref to, signal) => to.Write(signal.MaySkipRuns),
             static (ref from, signal) => signal with { MaySkipRuns = from.ReadBoolean() })
         .Then(
-            JournalLimits.LevelOfMessages,
             static signal => signal.HasCustomId,
             static (ref to, signal) => to.Write(signal.HasCustomId),
             static (ref from, signal) => signal with { HasCustomId = from.ReadBoolean() })
         .Then(
-            JournalLimits.LevelOfMessages,
             static signal => !signal.Headers.IsEmpty,
             static (ref to, signal) => to.Write(signal.Headers.Span),
             static (ref from, signal) => signal with { Headers = from.ReadBinary(SubmissionOptions.HeaderJsonBytesMax) })
         .Then(
-            JournalLimits.LevelOfMessages,
             static signal => signal.DeadlineMs > 0,
             static (ref to, signal) => to.Write(signal.DeadlineMs),
             static (ref from, signal) => signal with { DeadlineMs = from.ReadCount(DecisionCommand.DeadlineMsMax) })
         .Then(
-            JournalLimits.LevelOfMessages,
             static signal => signal.Sender != default,
             static (ref to, signal) => to.WriteId(signal.Sender),
             static (ref from, signal) => signal with { Sender = from.ReadId() });

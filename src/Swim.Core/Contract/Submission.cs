@@ -22,20 +22,15 @@ public sealed record SubmitCommand(
     : WorkflowCommand(Namespace, Id)
 {
     /// <summary>
-    /// The compiled definition, in canonical form. It is empty if it equals <c>Definition</c>, and is used only above language level
-    /// (feature version) 0.
+    /// The compiled definition, in canonical form. It is empty if it equals <c>Definition</c>, and is used only for a document that has a
+    /// <c>$level</c>.
     /// </summary>
     public ReadOnlyMemory<byte> Plan { get; init; }
 
-    /// <summary>
-    /// The submitter's W3C <c>traceparent</c>, a space and its <c>tracestate</c>, or an empty string. It isn't sent to nodes of language
-    /// level 0.
-    /// </summary>
+    /// <summary>The submitter's W3C <c>traceparent</c>, a space and its <c>tracestate</c>, or an empty string.</summary>
     public string Trace { get; init; } = "";
 
-    /// <summary>
-    /// The time zone of the schedule that submits the workflow, or null. It is sent only to nodes that support <see cref="RunZone.Level"/>.
-    /// </summary>
+    /// <summary>The time zone of the schedule that submits the workflow, or null.</summary>
     public RunZone? Zone { get; init; }
 
     /// <summary>The key rule, headers and other options, or null if the submission has none.</summary>
@@ -68,14 +63,7 @@ public sealed record SubmitCommand(
 
     internal override bool IsRead => false;
 
-    internal override int OwnerLevel => Options switch
-    {
-        { NeedsJobControl: true } => LanguageLevel.OfJobControl,
-        { NeedsLevel: true } => SubmissionOptions.Level,
-        _ => 0,
-    };
-
-    internal override int ClusterLevel => Math.Max(OwnerLevel, CanonicalWorkflow.LevelOf(Definition.Span));
+    internal override int RequiredLevel => CanonicalWorkflow.LevelOf(Definition.Span);
 
     // The owner may need 1.5 seconds for each MiB of the definition.
     internal override TimeSpan ServiceTime => TimeSpan.FromMilliseconds(1_500 * (Definition.Length >> 20));
@@ -86,7 +74,6 @@ public sealed record SubmitCommand(
 
     private int Bytes => Definition.Length + Plan.Length + Input.Length;
 
-    // The encoding between nodes. Each `Then` appends an optional field, which is sent only to nodes of at least the given language level.
     internal static WireForm<SubmitCommand> Form => CommandForm.Of<SubmitCommand>(
         4,
         static (ref to, submit) =>
@@ -99,37 +86,30 @@ public sealed record SubmitCommand(
         static (ref from, ns, id) =>
             new(id, ns, from.ReadText(), from.ReadBinary(), from.ReadBinary(), from.ReadOneOf(AckLevel.None, AckLevel.All)))
         .Then(
-            0,
             static submit => !submit.Plan.IsEmpty,
             static (ref to, submit) => to.Write(submit.Plan.Span),
             static (ref from, submit) => submit with { Plan = from.ReadBinary() })
         .Then(
-            WorkerTool.Level,
             static submit => submit.Trace.Length > 0,
             static (ref to, submit) => to.Write(submit.Trace),
             static (ref from, submit) => submit with { Trace = from.ReadText(TraceBytesMax) })
         .Then(
-            RunZone.Level,
             static submit => submit.Zone is not null,
             static (ref to, submit) => to.WriteOptional(submit.Zone, static (ref inner, zone) => zone.Write(ref inner)),
             static (ref from, submit) => submit with { Zone = from.ReadOptional(RunZone.Read) })
         .Then(
-            SubmissionOptions.Level,
             static submit => submit.Options is not null,
             static (ref to, submit) => to.WriteOptional(submit.Options, SubmissionOptions.Write),
             static (ref from, submit) => submit with { Options = from.ReadOptional(SubmissionOptions.Read) })
         .Then(
-            SubmissionOptions.Level,
             static submit => submit.IsNewCall,
             static (ref to, submit) => to.Write(submit.IsNewCall),
             static (ref from, submit) => submit with { IsNewCall = from.ReadBoolean() })
         .Then(
-            SubmissionOptions.Level,
             static submit => submit.Aliases.Count > 0,
             static (ref to, submit) => to.WriteTexts(submit.Aliases),
             static (ref from, submit) => submit with { Aliases = from.ReadTexts() })
         .Then(
-            LanguageLevel.OfJobControl,
             static submit => submit.EnqueuedBy is not null,
             static (ref to, submit) => to.WriteId(submit.EnqueuedBy ?? default),
             static (ref from, submit) => submit with { EnqueuedBy = from.ReadId().OrNull() });
@@ -161,12 +141,10 @@ public sealed record Submitted(WorkflowId Id, AckLevel Acked, bool Existing) : R
         },
         static (ref from) => new(from.ReadIdFields(), (AckLevel)from.ReadByte(), from.ReadBoolean()))
         .Then(
-            JournalLimits.LevelOfChains,
             static stored => stored.Reply is not null,
             static (ref to, stored) => to.WriteOptional(stored.Reply, RequestReply.Write),
             static (ref from, stored) => stored with { Reply = from.ReadOptional(RequestReply.Read) })
         .Then(
-            LanguageLevel.OfQuorumChecks,
             static stored => stored.IsKeyUnconfirmed,
             static (ref to, stored) => to.Write(stored.IsKeyUnconfirmed),
             static (ref from, stored) => stored with { IsKeyUnconfirmed = from.ReadBoolean() });

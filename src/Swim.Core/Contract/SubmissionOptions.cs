@@ -117,13 +117,8 @@ internal sealed record SubmissionOptions
 
     public bool IsReusable => Policy != KeyPolicy.Once;
 
-    /// <summary>
-    /// True if the owner must support <c>Level</c>. An older node may ignore the options if they contain only the call ID of a plain key.
-    /// </summary>
+    /// <summary>True if the options have a reusable key, headers, a parent or a failure handler.</summary>
     public bool NeedsLevel => IsReusable || !Headers.IsEmpty || After is not null || FailureHandler.Length > 0;
-
-    /// <summary>True if an option is set that needs the language level <c>LanguageLevel.OfJobControl</c>.</summary>
-    public bool NeedsJobControl => EvenIfCancelled || MaxDelayMs > 0 || FirstRun is not null;
 
     public static SubmissionOptions Read(ref MessagePackReader reader)
     {
@@ -162,7 +157,7 @@ internal sealed record SubmissionOptions
             { MinVersion: > 0 } => FieldsWithVersion,
             { IsKeyGuarded: true } => FieldsWithGuard,
             { FirstRun: not null } => FieldsWithChain,
-            { NeedsJobControl: true } => FieldsWithJobControl,
+            { EvenIfCancelled: true } or { MaxDelayMs: > 0 } => FieldsWithJobControl,
             _ => Fields + (options.ChainStart == default ? 0 : 1),
         };
         writer.WriteArrayHeader(fields);

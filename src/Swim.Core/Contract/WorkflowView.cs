@@ -18,9 +18,7 @@ public sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait, 
     /// <summary>The only task to return, with its complete output of any size. If empty, all tasks are returned.</summary>
     public string Task { get; init; } = "";
 
-    /// <summary>
-    /// The range of task indexes to return, or null for all tasks. An owner that runs the first release always returns all.
-    /// </summary>
+    /// <summary>The range of task indexes to return, or null for all tasks.</summary>
     public (int From, int Count)? Page { get; init; }
 
     /// <summary>The view that <see cref="Known"/> identifies, if the caller has it. It isn't forwarded to other nodes.</summary>
@@ -38,8 +36,6 @@ public sealed record GetCommand(string Namespace, WorkflowId Id, TimeSpan Wait, 
     internal bool IsUrgent { get; init; }
 
     internal override bool IsRead => true;
-
-    internal override int OwnerLevel => 0;
 
     internal override TimeSpan ServiceTime => Wait;
 }
@@ -88,10 +84,7 @@ public sealed record WorkflowView(
     /// <summary>The labels, parent and pause state, or null if the workflow has none of them.</summary>
     public RunFacts? Facts { get; init; }
 
-    /// <summary>
-    /// The workflow's activity and key. They aren't part of the view's fingerprint, because they change with time and older owners omit
-    /// them.
-    /// </summary>
+    /// <summary>The workflow's activity and key. They aren't part of the view's fingerprint, because they change with time.</summary>
     internal RunBrief? Brief { get; init; }
 }
 

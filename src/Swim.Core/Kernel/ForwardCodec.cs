@@ -17,19 +17,19 @@ internal static class ForwardCodec
     /// </summary>
     public static WireForm<Command> WithPrincipal => new WireForm<Command>(
         5,
-        static (ref to, command, level) =>
+        static (ref to, command) =>
         {
             to.Write("");
             to.WriteIdFields(default);
             command.By!.Write(ref to);
-            CommandTable.Commands.Write(ref to, command with { By = null }, level);
+            CommandTable.Commands.Write(ref to, command with { By = null });
         },
         static (ref from) =>
         {
             var (_, _, by) = (from.ReadText(), from.ReadIdFields(), Principal.Read(ref from));
             return CommandTable.Commands.Read(ref from, static type => type != CommandType.WithPrincipal) with { By = by };
         })
-        .OnlyIf(Principal.Level, static command => command.By is not null);
+        .OnlyIf(static command => command.By is not null);
 
     /// <summary>The envelope that adds the names of the submitter and the canceller to the view of a workflow.</summary>
     public static WireForm<Shown> ViewWithNames => ViewCodec.WithNames(
@@ -43,19 +43,19 @@ internal static class ForwardCodec
     {
         table.Add(MessageType.Forward, new WireForm<Forward>(
             2,
-            static (ref to, forward, level) =>
+            static (ref to, forward) =>
             {
                 to.Write(forward.Request);
-                CommandTable.Commands.Write(ref to, ListCodec.ToWire(forward.Command), level);
+                CommandTable.Commands.Write(ref to, ListCodec.ToWire(forward.Command));
             },
             static (ref from) => new(from.ReadInt64(), ListCodec.FromWire(CommandTable.Commands.Read(ref from)))));
 
         table.Add(MessageType.ForwardAnswer, new WireForm<ForwardAnswer>(
             2,
-            static (ref to, answer, level) =>
+            static (ref to, answer) =>
             {
                 to.Write(answer.Request);
-                CommandTable.Replies.Write(ref to, ListCodec.ToWire(answer.Reply), level);
+                CommandTable.Replies.Write(ref to, ListCodec.ToWire(answer.Reply));
             },
             static (ref from) => new(from.ReadInt64(), ListCodec.FromWire(CommandTable.Replies.Read(ref from)))));
     }

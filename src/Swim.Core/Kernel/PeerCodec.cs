@@ -11,7 +11,6 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication;
 using Swim.Core.Replication.Push;
 using Swim.Core.Replication.Repair;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Kernel;
 
@@ -53,12 +52,11 @@ public static class PeerCodec
         Messages.Add(MessageType.PeerBatch, new WireForm<PeerBatch>(1, WriteBatch, ReadBatch));
     }
 
-    /// <summary>Encodes <paramref name="message"/> for a node of this version.</summary>
-    public static byte[] Encode(PeerMessage message) => Encode(message, LanguageLevel.Spoken);
+    /// <summary>Encodes a message.</summary>
+    public static byte[] Encode(PeerMessage message) => CellPayloads.Write((ref writer) => Messages.Write(ref writer, message));
 
-    /// <summary>Encodes a message for a node of the given language level, omitting the fields that such a node would reject.</summary>
-    public static byte[] Encode(PeerMessage message, int level) =>
-        CellPayloads.Write((ref writer) => Messages.Write(ref writer, message, level));
+    /// <summary>Encodes a message. The bytes are the same for a receiver of any level.</summary>
+    public static byte[] Encode(PeerMessage message, int level) => Encode(message);
 
     /// <summary>Decodes what <see cref="Encode(PeerMessage)"/> wrote. Returns false for any other input.</summary>
     public static bool TryDecode(ReadOnlyMemory<byte> bytes, out PeerMessage? message)
@@ -79,8 +77,8 @@ public static class PeerCodec
         }
     }
 
-    private static void WriteBatch(ref MessagePackWriter writer, PeerBatch batch, int level) =>
-        writer.WriteList(batch.Messages, (ref to, part) => Messages.Write(ref to, part, level));
+    private static void WriteBatch(ref MessagePackWriter writer, PeerBatch batch) =>
+        writer.WriteList(batch.Messages, (ref to, part) => Messages.Write(ref to, part));
 
     private static PeerBatch ReadBatch(ref MessagePackReader reader)
     {

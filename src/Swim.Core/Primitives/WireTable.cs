@@ -21,12 +21,11 @@ internal sealed class WireTable<TType, TBase>
         _rows.Add(_rowByTypeCode[typeCode] = new Row<T>(type, typeCode, form));
     }
 
-    /// <summary>Writes the value in the form that a node with the given language level can read.</summary>
-    public void Write(ref MessagePackWriter writer, TBase value, int level)
+    public void Write(ref MessagePackWriter writer, TBase value)
     {
         foreach (var row in _rows)
         {
-            if (row.TryWrite(ref writer, value, level)) return;
+            if (row.TryWrite(ref writer, value)) return;
         }
 
         Invariant.Holds(false, $"every message has bytes, {value!.GetType().Name} has none");
@@ -49,7 +48,7 @@ internal sealed class WireTable<TType, TBase>
     {
         public TType Type => type;
 
-        public abstract bool TryWrite(ref MessagePackWriter writer, TBase value, int level);
+        public abstract bool TryWrite(ref MessagePackWriter writer, TBase value);
 
         public abstract TBase Read(ref MessagePackReader reader, int count);
     }
@@ -57,10 +56,10 @@ internal sealed class WireTable<TType, TBase>
     private sealed class Row<T>(TType type, byte typeCode, WireForm<T> form) : Row(type)
         where T : TBase
     {
-        public override bool TryWrite(ref MessagePackWriter writer, TBase value, int level)
+        public override bool TryWrite(ref MessagePackWriter writer, TBase value)
         {
-            if (value is not T typedValue || !form.AppliesTo(typedValue, level)) return false;
-            form.Write(ref writer, typeCode, typedValue, level);
+            if (value is not T typedValue || !form.AppliesTo(typedValue)) return false;
+            form.Write(ref writer, typeCode, typedValue);
             return true;
         }
 

@@ -1,15 +1,10 @@
 using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication;
 
-/// <summary>
-/// Defines the wire format of the messages that <c>ClockMonitor</c> uses to compare clocks. The first argument of each <c>WireForm</c> is
-/// its number of required fields. Fields that are added with <c>Then</c> are optional, and are sent only to nodes of the given language
-/// level (feature version).
-/// </summary>
+/// <summary>Defines the wire format of the messages that <c>ClockMonitor</c> uses to compare clocks.</summary>
 internal static class ClockCodec
 {
     public static void AddTo(WireTable<MessageType, PeerMessage> table)
@@ -29,12 +24,11 @@ internal static class ClockCodec
             },
             static (ref from) => new(from.ReadInt64(), ReadMs(ref from), from.ReadBoolean()))
             .Then(
-                LanguageLevel.OfLongOperation,
                 static response => response.StepMs != 0,
                 static (ref to, response) => to.Write(response.StepMs),
                 static (ref from, response) => response with { StepMs = ReadMs(ref from) }));
 
-        // A full disk is encoded as a clock that is off by one millisecond, which every release understands.
+        // A full disk is encoded as a clock that is off by one millisecond.
         table.Add(MessageType.ClockOff, new WireForm<ClockOff>(
             1,
             static (ref to, off) => to.Write(off is { ByMs: 0, IsDiskFull: true } ? ClockOff.StandsStill : off.ByMs),

@@ -18,12 +18,6 @@ internal sealed class PoolPauseCalls(IApiNode node, ServerCallContext context)
 
     private readonly CoreCalls _core = new(node);
 
-    /// <summary>
-    /// True if a live member is too old to understand the command that lists pauses. This node then responds from its own copy.
-    /// </summary>
-    private bool HasOlderMember => node.ClusterLevel < LanguageLevel.OfJobControl
-        && node.Members.Any(static member => member.IsLive && member.Meta.Level < LanguageLevel.OfJobControl);
-
     public Task<V1.PoolChangeResponse> PauseAsync(V1.PausePoolRequest request)
     {
         var change = ChangeOf(request.Namespace, request.Name);
@@ -37,7 +31,7 @@ internal sealed class PoolPauseCalls(IApiNode node, ServerCallContext context)
     public async Task<V1.ListPausedPoolsResponse> ListAsync(V1.ListPausedPoolsRequest request)
     {
         var @namespace = RequestText.NamespaceOf(request.Namespace, context);
-        var pauses = node is NodeParts parts && (request.Local || HasOlderMember)
+        var pauses = node is NodeParts parts && request.Local
             ? parts.State.PoolPauses.Where(pause => pause.Namespace == @namespace)
             : (await _core.SendAsync<PoolPausesShown>(new PoolPausesCommand(@namespace), context).ConfigureAwait(false)).Active;
         return new() { Pools = { pauses.OrderBy(static pause => pause.Name, StringComparer.Ordinal).Select(ToProto) } };

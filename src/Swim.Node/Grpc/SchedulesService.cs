@@ -44,7 +44,7 @@ internal sealed class SchedulesService(IApiNode node) : V1.Schedules.SchedulesBa
             return preview;
         }
 
-        command = command with { Timing = timing, Definition = definition, Input = input, LeastLevel = parsed.MembersLevel };
+        command = command with { Timing = timing, Definition = definition, Input = input };
         return await SendAndConvertAsync(command, context).ConfigureAwait(false);
     }
 

@@ -72,7 +72,6 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
             IsNewCall = request.CallIsNew,
             Aliases = JobMapping.AliasesOf(request),
             EnqueuedBy = JobMapping.OriginOf(request),
-            LeastLevel = document.Definition.MembersLevel,
             Trace = document.UsesTrace || NodeSpans.HasListeners ? TraceOf(context) : "",
         };
         var stored = options is { IsReusable: true } && request.CallId.Length == 0
@@ -435,8 +434,8 @@ internal sealed class WorkflowsService(IApiNode node) : V1.Workflows.WorkflowsBa
     }
 
     // Waits for a submitted workflow to finish. This starts only after the submission's reply, because the query could otherwise overtake a
-    // submission that is waiting for the cluster's language level to be raised. The workflow is already stored, so an error, a timeout or
-    // an oversized result just returns null.
+    // submission that is still on its way to an owner. The workflow is already stored, so an error, a timeout or an oversized result just
+    // returns null.
     private async Task<Workflow?> WaitForResultAsync(string @namespace, WorkflowId id, int waitMs, ServerCallContext context)
     {
         var wait = TimeSpan.FromMilliseconds(waitMs);

@@ -26,13 +26,7 @@ internal sealed class DecisionAnswerReader(WorkflowCompiler compiler, StepDocume
     private const int ErrorBytesMax = 2_048;
 
     /// <summary>Returns the encoded decision, or the failure that blocks the run if the decision is invalid.</summary>
-    /// <param name="answer">The worker's decision.</param>
-    /// <param name="mayRollBackRequests">
-    /// Returns whether the cluster supports the compensations of requests. It is called only for a decision that has one.
-    /// </param>
-    /// <param name="cancel">A token to cancel the call.</param>
-    public async Task<(byte[] Output, TaskFailure? Failure)> ReadAsync(
-        V1.DecisionAnswer answer, Func<Task<bool>> mayRollBackRequests, CancellationToken cancel)
+    public async Task<(byte[] Output, TaskFailure? Failure)> ReadAsync(V1.DecisionAnswer answer, CancellationToken cancel)
     {
         V1.DecisionCommand? current = null;
         try
@@ -64,8 +58,6 @@ internal sealed class DecisionAnswerReader(WorkflowCompiler compiler, StepDocume
                 CheckTotal(minBytes + documents.Bytes);
             }
 
-            if (commands.Exists(static command => command.RollsBackWithRequest) && !await mayRollBackRequests().ConfigureAwait(false))
-                commands = commands.ConvertAll(static command => command with { RollsBackWithRequest = false });
             var output = new DecisionAnswer(documents.Canonical, commands)
             {
                 Version = answer.Version,

@@ -1,9 +1,9 @@
 using Grpc.Core;
+using Swim.Core.Api;
 using Swim.Core.Contract;
 using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
 using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Tools;
 using Swim.Node.Security.Access;
 
@@ -16,13 +16,12 @@ namespace Swim.Node.Serving;
 internal sealed class ReturnedWorkflowValidator(IApiNode node, ApiCall? worker)
 {
     private readonly WorkflowCompiler _compiler = new(node, worker);
-    private int _confirmedLevel;
 
     public async Task<ResultInput> ReadAsync(string token, V1.ChildWorkflow child, CancellationToken cancel)
     {
         var (output, level, error) = await EncodeAsync(child, cancel).ConfigureAwait(false);
         var failure = error is null
-            ? await RaiseLevelAsync(Math.Max(level, TaskFlow.Level), cancel).ConfigureAwait(false)
+            ? CheckLevel(level, isRetryable: true)
             : ToolOutcome.Failed(ReturnedWorkflow.Invalid, $"The workflow that the handler returned is not valid: {error}").Failure;
         return failure is null
             ? new ResultInput(token, AttemptOutcomeKind.Succeeded, output, TaskFailure.None)
@@ -38,7 +37,6 @@ internal sealed class ReturnedWorkflowValidator(IApiNode node, ApiCall? worker)
             var compiled = await _compiler.CompileAsync(source, Authorize, cancel).ConfigureAwait(false);
             var output = ReturnedWorkflow.Encode(compiled.Definition, compiled.Input);
             var level = CanonicalWorkflow.LevelOf(compiled.Definition);
-            if (compiled.Parsed.Definition.MembersLevel >= LanguageLevel.OfJobControl) level = Math.Max(level, LanguageLevel.OfJobControl);
             return (output, level, output.Length > BytesMax ? $"With its input it exceeds {BytesMax} bytes." : null);
         }
         catch (RpcException rejection)
@@ -61,16 +59,10 @@ internal sealed class ReturnedWorkflowValidator(IApiNode node, ApiCall? worker)
     }
 
     /// <summary>
-    /// Raises the cluster's language level, because a worker's result may use newer features than its workflow does. Returns null on
-    /// success, or the failure for the attempt.
+    /// Returns the failure for an attempt whose result needs a language level that isn't active, or null. A worker's result may use newer
+    /// features than its workflow does.
     /// </summary>
-    public async Task<TaskFailure?> RaiseLevelAsync(int level, CancellationToken cancel)
-    {
-        var reply = _confirmedLevel >= level ? null : await node.SendAsync(new RaiseLevelCommand(level), cancel).ConfigureAwait(false);
-        if (reply is LevelAccepted) _confirmedLevel = Math.Max(_confirmedLevel, level);
-        var rejection = reply as Refused;
-        return _confirmedLevel >= level
-            ? null
-            : new TaskFailure(rejection?.Code ?? "BUSY", rejection?.Message ?? "The node is busy.", true);
-    }
+    public TaskFailure? CheckLevel(int level, bool isRetryable) => LevelRequirements.CheckActive(level, node.ClusterLevel) is { } rejection
+        ? new TaskFailure(rejection.Code, rejection.Message, isRetryable)
+        : null;
 }

@@ -34,9 +34,6 @@ internal sealed class StepDocumentCompiler(
     /// <summary>The distinct definitions of the calls so far, in canonical form.</summary>
     public IReadOnlyList<byte[]> Canonical => _canonical;
 
-    /// <summary>The language level (feature version) that every cluster member must support to run these definitions.</summary>
-    public int MembersLevel { get; private set; }
-
     public long Bytes { get; private set; }
 
     /// <summary>Returns true if the call with this index in <see cref="Canonical"/> has a compensation.</summary>
@@ -61,7 +58,6 @@ internal sealed class StepDocumentCompiler(
         var source = new WorkflowSource(documents[document], "", null, "") { IsStep = true };
         var parsed = admit(await compiler.FindOrReadAsync(source, input, cancel).ConfigureAwait(false));
         Charge(source.Length + parsed.Canonical.Length);
-        MembersLevel = Math.Max(MembersLevel, parsed.Definition.MembersLevel);
         var index = IndexOf(parsed.Canonical);
         if (parsed.Definition.Tasks is [{ Compensation: not null }]) _withCompensation.Add(index);
         if (results.Count < ShapesMax) results.Add((parsed.Questions!, index));

@@ -3,7 +3,6 @@ using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Execution.Workers;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 using Swim.Node.Security.Access;
 using Kind = Swim.V1.DecisionCommand.Types.Kind;
 
@@ -18,7 +17,6 @@ internal sealed class WorkerDecisionHandler(IApiNode node, ApiCall? worker)
     // A message can signal a workflow or start one.
     private const ActionGrants MessageActions = ActionGrants.Signal | ActionGrants.Enqueue;
 
-    private const string MemberTooOld = "MEMBER_TOO_OLD";
 
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(30);
 
@@ -42,28 +40,19 @@ internal sealed class WorkerDecisionHandler(IApiNode node, ApiCall? worker)
     /// <summary>Returns the attempt's result: either the validated decision as its output, or the failure that blocks the run.</summary>
     public async Task<ResultInput> ReadAsync(string token, V1.DecisionAnswer answer, CancellationToken cancel)
     {
-        var steps = new StepDocumentCompiler(_compiler, _returnedWorkflows.Authorize, answer.Documents);
-        var reader = new DecisionAnswerReader(_compiler, steps, new OutgoingMessageReader(_compiler, _returnedWorkflows.Authorize));
-        TaskFailure? levelFailure = null;
-        var (output, failure) = await reader.ReadAsync(answer, MayRollBackRequestsAsync, cancel).ConfigureAwait(false);
-        failure ??= levelFailure ?? await AdmitMessagesAsync(token, answer, cancel).ConfigureAwait(false)
-            ?? await RaiseLevelForAsync(answer, steps, cancel).ConfigureAwait(false);
-
-        // A failure to raise the level is ignored here. The planner blocks only the runs that depend on the method's grants.
-        if (failure is null && worker is not null && answer.Grants.Count > 0 && !IsLevelHeldBelow(JournalLimits.LevelOfGrants))
-            await _returnedWorkflows.RaiseLevelAsync(JournalLimits.LevelOfGrants, cancel).ConfigureAwait(false);
+        var level = 0;
+        var steps = new StepDocumentCompiler(_compiler, Admit, answer.Documents);
+        var reader = new DecisionAnswerReader(_compiler, steps, new OutgoingMessageReader(_compiler, Admit));
+        var (output, failure) = await reader.ReadAsync(answer, cancel).ConfigureAwait(false);
+        failure ??= AuthorizeMessages(token, answer) ?? _returnedWorkflows.CheckLevel(level, isRetryable: false);
         return failure is null
             ? new ResultInput(token, AttemptOutcomeKind.Succeeded, output, TaskFailure.None)
             : new ResultInput(token, AttemptOutcomeKind.Failed, default, failure);
 
-        // Such a method already ran on version 0.6, so it isn't blocked during an upgrade, and doesn't overrule AutoRaiseLevel. Its
-        // compensations stay with the run instead.
-        async Task<bool> MayRollBackRequestsAsync()
+        ParsedDocument Admit(ParsedDocument parsed)
         {
-            if (IsLevelHeldBelow(JournalLimits.LevelOfMessages)) return false;
-            var rejection = await _returnedWorkflows.RaiseLevelAsync(JournalLimits.LevelOfMessages, cancel).ConfigureAwait(false);
-            if (rejection?.Code != MemberTooOld) levelFailure = rejection;
-            return rejection is null;
+            level = Math.Max(level, parsed.Definition.Level);
+            return _returnedWorkflows.Authorize(parsed);
         }
     }
 
@@ -71,44 +60,16 @@ internal sealed class WorkerDecisionHandler(IApiNode node, ApiCall? worker)
     public async Task<V1.NodeMessage> ReadJournalAsync(string token, V1.ReadJournal read, CancellationToken cancel) =>
         new() { Token = token, Journal = await PageAsync(token, read.After, cancel).ConfigureAwait(false) };
 
-    private static string? NewFeatureOf(V1.DecisionCommand command) => command.Kind switch
-    {
-        Kind.WaitForStop => "A step has the option WaitForStop",
-        Kind.Reply => "The method replies to a request",
-        _ => null,
-    };
-
-    private bool IsLevelHeldBelow(int level) => node.ClusterLevel < level && node.Members.Any(static member => member.Meta.HoldsLevel);
-
     // The message is sent with the permissions of the run's submitter. Without this check, a worker would gain all of those.
-    private async Task<TaskFailure?> AdmitMessagesAsync(string token, V1.DecisionAnswer answer, CancellationToken cancel)
+    private TaskFailure? AuthorizeMessages(string token, V1.DecisionAnswer answer)
     {
-        if (answer.Commands.FirstOrDefault(static command => command.Kind == Kind.Send) is not { } send) return null;
+        if (worker is null || answer.Commands.FirstOrDefault(static command => command.Kind == Kind.Send) is not { } send) return null;
         var @namespace = _journalReadsByToken.GetValueOrDefault(token)?.Namespace ?? "";
-        if (worker is not null && !(worker.Grants.Actions.HasFlag(MessageActions) && worker.Grants.Covers(@namespace)))
-        {
-            var denial = worker.MissingPermission($"the role submit@{@namespace} for the worker");
-            node.Recorder.RecordDenial(worker, denial);
-            return new TaskFailure(
-                "PERMISSION_DENIED", $"The step '{send.Name}' was rejected. {denial.ToException().Status.Detail}", Retryable: false);
-        }
-
-        return await _returnedWorkflows.RaiseLevelAsync(JournalLimits.LevelOfMessages, cancel).ConfigureAwait(false) is { } rejection
-            ? new TaskFailure(rejection.Code, $"The method sends a message to another workflow. {rejection.Message}", Retryable: false)
-            : null;
-    }
-
-    private async Task<TaskFailure?> RaiseLevelForAsync(V1.DecisionAnswer answer, StepDocumentCompiler steps, CancellationToken cancel)
-    {
-        var feature = answer.Commands.Select(NewFeatureOf).FirstOrDefault(static feature => feature is not null);
-        if (steps.MembersLevel >= LanguageLevel.OfJobControl) feature ??= "A step has a limit by a header";
-        var level = LanguageLevel.OfJobControl;
-        if (answer.Commands.Any(static command => command.Kind == Kind.Continue))
-            (feature, level) = ("The method uses ContinueAs", LanguageLevel.OfQuorumChecks);
-        if (feature is null) return null;
-        return await _returnedWorkflows.RaiseLevelAsync(level, cancel).ConfigureAwait(false) is { } rejection
-            ? new TaskFailure(rejection.Code, $"{feature}. {rejection.Message}", Retryable: false)
-            : null;
+        if (worker.Grants.Actions.HasFlag(MessageActions) && worker.Grants.Covers(@namespace)) return null;
+        var denial = worker.MissingPermission($"the role submit@{@namespace} for the worker");
+        node.Recorder.RecordDenial(worker, denial);
+        return new TaskFailure(
+            "PERMISSION_DENIED", $"The step '{send.Name}' was rejected. {denial.ToException().Status.Detail}", Retryable: false);
     }
 
     private async Task<V1.JournalPage> PageAsync(string token, ulong after, CancellationToken cancel)

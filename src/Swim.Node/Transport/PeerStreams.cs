@@ -33,7 +33,7 @@ internal sealed class PeerStreams(
 
     private readonly Dictionary<(NodeId Peer, string Address, PeerLane Lane), PeerStream> _streams = [];
     private readonly HashSet<PeerStream> _unflushed = [];
-    private (PeerMessage? Message, int Level, byte[] Frame) _lastPush;
+    private (PeerMessage? Message, byte[] Frame) _lastPush;
 
     /// <inheritdoc cref="PeerStream.QueueBytesMax"/>
     public long QueueBytesMax { get; init; } = PeerStream.DefaultQueueBytes;
@@ -57,7 +57,7 @@ internal sealed class PeerStreams(
             return;
         }
 
-        var frame = Encode(message, member.Meta.Level);
+        var frame = Encode(message);
         if (frame.Length > PeerCodec.FrameBytesMax)
         {
             counters.Add("peer_frames_too_large");
@@ -117,11 +117,11 @@ internal sealed class PeerStreams(
     }
 
     // Caches the last encoded push of replicated changes, because the same message goes to several owners in a row.
-    private byte[] Encode(PeerMessage message, int level)
+    private byte[] Encode(PeerMessage message)
     {
-        if (ReferenceEquals(_lastPush.Message, message) && _lastPush.Level == level) return _lastPush.Frame;
-        var frame = PeerCodec.Encode(message, level);
-        _lastPush = message is PushCells ? (message, level, frame) : default;
+        if (ReferenceEquals(_lastPush.Message, message)) return _lastPush.Frame;
+        var frame = PeerCodec.Encode(message);
+        _lastPush = message is PushCells ? (message, frame) : default;
         return frame;
     }
 }

@@ -57,7 +57,7 @@ public sealed class SharedCompilationTests
                 if (definition != read.Canonical) filled++;
                 return string.Join('\n', [
                     Encoding.Latin1.GetString([.. definition, .. input]),
-                    $"{read.UsesTrace} {read.Definition.MembersLevel}",
+                    $"{read.UsesTrace}",
                     .. read.RequiredGrants,
                     .. compiler.Warnings(read, input, call),
                 ]);

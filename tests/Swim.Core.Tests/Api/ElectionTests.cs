@@ -19,7 +19,6 @@ public sealed class ElectionTests
         Assert.Equal([(4, 3), (2, 1)], Elect(1, (1, 4), (2, 4), (3, 4), (4, 2)));
         Assert.Equal([(2, 2), (4, 2)], Elect(2, (1, 2), (2, 4)));
         Assert.Equal([(4, 3), (2, 1)], Elect(3, (1, 4)));
-        Assert.All(_cluster.Replicas.Values, static replica => Assert.Equal(0, replica.ClusterLevel));
     }
 
     [Fact]

@@ -105,14 +105,6 @@ public sealed class ListTests
     }
 
     [Fact]
-    public void A_text_search_is_rejected_while_a_member_would_ignore_it()
-    {
-        var cluster = new KernelCluster(3, levels: static node => node == 3 ? 5 : 6);
-
-        Assert.Equal("MEMBER_TOO_OLD", Assert.IsType<Refused>(cluster.Ask(1, All with { Text = "4711" })).Code);
-    }
-
-    [Fact]
     public void A_place_orders_the_newer_first_and_then_by_id()
     {
         var old = new ListPlace(new HlcTimestamp(5), new WorkflowId(1, 1));

@@ -7,20 +7,18 @@ namespace Swim.Core.Tests.Api;
 
 public sealed class PageTests
 {
-    [Theory]
-    [InlineData(1, "b c")]
-    [InlineData(0, "a b c d")]
-    public void An_owner_shows_only_the_page_unless_it_is_of_the_first_release(int level, string tasks)
+    [Fact]
+    public void An_owner_shows_only_the_page()
     {
-        var cluster = new KernelCluster(4, levels: _ => level);
+        var cluster = new KernelCluster(4);
         var submit = KernelCluster.Submission(ReadingSupport.Graph("a", "b", "c", "d: c"));
         cluster.Ask(1, submit);
         var get = new GetCommand(submit.Namespace, submit.Id, TimeSpan.FromSeconds(5));
 
         var page = (Shown)cluster.Ask(2, get with { Page = (1, 2) });
 
-        Assert.Equal(tasks.Split(' '), page.View.Tasks.Select(static task => task.Id));
-        Assert.Equal(level == 0 ? null : (1, 4), page.Page);
+        Assert.Equal(["b", "c"], page.View.Tasks.Select(static task => task.Id));
+        Assert.Equal((1, 4), page.Page);
         Assert.Equal(((Shown)cluster.Ask(2, get)).View.FinishedUnixMs, page.View.FinishedUnixMs);
     }
 }

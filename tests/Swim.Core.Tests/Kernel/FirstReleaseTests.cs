@@ -9,8 +9,8 @@ using Xunit;
 namespace Swim.Core.Tests.Kernel;
 
 /// <summary>
-/// What the first release reads is written as it wrote it: one of its nodes drops a cell or message with another field, and says that it
-/// has it. The bytes are its own, one sample a line.
+/// Cells and membership packets that the first release could express keep its bytes, because replicas compare cells and member records by
+/// their bytes. The file has what that release wrote, one sample per line.
 /// </summary>
 public sealed class FirstReleaseTests
 {
@@ -48,7 +48,6 @@ public sealed class FirstReleaseTests
 
     private static IEnumerable<(string Kind, byte[] Bytes)> Now() =>
     [
-        .. PeerSamples.All().Select(static message => (message.GetType().Name, PeerCodec.Encode(message, level: 0))),
         .. CellSamples.All().Select(static cell => (cell.Key.Kind.ToString(), PeerCodec.Encode(PushOf(cell)))),
         .. PacketSamples.All().Select(static packet => ("Packet", packet)),
     ];

@@ -400,7 +400,7 @@ internal sealed partial class KernelCluster
 
     private void Deliver(NodeId from, SendToPeer send)
     {
-        var bytes = PeerCodec.Encode(send.Message, Replicas[from].Placement?.LevelOf(send.To) ?? 0);
+        var bytes = PeerCodec.Encode(send.Message);
         Assert.InRange(bytes.Length, 1, PeerCodec.FrameBytesMax);
         Assert.True(PeerCodec.TryDecode(bytes, out var message), $"{send.Message} has no bytes");
         if (send.To == _stranger) _strangerHeard = message;

@@ -65,13 +65,11 @@ public sealed class PeerCodecTests
     }
 
     [Fact]
-    public void Past_attempts_go_to_nodes_that_read_them_and_do_not_change_the_fingerprint()
+    public void Past_attempts_are_sent_but_do_not_change_the_fingerprint()
     {
         var (plain, full) = (PeerSamples.View(), PeerSamples.ViewWithAttempts());
-        Assert.Equal(
-            PeerCodec.Encode(new ForwardAnswer(9, new Shown(plain))), PeerCodec.Encode(new ForwardAnswer(9, new Shown(full)), level: 0));
         Assert.Equal(plain.Fingerprint(), full.Fingerprint());
-        Assert.True(PeerCodec.TryDecode(PeerCodec.Encode(new ForwardAnswer(9, new Shown(full)), level: 1), out var read));
+        Assert.True(PeerCodec.TryDecode(PeerCodec.Encode(new ForwardAnswer(9, new Shown(full))), out var read));
         var attempt = Assert.Single(((Shown)((ForwardAnswer)read!).Reply).View.Tasks[0].Attempts);
         Assert.Equal((3, 2, "CODE"), (attempt.Generation, attempt.Attempt, attempt.Failure.Code));
         Assert.Equal(full.Tasks[0].Attempts[0].Written.Encode(), attempt.Written.Encode());

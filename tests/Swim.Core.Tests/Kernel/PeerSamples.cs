@@ -38,7 +38,7 @@ internal static class PeerSamples
             .Concat(OfLevelSix());
 
     /// <summary>The messages and fields that need language level 6.</summary>
-    public static IEnumerable<PeerMessage> OfLevelSix() =>
+    private static IEnumerable<PeerMessage> OfLevelSix() =>
     [
         .. OfQuorumChecks(),
         new Forward(1, new ListCommand("a", ListPlace.Start, 9, 0, "", "", BucketSet.All()) { Text = "müller" }),
@@ -100,7 +100,7 @@ internal static class PeerSamples
     }
 
     /// <summary>With the fields of language level 5.</summary>
-    public static IEnumerable<PeerMessage> OfLevelFive() =>
+    private static IEnumerable<PeerMessage> OfLevelFive() =>
     [
         new Forward(1, new RetryCommand("default", Workflow) { IsBulk = true }),
         new AttemptHasKey(Attempt) { AcceptsLateSuccess = true },
@@ -236,7 +236,7 @@ internal static class PeerSamples
         yield return new Forward(9, new ListCommand("default", ListPlace.Start, 10, 6, "name", "00ab", SomeBuckets()) { MergedSinceUnixMs = 77 });
         yield return new ForwardAnswer(9, new Submitted(Workflow, AckLevel.K, true));
         yield return new ForwardAnswer(9, new Shown(View()));
-        yield return new ForwardAnswer(Forward.FirstThatReadsAttempts, new Shown(ViewWithAttempts()));
+        yield return new ForwardAnswer(Forward.FirstNumber, new Shown(ViewWithAttempts()));
         yield return new ForwardAnswer(9, new CancelAccepted(WorkflowState.Cancelling));
         yield return new ForwardAnswer(9, new Refused(RefusalReason.NotFound, "NOT_FOUND", "No such workflow."));
         yield return new CreditDemand(1, 2, 3, 4, 5, 6);
@@ -312,7 +312,7 @@ internal static class PeerSamples
     }
 
     /// <summary>With the fields of language level 4.</summary>
-    public static IEnumerable<PeerMessage> OfLevelFour()
+    private static IEnumerable<PeerMessage> OfLevelFour()
     {
         var late = new AttemptEnded(Attempt, new(AttemptOutcomeKind.Succeeded, "1"u8.ToArray(), TaskFailure.None, 10, 20)) { IsLate = true };
         var withGap = new DotContext();
@@ -369,7 +369,7 @@ internal static class PeerSamples
     }
 
     /// <summary>What only nodes of language level 3 are sent.</summary>
-    public static IEnumerable<PeerMessage> OfLevelThree() =>
+    private static IEnumerable<PeerMessage> OfLevelThree() =>
     [
         new Forward(1, new ScheduleCommand("default", "a", ScheduleAction.Trigger) { CountsForOverlap = true }),
         new MemoryReport(1L << 36, 1L << 35),
@@ -453,7 +453,7 @@ internal static class PeerSamples
         return
         [
             .. commands.Select(static one => new Forward(1, one)),
-            .. replies.Select(static one => new ForwardAnswer(Forward.FirstThatReadsAttempts, one)),
+            .. replies.Select(static one => new ForwardAnswer(Forward.FirstNumber, one)),
             new Dispatch(Attempt, 1, 2, 3, "builtin:echo", "{}"u8.ToArray(), new(9)) { Call = new CallTerms(7, "", "default") },
             new AttemptEnded(Attempt, lost) { LostWorker = "w 1" },
             new ForwardAnswer(1, new Operated(AckLevel.K, ["a"], 1) { Warning = "mind" }),

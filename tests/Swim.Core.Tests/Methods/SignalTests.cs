@@ -1,7 +1,6 @@
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Runs.Journals;
-using Swim.Core.Tests.Kernel;
 using Xunit;
 using static Swim.Core.Tests.Methods.HandRun;
 
@@ -135,21 +134,6 @@ public sealed class SignalTests
         Assert.Same(journal, cells.Method!.Journal);
         run.Succeed(run.Take("step"), "7");
         Assert.Equal("Succeeded 1 7", run.Decide(Return()));
-    }
-
-    [Theory, InlineData(4), InlineData(5)]
-    public void A_discard_needs_level_five_of_all_members(int lowest)
-    {
-        var cluster = new KernelCluster(3, levels: node => node == 3 ? lowest : 5);
-        cluster.RunFor(3_000);
-        var id = Assert.IsType<Submitted>(cluster.Ask(1, KernelCluster.Submission(Document))).Id;
-        Assert.IsType<Submitted>(cluster.Ask(1, new SignalCommand("default", id, "a", "id-1", "1"u8.ToArray())));
-
-        var reply = cluster.Ask(1, new DiscardSignalCommand("default", id, "a", "id-1"));
-        cluster.RunFor(3_000);
-
-        Assert.Equal(lowest < 5 ? "MEMBER_TOO_OLD" : null, (reply as Refused)?.Code);
-        Assert.All(cluster.Replicas.Values, replica => Assert.Equal(lowest, replica.ClusterLevel));
     }
 
     [Fact]

@@ -1,6 +1,4 @@
-using Swim.Core.Api;
 using Swim.Core.Contract;
-using Swim.Core.Kernel;
 using Swim.Core.Primitives;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Kernel;
@@ -107,20 +105,6 @@ public sealed class ActivityTests
     [InlineData("{event:go, approval:$INPUT.x}", "must be true or false")]
     public void A_wrong_mark_is_refused(string wait, string says) =>
         Assert.Contains(says, Assert.Single(Loose.Read($"{{tasks:[{{id:a, wait_for:{wait}}}]}}").Errors).Message, StringComparison.Ordinal);
-
-    [Fact]
-    public void A_node_of_level_3_is_sent_nothing_of_this_and_is_asked_for_no_such_list()
-    {
-        var row = Assert.Single(List(new FlowCluster().Submit(Delayed).Pass(1_000), All));
-        var before = row with { Brief = null, Details = row.Details! with { Added = default } };
-
-        Assert.Equal(BytesOf(before, level: 4), BytesOf(row, level: 3));
-        Assert.Equal((3, 4, 4), ((All with { Focus = new(Concerns.Stuck) }).OwnerLevel, (All with { Key = "k" }).OwnerLevel,
-            (All with { Activities = 2 }).OwnerLevel));
-
-        static byte[] BytesOf(WorkflowSummary row, int level) =>
-            PeerCodec.Encode(new ForwardAnswer(1, new Listed([row], false, new BucketSet())), level).ToArray();
-    }
 
     private static IReadOnlyList<OverviewPart> PartsOf(FlowCluster cluster) =>
         Assert.IsType<Overview>(cluster.Nodes.Ask(1, new OverviewCommand("default", BucketSet.All()))).Parts;

@@ -1,4 +1,3 @@
-using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
 using Swim.Core.Replication;
@@ -62,35 +61,16 @@ public sealed class LocalTimeTests
             static one => Assert.Matches(@"^2023-11-14 2023-11-14T22:13:2[0-9.]+\+00:00 UTC$", one));
     }
 
-    [Theory]
-    [InlineData(2, "none")]
-    [InlineData(3, InNepal)]
-    public void The_ID_is_the_same_beside_an_older_member_but_no_owner_then_gives_the_local_time(int level, string seen)
+    [Fact]
+    public void The_time_zone_is_not_part_of_the_ID_of_a_run()
     {
-        var cluster = Start(node => node == 3 ? level : 3);
+        var cluster = Start();
         var saving = Saving("Asia/Kathmandu", $"{{id:a, {Echo}}}");
         cluster.Ask(1, saving);
         cluster.RunFor(12_000);
         var shown = Assert.IsType<ScheduleShown>(cluster.Ask(1, new ScheduleCommand("default", "s", ScheduleAction.Get)));
         Assert.Equal(WorkflowId.FromKey("default", $"schedule/s/{Tick}", saving.Definition.Span, []), shown.View!.Progress.Run);
-        Assert.Equal([seen], _seen);
-
-        // The upgrade can still be undone.
-        var cells = cluster.Replicas.Values.SelectMany(static replica => replica.Held).SelectMany(static bucket => bucket.Cells);
-        Assert.Equal(2UL, cells.Where(static cell => cell.Key.Kind == CellKind.LevelRaised).Max(static cell => cell.Key.Subkey.A));
-    }
-
-    [Theory]
-    [InlineData("{id:a, echo(`${{ $RUN.local_date }}`)}", 3)]
-    [InlineData("{id:a, echo(1), when:`$RUN['time_zone'] == 'UTC'`}", 3)]
-    [InlineData("{id:a, run:{tasks:[{id:b, echo(`${{ $RUN.local_time }}`)}]}}", 3)]
-    [InlineData("{id:a, echo(`${{ text($RUN) + '.local_date' + $RUN.scheduled_time }}`)}", 0)]
-    public void A_document_that_names_the_local_time_needs_all_members_and_keeps_its_level(string task, int level)
-    {
-        var read = Loose.Read($"{{tasks:[{task}]}}").Definition!;
-        Assert.Equal((level, 2), (read.MembersLevel, CanonicalWorkflow.LevelOf(CanonicalWorkflow.Write(read))));
-        var reply = Start(static node => node == 3 ? 2 : 3).Ask(1, Saving("UTC", task) with { LeastLevel = read.MembersLevel });
-        Assert.Equal(level > 0 ? "MEMBER_TOO_OLD" : null, (reply as Refused)?.Code);
+        Assert.Equal([InNepal], _seen);
     }
 
     [Fact]
@@ -115,7 +95,7 @@ public sealed class LocalTimeTests
 
     private static ReplicaSettings WithZones(int node, ReplicaSettings usual) => usual with { TicksOf = TicksOf };
 
-    private KernelCluster Start(Func<int, int>? levels = null) => new(3, levels: levels, adjust: WithZones)
+    private KernelCluster Start() => new(3, adjust: WithZones)
     {
         Tool = (_, arguments) =>
         {

@@ -1,7 +1,6 @@
 using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Tests.Kernel;
 using Xunit;
 
 namespace Swim.Core.Tests.Operations;
@@ -14,14 +13,13 @@ public sealed partial class ScheduleTests
     private LastRun Newest => Assert.IsType<ScheduleShown>(Do(ScheduleAction.Get)).View!.LastRun;
 
     [Fact]
-    public void A_new_cron_expression_applies_from_now_on_and_does_not_prevent_a_downgrade()
+    public void A_new_cron_expression_applies_from_now_on()
     {
         Save(EveryTen with { CatchUp = CatchUpPolicy.All });
         Until(17);
         _cluster.Ask(_door, EverySecond with { Timing = new("@every 4s") });
         Until(25);
         Assert.Equal("10 20 24", Runs);
-        Assert.All(_cluster.Replicas.Values, static replica => Assert.True(replica.ClusterLevel < 5));
     }
 
     [Fact]
@@ -29,21 +27,6 @@ public sealed partial class ScheduleTests
     {
         Save(new("quartz: 0 0 9 ? * 2"));
         Assert.Equal("SCHEDULE_CHANGED", Assert.IsType<Refused>(_cluster.Ask(_door, EverySecond)).Code);
-    }
-
-    [Theory]
-    [InlineData(4), InlineData(5)]
-    public void Cron_changes_and_searches_by_name_or_time_need_level_five_of_all_members(int lowest)
-    {
-        _cluster = new KernelCluster(3, levels: node => node == 3 ? lowest : 5) { Tool = Note };
-        Save(EveryTen);
-        var all = new ListCommand("default", ListPlace.Start, 9, 0, "", "", BucketSet.All());
-        Command[] commands =
-        [
-            EverySecond, all with { Finished = new(1, 0) }, all with { Due = new(0, 1) },
-            new ListSchedulesCommand("default", ListPlace.Start, 9, BucketSet.All()) { NamePart = "s" },
-        ];
-        Assert.All(commands, one => Assert.Equal(lowest < 5 ? "MEMBER_TOO_OLD" : null, (_cluster.Ask(_door, one) as Refused)?.Code));
     }
 
     [Fact]

@@ -1,7 +1,6 @@
 using Swim.Core.Schedules;
 using Swim.Core.Cells;
 using Swim.Core.Contract;
-using Swim.Core.Tests.Kernel;
 using Xunit;
 
 namespace Swim.Core.Tests.Operations;
@@ -81,48 +80,7 @@ public sealed partial class ScheduleTests
     }
 
     [Fact]
-    public void Beside_an_older_member_only_a_trigger_that_does_not_count_is_taken()
-    {
-        _cluster = new KernelCluster(3, levels: static node => node == 3 ? 2 : 3) { Tool = Note };
-        Save(EveryTen);
-        var refusal = _cluster.Ask(_door, Command(ScheduleAction.Trigger) with { CountsForOverlap = true });
-        Assert.Equal("MEMBER_TOO_OLD", Assert.IsType<Refused>(refusal).Code);
-        Trigger("a", counts: false);
-        Until(5);
-        Assert.Equal("1", Runs);
-    }
-
-    [Theory]
-    [InlineData("report:7", "@every 10s", 3)]
-    [InlineData("report:7", "@every 10s", 4)]
-    [InlineData("report", "@never", 3)]
-    [InlineData("report", "@never", 4)]
-    public void A_colon_or_a_schedule_without_ticks_needs_level_four_of_all_members(string name, string cron, int lowest)
-    {
-        _cluster = new KernelCluster(3, levels: node => node == 3 ? lowest : 4) { Tool = Note };
-        Assert.IsType<ScheduleShown>(Save(EveryTen));
-        Assert.True(_cluster.Replicas.Values.All(static replica => replica.ClusterLevel < 4));
-
-        var reply = _cluster.Ask(_door, Saving(new ScheduleTiming(cron), 0) with { Name = name });
-
-        Assert.Equal(lowest < 4 ? "MEMBER_TOO_OLD" : null, (reply as Refused)?.Code);
-        Assert.Equal(lowest == 4, _cluster.Replicas.Values.Any(static replica => replica.ClusterLevel == 4));
-    }
-
-    [Theory]
-    [InlineData(4), InlineData(5)]
-    public void A_cron_dialect_needs_level_five_of_all_members(int lowest)
-    {
-        _cluster = new KernelCluster(3, levels: node => node == 3 ? lowest : 5) { Tool = Note };
-
-        var reply = Save(new("quartz: 0 0 9 ? * 2-6"));
-
-        Assert.Equal(lowest < 5 ? "MEMBER_TOO_OLD" : null, (reply as Refused)?.Code);
-        Assert.Equal(lowest == 5, _cluster.Replicas.Values.Any(static replica => replica.ClusterLevel == 5));
-    }
-
-    [Fact]
-    public void Every_node_reports_replaced_headers_without_raising_the_level()
+    public void Every_node_reports_replaced_headers()
     {
         Save(EveryTen);
         var previous = Array.Empty<byte>();
@@ -134,8 +92,6 @@ public sealed partial class ScheduleTests
             Assert.Equal(previous, Assert.IsType<ScheduleShown>(_cluster.Ask(node, replace)).ReplacedOptions?.Headers.ToArray());
             previous = headers;
         }
-
-        Assert.Equal(4, _cluster.Replicas.Values.Max(static replica => replica.ClusterLevel));
     }
 
     private Submitted Trigger(string request, bool counts = true) => Assert.IsType<Submitted>(

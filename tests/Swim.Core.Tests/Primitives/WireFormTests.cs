@@ -1,41 +1,37 @@
-using System.Buffers;
 using MessagePack;
+using Swim.Core.Cells;
 using Swim.Core.Primitives;
 using Xunit;
 
 namespace Swim.Core.Tests.Primitives;
 
-/// <summary>A field reaches only readers of its level, however deep it lies in a message.</summary>
 public sealed class WireFormTests
 {
-    private static readonly WireForm<Item> ItemForm = new WireForm<Item>(
-        1, static (ref to, item) => to.Write(item.Old), static (ref from) => new(from.ReadInt32(), 0))
+    private static readonly WireForm<Item> Form = new WireForm<Item>(
+        1, static (ref to, item) => to.Write(item.First), static (ref from) => new(from.ReadInt32(), 0, 0))
         .Then(
-            3,
-            static item => item.New != 0,
-            static (ref to, item) => to.Write(item.New),
-            static (ref from, item) => item with { New = from.ReadInt32() });
-
-    private static readonly WireForm<List<Item>> MessageForm = new WireForm<List<Item>>(0, static (ref _, _) => { }, static (ref _) => [])
+            static item => item.Second != 0,
+            static (ref to, item) => to.Write(item.Second),
+            static (ref from, item) => item with { Second = from.ReadInt32() })
         .Then(
-            2,
-            static items => items.Count > 0,
-            static (ref to, items, level) => ItemForm.WriteList(ref to, items, level),
-            static (ref from, _) => from.ReadList(ItemForm.Read));
+            static item => item.Third != 0,
+            static (ref to, item) => to.Write(item.Third),
+            static (ref from, item) => item with { Third = from.ReadInt32() });
 
     [Theory]
-    [InlineData(1, "[]")]
-    [InlineData(2, "[[[7]]]")]
-    [InlineData(3, "[[[7,8]]]")]
-    public void The_level_of_the_reader_holds_inside_an_optional_list(int level, string expected)
+    [InlineData(0, 0, "[7]")]
+    [InlineData(8, 0, "[7,8]")]
+    [InlineData(0, 9, "[7,0,9]")]
+    public void The_array_ends_with_the_last_field_that_has_a_value(int second, int third, string expected)
     {
-        var bytes = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(bytes);
-        MessageForm.Write(ref writer, [new Item(7, 8)], level);
-        writer.Flush();
+        var item = new Item(7, second, third);
 
-        Assert.Equal(expected, MessagePackSerializer.ConvertToJson(bytes.WrittenMemory));
+        var bytes = CellPayloads.Write((ref writer) => Form.Write(ref writer, item));
+
+        Assert.Equal(expected, MessagePackSerializer.ConvertToJson(bytes));
+        var reader = new MessagePackReader(bytes);
+        Assert.Equal(item, Form.Read(ref reader));
     }
 
-    private sealed record Item(int Old, int New);
+    private sealed record Item(int First, int Second, int Third);
 }

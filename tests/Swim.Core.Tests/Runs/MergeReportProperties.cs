@@ -101,7 +101,7 @@ public sealed class MergeReportProperties
         var states = string.Join(' ', run.Definition.Tasks.Select(task => $"{run[task.Index]} {held.WinnerOf(task.Index)?.Dot}"));
         var buffer = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(buffer);
-        MergeReportCodec.Write(ref writer, held.Merges, level: 1);
+        MergeReportCodec.Write(ref writer, held.Merges);
         writer.Flush();
         var reader = new MessagePackReader(buffer.WrittenMemory);
         Assert.NotNull(MergeReportCodec.Read(ref reader));

@@ -7,7 +7,6 @@ using Swim.Core.Primitives;
 using Swim.Core.Tests.Control;
 using Swim.Core.Tests.Execution;
 using Swim.Core.Tests.Kernel;
-using Swim.Core.Workflows;
 using Swim.Core.Workflows.Tools;
 using Xunit;
 
@@ -179,25 +178,13 @@ public sealed class LateEffectTests
         Assert.Equal((2, standing), (cluster.Started, Assert.Single(view.Facts!.Rollback!.Effects).Standing));
     }
 
-    [Theory]
-    [InlineData(LanguageLevel.OfFailures, false)]
-    [InlineData(LanguageLevel.OfLongOperation, true)]
-    public void Only_nodes_that_know_late_ends_are_asked_for_one(int level, bool isAsked)
-    {
-        var ack = new AttemptEndedAck(new AttemptId(new WorkflowId(1, 2), 0, 0, 1, 3)) { AwaitsHandler = true };
-
-        Assert.True(PeerCodec.TryDecode(PeerCodec.Encode(ack, level), out var read));
-
-        Assert.Equal(ack with { AwaitsHandler = isAsked }, read);
-    }
-
     [Fact]
     public void A_late_end_is_read_as_one()
     {
         var outcome = new AttemptOutcome(AttemptOutcomeKind.Succeeded, "1"u8.ToArray(), TaskFailure.None, 1, 2);
         var end = new AttemptEnded(new AttemptId(new WorkflowId(1, 2), 0, 0, 1, 3), outcome) { IsFromWorker = true, IsLate = true };
 
-        Assert.True(PeerCodec.TryDecode(PeerCodec.Encode(end, LanguageLevel.OfLongOperation), out var read));
+        Assert.True(PeerCodec.TryDecode(PeerCodec.Encode(end), out var read));
 
         Assert.True(Assert.IsType<AttemptEnded>(read).IsLate);
     }

@@ -78,30 +78,6 @@ public sealed class UnblockTests
         Assert.Equal(["charge", "ship"], shop.Calls);
     }
 
-    [Fact]
-    public async Task Adding_a_grant_needs_language_level_six()
-    {
-        await using var shop = await GrantedShop.StartAsync(static options => options with { AutoRaiseLevel = false });
-        var run = await StartBlockedAsync(shop);
-
-        var rejection = await Assert.ThrowsAsync<SwimException>(() => UnblockAsync(shop.Admin, run));
-
-        Assert.Contains("swim level raise", rejection.Message);
-    }
-
-    [Fact]
-    public async Task Below_language_level_six_a_list_blocks_only_the_runs_that_depend_on_it()
-    {
-        await using var shop = await GrantedShop.StartAsync(static options => options with { AutoRaiseLevel = false });
-        await shop.DeployAsync(static swim => swim.AddWorkflows<DeclaredCheckout>());
-
-        var dependent = await CheckOutAsync(shop);
-        var allowed = await shop.Admin.EnqueueAsync((DeclaredCheckout checkout) => checkout.CheckoutAsync());
-
-        await shop.UntilBlockedAsync(dependent, "needs language level 6");
-        Assert.Equal(WorkflowState.Succeeded, await shop.OutcomeAsync(allowed.Id));
-    }
-
     private static async Task<string> CheckOutAsync(GrantedShop shop) =>
         (await shop.Caller("workflows:checkout").EnqueueAsync((UndeclaredMethods methods) => methods.CheckoutAsync())).Id;
 

@@ -72,7 +72,7 @@ internal sealed class MergesAreToldChecker(Workload work) : IChecker, IObserver
     {
         var buffer = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(buffer);
-        MergeReportCodec.Write(ref writer, report, LanguageLevel.Spoken);
+        MergeReportCodec.Write(ref writer, report);
         writer.Flush();
         return buffer.WrittenSpan.ToArray();
     }

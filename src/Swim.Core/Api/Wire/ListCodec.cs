@@ -2,20 +2,18 @@ using MessagePack;
 using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Control;
 
 namespace Swim.Core.Api.Wire;
 
 /// <summary>
-/// Encodes list commands and their pages for messages between nodes. A list of schedules is sent as a special search for workflows, because
-/// that is the form that release 0.3 reads. Each form starts with its number of required fields. Each <c>Then</c> adds an optional field
-/// for nodes of that language level (feature version) or higher, and level 0 marks a field that must never be omitted.
+/// Encodes list commands and their pages for messages between nodes. A list of schedules has no message type of its own, and is sent as a
+/// special search for workflows.
 /// </summary>
 internal static class ListCodec
 {
     private static readonly WireForm<WorkflowSummary> SummaryForm = new WireForm<WorkflowSummary>(
         10,
-        static (ref to, summary, level) =>
+        static (ref to, summary) =>
         {
             to.WriteIdFields(summary.Place.Id);
             to.Write(summary.Place.Created.Value);
@@ -25,7 +23,7 @@ internal static class ListCodec
             to.Write(summary.TasksDone);
             to.Write(summary.TasksFailed);
             to.Write(summary.FinishedUnixMs);
-            MergeReportCodec.Write(ref to, summary.Merges, level);
+            MergeReportCodec.Write(ref to, summary.Merges);
         },
         static (ref from) => new(
             new ListPlace(Id: from.ReadIdFields(), Created: new HlcTimestamp(from.ReadUInt64())), from.ReadText(),
@@ -34,74 +32,62 @@ internal static class ListCodec
             Merges = MergeReportCodec.Read(ref from),
         })
         .Then(
-            TaskFlow.Level,
             static summary => summary.Facts is not null,
-            static (ref to, summary, level) => FactsCodec.Write(ref to, summary.Facts, level),
+            static (ref to, summary) => FactsCodec.Write(ref to, summary.Facts),
             static (ref from, summary) => summary with { Facts = from.ReadOptional(FactsCodec.Read) })
         .Then(
-            RunDetails.Level,
             static summary => summary.Details is not null,
-            static (ref to, summary, level) => RunDetails.Form.Write(ref to, summary.Details, level),
+            static (ref to, summary) => RunDetails.Form.Write(ref to, summary.Details),
             static (ref from, summary) => summary with { Details = from.ReadOptional(RunDetails.Form.Read) })
         .Then(
-            RunBrief.Level,
             static summary => summary.Brief is not null,
-            static (ref to, summary, level) => RunBrief.Form.Write(ref to, summary.Brief, level),
+            static (ref to, summary) => RunBrief.Form.Write(ref to, summary.Brief),
             static (ref from, summary) => summary with { Brief = from.ReadOptional(RunBrief.Form.Read) });
 
     public static WireForm<ListCommand> List => CommandForm.Of<ListCommand>(7, Write, Read, static list => (list.Namespace, list.After.Id))
         .Then(
-            0,
             static list => list.Search is not null,
             static (ref to, list) => to.WriteOptional(list.Search, static (ref inner, search) => search.Write(ref inner)),
             static (ref from, list) => list with { Search = from.ReadOptional(RunSearch.Read) })
         .Then(
-            RunDetails.Level,
             static list => list.WithDetails,
             static (ref to, list) => to.Write(list.WithDetails),
             static (ref from, list) => list with { WithDetails = from.ReadBoolean() })
         .Then(
-            0,
             static list => list.Focus is not null,
-            static (ref to, list, level) => RunFocus.Form.Write(ref to, list.Focus, level),
+            static (ref to, list) => RunFocus.Form.Write(ref to, list.Focus),
             static (ref from, list) => list with { Focus = from.ReadOptional(RunFocus.Form.Read) })
         .Then(
-            0,
             static list => list.Activities != 0,
             static (ref to, list) => to.Write(list.Activities),
             static (ref from, list) => list with { Activities = from.ReadByte() })
         .Then(
-            0,
             static list => list.Key.Length > 0,
             static (ref to, list) => to.Write(list.Key),
             static (ref from, list) => list with { Key = from.ReadText(1_024) })
         .Then(
-            0,
             static list => list.Finished.IsSet,
             static (ref to, list) => list.Finished.Write(ref to),
             static (ref from, list) => list with { Finished = TimeFilter.Read(ref from) })
         .Then(
-            0,
             static list => list.Due.IsSet,
             static (ref to, list) => list.Due.Write(ref to),
             static (ref from, list) => list with { Due = TimeFilter.Read(ref from) })
         .Then(
-            0,
             static list => list.Text.Length > 0,
             static (ref to, list) => to.Write(list.Text),
             static (ref from, list) => list with { Text = from.ReadText(4 * ListCommand.TextLengthMax) });
 
     public static WireForm<Listed> Page => new WireForm<Listed>(
         3,
-        static (ref to, page, level) =>
+        static (ref to, page) =>
         {
-            SummaryForm.WriteList(ref to, page.Workflows, level);
+            SummaryForm.WriteList(ref to, page.Workflows);
             to.Write(page.HasMore);
             to.Write(page.Missing.Bytes);
         },
         static (ref from) => new(from.ReadList(SummaryForm.Read, ListCommand.LimitMax), from.ReadBoolean(), from.ReadBuckets()))
         .Then(
-            0,
             static page => page.SearchedTo is not null,
             static (ref to, page) => WritePosition(ref to, page.SearchedTo),
             static (ref from, page) => page with { SearchedTo = ReadPosition(ref from) });

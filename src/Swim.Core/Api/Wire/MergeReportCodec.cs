@@ -3,14 +3,12 @@ using Swim.Core.Clocks;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Api.Wire;
 
 /// <summary>
 /// Encodes a workflow's merge report for replies between nodes. The report lists the tasks that ran twice during a partition, and the
-/// consumers, which are attempts that used a replaced result. A missing report is encoded as nil. Each form starts with its number of
-/// required fields, and each <c>Then</c> adds an optional field for nodes of that language level (feature version) or higher.
+/// consumers, which are attempts that used a replaced result. A missing report is encoded as nil.
 /// </summary>
 internal static class MergeReportCodec
 {
@@ -30,20 +28,19 @@ internal static class MergeReportCodec
             from.ReadInt32(), from.ReadNode(), from.ReadNode(), new HlcTimestamp(from.ReadUInt64()), from.ReadBoolean(), from.ReadUInt64(),
             from.ReadText()))
         .Then(
-            Scheduling.Level,
             static run => run.StolenFrom != NodeId.None,
             static (ref to, run) => to.Write(run.StolenFrom.Value),
             static (ref from, run) => run with { StolenFrom = from.ReadNode() });
 
     private static readonly WireForm<TaskMerge> TaskForm = new(
         5,
-        static (ref to, task, level) =>
+        static (ref to, task) =>
         {
             to.Write(task.Task);
             to.Write(task.Generation);
             to.Write((byte)task.Why);
             to.Write(task.IsSameResult);
-            RunForm.WriteList(ref to, task.Runs, level);
+            RunForm.WriteList(ref to, task.Runs);
         },
         static (ref from) => new(
             from.ReadText(), from.ReadInt32(), from.ReadOneOf(WinReason.Rank, WinReason.Attempt), from.ReadBoolean(),
@@ -67,10 +64,10 @@ internal static class MergeReportCodec
 
     private static readonly WireForm<MergeReport> Form = new WireForm<MergeReport>(
         7,
-        static (ref to, report, level) =>
+        static (ref to, report) =>
         {
-            TaskForm.WriteList(ref to, report.Tasks, level);
-            ConsumerForm.WriteList(ref to, report.Consumers, level);
+            TaskForm.WriteList(ref to, report.Tasks);
+            ConsumerForm.WriteList(ref to, report.Consumers);
             to.WriteIdFields(report.SupersededBy ?? default);
             to.Write(report.LatestUnixMs);
             to.Write(report.TaskCount);
@@ -80,12 +77,21 @@ internal static class MergeReportCodec
             from.ReadList(TaskForm.Read, MergeReport.ShownMax), from.ReadList(ConsumerForm.Read, MergeReport.ShownMax),
             from.ReadIdFields().OrNull(), from.ReadInt64(), from.ReadInt32(), from.ReadInt32()))
         .Then(
-            JournalLimits.Level,
             static report => report.Fork is not null,
-            static (ref to, report, level) => ForkReport.Form.Write(ref to, report.Fork, level),
+            static (ref to, report) => ForkReport.Form.Write(ref to, report.Fork),
             static (ref from, report) => report with { Fork = from.ReadOptional(ForkReport.Form.Read) });
 
-    public static void Write(ref MessagePackWriter writer, MergeReport? report, int level) => Form.Write(ref writer, report, level);
+    public static void Write(ref MessagePackWriter writer, MergeReport? report) => Form.Write(ref writer, report);
+
+    /// <summary>
+    /// Writes the report as input for a view's fingerprint, which covers only the required fields. Nodes of different releases compare
+    /// fingerprints, so clear any new field here.
+    /// </summary>
+    public static void WriteForFingerprint(ref MessagePackWriter writer, MergeReport? report) =>
+        Write(ref writer, report is null ? null : report with { Fork = null, Tasks = [.. report.Tasks.Select(WithoutStolenFrom)] });
 
     public static MergeReport? Read(ref MessagePackReader reader) => reader.ReadOptional(Form.Read);
+
+    private static TaskMerge WithoutStolenFrom(TaskMerge task) =>
+        task with { Runs = [.. task.Runs.Select(static run => run with { StolenFrom = NodeId.None })] };
 }

@@ -2,14 +2,12 @@ using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Api.Wire;
 
 /// <summary>
 /// Encodes the manual operations on a workflow, such as retry, pause and rollback, for messages between nodes. All operations share one
-/// layout of seven required fields, with a tag followed by the fields of a retry. Other operations leave the unused fields empty. Each
-/// <c>Then</c> adds an optional field for nodes of that language level (feature version) or higher.
+/// layout of seven required fields, with a tag followed by the fields of a retry. Other operations leave the unused fields empty.
 /// </summary>
 internal static class OperationCodec
 {
@@ -29,12 +27,10 @@ internal static class OperationCodec
 
     public static WireForm<OperateCommand> Form => CommandForm.Of<OperateCommand>(7, Write, Read)
         .Then(
-            0,
             static command => command is RescheduleCommand,
             static (ref to, command) => to.Write((command as RescheduleCommand)?.AtUnixMs ?? 0),
             ReadTime)
         .Then(
-            LanguageLevel.OfJobControl,
             static command => command is RetryCommand { IsBulk: true },
             static (ref to, command) => to.Write(command is RetryCommand { IsBulk: true }),
             static (ref from, command) => from.ReadBoolean() && command is RetryCommand retry ? retry with { IsBulk = true } : command);

@@ -5,8 +5,7 @@ namespace Swim.Core.Api.Wire;
 
 /// <summary>
 /// Encodes the command and the reply for the dashboard's overview, for messages between nodes. A slot here is one interval of the
-/// overview's time series. Each form starts with its number of required fields, and each <c>Then</c> adds an optional field for nodes of
-/// that language level (feature version) or higher.
+/// overview's time series.
 /// </summary>
 internal static class OverviewCodec
 {
@@ -20,17 +19,16 @@ internal static class OverviewCodec
         },
         static (ref from) => new(from.ReadIndex(), from.ReadIndex(), from.ReadIndex()))
         .Then(
-            RunBrief.Level,
             static slot => slot.Scheduled > 0,
             static (ref to, slot) => to.Write(slot.Scheduled),
             static (ref from, slot) => slot with { Scheduled = from.ReadIndex() });
 
     private static readonly WireForm<FailureTally> FailureForm = new(
         3,
-        static (ref to, group, level) =>
+        static (ref to, group) =>
         {
             to.Write(group.Count);
-            RunFailure.Form.Write(ref to, group.Latest, level);
+            RunFailure.Form.Write(ref to, group.Latest);
             to.Write(group.LatestUnixMs);
         },
         static (ref from) => new(from.ReadIndex(), RunFailure.Form.Read(ref from), from.ReadInt64()));
@@ -47,14 +45,14 @@ internal static class OverviewCodec
 
     private static readonly WireForm<OverviewPart> PartForm = new WireForm<OverviewPart>(
         7,
-        static (ref to, part, level) =>
+        static (ref to, part) =>
         {
             to.Write(part.FirstBucket);
             to.Write(part.LastSlot);
-            SlotForm.WriteList(ref to, part.Slots, level);
+            SlotForm.WriteList(ref to, part.Slots);
             to.WriteList(part.Concerned, static (ref inner, count) => inner.Write(count));
-            FailureForm.WriteList(ref to, part.Failures, level);
-            ToolForm.WriteList(ref to, part.Tools, level);
+            FailureForm.WriteList(ref to, part.Failures);
+            ToolForm.WriteList(ref to, part.Tools);
             to.WriteTexts(part.Namespaces);
         },
         static (ref from) => new(
@@ -62,7 +60,6 @@ internal static class OverviewCodec
             from.ReadList(static (ref inner) => inner.ReadIndex()), from.ReadList(FailureForm.Read, OverviewPart.ListedMax),
             from.ReadList(ToolForm.Read, OverviewPart.ListedMax), from.ReadTexts()))
         .Then(
-            RunBrief.Level,
             static part => part.Activities.Count > 0,
             static (ref to, part) => to.WriteList(part.Activities, static (ref inner, count) => inner.Write(count)),
             static (ref from, part) => part with { Activities = from.ReadList(static (ref inner) => inner.ReadIndex()) });
@@ -73,9 +70,9 @@ internal static class OverviewCodec
 
     public static WireForm<Overview> Reply => new(
         3,
-        static (ref to, overview, level) =>
+        static (ref to, overview) =>
         {
-            PartForm.WriteList(ref to, overview.Parts, level);
+            PartForm.WriteList(ref to, overview.Parts);
             to.Write(overview.HasMore);
             to.Write(overview.Missing.Bytes);
         },

@@ -1,13 +1,9 @@
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Api.Wire;
 
-/// <summary>
-/// Encodes a rejection (<c>Refused</c>) for replies between nodes. Each <c>Then</c> adds a field that is only sent to nodes of that
-/// language level or higher.
-/// </summary>
+/// <summary>Encodes a rejection (<c>Refused</c>) for replies between nodes.</summary>
 internal static class RefusalCodec
 {
     public static WireForm<Refused> Form => new WireForm<Refused>(
@@ -18,33 +14,29 @@ internal static class RefusalCodec
             to.Write(rejection.Code);
             to.Write(rejection.Message);
         },
-        static (ref from) => WithOldHolder(new((RefusalReason)from.ReadByte(), from.ReadText(), from.ReadText())))
+        static (ref from) => WithHolderFromText(new((RefusalReason)from.ReadByte(), from.ReadText(), from.ReadText())))
         .Then(
-            Scheduling.Level,
             static rejection => rejection.RetryAfter > TimeSpan.Zero,
             static (ref to, rejection) => to.Write(Math.Max(0, rejection.RetryAfter.Ticks)),
             static (ref from, rejection) => rejection with { RetryAfter = new TimeSpan(from.ReadCount()) })
         .Then(
-            LanguageLevel.SkipsFields,
             static rejection => rejection.Holder is not null,
             static (ref to, rejection) => to.WriteId(rejection.Holder ?? default),
             static (ref from, rejection) => rejection with { Holder = from.ReadId().OrNull() })
         .Then(
-            SubmissionOptions.Level,
             static rejection => rejection.Call is not null,
             static (ref to, rejection) => (rejection.Call ?? default).Write(ref to),
             static (ref from, rejection) => rejection with { Call = CallId.Read(ref from) is { UnixUs: > 0 } call ? call : null })
         .Then(
-            LanguageLevel.OfJobControl,
             static rejection => rejection.Successor is not null,
             static (ref to, rejection) => to.WriteId(rejection.Successor ?? default),
             static (ref from, rejection) => rejection with { Successor = from.ReadId().OrNull() })
         .Then(
-            LanguageLevel.OfQuorumChecks,
             static rejection => rejection.IsKeyUnconfirmed,
             static (ref to, rejection) => to.Write(rejection.IsKeyUnconfirmed),
             static (ref from, rejection) => rejection with { IsKeyUnconfirmed = from.ReadBoolean() });
 
-    // Older nodes name the key's holder only in the message text. The field, if it is present, overrides this value.
-    private static Refused WithOldHolder(Refused rejection) => rejection with { Holder = LegacyMessageParser.ParseKeyHolder(rejection) };
+    // The rejection of a retry names the key's holder only in its text. The field, if it is present, overrides this value.
+    private static Refused WithHolderFromText(Refused rejection) =>
+        rejection with { Holder = LegacyMessageParser.ParseKeyHolder(rejection) };
 }

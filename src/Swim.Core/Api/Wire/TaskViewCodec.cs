@@ -1,15 +1,11 @@
 using MessagePack;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Api.Wire;
 
-/// <summary>
-/// Encodes the view of a task, and a page of its log, for replies between nodes. Each <c>Then</c> adds a field that is only sent to nodes
-/// of that language level or higher.
-/// </summary>
+/// <summary>Encodes the view of a task, and a page of its log, for replies between nodes.</summary>
 internal static class TaskViewCodec
 {
     private static readonly WireForm<AttemptView> AttemptForm = new(
@@ -30,46 +26,42 @@ internal static class TaskViewCodec
 
     private static readonly WireForm<TaskView> Form = new WireForm<TaskView>(15, WriteFields, ReadFields)
         .Then(
-            WorkerTool.Level,
             static task => task.Attempts.Count > 0,
-            static (ref to, task, level) => AttemptForm.WriteList(ref to, task.Attempts, level),
+            static (ref to, task) => AttemptForm.WriteList(ref to, task.Attempts),
             static (ref from, task) => task with { Attempts = from.ReadList(AttemptForm.Read) })
         .Then(
-            WorkerTool.Level,
             static task => task.Progress is not null,
             static (ref to, task) => TaskProgress.Write(ref to, task.Progress),
             static (ref from, task) => task with { Progress = TaskProgress.Read(ref from) })
         .Then(
-            TaskFlow.Level,
             static task => task.Child is not null,
             static (ref to, task) => to.WriteId(task.Child ?? default),
             static (ref from, task) => task with { Child = from.ReadId().OrNull() });
 
     public static WireForm<LogsShown> Logs => new(
         4,
-        static (ref to, logs, level) =>
+        static (ref to, logs) =>
         {
-            Write(ref to, logs.Task, level);
+            Write(ref to, logs.Task);
             to.Write(logs.Attempt);
             to.WriteList(logs.Entries, LogEntry.Write);
             to.Write(logs.Next);
         },
         static (ref from) => new(Read(ref from), from.ReadInt32(), from.ReadList(LogEntry.Read), from.ReadInt64()));
 
-    public static void Write(ref MessagePackWriter writer, TaskView task, int level) => Form.Write(ref writer, task, level);
+    public static void Write(ref MessagePackWriter writer, TaskView task) => Form.Write(ref writer, task);
 
     public static TaskView Read(ref MessagePackReader reader) => Form.Read(ref reader);
 
     /// <summary>
-    /// Writes a task as input for a view's fingerprint. Nodes of all releases compare fingerprints, so this encoding must never gain a
-    /// field.
+    /// Writes a task as input for a view's fingerprint. Nodes of different releases compare fingerprints, so clear any new field here.
     /// </summary>
     public static void WriteForFingerprint(ref MessagePackWriter writer, TaskView task) =>
-        Write(ref writer, task.Attempts.Count == 0 ? task : task with { Attempts = [] }, TaskFlow.Level);
+        Write(ref writer, task.Attempts.Count == 0 ? task : task with { Attempts = [] });
 
     private static void WriteFields(ref MessagePackWriter writer, TaskView task)
     {
-        // A failure without a code is written without its message, as in the first release, so that equal views have equal bytes.
+        // A failure without a code is written without its message, so that equal views have equal bytes.
         var failure = task.Failure is { Code.Length: > 0 } ? task.Failure : null;
         writer.Write(task.Id);
         writer.Write(task.Tool);

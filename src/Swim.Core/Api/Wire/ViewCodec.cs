@@ -1,52 +1,48 @@
 using MessagePack;
 using Swim.Core.Contract;
-using Swim.Core.Contract.Journals;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
-using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Tools;
 
 namespace Swim.Core.Api.Wire;
 
 /// <summary>
-/// Encodes <c>GetCommand</c> and its reply, a workflow's view, for messages between nodes. Each form starts with its number of required
-/// fields, and each <c>Then</c> adds an optional field for nodes of that language level (feature version) or higher. Some fields that level
-/// 2 added are instead carried in envelopes around the original view, which are only used for nodes that can read them.
+/// Encodes <c>GetCommand</c> and its reply, a workflow's view, for messages between nodes. The users' names and the <c>RunFacts</c> are
+/// carried in envelopes around the view.
 /// </summary>
 internal static class ViewCodec
 {
     public static WireForm<GetCommand> Get => GetForm(acceptsDelta: false);
 
     /// <summary>The form of a command whose sender accepts a reply with only the changed tasks.</summary>
-    public static WireForm<GetCommand> GetChanges => GetForm(acceptsDelta: true).OnlyIf(WorkerTool.Level, static get => get.AcceptsDelta);
+    public static WireForm<GetCommand> GetChanges => GetForm(acceptsDelta: true).OnlyIf(static get => get.AcceptsDelta);
 
     public static WireForm<Shown> Whole => ShownForm(isDelta: false);
 
     /// <summary>The form of a reply that has only the changed tasks.</summary>
-    public static WireForm<Shown> Changes => ShownForm(isDelta: true).OnlyIf(0, static shown => shown.IsDelta);
+    public static WireForm<Shown> Changes => ShownForm(isDelta: true).OnlyIf(static shown => shown.IsDelta);
 
     /// <summary>The envelope with the names of the users who submitted and cancelled the workflow.</summary>
-    public static WireForm<Shown> WithNames(WireForm<Reply>.FieldWriter writeInner, Packed.Reading<Shown> readInner) => new WireForm<Shown>(
+    public static WireForm<Shown> WithNames(Packed.Writing<Reply> writeInner, Packed.Reading<Shown> readInner) => new WireForm<Shown>(
         3,
-        (ref to, shown, level) =>
+        (ref to, shown) =>
         {
             to.Write(shown.View.SubmittedBy);
             to.Write(shown.View.CancelledBy);
-            writeInner(ref to, SetNames("", "", shown), level);
+            writeInner(ref to, SetNames("", "", shown));
         },
         (ref from) => SetNames(from.ReadText(), from.ReadText(), readInner(ref from)))
-        .OnlyIf(Principal.Level, static shown => shown.View is not { SubmittedBy: "", CancelledBy: "" });
+        .OnlyIf(static shown => shown.View is not { SubmittedBy: "", CancelledBy: "" });
 
     /// <summary>The envelope with the workflow's <c>RunFacts</c>, such as its labels, pause and parent.</summary>
-    public static WireForm<Shown> WithFacts(WireForm<Reply>.FieldWriter writeInner, Packed.Reading<Shown> readInner) => new WireForm<Shown>(
+    public static WireForm<Shown> WithFacts(Packed.Writing<Reply> writeInner, Packed.Reading<Shown> readInner) => new WireForm<Shown>(
         2,
-        (ref to, shown, level) =>
+        (ref to, shown) =>
         {
-            FactsCodec.Write(ref to, shown.View.Facts!, level);
-            writeInner(ref to, SetFacts(null, shown), level);
+            FactsCodec.Write(ref to, shown.View.Facts!);
+            writeInner(ref to, SetFacts(null, shown));
         },
         (ref from) => SetFacts(FactsCodec.Read(ref from), readInner(ref from)))
-        .OnlyIf(TaskFlow.Level, static shown => shown.View.Facts is not null);
+        .OnlyIf(static shown => shown.View.Facts is not null);
 
     /// <summary>Writes the fields that precede the tasks of a view.</summary>
     public static void WriteHead(ref MessagePackWriter writer, WorkflowView view)
@@ -59,7 +55,7 @@ internal static class ViewCodec
     }
 
     /// <summary>Writes the fields that follow the tasks of a view.</summary>
-    public static void WriteTail(ref MessagePackWriter writer, WorkflowView view, int level)
+    public static void WriteTail(ref MessagePackWriter writer, WorkflowView view, Packed.Writing<MergeReport?> writeMerges)
     {
         writer.Write(view.Output.Span);
         writer.Write(view.Layers);
@@ -67,7 +63,7 @@ internal static class ViewCodec
         writer.Write(view.FinishedUnixMs);
         writer.Write((byte)view.Durable);
         writer.WriteIdFields(view.SupersededBy ?? default);
-        MergeReportCodec.Write(ref writer, view.Merges, level);
+        writeMerges(ref writer, view.Merges);
     }
 
     private static WireForm<GetCommand> GetForm(bool acceptsDelta) => CommandForm.Of<GetCommand>(
@@ -84,39 +80,34 @@ internal static class ViewCodec
             AcceptsDelta = acceptsDelta,
         })
         .Then(
-            WorkerTool.Level,
             static get => get.Page is not null,
             static (ref to, get) => to.WritePage(get.Page),
             static (ref from, get) => get with { Page = from.ReadPage() })
         .Then(
-            JournalLimits.LevelOfMessages,
             static get => get.FollowsChain,
             static (ref to, get) => to.Write(get.FollowsChain),
             static (ref from, get) => get with { FollowsChain = from.ReadBoolean() })
         .Then(
-            LanguageLevel.OfUrgentReads,
             static get => get.IsUrgent,
             static (ref to, get) => to.Write(get.IsUrgent),
             static (ref from, get) => get with { IsUrgent = from.ReadBoolean() });
 
     private static WireForm<Shown> ShownForm(bool isDelta) => new WireForm<Shown>(
         14,
-        static (ref to, shown, level) =>
+        static (ref to, shown) =>
         {
             WriteHead(ref to, shown.View);
-            foreach (var task in shown.View.Tasks) TaskViewCodec.Write(ref to, task, level);
-            WriteTail(ref to, shown.View, level);
+            foreach (var task in shown.View.Tasks) TaskViewCodec.Write(ref to, task);
+            WriteTail(ref to, shown.View, MergeReportCodec.Write);
         },
         (ref from) => new(ReadView(ref from)) { IsDelta = isDelta })
         .Then(
-            0,
             static shown => shown.Page is not null,
             static (ref to, shown) => to.WritePage(shown.Page),
             static (ref from, shown) => shown with { Page = from.ReadPage() })
         .Then(
-            RunBrief.Level,
             static shown => shown.View.Brief is not null,
-            static (ref to, shown, level) => RunBrief.Form.Write(ref to, shown.View.Brief, level),
+            static (ref to, shown) => RunBrief.Form.Write(ref to, shown.View.Brief),
             static (ref from, shown) => shown with { View = shown.View with { Brief = from.ReadOptional(RunBrief.Form.Read) } });
 
     private static WorkflowView ReadView(ref MessagePackReader reader) => new(

@@ -22,17 +22,14 @@ internal sealed record Decision(ulong Id, long TimeMs, IReadOnlyList<DecisionInp
             static (ref from) => new(
                 from.ReadUInt64(), from.ReadCount(), from.ReadList(DecisionInput.Read), from.ReadList(DecisionCommand.Read)))
         .Then(
-            0,
             static decision => decision.Version != 0,
             static (ref to, decision) => to.Write(decision.Version),
             static (ref from, decision) => decision with { Version = from.ReadIndex() })
         .Then(
-            0,
             static decision => decision.MinVersion != 0,
             static (ref to, decision) => to.Write(decision.MinVersion),
             static (ref from, decision) => decision with { MinVersion = from.ReadIndex() })
         .Then(
-            0,
             static decision => decision.Sensitive.Length > 0,
             static (ref to, decision) => to.Write(decision.Sensitive),
             static (ref from, decision) => decision with { Sensitive = from.ReadText() });
@@ -43,10 +40,10 @@ internal sealed record Decision(ulong Id, long TimeMs, IReadOnlyList<DecisionInp
     /// <summary>The lowest version of the method that can continue the run, or 0 for any.</summary>
     public int MinVersion { get; init; }
 
-    /// <summary>The run's sensitive paths, if this decision has added any. A node older than version 0.7 ignores them.</summary>
+    /// <summary>The run's sensitive paths, if this decision has added any.</summary>
     public string Sensitive { get; init; } = "";
 
-    public static void Write(ref MessagePackWriter writer, Decision decision) => Form.Write(ref writer, decision, JournalLimits.Level);
+    public static void Write(ref MessagePackWriter writer, Decision decision) => Form.Write(ref writer, decision);
 
     public static Decision Read(ref MessagePackReader reader) => Form.Read(ref reader);
 }

@@ -25,27 +25,22 @@ internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnly
             },
             static (ref from) => new(from.ReadList(static (ref reader) => reader.ReadBinary()), from.ReadList(DecisionCommand.Read)))
         .Then(
-            0,
             static answer => answer.Version != 0,
             static (ref to, answer) => to.Write(answer.Version),
             static (ref from, answer) => answer with { Version = from.ReadIndex() })
         .Then(
-            0,
             static answer => answer.MinVersion != 0,
             static (ref to, answer) => to.Write(answer.MinVersion),
             static (ref from, answer) => answer with { MinVersion = from.ReadIndex() })
         .Then(
-            0,
             static answer => answer.UsedInputTimes,
             static (ref to, answer) => to.Write(answer.UsedInputTimes),
             static (ref from, answer) => answer with { UsedInputTimes = from.ReadBoolean() })
         .Then(
-            0,
             static answer => answer.Grants.Count > 0,
             static (ref to, answer) => to.WriteTexts(answer.Grants),
             static (ref from, answer) => answer with { Grants = from.ReadTexts() })
         .Then(
-            0,
             static answer => answer.Sensitive.Length > 0,
             static (ref to, answer) => to.Write(answer.Sensitive),
             static (ref from, answer) => answer with { Sensitive = from.ReadText() });
@@ -59,10 +54,10 @@ internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnly
     /// <summary>True if the decision depends on <see cref="DecisionInput.AtMs"/>, so that a replay needs those times.</summary>
     public bool UsedInputTimes { get; init; }
 
-    /// <summary>The grants that the method declares for its steps. A node older than version 0.7 ignores them.</summary>
+    /// <summary>The grants that the method declares for its steps.</summary>
     public IReadOnlyList<string> Grants { get; init; } = [];
 
-    /// <summary>The sensitive paths of the values that the method has used so far. A node older than version 0.7 ignores them.</summary>
+    /// <summary>The sensitive paths of the values that the method has used so far.</summary>
     public string Sensitive { get; init; } = "";
 
     /// <summary>True if the method finishes its run in order to continue as a new run.</summary>
@@ -91,7 +86,7 @@ internal sealed record DecisionAnswer(IReadOnlyList<byte[]> Documents, IReadOnly
         var buffer = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(buffer);
         writer.Write(MarkerByte);
-        Form.Write(ref writer, this, JournalLimits.Level);
+        Form.Write(ref writer, this);
         writer.Flush();
         return buffer.WrittenSpan.ToArray();
     }

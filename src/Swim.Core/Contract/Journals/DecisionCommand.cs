@@ -49,57 +49,46 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
     // The encoding. Each `Then` appends a field that is omitted while it has its default value.
     private static readonly WireForm<DecisionCommand> Form = new WireForm<DecisionCommand>(9, WriteFields, ReadFields)
         .Then(
-            0,
             static command => command.IsApproval is not null,
             static (ref to, command) => to.Write(command.IsApproval ?? AwaitedEvent.IsApproval(command.Name)),
             static (ref from, command) => command with { IsApproval = from.ReadBoolean() })
         .Then(
-            0,
             static command => command.IsPoll,
             static (ref to, command) => to.Write(command.IsPoll),
             static (ref from, command) => command with { IsPoll = from.ReadBoolean() })
         .Then(
-            0,
             static command => command.WaitsForStop,
             static (ref to, command) => to.Write(command.WaitsForStop),
             static (ref from, command) => command with { WaitsForStop = from.ReadBoolean() })
         .Then(
-            0,
             static command => command.CleansUpInBackground,
             static (ref to, command) => to.Write(command.CleansUpInBackground),
             static (ref from, command) => command with { CleansUpInBackground = from.ReadBoolean() })
         .Then(
-            0,
             static command => command.RequestStep != 0,
             static (ref to, command) => to.Write(command.RequestStep),
             static (ref from, command) => command with { RequestStep = from.ReadIndex() })
         .Then(
-            0,
             static command => command.RollsBackWithRequest,
             static (ref to, command) => to.Write(command.RollsBackWithRequest),
             static (ref from, command) => command with { RollsBackWithRequest = from.ReadBoolean() })
         .Then(
-            0,
             static command => command.KeepsEffects,
             static (ref to, command) => to.Write(command.KeepsEffects),
             static (ref from, command) => command with { KeepsEffects = from.ReadBoolean() })
         .Then(
-            0,
             static command => command.MinVersion != 0,
             static (ref to, command) => to.Write(command.MinVersion),
             static (ref from, command) => command with { MinVersion = from.ReadIndex() })
         .Then(
-            0,
             static command => command.FollowsChain,
             static (ref to, command) => to.Write(command.FollowsChain),
             static (ref from, command) => command with { FollowsChain = from.ReadBoolean() })
         .Then(
-            0,
             static command => command.Outgoing is not null,
             static (ref to, command) => to.WriteOptional(command.Outgoing, OutgoingMessage.Write),
             static (ref from, command) => command with { Outgoing = from.ReadOptional(OutgoingMessage.Read) })
         .Then(
-            0,
             static command => command.Delegated.Count > 0,
             static (ref to, command) => to.WriteTexts(command.Delegated),
             static (ref from, command) => command with { Delegated = from.ReadTexts() });
@@ -114,8 +103,7 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
     public bool WaitsForStop { get; init; }
 
     /// <summary>
-    /// True if, when this call of a child workflow is stopped, later calls start without waiting for the child's cleanup. A node older than
-    /// version 0.7 ignores this, and waits.
+    /// True if, when this call of a child workflow is stopped, later calls start without waiting for the child's cleanup.
     /// </summary>
     public bool CleansUpInBackground { get; init; }
 
@@ -136,10 +124,7 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
     /// <summary>True if a person is expected to send the signal for a wait. If null, the signal's name decides.</summary>
     public bool? IsApproval { get; init; }
 
-    /// <summary>
-    /// True if the wait is a poll, which accepts any stored signal, even one that arrived after its deadline. Nodes below language level
-    /// (feature version) 5 ignore this.
-    /// </summary>
+    /// <summary>True if the wait is a poll, which accepts any stored signal, even one that arrived after its deadline.</summary>
     public bool IsPoll { get; init; }
 
     /// <summary>The number of the wait whose request this call or message serves, or 0. The step gets that request's headers.</summary>
@@ -170,7 +155,7 @@ internal sealed record DecisionCommand(CommandKind Kind, int Step = 0)
     /// <summary>True for a command whose effect is visible outside the run, and so can't be taken back.</summary>
     public bool IsIrrevocable => Kind is CommandKind.Call or CommandKind.Reply or CommandKind.Send || EndsRun;
 
-    public static void Write(ref MessagePackWriter writer, DecisionCommand command) => Form.Write(ref writer, command, JournalLimits.Level);
+    public static void Write(ref MessagePackWriter writer, DecisionCommand command) => Form.Write(ref writer, command);
 
     public static DecisionCommand Read(ref MessagePackReader reader) => Form.Read(ref reader);
 

@@ -36,7 +36,6 @@ internal sealed record DecisionInput(InputKind Kind, int Step = 0)
     // The encoding. `Then` appends a field that is omitted while it has its default value.
     private static readonly WireForm<DecisionInput> Form = new WireForm<DecisionInput>(Fields, WriteFields, ReadFields)
         .Then(
-            0,
             static input => input.AtMs != 0,
             static (ref to, input) => to.Write(input.AtMs),
             static (ref from, input) => input with { AtMs = from.ReadCount() });
@@ -60,7 +59,7 @@ internal sealed record DecisionInput(InputKind Kind, int Step = 0)
     /// </summary>
     public long AtMs { get; init; }
 
-    public static void Write(ref MessagePackWriter writer, DecisionInput input) => Form.Write(ref writer, input, JournalLimits.Level);
+    public static void Write(ref MessagePackWriter writer, DecisionInput input) => Form.Write(ref writer, input);
 
     public static DecisionInput Read(ref MessagePackReader reader) => Form.Read(ref reader);
 

@@ -25,12 +25,10 @@ internal sealed record DecisionRequest(ulong Id, ulong After, long TimeMs, IRead
             },
             static (ref from) => new(from.ReadUInt64(), from.ReadUInt64(), from.ReadCount(), from.ReadList(DecisionInput.Read)))
         .Then(
-            0,
             static request => request.MinVersion != 0,
             static (ref to, request) => to.Write(request.MinVersion),
             static (ref from, request) => request with { MinVersion = from.ReadIndex() })
         .Then(
-            0,
             static request => request.DiscardedStep != 0,
             static (ref to, request) => to.Write(request.DiscardedStep),
             static (ref from, request) => request with { DiscardedStep = from.ReadIndex() });
@@ -41,7 +39,7 @@ internal sealed record DecisionRequest(ulong Id, ulong After, long TimeMs, IRead
     /// <summary>The wait whose signal an operator has discarded after it was received, or 0. Its handler must be aborted.</summary>
     public int DiscardedStep { get; init; }
 
-    public static void Write(ref MessagePackWriter writer, DecisionRequest request) => Form.Write(ref writer, request, JournalLimits.Level);
+    public static void Write(ref MessagePackWriter writer, DecisionRequest request) => Form.Write(ref writer, request);
 
     public static DecisionRequest Read(ref MessagePackReader reader) => Form.Read(ref reader);
 }

@@ -1,5 +1,4 @@
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract.Journals;
 
@@ -15,9 +14,4 @@ internal sealed record DiscardSignalCommand(string Namespace, WorkflowId Id, str
         static (ref from, ns, id) => new(ns, id, from.ReadText(), from.ReadText()));
 
     internal override bool IsRead => false;
-
-    // The language level (feature version) that the serving owner must support, and that the cluster must be raised to first.
-    internal override int OwnerLevel => LanguageLevel.OfJobControl;
-
-    internal override int ClusterLevel => LanguageLevel.OfJobControl;
 }

@@ -6,8 +6,4 @@ namespace Swim.Core.Contract.Journals;
 /// Cancels the run of a workflow method and its children without running their code, so that even a blocked run can be stopped. If
 /// <c>KeepsEffects</c> is true, the run isn't rolled back.
 /// </summary>
-internal sealed record ForceCancelCommand(string Namespace, WorkflowId Id, bool KeepsEffects = false) : OperateCommand(Namespace, Id)
-{
-    // The minimum language level (feature version) of an owner that serves the command.
-    internal override int OwnerLevel => JournalLimits.Level;
-}
+internal sealed record ForceCancelCommand(string Namespace, WorkflowId Id, bool KeepsEffects = false) : OperateCommand(Namespace, Id);

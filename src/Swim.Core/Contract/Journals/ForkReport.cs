@@ -12,10 +12,10 @@ internal sealed record ForkReport(IReadOnlyList<BranchStep> Kept, IReadOnlyList<
 
     public static WireForm<ForkReport> Form { get; } = new(
         4,
-        static (ref to, fork, level) =>
+        static (ref to, fork) =>
         {
-            BranchStep.Form.WriteList(ref to, fork.Kept, level);
-            BranchStep.Form.WriteList(ref to, fork.Lost, level);
+            BranchStep.Form.WriteList(ref to, fork.Kept);
+            BranchStep.Form.WriteList(ref to, fork.Lost);
             to.WriteList(fork.Children, static (ref writer, child) => writer.WriteId(child));
             to.Write(fork.IsTruncated);
         },

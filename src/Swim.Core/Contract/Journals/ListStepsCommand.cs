@@ -39,9 +39,6 @@ internal sealed record ListStepsCommand(string Namespace, WorkflowId Id, int Fro
     public bool WithWholeValues { get; init; }
 
     internal override bool IsRead => true;
-
-    // The minimum language level (feature version) of an owner that serves the command.
-    internal override int OwnerLevel => JournalLimits.Level;
 }
 
 /// <summary>

@@ -24,9 +24,6 @@ internal sealed record ReadJournalCommand(string Namespace, WorkflowId Id, ulong
         static (ref from, ns, id) => new(ns, id, from.ReadUInt64(), from.ReadUInt64()));
 
     internal override bool IsRead => true;
-
-    // The minimum language level (feature version) of an owner that serves the command.
-    internal override int OwnerLevel => JournalLimits.Level;
 }
 
 /// <summary>

@@ -1,6 +1,5 @@
 using MessagePack;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Contract.Journals;
 
@@ -10,7 +9,6 @@ internal sealed record RunStatusCommand(string Namespace, WorkflowId Id) : Workf
     public static WireForm<RunStatusCommand> Form =>
         CommandForm.Of<RunStatusCommand>(0, static (ref _, _) => { }, static (ref _, ns, id) => new(ns, id))
             .Then(
-                JournalLimits.LevelOfMessages,
                 static command => command.FollowsChain,
                 static (ref to, command) => to.Write(command.FollowsChain),
                 static (ref from, command) => command with { FollowsChain = from.ReadBoolean() });
@@ -19,9 +17,6 @@ internal sealed record RunStatusCommand(string Namespace, WorkflowId Id) : Workf
     public bool FollowsChain { get; init; }
 
     internal override bool IsRead => true;
-
-    // The minimum language level (feature version) of an owner that serves the command.
-    internal override int OwnerLevel => JournalLimits.Level;
 }
 
 /// <summary>
@@ -71,7 +66,6 @@ internal sealed record RunStatus(
             from.ReadText(),
             from.ReadText()))
         .Then(
-            LanguageLevel.OfJobControl,
             static status => status.DiscardedEvents.Count > 0,
             static (ref to, status) => to.WritePairs(status.DiscardedEvents, SignalId.Write),
             static (ref from, status) => status with { DiscardedEvents = from.ReadPairs(SignalId.Read) });
@@ -84,7 +78,6 @@ internal sealed record StepView(int Step, string Name, WorkflowId? Child, long D
 
     private static readonly WireForm<StepView> Form = new WireForm<StepView>(Fields, WriteFields, ReadFields)
         .Then(
-            0,
             static view => view.IsMessage,
             static (ref to, view) => to.Write(view.IsMessage),
             static (ref from, view) => view with { IsMessage = from.ReadBoolean() });
@@ -92,7 +85,7 @@ internal sealed record StepView(int Step, string Name, WorkflowId? Child, long D
     /// <summary>True for a message to another workflow. <c>Child</c> is then the recipient, if the view has one.</summary>
     public bool IsMessage { get; init; }
 
-    public static void Write(ref MessagePackWriter writer, StepView view) => Form.Write(ref writer, view, JournalLimits.Level);
+    public static void Write(ref MessagePackWriter writer, StepView view) => Form.Write(ref writer, view);
 
     public static StepView Read(ref MessagePackReader reader) => Form.Read(ref reader);
 

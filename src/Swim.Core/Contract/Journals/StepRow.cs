@@ -48,7 +48,6 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
 
     private static readonly WireForm<StepRow> Form = new WireForm<StepRow>(Fields, WriteFields, ReadFields)
         .Then(
-            0,
             static row => row.Reply is not null,
             static (ref to, row) => to.WriteOptional(row.Reply, StepValueView.Write),
             static (ref from, row) => row with { Reply = from.ReadOptional(StepValueView.Read) });
@@ -79,7 +78,7 @@ internal sealed record StepRow(StepView View, StepRowKind Kind, StepRowState Sta
         OverheadBytes + View.Name.Length + View.Source.Length + Code.Length + Message.Length + (Arguments?.Size ?? 0) + (Result?.Size ?? 0)
         + (Reply?.Size ?? 0);
 
-    public static void Write(ref MessagePackWriter writer, StepRow row) => Form.Write(ref writer, row, JournalLimits.Level);
+    public static void Write(ref MessagePackWriter writer, StepRow row) => Form.Write(ref writer, row);
 
     public static StepRow Read(ref MessagePackReader reader) => Form.Read(ref reader);
 

@@ -1,7 +1,6 @@
 using MessagePack;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication.Repair;
 
@@ -17,14 +16,9 @@ internal static class ContextRanges
 
     public static bool AreWorthwhile(DotContext context) => context.Cloud.Count > 1;
 
-    /// <summary>
-    /// Writes the context. If a reader of this language level will get the ranges separately, the writes beyond gaps are left out.
-    /// </summary>
-    public static void WriteWithoutRanges(ref MessagePackWriter writer, DotContext context, int level)
-    {
-        var hasRanges = level >= LanguageLevel.OfLongOperation && AreWorthwhile(context);
-        (hasRanges ? context.CloneWithoutCloud() : context).Write(ref writer);
-    }
+    /// <summary>Writes the context. If its ranges are sent separately, the writes beyond gaps are left out.</summary>
+    public static void WriteWithoutRanges(ref MessagePackWriter writer, DotContext context) =>
+        (AreWorthwhile(context) ? context.CloneWithoutCloud() : context).Write(ref writer);
 
     public static void Write(ref MessagePackWriter writer, DotContext context)
     {

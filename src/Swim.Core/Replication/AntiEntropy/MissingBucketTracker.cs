@@ -11,9 +11,6 @@ namespace Swim.Core.Replication.Repair;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BucketsLacked(BucketSet Buckets) : PeerMessage
 {
-    /// <summary>The lowest language level of nodes that understand this message.</summary>
-    public const int Level = 3;
-
     internal static WireForm<BucketsLacked> Form =>
         new(1, static (ref to, announcement) => to.Write(announcement.Buckets.Bytes), static (ref from) => new(from.ReadBuckets()));
 }
@@ -107,7 +104,7 @@ internal sealed class MissingBucketTracker(TurnContext turn, InitialSync initial
 
     private void Send(IEnumerable<NodeId> peers, BucketsLacked announcement)
     {
-        foreach (var peer in peers.Where(peer => turn.Placement.LevelOf(peer) >= BucketsLacked.Level)) turn.Send(peer, announcement);
+        foreach (var peer in peers) turn.Send(peer, announcement);
     }
 
     /// <summary>Adds buckets to those that this node doesn't plan, even if their copy completes a moment later.</summary>

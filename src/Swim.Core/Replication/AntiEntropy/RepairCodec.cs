@@ -8,16 +8,10 @@ using Swim.Core.Primitives;
 using Swim.Core.Replication.Collection;
 using Swim.Core.Replication.Handoff;
 using Swim.Core.Replication.Writers;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication.Repair;
 
-/// <summary>
-/// Defines the wire format of the messages for repair (anti-entropy) and handoff, and of the related rejections. The first argument of each
-/// <c>WireForm</c> is its number of required fields. Fields that are added with <c>Then</c> are optional, and are sent only to nodes of the
-/// given language level (feature version), where 0 means all nodes. A level such as <c>OfMethods</c> is only a version number, so its name
-/// may be unrelated to the field.
-/// </summary>
+/// <summary>Defines the wire format of the messages for repair (anti-entropy) and handoff, and of the related rejections.</summary>
 /// <remarks>
 /// In a repair, two nodes compare hashes (digests) of the data that they share: first of everything, then of groups of buckets, and then of
 /// single buckets. For a bucket that differs, a node sends its causal context (the set of writes that it has seen), and receives the cells
@@ -49,17 +43,14 @@ internal static class RepairCodec
             },
             static (ref from) => new(from.ReadInt64(), from.ReadUInt64()))
             .Then(
-                0,
                 static open => open.Asked is not null,
                 static (ref to, open) => to.WriteOptional(open.Asked, static (ref inner, asked) => inner.Write(asked.Bytes)),
                 static (ref from, open) => open with { Asked = from.ReadOptional(Packed.ReadBuckets) })
             .Then(
-                0,
                 static open => open.Groups is not null,
                 static (ref to, open) => to.WriteOptional(open.Groups, WriteGroupNumbers),
                 static (ref from, open) => open with { Groups = from.ReadOptional(ReadGroupNumbers) })
             .Then(
-                LanguageLevel.OfMethods,
                 static open => open.IsOfDrainingPartner,
                 static (ref to, open) => to.Write(open.IsOfDrainingPartner),
                 static (ref from, open) => open with { IsOfDrainingPartner = from.ReadBoolean() }));
@@ -77,7 +68,6 @@ internal static class RepairCodec
             },
             static (ref from) => new(from.ReadInt64(), ReadGroupDigests(ref from), from.ReadUInt64(), from.ReadInt64()))
             .Then(
-                0,
                 static groups => groups.Newest != 0,
                 static (ref to, groups) => to.Write(groups.Newest),
                 static (ref from, groups) => groups with { Newest = from.ReadUInt64() }));
@@ -94,7 +84,6 @@ internal static class RepairCodec
             },
             static (ref from) => new(from.ReadInt64(), from.ReadBoolean(), from.ReadPairs(ReadBucket), from.ReadUInt64(), from.ReadInt64()))
             .Then(
-                0,
                 static digests => digests.Newest != 0,
                 static (ref to, digests) => to.Write(digests.Newest),
                 static (ref from, digests) => digests with { Newest = from.ReadUInt64() }));
@@ -116,23 +105,21 @@ internal static class RepairCodec
         // seen their writes. `OldWorkflows` lists its old open workflows, so that the receiver can reject those that it has purged.
         table.Add(MessageType.RepairAsk, new WireForm<RepairAsk>(
             5,
-            static (ref to, request, level) =>
+            static (ref to, request) =>
             {
                 to.Write(request.Request);
                 to.Write(request.Bucket);
-                ContextRanges.WriteWithoutRanges(ref to, request.Context, level);
+                ContextRanges.WriteWithoutRanges(ref to, request.Context);
                 WriteKey(ref to, request.After);
                 WriteDigests(ref to, request.Wants);
             },
             static (ref from) =>
                 new(from.ReadInt64(), Buckets.Read(ref from), DotContext.Read(ref from), ReadKey(ref from), ReadDigests(ref from)))
             .Then(
-                LanguageLevel.OfLongOperation,
                 static request => request.OldWorkflows.Count > 0,
                 static (ref to, request) => OldWorkflow.WriteList(ref to, request.OldWorkflows),
                 static (ref from, request) => request with { OldWorkflows = OldWorkflow.ReadList(ref from) })
             .Then(
-                LanguageLevel.OfLongOperation,
                 static request => ContextRanges.AreWorthwhile(request.Context),
                 static (ref to, request) => ContextRanges.Write(ref to, request.Context),
                 static (ref from, request) => request with { Context = ContextRanges.Read(ref from, request.Context) }));
@@ -154,13 +141,11 @@ internal static class RepairCodec
                 Since = from.ReadOptional(DotContext.Read),
             })
             .Then(
-                LanguageLevel.OfBackups,
                 static cells => cells.Pause is not null,
                 static (ref to, cells) =>
                     to.WriteOptional(cells.Pause, static (ref inner, pause) => DeltaFrameCodec.Write(ref inner, pause)),
                 static (ref from, cells) => cells with { Pause = from.ReadOptional(DeltaFrameCodec.Read) })
             .Then(
-                LanguageLevel.OfLongOperation,
                 static cells => cells.LowWaterMark != HlcTimestamp.Zero,
                 static (ref to, cells) => to.Write(cells.LowWaterMark.Value),
                 static (ref from, cells) => cells with { LowWaterMark = new HlcTimestamp(from.ReadUInt64()) }));
@@ -201,7 +186,6 @@ internal static class RepairCodec
             },
             static (ref from) => new(Buckets.Read(ref from), from.ReadPairs(Packed.ReadIdFields)))
             .Then(
-                LanguageLevel.OfLongOperation,
                 static refused => refused.Origins != 0,
                 static (ref to, refused) => to.Write(refused.Origins),
                 static (ref from, refused) => refused with { Origins = from.ReadUInt64() }));

@@ -4,15 +4,11 @@ using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
 using Swim.Core.Replication.Gossip;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Replication.Push;
 
 /// <summary>
-/// Defines the wire format of the messages that spread new writes, and of memory reports. The first argument of each <c>WireForm</c> is its
-/// number of required fields. Fields that are added with <c>Then</c> are optional, and are sent only to nodes of the given language level
-/// (feature version). A level such as <c>OfLongOperation</c> is only a version number, so its name may be unrelated to the field. See
-/// <c>ReplicationAcks</c> for the push protocol.
+/// Defines the wire format of the messages that spread new writes, and of memory reports. See <c>ReplicationAcks</c> for the push protocol.
 /// </summary>
 internal static class PushCodec
 {
@@ -34,7 +30,6 @@ internal static class PushCodec
             },
             static (ref from) => new(Buckets.Read(ref from), from.ReadUInt64(), from.ReadUInt64()))
             .Then(
-                PushAck.BeyondGapLevel,
                 static ack => ack.BeyondGap != default,
                 static (ref to, ack) => WriteRange(ref to, ack.BeyondGap),
                 static (ref from, ack) => ack with { BeyondGap = ReadRange(ref from) }));
@@ -49,22 +44,18 @@ internal static class PushCodec
             },
             static (ref from) => new(from.ReadCount(MemoryShares.Unbounded), from.ReadCount(MemoryShares.Unbounded)))
             .Then(
-                MemoryReport.Level,
                 static report => report.IsDiskShort,
                 static (ref to, report) => to.Write(report.IsDiskShort),
                 static (ref from, report) => report with { IsDiskShort = from.ReadBoolean() })
             .Then(
-                MemoryReport.Level,
                 static report => report.IsMakingRoom,
                 static (ref to, report) => to.Write(report.IsMakingRoom),
                 static (ref from, report) => report with { IsMakingRoom = from.ReadBoolean() })
             .Then(
-                LanguageLevel.OfLongOperation,
                 static report => report.CanArchive,
                 static (ref to, report) => to.Write(report.CanArchive),
                 static (ref from, report) => report with { CanArchive = from.ReadBoolean() })
             .Then(
-                LanguageLevel.OfLongOperation,
                 static report => report.AwaitsCheckpoint,
                 static (ref to, report) => to.Write(report.AwaitsCheckpoint),
                 static (ref from, report) => report with { AwaitsCheckpoint = from.ReadBoolean() }));

@@ -68,7 +68,6 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
         return true;
     }
 
-    // The wire format. Each `Then` appends an optional field that was added at that language level.
     internal static WireForm<WorkerGroup> Form { get; } = new WireForm<WorkerGroup>(
         9,
         static (ref to, group) =>
@@ -91,20 +90,17 @@ public sealed record WorkerGroup(long Number, string Pool, string[] Tools, strin
             Schemas = from.ReadTexts(),
         })
         .Then(
-            LanguageLevel.OfFailures,
             static group => group.Tripped > 0,
             static (ref to, group) => to.Write(group.Tripped),
             static (ref from, group) => group with { Tripped = (int)from.ReadCount(int.MaxValue) })
         .Then(
-            LanguageLevel.OfMethods,
             static group => group.Versions.Count > 0,
             static (ref to, group) => to.WriteList(group.Versions, static (ref one, version) => one.Write(version)),
             static (ref from, group) => group with { Versions = from.ReadList(Packed.ReadIndex) })
         .Then(
-            LanguageLevel.OfDeclaredLimits,
             static group => group.Limits.Count > 0,
             static (ref to, group) => to.WriteList(
-                group.Limits, static (ref one, limits) => HandlerLimits.Form.Write(ref one, limits, LanguageLevel.OfDeclaredLimits)),
+                group.Limits, static (ref one, limits) => HandlerLimits.Form.Write(ref one, limits)),
             static (ref from, group) => group with
             {
                 Limits = from.ReadList(static (ref one) => one.TryReadNil() ? null : HandlerLimits.Form.Read(ref one)),

@@ -3,7 +3,6 @@ using Swim.Core.Cells;
 using Swim.Core.Contract;
 using Swim.Core.Crdt;
 using Swim.Core.Primitives;
-using Swim.Core.Workflows;
 
 namespace Swim.Core.Backups;
 
@@ -46,7 +45,6 @@ internal sealed record BackupCommand(int BucketNumber, long SinceMs, PageCursor 
         },
         static (ref from, _, _) => new(Buckets.Read(ref from), from.ReadCount(), PageCursor.Read(ref from)))
         .Then(
-            LanguageLevel.OfLongOperation,
             static command => command.SkipsUnreadable,
             static (ref to, command) => to.Write(command.SkipsUnreadable),
             static (ref from, command) => command with { SkipsUnreadable = from.ReadBoolean() });
@@ -55,8 +53,6 @@ internal sealed record BackupCommand(int BucketNumber, long SinceMs, PageCursor 
     public bool SkipsUnreadable { get; init; }
 
     internal override bool IsRead => true;
-
-    internal override int OwnerLevel => LanguageLevel.OfBackups;
 
     internal override int Bucket => BucketNumber;
 
@@ -83,7 +79,6 @@ internal sealed record BackupPage(PageCursor Cursor, DeltaFrame Frame, bool IsAr
         },
         static (ref from) => new(PageCursor.Read(ref from), DeltaFrameCodec.Read(ref from), from.ReadBoolean(), from.ReadBoolean()))
         .Then(
-            LanguageLevel.OfLongOperation,
             static page => page.SkippedWorkflows > 0,
             static (ref to, page) => to.Write(page.SkippedWorkflows),
             static (ref from, page) => page with { SkippedWorkflows = from.ReadIndex() });

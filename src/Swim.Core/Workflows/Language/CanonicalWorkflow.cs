@@ -52,10 +52,7 @@ public static class CanonicalWorkflow
         return rest.StartsWith("\"consistency\":\"majority\""u8);
     }
 
-    /// <summary>
-    /// Returns the <see cref="LanguageLevel"/> that a node must support to run the canonical definition. Only the start of the bytes is
-    /// needed.
-    /// </summary>
+    /// <summary>Returns the <c>DocumentFormat</c> of the canonical definition. Only the start of the bytes is needed.</summary>
     public static int LevelOf(ReadOnlySpan<byte> canonical) => ReadLevel(canonical, out _);
 
     /// <summary>
@@ -110,8 +107,8 @@ public static class CanonicalWorkflow
         return labels;
     }
 
-    // Returns the language level, and the bytes after that field. A level that isn't a positive number is returned as int.MaxValue, so that
-    // the definition counts as unsupported.
+    // Returns the format, and the bytes after that field. A format that isn't a positive number is returned as int.MaxValue, so that the
+    // definition counts as unsupported.
     private static int ReadLevel(ReadOnlySpan<byte> canonical, out ReadOnlySpan<byte> rest)
     {
         var prefix = "{\"$level\":"u8;
@@ -219,7 +216,7 @@ public static class CanonicalWorkflow
     // `depends_on` would make their outcomes matter.
     private static void WriteDependsOn(CanonicalBuffer buffer, WorkflowDefinition definition, TaskDefinition task) => WriteList(buffer,
         "depends_on",
-            [.. task.DependsOn.Except(definition.Level >= TaskFlow.Level ? task.Flow.Watched : task.Inputs)
+            [.. task.DependsOn.Except(definition.Level >= DocumentFormat.ControlFlow ? task.Flow.Watched : task.Inputs)
                 .Select(at => definition.Tasks[at].Id)]);
 
     private static void WriteField(CanonicalBuffer buffer, string name, JsonNode? value)

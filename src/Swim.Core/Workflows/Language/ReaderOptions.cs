@@ -49,8 +49,8 @@ public sealed record ReaderOptions
 
     /// <summary>
     /// True to read the stored form of a document instead of the submitted form. Only the reference syntax that every version reads is then
-    /// recognized, and anything else is literal text. Unknown fields are ignored, because the document's language level guarantees that
-    /// this is safe. The default is false.
+    /// recognized, and anything else is literal text. Unknown fields are ignored, because the document's format guarantees that this is
+    /// safe. The default is false.
     /// </summary>
     public bool IsStored { get; init; }
 
@@ -61,9 +61,9 @@ public sealed record ReaderOptions
     internal bool IsStep { get; init; }
 
     /// <summary>
-    /// The highest language level to accept. Only tests and the simulator use a value other than <see cref="LanguageLevel.Spoken"/>.
+    /// The newest document format to accept. Only tests and the simulator use a value other than <see cref="DocumentFormat.Latest"/>.
     /// </summary>
-    internal int Level { get; init; } = LanguageLevel.Spoken;
+    internal int Level { get; init; } = DocumentFormat.Latest;
 
     /// <summary>The value of <c>$INPUT</c>, so that a missing path is reported immediately. It is null if the input isn't known.</summary>
     public RunInput? Input { get; init; }

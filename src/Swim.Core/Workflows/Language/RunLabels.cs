@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Text;
 using System.Text.Json.Nodes;
-using Swim.Core.Workflows.Control;
 using Swim.Core.Workflows.Documents;
 
 namespace Swim.Core.Workflows;
@@ -46,7 +45,7 @@ public static class RunLabels
         : definition with
         {
             Labels = [.. labels.Select(static label => $"{label.Key}={label.Value}").Order(StringComparer.Ordinal)],
-            Level = Math.Max(definition.Level, TaskFlow.Level),
+            Level = Math.Max(definition.Level, DocumentFormat.ControlFlow),
         };
 
     /// <summary>Converts <c>name=value</c> strings to a dictionary.</summary>

@@ -18,7 +18,7 @@ public sealed record TaskNeed(string Tool, string Capabilities = "")
     /// <summary>True if the user's own code runs the task, rather than a built-in tool or an MCP server.</summary>
     internal bool IsForHandler => IsForWorker && !WorkerTool.IsMcp(Tool);
 
-    /// <summary>The language level that the task's node must support, in addition to the level of the tool.</summary>
+    /// <summary>The document format that the task's node must support, in addition to that of the tool.</summary>
     internal int Level { get; init; }
 
     /// <summary>The worker pool, which is the part of the tool's name before the colon.</summary>

@@ -27,15 +27,8 @@ public sealed record WorkflowDefinition(
     private Dictionary<string, TaskDefinition>? _taskById;
     private Dictionary<string, TaskDefinition>? _stageByTaskId;
 
-    /// <summary>The <see cref="LanguageLevel"/> that a node must support to run the workflow.</summary>
+    /// <summary>The <c>DocumentFormat</c> that the workflow needs, which is stored as <c>$level</c>.</summary>
     public int Level { get; init; }
-
-    /// <summary>
-    /// A language level that all cluster members must support, because an older node would accept the workflow's expressions but lack a
-    /// variable that they read. It is 0 if there is no such requirement. It isn't part of the canonical form, so that every version
-    /// computes the same ID. It is set only for a document that has just been submitted.
-    /// </summary>
-    public int MembersLevel { get; init; }
 
     /// <summary>True if the document has an <c>output</c> field, even one whose value is null.</summary>
     public bool HasOutput { get; init; }

@@ -29,20 +29,19 @@ public static class WorkflowReader
         var context = new ReadingContext(options ?? new ReaderOptions());
         var location = new LocatedNode(document, "$");
         var definition = ReadWorkflow(context, location, null);
-        if (definition is not null && context.MembersLevel > 0) definition = definition with { MembersLevel = context.MembersLevel };
-        if (definition is { Level: >= TaskFlow.Level } && context is { Options.IsStored: false, Errors: [] })
+        if (definition is { Level: >= DocumentFormat.ControlFlow } && context is { Options.IsStored: false, Errors: [] })
             CheckCompiledForm(context, location, definition);
         return context.Errors.Count > 0 || definition is null ? new WorkflowReading(context.Errors) : new WorkflowReading(definition);
     }
 
     /// <summary>
     /// Reads the output of <see cref="CanonicalWorkflow.Write"/>, which may come from a node that knows more fields. A definition that
-    /// needs a higher <see cref="LanguageLevel"/> than <paramref name="level"/> is rejected without being parsed.
+    /// needs a newer <c>DocumentFormat</c> than <paramref name="level"/> is rejected without being parsed.
     /// </summary>
-    public static WorkflowReading FromCanonical(ReadOnlySpan<byte> utf8, int level = LanguageLevel.Spoken)
+    public static WorkflowReading FromCanonical(ReadOnlySpan<byte> utf8, int level = DocumentFormat.Latest)
     {
         if (CanonicalWorkflow.LevelOf(utf8) is var needed && needed > level) return new WorkflowReading([LevelTooHigh(level, needed)]);
-        var options = level == LanguageLevel.Spoken ? ReaderOptions.Accepted : ReaderOptions.Accepted with { Level = level };
+        var options = level == DocumentFormat.Latest ? ReaderOptions.Accepted : ReaderOptions.Accepted with { Level = level };
         return JsonDocumentReader.Read(utf8).TryGet(out var root, out var error) ? Read(root, options) : new WorkflowReading([error]);
     }
 
@@ -61,10 +60,10 @@ public static class WorkflowReader
         if (ObjectFields.Of(context, location, "A workflow", context.Options.IsStored ? StoredFields : Fields) is not { } fields)
             return null;
 
-        // Only the stored form has fields that start with $. `$level` is the language level, `$type` is the kind of a child workflow, and
+        // Only the stored form has fields that start with $. `$level` is the document format, `$type` is the kind of a child workflow, and
         // `$of` is a child's number of elements.
-        if (fields.Integer("$level", 1, int.MaxValue) is >= TaskFlow.Level and <= LanguageLevel.Spoken and var level)
-            context.RequireLevel((int)level);
+        if (fields.Integer("$level", 1, int.MaxValue) is >= DocumentFormat.ControlFlow and <= DocumentFormat.Latest and var level)
+            context.RequireFormat((int)level);
         var (name, onWinnerChange) = (ReadName(context, fields), ReadWinnerChange(context, fields));
         var (retention, consistency) = (ReadRetention(context, fields), ReadConsistency(context, fields));
         if (context.Depth == 0) context.Consistency = consistency;
@@ -77,7 +76,8 @@ public static class WorkflowReader
         body = RunLabels.Put(body, labels);
         body = body with { Name = name, OnWinnerChange = onWinnerChange, Retention = retention, Consistency = consistency };
         // The stored form of a child has the 'saga' field, which it inherits from its parent.
-        var isInSaga = fields.Boolean("saga") ?? (body is { Group: null, Level: >= LanguageLevel.OfFailures } && body.HasCompensation);
+        var isInSaga = fields.Boolean("saga")
+            ?? (body is { Group: null, Level: >= DocumentFormat.FailureHandling } && body.HasCompensation);
         if (isInSaga) body = body with { IsInSaga = true };
         body = MethodReader.Complete(context, location, body);
 
@@ -127,7 +127,7 @@ public static class WorkflowReader
         else if (RunLabels.FaultOf(labels) is { } error) context.Invalid(field, error);
         else if (!context.Options.IsStored && labels.Values.Any(ValueTemplate.IsIn))
             context.Invalid(field, "References are not replaced in 'labels': give such labels with the submission (--label).");
-        if (labels.Count > 0) context.RequireLevel(TaskFlow.Level);
+        if (labels.Count > 0) context.RequireFormat(DocumentFormat.ControlFlow);
         return labels;
     }
 

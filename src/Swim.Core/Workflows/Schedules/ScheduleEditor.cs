@@ -18,8 +18,7 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
 {
     private readonly ScheduleState? _existing = ScheduleState.Of(turn, store, command.Id);
 
-    // The head's content. Every release uses definition cells to determine the age of a bucket's contents. No release runs this definition,
-    // because it has no compiled plan.
+    // The head's content. Definition cells determine the age of a bucket's contents. This one never runs, because it has no compiled plan.
     private static ReadOnlySpan<byte> PlaceholderDefinition => """{"$level":2,"$schedule":true}"""u8;
 
     /// <summary>Applies the command and returns null, or returns the reason to reject it. A read or a trigger is only validated.</summary>
@@ -52,6 +51,7 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
     private Refused? Save()
     {
         const int ToolsMax = 200;
+        if (LevelRequirements.CheckCanStore(turn, store, command) is { } notYet) return notYet;
         if (store.ParseDefinition(command.Definition) is not { } definition) return LevelRequirements.NotReadable;
         if (command.Action == ScheduleAction.Create && _existing is not null) return IsSame(_existing) ? null : AlreadyExists();
         var tools = GuardedTools.Of(definition).Union(command.Options is { FailureHandler: [_, ..] handler } ? [handler] : []).ToList();
@@ -79,8 +79,6 @@ internal sealed class ScheduleEditor(TurnContext turn, CellStore store, RunWrite
 
     private Refused? SetCron(WorkflowCells cells, StoredSchedule old)
     {
-        if (LevelRequirements.CheckMembers(turn, command.OwnerLevel) is { } tooOld) return tooOld;
-
         // Error: SCHEDULE_CHANGED (workflow state). Another call changed a recurring job's cron dialect while you were changing its
         // expression.
         // Remedy: Check that your expression fits the new dialect, and try again.

@@ -34,22 +34,6 @@ public sealed class RequestScopeTests
         Assert.Equal([.. expected, "close"], cluster.Effects().Done.Except(["fail"]));
     }
 
-    [Fact, Trait("Speed", "Slow")]
-    public async Task A_request_is_compensated_only_once_a_level_that_was_held_back_has_been_raised()
-    {
-        var effects = new Effects();
-        await using var app = await TestApp.NodeAsync(swim => Scripted.AddTo(swim, effects), null, "Swim:Node:AutoRaiseLevel=false");
-        Scripted.Set(nameof(ShopAsync), ShopAsync);
-        var run = await app.Client.EnqueueAsync<Scripted>(s => s.RunAsync(nameof(ShopAsync)));
-
-        await Assert.ThrowsAsync<SwimRequestException>(() => run.AskAsync(Buy, "bug"));
-        Assert.Equal((5, "reserve bug"), ((await app.Client.LevelAsync()).Level, effects.Done[^1]));
-
-        await app.Client.RaiseLevelAsync();
-        await Assert.ThrowsAsync<SwimRequestException>(() => run.AskAsync(Buy, "bug"));
-        Assert.Equal(["release bug", "refund bug"], effects.Done[^2..]);
-    }
-
     [Theory, InlineData("race"), InlineData("cancelled"), InlineData("null"), InlineData("recipient"), InlineData("payload")]
     public async Task A_request_with_a_bug_fails_without_any_further_effect(string order)
     {

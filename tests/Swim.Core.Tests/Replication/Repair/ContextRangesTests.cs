@@ -9,12 +9,12 @@ namespace Swim.Core.Tests.Replication.Repair;
 public sealed class ContextRangesTests
 {
     [Property]
-    public bool A_request_carries_its_context_whole_at_every_level((bool IsOther, byte First, byte More)[] ranges, bool isForOlder)
+    public bool A_request_carries_its_context_whole((bool IsOther, byte First, byte More)[] ranges)
     {
         var context = new DotContext();
         foreach (var (isOther, first, more) in ranges) context.AddRange(isOther ? 5UL : 6, first + 1UL, first + 1UL + (more % 4UL));
 
-        return ContextOf(PeerCodec.Encode(Ask(context), isForOlder ? 3 : 4)).SameAs(context);
+        return ContextOf(PeerCodec.Encode(Ask(context))).SameAs(context);
     }
 
     [Fact]

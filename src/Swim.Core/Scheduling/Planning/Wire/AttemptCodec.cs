@@ -7,11 +7,7 @@ using Swim.Core.Workflows;
 
 namespace Swim.Core.Planning.Wire;
 
-/// <summary>
-/// Serializes the messages about running and finished attempts, and about the workers that run them. A <c>WireForm</c> starts with its
-/// number of fixed fields. <c>Then</c> adds an optional field that is sent only to nodes with at least the given language level (feature
-/// version), and <c>OnlyIf</c> selects the form for matching messages. Level 0 means any node.
-/// </summary>
+/// <summary>Serializes the messages about running and finished attempts, and about the workers that run them.</summary>
 internal static class AttemptCodec
 {
     private static readonly WireForm<AttemptOutcome> OutcomeForm = new WireForm<AttemptOutcome>(
@@ -30,12 +26,10 @@ internal static class AttemptCodec
             from.ReadOneOf(AttemptOutcomeKind.Succeeded, AttemptOutcomeKind.Stopped), from.ReadBinary(),
             new TaskFailure(from.ReadText(), from.ReadText(), from.ReadBoolean()), from.ReadInt64(), from.ReadInt64()))
         .Then(
-            0,
             static outcome => RetryAfterMs(outcome) > 0,
             static (ref to, outcome) => to.Write(RetryAfterMs(outcome)),
             static (ref from, outcome) => outcome with { Failure = outcome.Failure with { RetryAfter = ReadRetryAfter(ref from) } })
         .Then(
-            SubmissionOptions.Level,
             static outcome => outcome.Failure.IsSnooze,
             static (ref to, outcome) => to.Write(outcome.Failure.IsSnooze),
             static (ref from, outcome) => outcome with { Failure = outcome.Failure with { IsSnooze = from.ReadBoolean() } });
@@ -66,16 +60,16 @@ internal static class AttemptCodec
 
     public static void AddTo(WireTable<MessageType, PeerMessage> table)
     {
-        table.Add(MessageType.AttemptEnded, WithOptionalFields(new(2, WriteEnd, ReadEnd)).OnlyIf(0, static end => end.IsPlain));
+        table.Add(MessageType.AttemptEnded, WithOptionalFields(new(2, WriteEnd, ReadEnd)).OnlyIf(static end => end.IsPlain));
 
         table.Add(MessageType.AttemptEndedWithNotes, WithOptionalFields(new(
             5,
-            static (ref to, end, level) =>
+            static (ref to, end) =>
             {
-                WriteEnd(ref to, end, level);
+                WriteEnd(ref to, end);
                 to.Write(end.IsFromWorker);
                 to.Write(end.HandlerAttempts);
-                NotesForm.Write(ref to, end.Notes, level);
+                NotesForm.Write(ref to, end.Notes);
             },
             ReadEndWithNotes)));
 
@@ -84,12 +78,10 @@ internal static class AttemptCodec
             static (ref to, message) => message.Attempt.Write(ref to),
             static (ref from) => new(AttemptId.Read(ref from)))
             .Then(
-                LanguageLevel.OfLongOperation,
                 static ack => ack.AwaitsHandler,
                 static (ref to, ack) => to.Write(ack.AwaitsHandler),
                 static (ref from, ack) => ack with { AwaitsHandler = from.ReadBoolean() })
             .Then(
-                LanguageLevel.OfQuorumChecks,
                 static ack => ack.HasMoved,
                 static (ref to, ack) => to.Write(ack.HasMoved),
                 static (ref from, ack) => ack with { HasMoved = from.ReadBoolean() }));
@@ -99,7 +91,6 @@ internal static class AttemptCodec
             static (ref to, message) => message.Attempt.Write(ref to),
             static (ref from) => new(AttemptId.Read(ref from)))
             .Then(
-                LanguageLevel.OfJobControl,
                 static message => message.ExecutorEpoch != 0,
                 static (ref to, message) => to.Write(message.ExecutorEpoch),
                 static (ref from, message) => message with { ExecutorEpoch = from.ReadUInt64() }));
@@ -114,7 +105,6 @@ internal static class AttemptCodec
             static (ref to, message) => message.Attempt.Write(ref to),
             static (ref from) => new(AttemptId.Read(ref from)))
             .Then(
-                LanguageLevel.OfJobControl,
                 static message => message.AcceptsLateSuccess,
                 static (ref to, message) => to.Write(message.AcceptsLateSuccess),
                 static (ref from, message) => message with { AcceptsLateSuccess = from.ReadBoolean() }));
@@ -130,19 +120,19 @@ internal static class AttemptCodec
 
         table.Add(MessageType.AttemptsHeld, new WireForm<AttemptsHeld>(
             2,
-            static (ref to, held, level) =>
+            static (ref to, held) =>
             {
                 to.Write(held.ExecutorEpoch);
-                HeldForm.WriteList(ref to, held.Attempts, level);
+                HeldForm.WriteList(ref to, held.Attempts);
             },
             static (ref from) => new(from.ReadUInt64(), from.ReadList(HeldForm.Read))));
 
         table.Add(MessageType.AttemptNotes, new WireForm<AttemptNotes>(
             2,
-            static (ref to, notes, level) =>
+            static (ref to, notes) =>
             {
                 notes.Attempt.Write(ref to);
-                NotesForm.Write(ref to, notes, level);
+                NotesForm.Write(ref to, notes);
             },
             static (ref from) => ReadNotes(AttemptId.Read(ref from), ref from)));
 
@@ -160,11 +150,11 @@ internal static class AttemptCodec
 
         table.Add(MessageType.WorkerCatalog, new WireForm<WorkerCatalog>(
             3,
-            static (ref to, catalog, level) =>
+            static (ref to, catalog) =>
             {
                 to.Write(catalog.Epoch);
                 to.Write(catalog.Version);
-                WorkerGroup.Form.WriteList(ref to, catalog.Groups, level);
+                WorkerGroup.Form.WriteList(ref to, catalog.Groups);
             },
             static (ref from) => new(from.ReadUInt64(), from.ReadCount(), from.ReadList(WorkerGroup.Form.Read))));
 
@@ -182,28 +172,20 @@ internal static class AttemptCodec
     public static void WriteAttempts(ref MessagePackWriter writer, IReadOnlyList<AttemptId> attempts) =>
         writer.WriteList(attempts, static (ref to, attempt) => attempt.Write(ref to));
 
-    private static void WriteEnd(ref MessagePackWriter writer, AttemptEnded end, int level)
+    private static void WriteEnd(ref MessagePackWriter writer, AttemptEnded end)
     {
         end.Attempt.Write(ref writer);
-        OutcomeForm.Write(ref writer, end.Outcome, level);
+        OutcomeForm.Write(ref writer, end.Outcome);
     }
 
-    private static AttemptEnded ReadEnd(ref MessagePackReader reader)
-    {
-        var end = new AttemptEnded(AttemptId.Read(ref reader), OutcomeForm.Read(ref reader));
-        return end.Outcome.Kind == AttemptOutcomeKind.Stopped
-            ? end with { LostWorker = LegacyMessageParser.ParseLostWorker(end.Outcome.Failure) }
-            : end;
-    }
+    private static AttemptEnded ReadEnd(ref MessagePackReader reader) => new(AttemptId.Read(ref reader), OutcomeForm.Read(ref reader));
 
     // Adds the optional fields that both message types for an outcome share.
     private static WireForm<AttemptEnded> WithOptionalFields(WireForm<AttemptEnded> form) => form.Then(
-        LanguageLevel.SkipsFields,
         static end => end.LostWorker.Length > 0,
         static (ref to, end) => to.Write(end.LostWorker),
         static (ref from, end) => end with { LostWorker = from.ReadText() })
         .Then(
-            LanguageLevel.OfLongOperation,
             static end => end.IsLate,
             static (ref to, end) => to.Write(end.IsLate),
             static (ref from, end) => end with { IsLate = from.ReadBoolean() });

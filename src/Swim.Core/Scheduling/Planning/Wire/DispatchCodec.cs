@@ -7,11 +7,8 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Wire;
 
 /// <summary>
-/// Serializes the <c>Dispatch</c> message. Releases up to 0.3 reject any field that they don't know, so the fields that were added up to
-/// then are in envelope messages, which wrap one of two inner forms: one for built-in tools and one for workers. Add new fields at the end
-/// of those two forms.
-/// <para>A <c>WireForm</c> starts with its number of fixed fields. <c>Then</c> adds an optional field for nodes with at least the given
-/// language level, and <c>OnlyIf</c> selects the form for matching messages. Level 0 means any node.</para>
+/// Serializes the <c>Dispatch</c> message. It has two inner forms, one for built-in tools and one for workers, and three envelopes that
+/// carry further fields. Add new fields at the end of the inner forms.
 /// </summary>
 internal static class DispatchCodec
 {
@@ -19,30 +16,30 @@ internal static class DispatchCodec
     {
         table.Add(MessageType.DispatchWithPrivateHttp, new WireForm<Dispatch>(
             1,
-            (ref to, dispatch, level) => table.Write(ref to, dispatch with { HasPrivateHttp = false }, level),
+            (ref to, dispatch) => table.Write(ref to, dispatch with { HasPrivateHttp = false }),
             (ref from) => (Dispatch)table.Read(ref from, MayBeInPrivateHttpEnvelope) with { HasPrivateHttp = true })
-            .OnlyIf(0, static dispatch => dispatch.HasPrivateHttp));
+            .OnlyIf(static dispatch => dispatch.HasPrivateHttp));
 
         table.Add(MessageType.DispatchWithTerms, new WireForm<Dispatch>(
             5,
-            (ref to, dispatch, level) =>
+            (ref to, dispatch) =>
             {
                 dispatch.Call!.Write(ref to);
                 SchedulingCodec.WritePriority(ref to, dispatch.Preemptible);
-                table.Write(ref to, dispatch with { Call = null, Preemptible = null }, level);
+                table.Write(ref to, dispatch with { Call = null, Preemptible = null });
             },
             (ref from) => Unwrap(CallTerms.Read(ref from), SchedulingCodec.ReadPriorityOrNil(ref from), table.Read(ref from, IsInnermost)))
-            .OnlyIf(0, static dispatch => dispatch.Call is not null));
+            .OnlyIf(static dispatch => dispatch.Call is not null));
 
         table.Add(MessageType.PreemptibleDispatch, new WireForm<Dispatch>(
             2,
-            (ref to, dispatch, level) =>
+            (ref to, dispatch) =>
             {
                 SchedulingCodec.WritePriority(ref to, dispatch.Preemptible);
-                table.Write(ref to, dispatch with { Preemptible = null }, level);
+                table.Write(ref to, dispatch with { Preemptible = null });
             },
             (ref from) => Unwrap(null, SchedulingCodec.ReadPriorityOrNil(ref from), table.Read(ref from, IsInnermost)))
-            .OnlyIf(0, static dispatch => dispatch.Preemptible is not null));
+            .OnlyIf(static dispatch => dispatch.Preemptible is not null));
 
         table.Add(MessageType.DispatchForWorker, new WireForm<Dispatch>(
             14,
@@ -63,7 +60,6 @@ internal static class DispatchCodec
                 ForWorker = new WorkerTerms(from.ReadCount(), from.ReadText(), from.ReadText(), from.ReadText(), from.ReadBinary()),
             })
             .Then(
-                SubmissionOptions.Level,
                 static dispatch => !dispatch.ForWorker!.Headers.IsEmpty,
                 static (ref to, dispatch) => to.Write(dispatch.ForWorker!.Headers.Span),
                 static (ref from, dispatch) =>
@@ -72,44 +68,37 @@ internal static class DispatchCodec
                         ForWorker = dispatch.ForWorker! with { Headers = from.ReadBinary(SubmissionOptions.HeaderJsonBytesMax) },
                     })
             .Then(
-                JournalLimits.Level,
                 static dispatch => dispatch.ForWorker!.Decide is not null,
                 static (ref to, dispatch) => to.WriteOptional(dispatch.ForWorker!.Decide, DecisionRequest.Write),
                 static (ref from, dispatch) =>
                     dispatch with { ForWorker = dispatch.ForWorker! with { Decide = from.ReadOptional(DecisionRequest.Read) } })
             .Then(
-                LanguageLevel.OfJobControl,
                 static dispatch => dispatch.ForWorker!.CountedAttempt > 0,
                 static (ref to, dispatch) => to.Write(dispatch.ForWorker!.CountedAttempt),
                 static (ref from, dispatch) =>
                     dispatch with { ForWorker = dispatch.ForWorker! with { CountedAttempt = (int)from.ReadCount(int.MaxValue) } })
             .Then(
-                LanguageLevel.OfJobControl,
                 static dispatch => dispatch.ForWorker!.MaxAttempts > 0,
                 static (ref to, dispatch) => to.Write(dispatch.ForWorker!.MaxAttempts),
                 static (ref from, dispatch) =>
                     dispatch with { ForWorker = dispatch.ForWorker! with { MaxAttempts = (int)from.ReadCount(int.MaxValue) } })
             .Then(
-                LanguageLevel.OfQuorumChecks,
                 static dispatch => dispatch.RunsAtMostOnce,
                 static (ref to, dispatch) => to.Write(dispatch.RunsAtMostOnce),
                 static (ref from, dispatch) => dispatch with { RunsAtMostOnce = from.ReadBoolean() })
             .Then(
-                LanguageLevel.OfQuorumChecks,
                 static dispatch => dispatch.ForWorker!.HasJobDefaults,
                 static (ref to, dispatch) => to.Write(dispatch.ForWorker!.HasJobDefaults),
                 static (ref from, dispatch) =>
                     dispatch with { ForWorker = dispatch.ForWorker! with { HasJobDefaults = from.ReadBoolean() } })
-            .OnlyIf(0, static dispatch => dispatch.ForWorker is not null));
+            .OnlyIf(static dispatch => dispatch.ForWorker is not null));
 
         table.Add(MessageType.Dispatch, new WireForm<Dispatch>(8, Write, static (ref from) => Read(ref from, minTimeoutTicks: 1))
             .Then(
-                0,
                 static dispatch => dispatch.LeaseUntilUnixMs != 0,
                 static (ref to, dispatch) => to.Write(dispatch.LeaseUntilUnixMs),
                 static (ref from, dispatch) => dispatch with { LeaseUntilUnixMs = from.ReadCount(long.MaxValue) })
             .Then(
-                LanguageLevel.OfQuorumChecks,
                 static dispatch => dispatch.RunsAtMostOnce,
                 static (ref to, dispatch) => to.Write(dispatch.RunsAtMostOnce),
                 static (ref from, dispatch) => dispatch with { RunsAtMostOnce = from.ReadBoolean() }));

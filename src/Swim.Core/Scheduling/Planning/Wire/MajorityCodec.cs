@@ -42,19 +42,19 @@ internal static class MajorityCodec
     {
         table.Add(MessageType.MajorityAsk, new WireForm<MajorityAsk>(
             2,
-            static (ref to, ask, level) =>
+            static (ref to, ask) =>
             {
                 to.Write(ask.Round);
-                LeaseForm.WriteList(ref to, ask.Leases, level);
+                LeaseForm.WriteList(ref to, ask.Leases);
             },
             static (ref from) => new(from.ReadUInt64(), from.ReadList(LeaseForm.Read, MajorityAsk.LeasesMax))));
 
         table.Add(MessageType.MajorityVotes, new WireForm<MajorityVotes>(
             2,
-            static (ref to, votes, level) =>
+            static (ref to, votes) =>
             {
                 to.Write(votes.Round);
-                VoteForm.WriteList(ref to, votes.Votes, level);
+                VoteForm.WriteList(ref to, votes.Votes);
             },
             static (ref from) => new(from.ReadUInt64(), from.ReadList(VoteForm.Read, MajorityAsk.LeasesMax))));
 

@@ -10,9 +10,8 @@ using Swim.Core.Workflows;
 namespace Swim.Core.Planning.Wire;
 
 /// <summary>
-/// Serializes the messages about slot credits, preemption, and the permits of concurrency and rate limits. A credit message that has only
-/// the first release's fields is sent with its original message type, which older nodes can read. A <c>WireForm</c> starts with its number
-/// of fixed fields, and <c>Then</c> adds an optional field for nodes with at least the given language level.
+/// Serializes the messages about slot credits, preemption, and the permits of concurrency and rate limits. Each credit message has a short
+/// form, which is used when it needs no other fields.
 /// </summary>
 internal static class SchedulingCodec
 {
@@ -25,7 +24,6 @@ internal static class SchedulingCodec
         },
         static (ref from) => new(ReadPrecedence(ref from), from.ReadIndex()))
         .Then(
-            LanguageLevel.OfDeclaredLimits,
             static bid => bid.AgedBy > 0,
             static (ref to, bid) => to.Write(bid.AgedBy),
             static (ref from, bid) => bid with { AgedBy = (int)from.ReadCount((int)Priority.Background) });
@@ -48,12 +46,10 @@ internal static class SchedulingCodec
             (OnLimit)from.ReadCount((long)OnLimit.CancelNew), ReadPrecedence(ref from), from.ReadUInt64(), ReadName(ref from),
             ReadPeriod(ref from)))
         .Then(
-            LanguageLevel.OfFailures,
             static ask => ask.IsAdaptive,
             static (ref to, ask) => to.Write(ask.IsAdaptive),
             static (ref from, ask) => ask with { IsAdaptive = from.ReadBoolean() })
         .Then(
-            LanguageLevel.OfFailures,
             static ask => ask.End != AttemptHealth.Unknown,
             static (ref to, ask) => to.Write((byte)ask.End),
             static (ref from, ask) => ask with { End = (AttemptHealth)from.ReadCount((long)AttemptHealth.Bad) });
@@ -73,17 +69,17 @@ internal static class SchedulingCodec
     public static void AddTo(WireTable<MessageType, PeerMessage> table)
     {
         table.Add(MessageType.CreditDemand,
-            new WireForm<CreditDemand>(6, WriteDemand, ReadDemand).OnlyIf(0, static message => message.IsPlain));
+            new WireForm<CreditDemand>(6, WriteDemand, ReadDemand).OnlyIf(static message => message.IsPlain));
         table.Add(MessageType.CreditGrant,
-            new WireForm<CreditGrant>(4, WriteGrant, ReadGrant).OnlyIf(0, static message => message.IsPlain));
+            new WireForm<CreditGrant>(4, WriteGrant, ReadGrant).OnlyIf(static message => message.IsPlain));
 
         table.Add(MessageType.CreditDemandWithBids, new WireForm<CreditDemand>(
             8,
-            static (ref to, demand, level) =>
+            static (ref to, demand) =>
             {
                 WriteDemand(ref to, demand);
                 to.Write(demand.Group);
-                BidForm.WriteList(ref to, demand.Bids, level);
+                BidForm.WriteList(ref to, demand.Bids);
             },
             static (ref from) => ReadDemand(ref from) with { Group = from.ReadCount(), Bids = from.ReadList(BidForm.Read, Bid.ToldMax) }));
 
@@ -121,16 +117,16 @@ internal static class SchedulingCodec
 
         table.Add(MessageType.PermitAsks, new WireForm<PermitAsks>(
             2,
-            static (ref to, asks, level) =>
+            static (ref to, asks) =>
             {
                 to.Write(asks.SentTicks);
-                AskForm.WriteList(ref to, asks.Asks, level);
+                AskForm.WriteList(ref to, asks.Asks);
             },
             static (ref from) => new(from.ReadInt64(), from.ReadList(AskForm.Read))));
 
         table.Add(MessageType.PermitAnswers, new WireForm<PermitAnswers>(
             1,
-            static (ref to, answers, level) => AnswerForm.WriteList(ref to, answers.Answers, level),
+            static (ref to, answers) => AnswerForm.WriteList(ref to, answers.Answers),
             static (ref from) => new(from.ReadList(AnswerForm.Read))));
     }
 

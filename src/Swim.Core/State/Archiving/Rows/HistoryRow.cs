@@ -87,26 +87,20 @@ internal readonly record struct HistoryRow(
 /// <summary>The part of a history file's row that is decoded only if the rest of the row matches a search.</summary>
 internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks, bool HasUndos, RunFacts? Facts, RunFailure? Failure)
 {
-    // The format has eight required fields and four optional ones. Their language level is 0, so they are written whenever they have a
-    // value.
     private static readonly WireForm<RowDetails> Form = new WireForm<RowDetails>(8, WriteFields, ReadFields)
         .Then(
-            0,
             static row => row.Brief is not null,
-            static (ref to, row, level) => RunBrief.Form.Write(ref to, row.Brief, level),
+            static (ref to, row) => RunBrief.Form.Write(ref to, row.Brief),
             static (ref from, row) => row with { Brief = from.ReadOptional(RunBrief.Form.Read) })
         .Then(
-            0,
             static row => row.AddedTaskCount > 0,
             static (ref to, row) => to.Write(row.AddedTaskCount),
             static (ref from, row) => row with { AddedTaskCount = from.ReadIndex() })
         .Then(
-            0,
             static row => row.DelayMs > 0,
             static (ref to, row) => to.Write(row.DelayMs),
             static (ref from, row) => row with { DelayMs = from.ReadInt64() })
         .Then(
-            0,
             static row => row.Values is not null,
             static (ref to, row) => to.Write(row.Values),
             static (ref from, row) => row with { Values = from.ReadText() });
@@ -131,7 +125,7 @@ internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks,
 
     public static RowDetails Read(ref MessagePackReader reader) => Form.Read(ref reader);
 
-    public void Write(ref MessagePackWriter writer) => Form.Write(ref writer, this, LanguageLevel.Spoken);
+    public void Write(ref MessagePackWriter writer) => Form.Write(ref writer, this);
 
     private static RowDetails ReadFields(ref MessagePackReader from) => new(
         from.ReadIndex(), from.ReadIndex(), from.ReadIndex(), from.ReadBoolean(), from.ReadOptional(FactsCodec.Read),
@@ -147,13 +141,13 @@ internal sealed record RowDetails(int Tasks, int FinishedTasks, int FailedTasks,
         writer.Write(row.FinishedTasks);
         writer.Write(row.FailedTasks);
         writer.Write(row.HasUndos);
-        FactsCodec.Write(ref writer, row.Facts, LanguageLevel.Spoken);
-        RunFailure.Form.Write(ref writer, row.Failure, LanguageLevel.Spoken);
+        FactsCodec.Write(ref writer, row.Facts);
+        RunFailure.Form.Write(ref writer, row.Failure);
         writer.WritePairs(row.Errors, static (ref to, error) =>
         {
             to.Write(error.Code);
             to.Write(error.Message);
         });
-        MergeReportCodec.Write(ref writer, row.Merges, LanguageLevel.Spoken);
+        MergeReportCodec.Write(ref writer, row.Merges);
     }
 }

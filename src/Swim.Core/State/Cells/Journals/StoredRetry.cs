@@ -11,16 +11,13 @@ namespace Swim.Core.Cells.Journals;
 /// <param name="Steps">The calls that start again, each with the generation in which its child had finished.</param>
 internal sealed record StoredRetry(int Generation, IReadOnlyList<(int Step, int Generation)> Steps)
 {
-    // The format has two required fields and an optional third. That field's language level is 0, so it is never omitted for an older
-    // reader.
     private static readonly WireForm<StoredRetry> Form = new WireForm<StoredRetry>(2, WriteFields, ReadFields)
         .Then(
-            0,
             static retry => retry.Discarded.Count > 0,
             static (ref to, retry) => to.WritePairs(retry.Discarded, SignalId.Write),
             static (ref from, retry) => retry with { Discarded = from.ReadPairs(SignalId.Read) });
 
-    /// <summary>The signals that an operator has discarded. Storing any requires language level 5.</summary>
+    /// <summary>The signals that an operator has discarded.</summary>
     public IReadOnlyList<(string Name, string Id)> Discarded { get; init; } = [];
 
     /// <summary>
@@ -39,7 +36,7 @@ internal sealed record StoredRetry(int Generation, IReadOnlyList<(int Step, int 
         }
     }
 
-    public byte[] Encode() => CellPayloads.Write((ref writer) => Form.Write(ref writer, this, level: 0));
+    public byte[] Encode() => CellPayloads.Write((ref writer) => Form.Write(ref writer, this));
 
     private static StoredRetry ReadFields(ref MessagePackReader reader) =>
         new((int)reader.ReadCount(PhaseEntry.GenerationMax), reader.ReadPairs(static (ref pair) => (pair.ReadIndex(), pair.ReadIndex())));

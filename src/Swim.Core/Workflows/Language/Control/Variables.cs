@@ -6,8 +6,8 @@ namespace Swim.Core.Workflows.Control;
 /// <summary>
 /// Defines the variables of the document language, and how variables, secrets and expressions are encoded in stored strings. Each is stored
 /// like a reference to a task's output, whose ID starts with a character that no real ID has: <c>$OUTPUT[@ITEM]</c>,
-/// <c>$OUTPUT[!secret]</c> or <c>$OUTPUT[=length]expression</c>. A document of a lower language level can't contain these forms, so a
-/// stored string has the same meaning at every level.
+/// <c>$OUTPUT[!secret]</c> or <c>$OUTPUT[=length]expression</c>. A document of an older format can't contain these forms, so a stored
+/// string has the same meaning in every format.
 /// </summary>
 internal static class Variables
 {

@@ -18,9 +18,6 @@ public static class WaitTerms
     /// <summary>The argument that specifies whether a person is expected to send the event.</summary>
     internal const string Approval = "approval";
 
-    /// <summary>The language level that introduced <see cref="Approval"/>.</summary>
-    internal const int ApprovalLevel = 4;
-
     /// <summary>Returns true if the string is a valid event name.</summary>
     public static bool IsName(string name) => name.Length is > 0 and <= 256 && !name.Any(char.IsControl);
 

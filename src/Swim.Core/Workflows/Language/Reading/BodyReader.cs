@@ -24,7 +24,8 @@ internal sealed class BodyReader(
         var group = kind is null ? null : settings.Read(kind.Value);
         var maxConcurrency = (int?)fields.Integer("max_concurrency", 1, WorkflowLimits.TasksMax) ?? settings.DefaultConcurrency;
         var timeout = fields.Timeout();
-        context.RequireLevel(timeout is not null ? TaskFlow.Level : maxConcurrency > 0 ? Scheduling.Level : 0);
+        context.RequireFormat(
+            timeout is not null ? DocumentFormat.ControlFlow : maxConcurrency > 0 ? DocumentFormat.SchedulingSettings : 0);
         var outerKnown = context.Known;
         if (!context.Options.IsStored)
             context.Known =
@@ -78,7 +79,7 @@ internal sealed class BodyReader(
             return [];
         }
 
-        context.RequireLevel(TaskFlow.Level);
+        context.RequireFormat(DocumentFormat.ControlFlow);
         var drafts = context.WithScope(Scope.Error | Scope.Expressions, () => ReadList(name, new TaskReader(context, defaults).Read));
         foreach (var draft in drafts?.Where(Compensates) ?? [])
             context.Invalid(draft.Location, $"The tasks of '{name}' run after the rollback, so nothing undoes them: remove 'compensate'.");

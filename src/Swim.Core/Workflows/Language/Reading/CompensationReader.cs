@@ -18,7 +18,7 @@ internal sealed class CompensationReader(ReadingContext context)
     /// <summary>Reads the compensation. Any other tasks that it refers to become dependencies of <paramref name="task"/>.</summary>
     public WorkflowDefinition? Read(TaskDraft task, LocatedNode location, List<TaskDependency> dependencies)
     {
-        context.RequireLevel(LanguageLevel.OfFailures);
+        context.RequireFormat(DocumentFormat.FailureHandling);
         var referenced = new List<TaskDependency>();
         var body = context.Options.IsStored
             ? WorkflowReader.ReadWorkflow(context, location, referenced)

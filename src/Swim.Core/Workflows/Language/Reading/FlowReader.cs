@@ -15,7 +15,7 @@ internal sealed class FlowReader(ReadingContext context, ObjectFields fields, Li
         ReadDependsOn();
         var flow = ReadUntil(AddCrossStageCondition(ReadRule(task.Flow) with { When = ReadCondition("when", dependencies) }), task.Id);
         if (flow == TaskFlow.Default && !ControlTools.Has(task.Need.Tool)) return TaskFlow.Default;
-        context.RequireLevel(TaskFlow.Level);
+        context.RequireFormat(DocumentFormat.ControlFlow);
         return flow;
     }
 

@@ -83,7 +83,7 @@ internal sealed class GroupReader(ReadingContext context, TaskDefaults defaults)
     // itself.
     private TaskDraft ReadSaga(string? id, ObjectFields fields, Func<TaskDraft>? readSingleTask)
     {
-        context.RequireLevel(LanguageLevel.OfFailures);
+        context.RequireFormat(DocumentFormat.FailureHandling);
         var dependencies = new List<TaskDependency>();
         return TaskReader.CreateBlankDraft(id, fields, ControlTools.Run, dependencies) with
         {

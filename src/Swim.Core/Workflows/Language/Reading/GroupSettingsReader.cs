@@ -26,7 +26,7 @@ internal sealed class GroupSettingsReader(ReadingContext context, ObjectFields f
 
     public TaskGroup Read(GroupKind kind)
     {
-        context.RequireLevel(TaskFlow.Level);
+        context.RequireFormat(DocumentFormat.ControlFlow);
         var parallelism = fields.Choice<Parallelism>("parallelism");
         if (parallelism is Parallelism.Full or Parallelism.Sequential)
             fields.Reject(["max_concurrency"], "goes with 'parallelism: limited': change one of them.");

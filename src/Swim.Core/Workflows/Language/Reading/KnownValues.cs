@@ -34,7 +34,7 @@ internal sealed class KnownValues
     /// <summary>Returns true if this body or an enclosing one has a task with this ID.</summary>
     public bool HasTask(string id) => _tasksById.ContainsKey(id) || _outer?.HasTask(id) == true;
 
-    /// <summary>Returns true for a path into the <c>json</c> property of an HTTP task's output, which older nodes don't provide.</summary>
+    /// <summary>Returns true for a path into the <c>json</c> property of an HTTP task's output, which needs a newer format.</summary>
     public bool IsHttpJsonPath(ValueReference reference) => reference.Steps is ["json", ..]
         && Member(_tasksById.GetValueOrDefault(reference.Task), "tool")?.Value is ToolCatalog.HttpGet or ToolCatalog.HttpPost;
 

@@ -32,7 +32,7 @@ internal sealed class LimitReader(ReadingContext context, SchedulingReader keyRe
         var fields = ObjectFields.Of(context, location, "concurrency", [.. Fields, "adaptive"])!;
         var limit = ApplyCommonFields(defaultLimit with { Max = (int?)fields.Integer("max", 1, Limit.CountMax) ?? 1 }, fields);
         if (fields.Boolean("adaptive") != true) return limit;
-        context.RequireLevel(LanguageLevel.OfFailures);
+        context.RequireFormat(DocumentFormat.FailureHandling);
         if (!fields.Has("max")) context.Invalid(location, "'adaptive' learns a limit up to 'max': add that.");
         if (limit.OnLimit != OnLimit.Queue)
             context.Invalid(

@@ -21,7 +21,7 @@ internal static class MethodReader
     public static bool ReadReplay(ReadingContext context, ObjectFields task)
     {
         if (task.Boolean("replay") != true) return false;
-        context.RequireLevel(LanguageLevel.OfMethods);
+        context.RequireFormat(DocumentFormat.Methods);
         var rejected = TaskReader.Fields.Except(MayCompensateWorkflow(context) ? [.. AllowedFields, "compensate"] : AllowedFields);
         task.Reject(rejected, "does not go with 'replay': set it for the steps of the method, or remove it.");
         return true;
@@ -33,7 +33,7 @@ internal static class MethodReader
     /// </summary>
     public static WorkflowDefinition Complete(ReadingContext context, LocatedNode location, WorkflowDefinition body)
     {
-        if (context.Level < LanguageLevel.OfMethods || !body.AllTasks.Any(static task => task.IsReplayed)) return body;
+        if (context.Format < DocumentFormat.Methods || !body.AllTasks.Any(static task => task.IsReplayed)) return body;
         var isStep = context.Options.IsStored && body is { Group.Kind: GroupKind.Run, Tasks.Count: 1 };
         if (Validate(body, isStep) is not { } error) return body with { Kind = WorkflowKind.Method, IsInSaga = true };
         context.Invalid(location, $"A task with 'replay' {error}.");

@@ -192,7 +192,7 @@ internal sealed class ObjectFields
 
     /// <summary>
     /// Converts a quoted number or Boolean to that type, and returns any other value unchanged. The canonical form never has such quotes,
-    /// so this leniency needs no language level, and all releases read a stored document the same way.
+    /// so this leniency doesn't affect a document's format.
     /// </summary>
     public LocatedNode Unquoted(LocatedNode field)
     {

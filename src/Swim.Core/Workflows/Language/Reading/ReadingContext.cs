@@ -4,7 +4,7 @@ namespace Swim.Core.Workflows.Reading;
 
 /// <summary>
 /// The state that all readers share while one workflow document is validated: the options, the errors so far, the variables in scope, and
-/// the language level (feature version) that the document needs. A document that is included with <c>run</c> gets its own context.
+/// the format that the document needs. A document that is included with <c>run</c> gets its own context.
 /// </summary>
 internal sealed class ReadingContext(ReaderOptions options)
 {
@@ -56,24 +56,11 @@ internal sealed class ReadingContext(ReaderOptions options)
 
     public IReadOnlyList<DocumentError> Errors => _errors;
 
-    /// <summary>The language level that the document needs, based on what has been read so far.</summary>
-    public int Level { get; private set; }
+    /// <summary>The <see cref="DocumentFormat"/> that the document needs, based on what has been read so far.</summary>
+    public int Format { get; private set; }
 
-    /// <summary>Records that the document uses a feature of the given language level.</summary>
-    public void RequireLevel(int level) => Level = Math.Max(Level, level);
-
-    /// <summary>The value for <see cref="WorkflowDefinition.MembersLevel"/>, based on what has been read so far.</summary>
-    public int MembersLevel { get; private set; }
-
-    /// <summary>
-    /// Records that all cluster members must support the given level. This is for a variable or field that older nodes accept in an
-    /// expression, but have no value for.
-    /// </summary>
-    public void RequireMembersLevel(int level)
-    {
-        MembersLevel = Math.Max(MembersLevel, level);
-        Caller?.RequireMembersLevel(level);
-    }
+    /// <summary>Records that the document uses a feature of the given <see cref="DocumentFormat"/>.</summary>
+    public void RequireFormat(int format) => Format = Math.Max(Format, format);
 
     /// <summary>True if no further error would be kept, so that readers can stop early.</summary>
     public bool ShouldStop => _errors.Count >= Options.ErrorsMax || (Budget.IsExhausted && _errors.Count > 0);

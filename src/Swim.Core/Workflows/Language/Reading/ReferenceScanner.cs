@@ -40,18 +40,15 @@ internal static class ReferenceScanner
     /// <summary>Validates an expression, and adds the tasks that it uses to <paramref name="dependencies"/>.</summary>
     public static void ReadExpression(ReadingContext context, LocatedNode location, string text, List<TaskDependency> dependencies)
     {
-        context.RequireLevel(TaskFlow.Level);
+        context.RequireFormat(DocumentFormat.ControlFlow);
         var expression = Expression.Read(text, out var error);
         if (expression is null) context.Invalid(location, $"In the expression '{DocumentPath.Shorten(text)}': " + error);
         else if (!context.Options.IsStored && new ExpressionLinter(text).FindErrors().FirstOrDefault() is { } mistake)
             context.Invalid(location, $"In the expression '{DocumentPath.Shorten(text)}': " + mistake);
-        if (expression is not null && !context.Options.IsStored && LocalTimeFields.AreNamedIn(text))
-            context.RequireMembersLevel(RunZone.Level);
         if (expression is not null && context.Scope.HasFlag(Scope.Undo))
             CheckUndo(context, location, VariableFieldScanner.FindFields(text, Variables.Undo));
         foreach (var (name, task) in expression?.Variables ?? [])
         {
-            if (!context.Options.IsStored && name == Variables.Headers) context.RequireMembersLevel(LanguageLevel.OfJobControl);
             if (!context.Options.IsStored && context.Scope.ValidateVariable(name) is { } scopeError) context.Invalid(location, scopeError);
             else if (task is not null)
                 dependencies.Add(new TaskDependency(task, location, IsReference: true, IsForState: name == Variables.State));
@@ -72,7 +69,7 @@ internal static class ReferenceScanner
     private static void ReadExtended(
         ReadingContext context, LocatedNode location, ValueReference reference, List<TaskDependency> dependencies)
     {
-        context.RequireLevel(TaskFlow.Level);
+        context.RequireFormat(DocumentFormat.ControlFlow);
         if (reference.Task is [Variables.ExpressionPrefix, .. var text]) ReadExpression(context, location, text, dependencies);
         if (reference.Task == Variables.VariablePrefix + Variables.Undo) CheckUndo(context, location, reference.Steps.Take(1));
         if (reference.Task[0] == Variables.SecretPrefix && !context.Scope.HasFlag(Scope.Secrets))
@@ -130,7 +127,7 @@ internal static class ReferenceScanner
     private static void CheckPath(ReadingContext context, LocatedNode location, ValueReference reference)
     {
         if (context.Known is not { } known) return;
-        if (known.IsHttpJsonPath(reference)) context.RequireLevel(TaskFlow.Level);
+        if (known.IsHttpJsonPath(reference)) context.RequireFormat(DocumentFormat.ControlFlow);
         var advice = context.Caller is null
             ? ", but the submission has none. Add one (--input)."
             : ". Add 'input' to the task that runs it.";

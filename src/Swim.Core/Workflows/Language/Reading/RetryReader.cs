@@ -55,9 +55,9 @@ internal static class RetryReader
             FinalCodes = fields.TryGet("non_retryable", out var codes) ? ReadCodes(context, codes) : "",
         };
 
-        // `policy`, `jitter` and `non_retryable` need a higher language level, so that level is required only if they have an effect.
+        // `policy`, `jitter` and `non_retryable` need a newer format, so that format is required only if they have an effect.
         if (policy == basicPolicy || basicPolicy.MaxAttempts == 1) return basicPolicy;
-        context.RequireLevel(LanguageLevel.OfFailures);
+        context.RequireFormat(DocumentFormat.FailureHandling);
         return policy;
     }
 

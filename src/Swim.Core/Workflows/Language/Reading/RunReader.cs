@@ -37,7 +37,7 @@ internal sealed class RunReader(ReadingContext context, TaskDefaults defaults)
         var inherited = Scheduling.Default with { Priority = defaults.Scheduling.Priority };
         var root = isFile ? Load(location, inner) : location;
         var body = root is null ? null : WorkflowReader.ReadWorkflow(inner, root.Value, null, GroupKind.Run, inherited);
-        context.RequireLevel(inner.Level);
+        context.RequireFormat(inner.Format);
 
         // An error in another file is reported at the 'run' field, with its own location in the message.
         foreach (var error in inner.Errors)

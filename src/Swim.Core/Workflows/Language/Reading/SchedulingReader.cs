@@ -42,19 +42,20 @@ internal sealed class SchedulingReader(ReadingContext context, List<TaskDependen
         if (new LimitReader(context, this, task.Need.Tool).Read(fields) is { Count: > 0 } limits)
             settings = settings with { Limits = limits };
         if (fields.Has("circuit_breaker")) settings = settings with { Breaker = ReadBreaker(fields, inherited.Breaker) };
-        if (settings.Breaker is not null || settings.Placement.Strategy == Strategy.Learned) context.RequireLevel(LanguageLevel.OfFailures);
+        if (settings.Breaker is not null || settings.Placement.Strategy == Strategy.Learned)
+            context.RequireFormat(DocumentFormat.FailureHandling);
         // The field can come from `defaults`, so it is ignored for the tasks that have no handler with settings.
         if (fields.Boolean("use_handler_settings") == true && task is { Need.IsForWorker: true, IsReplayed: false })
         {
             settings = settings with { UsesHandlerSettings = true };
-            context.RequireLevel(LanguageLevel.OfQuorumChecks);
+            context.RequireFormat(DocumentFormat.HandlerSettings);
         }
 
         if (settings.IsPreemptible && task.AtMostOnce)
             context.Invalid(fields.Location, "A preempted task runs again, which 'at_most_once' forbids: remove it or 'preemptible'.");
         if (settings.Placement.Fallback == Fallback.Retry && task.Retry.MaxAttempts < 2)
             context.Invalid(fields.Location, "'fallback: retry' needs more than one attempt: add retry: { max_attempts: 5 } to the task.");
-        if (settings != Scheduling.Default) context.RequireLevel(Scheduling.Level);
+        if (settings != Scheduling.Default) context.RequireFormat(DocumentFormat.SchedulingSettings);
         return settings == inherited ? inherited : settings;
     }
 

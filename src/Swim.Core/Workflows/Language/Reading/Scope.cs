@@ -24,7 +24,7 @@ internal enum Scope
     /// <summary>
     /// Every <c>${{ }}</c> is an expression. This applies inside loops, groups, stages, waits, compensations and cleanup tasks, and in the
     /// input of <c>run</c>. Without this flag, <c>${{ }}</c> is an expression only if it contains a variable such as <c>$INPUT</c>, and is
-    /// literal text otherwise, as it is at lower language levels.
+    /// literal text otherwise, as it is in a document without control flow.
     /// </summary>
     Expressions = 16,
 

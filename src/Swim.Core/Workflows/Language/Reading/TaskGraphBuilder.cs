@@ -33,7 +33,7 @@ internal sealed class TaskGraphBuilder(ReadingContext context, List<TaskDraft> d
         var isDelayed = tasks is [{ Tool: ControlTools.Wait }, { Id: JobConventions.TaskId }];
         return new WorkflowDefinition(WorkflowDefaults.Name, tasks, order.Order, order.Layers, null)
         {
-            Level = context.Level,
+            Level = context.Format,
             Kind = (tasks.Count == 1 || isDelayed) && !tasks[^1].IsControl ? WorkflowKind.Job : WorkflowKind.Graph,
             IsDelayed = isDelayed,
         };
@@ -41,8 +41,8 @@ internal sealed class TaskGraphBuilder(ReadingContext context, List<TaskDraft> d
 
     private TaskDefinition Build(TaskDraft draft, int index, IReadOnlyList<int> links)
     {
-        var hasFlow = context.Level >= TaskFlow.Level;
-        var need = hasFlow ? draft.Need with { Level = TaskFlow.Level } : draft.Need;
+        var hasFlow = context.Format >= DocumentFormat.ControlFlow;
+        var need = hasFlow ? draft.Need with { Level = DocumentFormat.ControlFlow } : draft.Need;
         return new TaskDefinition(index, draft.Id!, need, draft.Arguments, links, draft.Retry, draft.Timeout, draft.AtMostOnce)
         {
             StrictFencing = draft.StrictFencing,
@@ -86,7 +86,7 @@ internal sealed class TaskGraphBuilder(ReadingContext context, List<TaskDraft> d
     private void CheckDistinctToolLimit()
     {
         var distinct = drafts.DistinctBy(static draft => (draft.Need, draft.Scheduling.Placement.Prefer));
-        if (context.Level == 0 || distinct.ElementAtOrDefault(WorkflowLimits.NeedsMax) is not { } firstExcess) return;
+        if (context.Format == 0 || distinct.ElementAtOrDefault(WorkflowLimits.NeedsMax) is not { } firstExcess) return;
         context.Report(DocumentErrorCode.ResourceExhausted, firstExcess.Location,
             $"A workflow can use {WorkflowLimits.NeedsMax} different tools and sets of capabilities. Put what differs into arguments.");
     }

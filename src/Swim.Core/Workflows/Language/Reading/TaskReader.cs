@@ -169,7 +169,7 @@ internal sealed class TaskReader(ReadingContext context, TaskDefaults defaults)
     private TaskDraft ReadSettings(TaskDraft draft, string tool, ObjectFields fields, List<TaskDependency> dependencies)
     {
         var need = new TaskNeed(tool, fields.Capabilities("capabilities") ?? "");
-        if (need.Capabilities.Length > 0) context.RequireLevel(Scheduling.Level);
+        if (need.Capabilities.Length > 0) context.RequireFormat(DocumentFormat.SchedulingSettings);
         draft = draft with
         {
             Need = need,

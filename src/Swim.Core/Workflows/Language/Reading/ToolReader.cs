@@ -25,7 +25,7 @@ internal sealed class ToolReader(ReadingContext context)
     private void ReadOutputFormat(ObjectFields fields, JsonObject arguments)
     {
         if ((fields.Text("output") ?? arguments["output"]?.ToString()) is not { } format) return;
-        context.RequireLevel(TaskFlow.Level);
+        context.RequireFormat(DocumentFormat.ControlFlow);
         arguments["output"] = "json";
         if (!format.Equals("json", StringComparison.OrdinalIgnoreCase))
             context.Invalid(fields.LocationOf("output"), new Wording($"'output' cannot be '{DocumentPath.Shorten(format)}'.", "json"));
@@ -53,17 +53,17 @@ internal sealed class ToolReader(ReadingContext context)
             context.Report(DocumentErrorCode.PermissionDenied, field,
                 "No reachable node runs shell:exec: start one with --allow-shell, or use another tool.");
         else CheckArguments(fields, signature, arguments);
-        context.RequireLevel(ToolCatalog.Find(tool)?.Level ?? 0);
+        context.RequireFormat(ToolCatalog.Find(tool)?.Level ?? 0);
         return tool;
     }
 
     // A misspelled built-in tool must not count as a worker's tool, or the task would wait forever for a worker.
-    private bool IsForWorker(string tool) => WorkerTool.Is(tool) && context.Options.Level >= WorkerTool.Level
-        && (context.Options.IsStored || !ToolCatalog.IsMisspelled(tool) || context.Options.IsServed(tool));
+    private bool IsForWorker(string tool) =>
+        WorkerTool.Is(tool) && (context.Options.IsStored || !ToolCatalog.IsMisspelled(tool) || context.Options.IsServed(tool));
 
     private void AcceptForWorker(ObjectFields fields, LocatedNode field, string tool, JsonObject arguments)
     {
-        context.RequireLevel(WorkerTool.Level);
+        context.RequireFormat(DocumentFormat.Workers);
         if (context.Options.UnknownTools.TryGetValue(tool, out var message))
             context.Invalid(field, message, context.Options.MeantTools.GetValueOrDefault(tool, ""));
         else CheckBySchema(fields, tool, arguments);

@@ -29,7 +29,7 @@ internal static class WaitReader
         var arguments =
             new JsonObject(Fields.Where(fields.Has).Select(name => KeyValuePair.Create(name, Read(context, fields, name, dependencies))));
         if (fields.Boolean(WaitTerms.Approval) is not { } isApproval) return arguments;
-        context.RequireLevel(WaitTerms.ApprovalLevel);
+        context.RequireFormat(DocumentFormat.Approvals);
         arguments[WaitTerms.Approval] = isApproval;
         return arguments;
     }

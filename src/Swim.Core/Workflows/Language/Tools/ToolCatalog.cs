@@ -43,10 +43,7 @@ public static class ToolCatalog
     /// <summary>The capability that a node announces if it runs <see cref="Shell"/>.</summary>
     public const string ShellCapability = "shell";
 
-    /// <summary>
-    /// The capability that a node announces if it runs <see cref="HttpGet"/> and <see cref="HttpPost"/>. Nodes of earlier versions don't
-    /// announce it.
-    /// </summary>
+    /// <summary>The capability that a node announces if it runs <see cref="HttpGet"/> and <see cref="HttpPost"/>.</summary>
     public const string HttpCapability = "http";
 
     // In the parameter lists below, the Boolean is true for a required argument. An `Output` of null means that the tool returns `value`.
@@ -77,15 +74,18 @@ public static class ToolCatalog
             new("cwd", ArgumentType.Text, false), new("output", ArgumentType.Text, false)]) { Output = ShellOutput },
         new(HttpGet, HttpParameters) { Output = HttpOutput },
         new(HttpPost, HttpParameters) { Output = HttpOutput },
-        new(ControlTools.Fail, [new("message", ArgumentType.Text, true), new("code", ArgumentType.Text, false)]) { Level = TaskFlow.Level },
+        new(ControlTools.Fail, [new("message", ArgumentType.Text, true), new("code", ArgumentType.Text, false)])
+        {
+            Level = DocumentFormat.ControlFlow,
+        },
         new(Trial, [new("value", ArgumentType.Any, true)]) { Output = null, Level = LanguageLevel.Trial },
     ];
 
     /// <summary>The names of the tools that this version supports, in the order of the documentation.</summary>
     public static IEnumerable<string> Names =>
-        All.Where(static signature => signature.Level <= LanguageLevel.Spoken).Select(static signature => signature.Tool);
+        All.Where(static signature => signature.Level <= DocumentFormat.Latest).Select(static signature => signature.Tool);
 
-    /// <summary>Returns the tool with this name, regardless of its language level, or null if there is none.</summary>
+    /// <summary>Returns the tool with this name, regardless of the format that it needs, or null if there is none.</summary>
     public static ToolSignature? Find(string tool) => Array.Find(All, signature => signature.Tool == tool);
 
     /// <summary>

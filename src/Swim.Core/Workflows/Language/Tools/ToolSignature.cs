@@ -36,7 +36,7 @@ public sealed record ToolSignature(string Tool, IReadOnlyList<ToolParameter> Par
     /// </summary>
     public ValueShape? Output { get; init; } = ValueShape.Unknown;
 
-    /// <summary>The <see cref="LanguageLevel"/> that introduced the tool.</summary>
+    /// <summary>The <c>DocumentFormat</c> that introduced the tool.</summary>
     public int Level { get; init; }
 
     /// <summary>
