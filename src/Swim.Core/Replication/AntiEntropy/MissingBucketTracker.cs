@@ -11,9 +11,6 @@ namespace Swim.Core.Replication.Repair;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BucketsLacked(BucketSet Buckets) : PeerMessage
 {
-    /// <summary>The lowest language level of nodes that understand this message.</summary>
-    public const int Level = 3;
-
     internal static WireForm<BucketsLacked> Form =>
         new(1, static (ref to, announcement) => to.Write(announcement.Buckets.Bytes), static (ref from) => new(from.ReadBuckets()));
 }
