@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Swim.Core.Storage;
 
 namespace Swim.Node.Disk;
@@ -15,8 +14,7 @@ namespace Swim.Node.Disk;
 /// The callback that receives <see langword="true"/> when the disk becomes full, and <see langword="false"/> when writes succeed again.
 /// Records stay queued in between.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DiskEvents(Action<long> OnPersisted, Action<Exception> OnFatal, Action<bool> OnFullChanged)
+internal sealed record DiskEvents(Action<long> OnPersisted, Action<Exception> OnFatal, Action<bool> OnFullChanged)
 {
     /// <summary>
     /// Gets the callback that requests the first piece of a checkpoint. It isn't called again until that checkpoint finishes.

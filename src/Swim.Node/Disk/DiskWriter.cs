@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using Swim.Core.Contract;
 using Swim.Core.Primitives;
@@ -11,8 +10,7 @@ namespace Swim.Node.Disk;
 /// Any thread can append, and records are written in the order of their positions. Records that arrive during one sync form the next batch,
 /// which is group commit without a timer (DeWitt et al. 1984). Checkpoint pieces are written between batches.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DiskWriter : IDisposable
+internal sealed class DiskWriter : IDisposable
 {
     private readonly object _gate = new();
     private readonly CellLog _log;
@@ -250,5 +248,4 @@ public sealed class DiskWriter : IDisposable
 
 /// <summary>The exception that is thrown when a record is appended to a <see cref="DiskWriter"/> that has stopped.</summary>
 /// <param name="failure">The error that stopped the writer, or <see langword="null"/> if the writer was disposed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DiskWriterStoppedException(Exception? failure) : InvalidOperationException("The disk writer has stopped.", failure);
+internal sealed class DiskWriterStoppedException(Exception? failure) : InvalidOperationException("The disk writer has stopped.", failure);

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Swim.Node.Disk;
 
 /// <summary>Specifies the queue limits and retry interval of a <see cref="DiskWriter"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DiskWriterOptions
+internal sealed record DiskWriterOptions
 {
     /// <summary>Gets the maximum number of queued records. It must be at least 1. The default is 65,536.</summary>
     public int QueueRecordsMax { get; init; } = 65_536;

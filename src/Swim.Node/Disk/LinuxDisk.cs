@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Microsoft.Win32.SafeHandles;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
@@ -10,8 +9,7 @@ namespace Swim.Node.Disk;
 /// <remarks>
 /// The directory stays locked until this instance is disposed. File system errors are reported as <see cref="DiskException"/>.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LinuxDisk : IDisk, IDisposable
+internal sealed class LinuxDisk : IDisk, IDisposable
 {
     private const string LockName = "lock";
     private readonly string _path;
@@ -213,5 +211,5 @@ public sealed class LinuxDisk : IDisk, IDisposable
 
 /// <summary>The exception that is thrown when a running process has already locked a data directory.</summary>
 /// <param name="path">The path of the data directory.</param>
-public sealed class DirectoryInUseException(string path)
+internal sealed class DirectoryInUseException(string path)
     : DiskException($"{path} is in use by another process. Stop it, or use another data directory.");

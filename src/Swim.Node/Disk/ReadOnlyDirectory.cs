@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Microsoft.Win32.SafeHandles;
 using Swim.Core.Primitives;
 using Swim.Core.Storage;
@@ -6,8 +5,7 @@ using Swim.Core.Storage;
 namespace Swim.Node.Disk;
 
 /// <summary>Provides read-only access to the data directory of a stopped node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ReadOnlyDirectory : IDisk
+internal sealed class ReadOnlyDirectory : IDisk
 {
     private readonly string _path;
 

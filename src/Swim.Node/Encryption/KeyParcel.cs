@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
 using Swim.Node.Encryption;
@@ -10,8 +9,7 @@ namespace Swim.Node.Transport.Sealing;
 /// <param name="Fingerprint">The fingerprint of the new cluster key.</param>
 /// <param name="SealedWith">The fingerprint of the cluster key that was used for encryption.</param>
 /// <remarks>The encryption protects the new key on connections without TLS, and proves that the sender already has a cluster key.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record KeyParcel(ReadOnlyMemory<byte> Bytes, string Fingerprint, string SealedWith)
+internal sealed record KeyParcel(ReadOnlyMemory<byte> Bytes, string Fingerprint, string SealedWith)
 {
     private const int NonceBytes = 12;
     private static readonly byte[] Purpose = Encoding.ASCII.GetBytes("swim key parcel 1");
